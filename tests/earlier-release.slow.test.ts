@@ -286,3 +286,21 @@ test.each(['newest', 'overwritten'])(
     expect(found).toBe(corrupt === 'newest' ? 'READ_TIMEOUT' : 'newest value');
   },
 );
+
+test('release 4378b67: the pages of a search can come from nodes of both releases', async () => {
+  await using cluster = await TestCluster.start(2, {}, (options) =>
+    (options.id === 'n1' ? latest : today).createNode(options),
+  );
+  const events = [3, 1, 4, 2].map((n) => ({ time: `2026-01-01T00:00:00.000${n}Z` }));
+  await cluster.withClient((client) => client.partition('p').appendMany(events, { consistency: 'ALL' }));
+  const times: string[] = [];
+  let more = '';
+  for (const id of ['n2', 'n1', 'n2', 'n1']) {
+    const { records, next } = await (
+      await fetch(`${cluster.urls[id]}/api/search?partition=p&limit=1${more}`)
+    ).json();
+    times.push(JSON.parse(records[0].message).time);
+    more = `&cursor=${next}`;
+  }
+  expect(times.sort()).toEqual(events.map(({ time }) => time).sort());
+});

@@ -204,6 +204,7 @@ function hitOf<T>(record: SearchPage['records'][number], codec: Codec<T> | undef
   } = record;
   const cursor = formatSearchCursor({
     eventTimeMs,
+    nanos: record.eventTimeNanos,
     partition,
     version: { origin: '', ...parseRecordId(version) },
   });

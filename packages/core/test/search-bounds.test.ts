@@ -86,6 +86,8 @@ test('group counts: the largest of any number of groups are kept, within the sta
     { value: '"early"', count: 1000 },
     { value: '"late"', count: 250 },
   ]);
+  const unique = Array.from({ length: LIMITS.searchGroupsMax + 1 }, (_, i) => `${i}`);
+  expect(counted(unique, true).groups(5)).toHaveLength(5);
   expect(all.total).toBe(100_000);
   expect(all.undercountMax).toBeGreaterThanOrEqual(2);
   expect(all.undercountMax).toBeLessThanOrEqual((2 * all.total) / LIMITS.searchGroupsMax);

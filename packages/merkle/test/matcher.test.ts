@@ -46,6 +46,8 @@ const CASES: readonly (readonly [string, readonly string[], readonly string[]])[
     ['\x1b[31merror\x1b[39m: paid', raw`{"m":"\u001B[1;31merror\u001b[0m\u001b[K: paid"}`],
     ['31merror: paid'],
   ],
+  ['"error disk"', ['\x1b[31mERROR\x1b(B\x1b[m disk'], ['errors disk']],
+  ['boom', [wrapped(raw`{ "msg": "a\nboom" }`)], [wrapped(raw`a\nboom`)]],
   ['level:=error', [raw`{"level":"\u001b[31merror\u001b[39m"}`], [raw`{"level":"\u001b[31merrors"}`]],
   [
     'Köln LookupError',

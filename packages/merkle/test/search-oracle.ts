@@ -16,7 +16,7 @@ const NUMBER = /^(-?\d+)(?:\.(\d+))?(?:[eE]([+-]?\d{1,9}))?$/;
 const ISO =
   /^(\d{4}-\d\d-\d\d)(?:[Tt ]([01]\d|2[0-3]):([0-5]\d)(?::([0-5]\d|60)(?:[.,](\d+))?)? ?(?:[Zz]|([+-])([01]\d|2[0-3])(?::?([0-5]\d))?)?)?$/;
 const ESCAPE = '\x1b';
-const COLOUR = new RegExp(String.raw`${ESCAPE}\[[0-?]*[a-zA-Z]`, 'g');
+const COLOUR = new RegExp(`${ESCAPE}[[(][0-?]*[a-zA-Z]`, 'g');
 const TOKEN = /[\p{Alphabetic}\p{N}_]/u;
 
 export class OracleRecord {
@@ -162,7 +162,7 @@ function readable(text: string): string {
     levels === 0
       ? part
       : part.replace(
-          /(\{".*?)(\{\\".*)?$/s,
+          /(\{[ \t\n\f\r]*".*?)(\{[ \t\n\f\r]*\\".*)?$/s,
           (_, outer, inner = '') => decoded(outer) + unescaped(decoded(inner), levels - 1),
         );
   return unescaped(text, 3).replace(COLOUR, '');

@@ -1,7 +1,7 @@
 //! The readable form of a text: without terminal colours, and with the escapes of JSON inside it decoded. A container
 //! runtime puts an application's JSON line into a string, or behind a prefix. Terms match either form.
 
-use memchr::{memchr, memchr2, memmem};
+use memchr::{memchr, memchr_iter, memchr2};
 
 use crate::escapes::{Decoded, has_backslash};
 
@@ -24,11 +24,11 @@ pub fn readable(text: &[u8]) -> Option<Vec<u8>> {
 
 /// Decodes from the first object on, and again from the first object that was itself escaped.
 fn unescaped(text: &[u8], levels: usize) -> Vec<u8> {
-    let Some(start) = memmem::find(text, b"{\"").filter(|_| levels > 0 && has_backslash(text)) else {
+    let Some(start) = find_object(text, b"\"").filter(|_| levels > 0 && has_backslash(text)) else {
         return text.to_vec();
     };
     let (prefix, object) = text.split_at(start);
-    let (outer, inner) = object.split_at(memmem::find(object, b"{\\\"").unwrap_or(object.len()));
+    let (outer, inner) = object.split_at(find_object(object, b"\\\"").unwrap_or(object.len()));
     let [outer, inner] = [outer, inner].map(|part| {
         let mut decoded = Decoded::default();
         decoded.decode(part);
@@ -37,7 +37,11 @@ fn unescaped(text: &[u8], levels: usize) -> Vec<u8> {
     [prefix, outer.bytes(), &unescaped(inner.bytes(), levels - 1)].concat()
 }
 
-/// Removes the control sequences of ECMA-48: `ESC [`, parameters, and a letter.
+fn find_object(text: &[u8], quote: &[u8]) -> Option<usize> {
+    memchr_iter(b'{', text).find(|at| text[at + 1..].trim_ascii_start().starts_with(quote))
+}
+
+/// Removes the control sequences of ECMA-48 (`ESC [`, parameters, and a letter), and the `ESC ( B` of `tput sgr0`.
 fn without_colours(mut text: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(text.len());
     while let Some(at) = memchr(ESCAPE, text) {
@@ -50,7 +54,7 @@ fn without_colours(mut text: &[u8]) -> Vec<u8> {
 }
 
 fn sequence_length(text: &[u8]) -> Option<usize> {
-    let rest = text.strip_prefix(b"[")?;
+    let rest = text.strip_prefix(b"[").or(text.strip_prefix(b"("))?;
     let parameters = rest.iter().position(|byte| !matches!(byte, b'0'..=b'?'))?;
     rest[parameters].is_ascii_alphabetic().then_some(parameters + 2)
 }

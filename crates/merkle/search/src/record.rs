@@ -38,7 +38,8 @@ impl<'a> Record<'a> {
             line: Decoded::default(),
             text: Decoded::default(),
             ascii_escapes: Occurrences::new(Needle::new(b"\\u00")),
-            batch_has_colours: memchr::memmem::find(batch, &[ESCAPE, b'[']).is_some(),
+            batch_has_colours: memchr::memchr_iter(ESCAPE, batch)
+                .any(|at| matches!(batch.get(at + 1), Some(b'[' | b'('))),
         }
     }
 

@@ -9,6 +9,7 @@ export type Entry = Responses['records']['scan']['records'][number] & {
   readonly partitionId: string;
   /** Present in search results, which are ordered by it. */
   readonly eventTimeMs?: number;
+  readonly eventTimeNanos?: number | undefined;
 };
 
 export interface Page {
@@ -37,12 +38,13 @@ export const keyOf = ({ partitionId, version }: Entry) => `${partitionId} ${vers
 /** A scan has no event times, so its records are ordered by version. */
 export function positionOf({
   eventTimeMs = 0,
+  eventTimeNanos: nanos,
   partitionId,
   id,
   version,
 }: Entry): Parameters<typeof compareHits>[0] {
   const origin = version.slice(version.indexOf('-') + 1);
-  return { eventTimeMs, partition: partitionId, version: { counter: id, origin } };
+  return { eventTimeMs, nanos, partition: partitionId, version: { counter: id, origin } };
 }
 
 const newestFirst = (a: Entry, b: Entry) => compareHits(positionOf(a), positionOf(b));

@@ -112,16 +112,15 @@ export class GroupCounts implements Collector {
       this.#makeRoom(`${LIMITS.searchGroupCharactersMax} characters of field values`);
   }
 
-  /** Subtracts the median weight from all groups, which drops at least half of them. */
+  /** Drops the lighter half of the groups, and subtracts the highest dropped weight from the others. */
   #makeRoom(limit: string): void {
     if (this.goal.dropsRare !== true) throw this.#tooLarge(limit);
     const tallies = this.#tallies().sort((a, b) => a.weight - b.weight);
-    const median = tallies[(tallies.length - 1) >> 1]?.weight ?? 0;
+    const median = tallies.splice(0, Math.ceil(tallies.length / 2)).at(-1)?.weight ?? 0;
     this.undercountMax += median;
     this.#buckets.clear();
     [this.#groups, this.#characters] = [0, 0];
-    for (const tally of tallies)
-      if (tally.weight > median) this.#count({ ...tally, weight: tally.weight - median });
+    for (const tally of tallies) this.#count({ ...tally, weight: tally.weight - median });
   }
 
   #tooLarge(limit: string): MendlogError {

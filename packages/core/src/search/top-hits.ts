@@ -60,11 +60,11 @@ export class TopHits implements Collector {
   }
 
   #narrow(): HitsGoal {
-    const { window, limit, after } = this.#goal;
+    const { window, after } = this.#goal;
     const before = this.#last ?? this.#goal.before;
     const fromMs = Math.max(window.fromMs, before?.eventTimeMs ?? window.fromMs);
     const toMs = Math.min(window.toMs, after?.eventTimeMs ?? window.toMs);
-    return { kind: 'hits', window: { fromMs, toMs }, limit, after, before };
+    return { ...this.#goal, window: { fromMs, toMs }, before };
   }
 
   wants(extent: Extent): boolean {
@@ -82,7 +82,7 @@ export class TopHits implements Collector {
       const frame = itemAt(frames, positions[i] as number);
       hits.push({
         eventTimeMs: timesMs[i] as number,
-        nanos: nanos[i],
+        nanos: this.#goal.ignoresNanos ? 0 : nanos[i],
         partition,
         version: frameVersion(frame),
         frame,

@@ -116,7 +116,7 @@ export function bytesOf(bytes: Buffer, span: Span | undefined): Buffer {
 
 /** Removes the whitespace between the tokens of a value that spans several lines. */
 export function onOneLine(value: Buffer): Buffer {
-  if (!value.includes(0x0a)) return value;
+  if (!value.includes(0x0a) && !value.includes(0x0d)) return value;
   const out = Buffer.allocUnsafe(value.length);
   let length = 0;
   for (let at = 0, stringEnd = 0; at < value.length; at++) {

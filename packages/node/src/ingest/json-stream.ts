@@ -1,51 +1,63 @@
 /** Splits a body of JSON objects that may be indented, or follow each other without a line break. */
 
-import { OBJECT, onOneLine, skipSpace, valueEnd } from './json-spans.js';
+import { OBJECT, onOneLine, rootOf, skipSpace, valueEnd } from './json-spans.js';
 import { INGEST_LIMITS } from './limits.js';
-import { linesOf } from './lines.js';
+import { lineEndingOf, linesOf } from './lines.js';
 
-const CLOSING_BRACE = 0x7d;
-const JOINTS = ['}{', '} {'];
+const [COMMA, CLOSING_BRACE] = [0x2c, 0x7d];
+/** Without one of these, no object follows another on its line. */
+const JOINTS = ['}{', '} ', '}\t'];
 
-/** Yields its events. What is not JSON stays a line. */
+/** Yields its events, and undefined during other work. What is not JSON stays a line. */
 export function* eventsOfStream(body: Buffer): Generator<Buffer | undefined> {
-  const hasJoints = JOINTS.some((joint) => body.includes(joint));
-  // Each broken object is scanned as far as it could reach, so only a few are given that chance.
-  let [takenTo, attemptsLeft] = [0, 16];
+  const joints = JOINTS.filter((joint) => body.includes(joint));
+  // A broken object is scanned as far as it could reach, so the attempts share a budget.
+  const scan = { bytesLeft: 4 * body.length, ending: lineEndingOf(body) };
+  let takenTo = 0;
   for (const line of linesOf(body)) {
-    const start = line.byteOffset - body.byteOffset;
-    const end = start + line.length;
-    const isOneEvent =
-      line[line.length - 1] === CLOSING_BRACE && !(hasJoints && JOINTS.some((joint) => line.includes(joint)));
-    if (start >= takenTo && (isOneEvent || line[0] !== OBJECT)) {
-      yield line;
-      continue;
+    const lineStart = line.byteOffset - body.byteOffset;
+    const [start, lineEnd] = [lineStart + skipSpace(line, 0), lineStart + line.length];
+    if (lineStart < takenTo) continue;
+    const isPlain =
+      body[start] !== OBJECT ||
+      (body[lineEnd - 1] === CLOSING_BRACE &&
+        body[skipSpace(body, lineEnd)] !== COMMA &&
+        !joints.some((joint) => line.includes(joint))) ||
+      valueEnd(line, start - lineStart) === rootOf(line).end;
+    if (!isPlain && scan.bytesLeft > 0) takenTo = yield* endOfObjects(body, start, scan);
+    if (takenTo <= start) yield line;
+    for (let at = start; at < takenTo; ) {
+      const end = valueEnd(body, at);
+      yield onOneLine(body.subarray(at, end));
+      at = skipSpace(body, end);
     }
-    let at = Math.max(start, takenTo);
-    while (at < end && attemptsLeft > 0 && body[at] === OBJECT) {
-      const object = objectAt(body, at);
-      if (object === undefined) {
-        attemptsLeft--;
-        break;
-      }
-      const next = skipSpace(body, at + object.length);
-      // A line that only starts with an object, or has spaces after it, keeps its bytes.
-      if (at === start && at + object.length <= end && (next >= end || body[next] !== OBJECT)) break;
-      yield onOneLine(object);
-      at = body[next] === OBJECT ? next : at + object.length;
-      takenTo = at;
-    }
-    yield skipSpace(line, at - start) < line.length ? body.subarray(at, end) : undefined;
   }
 }
 
-function objectAt(body: Buffer, start: number): Buffer | undefined {
-  const rest = body.subarray(start, start + INGEST_LIMITS.eventBytesMax);
-  const object = rest.subarray(0, Math.max(0, valueEnd(rest, 0)));
+/** The end of the valid objects that reach from `start` to the end of a line, or `start` if anything else comes first. */
+function* endOfObjects(
+  body: Buffer,
+  start: number,
+  scan: { bytesLeft: number; readonly ending: number },
+): Generator<undefined, number> {
+  for (let at = start; body[at] === OBJECT; ) {
+    const rest = body.subarray(at, at + INGEST_LIMITS.eventBytesMax);
+    const length = valueEnd(rest, 0);
+    scan.bytesLeft -= length < 0 ? rest.length : length;
+    if (length < 0 || !isJson(rest.subarray(0, length))) break;
+    const end = at + length;
+    at = skipSpace(body, end);
+    if (at === body.length || body.subarray(end, at).includes(scan.ending)) return end;
+    yield;
+  }
+  return start;
+}
+
+function isJson(bytes: Buffer): boolean {
   try {
-    JSON.parse(object.toString('latin1'));
-    return object;
+    JSON.parse(bytes.toString('latin1'));
+    return true;
   } catch {
-    return undefined;
+    return false;
   }
 }

@@ -4,6 +4,7 @@
  * the field `message`.
  */
 
+import { z } from 'zod';
 import { type LogEvent, partitionFrom } from './events.js';
 import { fieldOf, isoTimeOf, member, objectJson } from './json-text.js';
 
@@ -21,7 +22,7 @@ interface Entry {
 
 /** The fields that search reads an event's time from. */
 const TIME_FIELDS = ['time', 'timestamp', '@timestamp'];
-const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d:\d\d)$/;
+const Rfc3339 = z.iso.datetime({ offset: true });
 const PARTITION_LABELS = ['service_name', 'app', 'job'];
 
 export function streamOf(labels: unknown, partition: string | undefined): Stream {
@@ -35,7 +36,7 @@ export function lokiEvent({ partition, labels }: Stream, { nanoseconds, line, me
   const time = JSON.stringify(timeOfEntry(String(nanoseconds)));
   const warning =
     time === undefined && !/^0?$/.test(String(nanoseconds ?? ''))
-      ? 'a timestamp is not a number of nanoseconds, and was ignored'
+      ? 'a timestamp is invalid, and was ignored'
       : undefined;
   const fields = fieldsOf(line);
   const isFree = (name: string) => fields === undefined || !Object.hasOwn(fields, name);
@@ -56,13 +57,14 @@ export function lokiEvent({ partition, labels }: Stream, { nanoseconds, line, me
 }
 
 function isLocalTime(value: unknown): boolean {
-  return typeof value === 'string' && /^\d{4}-\d\d-\d\d(?:[T ][\d:.,]+ ?)?$/i.test(value);
+  return typeof value === 'string' && /^\d{4}-\d\d-\d\d(?:[T ][\d:.,]+ ?)?$|^20\d{12}$/i.test(value);
 }
 
 /** Also reads seconds, milliseconds and microseconds from 1973 on, as a search does, and RFC 3339. */
 function timeOfEntry(stamp: string): string | undefined {
   const [, whole, fraction = ''] = /^([1-9]\d{8,19})(?:\.(\d+))?$/.exec(stamp) ?? [];
-  if (whole === undefined) return RFC_3339.test(stamp) && Date.parse(stamp) >= 0 ? stamp : undefined;
+  if (whole === undefined)
+    return Rfc3339.safeParse(stamp).success && Date.parse(stamp) >= 0 ? stamp : undefined;
   const digits = 18 + (whole.length % 3);
   return isoTimeOf((whole + fraction).padEnd(digits, '0').slice(0, digits));
 }

@@ -5,6 +5,21 @@ import { fieldOf, stringOf } from './json-text.js';
 const VALUE_KINDS = ['string', 'bool', 'int', 'double', 'array', 'kvlist', 'bytes'].map(
   (kind) => `${kind}Value`,
 );
+const RECORD_FIELDS = new Set([
+  'timeUnixNano',
+  'observedTimeUnixNano',
+  'severityNumber',
+  'severityText',
+  'body',
+  'attributes',
+  'droppedAttributesCount',
+  'flags',
+  'traceId',
+  'spanId',
+  'eventName',
+]);
+/** Other unknown fields may be from a later version of OTLP, and are ignored silently. */
+const LIKE_A_FIELD = /_|^(time|observed|severity|level|body|message|msg|att?r|flags|trace|span|event)/i;
 const ID_BYTES = [
   ['traceId', 16],
   ['spanId', 8],
@@ -24,9 +39,9 @@ export function recordWarning(record: object): string | undefined {
     if (hex !== '' && (hex.length !== 2 * bytes || /[^\da-f]/i.test(hex)))
       return `${name} is not ${bytes} bytes, which JSON writes in hexadecimal`;
   }
-  const misspelled = Object.keys(record).find((name) => name.includes('_'));
+  const misspelled = Object.keys(record).find((name) => !RECORD_FIELDS.has(name) && LIKE_A_FIELD.test(name));
   if (misspelled !== undefined)
-    return `the field "${misspelled.slice(0, 100)}" was ignored: OTLP/JSON uses lowerCamelCase`;
+    return `the field "${misspelled.slice(0, 100)}" was ignored: a log record has no field of this name`;
   return valueWarning(fieldOf(record, 'body')) ?? pairsWarning(fieldOf(record, 'attributes'));
 }
 

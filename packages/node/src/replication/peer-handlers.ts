@@ -132,6 +132,7 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
         hasSafeRecovery: true,
         hasConsumers: true,
         hasRestrictions: true,
+        hasNanos: true,
         hasFingerprints: fingerprints !== undefined,
         hintsFor: hints.targets,
         ...(hints.hasPayloads && { hasPayloads: true }),

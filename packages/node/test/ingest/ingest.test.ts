@@ -90,6 +90,17 @@ describe('ingest: /api/ingest', () => {
       '{"cut\n{"a":1} ok\n{"a":"}{"} \n{main}{x}\n{\nb\n}',
       ['{"cut', '{"a":1} ok', '{"a":"}{"} ', '{main}{x}', '{', 'b', '}'],
     ],
+    [
+      'objects in a sentence',
+      '{"a":1} {"b":2} differs\n{"a":1} \r text',
+      ['{"a":1} {"b":2} differs', '{"a":1} \r text'],
+    ],
+    [
+      'objects in any spacing',
+      ' {\n"a":1}\n{"a":2}\t{"a":3}\n{"a":{}\n,"c":2}',
+      ['{"a":1}', '{"a":2}', '{"a":3}', '{"a":{},"c":2}'],
+    ],
+    ['indented objects with CR', '{\r "a": 1\r}\r{\r "a": 2\r}\r', ['{"a":1}', '{"a":2}']],
     ['lines that end with CR', 'a\rb\r\rc\r', ['a', 'b', 'c']],
     ['CR inside a line', 'a\rb\nc', ['a\rb', 'c']],
     ['a file that was truncated in place', `${'\0'.repeat(2 * MIB)}a\nb`, ['a', 'b']],
@@ -114,6 +125,11 @@ describe('ingest: /api/ingest', () => {
       expect(texts).toEqual(values.map((value) => JSON.stringify(value)));
     });
     fc.assert(property, { seed: 1, numRuns: 300 });
+  });
+
+  test('ingest: objects that never end are not each scanned to the end of the body', () => {
+    const events = [...plainEvents(Buffer.from('{\n'.repeat(300_000)), 'p', '').events()];
+    expect(events.filter((event) => event !== undefined).length).toBe(300_000);
   });
 
   test('ingest: an overlong line is counted, reported and logged, and the rest is stored', async () => {
@@ -200,6 +216,7 @@ describe('ingest: OTLP', () => {
     [request('{"timeUnixNano":"2026-12-23"}'), 1, 'timeUnixNano is not'],
     [request('{"timeUnixNano":1798019020123}'), 1, 'timeUnixNano is not'],
     [request('{"traceId":"q6urq6urq6urq6urq6urqw=="}'), 1, 'traceId is not 16 bytes'],
+    [request('{"Body":{}}'), 1, '"Body" was ignored'],
     [request('{"severity_text":"ERROR"}'), 1, '"severity_text" was ignored'],
     [request('{"body":{"string_value":"a"}}'), 1, 'a value was ignored'],
     [request('{"attributes":[{"key":"n","value":{"intValue":"9223372036854775808"}}]}'), 1, '64-bit'],
@@ -430,7 +447,7 @@ describe('ingest: the times of Loki entries', () => {
   );
 
   test('loki: an invalid timestamp is reported', async () => {
-    expect(await push('yesterday', 'a')).toMatchObject({
+    expect(await push('2026-02-30T00:00:00Z', 'a')).toMatchObject({
       status: 200,
       answer: { records: 1, warnings: [expect.stringContaining('timestamp')] },
     });

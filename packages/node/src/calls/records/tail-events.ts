@@ -9,6 +9,7 @@ import { type RecordJson, recordJson } from './message.js';
 interface TailRecord extends RecordJson {
   /** Present if the tail has a query: the record's own time, or else its arrival time. */
   readonly eventTimeMs?: number;
+  readonly eventTimeNanos?: number | undefined;
 }
 
 export interface TailEvent {
@@ -64,10 +65,11 @@ function selectorOf(query: string | undefined): (frames: readonly Uint8Array[]) 
   if (query === undefined) return (frames) => frames.map(recordJson);
   const compiled = loadMatcher().compile(parseQuery(query));
   return (frames) => {
-    const { positions, timesMs } = compiled.match(packItems('', frames));
+    const { positions, timesMs, nanos } = compiled.match(packItems('', frames));
     return Array.from(positions, (position, i) => ({
       ...recordJson(frames[position] as Uint8Array),
       eventTimeMs: timesMs[i] as number,
+      ...(nanos[i] ? { eventTimeNanos: nanos[i] } : {}),
     }));
   };
 }

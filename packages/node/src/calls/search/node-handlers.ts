@@ -15,6 +15,7 @@ import {
   TopHits,
 } from '@mendlog/core';
 import { QuerySlots } from '../../overload/query-slots.js';
+import type { PeerFeatures } from '../../replication/membership/peer-features.js';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import type { RequestedLevel } from '../../replication/protocol/record-service.js';
 import type { RequestCaller } from '../../replication/protocol/request-caller.js';
@@ -32,7 +33,7 @@ interface Searched {
 }
 
 export function searchOnNode(
-  parts: NameSources & { readonly searches: SearchCoordinator },
+  parts: NameSources & { readonly searches: SearchCoordinator; readonly features: PeerFeatures },
 ): Handlers<typeof search> {
   const slots = new QuerySlots(LIMITS.searchesMax);
   let admitted = 0;
@@ -56,10 +57,22 @@ export function searchOnNode(
   return {
     async records(input, caller) {
       const after = input.cursor === undefined ? undefined : parseSearchCursor(input.cursor);
-      const page = new TopHits({ kind: 'hits', window: windowOf(input), limit: input.limit, after });
+      const ignoresNanos = after?.nanos === undefined && parts.features.isLacking('hasNanos');
+      const page = new TopHits({
+        kind: 'hits',
+        window: windowOf(input),
+        limit: input.limit,
+        after,
+        ignoresNanos,
+      });
       const partitions = await run(input, page, caller);
-      const records = page.hits.map(({ partition, frame, eventTimeMs }) => {
-        return { partitionId: partition, ...recordJson(frame), eventTimeMs };
+      const records = page.hits.map(({ partition, frame, eventTimeMs, nanos }) => {
+        return {
+          partitionId: partition,
+          ...recordJson(frame),
+          eventTimeMs,
+          ...(nanos ? { eventTimeNanos: nanos } : {}),
+        };
       });
       return { partitions, records, next: page.last && formatSearchCursor(page.last), ...warningsOf(input) };
     },

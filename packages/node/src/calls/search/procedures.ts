@@ -75,6 +75,8 @@ const PageOutput = z.object({
       timeMs: z.int(),
       /** The time that the value states, or else the arrival time. */
       eventTimeMs: z.int(),
+      /** Within that millisecond, unless it is 0. */
+      eventTimeNanos: z.int().optional(),
     }),
   ),
   /** The `cursor` of the next page; absent on the last. */

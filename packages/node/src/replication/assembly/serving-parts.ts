@@ -21,6 +21,7 @@ import type { ReplicationContext } from './config.js';
 import type { RepairParts } from './repair-parts.js';
 
 export interface ServingParts {
+  readonly features: PeerFeatures;
   readonly coordinator: NodeCoordinator;
   readonly changes: PartitionChanges;
   readonly records: RecordService;
@@ -87,6 +88,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   });
   const replicaFilter = new ReplicaFilter(parts);
   return {
+    features,
     replicaFilter,
     searches: new SearchCoordinator({ ...parts, ranges, replicaFilter }),
     coordinator,

@@ -3,7 +3,11 @@ import { MendlogError } from '@mendlog/core';
 import type { Heartbeat } from '../protocol/heartbeat.js';
 import type { Peers } from './failure-detector.js';
 
-const FEATURES = ['hasConsumers', 'hasRestrictions'] as const satisfies readonly (keyof Heartbeat)[];
+const FEATURES = [
+  'hasConsumers',
+  'hasRestrictions',
+  'hasNanos',
+] as const satisfies readonly (keyof Heartbeat)[];
 type Feature = (typeof FEATURES)[number];
 
 export class PeerFeatures {
@@ -18,6 +22,11 @@ export class PeerFeatures {
         FEATURES.filter((feature) => heartbeat[feature]),
       ),
     );
+  }
+
+  /** Whether any node is known to lack the feature. */
+  isLacking(feature: Feature): boolean {
+    return this.#peers.nodeIds.some((nodeId) => this.#known.get(nodeId)?.includes(feature) === false);
   }
 
   /** Throws UNAVAILABLE unless every node is known to have the feature. */

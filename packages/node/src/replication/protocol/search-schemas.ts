@@ -28,6 +28,7 @@ export const FilterInput = z.object({
       kind: z.literal('hits'),
       window,
       limit: z.int().min(1).max(LIMITS.searchPageRecordsMax),
+      ignoresNanos: z.boolean().optional(),
       after: Position.optional(),
       before: Position.optional(),
     }),

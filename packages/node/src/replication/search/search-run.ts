@@ -125,10 +125,10 @@ export class SearchRun {
     return partitions.filter((name) => this.#existing.has(name) || this.#parts.catalog.exists(name));
   }
 
-  /** Clients make the cursor of a hit from its milliseconds. The record has the rest of its time. */
+  /** Earlier clients make the cursor of a hit from its milliseconds. The record has the rest of its time. */
   async #completeCursor(partitions: readonly string[]): Promise<void> {
     const { collector } = this.#request;
-    if (!(collector instanceof TopHits)) return;
+    if (!(collector instanceof TopHits) || collector.goal.ignoresNanos) return;
     const { after } = collector.goal;
     if (after === undefined || after.nanos !== undefined || !partitions.includes(after.partition)) return;
     const [outcome] = await this.#read(after.partition, { from: after.version, to: after.version, limit: 1 });

@@ -42,4 +42,10 @@ test('search: coloured and wrapped words, and times within a millisecond', async
   await cluster.stopAll();
   await cluster.startAll();
   await cluster.withClient(expectAnswers);
+  await cluster.withClient(async (client) => {
+    const [first, ...rest] = await hitsOf(client, {});
+    expect(await hitsOf(client, { after: first?.cursor.replace(/\.\d+/, '') })).toEqual(rest);
+    await client.partition('b').trim(1);
+    expect(await hitsOf(client, { after: first?.cursor })).toEqual(rest);
+  });
 });

@@ -49,13 +49,13 @@ export class MoveWorker {
     const error =
       current.move !== undefined && missing.length > 0
         ? `cannot reach ${missing.join(', ')}`
-        : (this.#failure?.message ??
+        : (this.#currentError ??
           catalog.blockedWithout(current.move?.gone ?? []) ??
           // A partition change may have raced with the start of the move.
           (current.move && blockingPartition(catalog.existing(), current)));
     const isSettled =
       current.move?.phase !== 'settling' || (catalog.undecided.length === 0 && !this.#hasStrays);
-    const isReady = this.#done === this.#task && isSettled && error === undefined;
+    const isReady = this.#done === this.#task && isSettled && (error ?? this.#failure) === undefined;
     return { isReady, error, copiedBytes: current.move === undefined ? 0 : this.#copiedBytes() };
   }
 
@@ -77,6 +77,12 @@ export class MoveWorker {
       if (count === 2) log.warn('a membership change is held up', { error: thrown });
       this.#failure = { message, count, atMs: runtime.now() };
     }
+  }
+
+  /** A single failure is not shown during its retry, which may copy for hours. */
+  get #currentError(): string | undefined {
+    const { message, count, atMs = 0 } = this.#failure ?? {};
+    return count === 1 && this.#options.runtime.now() >= atMs + RETRY_MS ? undefined : message;
   }
 
   get #task(): string {

@@ -136,7 +136,7 @@ export class GroupCounts implements Collector {
   }
 }
 
-/** Of two spellings of a value, the one to show, whichever was seen first. */
+/** Returns the shorter spelling, or the lower one if their lengths are equal. */
 function plainer(a = '', b = ''): string {
   return (a.length === b.length ? a < b : a.length < b.length) ? a : b;
 }

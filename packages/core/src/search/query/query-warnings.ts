@@ -4,7 +4,8 @@ import type { Query } from './query.js';
 
 const LEVEL =
   /^(trace|debug|info(rmation)?|notice|warn(ing)?|err(or)?|severe|crit(ical)?|alert|emerg(ency)?|fatal|panic)$/i;
-const QUANTITY = /^-?(\d+(\.\d+)? ?([nuµμm]?s|sec|min|[mhdw%]|[kmgt]i?b?|b))+$/i;
+/** No unit may match two alternatives, or a long value would take exponential time. */
+const QUANTITY = /^-?(\d+(\.\d+)? ?([nuµμm]?s|sec|min|[hdw%]|[kmgt]i?b?|b))+$/i;
 
 export function queryWarnings(query: Query): string[] {
   if (query.kind === 'not') return queryWarnings(query.operand);

@@ -5,9 +5,9 @@ import { type BrowserRecord, recordOf } from './record.js';
 import { type BrowserSearch, searchOver } from './search.js';
 import { Caller } from './socket.js';
 
-export { type ErrorCode, MendlogError } from '@mendlog/core';
+export { type ErrorCode, MendlogError, type QueryResult } from '@mendlog/core';
 export type { BrowserRecord } from './record.js';
-export type { CountOptions, CountResult, SearchHit, SearchOptions } from './search.js';
+export type { CountOptions, CountResult, QueryOptions, SearchHit, SearchOptions } from './search.js';
 
 export interface ClientOptions {
   /** URL of a node or gateway, or of a path proxied to one. Defaults to the page's origin. */

@@ -1,9 +1,10 @@
 /** Searches and counts across partitions. */
+import type { QueryPageOptions, QueryResult } from '@mendlog/core';
 import type { SearchCounts, SearchPage } from '@mendlog/node';
 import { type BrowserRecord, recordOf } from './record.js';
 import type { Caller } from './socket.js';
 
-interface QueryOptions {
+interface RangeOptions {
   /** With `toTimeMs`, filters by event time: inclusive, in ms since 1970. */
   readonly fromTimeMs?: number | undefined;
   readonly toTimeMs?: number | undefined;
@@ -11,12 +12,14 @@ interface QueryOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-export interface SearchOptions extends QueryOptions {
+export interface QueryOptions extends RangeOptions, QueryPageOptions {}
+
+export interface SearchOptions extends RangeOptions {
   /** Defaults to all matches. */
   readonly limit?: number | undefined;
 }
 
-export interface CountOptions extends QueryOptions {
+export interface CountOptions extends RangeOptions {
   /** Groups by the value of a field, such as `req.method`. */
   readonly by?: string | undefined;
   /** Groups by intervals of event time. */
@@ -36,6 +39,12 @@ export interface SearchHit extends BrowserRecord {
 export type CountResult = SearchCounts;
 
 export interface BrowserSearch {
+  /** Runs a filter and its pipes on the detected fields of logs. Returns a page of the newest rows, or a whole aggregate. */
+  query<Row = Record<string, unknown>>(
+    partitions: string | readonly string[],
+    query: string,
+    options?: QueryOptions,
+  ): Promise<QueryResult<Row>>;
   /** Yields the matches in the partitions, given by name or as `prefix*`, latest event time first. */
   search(
     partitions: string | readonly string[],
@@ -49,6 +58,14 @@ const PAGE = 500;
 
 export function searchOver(caller: Caller): BrowserSearch {
   return {
+    async query<Row>(
+      partition: string | readonly string[],
+      q: string,
+      { fromTimeMs, toTimeMs, signal, ...page }: QueryOptions = {},
+    ) {
+      const input = { ...page, partition, q, fromTime: fromTimeMs, toTime: toTimeMs };
+      return (await caller.longQuery('search.rows', input, signal)) as QueryResult<Row>;
+    },
     async *search(partition, q, { fromTimeMs, toTimeMs, limit = Number.POSITIVE_INFINITY, signal } = {}) {
       const input = { partition, q, fromTime: fromTimeMs, toTime: toTimeMs };
       let cursor: string | undefined;

@@ -3,15 +3,16 @@
 import { CONSISTENCY_LEVELS, JOB_STATUSES, LIMITS, WRITE_LEVELS } from '@mendlog/core';
 import { type Command, Option } from 'commander';
 import { byteCount, durationMs, integerFrom, listed, pastTimeMs, regularExpression } from './arguments.js';
-import { clusterCommand, examples, exec } from './command-parts.js';
+import { clusterCommand, examples, exec, outputFormat, readLevel } from './command-parts.js';
 import { addMembershipCommands } from './membership-commands.js';
 import { VALUE_FORMATS } from './records/value-format.js';
+import { addSearchCommands } from './search-commands.js';
 
 export function addClusterCommands(program: Command): void {
   program.commandsGroup('Read and write a running cluster:');
   addWrites(program);
   addReads(program);
-  addSearch(program);
+  addSearchCommands(program);
   program.commandsGroup('Operate a running cluster:');
   addPartitions(program);
   addConsumers(program);
@@ -139,50 +140,6 @@ function addReads(program: Command): void {
     );
 }
 
-function addSearch(program: Command): void {
-  const counting = (flags: string, description: string) =>
-    new Option(flags, description).implies({ count: true }).conflicts(['follow', 'format']);
-
-  clusterCommand(program, 'search')
-    .description('print the records that match a query, newest first by event time')
-    .argument('<partitions>', "comma-separated names or prefixes, such as 'api*'")
-    .argument('[query]', 'words, "phrases", prefix*, field:value, field:>=5, /regex/, AND, OR, NOT', '*')
-    .option(
-      '--from-time <time>',
-      'start time: a timestamp (2026-11-24T12:00:00Z) or an age (15m)',
-      pastTimeMs,
-    )
-    .option('--to-time <time>', 'end time: a timestamp or an age', pastTimeMs)
-    .option(
-      '--limit <n>',
-      'maximum number of records (with -f: of earlier ones; with --by: of groups)',
-      integerFrom(0, Number.MAX_SAFE_INTEGER),
-    )
-    .addOption(
-      new Option(
-        '-f, --follow',
-        'print the latest matches, oldest first, then new ones until Ctrl-C',
-      ).conflicts('toTime'),
-    )
-    .addOption(counting('--count', 'print the number of matches'))
-    .addOption(counting('--by <field>', 'count per value of this field'))
-    .addOption(counting('--every <duration>', 'count per interval, such as 1m').argParser(durationMs))
-    .option('--raw', 'print only the values, unquoted')
-    .addOption(outputFormat())
-    .addOption(readLevel())
-    .addHelpText(
-      'after',
-      examples(
-        `mendlog search 'log*' 'level:>=50 "upstream ETIMEDOUT" NOT req.method:GET' --from-time 1h`,
-        "mendlog search logs 'res.statusCode:>=500' --count --by hostname --every 1m",
-        'mendlog search -f logs error',
-      ),
-    )
-    .action((names, query, options) =>
-      exec(async (signal) => (await import('./search/search.js')).runSearch(names, query, options, signal)),
-    );
-}
-
 function addPartitions(program: Command): void {
   const partitions = program.command('partitions').description('list and manage partitions');
   const commands = async () => await import('./operating/partitions.js');
@@ -209,6 +166,7 @@ function addPartitions(program: Command): void {
     .option('--no-max-age', 'remove the age limit')
     .option('--no-max-records', 'remove the record limit')
     .option('--no-max-bytes', 'remove the size limit')
+    .option('--no-time-zone', 'read log times without a zone as UTC')
     .option('--no-wait-for', 'stop waiting for a consumer')
     .addHelpText('after', examples('mendlog partitions update audit --max-bytes 10G --no-max-age'))
     .action((name, options) => exec(async (signal) => (await commands()).runUpdate(name, options, signal)));
@@ -360,6 +318,10 @@ function withSettings(command: Command): Command {
     .option('--max-age <duration>', 'delete records older than this, such as 12h or 90d', durationMs)
     .option('--max-records <n>', 'keep at most this many records', integerFrom(0, Number.MAX_SAFE_INTEGER))
     .option('--max-bytes <bytes>', 'keep at most this much data, such as 500M or 10G', byteCount)
+    .option(
+      '--time-zone <zone>',
+      'zone of log times that state none, such as Europe/Berlin (kept if omitted)',
+    )
     .option('--wait-for <consumer>', 'delete only records that this consumer has handled');
 }
 
@@ -368,16 +330,6 @@ function formatOption(): Option {
   return new Option('--format <format>', what).choices(VALUE_FORMATS).default('text');
 }
 
-function outputFormat(): Option {
-  return new Option('--format <format>', 'print only the values, exactly as stored')
-    .choices(['bytes'])
-    .conflicts(['raw', 'json']);
-}
-
 function writeLevel(): Option {
   return new Option('--consistency <level>', 'write consistency level').choices(WRITE_LEVELS);
-}
-
-function readLevel(): Option {
-  return new Option('--consistency <level>', 'read consistency level').choices(CONSISTENCY_LEVELS);
 }

@@ -1,5 +1,6 @@
 /** What the commands that operate on a running cluster have in common. */
-import type { Command } from 'commander';
+import { CONSISTENCY_LEVELS } from '@mendlog/core';
+import { type Command, Option } from 'commander';
 import { listed } from './arguments.js';
 import { exitStatusOf } from './exit-status.js';
 import { type CommandRun, run } from './run-command.js';
@@ -39,4 +40,14 @@ export function exec(command: CommandRun): Promise<void> {
     statusOf: exitStatusOf,
     unreadStatus: 0,
   });
+}
+
+export function outputFormat(): Option {
+  return new Option('--format <format>', 'print only the values, exactly as stored')
+    .choices(['bytes'])
+    .conflicts(['raw', 'json']);
+}
+
+export function readLevel(): Option {
+  return new Option('--consistency <level>', 'read consistency level').choices(CONSISTENCY_LEVELS);
 }

@@ -1,6 +1,12 @@
 /** The cluster client. It keeps one connection to each node. */
 
-import { checkPartitionName, type Level, MendlogError, secretReadings } from '@mendlog/core';
+import {
+  checkPartitionName,
+  type Level,
+  MendlogError,
+  type QueryResult,
+  secretReadings,
+} from '@mendlog/core';
 import type { ConnectionKey } from '@mendlog/transport/connection';
 import { ownerProof, pskOf } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
@@ -30,6 +36,7 @@ import { newRetryBudget } from './retry-budget.js';
 import {
   type CountOptions,
   type CountResult,
+  type QueryOptions,
   Searches,
   type SearchHit,
   type SearchOptions,
@@ -72,6 +79,12 @@ export interface Client extends AsyncDisposable {
   partition<T>(name: string, options: ValueOptions<T>): Partition<T>;
   /** Lists all partitions by name. Throws UNAVAILABLE if unreachable nodes could make the list incomplete. */
   partitions(options?: ChangeOptions): AsyncGenerator<PartitionTotals, void, undefined>;
+  /** Runs a filter and its pipes on the detected fields of logs. Returns a page of the newest rows, or a whole aggregate. */
+  query<Row = Record<string, unknown>>(
+    partitions: string | readonly string[],
+    query: string,
+    options?: QueryOptions,
+  ): Promise<QueryResult<Row>>;
   /**
    * Yields the records that match a query, latest event time first. Partitions are names or `prefix*`
    * patterns. `timeoutMs` does not apply; a signal or leaving the loop cancels the search.
@@ -187,6 +200,7 @@ export function createClientOn(network: NetworkPorts, options: ClientOptions): C
   const client: Client = {
     partition,
     partitions,
+    query: (names, query, options) => searches.query(names, query, options),
     search: (names, query, options) => searches.search(names, query, options),
     count: (names, query, options) => searches.count(names, query, options),
     createPartition,

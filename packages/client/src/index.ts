@@ -5,6 +5,7 @@ export {
   type Level,
   MendlogError,
   type PartitionSettings,
+  type QueryResult,
   type Retention,
   type WriteLevel,
   type WriteOrder,
@@ -35,7 +36,7 @@ export type {
   UpdateOptions,
 } from './partition-options.js';
 export type { ReadRecord } from './record-decoder.js';
-export type { CountOptions, CountResult, SearchHit, SearchOptions } from './search.js';
+export type { CountOptions, CountResult, QueryOptions, SearchHit, SearchOptions } from './search.js';
 export type { TailOptions } from './tail-options.js';
 export type { CreateTokenOptions, RevokedToken, Token } from './token-admin.js';
 export type { WriteResult } from './write-run.js';

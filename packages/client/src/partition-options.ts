@@ -35,7 +35,13 @@ export interface PartitionDetails extends PartitionTotals, PartitionSettings {
 }
 
 const CHANGE_OPTIONS = { signal: true } as const;
-const SETTING_OPTIONS = { ...CHANGE_OPTIONS, consistency: true, retention: true, waitFor: true } as const;
+const SETTING_OPTIONS = {
+  ...CHANGE_OPTIONS,
+  consistency: true,
+  retention: true,
+  waitFor: true,
+  timeZone: true,
+} as const;
 
 export const CHANGE_OPTION_NAMES = {
   change: namesOf<ChangeOptions>(CHANGE_OPTIONS),

@@ -7,6 +7,8 @@ import {
   messageOf,
   onAnyNode,
   parseRecordId,
+  type QueryPageOptions,
+  type QueryResult,
   SEARCH_TIMEOUT_MS,
 } from '@mendlog/core';
 import type { NodeCalls, SearchPage } from '@mendlog/node';
@@ -19,13 +21,15 @@ import type { NodeConnection, NodePool } from './connection-pool.js';
 import { checkNames, namesOf } from './option-names.js';
 import type { ReadRecord } from './record-decoder.js';
 
-interface QueryOptions extends CallOptions {
+interface RangeOptions extends CallOptions {
   /** With `toTimeMs`, filters by event time: inclusive, in ms since 1970. */
   readonly fromTimeMs?: number | undefined;
   readonly toTimeMs?: number | undefined;
 }
 
-export interface SearchOptions<T = unknown> extends QueryOptions {
+export interface QueryOptions extends RangeOptions, QueryPageOptions {}
+
+export interface SearchOptions<T = unknown> extends RangeOptions {
   /** Defaults to all matches. */
   readonly limit?: number | undefined;
   /** The `cursor` of a hit. The search resumes after it. */
@@ -43,7 +47,7 @@ export interface SearchHit<T = unknown> extends ReadRecord<T> {
   readonly cursor: string;
 }
 
-export interface CountOptions extends QueryOptions {
+export interface CountOptions extends RangeOptions {
   /** Groups by the value of a field, such as `req.method`. */
   readonly by?: string | undefined;
   /** Groups by intervals of event time. */
@@ -69,15 +73,21 @@ export interface CountResult {
 
 type Partitions = string | readonly string[];
 
-const QUERY_OPTIONS = { consistency: true, signal: true, fromTimeMs: true, toTimeMs: true } as const;
+const RANGE_OPTIONS = { consistency: true, signal: true, fromTimeMs: true, toTimeMs: true } as const;
 const SEARCH_OPTION_NAMES = namesOf<SearchOptions>({
-  ...QUERY_OPTIONS,
+  ...RANGE_OPTIONS,
   limit: true,
   after: true,
   codec: true,
   onPartitions: true,
 });
-const COUNT_OPTION_NAMES = namesOf<CountOptions>({ ...QUERY_OPTIONS, by: true, everyMs: true, limit: true });
+const QUERY_OPTION_NAMES = namesOf<QueryOptions>({
+  ...RANGE_OPTIONS,
+  limit: true,
+  cursor: true,
+  timeZone: true,
+});
+const COUNT_OPTION_NAMES = namesOf<CountOptions>({ ...RANGE_OPTIONS, by: true, everyMs: true, limit: true });
 /** How often a call checks that its node still responds to pings. */
 const CHECK_MS = 500;
 /** How long the first call waits for the nodes that were just discovered, so that it can choose among all. */
@@ -91,6 +101,20 @@ export class Searches {
   constructor(pool: NodePool, consistency: CallOptions['consistency']) {
     this.#pool = pool;
     this.#consistency = consistency;
+  }
+
+  async query<Row>(
+    partitions: Partitions,
+    query: string,
+    options: QueryOptions = {},
+  ): Promise<QueryResult<Row>> {
+    checkNames('query', options, QUERY_OPTION_NAMES);
+    checkScan(options);
+    const { limit, cursor, timeZone, signal } = options;
+    const input = { ...this.#inputOf(partitions, query, options), limit, cursor, timeZone };
+    return (await this.#call(input.partition, signal, (calls, how) =>
+      calls.rows.query(input, how),
+    )) as QueryResult<Row>;
   }
 
   search<T>(
@@ -136,7 +160,7 @@ export class Searches {
     return await this.#call(input.partition, options.signal, (calls, how) => calls.count.query(input, how));
   }
 
-  #inputOf(partitions: Partitions, q: string, { fromTimeMs, toTimeMs, consistency }: QueryOptions) {
+  #inputOf(partitions: Partitions, q: string, { fromTimeMs, toTimeMs, consistency }: RangeOptions) {
     return {
       partition: [partitions].flat().flatMap((one) => String(one).split(',')),
       q,

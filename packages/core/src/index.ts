@@ -314,6 +314,7 @@ export type {
   Arrived,
   CompressedBlock,
   CompressedRange,
+  DetectedTimes,
   DiscardRecords,
   HintBatch,
   KeyHoldings,
@@ -474,18 +475,20 @@ export {
 } from './recovery/store-history.js';
 export { RELEASE_VERSION } from './release-version.js';
 export { RetryBudget } from './retry-budget.js';
+export { Aggregation } from './search/aggregation.js';
 export {
   ALL_TIME,
   type Collector,
   type CountGroup,
   type Extent,
+  type Hit,
   joinTimes,
   NO_TIME,
 } from './search/collector.js';
+export { compileSearch, type Detection } from './search/compile-search.js';
 export { EventTimeCache } from './search/event-time-cache.js';
-export { filterCompressed, type PartitionSearch } from './search/filter-compressed.js';
+export { compressedRangesOf, filterCompressed, type PartitionSearch } from './search/filter-compressed.js';
 export {
-  compileSearch,
   type FilterRequest,
   type FilterResponse,
   filterSegments,
@@ -500,16 +503,39 @@ export {
   type OutlineRequest,
   outlineOf,
 } from './search/outline.js';
+export { emptyResultHint } from './search/pipes/filter-hints.js';
+export { parsePipeline } from './search/pipes/parse-pipeline.js';
+export {
+  BUILT_IN_FIELDS,
+  type GroupKey,
+  NO_LIMIT,
+  type Pipe,
+  type Pipeline,
+  type QueryRow,
+  type StatsFunction,
+} from './search/pipes/pipe.js';
+export { coversField, fieldUse, hasField, termsIn, unknownField } from './search/pipes/pipeline-fields.js';
+export { type Plan, type PlanOptions, planQuery } from './search/pipes/plan.js';
+export type { QueryPageOptions, QueryResult } from './search/pipes/query-call.js';
 export { highlightPattern, highlightTerms } from './search/query/highlight.js';
-export type { BlockSummary, CompiledQuery, Matcher, Matches, MatchOptions } from './search/query/matcher.js';
+export type {
+  BlockSummary,
+  CompiledPlan,
+  CompiledQuery,
+  Matcher,
+  Matches,
+  MatchOptions,
+} from './search/query/matcher.js';
 export { noMatchHint } from './search/query/no-match-hint.js';
-export { parseQuery } from './search/query/parse-query.js';
+export { ALL_RECORDS, parseQuery } from './search/query/parse-query.js';
 export { QUERY_LIMITS, type Query, queryError, type TextTerm } from './search/query/query.js';
-export { fieldEquals } from './search/query/query-reader.js';
+export { fieldEquals, quotedName } from './search/query/query-reader.js';
 export { queryWarnings } from './search/query/query-warnings.js';
 export { candidatesFor, type RequiredTokens } from './search/query/required-tokens.js';
 export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.js';
+export { type TimeZone, timeZoneNamed } from './search/time-zone.js';
 export { firstPositionOf, TopHits } from './search/top-hits.js';
+export { zoneWarning } from './search/zone-warning.js';
 export { type SecretReadings, secretReadings } from './secret-decoding.js';
 export { MemoryDisk, MemoryStore, type MemoryStoreOptions } from './storage/memory-store.js';
 export { codeOf, messageOf } from './thrown.js';

@@ -4,38 +4,45 @@
  */
 import { randomInt } from 'node:crypto';
 import {
+  ALL_RECORDS,
   type BlockSummary,
+  type CompiledPlan,
   type CompiledQuery,
   type Matcher,
   type Matches,
-  packItems,
+  type MatchOptions,
+  MendlogError,
+  NO_TIME,
+  type PackedGroup,
+  type Plan,
+  type QueryRow,
   queryError,
   type RequiredTokens,
+  type TimeWindow,
+  type TimeZone,
 } from '@mendlog/core';
 import type * as glue from '../wasm/search.js';
+import { encodePlan } from './plan-program.js';
 import { encodeProgram } from './query-program.js';
 
-export type Search = Pick<typeof glue, 'search' | 'requiredTokens' | 'summarize'>;
+export type Search = Pick<typeof glue, 'search' | 'mergePartials' | 'requiredTokens' | 'summarize'>;
 
 const QUERY_ERROR = 1;
+const TOO_LARGE = 3;
 const HEAD_BYTES = 24;
+const SUMMARY_HEAD_BYTES = 56;
 const CONDITIONS = ['all', 'any'] as const;
 
 export function matcherOf(load: () => Search): Matcher {
   let loaded: Search | undefined;
   return {
     compile(query, fields = []) {
-      const program = encodeProgram(query, fields);
       loaded ??= load();
-      const { search, requiredTokens } = loaded;
-      const match: CompiledQuery['match'] = ({ bytes, ends }, { window, wantsSpan = false } = {}) => {
-        const { fromMs = -Infinity, toMs = Infinity } = window ?? {};
-        return unpack(checked(search(program, bytes, ends, fromMs, toMs, wantsSpan)), fields.length);
-      };
-      // Compiles the regular expressions, which may fail.
-      match(packItems('', []));
-      let required: RequiredTokens | undefined;
-      return { match, requiredTokens: () => (required ??= unpackRequired(checked(requiredTokens(program)))) };
+      return compiledQuery(loaded, encodeProgram(query, fields), fields.length)();
+    },
+    compilePlan(plan) {
+      loaded ??= load();
+      return compiledPlan(loaded, plan);
     },
     summarize({ bytes, ends }, { findsRare }) {
       loaded ??= load();
@@ -44,10 +51,61 @@ export function matcherOf(load: () => Search): Matcher {
   };
 }
 
+function compiledQuery(
+  module: Search,
+  program: Uint8Array,
+  fieldCount = 0,
+): (name?: string, zone?: TimeZone) => CompiledQuery {
+  // This compiles the regular expressions, which may fail.
+  const required = unpackRequired(checked(module.requiredTokens(program)));
+  return (name = '', zone = undefined) => ({
+    ...(zone && { zone }),
+    requiredTokens: () => required,
+    match({ bytes, ends }: PackedGroup, { window, wantsSpan = false }: MatchOptions = {}) {
+      const { fromMs = -Infinity, toMs = Infinity } = window ?? {};
+      const times = new Float64Array([fromMs, toMs].concat(zone?.changes ?? []));
+      return unpack(checked(module.search(program, name, bytes, ends, times, wantsSpan)), fieldCount);
+    },
+  });
+}
+
+function compiledPlan(module: Search, plan: Plan): CompiledPlan {
+  const program = encodePlan(plan, { wantsRows: false });
+  const pipes = plan.paging?.pipes ?? [];
+  const rendering = compiledQuery(
+    module,
+    encodePlan({ ...plan, filter: ALL_RECORDS, pipes }, { wantsRows: true }),
+  );
+  const merge = (partials: readonly Uint8Array[], finishes = false): Buffer =>
+    checked(module.mergePartials(program, Buffer.concat(partials), finishes)).subarray(4);
+  return {
+    on: compiledQuery(module, program),
+    merge,
+    rows(frames, zone) {
+      const { partial: lines = new Uint8Array() } = rendering(frames.partition, zone).match(frames);
+      return { rows: parseLines<QueryRow>(lines), bytes: lines.length };
+    },
+    finish(partials) {
+      const lines = parseLines<QueryRow | string>(merge(partials, true));
+      return {
+        rows: lines.filter((line) => typeof line !== 'string'),
+        warnings: lines.filter((line) => typeof line === 'string'),
+      };
+    },
+  };
+}
+
+function parseLines<Line>({ buffer, byteOffset, length }: Uint8Array): Line[] {
+  return JSON.parse(
+    `[${Buffer.from(buffer, byteOffset, length).toString().trimEnd().replaceAll('\n', ',')}]`,
+  );
+}
+
 function checked({ buffer, byteOffset, length }: Uint8Array): Buffer {
   const result = Buffer.from(buffer, byteOffset, length);
   const status = result.readUInt32LE(0);
   if (status === QUERY_ERROR) throw queryError(result.readUInt32LE(4), result.toString('utf8', 8));
+  if (status === TOO_LARGE) throw new MendlogError('TOO_LARGE', result.toString('utf8', 4));
   if (status !== 0) throw new TypeError('the matcher was given a malformed frame or query');
   return result;
 }
@@ -63,15 +121,28 @@ function unpackRequired(result: Buffer): RequiredTokens {
 }
 
 function unpackSummary(result: Buffer): BlockSummary {
-  const tokens = new Uint32Array(result.buffer, result.byteOffset + HEAD_BYTES, result.readUInt32LE(4));
-  const times = { fromMs: result.readDoubleLE(8), toMs: result.readDoubleLE(16) };
-  return { tokens, times, isRare: result.subarray(HEAD_BYTES + tokens.byteLength) };
+  const tokens = new Uint32Array(
+    result.buffer,
+    result.byteOffset + SUMMARY_HEAD_BYTES,
+    result.readUInt32LE(4),
+  );
+  const [times = NO_TIME, absolute = NO_TIME, local = NO_TIME] = [8, 24, 40].map((at) => spanAt(result, at));
+  return {
+    tokens,
+    times,
+    detectedTimes: { absolute, local },
+    isRare: result.subarray(SUMMARY_HEAD_BYTES + tokens.byteLength),
+  };
+}
+
+function spanAt(result: Buffer, at: number): TimeWindow | undefined {
+  const [fromMs, toMs] = [result.readDoubleLE(at), result.readDoubleLE(at + 8)];
+  return fromMs <= toMs ? { fromMs, toMs } : undefined;
 }
 
 function unpack(result: Buffer, fieldCount: number): Matches {
   const { buffer, byteOffset } = result;
   const count = result.readUInt32LE(4);
-  const [fromMs, toMs] = [result.readDoubleLE(8), result.readDoubleLE(16)];
   const positionsAt = HEAD_BYTES + 12 * count;
   const spans = new Uint32Array(buffer, byteOffset + positionsAt + 4 * count, 2 * count * fieldCount);
   const texts = result.subarray(positionsAt + 4 * count + spans.byteLength);
@@ -80,7 +151,8 @@ function unpack(result: Buffer, fieldCount: number): Matches {
     nanos: new Uint32Array(buffer, byteOffset + HEAD_BYTES + 8 * count, count),
     positions: new Uint32Array(buffer, byteOffset + positionsAt, count),
     values: valuesOf(spans, texts, fieldCount),
-    span: fromMs <= toMs ? { fromMs, toMs } : undefined,
+    ...(fieldCount === 0 && texts.length > 0 && { partial: texts }),
+    span: spanAt(result, 8),
   };
 }
 

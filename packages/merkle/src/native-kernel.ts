@@ -32,6 +32,7 @@ const CALLS = [
   'encodeSymbols',
   'decodeSymbols',
   'search',
+  'mergePartials',
   'requiredTokens',
   'summarize',
 ] as const satisfies readonly (keyof Addon)[];

@@ -15,10 +15,16 @@ export function encodeProgram(query: Query, fields: readonly string[]): Uint8Arr
       'BAD_REQUEST',
       `a search can group by at most ${fieldsMax} fields, with names of 1 to ${fieldLengthMax} characters`,
     );
-  return Buffer.concat([fields.length, ...fields, ...partsOf(query)].map(encodePart));
+  return encodeParts([0, fields.length, ...fields, ...partsOf(query)]);
 }
 
-function partsOf(query: Query): (number | string)[] {
+export type Part = number | string;
+
+export function encodeParts(parts: readonly Part[]): Uint8Array {
+  return Buffer.concat(parts.map(encodePart));
+}
+
+export function partsOf(query: Query): Part[] {
   const kind = KINDS[query.kind];
   switch (query.kind) {
     case 'and':
@@ -37,7 +43,7 @@ function partsOf(query: Query): (number | string)[] {
   }
 }
 
-function encodePart(part: number | string): Uint8Array {
+function encodePart(part: Part): Uint8Array {
   if (typeof part === 'string')
     return Buffer.concat([encodePart(Buffer.byteLength(part)), Buffer.from(part)]);
   const bytes = Buffer.alloc(4);

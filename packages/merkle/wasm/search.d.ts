@@ -1,9 +1,14 @@
 /* tslint:disable */
 /* eslint-disable */
 
+export function mergePartials(program: Uint8Array | number[], partials: Uint8Array | number[], finishes: boolean): Uint8Array;
+
 export function requiredTokens(program: Uint8Array | number[]): Uint8Array;
 
-export function search(program: Uint8Array | number[], frames: Uint8Array | number[], ends: Uint32Array | number[], from_ms: number, to_ms: number, wants_span: boolean): Uint8Array;
+/**
+ * `times` has the start and end of the window, and then the zone.
+ */
+export function search(program: Uint8Array | number[], partition: string, frames: Uint8Array | number[], ends: Uint32Array | number[], times: Float64Array | number[], wants_span: boolean): Uint8Array;
 
 export function summarize(frames: Uint8Array | number[], ends: Uint32Array | number[], finds_rare: boolean, seed: number): Uint8Array;
 
@@ -11,12 +16,14 @@ export type InitInput = RequestInfo | URL | Response | BufferSource | WebAssembl
 
 export interface InitOutput {
     readonly memory: WebAssembly.Memory;
+    readonly mergePartials: (a: number, b: number, c: number, d: number, e: number) => [number, number];
     readonly requiredTokens: (a: number, b: number) => [number, number];
-    readonly search: (a: number, b: number, c: number, d: number, e: number, f: number, g: number, h: number, i: number) => [number, number];
+    readonly search: (a: number, b: number, c: number, d: number, e: number, f: number, g: number, h: number, i: number, j: number, k: number) => [number, number];
     readonly summarize: (a: number, b: number, c: number, d: number, e: number, f: number) => [number, number];
     readonly __wbindgen_externrefs: WebAssembly.Table;
     readonly __wbindgen_malloc: (a: number, b: number) => number;
     readonly __wbindgen_free: (a: number, b: number, c: number) => void;
+    readonly __wbindgen_realloc: (a: number, b: number, c: number, d: number) => number;
     readonly __wbindgen_start: () => void;
 }
 

@@ -248,16 +248,31 @@ pub fn decode_symbols(
         .or_else(|error| refuse(env, error))
 }
 
+/// `times` has the start and end of the window, and then the zone.
 #[napi]
 pub fn search(
     program: Uint8ArraySlice,
+    partition: String,
     frames: Uint8ArraySlice,
     ends: Uint32ArraySlice,
-    from_ms: f64,
-    to_ms: f64,
+    times: Float64ArraySlice,
     wants_span: bool,
 ) -> Uint8Array {
-    Uint8Array::new(mendlog_search::search(&program, &frames, &ends, from_ms..=to_ms, wants_span))
+    let (&[from_ms, to_ms], zone) = times.split_first_chunk().unwrap_or((&[0.0; 2], &[]));
+    let batch = mendlog_search::Batch {
+        partition: &partition,
+        zone,
+        frames: &frames,
+        ends: &ends,
+        window: from_ms..=to_ms,
+        wants_span,
+    };
+    Uint8Array::new(mendlog_search::search(&program, &batch))
+}
+
+#[napi]
+pub fn merge_partials(program: Uint8ArraySlice, partials: Uint8ArraySlice, finishes: bool) -> Uint8Array {
+    Uint8Array::new(mendlog_search::merge_partials(&program, &partials, finishes))
 }
 
 #[napi]

@@ -3,16 +3,26 @@
 
 use wasm_bindgen::prelude::wasm_bindgen;
 
+/// `times` has the start and end of the window, and then the zone.
 #[wasm_bindgen]
 pub fn search(
     program: &[u8],
+    partition: &str,
     frames: &[u8],
     ends: &[u32],
-    from_ms: f64,
-    to_ms: f64,
+    times: &[f64],
     wants_span: bool,
 ) -> Vec<u8> {
-    mendlog_search::search(program, frames, ends, from_ms..=to_ms, wants_span)
+    let (&[from_ms, to_ms], zone) = times.split_first_chunk().unwrap_or((&[0.0; 2], &[]));
+    mendlog_search::search(
+        program,
+        &mendlog_search::Batch { partition, zone, frames, ends, window: from_ms..=to_ms, wants_span },
+    )
+}
+
+#[wasm_bindgen(js_name = mergePartials)]
+pub fn merge_partials(program: &[u8], partials: &[u8], finishes: bool) -> Vec<u8> {
+    mendlog_search::merge_partials(program, partials, finishes)
 }
 
 #[wasm_bindgen(js_name = requiredTokens)]

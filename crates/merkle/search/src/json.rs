@@ -15,7 +15,7 @@ pub struct Leaf<'a> {
     /// Without the quotes of a string.
     pub raw: &'a [u8],
     pub is_string: bool,
-    has_escapes: bool,
+    pub has_escapes: bool,
 }
 
 impl<'a> Leaf<'a> {
@@ -106,6 +106,14 @@ impl<'a> Cursor<'a> {
         if self.is_at_container() { self.leaves(&mut |_| Some(())) } else { self.leaf().map(drop) }
     }
 
+    /// Reads one value, and returns its JSON text.
+    pub fn value_text(&mut self) -> Option<&'a [u8]> {
+        self.peek()?;
+        let start = self.at;
+        self.skip()?;
+        self.bytes.get(start..self.at)
+    }
+
     /// Reads one value of any depth and visits its leaves.
     pub fn leaves(&mut self, visit: &mut dyn FnMut(Leaf<'a>) -> Option<()>) -> Option<()> {
         // The byte that closes the innermost container, and those of the containers around it.
@@ -182,14 +190,16 @@ pub fn visit_field<'a>(line: &'a [u8], path: &[u8], visit: &mut Visit<'a, '_>) {
     }
 }
 
+/// Like [`visit_field`], within any value. `None` if the visitor ended the reading.
+pub fn visit_below<'a>(value: &'a [u8], path: &[u8], visit: &mut Visit<'a, '_>) -> Option<()> {
+    Cursor::new(value).descend(path, 0, visit)
+}
+
 /// The JSON text of the first value at exactly this path.
 pub fn field_text<'a>(line: &'a [u8], path: &[u8]) -> Option<&'a [u8]> {
     let mut text = None;
     visit_field(line, path, &mut |cursor, is_exact| {
-        cursor.peek()?;
-        let start = cursor.at;
-        cursor.skip()?;
-        text = is_exact.then(|| &line[start..cursor.at]);
+        text = is_exact.then_some(cursor.value_text()?);
         text.is_none().then_some(())
     });
     text

@@ -2,7 +2,8 @@
 //!
 //! ```text
 //! value --unwrap a JSON string--> line --decode JSON escapes--> text: words, phrases, regular expressions
-//!                                   '---- read as JSON -------> fields and the event time
+//!                                   |---- read as JSON -------> the fields and time of `search`
+//!                                   '---- detect the format --> the row of `query`, for its pipes
 //! ```
 //!
 //! Most records are rejected on their stored bytes, before any of these steps. The contract is the `Matcher`
@@ -11,21 +12,31 @@
 #![forbid(unsafe_code)]
 
 mod batch;
+mod bound;
+mod decimal;
 mod escapes;
+mod fields;
+mod format;
+mod frame;
 mod json;
 mod needle;
 mod number;
 mod occurrences;
 mod pattern;
 mod phrase;
+mod pipe;
 mod program;
+mod quantity;
 mod readable;
 mod record;
+mod scan;
 mod summary;
+mod table;
 mod term;
 mod time;
 mod tokens;
 mod unicode;
+mod zone;
 
 use std::cell::RefCell;
 use std::ops::RangeInclusive;
@@ -48,28 +59,47 @@ enum Error {
     Malformed,
     /// A regular expression is refused. The offset is in the query, in UTF-16 code units.
     Query { offset: u32, problem: &'static str },
+    /// An aggregate or a result exceeds a limit.
+    TooLarge(&'static str),
 }
 
-/// Runs `program` (see program.rs) over consecutive frames, which end at the offsets in `ends`. Only records with
-/// an event time in `window` match.
+/// Consecutive frames of a partition.
+pub struct Batch<'a> {
+    pub partition: &'a str,
+    /// The zone of the times that state none (see zone.rs).
+    pub zone: &'a [f64],
+    pub frames: &'a [u8],
+    /// The offset at which each frame ends.
+    pub ends: &'a [u32],
+    /// Only records with an event time in it match.
+    pub window: RangeInclusive<f64>,
+    /// Requests the earliest and latest event time of all records.
+    pub wants_span: bool,
+}
+
+/// Runs `program` (see program.rs) over a batch.
 ///
 /// The result starts with a little-endian `u32`: 0 before the matches (see batch.rs), 1 before the `u32`
-/// offset and the text of an error in the query, or 2 for malformed input.
-pub fn search(
-    program: &[u8],
-    frames: &[u8],
-    ends: &[u32],
-    window: RangeInclusive<f64>,
-    wants_span: bool,
-) -> Vec<u8> {
-    encode(with_program(program, |program| batch::filter(program, frames, ends, window, wants_span)))
+/// offset and the text of an error in the query, 2 for malformed input, or 3 before the text of an exceeded limit.
+pub fn search(program: &[u8], batch: &Batch) -> Vec<u8> {
+    encode(with_program(program, |program| match &mut program.pipeline {
+        Some(pipeline) => scan::scan(&mut program.query, pipeline, batch),
+        None => batch::filter(program, batch),
+    }))
+}
+
+/// Merges the partial results of `program` (see pipe.rs), after a status as in [`search`].
+pub fn merge_partials(program: &[u8], partials: &[u8], finishes: bool) -> Vec<u8> {
+    encode(with_program(program, |program| {
+        program.pipeline.as_mut().ok_or(Error::Malformed)?.merge(partials, finishes)
+    }))
 }
 
 /// The tokens that every match of `program` contains (see tokens.rs), after a status as in [`search`].
 pub fn required_tokens(program: &[u8]) -> Vec<u8> {
     encode(with_program(program, |program| {
         let mut required = Required::default();
-        program.query.require(&mut required);
+        program.query.require(&mut required, program.pipeline.is_some());
         Ok([0].iter().chain(&required.0).flat_map(|number| number.to_le_bytes()).collect())
     }))
 }
@@ -89,8 +119,7 @@ fn with_program(program: &[u8], run: impl FnOnce(&mut Program) -> Outcome) -> Ou
         };
         let outcome = run(&mut entry.1);
         while programs.len() == PROGRAMS_MAX
-            || programs.iter().map(|(_, kept)| kept.query.pattern_bytes_max()).sum::<usize>()
-                > PATTERN_BYTES_MAX
+            || programs.iter().map(|(_, kept)| kept.pattern_bytes_max()).sum::<usize>() > PATTERN_BYTES_MAX
         {
             programs.remove(0);
         }
@@ -104,6 +133,7 @@ fn encode(outcome: Outcome) -> Vec<u8> {
         Error::Query { offset, problem } => {
             [&1u32.to_le_bytes(), &offset.to_le_bytes(), problem.as_bytes()].concat()
         }
+        Error::TooLarge(problem) => [&3u32.to_le_bytes(), problem.as_bytes()].concat(),
         Error::Malformed => 2u32.to_le_bytes().to_vec(),
     })
 }

@@ -78,3 +78,22 @@ pub fn small_integer(digits: &[u8]) -> Option<i64> {
     (digit_count(digits)? == digits.len() && digits.len() <= EXPONENT_DIGITS_MAX)
         .then(|| digits.iter().fold(0, |value, digit| value * 10 + i64::from(digit - b'0')))
 }
+
+/// `None` unless it is a finite number.
+pub fn parse_float(text: &[u8]) -> Option<f64> {
+    if let Some(integer) = small_integer(text) {
+        return Some(integer as f64);
+    }
+    Number::parse(text)?;
+    str::from_utf8(text).ok()?.parse().ok().filter(|number: &f64| number.is_finite())
+}
+
+/// Whether the text is a number without an exponent or needless zeros.
+pub fn is_canonical(text: &[u8]) -> bool {
+    let unsigned = text.strip_prefix(b"-").unwrap_or(text);
+    match digit_count(unsigned).map(|count| unsigned.split_at(count)) {
+        None | Some(([b'0', _, ..], _)) => false,
+        Some((_, [b'.', digits @ .., b'1'..=b'9'])) => digits.iter().all(u8::is_ascii_digit),
+        Some((_, rest)) => rest.is_empty() && text != b"-0",
+    }
+}

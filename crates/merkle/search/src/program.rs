@@ -2,7 +2,7 @@
 //! its length and its UTF-8.
 //!
 //! ```text
-//! program = count, fields | query
+//! program = 0, count, fields, query | 1, query, pipeline (see pipe/decode.rs)
 //! query   = AND or OR, count, queries | NOT, query | EXISTS, field
 //!         | TEXT, field, text, flags: 1 open start, 2 open end
 //!         | REGEX, field, source, flags: 1 ignores case, offset
@@ -12,10 +12,13 @@
 //! An empty field stands for the whole record.
 
 use crate::Error;
+use crate::bound::{Bound, EQUAL};
 use crate::pattern::Pattern;
 use crate::phrase::Phrase;
+use crate::pipe::Pipeline;
 use crate::record::Record;
-use crate::term::{Bound, Term, Test};
+use crate::table::{Selection, Table, without};
+use crate::term::{Term, Test};
 use crate::tokens::Required;
 
 /// Bounds the recursion. Each of the parser's 32 levels can add an OR and an AND.
@@ -25,6 +28,8 @@ pub struct Program {
     /// The fields whose values each match reports.
     pub fields: Vec<Vec<u8>>,
     pub query: Query,
+    /// Set if fields and times are detected.
+    pub pipeline: Option<Pipeline>,
 }
 
 pub enum Query {
@@ -52,9 +57,9 @@ impl Query {
         }
     }
 
-    pub fn require(&self, required: &mut Required) {
+    pub fn require(&self, required: &mut Required, detects: bool) {
         let operands = match self {
-            Self::Term(term) => return term.require(required),
+            Self::Term(term) => return term.require(required, detects),
             Self::Not(_) => return required.all(0),
             Self::And(operands) => {
                 required.all(operands.len());
@@ -65,7 +70,33 @@ impl Query {
                 operands
             }
         };
-        operands.iter().for_each(|operand| operand.require(required));
+        operands.iter().for_each(|operand| operand.require(required, detects));
+    }
+
+    /// False if the stored bytes show that the record's row would not be selected.
+    pub fn may_match(&mut self, record: &mut Record) -> bool {
+        match self {
+            Self::Term(term) => term.may_select(record),
+            Self::Not(_) => true,
+            Self::And(operands) => operands.iter_mut().all(|operand| operand.may_match(record)),
+            Self::Or(operands) => operands.iter_mut().any(|operand| operand.may_match(record)),
+        }
+    }
+
+    /// Narrows a selection, one term at a time.
+    pub fn select(&mut self, table: &Table, rows: Selection) -> Result<Selection, Error> {
+        let reject = |rows: Selection, operand: &mut Self| {
+            Ok::<_, Error>(without(rows.clone(), &operand.select(table, rows)?))
+        };
+        match self {
+            _ if rows.is_empty() => Ok(rows),
+            Self::Term(term) => term.select(table, rows),
+            Self::Not(operand) => reject(rows, operand),
+            Self::And(operands) => {
+                operands.iter_mut().try_fold(rows, |rows, operand| operand.select(table, rows))
+            }
+            Self::Or(operands) => Ok(without(rows.clone(), &operands.iter_mut().try_fold(rows, reject)?)),
+        }
     }
 
     pub fn matches(&mut self, record: &mut Record) -> Result<bool, Error> {
@@ -86,62 +117,82 @@ impl Query {
 
 impl Program {
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        let mut reader = Reader(bytes);
-        let mut fields = Vec::new();
-        for _ in 0..reader.number()? {
-            fields.push(reader.string()?.as_bytes().to_vec());
-        }
+        let mut reader = Reader { rest: bytes, detects: false };
+        reader.detects = reader.flag()?;
+        let fields = if reader.detects { Vec::new() } else { reader.list(Reader::bytes)? };
         let query = reader.query(0)?;
-        if reader.0.is_empty() { Ok(Self { fields, query }) } else { Err(Error::Malformed) }
+        let pipeline = reader.detects.then(|| reader.pipeline()).transpose()?;
+        if reader.rest.is_empty() { Ok(Self { fields, query, pipeline }) } else { Err(Error::Malformed) }
+    }
+
+    pub fn pattern_bytes_max(&self) -> usize {
+        self.query.pattern_bytes_max() + self.pipeline.as_ref().map_or(0, Pipeline::pattern_bytes_max)
     }
 }
 
-struct Reader<'a>(&'a [u8]);
+pub struct Reader<'a> {
+    rest: &'a [u8],
+    detects: bool,
+}
 
 impl<'a> Reader<'a> {
-    fn query(&mut self, depth: usize) -> Result<Query, Error> {
+    pub fn query(&mut self, depth: usize) -> Result<Query, Error> {
         if depth > DEPTH_MAX {
             return Err(Error::Malformed);
         }
         match self.number()? {
-            0 => Ok(Query::And(self.operands(depth)?)),
-            1 => Ok(Query::Or(self.operands(depth)?)),
+            0 => Ok(Query::And(self.list(|reader| reader.query(depth + 1))?)),
+            1 => Ok(Query::Or(self.list(|reader| reader.query(depth + 1))?)),
             2 => Ok(Query::Not(Box::new(self.query(depth + 1)?))),
-            kind => Ok(Query::Term(Box::new(Term::new(self.string()?.as_bytes(), self.test(kind)?)))),
+            kind => {
+                let field = self.string()?.as_bytes();
+                Ok(Query::Term(Box::new(Term::new(field, self.test(kind, field)?))))
+            }
         }
     }
 
-    fn operands(&mut self, depth: usize) -> Result<Vec<Query>, Error> {
-        let mut operands = Vec::new();
-        for _ in 0..self.number()? {
-            operands.push(self.query(depth + 1)?);
-        }
-        Ok(operands)
+    pub fn list<Item>(
+        &mut self,
+        read: impl Fn(&mut Self) -> Result<Item, Error>,
+    ) -> Result<Vec<Item>, Error> {
+        (0..self.number()?).map(|_| read(self)).collect()
     }
 
-    fn test(&mut self, kind: u32) -> Result<Test, Error> {
+    pub fn flag(&mut self) -> Result<bool, Error> {
+        Ok(self.number()? != 0)
+    }
+
+    pub fn bytes(&mut self) -> Result<Vec<u8>, Error> {
+        Ok(self.string()?.into())
+    }
+
+    fn test(&mut self, kind: u32, field: &[u8]) -> Result<Test, Error> {
         if kind == 3 {
             return Ok(Test::Exists);
         }
         let (text, flags) = (self.string()?, self.number()?);
         match kind {
+            4 if self.detects && field == b"_level" && flags == 0 => {
+                Ok(Test::Compare(Bound::by_meaning(field, text.as_bytes(), EQUAL)))
+            }
             4 if !text.is_empty() => Ok(Test::Phrase(Phrase::new(text, flags & 1 != 0, flags & 2 != 0))),
             5 => Ok(Test::Pattern(Box::new(Pattern::new(text, flags & 1 != 0, self.number()?)?))),
+            6 if self.detects => Ok(Test::Compare(Bound::by_meaning(field, text.as_bytes(), flags))),
             6 => Ok(Test::Compare(Bound::new(text.as_bytes(), flags))),
             _ => Err(Error::Malformed),
         }
     }
 
-    fn number(&mut self) -> Result<u32, Error> {
-        let (bytes, rest) = self.0.split_first_chunk().ok_or(Error::Malformed)?;
-        self.0 = rest;
+    pub fn number(&mut self) -> Result<u32, Error> {
+        let (bytes, rest) = self.rest.split_first_chunk().ok_or(Error::Malformed)?;
+        self.rest = rest;
         Ok(u32::from_le_bytes(*bytes))
     }
 
-    fn string(&mut self) -> Result<&'a str, Error> {
+    pub fn string(&mut self) -> Result<&'a str, Error> {
         let length = self.number()? as usize;
-        let (bytes, rest) = self.0.split_at_checked(length).ok_or(Error::Malformed)?;
-        self.0 = rest;
+        let (bytes, rest) = self.rest.split_at_checked(length).ok_or(Error::Malformed)?;
+        self.rest = rest;
         str::from_utf8(bytes).map_err(|_| Error::Malformed)
     }
 }

@@ -42,7 +42,7 @@ fn find_object(text: &[u8], quote: &[u8]) -> Option<usize> {
 }
 
 /// Removes the control sequences of ECMA-48 (`ESC [`, parameters, and a letter), and the `ESC ( B` of `tput sgr0`.
-fn without_colours(mut text: &[u8]) -> Vec<u8> {
+pub fn without_colours(mut text: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(text.len());
     while let Some(at) = memchr(ESCAPE, text) {
         let length = sequence_length(&text[at + 1..]);

@@ -9,7 +9,7 @@ use crate::occurrences::Occurrences;
 use crate::readable::{ESCAPE, may_differ, readable};
 use crate::time::{EventTime, parse_event_time};
 
-const BOM: &[u8] = b"\xef\xbb\xbf";
+pub const BOM: &[u8] = b"\xef\xbb\xbf";
 
 pub struct Record<'a> {
     /// The stored bytes.

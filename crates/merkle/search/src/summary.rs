@@ -1,19 +1,26 @@
 //! Summarizes a block of records for its filter. Numbers are little-endian.
 //!
 //! ```text
-//! u32 0 | u32 tokens | f64 earliest | f64 latest | u32 hash of each token | u8 for each record: 1 if it is rare
+//! u32 0 | u32 tokens | 3 × (f64 earliest, f64 latest) | u32 hash of each token | u8 for each record: 1 if it is rare
 //! ```
 //!
+//! The times are those of `search`, then the detected ones that are absolute, and those that depend on a zone.
+//!
 //! A rare record contains a word that few of the others do, as an error among requests does. It is left out of
-//! the tokens and times. The caller stores such records together, so a search for the word reads only them.
+//! the tokens. The caller stores such records together, so a search for the word reads only them.
 
 use crate::Error;
-use crate::batch::split;
+use crate::escapes::Decoded;
+use crate::fields::{Fields, Kind, Span};
+use crate::format::detect;
+use crate::readable::{may_differ, readable};
 use crate::record::Record;
-use crate::time::EventTime;
+use crate::table::cell::Value;
+use crate::time::{EventTime, TimeSpan};
 use crate::tokens::for_each_token;
+use crate::zone::Zone;
 
-/// A word is rare if it occurs at most once in this many records.
+/// A word is rare if it occurs in at most one of this many records.
 const RARE_WORD_RECORDS: usize = 32;
 /// No record counts as rare if more than one in this many would.
 const RARE_RECORD_RECORDS: usize = 8;
@@ -21,8 +28,9 @@ const RARE_RECORD_RECORDS: usize = 8;
 #[derive(Clone, Copy, Default)]
 struct Token {
     hash: u32,
-    /// Occurrences in records that are not rare; 0 in a free slot.
+    /// The records that have it and are not rare; 0 in a free slot.
     count: u32,
+    last_record: u32,
 }
 
 /// The distinct tokens, in an open-addressing table.
@@ -45,9 +53,9 @@ impl Tokens {
         self.used.len() + text.len().div_ceil(4) <= self.slots.len() / 4 * 3
     }
 
-    /// Counts an occurrence, and returns the token's slot.
+    /// Counts a token's first occurrence in a record, and then returns its slot.
     #[inline(always)]
-    fn count(&mut self, hash: u32, text: &[u8]) -> u32 {
+    fn count(&mut self, hash: u32, text: &[u8], record: u32) -> Option<u32> {
         let mask = self.slots.len() - 1;
         let mut slot = (hash.wrapping_mul(self.multiplier) >> (mask as u32).leading_zeros()) as usize;
         while self.slots[slot].hash != hash && self.slots[slot].count != 0 {
@@ -58,9 +66,12 @@ impl Tokens {
             token.hash = hash;
             let is_word = text.iter().all(u8::is_ascii_alphabetic) && !text.iter().all(u8::is_ascii_hexdigit);
             self.used.push((slot as u32, is_word));
+        } else if token.last_record == record {
+            return None;
         }
         token.count += 1;
-        slot as u32
+        token.last_record = record;
+        Some(slot as u32)
     }
 }
 
@@ -75,30 +86,43 @@ fn summarize_into(
     finds_rare: bool,
 ) -> Result<Vec<u8>, Error> {
     let mut occurrences = Vec::with_capacity(frames.len() / 8);
-    // For each record: its range of the occurrences, and its event time.
+    // For each record: its range of the occurrences.
     let mut records = Vec::with_capacity(ends.len());
     let mut record = Record::new(frames);
-    let mut start = 0;
-    for &end in ends {
-        let end = end as usize;
-        let (arrival_ms, value) = frames.get(start..end).and_then(split).ok_or(Error::Malformed)?;
-        start = end;
-        record.reset(end - value.len()..end);
+    let mut fields = Fields::default();
+    let [mut searched, mut absolute, mut local] = <[TimeSpan; 3]>::default();
+    for frame in crate::frame::frames(frames, ends) {
+        let crate::frame::Frame { value, written_ms, .. } = frame?;
+        record.reset(value);
+        fields.text.clear();
+        fields.list.clear();
+        let (event, _) = detect(record.line(), &mut fields);
+        let written = EventTime::from_ms(written_ms);
+        searched.include(record.time().unwrap_or(written));
+        match event.time.and_then(|time| time.local_bounds(written_ms)) {
+            Some(bounds) => bounds.into_iter().for_each(|time| local.include(time)),
+            None => absolute.include(event.time.map_or(written, |time| time.resolve(Zone(&[]), written_ms))),
+        }
+
         let first = occurrences.len();
-        let readable = record.readable_texts();
-        for text in readable.iter().map(Vec::as_slice).chain([record.text()]) {
+        let mut others = record.readable_texts();
+        if may_differ(record.line()) {
+            others.push(decoded_fields(&fields, event.message));
+        }
+        for text in others.iter().map(Vec::as_slice).chain([record.text()]) {
             if !tokens.has_room_for(text) {
-                // With its readable forms, a record has at most three times its text.
                 return summarize_into(
-                    Tokens::new(3 * frames.len(), tokens.multiplier),
+                    Tokens::new(4 * tokens.slots.len(), tokens.multiplier),
                     frames,
                     ends,
                     finds_rare,
                 );
             }
-            for_each_token(text, |from, to, hash| occurrences.push(tokens.count(hash, &text[from..to])));
+            for_each_token(text, |from, to, hash| {
+                occurrences.extend(tokens.count(hash, &text[from..to], records.len() as u32))
+            });
         }
-        records.push((first..occurrences.len(), record.time().unwrap_or(EventTime::from_ms(arrival_ms))));
+        records.push(first..occurrences.len());
     }
 
     let count_max = if finds_rare { (ends.len() / RARE_WORD_RECORDS) as u32 } else { 0 };
@@ -107,24 +131,35 @@ fn summarize_into(
         is_rare[slot as usize] = is_word && tokens.slots[slot as usize].count <= count_max;
     }
     let has_rare = |slots: &[u32]| slots.iter().any(|&slot| is_rare[slot as usize]);
-    let mut rare: Vec<_> =
-        records.iter().map(|(of, _)| u8::from(has_rare(&occurrences[of.clone()]))).collect();
+    let mut rare: Vec<_> = records.iter().map(|of| u8::from(has_rare(&occurrences[of.clone()]))).collect();
     if rare.iter().filter(|&&flag| flag == 1).count() * RARE_RECORD_RECORDS > ends.len() {
         rare.fill(0);
     }
 
-    let (mut earliest, mut latest) = (i64::MAX, i64::MIN);
-    for ((of, time), &flag) in records.iter().zip(&rare) {
-        if flag == 0 {
-            (earliest, latest) = (earliest.min(time.ms), latest.max(time.ceiling_ms()));
-        } else {
-            occurrences[of.clone()].iter().for_each(|&slot| tokens.slots[slot as usize].count -= 1);
-        }
+    for (of, _) in records.iter().zip(&rare).filter(|&(_, &flag)| flag == 1) {
+        occurrences[of.clone()].iter().for_each(|&slot| tokens.slots[slot as usize].count -= 1);
     }
     let listed =
         tokens.used.iter().map(|&(slot, _)| tokens.slots[slot as usize]).filter(|token| token.count > 0);
     let hashes: Vec<_> = listed.flat_map(|token| token.hash.to_le_bytes()).collect();
     let count = (hashes.len() as u32 / 4).to_le_bytes();
-    let (earliest, latest) = ((earliest as f64).to_le_bytes(), (latest as f64).to_le_bytes());
-    Ok([&[0; 4][..], &count, &earliest, &latest, &hashes, &rare].concat())
+    Ok([&[0; 4][..], &count, &searched.encode(), &absolute.encode(), &local.encode(), &hashes, &rare]
+        .concat())
+}
+
+/// The names and values as filters see them. Without their escapes and colours, they may have other tokens than the line.
+fn decoded_fields(fields: &Fields, message: Span) -> Vec<u8> {
+    let (mut out, mut decoded) = (Vec::new(), Decoded::default());
+    let spans = fields.list.iter().flat_map(|field| [(field.name, Kind::Text), (field.value, field.kind)]);
+    for (span, kind) in spans.chain([(message, Kind::Text)]) {
+        Value { text: fields.get(span), kind }.visit_leaves(&mut |leaf| {
+            let text = leaf.text(&mut decoded);
+            for form in readable(text).as_deref().into_iter().chain([text]) {
+                out.extend_from_slice(form);
+                out.push(b' ');
+            }
+            Some(())
+        });
+    }
+    out
 }

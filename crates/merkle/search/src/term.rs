@@ -1,18 +1,19 @@
 //! One term of a query: a test of the whole record's text, or of the values of a field.
 
-use std::cmp::Ordering;
-
 use crate::Error;
+use crate::bound::{Bound, EQUAL, Value};
 use crate::escapes::Decoded;
+use crate::format::is_layout_field;
 use crate::json::{Leaf, bare_leaf, visit_field};
 use crate::needle::{Needle, is_literal};
 use crate::number::Number;
 use crate::occurrences::Occurrences;
 use crate::pattern::Pattern;
 use crate::phrase::Phrase;
-use crate::readable::readable;
+use crate::readable::{may_differ, readable};
 use crate::record::Record;
-use crate::time::{parse_iso, parse_time};
+use crate::table::load::{is_built_in, is_derived};
+use crate::table::{Selection, Table};
 use crate::tokens::Required;
 
 pub enum Test {
@@ -59,8 +60,12 @@ impl Term {
         if let Test::Pattern(pattern) = &self.test { pattern.bytes_max() } else { 0 }
     }
 
-    pub fn require(&self, required: &mut Required) {
+    pub fn require(&self, required: &mut Required, detects: bool) {
         match &self.test {
+            _ if detects && (is_derived(&self.field) || self.field == b"_raw") => required.all(0),
+            Test::Exists if detects && !is_built_in(&self.field) && !is_layout_field(&self.field) => {
+                required.text(&self.field, true, true);
+            }
             Test::Phrase(phrase) if self.field.is_empty() || phrase.number.is_none() => {
                 required.text(&phrase.text, phrase.guards_start, phrase.guards_end);
             }
@@ -76,8 +81,7 @@ impl Term {
             return Ok(false);
         }
         if self.field.is_empty() {
-            return Ok(self.test.holds_for_text(record.text())?
-                || self.test.holds_for_any(record.readable_texts())?);
+            return self.test.holds_for_record(record);
         }
         let (mut result, mut decoded) = (Ok(false), Decoded::default());
         visit_field(record.line(), &self.field, &mut |cursor, _| {
@@ -89,10 +93,53 @@ impl Term {
         result
     }
 
+    /// The rows of the selection that match.
+    pub fn select(&mut self, table: &Table, selection: Selection) -> Result<Selection, Error> {
+        let mut record = self.field.is_empty().then(|| Record::new(table.frames));
+        let (mut selected, mut decoded) = (Vec::new(), Decoded::default());
+        for row in selection {
+            let stored = table.rows[row].stored.clone();
+            if let (Some(record), Some(value)) = (&mut record, &stored) {
+                record.reset(value.clone());
+                let is_match = self.test.holds_for_record(record)?;
+                // A word may also be hidden by the escapes in a field, as in logfmt.
+                if is_match
+                    || !matches!(self.test, Test::Phrase(Phrase { number: None, .. }))
+                    || !may_differ(record.line())
+                {
+                    selected.extend(is_match.then_some(row));
+                    continue;
+                }
+            }
+            let mut result = Ok(false);
+            let mut visit = |leaf: Leaf| {
+                result = self.test.holds_for_leaf(leaf, &mut decoded);
+                matches!(result, Ok(false)).then_some(())
+            };
+            if self.field.is_empty() {
+                let mut own = table.entries(row).filter(|(name, _)| stored.is_none() || !is_built_in(name));
+                own.try_for_each(|(_, value)| value.visit_leaves(&mut visit));
+            } else {
+                table.visit_leaves(row, &self.field, &mut visit);
+            }
+            selected.extend(result?.then_some(row));
+        }
+        Ok(selected)
+    }
+
+    /// The prefilter of [`Self::select`]. A detected field's name need not be in the stored bytes.
+    pub fn may_select(&mut self, record: &mut Record) -> bool {
+        is_derived(&self.field) || self.may_have_value(record) || record.hides_ascii()
+    }
+
+    #[inline(always)]
+    fn may_have_value(&mut self, record: &Record) -> bool {
+        self.value_needles.is_empty() || self.value_needles.iter_mut().any(|needle| record.contains(needle))
+    }
+
     /// The prefilter, on the stored bytes.
     fn may_match(&mut self, record: &Record) -> bool {
-        let needles = &mut self.value_needles;
-        if !needles.is_empty() && !needles.iter_mut().any(|needle| record.contains(needle)) {
+        if !self.may_have_value(record) {
             return false;
         }
         let Some(key) = &mut self.key_needle else { return true };
@@ -111,6 +158,10 @@ impl Term {
 }
 
 impl Test {
+    fn holds_for_record(&mut self, record: &mut Record) -> Result<bool, Error> {
+        Ok(self.holds_for_text(record.text())? || self.holds_for_any(record.readable_texts())?)
+    }
+
     fn holds_for_leaf(&mut self, leaf: Leaf, decoded: &mut Decoded) -> Result<bool, Error> {
         if !leaf.is_string {
             match self {
@@ -151,53 +202,5 @@ impl Test {
             Self::Pattern(pattern) => pattern.occurs_in(text),
             Self::Compare(bound) => Ok(bound.admits(text)),
         }
-    }
-}
-
-const LESS: u32 = 1;
-const EQUAL: u32 = 2;
-const GREATER: u32 = 4;
-const QUOTED: u32 = 8;
-
-pub struct Bound {
-    value: Value,
-    /// The orderings that pass, as bits.
-    accepts: u32,
-}
-
-/// The form of the bound decides how values are compared with it.
-enum Value {
-    Number(Number<Vec<u8>>),
-    /// A number in quotes. It equals numbers of any spelling, but only this string.
-    Quoted(Number<Vec<u8>>, Vec<u8>),
-    Time(i64),
-    Text(Vec<u8>),
-}
-
-impl Bound {
-    pub fn new(text: &[u8], flags: u32) -> Self {
-        let accepts = flags & !QUOTED;
-        let value = match (Number::parse(text), parse_iso(text)) {
-            (Some(number), _) if flags == EQUAL | QUOTED => Value::Quoted(number.to_owned(), text.to_vec()),
-            (Some(number), _) => Value::Number(number.to_owned()),
-            (_, Some(time_ms)) if accepts != EQUAL => Value::Time(time_ms),
-            _ => Value::Text(text.to_vec()),
-        };
-        Self { value, accepts }
-    }
-
-    fn admits(&self, text: &[u8]) -> bool {
-        let ordering = match &self.value {
-            Value::Number(bound) => Number::parse(text).map(|number| number.compare(bound)),
-            Value::Time(bound) => parse_time(text).map(|time_ms| time_ms.cmp(bound)),
-            Value::Text(bound) | Value::Quoted(_, bound) => Some(text.cmp(bound)),
-        };
-        let bit = match ordering {
-            None => 0,
-            Some(Ordering::Less) => LESS,
-            Some(Ordering::Equal) => EQUAL,
-            Some(Ordering::Greater) => GREATER,
-        };
-        self.accepts & bit != 0
     }
 }

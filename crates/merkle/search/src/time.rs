@@ -1,8 +1,9 @@
 //! Times in records, in milliseconds since 1970.
 
 use crate::number::{Number, digit_count, small_integer};
+use crate::zone::DAY_MS;
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct EventTime {
     pub ms: i64,
     /// Within the millisecond.
@@ -14,9 +15,57 @@ impl EventTime {
         Self { ms, nanos: 0 }
     }
 
+    pub fn after(ms: i64, nanos: i64) -> Self {
+        Self { ms: ms + nanos / 1_000_000, nanos: (nanos % 1_000_000) as u32 }
+    }
+
+    /// In UTC, with three, six or nine decimal places.
+    pub fn write_iso(self, out: &mut Vec<u8>) {
+        let (year, month, day) = civil_date(self.ms.div_euclid(DAY_MS));
+        let ms = self.ms.rem_euclid(DAY_MS) as u32;
+        let mut text = *b"0000-00-00T00:00:00.000000000Z";
+        let date = [(4, year.clamp(0, 9999) as u32), (7, month as u32), (10, day as u32)];
+        let clock = [
+            (13, ms / 3_600_000),
+            (16, ms / 60_000 % 60),
+            (19, ms / 1000 % 60),
+            (23, ms % 1000),
+            (29, self.nanos),
+        ];
+        for (mut end, mut number) in date.into_iter().chain(clock) {
+            while number > 0 {
+                end -= 1;
+                text[end] += (number % 10) as u8;
+                number /= 10;
+            }
+        }
+        let end = 23 + 3 * (usize::from(self.nanos > 0) + usize::from(!self.nanos.is_multiple_of(1000)));
+        text[end] = b'Z';
+        out.extend_from_slice(&text[..=end]);
+    }
+
     /// Rounded up, for the end of a range that includes it.
     pub fn ceiling_ms(self) -> i64 {
         self.ms + i64::from(self.nanos > 0)
+    }
+}
+
+/// The earliest and latest of some times, rounded outwards. Without any, the earliest is after the latest.
+pub struct TimeSpan([f64; 2]);
+
+impl Default for TimeSpan {
+    fn default() -> Self {
+        Self([f64::INFINITY, f64::NEG_INFINITY])
+    }
+}
+
+impl TimeSpan {
+    pub fn include(&mut self, time: EventTime) {
+        self.0 = [self.0[0].min(time.ms as f64), self.0[1].max(time.ceiling_ms() as f64)];
+    }
+
+    pub fn encode(&self) -> Vec<u8> {
+        self.0.map(f64::to_le_bytes).concat()
     }
 }
 
@@ -60,7 +109,7 @@ pub fn parse_iso(text: &[u8]) -> Option<i64> {
     let mut rest = Parts(text);
     let year = rest.number(b"", 4, 9999)?;
     let (month, day) = (rest.number(b"-", 2, 12)?, rest.number(b"-", 2, 31)?);
-    let mut time_ms = days_since_1970(year, month, day)? * 86_400_000;
+    let mut time_ms = days_since_1970(year, month, day)? * DAY_MS;
     if !rest.0.is_empty() {
         time_ms += rest.time_of_day_ms()? - rest.zone_minutes()? * 60_000;
     }
@@ -119,7 +168,16 @@ impl Parts<'_> {
     }
 }
 
-fn days_since_1970(year: i64, month: i64, day: i64) -> Option<i64> {
+/// The year, month and day, by Howard Hinnant's `civil_from_days`, which counts 400-year eras from March.
+pub fn civil_date(days: i64) -> (i64, i64, i64) {
+    let (era, day) = ((days + 719_468).div_euclid(146_097), (days + 719_468).rem_euclid(146_097));
+    let year = (day - day / 1460 + day / 36_524 - day / 146_096) / 365;
+    let day = day - (365 * year + year / 4 - year / 100);
+    let month = (5 * day + 2) / 153;
+    (400 * era + year + month / 10, (month + 2) % 12 + 1, day - (153 * month + 2) / 5 + 1)
+}
+
+pub fn days_since_1970(year: i64, month: i64, day: i64) -> Option<i64> {
     const DAYS_BEFORE: [i64; 13] = [0, 31, 59, 90, 120, 151, 181, 212, 243, 273, 304, 334, 365];
     let leap_years = |through: i64| through / 4 - through / 100 + through / 400;
     let first_of = |month: i64| {

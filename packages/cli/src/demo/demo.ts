@@ -1,4 +1,5 @@
 /** `mendlog demo`: starts a local cluster, runs the failure scenario on it, and keeps serving. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -10,6 +11,7 @@ import { Narrator } from '../message-printer.js';
 import { unlessAborted, untilStopped } from '../signals.js';
 import { findInputs, readInputs } from './input.js';
 import { runScenario, type StoryResult } from './scenario.js';
+import { showPatterns } from './show-patterns.js';
 
 export interface DemoOptions extends LocalClusterOptions {
   readonly input?: readonly string[];
@@ -35,6 +37,7 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
     try {
       // A signal during the scenario closes the client, which aborts its pending requests.
       result = await unlessAborted(signal, runScenario({ cluster, client, files, narrator, signal }));
+      await showPatterns(client, narrator, signal);
     } finally {
       await client.close();
     }
@@ -60,7 +63,7 @@ function printExamples(narrator: Narrator, cluster: ClusterProcesses, partition:
   narrator.say(`  curl -X POST ${url}/api/write -d '{"partitionId":"notes","message":"hello"}'`);
   narrator.say(`  curl ${url}/api/read/notes/1`);
   narrator.say(`  curl '${url}/api/scan/${partition}?limit=3'`);
-  narrator.say(`  curl '${url}/api/search?partition=*&q=error&limit=3'`);
+  narrator.say(`  curl '${url}/api/query?partition=*&q=_level:error&limit=3'`);
   narrator.say(`  curl ${url}/api/hints/stats`);
   narrator.say(`  curl '${url}/api/coordinator/jobs?limit=3'`);
 }

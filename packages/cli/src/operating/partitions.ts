@@ -17,9 +17,10 @@ export interface SettingsCommandOptions extends ClusterOptions {
   readonly maxRecords?: number;
   readonly maxBytes?: number;
   readonly waitFor?: string;
+  readonly timeZone?: string;
 }
 
-type Setting = 'consistency' | 'maxAge' | 'maxRecords' | 'maxBytes' | 'waitFor';
+type Setting = 'consistency' | 'maxAge' | 'maxRecords' | 'maxBytes' | 'waitFor' | 'timeZone';
 
 /** The `--no-` form of a flag gives false. */
 export type UpdateCommandOptions = ClusterOptions & {
@@ -88,14 +89,15 @@ export async function runUpdate(
   options: UpdateCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  const { consistency, waitFor, maxAge, maxRecords, maxBytes } = options;
-  if ((consistency ?? waitFor ?? maxAge ?? maxRecords ?? maxBytes) === undefined)
+  const { consistency, waitFor, timeZone, maxAge, maxRecords, maxBytes } = options;
+  if ((consistency ?? waitFor ?? timeZone ?? maxAge ?? maxRecords ?? maxBytes) === undefined)
     throw new MendlogError('BAD_REQUEST', 'name an option to change, such as --max-age 3d or --no-wait-for');
   const patched = <Value>(value: Value | false): Value | null => (value === false ? null : value);
   await using cluster = await runningCluster(options, signal);
   const details = await cluster.client.partition(name).update({
     consistency: patched(consistency),
     waitFor: patched(waitFor),
+    ...(timeZone !== undefined && { timeZone: patched(timeZone) }),
     retention: { maxAgeMs: patched(maxAge), maxRecords: patched(maxRecords), maxBytes: patched(maxBytes) },
     signal,
   });
@@ -157,6 +159,7 @@ function settingsOf({
   maxRecords,
   maxBytes,
   waitFor,
+  timeZone,
 }: SettingsCommandOptions) {
   const limits = { maxAgeMs, maxRecords, maxBytes };
   const isLimited = Object.values(limits).some((limit) => limit !== undefined);
@@ -164,6 +167,7 @@ function settingsOf({
     consistency,
     ...(isLimited ? { retention: limits } : {}),
     ...(waitFor !== undefined && { waitFor }),
+    ...(timeZone !== undefined && { timeZone }),
   };
 }
 
@@ -198,5 +202,6 @@ const DETAILS = {
 };
 
 function printDetails(details: PartitionDetails, options: ClusterOptions): void {
-  printRows([details], DETAILS, options);
+  const { timeZone } = details;
+  printRows([details], { ...DETAILS, ...(timeZone && { 'time zone': () => timeZone }) }, options);
 }

@@ -1,18 +1,18 @@
 /**
- * `mendlog search -f`: the latest matches, oldest first, and then each new one as it arrives. The tails begin
- * before the search, so that no record falls between the two. A record that both deliver is printed once.
+ * `-f`: the latest matches, oldest first, and then each new one as it arrives. The tails begin before the search,
+ * so that no record falls between the two. A record that both deliver is printed once.
  */
-import { bytesCodec, type Client, type SearchHit } from '@mendlog/client';
+import type { Client, TailedRecord } from '@mendlog/client';
 import {
-  type ConsistencyLevel,
   encodeFrame,
+  type PackedGroup,
   packItems,
-  parseQuery,
+  parseRecordId,
   RecentVersions,
+  type TimeWindow,
   VERSION_LOWEST,
 } from '@mendlog/core';
-import { loadMatcher } from '@mendlog/merkle';
-import type { PrintedRecord } from '../records/print-records.js';
+import { warn } from './partition-argument.js';
 import { PartitionTails } from './partition-tails.js';
 
 export interface FollowOptions {
@@ -21,9 +21,24 @@ export interface FollowOptions {
   readonly fromTimeMs: number | undefined;
   /** Number of earlier matches. */
   readonly limit: number | undefined;
-  readonly consistency: ConsistencyLevel | undefined;
   readonly signal: AbortSignal;
-  readonly warn: (message: string) => void;
+}
+
+interface Earlier<Item> {
+  readonly item: Item;
+  readonly partition: string;
+  readonly version: string;
+  readonly bytes: number;
+}
+
+interface Source<Item> {
+  newest(limit: number): AsyncIterable<Earlier<Item>>;
+  /** `frames` holds the one record. Returns undefined unless it matches. */
+  select(
+    frames: PackedGroup,
+    window: TimeWindow,
+    record: TailedRecord<Uint8Array>,
+  ): Item | undefined | Promise<Item | undefined>;
 }
 
 /** A search returns the newest match first, so the history is held in memory to reverse it. */
@@ -33,51 +48,40 @@ const HISTORY_BYTES_MAX = 64 * 1024 * 1024;
 const REMEMBERED_MAX = 500_000;
 
 /** Ends only by throwing, such as the signal's reason. */
-export async function* followMatches(client: Client, options: FollowOptions): AsyncGenerator<PrintedRecord> {
-  const { patterns, query, fromTimeMs, signal } = options;
-  const compiled = loadMatcher().compile(parseQuery(query));
+export async function* follow<Item>(
+  client: Client,
+  options: FollowOptions,
+  source: Source<Item>,
+): AsyncGenerator<Item[]> {
+  const { patterns, fromTimeMs, limit = Number.POSITIVE_INFINITY, signal } = options;
   const window = { fromMs: fromTimeMs ?? Number.NEGATIVE_INFINITY, toMs: Number.POSITIVE_INFINITY };
   using tails = new PartitionTails(client, patterns, signal);
   await tails.begin();
-  const history = await historyOf(client, options);
+  const history = await historyOf(source.newest(Math.min(limit, HISTORY_RECORDS_MAX + 1)));
   // Never forgotten: one partition's tail may be far behind the others.
   const inHistory = new Set(history.map(({ partition, version }) => `${partition} ${version}`));
-  yield* history.splice(0);
+  yield history.splice(0).map(({ item }) => item);
   const printed = new RecentVersions(REMEMBERED_MAX);
   for await (const { partition, record } of tails.records()) {
     const { value, timeMs, version } = record;
     if (value === undefined) continue;
-    const frame = encodeFrame({ version: VERSION_LOWEST, timeMs, value });
-    const [eventTimeMs] = compiled.match(packItems(partition, [frame]), { window }).timesMs;
-    if (eventTimeMs === undefined) continue;
+    const frame = encodeFrame({ version: { ...VERSION_LOWEST, ...parseRecordId(version) }, timeMs, value });
+    const item = await source.select(packItems(partition, [frame]), window, record);
     const id = `${partition} ${version}`;
-    if (!inHistory.has(id) && printed.add(id)) yield { ...record, value, partition, eventTimeMs };
+    if (item !== undefined && !inHistory.has(id) && printed.add(id)) yield [item];
   }
 }
 
-async function historyOf(client: Client, options: FollowOptions): Promise<SearchHit<Uint8Array>[]> {
-  const {
-    patterns,
-    query,
-    fromTimeMs,
-    limit = Number.POSITIVE_INFINITY,
-    consistency,
-    signal,
-    warn,
-  } = options;
-  const hits: SearchHit<Uint8Array>[] = [];
+async function historyOf<Item>(newest: AsyncIterable<Earlier<Item>>): Promise<Earlier<Item>[]> {
+  const history: Earlier<Item>[] = [];
   let bytes = 0;
-  const onPartitions = (found: readonly string[]) => {
-    if (found.length === 0) warn(`there is no partition ${patterns.join(' or ')} yet; waiting for records`);
-  };
-  const range = { fromTimeMs, limit: Math.min(limit, HISTORY_RECORDS_MAX + 1), consistency, signal };
-  for await (const hit of client.search(patterns, query, { ...range, codec: bytesCodec, onPartitions })) {
-    bytes += hit.value.length;
-    if (hits.length >= HISTORY_RECORDS_MAX || bytes > HISTORY_BYTES_MAX) {
-      warn(`starting with the latest ${hits.length} matches; search without --follow for earlier ones`);
+  for await (const match of newest) {
+    bytes += match.bytes;
+    if (history.length >= HISTORY_RECORDS_MAX || bytes > HISTORY_BYTES_MAX) {
+      warn(`starting with the latest ${history.length} matches; search without --follow for earlier ones`);
       break;
     }
-    hits.push(hit);
+    history.push(match);
   }
-  return hits.reverse();
+  return history.reverse();
 }

@@ -1,12 +1,13 @@
 /** `mendlog search`: prints the records that match a query, counts them, or follows them. */
 
-import { bytesCodec } from '@mendlog/client';
+import { bytesCodec, type Client, type SearchOptions } from '@mendlog/client';
 import { type ConsistencyLevel, MendlogError, noMatchHint, parseQuery, queryWarnings } from '@mendlog/core';
-import { listed } from '../arguments.js';
+import { loadMatcher } from '@mendlog/merkle';
 import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
-import { type RecordFormat, RecordLines } from '../records/print-records.js';
+import { type PrintedRecord, type RecordFormat, RecordLines } from '../records/print-records.js';
 import { printCounts } from './count-lines.js';
-import { followMatches } from './follow.js';
+import { type FollowOptions, follow } from './follow.js';
+import { expectPartitions, patternsOf, warn } from './partition-argument.js';
 
 export interface SearchCommandOptions extends ClusterOptions, RecordFormat {
   readonly fromTime?: number;
@@ -35,11 +36,7 @@ export async function runSearch(
       'BAD_REQUEST',
       '--count cannot be used with --limit, unless it groups with --by or --every',
     );
-  const patterns = listed(names);
-  if (patterns.length === 0)
-    throw new MendlogError('BAD_REQUEST', "no partition is given: name one, or use '*' for all");
-  if (query === '*' && /[:"\s]/.test(patterns.join('')))
-    throw new MendlogError('BAD_REQUEST', "the partitions come before the query: use '*' for all of them");
+  const patterns = patternsOf(names, query);
   await using cluster = await runningCluster(options, signal);
   const { client } = cluster;
   const range = { fromTimeMs, toTimeMs, consistency, signal };
@@ -57,7 +54,7 @@ export async function runSearch(
   }
   const lines = new RecordLines(options, signal);
   const hits = options.follow
-    ? followMatches(client, { patterns, query, fromTimeMs, limit, consistency, signal, warn })
+    ? followMatches(client, { patterns, query, fromTimeMs, limit, signal }, range)
     : client.search(patterns, query, { ...range, limit, codec: bytesCodec, onPartitions });
   let isEmpty = limit !== 0;
   for await (const hit of hits) {
@@ -69,14 +66,32 @@ export async function runSearch(
   return 0;
 }
 
-/** A mistyped name must not look like a search without matches. */
-function expectPartitions(patterns: readonly string[], found: readonly string[]): void {
-  if (found.length === 0)
-    throw new MendlogError('NOT_FOUND', `there is no partition ${patterns.join(' or ')}`);
-  for (const name of patterns)
-    if (!name.endsWith('*') && !found.includes(name)) warn(`there is no partition ${name}`);
-}
-
-function warn(message: string): void {
-  process.stderr.write(`${message}\n`);
+async function* followMatches(
+  client: Client,
+  options: FollowOptions,
+  range: SearchOptions<Uint8Array>,
+): AsyncGenerator<PrintedRecord> {
+  const { patterns, query } = options;
+  const compiled = loadMatcher().compile(parseQuery(query));
+  const onPartitions = (found: readonly string[]) => {
+    if (found.length === 0) warn(`there is no partition ${patterns.join(' or ')} yet; waiting for records`);
+  };
+  const batches = follow<PrintedRecord>(client, options, {
+    async *newest(limit) {
+      for await (const hit of client.search(patterns, query, {
+        ...range,
+        limit,
+        codec: bytesCodec,
+        onPartitions,
+      }))
+        yield { item: hit, partition: hit.partition, version: hit.version, bytes: hit.value.length };
+    },
+    select(frames, window, { value, ...record }) {
+      const [eventTimeMs] = compiled.match(frames, { window }).timesMs;
+      return value && eventTimeMs !== undefined
+        ? { ...record, value, partition: frames.partition, eventTimeMs }
+        : undefined;
+    },
+  });
+  for await (const records of batches) yield* records;
 }

@@ -23,6 +23,8 @@ export interface PartitionOptions {
   readonly retention?: Retention | undefined;
   /** The name of a consumer. Retention and tombstone purges remove only what it has handled. */
   readonly waitFor?: string | undefined;
+  /** The zone of log times that state none, such as `Europe/Berlin`. Defaults to UTC. A `configure` that omits it keeps it. */
+  readonly timeZone?: string | undefined;
 }
 
 export interface CatalogEntry {
@@ -76,13 +78,14 @@ export function haveSameContent(a: CatalogEntry, b: CatalogEntry): boolean {
 
 /** An entry's canonical text, which nodes hash to compare their catalogs. */
 export function catalogEntryText({ partition, version, exists, options, floor }: CatalogEntry): string {
-  const { replicationFactor, consistency, retention, waitFor } = options;
-  // Without `waitFor`, the text is the same as in earlier releases.
+  const { replicationFactor, consistency, retention, waitFor, timeZone } = options;
+  // Without `waitFor` and `timeZone`, the text is the same as in earlier releases.
   const kept = [
     retention?.maxAgeMs,
     retention?.maxRecords,
     retention?.maxBytes,
     ...(waitFor ? [waitFor] : []),
+    ...(timeZone ? [`timeZone=${timeZone}`] : []),
   ];
   return [partition, formatVersion(version), exists, floor, replicationFactor, consistency, ...kept]
     .map((field) => field ?? '')

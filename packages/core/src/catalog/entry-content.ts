@@ -22,9 +22,16 @@ export function createdEntry(before: Before, options: PartitionOptions): EntryCo
   return { exists: true, options, floor: before?.floor ?? 0 };
 }
 
-/** An omitted setting reverts to the cluster default. */
-export function configuredEntry(before: Before, settings: PartitionSettings): EntryContent {
-  return createdEntry(before, { ...settings, replicationFactor: before?.options.replicationFactor });
+/** An omitted setting reverts to the cluster default, except for `timeZone`, which earlier programs do not know. */
+export function configuredEntry(
+  before: Before,
+  { timeZone = before?.options.timeZone, ...settings }: PartitionSettings,
+): EntryContent {
+  return createdEntry(before, {
+    ...settings,
+    ...(timeZone && { timeZone }),
+    replicationFactor: before?.options.replicationFactor,
+  });
 }
 
 export function updatedEntry(before: Before, { retention, ...patch }: SettingsPatch): EntryContent {

@@ -109,14 +109,23 @@ export interface CompressedRange {
   readonly records: number;
   /** Bounds on the event times of all its records. */
   readonly times: TimeWindow;
+  readonly detectedTimes?: DetectedTimes | undefined;
   /** Only the blocks that may contain the required tokens, latest first. */
   readonly blocks: readonly CompressedBlock[];
+}
+
+/** Bounds on the times that `query` detects. They do not depend on the partition's zone. Without them, it skips nothing. */
+export interface DetectedTimes {
+  readonly absolute: TimeWindow;
+  /** The times that state no zone, read as UTC. */
+  readonly local: TimeWindow;
 }
 
 export interface CompressedBlock {
   /** Bounds on its records of the range. */
   readonly counters: IndexRange;
   readonly times: TimeWindow;
+  readonly detectedTimes?: DetectedTimes | undefined;
   /** Its records of the range, in any order. Undefined if it is corrupt or has been rewritten since. */
   readonly read: () => PackedGroup | undefined;
 }

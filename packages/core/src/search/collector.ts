@@ -49,7 +49,12 @@ export interface CountGoal {
   readonly dropsRare?: boolean | undefined;
 }
 
-export type SearchGoal = HitsGoal | CountGoal;
+export interface AggregateGoal {
+  readonly kind: 'aggregate';
+  readonly window: TimeWindow;
+}
+
+export type SearchGoal = HitsGoal | CountGoal | AggregateGoal;
 
 export interface Hit extends HitPosition {
   readonly frame: Uint8Array;
@@ -67,6 +72,7 @@ export interface CountGroup {
 export type WeightedGroup = CountGroup & { readonly weight: number };
 
 export type Collected =
+  | { readonly kind: 'aggregate'; readonly partial: Uint8Array | undefined }
   | { readonly kind: 'hits'; readonly hits: readonly Hit[] }
   | {
       readonly kind: 'count';
@@ -80,6 +86,8 @@ export interface Collector {
   /** What is still wanted. It narrows as a page fills. */
   readonly goal: SearchGoal;
   readonly collected: Collected;
+  /** An empty collector for what is still wanted, whose result may be merged or discarded. */
+  fork(): Collector;
   /** False if no record of the extent can change the result. */
   wants(extent: Extent): boolean;
   /** `matches` must be within the window of the goal. */

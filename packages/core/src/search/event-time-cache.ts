@@ -12,12 +12,13 @@ export class EventTimeCache {
     this.#entries = new LruCache(entriesMax);
   }
 
-  get(digest: Uint8Array): TimeWindow | undefined {
-    return this.#entries.get(textOf(digest));
+  /** `zone` is that of detected times, and empty for the times of `search`. */
+  get(digest: Uint8Array, zone = ''): TimeWindow | undefined {
+    return this.#entries.get(textOf(digest) + zone);
   }
 
-  set(digest: Uint8Array, times: TimeWindow): void {
-    this.#entries.set(textOf(digest), times, 1);
+  set(digest: Uint8Array, times: TimeWindow, zone = ''): void {
+    this.#entries.set(textOf(digest) + zone, times, 1);
   }
 }
 

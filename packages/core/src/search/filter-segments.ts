@@ -11,19 +11,16 @@ import { rangeOfCounters, type VersionRange } from '../protocol/listing.js';
 import { packItems } from '../protocol/packed.js';
 import { frameVersion } from '../record.js';
 import { versionAfter } from '../version.js';
-import { type Collected, joinTimes, NO_TIME, type SearchGoal } from './collector.js';
-import { collectorOf, filterCompressed } from './filter-compressed.js';
+import { type Collected, joinTimes, NO_TIME } from './collector.js';
+import { replicaSearch, type SearchDefinition } from './compile-search.js';
+import { compressedRangesOf, filterCompressed } from './filter-compressed.js';
 import { isSameDigest } from './outline.js';
-import type { CompiledQuery, Matcher } from './query/matcher.js';
-import { parseQuery } from './query/parse-query.js';
+import type { Matcher } from './query/matcher.js';
 
 /** Raise it when a query matches or orders differently. Only nodes with the same rules filter for each other. */
 export const SEARCH_RULES = 2;
 
-export interface FilterRequest {
-  readonly partition: string;
-  readonly query: string;
-  readonly goal: SearchGoal;
+export interface FilterRequest extends SearchDefinition {
   readonly segments: readonly {
     readonly index: number;
     readonly digest: Uint8Array;
@@ -58,35 +55,28 @@ export interface FilterPorts {
 /** Bytes of records filtered in one turn of the event loop. One record may exceed it. */
 const SLICE_BYTES = 128 * 1024;
 
-/** Throws BAD_REQUEST. */
-export function compileSearch(matcher: Matcher, query: string, goal: SearchGoal): CompiledQuery {
-  return matcher.compile(parseQuery(query), goal.kind === 'count' && goal.by !== undefined ? [goal.by] : []);
-}
-
 /** Yields after each slice of work, with the bytes that it has read. Throws BAD_REQUEST and TOO_LARGE. */
 export function* filterSegments(
   { store, matcher, isTimeUp }: FilterPorts,
-  { partition, query, goal, segments }: FilterRequest,
+  request: FilterRequest,
 ): Generator<number, FilterResponse> {
-  const compiled = compileSearch(matcher, query, goal);
-  const all = collectorOf(goal);
-  const search = { partition, compiled, collector: all };
+  const search = replicaSearch(matcher, request);
+  const { partition, compiled, collector: all } = search;
   const outcomes: SegmentOutcome[] = [];
-  for (const { index, digest, times: bounds, wantsTimes } of segments) {
+  for (const { index, digest, times: bounds, wantsTimes } of request.segments) {
     const counters = segmentCounters(index);
     if (!all.wants({ partition, counters, times: bounds })) {
       outcomes.push({ isConfirmed: true });
       continue;
     }
-    const [compressed] =
-      store.compressedRanges?.(partition, { level: 0, index, digest }, compiled.requiredTokens()) ?? [];
+    const [compressed] = compressedRangesOf(store, search, { level: 0, index, digest });
     if (compressed !== undefined) {
       const isConfirmed = yield* filterCompressed(search, compressed);
       outcomes.push({ isConfirmed, times: compressed.times });
       if (isTimeUp()) break;
       continue;
     }
-    const part = collectorOf(all.goal);
+    const part = all.fork();
     let range: VersionRange | undefined = rangeOfCounters(counters);
     let times = NO_TIME;
     let records = 0;

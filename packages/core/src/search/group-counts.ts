@@ -55,6 +55,10 @@ export class GroupCounts implements Collector {
     return { kind: 'count', groups: this.#tallies(), times, total, undercountMax };
   }
 
+  fork(): Collector {
+    return new GroupCounts(this.goal);
+  }
+
   wants({ times }: Extent): boolean {
     return timesOverlap(times, this.goal.window);
   }

@@ -35,5 +35,8 @@ export async function onAnyNode<Node, Result>(
       failure = thrown;
     }
   }
-  throw failure ?? new MendlogError('UNAVAILABLE', 'no reachable node supports search; upgrade the nodes');
+  throw (
+    failure ??
+    new MendlogError('UNAVAILABLE', 'no reachable node supports this search or query; upgrade the nodes')
+  );
 }

@@ -67,6 +67,10 @@ export class TopHits implements Collector {
     return { ...this.#goal, window: { fromMs, toMs }, before };
   }
 
+  fork(): Collector {
+    return new TopHits(this.goal);
+  }
+
   wants(extent: Extent): boolean {
     return (
       timesOverlap(extent.times, this.#goal.window) &&

@@ -13,7 +13,6 @@ import {
   outlineOf,
   partitionSnapshots,
   replicaSummary,
-  SEARCH_RULES,
   serveItems,
   serveSymbols,
   streamedPage,
@@ -132,7 +131,7 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
         hasSafeRecovery: true,
         hasConsumers: true,
         hasRestrictions: true,
-        hasNanos: true,
+        hasQueries: true,
         hasFingerprints: fingerprints !== undefined,
         hintsFor: hints.targets,
         ...(hints.hasPayloads && { hasPayloads: true }),
@@ -224,11 +223,8 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
       recovery.expectInSync(request.partition, replicas);
       return outlineOf(store, request);
     },
-    filter({ rules, ...request }, caller) {
-      if (rules !== SEARCH_RULES)
-        throw new MendlogError('UNAVAILABLE', 'this node searches by the rules of another release');
-      return options.replicaFilter.filter(request, caller);
-    },
+    filter: (request, caller) => options.replicaFilter.filterForPeer(request, caller),
+    evaluate: (request, caller) => options.replicaFilter.filterForPeer(request, caller),
 
     sides: ({ partitions, from }) => ({
       sides: partitions.map((partition) => replicaSummary(store, partition)),

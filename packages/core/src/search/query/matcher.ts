@@ -1,8 +1,11 @@
 /**
  * The port that filters stored frames by a query. @mendlog/merkle implements it in Rust.
  */
-import type { TimeWindow } from '../../ports/store.js';
+import type { DetectedTimes, TimeWindow } from '../../ports/store.js';
 import type { PackedGroup } from '../../protocol/packed.js';
+import type { QueryRow } from '../pipes/pipe.js';
+import type { Plan } from '../pipes/plan.js';
+import type { TimeZone } from '../time-zone.js';
 import type { Query } from './query.js';
 import type { RequiredTokens } from './required-tokens.js';
 
@@ -12,20 +15,40 @@ export interface Matcher {
    * oversized regular expression, or for too many fields. The result holds nothing that needs closing.
    */
   compile(query: Query, fields?: readonly string[]): CompiledQuery;
+  /** Like compile(), with detected fields and times, and with pipes. */
+  compilePlan(plan: Plan): CompiledPlan;
   /** Summarizes valid frames for a block's filter. With `findsRare`, it sets the unusual ones apart. */
   summarize(frames: Pick<PackedGroup, 'bytes' | 'ends'>, options: { findsRare: boolean }): BlockSummary;
 }
 
 export interface BlockSummary {
-  /** 1 for each record with a word that few others contain. The tokens and times do not cover those. */
+  /** 1 for each record with a word that few others contain. The tokens do not cover those. */
   readonly isRare: Uint8Array;
   /** The hashes of the distinct tokens. */
   readonly tokens: Uint32Array;
   /** The earliest and latest event time, rounded outwards. */
   readonly times: TimeWindow;
+  readonly detectedTimes: DetectedTimes;
+}
+
+/** Its methods throw TOO_LARGE. */
+export interface CompiledPlan {
+  /** What a replica runs. `name` is the value of `_partition`. */
+  on(name: string, zone: TimeZone): CompiledQuery;
+  /** The rows of records that have matched, and their size as JSON. */
+  rows(frames: PackedGroup, zone: TimeZone): { readonly rows: QueryRow[]; readonly bytes: number };
+  merge(partials: readonly Uint8Array[]): Uint8Array;
+  finish(partials: readonly Uint8Array[]): QueryRows;
+}
+
+export interface QueryRows {
+  readonly rows: QueryRow[];
+  readonly warnings: string[];
 }
 
 export interface CompiledQuery {
+  /** Set if times are detected. It applies to those that state no zone. */
+  readonly zone?: TimeZone;
   /**
    * Filters a batch of valid frames synchronously. Tombstones never match. Throws BAD_REQUEST if a regular
    * expression proves too expensive on these records.
@@ -50,6 +73,8 @@ export interface Matches {
   readonly nanos: Uint32Array;
   /** `values[field][match]`: the field's JSON text as stored, or undefined if the record lacks the field. */
   readonly values: readonly (readonly (string | undefined)[])[];
+  /** An aggregate reports this instead of its matches, if it has any. */
+  readonly partial?: Uint8Array | undefined;
   /** If requested, the event times of the batch, rounded outwards, matching or not. Ignores tombstones. */
   readonly span: TimeWindow | undefined;
 }

@@ -1,5 +1,5 @@
 /** Habits from other query languages that are valid here but mean something else, and so find nothing. */
-import type { Query } from './query.js';
+import { partsOf, type Query } from './query.js';
 
 const LEVEL_NAME = /^(trace|debug|info|warn|error|fatal)$/i;
 
@@ -9,13 +9,8 @@ export function noMatchHint(query: Query): string | undefined {
   return [...parts.map(habitHint), ...parts.map(pastedTextHint)].find((hint) => hint !== undefined);
 }
 
-function partsOf(query: Query): Query[] {
-  if (query.kind === 'not') return [query, ...partsOf(query.operand)];
-  return 'operands' in query ? query.operands.flatMap(partsOf) : [query];
-}
-
 /** Text that was copied from a line may contain syntax. */
-function pastedTextHint(query: Query): string | undefined {
+export function pastedTextHint(query: Query): string | undefined {
   if (query.kind === 'not' && query.operand.kind === 'text' && query.operand.field === undefined)
     return `records with ${query.operand.text} were excluded; to find text with a leading - or !, put it in "double quotes"`;
   if (query.kind === 'text' && /[\n\r\t]/.test(query.text))
@@ -25,7 +20,7 @@ function pastedTextHint(query: Query): string | undefined {
   return undefined;
 }
 
-function habitHint(query: Query): string | undefined {
+export function habitHint(query: Query): string | undefined {
   if (query.kind !== 'text' && query.kind !== 'compare') return undefined;
   const text = query.kind === 'text' ? query.text : query.value;
   if (query.field === 'level' && LEVEL_NAME.test(text))

@@ -16,13 +16,13 @@ const NOT = /NOT(?=[\s("]|$)|[!-](?=[^\s)>=-])/y;
 const NEGATIVE = /-\.?\d/y;
 const END = /\)|$/y;
 const OPERATOR = /[<>]=?|=/y;
-const ALL: Query = { kind: 'and', operands: [] };
+export const ALL_RECORDS: Query = { kind: 'and', operands: [] };
 
 /** An empty query matches every record. Throws BAD_REQUEST, with the position in `details.position`. */
 export function parseQuery(text: string): Query {
   const { lengthMax } = QUERY_LIMITS;
   if (text.length > lengthMax) throw queryError(lengthMax, `a query is limited to ${lengthMax} characters`);
-  if (text.trim() === '') return ALL;
+  if (text.trim() === '') return ALL_RECORDS;
   const reader = new QueryReader(text);
   const query = new Parser(reader).or(undefined, 0);
   if (reader.next() < text.length) throw queryError(reader.next(), 'this parenthesis was not opened');
@@ -85,7 +85,7 @@ class Parser {
       );
     const { termsMax, regexesMax } = QUERY_LIMITS;
     if (++this.#terms > termsMax) throw queryError(start, `a query is limited to ${termsMax} terms`);
-    if (reader.take(/\*+(?=[\s)]|$)/y)) return field === undefined ? ALL : { kind: 'exists', field };
+    if (reader.take(/\*+(?=[\s)]|$)/y)) return field === undefined ? ALL_RECORDS : { kind: 'exists', field };
     const comparison = field === undefined ? undefined : this.#comparison(field);
     if (comparison !== undefined) return comparison;
     if (field === '_exists_') return { kind: 'exists', field: reader.value() };

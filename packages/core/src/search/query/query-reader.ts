@@ -10,29 +10,30 @@ export const FIELD = new RegExp(String.raw`(${NAME})(?::(?!//|:)|\s*(?=[<>]=?\s*
 const QUOTED = /"((?:[^"\\]|\\.)*)"/sy;
 const WORD = /(?:[^\s()"\\]|\\.?)+/sy;
 const BOUND = /(?:[^\s()"\\\]}]|\\.)+/sy;
-const REGEX = /\/((?:[^/\\[]|\\.|\[(?:[^\]\\]|\\.)*\])+)\/(i?)(?=[\s)]|$)/sy;
+export const REGEX_BODY = String.raw`(?:[^/\\[]|\\.|\[(?:[^\]\\]|\\.)*\])+`;
+const REGEX = new RegExp(String.raw`/(${REGEX_BODY})/(i?)(?=[\s)]|$)`, 'sy');
 /** A word that starts with a slash, such as /api/orders. */
 const PATH = /\/[\p{L}\p{N}_./~%@:?=&-]*\*?(?=[\s)]|$)/uy;
 const CONTROLS: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
 
 export class QueryReader {
-  readonly #text: string;
+  readonly text: string;
   #at = 0;
 
   constructor(text: string) {
-    this.#text = text;
+    this.text = text;
   }
 
   /** Skips white space and returns the offset of what follows. */
   next(): number {
-    while (/\s/.test(this.#text.charAt(this.#at))) this.#at++;
+    while (/\s/.test(this.text.charAt(this.#at))) this.#at++;
     return this.#at;
   }
 
   /** Matches a sticky pattern after any white space, without consuming it. */
   peek(pattern: RegExp): RegExpExecArray | null {
     pattern.lastIndex = this.next();
-    return pattern.exec(this.#text);
+    return pattern.exec(this.text);
   }
 
   take(pattern: RegExp): RegExpExecArray | null {
@@ -62,15 +63,15 @@ export class QueryReader {
     const regex = this.take(REGEX);
     if (regex !== null)
       return { kind: 'regex', source: regex[1] as string, ignoresCase: regex[2] === 'i', offset: start + 1 };
-    if (this.#text[start] === '/' && !this.peek(PATH))
+    if (this.text[start] === '/' && !this.peek(PATH))
       throw queryError(start, 'a regular expression must end with / or /i; write a slash inside it as \\/');
     const isOpenStart = this.take(/\*+(?=\S)/y) !== null;
     const phrase = this.#quoted();
     if (phrase === '') throw queryError(start, 'the phrase is empty; field:="" finds an empty value');
     if (phrase === undefined) return { kind: 'text', isOpenStart, ...this.#word() };
-    const isOpenEnd = this.#text[this.#at] === '*';
+    const isOpenEnd = this.text[this.#at] === '*';
     if (isOpenEnd) this.#at++;
-    if (/[~^]/.test(this.#text.charAt(this.#at)))
+    if (/[~^]/.test(this.text.charAt(this.#at)))
       throw queryError(this.#at, 'proximity and boosting are not supported');
     return { kind: 'text', text: phrase, isOpenStart, isOpenEnd };
   }
@@ -99,15 +100,18 @@ function unescapeWord(word: string): string {
   return word.replace(/\\([^\p{L}\p{N}])/gsu, '$1');
 }
 
-function unquote(text: string): string {
+export function unquote(text: string): string {
   return text.replace(/\\([nrt]|[^\p{L}\p{N}])/gsu, (_, escaped: string) => CONTROLS[escaped] ?? escaped);
 }
 
 /** The term that matches records in which `field` is exactly `value`: a string's text, or a number's digits. */
 export function fieldEquals(field: string, value: string): string {
-  const name = /^[a-z_@][\w.@]*$/i.test(field) ? field : quote(field);
   // Without quotes, 1.10 would also find the text 1.1.
-  return `${name}:=${/^(?:[a-z_][\w.-]*|0|-?[1-9]\d*)$/i.test(value) ? value : quote(value)}`;
+  return `${quotedName(field)}:=${/^(?:[a-z_][\w.-]*|0|-?[1-9]\d*)$/i.test(value) ? value : quote(value)}`;
+}
+
+export function quotedName(field: string): string {
+  return /^[a-z_@][\w.@]*$/i.test(field) ? field : quote(field);
 }
 
 function quote(text: string): string {

@@ -12,6 +12,9 @@ export const QUERY_LIMITS = {
   termsMax: 128,
   /** Regular expressions in a query. */
   regexesMax: 8,
+  pipesMax: 16,
+  /** Fields, keys or functions in one list of a pipe. */
+  listMax: 32,
   /** Fields whose values one search returns. */
   fieldsMax: 8,
   /** Characters in the name of such a field. */
@@ -63,4 +66,10 @@ export function queryError(offset: number, problem: string): MendlogError {
   return new MendlogError('BAD_REQUEST', `invalid query at position ${position}: ${problem}`, {
     details: { position },
   });
+}
+
+/** Its terms and negations, in order. */
+export function partsOf(query: Query): Query[] {
+  if (query.kind === 'not') return [query, ...partsOf(query.operand)];
+  return 'operands' in query ? query.operands.flatMap(partsOf) : [query];
 }

@@ -19,6 +19,15 @@ export function authorizedSearch(identity: Identity, handlers: SearchHandlers): 
     });
 
   return {
+    async rows(input, caller) {
+      // Pipes can filter and group by `_partition`, so the node has to omit the prefix itself.
+      const result = await handlers.rows(
+        { ...input, partition: readable(input.partition), prefix: withPrefix(input.prefix ?? '') },
+        caller,
+      );
+      expectServed?.();
+      return result;
+    },
     async records(input, caller) {
       const cursor = renamed(input.cursor, withPrefix);
       const page = await handlers.records({ ...input, partition: readable(input.partition), cursor }, caller);

@@ -45,6 +45,7 @@ const Details = PartitionTotals.extend({
   consistency: Level.optional(),
   retention: RetentionShape.optional(),
   waitFor: ConsumerName.optional(),
+  timeZone: partitionSettings.timeZone,
 });
 
 export const partitions = {

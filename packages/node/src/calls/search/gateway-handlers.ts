@@ -24,6 +24,7 @@ export function searchOnGateway(nodes: Nodes): LocalHandlers<typeof search> {
     );
   };
   return {
+    rows: (input, caller) => forward(input, caller, (calls, options) => calls.rows.query(input, options)),
     records: (input, caller) =>
       forward(input, caller, (calls, options) => calls.records.query(input, options)),
     count: (input, caller) => forward(input, caller, (calls, options) => calls.count.query(input, options)),

@@ -7,6 +7,7 @@ import {
   formatSearchCursor,
   GroupCounts,
   LIMITS,
+  type Matcher,
   MendlogError,
   parseQuery,
   parseSearchCursor,
@@ -15,6 +16,7 @@ import {
   TopHits,
 } from '@mendlog/core';
 import { QuerySlots } from '../../overload/query-slots.js';
+import type { Catalog } from '../../replication/catalog/catalog.js';
 import type { PeerFeatures } from '../../replication/membership/peer-features.js';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import type { RequestedLevel } from '../../replication/protocol/record-service.js';
@@ -23,6 +25,8 @@ import type { SearchCoordinator } from '../../replication/search/search-coordina
 import { recordJson } from '../records/message.js';
 import { type NameSources, partitionsMatching } from './partition-names.js';
 import { patternsIn, type search } from './procedures.js';
+import type { QueryScope } from './query-scope.js';
+import { runQuery } from './run-query.js';
 
 interface Searched {
   readonly partition: string | readonly string[];
@@ -32,32 +36,47 @@ interface Searched {
   readonly consistency?: RequestedLevel;
 }
 
-export function searchOnNode(
-  parts: NameSources & { readonly searches: SearchCoordinator; readonly features: PeerFeatures },
-): Handlers<typeof search> {
+interface SearchSources extends NameSources {
+  readonly searches: SearchCoordinator;
+  readonly features: PeerFeatures;
+  readonly catalog: Pick<Catalog, 'optionsOf'>;
+  readonly matcher: Matcher;
+}
+
+export function searchOnNode(parts: SearchSources): Handlers<typeof search> {
   const slots = new QuerySlots(LIMITS.searchesMax);
   let admitted = 0;
 
-  const run = async (input: Searched, collector: Collector, caller: RequestCaller): Promise<string[]> => {
+  const inSlot = async <Result>(caller: RequestCaller, work: () => Promise<Result>): Promise<Result> => {
     if (admitted >= LIMITS.searchesMax + LIMITS.searchesWaitingMax)
       throw new MendlogError('OVERLOADED', 'too many searches are in progress; retry later');
     admitted++;
     try {
       await slots.acquire(caller.identity.token?.id ?? '');
-      const level = input.consistency;
-      return await parts.searches.search({ query: input.q, collector, level, caller }, () =>
-        partitionsMatching(parts, patternsIn(input.partition), { level, caller }),
-      );
+      return await work();
     } finally {
       slots.release();
       admitted--;
     }
   };
 
+  const run = (
+    { partition, q, consistency: level }: Searched,
+    collector: Collector,
+    caller: RequestCaller,
+  ): Promise<string[]> =>
+    inSlot(caller, () =>
+      parts.searches.search({ query: q, collector, level, caller }, () =>
+        partitionsMatching(parts, patternsIn(partition), { level, caller }),
+      ),
+    );
+
   return {
+    rows: (input, caller) => inSlot(caller, () => runQuery(scopeOf(parts, input, caller), input)),
+
     async records(input, caller) {
       const after = input.cursor === undefined ? undefined : parseSearchCursor(input.cursor);
-      const ignoresNanos = after?.nanos === undefined && parts.features.isLacking('hasNanos');
+      const ignoresNanos = after?.nanos === undefined && parts.features.isLacking('hasQueries');
       const page = new TopHits({
         kind: 'hits',
         window: windowOf(input),
@@ -96,6 +115,40 @@ export function searchOnNode(
         ...warningsOf(input),
       };
     },
+  };
+}
+
+function scopeOf(
+  parts: SearchSources,
+  input: Searched & { readonly prefix?: string | undefined },
+  caller: RequestCaller,
+): QueryScope {
+  const { searches, catalog, matcher } = parts;
+  const { prefix = '', consistency: level } = input;
+  const patterns = patternsIn(input.partition);
+  if (!patterns.every((pattern) => pattern.startsWith(prefix)))
+    throw new MendlogError('BAD_REQUEST', 'every partition must start with the prefix');
+  const shownName = (partition: string): string => partition.slice(prefix.length);
+  // An option that changes during the call must not apply to a part of it.
+  const zones = new Map<string, string | undefined>();
+  const zoneOf = (partition: string): string | undefined => {
+    if (!zones.has(partition)) zones.set(partition, catalog.optionsOf(partition).timeZone);
+    return zones.get(partition);
+  };
+  const of = (partition: string) => ({ name: shownName(partition), partitionZone: zoneOf(partition) });
+  let names: Promise<string[]> | undefined;
+  return {
+    matcher,
+    prefix,
+    shownName,
+    zoneOf,
+    window: windowOf(input),
+    recent: (partition, limit) => searches.recent(partition, limit, { level, caller }),
+    search: (query, collector, options) =>
+      searches.search(
+        { query, collector, level, caller, detection: { options, of } },
+        () => (names ??= partitionsMatching(parts, patterns, { level, caller })),
+      ),
   };
 }
 

@@ -7,6 +7,7 @@ import {
   Counter,
   PageLimit,
   PartitionId,
+  TimeZoneName,
   VersionText,
 } from '../../replication/protocol/schemas.js';
 import { query } from '../json-call.js';
@@ -106,9 +107,45 @@ const CountsOutput = z.object({
 });
 export type SearchCounts = z.output<typeof CountsOutput>;
 
+const QueryOutput = z.object({
+  /** Integers beyond 2^53 are strings, so that they keep their digits. */
+  rows: z.array(z.record(z.string(), z.unknown())),
+  /** The `cursor` of the next page; absent on the last. */
+  next: z.string().optional(),
+  warnings,
+  partitions,
+});
+export type QueryResult = z.output<typeof QueryOutput>;
+
 const errors: readonly ErrorCode[] = ['TOO_FEW_NODES', 'READ_TIMEOUT', 'TOO_LARGE'];
 
 export const search = {
+  rows: query({
+    at: 'GET /api/query',
+    summary: 'Filter logs by their detected fields, and aggregate them with pipes',
+    needs: 'read',
+    route: 'local',
+    scope: 'custom',
+    takesSlot: false,
+    input: z.strictObject({
+      ...searched,
+      /** Rows of a page, which has 1,000 at most and 100 by default, or of an aggregate. */
+      limit: z
+        .preprocess(
+          (given) => (typeof given === 'string' && /^[1-9][0-9]{0,9}$/.test(given) ? Number(given) : given),
+          z.uint32().min(1),
+        )
+        .optional(),
+      cursor: z.string().max(500).optional(),
+      /** The zone in which time buckets start. Defaults to UTC. */
+      timeZone: TimeZoneName.optional(),
+      /** A prefix of the partitions' names that the query and its result omit. A tenant's is added to it. */
+      prefix: z.string().max(200).optional(),
+    }),
+    output: QueryOutput,
+    errors,
+  }),
+
   records: query({
     at: 'GET /api/search',
     summary: 'Find the records that match a query, latest first',

@@ -24,6 +24,7 @@ import {
   type ReplicaSet,
   type SettingsPatch,
   type Store,
+  timeZoneNamed,
   toMendlogError,
   updatedEntry,
 } from '@mendlog/core';
@@ -96,7 +97,7 @@ export class PartitionChanges {
 
   /** Changes only the settings that are named. */
   async update(partition: string, patch: SettingsPatch): Promise<PartitionDetails> {
-    this.#expectSupport({ waitFor: patch.waitFor ?? undefined });
+    this.#expectSupport({ waitFor: patch.waitFor ?? undefined, timeZone: patch.timeZone ?? undefined });
     return await this.#changeSettings(partition, (before) => updatedEntry(before, patch));
   }
 
@@ -208,8 +209,10 @@ export class PartitionChanges {
     return catalog.forgottenTo === 0 ? 0 : await this.#head(partition, placement.replicaSet(partition));
   }
 
-  #expectSupport({ waitFor }: PartitionSettings): void {
+  #expectSupport({ waitFor, timeZone }: PartitionSettings): void {
     if (waitFor !== undefined) this.#options.features.expect('hasConsumers', 'waitFor');
+    if (timeZone !== undefined)
+      this.#options.features.expect('hasQueries', `the timeZone ${timeZoneNamed(timeZone).name}`);
   }
 
   /** During a move, the options have to suit both its start and its end. */
@@ -273,7 +276,7 @@ export class PartitionChanges {
   }
 
   #details(partition: string): PartitionDetails {
-    const { consistency, retention, waitFor } = this.#options.catalog.optionsOf(partition);
+    const { consistency, retention, waitFor, timeZone } = this.#options.catalog.optionsOf(partition);
     const totals = partitionTotals(this.#options, partition);
     return {
       ...totals,
@@ -281,6 +284,7 @@ export class PartitionChanges {
       consistency,
       retention,
       ...(waitFor !== undefined && { waitFor }),
+      ...(timeZone !== undefined && { timeZone }),
     };
   }
 

@@ -6,7 +6,7 @@ import type { Peers } from './failure-detector.js';
 const FEATURES = [
   'hasConsumers',
   'hasRestrictions',
-  'hasNanos',
+  'hasQueries',
 ] as const satisfies readonly (keyof Heartbeat)[];
 type Feature = (typeof FEATURES)[number];
 

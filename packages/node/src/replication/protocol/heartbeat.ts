@@ -66,8 +66,8 @@ export interface Heartbeat extends HandshakeResponse, HistoryFields {
   readonly hasConsumers?: true;
   /** The responder enforces the restriction of a consumer to certain tokens. */
   readonly hasRestrictions?: true;
-  /** The responder orders search results within a millisecond. */
-  readonly hasNanos?: true;
+  /** The responder supports `evaluate` and the partition option `timeZone`, and orders search results within a millisecond. */
+  readonly hasQueries?: true;
   /** The nodes for which the responder has pending hints. */
   readonly hintsFor?: readonly string[];
   /** Some of those hints hold writes at ANY, which no replica may have yet. */

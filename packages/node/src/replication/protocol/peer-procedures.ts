@@ -251,6 +251,8 @@ export const peer = {
   outline: query(OutlineInput).returns<Outline>(),
   /** Searches segments. The digests prove the result, so the replica need not be in sync. */
   filter: query(FilterInput, { inAnyEpoch: true }).returns<FilterResponse>(),
+  /** The same with `detection`, which the `filter` of an earlier release would ignore. */
+  evaluate: query(FilterInput, { inAnyEpoch: true }).returns<FilterResponse>(),
 
   /** Partition summaries (`sides`), and the partitions this node will soon fetch from `from` (`brought`). */
   sides: query(Partitions.extend({ from: NodeId.optional() })).returns<{

@@ -93,12 +93,21 @@ export const RetentionShape = z
   .refine((limits) => Object.keys(limits).length > 0, { error: 'specify at least one limit' })
   .meta({ minProperties: 1 });
 
+/** Whether the zone exists is checked where it is set, because the nodes' zone databases may differ. */
+export const TimeZoneName = z
+  .string()
+  .min(1)
+  .max(64)
+  .meta({ examples: ['Europe/Berlin'] });
+
 /** Omitted settings use the cluster's default. */
 export const partitionSettings = {
   consistency: Level.optional(),
   retention: RetentionShape.optional(),
   /** Retention and purges remove only what this consumer has handled. */
   waitFor: ConsumerName.optional(),
+  /** The zone of log times that state none. It stays if it is omitted. */
+  timeZone: TimeZoneName.optional(),
 };
 
 const { maxAgeMs, maxRecords, maxBytes } = RetentionShape.shape;
@@ -114,4 +123,5 @@ export const SettingsPatchShape = z.strictObject({
     })
     .nullish(),
   waitFor: ConsumerName.nullish(),
+  timeZone: TimeZoneName.nullish(),
 });

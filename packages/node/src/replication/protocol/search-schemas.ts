@@ -1,7 +1,7 @@
 /** The inputs of the search RPCs between nodes. */
 import { allRows, LIMITS, ROW_BYTES } from '@mendlog/core';
 import { z } from 'zod';
-import { Bytes, Counter, PartitionId, VersionShape } from './schemas.js';
+import { Bytes, Counter, PartitionId, TimeZoneName, VersionShape } from './schemas.js';
 
 export const OutlineInput = z.object({
   partition: PartitionId,
@@ -23,7 +23,16 @@ export const FilterInput = z.object({
   partition: PartitionId,
   query: z.string(),
   rules: z.int().optional(),
+  detection: z
+    .object({
+      name: z.string(),
+      partitionZone: TimeZoneName.optional(),
+      timeZone: TimeZoneName.optional(),
+      limit: z.uint32().optional(),
+    })
+    .optional(),
   goal: z.discriminatedUnion('kind', [
+    z.object({ kind: z.literal('aggregate'), window }),
     z.object({
       kind: z.literal('hits'),
       window,

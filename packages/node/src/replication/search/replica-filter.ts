@@ -2,13 +2,16 @@
 import {
   type Caller,
   type CompressedRange,
+  compressedRangesOf,
   type FilterRequest,
   type FilterResponse,
   filterCompressed,
   filterSegments,
   type Matcher,
+  MendlogError,
   type PartitionSearch,
   requestAbandoned,
+  SEARCH_RULES,
   type Store,
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -62,15 +65,17 @@ export class ReplicaFilter {
     return this.#run(work, caller);
   }
 
+  filterForPeer(
+    request: FilterRequest & { readonly rules?: number | undefined },
+    caller: Caller,
+  ): Promise<FilterResponse> {
+    if (request.rules === SEARCH_RULES) return this.filter(request, caller);
+    throw new MendlogError('UNAVAILABLE', 'this node searches by the rules of another release');
+  }
+
   /** The compressed ranges of a span, if this node holds exactly the records of its digest. */
-  rangesOf(
-    { partition, compiled }: PartitionSearch,
-    span: { index: number; digest: Uint8Array },
-  ): CompressedRange[] {
-    return (
-      this.#options.store.compressedRanges?.(partition, { ...span, level: 1 }, compiled.requiredTokens()) ??
-      []
-    );
+  rangesOf(search: PartitionSearch, span: { index: number; digest: Uint8Array }): CompressedRange[] {
+    return compressedRangesOf(this.#options.store, search, { ...span, level: 1 });
   }
 
   /** Filters the ranges in order, and resolves to those that could be read. Rejects like filter(). */

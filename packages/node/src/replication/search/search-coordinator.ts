@@ -1,5 +1,5 @@
 /** Coordinates searches. Between calls it keeps only the event times of ranges, by which a search skips. */
-import { EventTimeCache, LIMITS } from '@mendlog/core';
+import { EventTimeCache, LIMITS, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
 import { type SearchParts, type SearchRequest, SearchRun } from './search-run.js';
 
 export class SearchCoordinator {
@@ -10,6 +10,17 @@ export class SearchCoordinator {
     const spanTimes = new EventTimeCache(LIMITS.searchTimesCachedMax);
     const segmentTimes = new EventTimeCache(LIMITS.searchTimesCachedMax);
     this.#parts = { ...options, spanTimes, segmentTimes };
+  }
+
+  /** The frames with the highest versions. Rejects like a range read. */
+  async recent(
+    partition: string,
+    limit: number,
+    { level, caller }: Pick<SearchRequest, 'level' | 'caller'>,
+  ): Promise<readonly Uint8Array[]> {
+    const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit, descending: true };
+    const [outcome] = await this.#parts.ranges.read(partition, [range], level, caller);
+    return outcome?.frames ?? [];
   }
 
   /**

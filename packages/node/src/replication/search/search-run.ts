@@ -1,5 +1,5 @@
 /**
- * One page of a search, or one count. It walks the two lowest levels of each partition's digest tree: spans
+ * One page of a search, or one aggregate. It walks the two lowest levels of each partition's digest tree: spans
  * of 64,000 counters, and their segments of 250.
  *
  *   spans of R replicas --> segments of R replicas --equal--> one replica filters --confirmed--> collector
@@ -19,6 +19,7 @@ import {
   compareHits,
   compareOutlines,
   compileSearch,
+  type Detection,
   type DigestKernel,
   type ErrorCode,
   type EventTimeCache,
@@ -32,7 +33,9 @@ import {
   NO_TIME,
   type Outline,
   type OutlineRequest,
+  type PlanOptions,
   packItems,
+  planQuery,
   ROW_BYTES,
   rangeOfCounters,
   rowCount,
@@ -40,6 +43,7 @@ import {
   SEARCH_RULES,
   type TimeWindow,
   TopHits,
+  timeZoneNamed,
   toMendlogError,
   type VersionRange,
 } from '@mendlog/core';
@@ -75,6 +79,8 @@ export interface SearchRequest {
   readonly collector: Collector;
   readonly level: RequestedLevel;
   readonly caller: RequestCaller;
+  /** Set for `query`. */
+  readonly detection?: { readonly options: PlanOptions; readonly of: (partition: string) => Detection };
 }
 
 /** A span or a segment. */
@@ -99,14 +105,14 @@ const QUERY_ERRORS: ReadonlySet<ErrorCode> = new Set(['BAD_REQUEST', 'TOO_LARGE'
 export class SearchRun {
   readonly #parts: SearchParts;
   readonly #request: SearchRequest;
-  readonly #compiled: CompiledQuery;
+  readonly #compiledFor: (partition: string) => CompiledQuery;
   readonly #existing = new Set<string>();
 
   /** Throws BAD_REQUEST. */
   constructor(parts: SearchParts, request: SearchRequest) {
     this.#parts = parts;
     this.#request = request;
-    this.#compiled = compileSearch(parts.matcher, request.query, request.collector.goal);
+    this.#compiledFor = compilerOf(parts.matcher, request);
   }
 
   /** Resolves to the partitions that exist. */
@@ -132,8 +138,15 @@ export class SearchRun {
     const { after } = collector.goal;
     if (after === undefined || after.nanos !== undefined || !partitions.includes(after.partition)) return;
     const [outcome] = await this.#read(after.partition, { from: after.version, to: after.version, limit: 1 });
-    const [nanos] = this.#compiled.match(packItems(after.partition, outcome?.frames ?? [])).nanos;
+    const [nanos] = this.#compiledFor(after.partition).match(
+      packItems(after.partition, outcome?.frames ?? []),
+    ).nanos;
     collector.startAfter({ ...after, nanos });
+  }
+
+  /** Cached times hold only for the zone in which they were detected. */
+  #zoneOf(partition: string): string | undefined {
+    return this.#compiledFor(partition).zone?.name;
   }
 
   /** Undefined if too few replicas provide one. */
@@ -153,7 +166,7 @@ export class SearchRun {
     const trimmedTo = Math.max(...outlines.map((outline) => outline.trimmedTo));
     if (outlines.some(({ head }) => head > trimmedTo)) this.#existing.add(partition);
     return compareOutlines(outlines, 1).map(({ index, counters, digest }) => {
-      const exactTimes = digest && this.#parts.spanTimes.get(digest);
+      const exactTimes = digest && this.#parts.spanTimes.get(digest, this.#zoneOf(partition));
       return { index, counters, digest, partition, exactTimes, times: exactTimes ?? ALL_TIME };
     });
   }
@@ -161,13 +174,17 @@ export class SearchRun {
   async #searchSpan({ partition, index, counters, times, exactTimes, digest }: Row): Promise<void> {
     const { collector, caller } = this.#request;
     const { replicaFilter, spanTimes } = this.#parts;
-    const search = { partition, collector, compiled: this.#compiled };
+    const search = { partition, collector, compiled: this.#compiledFor(partition) };
     const ranges = digest === undefined ? [] : replicaFilter.rangesOf(search, { index, digest });
     const done =
       ranges.length === 0 ? [] : await replicaFilter.filterRanges(search, ranges.reverse(), caller);
     if (digest !== undefined && done.reduce((sum, { records }) => sum + records, 0) === rowCount(digest)) {
       if (exactTimes === undefined)
-        spanTimes.set(digest, done.map(({ times }) => times).reduce(joinTimes, NO_TIME));
+        spanTimes.set(
+          digest,
+          done.map(({ times }) => times).reduce(joinTimes, NO_TIME),
+          this.#zoneOf(partition),
+        );
       return;
     }
     const rest = without(counters, done);
@@ -182,7 +199,7 @@ export class SearchRun {
       rest.some((part) => part.from <= to && to <= part.to),
     );
     const segments = rows.map(({ index, counters, digest }): Row => {
-      const exactTimes = digest && this.#parts.segmentTimes.get(digest);
+      const exactTimes = digest && this.#parts.segmentTimes.get(digest, this.#zoneOf(partition));
       return { index, counters, digest, partition, exactTimes, times: exactTimes ?? times };
     });
     // This node comes first if it is among them.
@@ -199,7 +216,7 @@ export class SearchRun {
     }
     for (const segment of latestFirst([...unproven, ...left]))
       if (collector.wants(segment)) await this.#readMerged(partition, segment.counters);
-    if (done.length === 0) this.#rememberSpan(segments);
+    if (done.length === 0) this.#rememberSpan(partition, segments);
   }
 
   /** Undefined if the replica fails, or is of a release that searches differently. */
@@ -209,20 +226,29 @@ export class SearchRun {
     rows: readonly AgreedExtent[],
   ): Promise<FilterResponse | undefined> {
     const { peers, replicaFilter, readTimeoutMs, log } = this.#parts;
-    const { query, collector, caller } = this.#request;
+    const { query, collector, caller, detection } = this.#request;
     const { goal } = collector;
     // Reading every record's time is wasted on a search that skips nothing. A page narrows once it is full.
     const skips = goal.window.fromMs > ALL_TIME.fromMs || goal.window.toMs < ALL_TIME.toMs;
     const segments = rows.map(({ index, digest, times, exactTimes }) => {
       return { index, digest, times, wantsTimes: skips && exactTimes === undefined };
     });
-    const request = { partition, query, goal, segments };
+    const request = {
+      partition,
+      query,
+      goal,
+      segments,
+      ...(detection && { detection: { ...detection.options, ...detection.of(partition) } }),
+    };
     try {
       if (node === peers.self) return await replicaFilter.filter(request, caller);
       const options = { ...forwardedFor(caller), timeoutMs: readTimeoutMs };
       const response = await peers
         .connectionTo(node)
-        .call.peer.filter.query({ ...request, rules: SEARCH_RULES }, options);
+        .call.peer[detection === undefined ? 'filter' : 'evaluate'].query(
+          { ...request, rules: SEARCH_RULES },
+          options,
+        );
       return response.rules === SEARCH_RULES ? response : undefined;
     } catch (error) {
       if (caller.isCancelled || QUERY_ERRORS.has(toMendlogError(error).code)) throw error;
@@ -238,13 +264,13 @@ export class SearchRun {
       const times = response.segments[i]?.times;
       if (times === undefined) continue;
       segment.exactTimes = times;
-      this.#parts.segmentTimes.set(segment.digest, times);
+      this.#parts.segmentTimes.set(segment.digest, times, this.#zoneOf(segment.partition));
     }
     return segments.filter((_, i) => response.segments[i]?.isConfirmed !== true);
   }
 
   /** The digest is summed here, because the span may have changed since its own row was read. */
-  #rememberSpan(segments: readonly Row[]): void {
+  #rememberSpan(partition: string, segments: readonly Row[]): void {
     if (!segments.every(isAgreed) || segments.some(({ exactTimes }) => exactTimes === undefined)) return;
     const digest = new Uint8Array(ROW_BYTES);
     const rows = packItems(
@@ -253,7 +279,7 @@ export class SearchRun {
     );
     this.#parts.kernel.sumRows(rows.bytes, digest);
     const times = segments.reduce((all, { exactTimes = ALL_TIME }) => joinTimes(all, exactTimes), NO_TIME);
-    this.#parts.spanTimes.set(digest, times);
+    this.#parts.spanTimes.set(digest, times, this.#zoneOf(partition));
   }
 
   async #readMerged(partition: string, counters: IndexRange): Promise<void> {
@@ -266,7 +292,7 @@ export class SearchRun {
       if (isKnown) this.#existing.add(partition);
       await replicaFilter.turn(caller);
       const packed = packItems(partition, frames);
-      collector.add(packed, this.#compiled.match(packed, { window: collector.goal.window }));
+      collector.add(packed, this.#compiledFor(partition).match(packed, { window: collector.goal.window }));
       metrics.filtered('merged', packed.bytes.length);
       if (next === undefined) return;
       range = { ...range, to: next };
@@ -284,6 +310,21 @@ export class SearchRun {
       }
     }
   }
+}
+
+function compilerOf(
+  matcher: Matcher,
+  { query, collector, detection }: SearchRequest,
+): (partition: string) => CompiledQuery {
+  if (detection === undefined) {
+    const compiled = compileSearch(matcher, query, collector.goal);
+    return () => compiled;
+  }
+  const plan = matcher.compilePlan(planQuery(query, detection.options));
+  return (partition) => {
+    const { name, partitionZone } = detection.of(partition);
+    return plan.on(name, timeZoneNamed(partitionZone));
+  };
 }
 
 function isAgreed(row: Row): row is AgreedExtent {

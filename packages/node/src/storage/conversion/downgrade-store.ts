@@ -56,6 +56,7 @@ async function writeDowngraded(store: LmdbStore, options: DowngradeOptions): Pro
   await store.ready();
   await store.cleaned();
   expectNoRestriction(store);
+  expectNoTimeZone(store);
   const meta = readMeta(dataDir);
   const obstacle = obstacleToOldest(store, meta);
   const { format = obstacle === undefined ? OLDEST_FORMAT : CHECKED_FORMAT } = options;
@@ -90,6 +91,17 @@ function obstacleToOldest(store: LmdbStore, { sealedSecret }: StoreMeta): string
     .catalog()
     .find(({ options, accepted }) => options.waitFor ?? accepted?.options.waitFor);
   return waiting && `the partition ${waiting.partition} waits for a consumer (waitFor)`;
+}
+
+/** Throws BAD_CONFIG. Earlier releases would refuse such a catalog entry from each other. */
+function expectNoTimeZone(store: LmdbStore): void {
+  const { partition } =
+    store.catalog().find(({ options, accepted }) => options.timeZone ?? accepted?.options.timeZone) ?? {};
+  if (partition !== undefined)
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `the partition ${partition} has a timeZone, which earlier releases do not know; run "mendlog partitions update ${partition} --no-time-zone" first`,
+    );
 }
 
 /** Throws BAD_CONFIG if a consumer is restricted to certain tokens. */

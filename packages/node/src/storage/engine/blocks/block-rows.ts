@@ -1,5 +1,6 @@
 /** The stored form of a block row. */
 
+import { NO_TIME, type TimeWindow } from '@mendlog/core';
 import { BYTES_FORMAT, NUMBER_KEYS, tupleFormat } from '../tables/row-format.js';
 import type { RowsFormat } from '../tables/rows.js';
 import { TABLES } from '../tables/schema.js';
@@ -44,6 +45,16 @@ function unpackRuns(id: number, [numbers, origins, placeholders]: ReturnType<typ
   return runs;
 }
 
+type PackedTimes = readonly [fromMs: number, toMs: number] | undefined;
+
+function packTimes({ fromMs, toMs }: TimeWindow): PackedTimes {
+  return fromMs > toMs ? undefined : [fromMs, toMs];
+}
+
+function unpackTimes(packed: PackedTimes): TimeWindow {
+  return packed === undefined ? NO_TIME : { fromMs: packed[0], toMs: packed[1] };
+}
+
 function packStored({ file, offset, encoding, bytes, checksum, summary }: StoredBlock) {
   const packed =
     summary &&
@@ -54,6 +65,8 @@ function packStored({ file, offset, encoding, bytes, checksum, summary }: Stored
       summary.filterBytes,
       summary.filterChecksum,
       summary.rare,
+      packTimes(summary.detectedTimes.absolute),
+      packTimes(summary.detectedTimes.local),
     ] as const);
   return [file, offset, encoding, bytes, checksum, packed] as const;
 }
@@ -62,8 +75,9 @@ function unpackStored([file, offset, encoding, bytes, checksum, packed]: ReturnT
   typeof packStored
 >): StoredBlock {
   if (packed === undefined) return { file, offset, encoding, bytes, checksum, summary: undefined };
-  const [rules, fromMs, toMs, filterBytes, filterChecksum, rare] = packed;
-  const summary = { rules, times: { fromMs, toMs }, filterBytes, filterChecksum, rare };
+  const [rules, fromMs, toMs, filterBytes, filterChecksum, rare, absolute, local] = packed;
+  const detectedTimes = { absolute: unpackTimes(absolute), local: unpackTimes(local) };
+  const summary = { rules, times: { fromMs, toMs }, detectedTimes, filterBytes, filterChecksum, rare };
   return { file, offset, encoding, bytes, checksum, summary };
 }
 
@@ -95,7 +109,7 @@ export const BLOCK_ROWS: RowsFormat<number, Block> = {
       stored: stored && unpackStored(stored),
     }),
   ),
-  cachedBytes: ({ runs }) => 450 + 80 * runs.length,
+  cachedBytes: ({ runs }) => 550 + 80 * runs.length,
 };
 
 export const CONTENT_ROWS: RowsFormat<number, Uint8Array> = {

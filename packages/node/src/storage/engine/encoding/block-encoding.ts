@@ -1,6 +1,6 @@
 /** The interface between the engine and the encodings of its blocks. */
 
-import type { TimeWindow } from '@mendlog/core';
+import type { DetectedTimes, TimeWindow } from '@mendlog/core';
 import type { Frames } from './frames.js';
 
 /** The records of a block, by their place in it. Results are views, which must not be changed. */
@@ -44,6 +44,7 @@ interface SearchSummary {
   /** The version of the rules that found its tokens and event times. */
   readonly rules: number;
   readonly times: TimeWindow;
+  readonly detectedTimes: DetectedTimes;
   /** The token filter follows the encoded records. 0 if there is none. */
   readonly filterBytes: number;
   readonly filterChecksum: number;

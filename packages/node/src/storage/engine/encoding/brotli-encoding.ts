@@ -5,7 +5,7 @@
  */
 
 import { brotliCompressSync, brotliDecompressSync, constants, crc32 } from 'node:zlib';
-import { frameAppendKeyAt, frameHasKey, itemAt, joinTimes, LIMITS } from '@mendlog/core';
+import { frameAppendKeyAt, frameHasKey, itemAt, LIMITS } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
 import { distinctBytes } from '../../bytes/distinct-bytes.js';
 import { viewOf } from '../../bytes/view-of.js';
@@ -76,7 +76,8 @@ export function compressBlocks(blocks: readonly Frames[]): EncodedBlock[] {
     );
     const summary = {
       rules: SUMMARY_RULES,
-      times: ofRare === undefined ? common.times : joinTimes(common.times, ofRare.times),
+      times: common.times,
+      detectedTimes: common.detectedTimes,
       filterBytes: totalBytes(filters),
       filterChecksum: checksumOf(filters),
       rare: filters[1] && ([head.length, crc32(head), filters[1].length] as const),

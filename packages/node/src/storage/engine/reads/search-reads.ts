@@ -5,6 +5,7 @@ import {
   type CompressedBlock,
   type CompressedRange,
   candidatesFor,
+  type DetectedTimes,
   type IndexRange,
   isSameDigest,
   isSameRow,
@@ -37,6 +38,7 @@ interface Candidate {
   /** Changes when the block is rewritten or loses a record. */
   readonly revision: number;
   readonly times: TimeWindow;
+  readonly detectedTimes: DetectedTimes;
   readonly counters: { readonly from: number; to: number };
 }
 
@@ -54,7 +56,7 @@ type Filtered = Candidate & BlockFilters;
 
 const NO_FILTERS: BlockFilters = { common: new Uint8Array(0), rare: undefined };
 /** The memory of a listed block beside its filters. */
-const CANDIDATE_BYTES = 600;
+const CANDIDATE_BYTES = 700;
 
 export class SearchReads {
   /** Spans whose records are all compressed. The digest proves a listing, so the index is not read again. */
@@ -67,7 +69,7 @@ export class SearchReads {
   ranges(partition: Partition, row: AgreedRow, tokens: RequiredTokens): CompressedRange[] {
     const listing = this.#listingOf(partition, row);
     if (listing === undefined) return [];
-    return listing.stretches.map(({ counters, records, times, candidates }) => {
+    return listing.stretches.map(({ counters, records, times, detectedTimes, candidates }) => {
       const matching = (part: keyof BlockFilters): readonly Filtered[] =>
         candidatesFor(tokens, candidates, (token, left) =>
           left.filter((one) => one[part] !== undefined && mayHaveToken(one[part], token)),
@@ -78,6 +80,7 @@ export class SearchReads {
         (one): CompressedBlock => ({
           counters: one.counters,
           times: one.times,
+          detectedTimes: one.detectedTimes,
           read() {
             const frames = readCandidate(partition, one, whole.has(one));
             listing.isOutdated ||= frames === undefined;
@@ -85,7 +88,7 @@ export class SearchReads {
           },
         }),
       );
-      return { counters, records, times, blocks: blocks.sort(latestFirst) };
+      return { counters, records, times, detectedTimes, blocks: blocks.sort(latestFirst) };
     });
   }
 
@@ -99,16 +102,25 @@ export class SearchReads {
     if (cached?.isOutdated === false && !isTrimming && isSameRow(cached.digest, held)) return cached;
     let [bytes, listed, isOutdated] = [0, 0, false];
     const stretches = stretchesOf(partition, wanted).map(({ counters, records, blocks }) => {
-      const candidates = Array.from(blocks.values(), ({ id, revision, times, counters }): Filtered => {
-        const filters = partition.storage.reader.filters(partition, partition.blocks.expect(id));
-        // A corrupt filter excludes nothing.
-        const { common, rare } = filters ?? NO_FILTERS;
-        isOutdated ||= filters === undefined;
-        bytes += CANDIDATE_BYTES + common.buffer.byteLength;
-        return { id, revision, times, counters, common, rare };
-      });
+      const candidates = Array.from(
+        blocks.values(),
+        ({ id, revision, times, detectedTimes, counters }): Filtered => {
+          const filters = partition.storage.reader.filters(partition, partition.blocks.expect(id));
+          // A corrupt filter excludes nothing.
+          const { common, rare } = filters ?? NO_FILTERS;
+          isOutdated ||= filters === undefined;
+          bytes += CANDIDATE_BYTES + common.buffer.byteLength;
+          return { id, revision, times, detectedTimes, counters, common, rare };
+        },
+      );
       listed += records;
-      return { counters, records, times: candidates.map((one) => one.times).reduce(joinTimes), candidates };
+      const joined = (timesOf: (one: Candidate) => TimeWindow): TimeWindow =>
+        candidates.map(timesOf).reduce(joinTimes);
+      const detectedTimes = {
+        absolute: joined((one) => one.detectedTimes.absolute),
+        local: joined((one) => one.detectedTimes.local),
+      };
+      return { counters, records, times: joined((one) => one.times), detectedTimes, candidates };
     });
     const listing = { digest: held, stretches, isOutdated };
     if (level === 1 && listed === rowCount(held)) {
@@ -133,13 +145,14 @@ function stretchesOf({ digests, blocks, row, visible }: Partition, wanted: Index
     stretch.counters.to = to;
     stretch.records += sum[SUM_RECORDS];
     for (const block of own) {
-      const [known, times] = [stretch.blocks.get(block.id), block.stored?.summary?.times];
+      const [known, summary] = [stretch.blocks.get(block.id), block.stored?.summary];
       if (known !== undefined) known.counters.to = to;
-      else if (times !== undefined)
+      else if (summary !== undefined)
         stretch.blocks.set(block.id, {
           id: block.id,
           revision: revisionOf(block),
-          times,
+          times: summary.times,
+          detectedTimes: summary.detectedTimes,
           counters: { from, to },
         });
     }

@@ -35,6 +35,7 @@ const RECORDS_MAX = 65_536;
 const Size = z.int().min(0).max(LIMITS.messageBytesMax);
 const Checksum = z.uint32();
 const Bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array);
+const Times = z.object({ fromMs: z.number(), toMs: z.number() });
 const ShippedBlock = z.object({
   records: Size,
   frameBytes: Size,
@@ -45,7 +46,8 @@ const ShippedBlock = z.object({
     checksum: Checksum,
     summary: z.object({
       rules: z.literal(SUMMARY_RULES),
-      times: z.object({ fromMs: z.number(), toMs: z.number() }),
+      times: Times,
+      detectedTimes: z.object({ absolute: Times, local: Times }),
       filterBytes: Size,
       filterChecksum: Checksum,
       rare: z.union([z.tuple([Size, Checksum, Size]), z.undefined()]),

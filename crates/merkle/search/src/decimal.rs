@@ -1,0 +1,79 @@
+//! Sums that do not depend on the order of their terms: exact for numbers of up to 27 digits on each side of the point.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+use crate::number::{Number, parse_float, small_integer};
+use crate::quantity::Quantity;
+
+/// Leaves an `i128` room for 10¹¹ terms.
+const DIGITS: u32 = 27;
+const ONE: i128 = 10_i128.pow(DIGITS);
+
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+pub struct Decimal {
+    whole: i128,
+    /// In parts of [`ONE`]. It may exceed that, and have the other sign.
+    fraction: i128,
+    /// The terms with more digits.
+    rounded: f64,
+}
+
+impl Decimal {
+    /// A number, a duration in milliseconds, or a size in bytes.
+    pub fn parse(text: &[u8]) -> Option<Self> {
+        if let Some(whole) = small_integer(text) {
+            return Some(Self { whole: whole.into(), ..Self::default() });
+        }
+        if let Some(number) = Number::parse(text) {
+            return Self::exact(number)
+                .or_else(|| Some(Self { rounded: parse_float(text)?, ..Self::default() }));
+        }
+        let Quantity { millionths, .. } = Quantity::parse(text)?;
+        Some(Self {
+            whole: millionths / 1_000_000,
+            fraction: millionths % 1_000_000 * (ONE / 1_000_000),
+            rounded: 0.0,
+        })
+    }
+
+    pub fn exact(number: Number<&[u8]>) -> Option<Self> {
+        let (mut parts, mut places) = ([0_i128; 2], -number.magnitude);
+        for digit in number.digits() {
+            places += 1;
+            if places > DIGITS.into() || number.magnitude > DIGITS.into() {
+                return None;
+            }
+            let part = &mut parts[usize::from(places > 0)];
+            *part = *part * 10 + i128::from(number.sign) * i128::from(digit);
+        }
+        let whole = parts[0] * 10_i128.pow((-places).max(0) as u32);
+        Some(Self { whole, fraction: parts[1] * 10_i128.pow(DIGITS - places.max(0) as u32), rounded: 0.0 })
+    }
+
+    pub fn add(&mut self, other: Self) {
+        self.whole = self.whole.saturating_add(other.whole);
+        self.fraction = self.fraction.saturating_add(other.fraction);
+        self.rounded += other.rounded;
+    }
+
+    pub fn to_float(self) -> f64 {
+        self.to_string().parse().unwrap_or(f64::NAN)
+    }
+}
+
+impl fmt::Display for Decimal {
+    fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
+        let (mut whole, mut fraction) = (self.whole.saturating_add(self.fraction / ONE), self.fraction % ONE);
+        if self.rounded != 0.0 {
+            return write!(out, "{:e}", whole as f64 + fraction as f64 / ONE as f64 + self.rounded);
+        }
+        if whole.signum() * fraction.signum() < 0 {
+            (whole, fraction) = (whole - whole.signum(), fraction + whole.signum() * ONE);
+        }
+        let sign = if whole < 0 || fraction < 0 { "-" } else { "" };
+        let places = format!(".{:01$}", fraction.abs(), DIGITS as usize);
+        write!(out, "{sign}{}{}", whole.unsigned_abs(), places.trim_end_matches('0').trim_end_matches('.'))
+    }
+}

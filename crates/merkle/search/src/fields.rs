@@ -1,0 +1,110 @@
+//! Named values, which refer to one shared buffer of text.
+
+use serde::{Deserialize, Serialize};
+
+use crate::escapes::{Decoded, has_backslash};
+use crate::number::is_canonical;
+use crate::readable::{ESCAPE, without_colours};
+
+#[derive(Clone, Copy, Default)]
+pub struct Span {
+    pub start: u32,
+    pub end: u32,
+}
+
+/// A group that has the same text in several kinds is shown in the highest.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Kind {
+    #[default]
+    Text,
+    /// An array, or an object that was not flattened.
+    Json,
+    /// A number, or a word such as `true`.
+    Literal,
+}
+
+#[derive(Clone, Copy)]
+pub struct Field {
+    pub name: Span,
+    pub value: Span,
+    pub kind: Kind,
+    /// The length of an envelope's prefix, such as `attributes.`, which a query may omit.
+    pub prefix_length: u8,
+}
+
+#[derive(Default)]
+pub struct Fields {
+    pub text: Vec<u8>,
+    pub list: Vec<Field>,
+    decoded: Decoded,
+}
+
+impl Fields {
+    #[inline(always)]
+    pub fn get(&self, span: Span) -> &[u8] {
+        &self.text[span.start as usize..span.end as usize]
+    }
+
+    pub fn store(&mut self, text: &[u8]) -> Span {
+        self.write(|out| out.extend_from_slice(text))
+    }
+
+    pub fn write(&mut self, write: impl FnOnce(&mut Vec<u8>)) -> Span {
+        let start = self.text.len() as u32;
+        write(&mut self.text);
+        Span { start, end: self.text.len() as u32 }
+    }
+
+    /// The contents of a quoted string, which is part of `source`, without escapes and colours.
+    pub fn unescape(&mut self, source: Source, raw: &[u8]) -> Span {
+        if !has_backslash(raw) {
+            return source.span_of(raw);
+        }
+        let mut decoded = std::mem::take(&mut self.decoded);
+        decoded.decode(raw);
+        let text = decoded.bytes();
+        let span = if text.contains(&ESCAPE) { self.store(&without_colours(text)) } else { self.store(text) };
+        self.decoded = decoded;
+        span
+    }
+
+    #[inline(always)]
+    pub fn push(&mut self, name: Span, value: Span, kind: Kind) {
+        self.list.push(Field { name, value, kind, prefix_length: 0 });
+    }
+
+    /// Removes fields by name, from the one at `first` on.
+    pub fn remove_from(&mut self, first: usize, is_removed: impl Fn(&[u8]) -> bool) {
+        let name_of = |field: &Field| &self.text[field.name.start as usize..field.name.end as usize];
+        self.list.extract_if(first.., |field| is_removed(name_of(field))).for_each(drop);
+    }
+
+    /// A value from plain text is a number only if that keeps its spelling, unlike for `007` and `1.10`.
+    pub fn push_inferred(&mut self, name: Span, value: Span) {
+        self.push(name, value, if is_canonical(self.get(value)) { Kind::Literal } else { Kind::Text });
+    }
+}
+
+/// A text that is being parsed, of which the buffer has a copy.
+#[derive(Clone, Copy)]
+pub struct Source<'a> {
+    pub bytes: &'a [u8],
+    pub start: u32,
+}
+
+impl<'a> Source<'a> {
+    /// `part` must be a slice of the text.
+    #[inline(always)]
+    pub fn span_of(self, part: &[u8]) -> Span {
+        let start = self.start + (part.as_ptr().addr() - self.bytes.as_ptr().addr()) as u32;
+        Span { start, end: start + part.len() as u32 }
+    }
+
+    pub fn part(self, bytes: &'a [u8]) -> Self {
+        Self { bytes, start: self.span_of(bytes).start }
+    }
+
+    pub fn span(self) -> Span {
+        self.span_of(self.bytes)
+    }
+}

@@ -1,0 +1,132 @@
+//! Matches the start of a line against layouts. It never revisits a choice, so each takes linear time.
+
+use super::layout::{Part, Shape, Step};
+use super::level::Level;
+use super::stated_time::StatedTime;
+use super::words::{after_gap, after_structured, has_shape, later_level, leading_level, value_length};
+use super::{Event, pairs, timestamp};
+use crate::fields::{Fields, Source};
+use crate::number::small_integer;
+
+type Timestamp<'a> = Option<(Option<StatedTime>, &'a [u8])>;
+
+#[derive(Clone, Copy, Default)]
+struct Progress<'a> {
+    rest: &'a [u8],
+    time: Option<StatedTime>,
+    level: Option<Level>,
+    /// A part of the header that may contain pairs.
+    pairs: Option<&'a [u8]>,
+}
+
+pub struct Reader<'a> {
+    line: Source<'a>,
+    progress: Progress<'a>,
+    values: Vec<(&'static str, Shape, &'a [u8])>,
+    /// Most layouts start with a time, so the last one is kept, with the length of the text from it on.
+    last_timestamp: (usize, Timestamp<'a>),
+}
+
+impl<'a> Reader<'a> {
+    pub fn new(line: Source<'a>) -> Self {
+        let progress = Progress { rest: line.bytes, ..Progress::default() };
+        Self { line, progress, values: Vec::new(), last_timestamp: (0, None) }
+    }
+
+    /// Consumes all of the steps or none.
+    pub fn matches(&mut self, steps: &'static [Step]) -> bool {
+        let (progress, values) = (self.progress, self.values.len());
+        let is_match =
+            steps.iter().all(|step| self.step(step).map(|rest| self.progress.rest = rest).is_some());
+        if !is_match {
+            self.progress = progress;
+            self.values.truncate(values);
+        }
+        is_match
+    }
+
+    /// Appends the header's fields, and returns the rest of the line.
+    pub fn finish(self, fields: &mut Fields) -> (Event, Source<'a>) {
+        let Progress { rest, time, level, pairs } = self.progress;
+        let first = fields.list.len();
+        for (name, shape, value) in self.values {
+            let value = match value {
+                b"-" if shape == Shape::Size => fields.store(b"0"),
+                b"-" | b"" => continue,
+                _ => self.line.span_of(value),
+            };
+            let name = fields.store(name.as_bytes());
+            fields.push_inferred(name, value);
+        }
+        if let Some(text) = pairs {
+            pairs::read(self.line.part(text), fields, first);
+        }
+        (Event { time, level, ..Event::default() }, self.line.part(rest))
+    }
+
+    /// Returns what follows the step.
+    #[inline(always)]
+    fn step(&mut self, step: &'static Step) -> Option<&'a [u8]> {
+        let text = self.progress.rest;
+        match step {
+            Step::Byte(byte) => (text.first()? == byte).then(|| &text[1..]),
+            Step::Space => text.first().is_none_or(u8::is_ascii_whitespace).then(|| text.trim_ascii_start()),
+            Step::Optional(steps) => {
+                self.matches(steps);
+                Some(self.progress.rest)
+            }
+            Step::Part(part) => self.part(*part, text),
+            Step::Field { name, shape, stops } => {
+                let (value, rest) = text.split_at(value_length(text, *shape, stops));
+                if !has_shape(value, *shape, rest) {
+                    return None;
+                }
+                if *shape == Shape::Priority {
+                    self.progress.level =
+                        Some(Level::of_priority(small_integer(value).filter(|&number| number < 192)?));
+                }
+                if !name.is_empty() {
+                    self.values.push((name, *shape, value.trim_ascii()));
+                }
+                Some(rest)
+            }
+        }
+    }
+
+    fn part(&mut self, part: Part, text: &'a [u8]) -> Option<&'a [u8]> {
+        let (level, rest) = match part {
+            Part::Time | Part::SyslogTime | Part::KlogTime => return self.time(part, text),
+            Part::Gap => return Some(after_gap(text)),
+            Part::Structured => {
+                let rest = after_structured(text)?;
+                self.progress.pairs = Some(&text[..text.len() - rest.len()]);
+                return Some(rest);
+            }
+            Part::Level => leading_level(text)?,
+            Part::CapitalLevel => leading_level(text).filter(|_| text[1].is_ascii_uppercase())?,
+            Part::LaterLevel => later_level(text)?,
+            Part::Letter => (Level::of_letter(*text.first()?)?, &text[1..]),
+        };
+        self.progress.level = Some(level);
+        Some(rest)
+    }
+
+    fn time(&mut self, part: Part, text: &'a [u8]) -> Option<&'a [u8]> {
+        let (time, rest) = if let Part::KlogTime = part {
+            timestamp::parse_start(text, timestamp::KLOG)?
+        } else {
+            if self.last_timestamp.0 != text.len() {
+                self.last_timestamp = (text.len(), timestamp::parse_start(text, timestamp::USUAL));
+            }
+            self.last_timestamp.1?
+        };
+        self.progress.time = time;
+        let is_syslog = match time {
+            Some(StatedTime::Zoned(_)) => {
+                text.get(10) == Some(&b'T') && text[text.len() - rest.len() - 1].is_ascii_digit()
+            }
+            _ => text[0].is_ascii_alphabetic(),
+        };
+        (is_syslog || !matches!(part, Part::SyslogTime)).then_some(rest)
+    }
+}

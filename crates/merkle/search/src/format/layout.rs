@@ -1,0 +1,133 @@
+//! The notation of a header. A space stands for white space or the end of the line, `(…)` is optional, and `{…}` is
+//! a [`Part`] or a field: `{name}` or `{name:shape}`. Without a name, the value is skipped.
+
+pub enum Step {
+    Byte(u8),
+    Space,
+    Optional(Vec<Step>),
+    Part(Part),
+    /// `stops` are the bytes that can follow it in the layout.
+    Field {
+        name: String,
+        shape: Shape,
+        stops: Vec<u8>,
+    },
+}
+
+#[derive(Clone, Copy)]
+pub enum Part {
+    Time,
+    /// Without a year, or ISO 8601 with a numeric offset.
+    SyslogTime,
+    KlogTime,
+    Level,
+    CapitalLevel,
+    /// A level, possibly after a few other parts of a header.
+    LaterLevel,
+    /// A level's first letter.
+    Letter,
+    /// Any white space and separators.
+    Gap,
+    /// The structured data of RFC 5424.
+    Structured,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum Shape {
+    Word,
+    /// May be empty, and may contain spaces.
+    Text,
+    Int,
+    /// A hyphen means 0.
+    Size,
+    /// Syslog's number, which includes the level.
+    Priority,
+    Capitals,
+    Host,
+    /// A word that is not a level.
+    Thread,
+    Stream,
+    /// The name of a class, module or source file.
+    Source,
+}
+
+/// Panics if the notation is wrong. Layouts are constants.
+pub fn compile(mut notation: &str) -> Vec<Step> {
+    let mut steps = sequence(&mut notation);
+    set_stops(&mut steps, Vec::new());
+    steps
+}
+
+fn sequence(rest: &mut &str) -> Vec<Step> {
+    let mut steps = Vec::new();
+    while let Some(&byte) = rest.as_bytes().first() {
+        *rest = &rest[1..];
+        steps.push(match byte {
+            b')' => break,
+            b'(' => Step::Optional(sequence(rest)),
+            b' ' => Step::Space,
+            b'{' => {
+                let inner;
+                (inner, *rest) = rest.split_once('}').expect("a closing brace");
+                part(inner).map_or_else(|| field(inner), Step::Part)
+            }
+            _ => Step::Byte(byte),
+        });
+    }
+    steps
+}
+
+fn part(name: &str) -> Option<Part> {
+    Some(match name {
+        "time" => Part::Time,
+        "syslog_time" => Part::SyslogTime,
+        "klog_time" => Part::KlogTime,
+        "level" => Part::Level,
+        "LEVEL" => Part::CapitalLevel,
+        "later_level" => Part::LaterLevel,
+        "letter" => Part::Letter,
+        "gap" => Part::Gap,
+        "structured" => Part::Structured,
+        _ => return None,
+    })
+}
+
+fn field(notation: &str) -> Step {
+    let (name, shape) = notation.split_once(':').unwrap_or((notation, "word"));
+    let shape = match shape {
+        "word" => Shape::Word,
+        "text" => Shape::Text,
+        "int" => Shape::Int,
+        "size" => Shape::Size,
+        "priority" => Shape::Priority,
+        "capitals" => Shape::Capitals,
+        "host" => Shape::Host,
+        "thread" => Shape::Thread,
+        "stream" => Shape::Stream,
+        "source" => Shape::Source,
+        _ => panic!("unknown shape {shape}"),
+    };
+    Step::Field { name: name.to_owned(), shape, stops: Vec::new() }
+}
+
+/// Takes the bytes that can follow the steps, and returns those with which they can start.
+fn set_stops(steps: &mut [Step], mut next: Vec<u8>) -> Vec<u8> {
+    for step in steps.iter_mut().rev() {
+        match step {
+            Step::Byte(byte) => next = vec![*byte],
+            Step::Optional(inner) => next.extend(set_stops(inner, next.clone())),
+            Step::Field { stops, shape: Shape::Text, .. } => stops.clone_from(&next),
+            Step::Field { stops, .. } => *stops = std::mem::take(&mut next),
+            Step::Space | Step::Part(_) => next.clear(),
+        }
+    }
+    next
+}
+
+pub fn has_field(steps: &[Step], wanted: &[u8]) -> bool {
+    steps.iter().any(|step| match step {
+        Step::Field { name, .. } => name.as_bytes() == wanted,
+        Step::Optional(inner) => has_field(inner, wanted),
+        _ => false,
+    })
+}

@@ -1,0 +1,60 @@
+//! A time as a line states it. The partition's zone and the write time supply what it lacks.
+
+use crate::time::{EventTime, civil_date, days_since_1970};
+use crate::zone::{DAY_MS, HOUR_MS, Zone};
+
+/// Leap years are at most this far apart.
+const YEARS_BACK_MAX: i64 = 8;
+
+#[derive(Clone, Copy)]
+pub enum StatedTime {
+    Zoned(EventTime),
+    /// Read as if it were UTC.
+    Local(EventTime),
+    /// `clock` counts from midnight, in UTC if the line has a zone.
+    Yearless {
+        month: i64,
+        day: i64,
+        clock: EventTime,
+        has_zone: bool,
+    },
+}
+
+impl StatedTime {
+    pub fn resolve(self, zone: Zone, written_ms: i64) -> EventTime {
+        match self {
+            Self::Zoned(time) => time,
+            Self::Local(time) => {
+                // In the hour that repeats, a line that is sent at once shows which of the two is meant.
+                let [first, last] = zone.instants_of(time.ms);
+                EventTime {
+                    ms: if last.abs_diff(written_ms) < HOUR_MS as u64 / 2 { last } else { first },
+                    ..time
+                }
+            }
+            Self::Yearless { month, day, clock, has_zone } => {
+                let latest_ms = written_ms.saturating_add(DAY_MS);
+                let (year, ..) = civil_date(latest_ms / DAY_MS + 1);
+                let zone = if has_zone { Zone(&[]) } else { zone };
+                (0..=YEARS_BACK_MAX)
+                    .filter_map(|back| days_since_1970(year.clamp(0, 9999) - back, month, day))
+                    .map(|days| {
+                        Self::Local(EventTime { ms: days * DAY_MS + clock.ms, ..clock })
+                            .resolve(zone, written_ms)
+                    })
+                    .find(|time| time.ms <= latest_ms)
+                    .unwrap_or(EventTime::from_ms(written_ms))
+            }
+        }
+    }
+
+    /// The earliest and latest local time that it can mean in any zone. `None` if the zone does not matter.
+    pub fn local_bounds(self, written_ms: i64) -> Option<[EventTime; 2]> {
+        match self {
+            Self::Zoned(_) | Self::Yearless { has_zone: true, .. } => None,
+            _ => Some(
+                [-12, 14].map(|hours| self.resolve(Zone(&[]), written_ms.saturating_add(hours * HOUR_MS))),
+            ),
+        }
+    }
+}

@@ -1,0 +1,243 @@
+//! The spellings of a timestamp.
+
+use super::stated_time::StatedTime;
+use crate::time::{EventTime, days_since_1970, parse_event_time};
+use crate::zone::DAY_MS;
+
+/// Y is a year, m a month, d a day, b a month's name and a a weekday. x and y are a day and a month in either order,
+/// and n is two digits of unknown meaning. C is a time of day, c one without colons, and z an optional zone.
+/// A hyphen stands for any of `-/.`, and `_` for what separates a date from a time.
+pub const USUAL: &[&str] = &[
+    "Y-m-d_Cz",
+    "d-b-Y_Cz",
+    "b d Cz",
+    "a b d Cz Y",
+    "b d Y Cz",
+    "b d, Y Cz",
+    "d b Y Cz",
+    "a, d b Y Cz",
+    "Y-b-d_Cz",
+    "a Y-m-d Cz",
+    "Ymd_Cz",
+    "Ymd_cz",
+    "x-y-Y_Cz",
+    "n-n-n_C",
+    "nnn c",
+    "nnn C",
+    "n-n C",
+    "C",
+];
+pub const KLOG: &[&str] = &["md C", "Ymd C"];
+
+const MONTHS: [&[u8]; 12] =
+    [b"Jan", b"Feb", b"Mar", b"Apr", b"May", b"Jun", b"Jul", b"Aug", b"Sep", b"Oct", b"Nov", b"Dec"];
+const WEEKDAYS: [&[u8]; 7] = [b"Mon", b"Tue", b"Wed", b"Thu", b"Fri", b"Sat", b"Sun"];
+
+/// The offset in hours of a zone's abbreviation. It is unknown for those that several zones use.
+fn abbreviation(name: &[u8]) -> Option<Option<i64>> {
+    Some(Some(match name {
+        b"UTC" | b"GMT" | b"WET" => 0,
+        b"CET" | b"WEST" | b"WAT" => 1,
+        b"CEST" | b"EET" | b"SAST" => 2,
+        b"EEST" | b"MSK" | b"EAT" => 3,
+        b"HKT" | b"SGT" | b"AWST" => 8,
+        b"JST" | b"KST" => 9,
+        b"AEST" => 10,
+        b"AEDT" => 11,
+        b"NZST" => 12,
+        b"NZDT" => 13,
+        b"EDT" => -4,
+        b"EST" | b"CDT" => -5,
+        b"MDT" => -6,
+        b"MST" | b"PDT" => -7,
+        b"PST" => -8,
+        b"CST" | b"IST" | b"BST" | b"AST" | b"ADT" | b"IDT" | b"ACST" | b"ACDT" | b"PKT" | b"WIB" => {
+            return Some(None);
+        }
+        _ => return None,
+    }))
+}
+
+pub fn is_date_word(word: &[u8]) -> bool {
+    word.len() == 3 && (MONTHS.contains(&word) || WEEKDAYS.contains(&word))
+}
+
+/// The timestamp with which `text` starts, and the rest. The time is `None` if the date is missing or ambiguous.
+pub fn parse_start<'a>(text: &'a [u8], formats: &[&str]) -> Option<(Option<StatedTime>, &'a [u8])> {
+    if !text.first()?.is_ascii_digit() && !is_date_word(text.get(..3)?) {
+        return None;
+    }
+    formats.iter().find_map(|format| {
+        let mut parts = Parts { rest: text, ..Parts::default() };
+        format.bytes().try_for_each(|code| parts.read(code))?;
+        parts.is_at_boundary().then(|| (parts.time(), parts.rest))
+    })
+}
+
+/// The value of a field, which may also be a number since 1970.
+pub fn parse_value(text: &[u8]) -> Option<StatedTime> {
+    if text.get(..9)?.iter().all(u8::is_ascii_digit) || text[1] == b'.' {
+        // 20261228140102 is a date, and not milliseconds in the 27th century.
+        let is_date = text.len() == 14 && text.starts_with(b"20");
+        return if is_date {
+            parse_start(text, &["Ymdc"])?.0
+        } else {
+            parse_event_time(text).map(StatedTime::Zoned)
+        };
+    }
+    parse_start(text.strip_prefix(b"[").unwrap_or(text), USUAL)?.0
+}
+
+#[derive(Clone, Copy, Default)]
+struct Parts<'a> {
+    rest: &'a [u8],
+    year: Option<i64>,
+    month: i64,
+    day: i64,
+    seconds: i64,
+    nanos: i64,
+    offset_minutes: Option<i64>,
+}
+
+impl Parts<'_> {
+    fn time(&self) -> Option<StatedTime> {
+        let Self { year, month, day, offset_minutes, .. } = *self;
+        let days = days_since_1970(year.unwrap_or(2000), month, day)?;
+        let clock = EventTime::after((self.seconds - 60 * offset_minutes.unwrap_or(0)) * 1000, self.nanos);
+        let time = EventTime { ms: days * DAY_MS + clock.ms, ..clock };
+        match (year, offset_minutes.is_some()) {
+            (None, has_zone) => Some(StatedTime::Yearless { month, day, clock, has_zone }),
+            // Placeholders for "never" and "forever".
+            (Some(year), _) if time.ms < 0 || year == 9999 => None,
+            (_, true) => Some(StatedTime::Zoned(time)),
+            (_, false) => Some(StatedTime::Local(time)),
+        }
+    }
+
+    fn read(&mut self, code: u8) -> Option<()> {
+        match code {
+            b'Y' => self.year = Some(self.number(4, 4)?),
+            b'm' | b'x' => self.month = self.number(1, 2)?,
+            b'd' => self.day = self.number(1, 2)?,
+            b'y' => {
+                let other = self.number(1, 2)?;
+                (self.month, self.day) = (other.min(self.month), other.max(self.month));
+                if self.day <= 12 && self.day != self.month {
+                    self.day = 0;
+                }
+            }
+            b'n' => _ = self.number(2, 2)?,
+            b'b' => self.month = self.name(&MONTHS)? + 1,
+            b'a' => _ = self.name(&WEEKDAYS)?,
+            b'C' | b'c' => self.clock(code == b'C')?,
+            b'z' => {
+                self.attempt(Self::numeric_zone);
+                self.attempt(Self::named_zone);
+            }
+            b'-' => _ = self.take(b"-/.")?,
+            b'_' | b' ' => {
+                self.take(if code == b' ' { b" " } else { b"Tt :_-," })?;
+                let ([b'-', b' ', rest @ ..] | [b' ', rest @ ..] | rest) = self.rest;
+                self.rest = rest;
+            }
+            _ => _ = self.take(&[code])?,
+        }
+        Some(())
+    }
+
+    fn clock(&mut self, has_colons: bool) -> Option<()> {
+        for (index, max) in [23, 59, 60].into_iter().enumerate() {
+            if has_colons && index > 0 && self.take(b":").is_none() {
+                self.seconds *= 60;
+                return (index == 2 && self.year.is_some()).then(|| self.attempt(Self::half_day));
+            }
+            let number = self.number(if has_colons { 1 } else { 2 }, 2).filter(|&number| number <= max)?;
+            self.seconds = self.seconds * 60 + number;
+        }
+        self.attempt(Self::fraction);
+        self.attempt(Self::half_day);
+        Some(())
+    }
+
+    /// After a colon, it is a number of milliseconds.
+    fn fraction(&mut self) -> Option<()> {
+        let is_count = self.take(b".,:")? == b':';
+        let before = self.rest.len();
+        let number = self.number(1, if is_count { 3 } else { 9 })?;
+        self.nanos = number * 10_i64.pow(if is_count { 6 } else { 9 - (before - self.rest.len()) as u32 });
+        while self.number(1, 9).is_some() {}
+        Some(())
+    }
+
+    fn half_day(&mut self) -> Option<()> {
+        self.take(b" ");
+        let half = self.name(&[b"AM", b"PM", b"am", b"pm"])? % 2;
+        self.seconds = self.seconds % 43_200 + half * 43_200;
+        self.is_at_boundary().then_some(())
+    }
+
+    fn numeric_zone(&mut self) -> Option<()> {
+        let is_apart = self.take(b" ").is_some();
+        let has_name = self.name(&[b"GMT", b"UTC"]).is_some();
+        let (sign, mut minutes) = (self.take(b"Zz+-")?, 0);
+        if !sign.is_ascii_alphabetic() {
+            minutes = 60 * self.number(if has_name { 1 } else { 2 }, 2).filter(|&hours| hours <= 14)?;
+            if matches!(self.rest, [b':', b'0'..=b'5', ..] | [b'0'..=b'5', ..]) {
+                self.take(b":");
+                minutes += self.number(2, 2).filter(|minutes| minutes % 15 == 0)?;
+            } else if is_apart
+                && !has_name
+                && !matches!(self.rest, [] | [b' ', b'[', ..] | [b':' | b',' | b']', ..])
+            {
+                // The message starts with a number.
+                return None;
+            }
+        }
+        self.offset_minutes = Some(if sign == b'-' { -minutes } else { minutes });
+        self.is_at_boundary().then_some(())
+    }
+
+    fn named_zone(&mut self) -> Option<()> {
+        self.take(b" ");
+        let name;
+        (name, self.rest) =
+            self.rest.split_at(self.rest.iter().take(5).take_while(|byte| byte.is_ascii_uppercase()).count());
+        self.offset_minutes = self.offset_minutes.or(abbreviation(name)?.map(|hours| 60 * hours));
+        (self.is_at_boundary() && !self.rest.starts_with(b"-")).then_some(())
+    }
+
+    /// Reads an optional part.
+    fn attempt(&mut self, read: impl FnOnce(&mut Self) -> Option<()>) {
+        let before = *self;
+        if read(self).is_none() {
+            *self = before;
+        }
+    }
+
+    fn is_at_boundary(&self) -> bool {
+        !self.rest.first().is_some_and(u8::is_ascii_alphanumeric)
+    }
+
+    #[inline(always)]
+    fn take(&mut self, bytes: &[u8]) -> Option<u8> {
+        let (&first, rest) = self.rest.split_first().filter(|(first, _)| bytes.contains(first))?;
+        self.rest = rest;
+        Some(first)
+    }
+
+    #[inline(always)]
+    fn number(&mut self, width_min: usize, width_max: usize) -> Option<i64> {
+        let width = self.rest.iter().take(width_max).take_while(|byte| byte.is_ascii_digit()).count();
+        let digits;
+        (digits, self.rest) = self.rest.split_at(width);
+        (width >= width_min)
+            .then(|| digits.iter().fold(0, |number, digit| number * 10 + i64::from(digit - b'0')))
+    }
+
+    fn name(&mut self, names: &[&[u8]]) -> Option<i64> {
+        let index =
+            names.iter().position(|name| self.rest.first() == name.first() && self.rest.starts_with(name))?;
+        self.rest = &self.rest[names[index].len()..];
+        Some(index as i64)
+    }
+}

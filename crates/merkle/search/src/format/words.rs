@@ -1,0 +1,118 @@
+//! Tells the words of a header from those of a message.
+
+use super::layout::Shape;
+use super::level::Level;
+use super::pairs::quoted;
+
+/// Words between a time and its level.
+const SKIPPED_MAX: usize = 5;
+
+pub fn value_length(text: &[u8], shape: Shape, stops: &[u8]) -> usize {
+    let (mut at, mut brackets) = (0, 0_usize);
+    while let Some(&byte) = text.get(at) {
+        match byte {
+            b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' => {}
+            b'\\' if matches!(text.get(at + 1), Some(b'"' | b'\\')) => at += 1,
+            b']' if brackets > 0 => brackets -= 1,
+            _ if stops.contains(&byte) => break,
+            b'[' => brackets += 1,
+            b':' if shape == Shape::Source && text.get(at + 1) == Some(&b' ') => break,
+            b' ' | b'\t' if shape == Shape::Text => {}
+            _ if byte.is_ascii_whitespace() => break,
+            _ => {}
+        }
+        at += 1;
+    }
+    at
+}
+
+pub fn has_shape(value: &[u8], shape: Shape, rest: &[u8]) -> bool {
+    let (Some(first), Some(last)) = (value.first(), value.last()) else { return shape == Shape::Text };
+    let consists_of =
+        |others: &[u8]| value.iter().all(|byte| byte.is_ascii_alphanumeric() || others.contains(byte));
+    match shape {
+        Shape::Word | Shape::Text => true,
+        Shape::Size if value == b"-" => true,
+        Shape::Int | Shape::Size | Shape::Priority => value.iter().all(u8::is_ascii_digit),
+        Shape::Capitals => value.iter().all(u8::is_ascii_uppercase),
+        Shape::Thread => Level::named(value).is_none(),
+        Shape::Stream => matches!(value, b"stdout" | b"stderr"),
+        Shape::Host => {
+            let is_level = |level: Level| last.is_ascii_uppercase() || level.name().as_bytes() == value;
+            last.is_ascii_alphanumeric() && consists_of(b".-_:") && !Level::named(value).is_some_and(is_level)
+        }
+        Shape::Source => {
+            first.is_ascii_alphabetic()
+                && value.iter().any(|byte| matches!(byte, b'.' | b':'))
+                && consists_of(b"._-$/:")
+                && (matches!(rest, [b':' | b'\t', ..]) && !rest.starts_with(b"\t{")
+                    || matches!(rest.trim_ascii_start(), [b'-' | b':' | b'|' | b'>', b' ' | b'-', ..]))
+        }
+    }
+}
+
+pub fn after_gap(mut text: &[u8]) -> &[u8] {
+    while let [b' ' | b'\t' | b'|' | b',' | b':', rest @ ..]
+    | [b'-' | b'>', b' ', rest @ ..]
+    | [b'-', b'-', b' ', rest @ ..] = text
+    {
+        text = rest;
+    }
+    text
+}
+
+pub fn after_structured(mut text: &[u8]) -> Option<&[u8]> {
+    if !text.starts_with(b"[") {
+        return text.strip_prefix(b"-");
+    }
+    loop {
+        text = &text[memchr::memchr2(b'"', b']', text)?..];
+        text = match text {
+            [b']', b'[', rest @ ..] => rest,
+            [b']', rest @ ..] => return Some(rest),
+            _ => quoted(text)?.1,
+        };
+    }
+}
+
+/// The level with which `text` starts, and the rest.
+pub fn leading_level(text: &[u8]) -> Option<(Level, &[u8])> {
+    let (word, rest) = text.split_at(text.iter().take_while(|byte| byte.is_ascii_alphanumeric()).count());
+    let continues = matches!(rest, [b'_' | b'=' | b'.' | b'-' | b'@' | 0x80.., ..]);
+    Some((Level::named(word).filter(|_| !continues)?, rest))
+}
+
+/// Skips what looks like a header: ids, dotted names, brackets, and one plain word. After those, a level has to be in
+/// capitals or brackets, so that "connection error" has none.
+pub fn later_level(mut text: &[u8]) -> Option<(Level, &[u8])> {
+    let mut has_plain_word = false;
+    for skipped in 0..=SKIPPED_MAX {
+        let is_bracket = matches!(text.first()?, b'[' | b'<' | b'(');
+        let inner = text[usize::from(is_bracket)..].trim_ascii_start();
+        if let Some((level, rest)) = leading_level(inner) {
+            let is_marked = inner[1].is_ascii_uppercase();
+            match rest.trim_ascii_start() {
+                [b']' | b'>' | b')', rest @ ..] => return Some((level, rest)),
+                _ if is_bracket => {}
+                // "Error reading file" has a level, which is also part of its message.
+                [b'a'..=b'z', ..] if skipped == 0 && !is_marked && inner[0].is_ascii_uppercase() => {
+                    return Some((level, text));
+                }
+                _ if skipped == 0 || is_marked => return Some((level, rest)),
+                _ => {}
+            }
+        }
+        let length = match text[0] {
+            b'[' => value_length(&text[1..], Shape::Text, b"]") + 2,
+            _ => value_length(text, Shape::Word, b"|:"),
+        };
+        let (word, rest) = text.split_at_checked(length)?;
+        let is_plain = word.iter().all(u8::is_ascii_alphabetic);
+        if is_plain && has_plain_word || word.contains(&b'"') {
+            return None;
+        }
+        has_plain_word |= is_plain;
+        text = after_gap(rest);
+    }
+    None
+}

@@ -1,0 +1,189 @@
+//! The pipes of a query.
+//!
+//! ```text
+//! on replicas:        records --filter--> rows --row pipes--> first aggregate --> partial result
+//! on the coordinator: partial results --merge--> rows --other pipes--> JSON
+//! ```
+//!
+//! No state is kept between calls: a partial result is bytes, which the caller holds and sends.
+
+mod decode;
+mod extract;
+mod function;
+mod group_key;
+mod groups;
+mod message_pattern;
+mod sketches;
+mod sort;
+
+use serde::{Deserialize, Serialize};
+
+use crate::Error;
+use crate::fields::Field;
+use crate::program::Query;
+use crate::table::output::write_rows;
+use crate::table::{Table, is_within};
+use extract::Extract;
+use groups::{Grouping, Groups};
+use sort::{Sort, SortedRow};
+
+/// Groups or sorted rows that a query keeps, and their size, both as a partial result and as JSON.
+const ROWS_MAX: usize = 100_000;
+const BYTES_MAX: usize = 6 << 20;
+
+pub struct Pipeline {
+    /// Requests the rows of a query without an aggregate. Otherwise only their positions are returned.
+    pub wants_rows: bool,
+    /// See [`crate::table::load::Loader`].
+    pub built_in: u32,
+    pipes: Vec<Pipe>,
+}
+
+enum Pipe {
+    Filter(Query),
+    Extract(Extract),
+    /// Names, and prefixes that end in `*`.
+    Fields(Vec<Vec<u8>>),
+    Aggregate(Aggregate),
+}
+
+/// A pipe that needs all of its input.
+pub enum Aggregate {
+    Groups(Grouping),
+    Sort(Sort),
+}
+
+/// An aggregate uses one of the two parts.
+#[derive(Default, Serialize, Deserialize)]
+pub struct Partial {
+    groups: Groups,
+    rows: Vec<SortedRow>,
+}
+
+impl Pipeline {
+    pub fn pattern_bytes_max(&self) -> usize {
+        let of_pipe = |pipe: &Pipe| match pipe {
+            Pipe::Filter(query) | Pipe::Extract(Extract { condition: query, .. }) => {
+                query.pattern_bytes_max()
+            }
+            Pipe::Aggregate(Aggregate::Groups(grouping)) => {
+                grouping.functions.iter().map(|function| function.condition.pattern_bytes_max()).sum()
+            }
+            _ => 0,
+        };
+        self.pipes.iter().map(of_pipe).sum()
+    }
+
+    /// Runs the pipes before the first aggregate, and returns that.
+    pub fn run_row_pipes(&mut self, table: &mut Table) -> Result<Option<&mut Aggregate>, Error> {
+        for pipe in &mut self.pipes {
+            match pipe {
+                Pipe::Aggregate(aggregate) => return Ok(Some(aggregate)),
+                _ => pipe.run(table, &mut Vec::new())?,
+            }
+        }
+        Ok(None)
+    }
+
+    /// Merges consecutive partial results into one. With `finishes`, returns lines of rows and of warnings instead.
+    pub fn merge(&mut self, mut partials: &[u8], finishes: bool) -> Result<Vec<u8>, Error> {
+        let mut pipes = self.pipes.iter_mut().skip_while(|pipe| !matches!(pipe, Pipe::Aggregate(_)));
+        let Some(Pipe::Aggregate(aggregate)) = pipes.next() else { return Err(Error::Malformed) };
+        let mut merged = Partial::default();
+        while !partials.is_empty() {
+            let partial: Partial;
+            (partial, partials) = postcard::take_from_bytes(partials).map_err(|_| Error::Malformed)?;
+            merged.groups.append(partial.groups);
+            merged.rows.extend(partial.rows);
+        }
+        aggregate.compact(&mut merged)?;
+        let (mut out, mut warnings) = (vec![0; 4], Vec::new());
+        if !finishes {
+            return merged.write(out);
+        }
+        let mut table = aggregate.finish(merged, &mut warnings)?;
+        pipes.try_for_each(|pipe| pipe.run(&mut table, &mut warnings))?;
+        write_rows(&table, BYTES_MAX, &mut out)?;
+        warnings.iter().for_each(|warning| out.extend(format!("\"{warning}\"\n").bytes()));
+        Ok(out)
+    }
+}
+
+impl Partial {
+    pub fn write(&self, out: Vec<u8>) -> Result<Vec<u8>, Error> {
+        postcard::to_extend(self, out).map_err(|_| Error::Malformed)
+    }
+}
+
+fn is_within_limits<Item: Serialize>(items: &[Item]) -> bool {
+    let bytes = || postcard::serialize_with_flavor(items, postcard::ser_flavors::Size::default());
+    items.len() <= ROWS_MAX && bytes().is_ok_and(|bytes| bytes <= BYTES_MAX)
+}
+
+impl Pipe {
+    fn run(&mut self, table: &mut Table, warnings: &mut Vec<String>) -> Result<(), Error> {
+        match self {
+            Self::Filter(query) => table.keep(&query.select(table, table.all())?),
+            Self::Extract(extract) => extract.run(table)?,
+            Self::Fields(names) => keep_fields(table, names),
+            Self::Aggregate(aggregate) => {
+                let mut partial = Partial::default();
+                aggregate.add(table, &mut partial)?;
+                *table = aggregate.finish(partial, warnings)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Aggregate {
+    pub fn add(&mut self, table: &Table, partial: &mut Partial) -> Result<(), Error> {
+        match self {
+            Self::Groups(grouping) => partial.groups.append(grouping.collect(table)?),
+            Self::Sort(sort) => partial.rows.extend(sort.collect(table)),
+        }
+        self.compact(partial)
+    }
+
+    fn compact(&self, partial: &mut Partial) -> Result<(), Error> {
+        match self {
+            Self::Groups(grouping) => grouping.compact(&mut partial.groups),
+            Self::Sort(sort) => sort.compact(&mut partial.rows),
+        }
+    }
+
+    fn finish(&self, partial: Partial, warnings: &mut Vec<String>) -> Result<Table<'static>, Error> {
+        match self {
+            Self::Groups(grouping) => grouping.finish(partial.groups, warnings),
+            Self::Sort(sort) => Ok(sort.finish(&partial.rows)),
+        }
+    }
+}
+
+fn keep_fields(table: &mut Table, names: &[Vec<u8>]) {
+    let spans: Vec<_> = names.iter().map(|name| table.fields.store(name)).collect();
+    let covers = |wanted: &[u8], name: &[u8]| {
+        wanted.strip_suffix(b"*").map_or(is_within(name, wanted), |prefix| name.starts_with(prefix))
+    };
+    let mut kept = Vec::new();
+    for row in 0..table.rows.len() {
+        let first = kept.len();
+        for (index, wanted) in names.iter().enumerate() {
+            let before = kept.len();
+            let is_new = |name: &[u8]| {
+                covers(wanted, name) && !names[..index].iter().any(|earlier| covers(earlier, name))
+            };
+            kept.extend(table.fields_of(row).iter().filter(|field| is_new(table.fields.get(field.name))));
+            if kept.len() == before && is_new(wanted) {
+                kept.extend(table.find(row, wanted).map(|&field| Field {
+                    name: spans[index],
+                    prefix_length: 0,
+                    ..field
+                }));
+            }
+        }
+        table.rows[row].fields = first..kept.len();
+        table.rows[row].stored = None;
+    }
+    table.fields.list = kept;
+}

@@ -1,0 +1,95 @@
+//! The pipes in a program (see program.rs). A list is a count and its items, and a float is written as a string.
+//!
+//! ```text
+//! pipeline = wants rows, built-in fields, list of pipes
+//! pipe     = 0, query | 1, list of fields | 2, query, field, keeps, prefix, list of (field, unquotes, suffix)
+//!          | 3, list of (field, is descending), offset, limit
+//!          | 4, ranked groups or 0, list of (name, field, key), list of (name, list of fields, query, function)
+//! key      = 0 value | 1 pattern | 2 field name | 3, step, offset | 4, step, offset, list of the zone's floats
+//! function = 0 count | 1 count_uniq | 2 sum | 3 avg | 4 min | 5 max | 6 example | 7, quantile
+//! ```
+
+use super::extract::{Extract, Keeps, Placeholder};
+use super::function::{Function, Operation};
+use super::group_key::{GroupKey, Transform};
+use super::groups::Grouping;
+use super::sort::Sort;
+use super::{Aggregate, Pipe, Pipeline};
+use crate::Error;
+use crate::program::Reader;
+
+impl Reader<'_> {
+    pub fn pipeline(&mut self) -> Result<Pipeline, Error> {
+        Ok(Pipeline { wants_rows: self.flag()?, built_in: self.number()?, pipes: self.list(Self::pipe)? })
+    }
+
+    fn pipe(&mut self) -> Result<Pipe, Error> {
+        Ok(match self.number()? {
+            0 => Pipe::Filter(self.query(0)?),
+            1 => Pipe::Fields(self.list(Self::bytes)?),
+            2 => Pipe::Extract(Extract {
+                condition: self.query(0)?,
+                from: self.bytes()?,
+                keeps: *[Keeps::Nothing, Keeps::UnlessFound, Keeps::Original]
+                    .get(self.number()? as usize)
+                    .ok_or(Error::Malformed)?,
+                prefix: self.bytes()?,
+                placeholders: self.list(|reader| {
+                    Ok(Placeholder {
+                        name: reader.bytes()?,
+                        unquotes: reader.flag()?,
+                        suffix: reader.bytes()?,
+                    })
+                })?,
+            }),
+            3 => Pipe::Aggregate(Aggregate::Sort(Sort {
+                keys: self.list(|reader| Ok((reader.bytes()?, reader.flag()?)))?,
+                offset: self.number()? as usize,
+                limit: self.number()? as usize,
+            })),
+            4 => Pipe::Aggregate(Aggregate::Groups(Grouping {
+                ranked: Some(self.number()? as usize).filter(|&count| count > 0),
+                keys: self.list(Self::key)?,
+                functions: self.list(Self::function)?,
+            })),
+            _ => return Err(Error::Malformed),
+        })
+    }
+
+    fn key(&mut self) -> Result<GroupKey, Error> {
+        let (name, field) = (self.bytes()?, self.bytes()?);
+        let transform = match self.number()? {
+            0 => Transform::None,
+            1 => Transform::Pattern,
+            2 => Transform::FieldName,
+            3 => Transform::Number { step: self.float()?, offset: self.float()? },
+            4 => Transform::Time {
+                step_ms: (self.float()? as i64).max(1),
+                offset_ms: self.float()? as i64,
+                zone: self.list(Self::float)?,
+            },
+            _ => return Err(Error::Malformed),
+        };
+        Ok(GroupKey { name, field, transform })
+    }
+
+    fn function(&mut self) -> Result<Function, Error> {
+        let (name, fields, condition) = (self.bytes()?, self.list(Self::bytes)?, self.query(0)?);
+        let operation = match self.number()? {
+            0 => Operation::Count,
+            1 => Operation::CountUniq,
+            2 => Operation::Sum,
+            3 => Operation::Avg,
+            4 => Operation::Min,
+            5 => Operation::Max,
+            6 => Operation::Example,
+            7 => Operation::Quantile(self.float()?),
+            _ => return Err(Error::Malformed),
+        };
+        Ok(Function { name, fields, condition, operation })
+    }
+
+    fn float(&mut self) -> Result<f64, Error> {
+        self.string()?.parse().map_err(|_| Error::Malformed)
+    }
+}

@@ -1,0 +1,152 @@
+//! The functions of `stats`, and their state in one group. They skip missing values.
+
+use serde::{Deserialize, Serialize};
+use xxhash_rust::xxh3::xxh3_64_with_seed;
+
+use super::message_pattern::shortened;
+use super::sketches::{Distinct, Distribution};
+use crate::Error;
+use crate::decimal::Decimal;
+use crate::fields::Kind;
+use crate::program::Query;
+use crate::table::Table;
+use crate::table::cell::{Cell, Value};
+
+pub struct Function {
+    /// The name in the result.
+    pub name: Vec<u8>,
+    pub fields: Vec<Vec<u8>>,
+    pub condition: Query,
+    pub operation: Operation,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum Operation {
+    Count,
+    CountUniq,
+    Sum,
+    Avg,
+    Min,
+    Max,
+    /// The first text in byte order, so that all replicas choose the same.
+    Example,
+    Quantile(f64),
+}
+
+#[derive(Serialize, Deserialize)]
+pub enum State {
+    Count(u64),
+    Sum(Box<Decimal>, u64),
+    Best(Cell),
+    Distinct(Distinct),
+    Distribution(Distribution),
+}
+
+impl State {
+    /// Returns how many distinct values it holds.
+    pub fn compact(&mut self, estimates: bool) -> Result<usize, Error> {
+        match self {
+            Self::Distinct(distinct) => distinct.compact(estimates),
+            Self::Distribution(distribution) => distribution.compact().map(|()| 0),
+            _ => Ok(0),
+        }
+    }
+
+    pub fn is_estimate(&self) -> bool {
+        matches!(self, Self::Distinct(distinct) if !distinct.sketches.is_empty())
+    }
+}
+
+impl Function {
+    pub fn empty_state(&self) -> State {
+        match self.operation {
+            Operation::Count => State::Count(0),
+            Operation::CountUniq => State::Distinct(Distinct::default()),
+            Operation::Sum | Operation::Avg => State::Sum(Box::default(), 0),
+            Operation::Min | Operation::Max | Operation::Example => State::Best(Cell::default()),
+            Operation::Quantile(_) => State::Distribution(Distribution::default()),
+        }
+    }
+
+    /// `group_of` has each row's index in `states`.
+    pub fn add(&mut self, table: &Table, group_of: &[usize], states: &mut [&mut State]) -> Result<(), Error> {
+        let columns: Vec<_> = self.fields.iter().map(|field| table.column(field)).collect();
+        let mut text = Vec::new();
+        for row in self.condition.select(table, table.all())? {
+            let values = columns.iter().map(|column| column[row]);
+            if !columns.is_empty() && values.clone().all(|value| value.text.is_empty()) {
+                continue;
+            }
+            match states[group_of[row]] {
+                State::Count(count) => *count += 1,
+                State::Sum(sum, count) => {
+                    values.filter_map(|value| Decimal::parse(value.text)).for_each(|term| {
+                        sum.add(term);
+                        *count += 1;
+                    })
+                }
+                State::Best(best) => values.for_each(|value| self.offer(best, value)),
+                State::Distribution(distribution) => {
+                    distribution.values.extend(values.filter_map(Value::to_float))
+                }
+                State::Distinct(distinct) => distinct.values.push(values.fold(0, |hash, value| {
+                    text.clear();
+                    value.write_canonical(&mut text);
+                    xxh3_64_with_seed(&text, hash)
+                })),
+            }
+        }
+        Ok(())
+    }
+
+    fn offer(&self, best: &mut Cell, mut value: Value) {
+        let order = if self.operation == Operation::Example {
+            value = Value { text: shortened(value.text), kind: Kind::Text };
+            value.text.cmp(&best.text)
+        } else {
+            let field = self.fields.first().map_or(&[][..], Vec::as_slice);
+            let (new, old) = (value.rank(field), best.value().rank(field));
+            let by_value = if self.operation == Operation::Max { old.cmp(&new) } else { new.cmp(&old) };
+            // Any number beats a placeholder such as "-".
+            new.0
+                .cmp(&old.0)
+                .then(by_value)
+                .then_with(|| (best.kind, value.text).cmp(&(value.kind, &best.text)))
+        };
+        if !value.text.is_empty() && (best.text.is_empty() || order.is_lt()) {
+            *best = value.to_cell();
+        }
+    }
+
+    pub fn merge(&self, state: &mut State, other: State) -> Result<(), Error> {
+        match (state, other) {
+            (State::Count(count), State::Count(more)) => *count += more,
+            (State::Sum(sum, count), State::Sum(term, more)) => {
+                sum.add(*term);
+                *count += more;
+            }
+            (State::Best(best), State::Best(cell)) => self.offer(best, cell.value()),
+            (State::Distinct(own), State::Distinct(other)) => own.append(other),
+            (State::Distribution(own), State::Distribution(other)) => own.append(other),
+            _ => return Err(Error::Malformed),
+        }
+        Ok(())
+    }
+
+    /// Null if it had no value to work on.
+    pub fn result(&self, state: &State) -> Result<Cell, Error> {
+        let cell = match (state, self.operation) {
+            (State::Count(count), _) => Some(Cell::literal(count)),
+            (State::Sum(_, 0), _) => None,
+            (State::Sum(sum, count), Operation::Avg) => Some(Cell::literal(sum.to_float() / *count as f64)),
+            (State::Sum(sum, _), _) => Some(Cell::literal(sum)),
+            (State::Best(best), _) => (!best.text.is_empty()).then(|| best.clone()),
+            (State::Distinct(distinct), _) => Some(Cell::literal(distinct.count()?)),
+            (State::Distribution(distribution), Operation::Quantile(share)) => {
+                distribution.quantile(share)?.map(Cell::literal)
+            }
+            (State::Distribution(_), _) => return Err(Error::Malformed),
+        };
+        Ok(cell.unwrap_or_else(|| Cell::literal("null")))
+    }
+}

@@ -1,0 +1,74 @@
+//! What rows are grouped by: a field's value, its bucket or its pattern.
+
+use super::message_pattern::write_pattern;
+use crate::fields::Kind;
+use crate::table::cell::Value;
+use crate::time::{EventTime, parse_time};
+use crate::zone::{DAY_MS, HOUR_MS, Zone};
+
+/// 1970 began on a Thursday, and weeks begin on Monday.
+const WEEK_SHIFT_MS: i64 = 3 * DAY_MS;
+
+pub struct GroupKey {
+    /// The name in the result.
+    pub name: Vec<u8>,
+    pub field: Vec<u8>,
+    pub transform: Transform,
+}
+
+pub enum Transform {
+    None,
+    Pattern,
+    /// A row counts once for each of its fields.
+    FieldName,
+    Number {
+        step: f64,
+        offset: f64,
+    },
+    Time {
+        step_ms: i64,
+        offset_ms: i64,
+        zone: Vec<f64>,
+    },
+}
+
+impl Transform {
+    /// Writes the text of a value's group. A value that fits no bucket is a group of its own.
+    pub fn write(&self, value: Value, out: &mut Vec<u8>) -> Kind {
+        match self {
+            Self::Pattern => write_pattern(value.text, out),
+            Self::Time { step_ms, offset_ms, zone } if let Some(time_ms) = parse_time(value.text) => {
+                EventTime::from_ms(bucket_start(time_ms + offset_ms, *step_ms, Zone(zone)) - offset_ms)
+                    .write_iso(out);
+            }
+            Self::Number { step, offset } if let Some(number) = value.to_float() => {
+                // Without the rounding, 0.3 would fall into the bucket before it.
+                let start = rounded((number + offset) / step, 15).floor() * step - offset;
+                out.extend((rounded(start, 15) + 0.0).to_string().bytes());
+                return Kind::Literal;
+            }
+            _ => {
+                value.write_canonical(out);
+                return value.kind;
+            }
+        }
+        Kind::Text
+    }
+}
+
+/// Rounds a fraction to this many significant digits.
+pub fn rounded(number: f64, digits: usize) -> f64 {
+    if number.fract() == 0.0 {
+        number
+    } else {
+        format!("{number:.0$e}", digits - 1).parse().unwrap_or(number)
+    }
+}
+
+fn bucket_start(time_ms: i64, step_ms: i64, zone: Zone) -> i64 {
+    let local_ms = time_ms + zone.offset_at(time_ms);
+    let shift_ms = if step_ms % (7 * DAY_MS) == 0 { WEEK_SHIFT_MS } else { 0 };
+    let elapsed_ms = (local_ms + shift_ms).rem_euclid(step_ms);
+    // A long bucket may contain a change of the clocks. Short ones repeat with the hour.
+    if step_ms > HOUR_MS { zone.instants_of(local_ms - elapsed_ms)[0] } else { time_ms - elapsed_ms }
+}

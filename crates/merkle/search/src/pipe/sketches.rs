@@ -1,0 +1,104 @@
+//! Distinct counts and quantiles. They are exact for few values, and use Apache DataSketches for many.
+
+use datasketches::ddsketch::{DdSketch, DdSketchBuilder, StoreKind};
+use datasketches::hll::{HllSketch, HllType, HllUnion};
+use serde::{Deserialize, Serialize};
+use serde_bytes::ByteBuf;
+
+use super::group_key::rounded;
+use crate::Error;
+
+/// A sketch of this many values would save little.
+const ALWAYS_EXACT_MAX: usize = 128;
+/// A standard error of 0.8%.
+const REGISTER_BITS: u8 = 14;
+/// Leaves room for rounding the result, within the promised 1%.
+const RELATIVE_ACCURACY: f64 = 0.008;
+
+/// Once compacted, it has either values or one sketch.
+#[derive(Default, Serialize, Deserialize)]
+pub struct Sketched<Item> {
+    pub values: Vec<Item>,
+    pub sketches: Vec<ByteBuf>,
+}
+
+/// Holds the hashes of the values.
+pub type Distinct = Sketched<u64>;
+pub type Distribution = Sketched<f64>;
+
+impl From<datasketches::error::Error> for Error {
+    fn from(_: datasketches::error::Error) -> Self {
+        Self::Malformed
+    }
+}
+
+impl<Item> Sketched<Item> {
+    pub fn append(&mut self, other: Self) {
+        self.values.extend(other.values);
+        self.sketches.extend(other.sketches);
+    }
+
+    fn needs_sketching(&self, estimates: bool) -> bool {
+        if self.sketches.is_empty() {
+            estimates && self.values.len() > ALWAYS_EXACT_MAX
+        } else {
+            self.sketches.len() + self.values.len() > 1
+        }
+    }
+}
+
+impl Distinct {
+    /// Returns how many values it still holds.
+    pub fn compact(&mut self, estimates: bool) -> Result<usize, Error> {
+        self.values.sort();
+        self.values.dedup();
+        if self.needs_sketching(estimates) {
+            let mut union = HllUnion::new(REGISTER_BITS)?;
+            for bytes in self.sketches.drain(..) {
+                union.update(&HllSketch::deserialize(&bytes)?);
+            }
+            self.values.drain(..).for_each(|hash| union.update_value(hash));
+            self.sketches.push(union.serialize(HllType::Hll4).into());
+        }
+        Ok(self.values.len())
+    }
+
+    pub fn count(&self) -> Result<u64, Error> {
+        let Some(bytes) = self.sketches.first() else { return Ok(self.values.len() as u64) };
+        Ok(HllSketch::deserialize(bytes)?.composite_estimate().round() as u64)
+    }
+}
+
+impl Distribution {
+    pub fn compact(&mut self) -> Result<(), Error> {
+        if self.needs_sketching(true) {
+            let mut sketch: DdSketch =
+                DdSketchBuilder::new(RELATIVE_ACCURACY).store(StoreKind::Sparse).build()?;
+            for bytes in self.sketches.drain(..) {
+                sketch.merge(&DdSketch::deserialize(&bytes)?)?;
+            }
+            self.values.drain(..).for_each(|value| sketch.update(value));
+            self.sketches.push(sketch.serialize().into());
+        }
+        self.values.sort_by(f64::total_cmp);
+        Ok(())
+    }
+
+    /// The value that has this share of the values before it, as in LogsQL.
+    pub fn quantile(&self, share: f64) -> Result<Option<f64>, Error> {
+        let Some(bytes) = self.sketches.first() else {
+            return Ok(self
+                .values
+                .get((share * self.values.len() as f64) as usize)
+                .or(self.values.last())
+                .copied());
+        };
+        let sketch: DdSketch = DdSketch::deserialize(bytes)?;
+        let count = sketch.total_weight() as f64;
+        let index = (share * count).floor();
+        // The sketch rounds `rank × (count − 1)` down.
+        let rank = if index == 0.0 { 0.0 } else { ((index + 0.5) / (count - 1.0)).min(1.0) };
+        let is_exact = |value: f64| [sketch.min_value(), sketch.max_value()].contains(&Some(value));
+        Ok(sketch.quantile(rank)?.map(|value| if is_exact(value) { value } else { rounded(value, 4) }))
+    }
+}

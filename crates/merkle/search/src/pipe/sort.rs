@@ -1,0 +1,77 @@
+//! `sort` and `limit`, which keep only the rows that can still be in the result.
+
+use std::cmp::Ordering;
+
+use serde::{Deserialize, Serialize};
+use serde_bytes::ByteBuf;
+
+use super::is_within_limits;
+use crate::Error;
+use crate::table::Table;
+use crate::table::cell::{Cell, Rank};
+
+pub struct Sort {
+    /// Fields, each with whether it descends. Without any, records come newest first and other rows keep their order.
+    pub keys: Vec<(Vec<u8>, bool)>,
+    pub offset: usize,
+    pub limit: usize,
+}
+
+/// A record's time and counter, which order equal rows in the direction of the first key.
+type Age = (i64, u32, u64);
+
+#[derive(Default, Serialize, Deserialize)]
+pub struct SortedRow {
+    keys: Vec<Cell>,
+    age: Age,
+    fields: Vec<(ByteBuf, Cell)>,
+}
+
+impl Sort {
+    pub fn collect(&self, table: &Table) -> Vec<SortedRow> {
+        let columns: Vec<_> = self.keys.iter().map(|(field, _)| table.column(field)).collect();
+        let ages: Vec<_> = table.rows.iter().map(|row| (row.time.ms, row.time.nanos, row.counter)).collect();
+        let order = self.first_rows(&ages, |row, key| columns[key][row].rank(&self.keys[key].0));
+        let copy = |row: usize| SortedRow {
+            keys: columns.iter().map(|column| column[row].to_cell()).collect(),
+            age: ages[row],
+            fields: table.entries(row).map(|(name, value)| (ByteBuf::from(name), value.to_cell())).collect(),
+        };
+        order.into_iter().map(copy).collect()
+    }
+
+    pub fn compact(&self, rows: &mut Vec<SortedRow>) -> Result<(), Error> {
+        if rows.iter().any(|row| row.keys.len() != self.keys.len()) {
+            return Err(Error::Malformed);
+        }
+        let ages: Vec<_> = rows.iter().map(|row| row.age).collect();
+        let order = self.first_rows(&ages, |row, key| rows[row].keys[key].value().rank(&self.keys[key].0));
+        *rows = order.into_iter().map(|row| std::mem::take(&mut rows[row])).collect();
+        let problem = "sort and limit keep at most 100000 rows and 6 MiB; set a lower limit, or put | fields before them";
+        is_within_limits(rows).then_some(()).ok_or(Error::TooLarge(problem))
+    }
+
+    pub fn finish(&self, rows: &[SortedRow]) -> Table<'static> {
+        let mut table = Table::default();
+        for row in rows.iter().skip(self.offset) {
+            table.push_row(row.fields.iter().map(|(name, cell)| (&name[..], cell)));
+        }
+        table
+    }
+
+    fn first_rows<'a>(&self, ages: &[Age], rank_of: impl Fn(usize, usize) -> Rank<'a>) -> Vec<usize> {
+        let ranks: Vec<Vec<_>> =
+            (0..self.keys.len()).map(|key| (0..ages.len()).map(|row| rank_of(row, key)).collect()).collect();
+        let directed = |order: Ordering, key: usize| {
+            if self.keys.get(key).is_none_or(|key| key.1) { order.reverse() } else { order }
+        };
+        let mut order: Vec<_> = (0..ages.len()).collect();
+        order.sort_by(|&a, &b| {
+            let mut by_key =
+                ranks.iter().enumerate().map(|(key, ranks)| directed(ranks[a].cmp(&ranks[b]), key));
+            by_key.find(|order| order.is_ne()).unwrap_or_else(|| directed(ages[a].cmp(&ages[b]), 0))
+        });
+        order.truncate(self.offset.saturating_add(self.limit));
+        order
+    }
+}

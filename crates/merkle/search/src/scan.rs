@@ -1,0 +1,62 @@
+//! Runs a query with detected fields over a batch of frames. The result is that of batch.rs, followed by the rows or
+//! by a partial result. An aggregate reports no matches.
+
+use crate::batch::Matches;
+use crate::pipe::{Partial, Pipeline};
+use crate::program::Query;
+use crate::record::Record;
+use crate::table::Table;
+use crate::table::load::Loader;
+use crate::table::output::write_rows;
+use crate::zone::Zone;
+use crate::{Batch, Error};
+
+/// A table is processed once it holds this much text or this many rows.
+const TABLE_BYTES: usize = 512 << 10;
+const TABLE_ROWS: usize = 4096;
+/// Enough for the largest record, whose text appears several times and may be all escapes.
+const ROW_BYTES_MAX: usize = 48 << 20;
+
+pub fn scan(query: &mut Query, pipeline: &mut Pipeline, batch: &Batch) -> Result<Vec<u8>, Error> {
+    let loader = Loader { partition: batch.partition, zone: Zone(batch.zone), built_in: pipeline.built_in };
+    let (mut matches, mut rows, mut partial) = (Matches::default(), Vec::new(), None);
+    let mut record = Record::new(batch.frames);
+    let mut frames = crate::frame::frames(batch.frames, batch.ends).peekable();
+    query.start_batch();
+    while frames.peek().is_some() {
+        let mut table = Table { frames: batch.frames, ..Table::default() };
+        while let Some(frame) =
+            frames.next_if(|_| table.fields.text.len() < TABLE_BYTES && table.rows.len() < TABLE_ROWS)
+        {
+            let frame = frame?;
+            record.reset(frame.value.clone());
+            if frame.is_tombstone() || !batch.wants_span && !query.may_match(&mut record) {
+                continue;
+            }
+            let time = loader.load(&mut table, &frame, record.line());
+            if batch.wants_span {
+                matches.span.include(time);
+            }
+            if !batch.window.contains(&(time.ms as f64)) {
+                table.rows.pop();
+            }
+        }
+        table.keep(&query.select(&table, table.all())?);
+        if table.rows.is_empty() {
+            continue;
+        }
+        if let Some(aggregate) = pipeline.run_row_pipes(&mut table)? {
+            aggregate.add(&table, partial.get_or_insert_with(Partial::default))?;
+            continue;
+        }
+        table.rows.iter().for_each(|row| matches.push(row.position, row.time));
+        if pipeline.wants_rows {
+            write_rows(&table, ROW_BYTES_MAX, &mut rows)?;
+        }
+    }
+    let out = matches.encode(&[&rows]);
+    match partial {
+        Some(partial) => partial.write(out),
+        None => Ok(out),
+    }
+}

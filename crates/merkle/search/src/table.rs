@@ -1,0 +1,133 @@
+//! A batch of rows. Filters narrow a selection of them, and pipes read them a column at a time.
+
+pub mod cell;
+pub mod load;
+pub mod output;
+
+use std::ops::Range;
+
+use crate::fields::{Field, Fields, Kind};
+use crate::json::{Cursor, Leaf, visit_below};
+use crate::time::EventTime;
+use cell::{Cell, Value};
+
+/// Ascending indexes of rows.
+pub type Selection = Vec<usize>;
+
+#[derive(Default)]
+pub struct Row {
+    pub fields: Range<usize>,
+    /// The record's index in its batch, its time and its counter. A row that an aggregate made has zeros.
+    pub position: usize,
+    pub time: EventTime,
+    pub counter: u64,
+    /// Where the record's value is in the frames, as long as the row has all its fields.
+    pub stored: Option<Range<usize>>,
+}
+
+#[derive(Default)]
+pub struct Table<'a> {
+    pub frames: &'a [u8],
+    pub fields: Fields,
+    pub rows: Vec<Row>,
+}
+
+impl Table<'_> {
+    pub fn all(&self) -> Selection {
+        (0..self.rows.len()).collect()
+    }
+
+    pub fn keep(&mut self, selection: &[usize]) {
+        self.rows = selection.iter().map(|&index| std::mem::take(&mut self.rows[index])).collect();
+    }
+
+    pub fn push_row<'b>(&mut self, cells: impl Iterator<Item = (&'b [u8], &'b Cell)>) {
+        let first = self.fields.list.len();
+        for (name, cell) in cells {
+            let (name, value) = (self.fields.store(name), self.fields.store(&cell.text));
+            self.fields.push(name, value, cell.kind);
+        }
+        self.rows.push(Row { fields: first..self.fields.list.len(), ..Row::default() });
+    }
+
+    pub fn fields_of(&self, row: usize) -> &[Field] {
+        &self.fields.list[self.rows[row].fields.clone()]
+    }
+
+    pub fn entries(&self, row: usize) -> impl Iterator<Item = (&[u8], Value<'_>)> {
+        self.fields_of(row).iter().map(|field| (self.fields.get(field.name), self.value_of(field)))
+    }
+
+    fn value_of(&self, field: &Field) -> Value<'_> {
+        Value { text: self.fields.get(field.value), kind: field.kind }
+    }
+
+    fn short_name(&self, field: &Field) -> Option<&[u8]> {
+        (field.prefix_length > 0).then(|| &self.fields.get(field.name)[usize::from(field.prefix_length)..])
+    }
+
+    /// The last field of that name, which is the innermost if there are envelopes.
+    pub fn find(&self, row: usize, name: &[u8]) -> Option<&Field> {
+        let fields = self.fields_of(row);
+        let direct = fields.iter().rfind(|field| self.fields.get(field.name) == name);
+        direct.or_else(|| fields.iter().find(|field| self.short_name(field) == Some(name)))
+    }
+
+    /// A value for each row. It is empty where the field is missing or null.
+    pub fn column(&self, name: &[u8]) -> Vec<Value<'_>> {
+        let value_in = |row| self.find(row, name).map(|field| self.value_of(field)).filter(Value::is_present);
+        (0..self.rows.len()).map(|row| value_in(row).unwrap_or_default()).collect()
+    }
+
+    /// Visits the values at a dotted path, below it and in arrays, until the visitor returns `None`.
+    pub fn visit_leaves(
+        &self,
+        row: usize,
+        path: &[u8],
+        visit: &mut dyn FnMut(Leaf) -> Option<()>,
+    ) -> Option<()> {
+        let mut is_found = false;
+        for field in self.fields_of(row) {
+            is_found |= self.visit_field(field, self.fields.get(field.name), path, visit)?;
+        }
+        for field in self.fields_of(row).iter().filter(|_| !is_found) {
+            if let Some(name) = self.short_name(field) {
+                self.visit_field(field, name, path, visit)?;
+            }
+        }
+        Some(())
+    }
+
+    /// Returns whether the field is on the path.
+    #[inline(always)]
+    fn visit_field(
+        &self,
+        field: &Field,
+        name: &[u8],
+        path: &[u8],
+        visit: &mut dyn FnMut(Leaf) -> Option<()>,
+    ) -> Option<bool> {
+        if is_within(name, path) {
+            self.value_of(field).visit_leaves(visit)?;
+        } else if field.kind == Kind::Json && is_within(path, name) {
+            let mut below = |cursor: &mut Cursor, _| cursor.leaves(&mut |leaf| visit(leaf));
+            visit_below(self.fields.get(field.value), &path[name.len() + 1..], &mut below)?;
+        } else {
+            return Some(false);
+        }
+        Some(true)
+    }
+}
+
+/// Whether `name` is `path`, or a field below it.
+#[inline(always)]
+pub fn is_within(name: &[u8], path: &[u8]) -> bool {
+    matches!(name.get(path.len()), None | Some(b'.')) && name.starts_with(path)
+}
+
+/// The rows of `all` that are not in `some`.
+pub fn without(mut all: Selection, some: &[usize]) -> Selection {
+    let mut excluded = some.iter().peekable();
+    all.retain(|row| excluded.next_if_eq(&row).is_none());
+    all
+}

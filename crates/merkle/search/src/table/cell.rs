@@ -1,0 +1,98 @@
+//! The value of a field in a row: its meaning as a number, and its place in an order.
+
+use serde::{Deserialize, Serialize};
+
+use crate::decimal::Decimal;
+use crate::fields::Kind;
+use crate::format::level::Level;
+use crate::json::{Cursor, Leaf};
+use crate::number::{Number, is_canonical, parse_float};
+use crate::quantity::Quantity;
+use crate::time::parse_event_time;
+
+#[derive(Clone, Copy, Default)]
+pub struct Value<'a> {
+    pub text: &'a [u8],
+    pub kind: Kind,
+}
+
+/// A value that outlives its table.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub struct Cell {
+    #[serde(with = "serde_bytes")]
+    pub text: Vec<u8>,
+    pub kind: Kind,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Class {
+    Missing,
+    Number,
+    Time,
+    Text,
+}
+
+/// Orders values by meaning. The second number decides between long integers that round to the same float.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Rank<'a>(pub Class, i64, i128, &'a [u8]);
+
+impl<'a> Value<'a> {
+    pub fn is_present(&self) -> bool {
+        !(self.text.is_empty() || self.kind == Kind::Literal && self.text == b"null")
+    }
+
+    pub fn to_cell(self) -> Cell {
+        Cell { text: self.text.to_vec(), kind: self.kind }
+    }
+
+    pub fn visit_leaves(self, visit: &mut dyn FnMut(Leaf) -> Option<()>) -> Option<()> {
+        match self.kind {
+            Kind::Json => Cursor::new(self.text).leaves(&mut |leaf| visit(leaf)),
+            kind => visit(Leaf { raw: self.text, is_string: kind == Kind::Text, has_escapes: false }),
+        }
+    }
+
+    /// A number, a duration in milliseconds, or a size in bytes.
+    pub fn to_float(self) -> Option<f64> {
+        parse_float(self.text).or_else(|| Some(Quantity::parse(self.text)?.millionths as f64 / 1e6))
+    }
+
+    /// Writes one spelling for equal values, such as `1.0` and `1`.
+    pub fn write_canonical(self, out: &mut Vec<u8>) {
+        match self.kind {
+            Kind::Json => super::output::write_value(self, out),
+            Kind::Literal if !is_canonical(self.text) => {
+                match Number::parse(self.text).and_then(Decimal::exact) {
+                    Some(number) => out.extend(number.to_string().bytes()),
+                    None => out.extend_from_slice(self.text),
+                }
+            }
+            _ => out.extend_from_slice(self.text),
+        }
+    }
+
+    pub fn rank(self, field: &[u8]) -> Rank<'a> {
+        if !self.is_present() {
+            Rank(Class::Missing, 0, 0, b"")
+        } else if let Some(number) = self.to_float() {
+            let whole = (number.abs() > 1e15).then(|| str::from_utf8(self.text).ok()?.parse().ok()).flatten();
+            let bits = number.abs().to_bits() as i64;
+            Rank(Class::Number, if number < 0.0 { -bits } else { bits }, whole.unwrap_or(0), b"")
+        } else if let Some(time) = parse_event_time(self.text) {
+            Rank(Class::Time, time.ms, time.nanos.into(), b"")
+        } else {
+            let level = field.ends_with(b"level").then(|| Level::named(self.text)).flatten();
+            Rank(Class::Text, level.map_or(-1, |level| level as i64), 0, self.text)
+        }
+    }
+}
+
+impl Cell {
+    pub fn literal(value: impl ToString) -> Self {
+        Self { text: value.to_string().into_bytes(), kind: Kind::Literal }
+    }
+
+    pub fn value(&self) -> Value<'_> {
+        Value { text: &self.text, kind: self.kind }
+    }
+}

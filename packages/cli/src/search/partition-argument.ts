@@ -1,0 +1,27 @@
+/** The partitions that `search` and `query` are given. */
+
+import { MendlogError } from '@mendlog/core';
+import { listed } from '../arguments.js';
+import { safeText } from '../terminal-text.js';
+
+export function patternsOf(names: string, query: string): readonly string[] {
+  const patterns = listed(names);
+  if (patterns.length === 0)
+    throw new MendlogError('BAD_REQUEST', "no partition is given: name one, or use '*' for all");
+  if (query === '*' && /[:"|\s]/.test(patterns.join('')))
+    throw new MendlogError('BAD_REQUEST', "the partitions come before the query: use '*' for all of them");
+  return patterns;
+}
+
+/** A mistyped name must not look like a search without matches. */
+export function expectPartitions(patterns: readonly string[], found: readonly string[]): void {
+  if (found.length === 0)
+    throw new MendlogError('NOT_FOUND', `there is no partition ${patterns.join(' or ')}`);
+  for (const name of patterns)
+    if (!name.endsWith('*') && !found.includes(name)) warn(`there is no partition ${name}`);
+}
+
+/** A warning may quote the name of a stored field. */
+export function warn(message: string): void {
+  process.stderr.write(`${safeText(message)}\n`);
+}

@@ -1,0 +1,94 @@
+/** Prints the rows of a query: as a table on a terminal, tab-separated in a pipe, or as JSON, CSV or the records' text. */
+
+import { coversField, type QueryRow } from '@mendlog/core';
+import { stringify } from 'csv-stringify/sync';
+import { OutputLines } from '../output-lines.js';
+import { safeJson, safeText } from '../terminal-text.js';
+import { warn } from './partition-argument.js';
+import { RowTable, textOf } from './row-table.js';
+
+export interface RowFormat {
+  readonly json?: boolean;
+  readonly csv?: boolean;
+  readonly raw?: boolean;
+}
+
+interface Layout extends RowFormat {
+  /** The names and patterns that the query selects. Undefined for whole rows. */
+  readonly columns: readonly string[] | undefined;
+  /** Fields that are shown beside the usual columns of whole rows. */
+  readonly extracted: readonly string[];
+}
+
+const COLUMNS_MAX = 1000;
+
+export class RowLines {
+  readonly #layout: Layout;
+  readonly #lines: OutputLines;
+  readonly #table = new RowTable(process.stdout.columns);
+  /** Fixed by the first rows. */
+  #columns: string[] | undefined;
+  #hasWarned = false;
+
+  constructor(layout: Layout, signal: AbortSignal) {
+    this.#layout = layout;
+    this.#lines = new OutputLines(signal);
+  }
+
+  async print(rows: readonly QueryRow[]): Promise<void> {
+    for (const line of this.#linesOf(rows)) await this.#lines.add(line);
+  }
+
+  async end(): Promise<void> {
+    await this.#lines.end();
+  }
+
+  #linesOf(rows: readonly QueryRow[]): string[] {
+    const { json, raw, csv } = this.#layout;
+    const { isTTY } = process.stdout;
+    const shown = (text: string): string => (isTTY ? text.split('\n').map(safeText).join('\n') : text);
+    if (json) return rows.map((row) => safeJson(JSON.stringify(row)));
+    if (raw) return rows.map((row) => shown(textOf(row._raw)));
+    const isFirst = this.#columns === undefined;
+    const columns = this.#columnsFor(rows);
+    const cells = rows.map((row) =>
+      columns.map((name) => (Object.hasOwn(row, name) ? row[name] : undefined)),
+    );
+    const headed = isFirst ? [columns, ...cells] : cells;
+    if (csv) return headed.map((row) => shown(csvLine(row)));
+    return isTTY
+      ? this.#table.lines(headed)
+      : cells.map((row) => row.map((cell) => safeText(textOf(cell))).join('\t'));
+  }
+
+  #columnsFor(rows: readonly QueryRow[]): string[] {
+    const {
+      csv,
+      extracted,
+      columns = ['_time', '_level', '_partition', ...extracted, '_message', ...(csv ? ['*'] : [])],
+    } = this.#layout;
+    const names = [...new Set(rows.flatMap(Object.keys))];
+    const wanted = columns.flatMap((pattern) => {
+      const found = names.filter((name) => coversField(pattern, name));
+      return found.length > 0 || pattern.endsWith('*') ? found : pattern;
+    });
+    this.#columns ??= [...new Set(wanted)].slice(0, COLUMNS_MAX);
+    const fixed = new Set(this.#columns);
+    const omitted = wanted.find((name) => !fixed.has(name) && names.includes(name));
+    if (omitted !== undefined && !this.#hasWarned)
+      warn(`some fields, such as ${omitted}, have no column; name them with | fields, or use --json`);
+    this.#hasWarned ||= omitted !== undefined;
+    return this.#columns;
+  }
+}
+
+/** Text that a spreadsheet would run as a formula gets an apostrophe. A negative number does not. */
+function csvLine(cells: readonly unknown[]): string {
+  const number = (value: number) => ({ value: String(value), escape_formulas: false });
+  return stringify([cells], {
+    eof: false,
+    escape_formulas: true,
+    quoted_match: /[\r;\t]/,
+    cast: { number, boolean: String },
+  });
+}

@@ -1,0 +1,21 @@
+/** The options and the result of `query`, which both clients share. */
+
+export interface QueryPageOptions {
+  /** Rows of a page, which has 1,000 at most and 100 by default, or of an aggregate. */
+  readonly limit?: number | undefined;
+  /** The `next` of the previous page. */
+  readonly cursor?: string | undefined;
+  /** The zone in which time buckets start, such as `Europe/Berlin`. Defaults to UTC. */
+  readonly timeZone?: string | undefined;
+}
+
+export interface QueryResult<Row = Record<string, unknown>> {
+  /** Integers beyond 2^53 are strings, so that they keep their digits. */
+  readonly rows: Row[];
+  /** Absent on the last page. */
+  readonly next?: string | undefined;
+  /** Approximations in the result, and likely mistakes in the query. */
+  readonly warnings?: readonly string[] | undefined;
+  /** The partitions that match and exist. */
+  readonly partitions: readonly string[];
+}

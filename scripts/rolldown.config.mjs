@@ -35,6 +35,7 @@ const PROGRAMS = {
 const ASSETS = {
   page: 'node/page',
   'wasm/kernel_simd.wasm': 'merkle/wasm/kernel_simd.wasm',
+  'wasm/NOTICE': 'merkle/wasm/NOTICE',
   'wasm/search.wasm': 'merkle/wasm/search.wasm',
 };
 

@@ -2,7 +2,7 @@
 # Tests that are too slow for every change: 200 store kills, 500 power cuts, 2,000 random store histories
 # checked against an oracle, 20,000 simulated clusters, three real nodes under five minutes of random faults,
 # the corruption and restore sweeps, one minute of each fuzz target, and the package under other frameworks
-# and runtimes. Takes about an hour. Requires Wine, a C compiler, Maven, SeaweedFS and the prerequisites of scripts/fuzz.sh.
+# and runtimes. Takes about an hour. Requires Wine, a C compiler, Maven, Go, SeaweedFS and the prerequisites of scripts/fuzz.sh.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)

@@ -147,12 +147,14 @@ test('browser client: a page searches, counts and cancels', async () => {
     const cancelled = await client
       .count('found-*', '', { signal: AbortSignal.abort('enough') })
       .catch(String);
-    return { hits, counts, cancelled };
+    const { rows } = await client.query('found-*', '_level:error | top by (_partition)');
+    return { hits, counts, cancelled, rows };
   });
   expect(seen).toMatchObject({
     hits: [{ partition: 'found-some', eventTimeMs: 1_798_000_000_000, text: lines[0], value: { level: 50 } }],
     counts: { partitions: ['found-none', 'found-some'], groups: [{ count: 1 }, { value: '50', count: 1 }] },
     cancelled: 'enough',
+    rows: [{ _partition: 'found-some', hits: 1 }],
   });
   await page.close();
 });

@@ -30,6 +30,8 @@ function checkAccount({ status, signal, stdout, stderr }: Ending, lines: number)
   const [, query, found] = /^ +search for (\S+): ([1-9][0-9]* records?)$/m.exec(stdout) ?? [];
   expect(stdout).toContain(`search for ${query} without node3: the same ${found}\n`);
 
+  expect(stdout).toMatch(/^9\. .*the most frequent .*\n +[1-9]\d* .*: /m);
+
   const { hintsStored, hintsDropped, hintsReplayed, missingBeforeRepair, repairedByAntiEntropy } = account;
   expect(hintsDropped).toBeGreaterThan(0);
   expect(hintsReplayed).toBeGreaterThan(0);

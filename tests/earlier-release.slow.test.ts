@@ -6,8 +6,11 @@ import { createClient } from '@mendlog/client';
 import { createGateway, createNode } from '@mendlog/node';
 import { readMeta } from '@mendlog/node/storage';
 import { expect, test } from 'vitest';
+import { LOG_FORMATS, WRITTEN_MS } from '../packages/merkle/test/log-formats.js';
+import { frameOf } from '../packages/merkle/test/matchers.js';
 import { copyAsCrashed } from '../packages/node/test/support/crash-image.js';
 import { eventually } from '../packages/node/test/support/eventually.js';
+import { groupOf, version } from '../packages/node/test/support/records.js';
 import { spoilFrame } from '../packages/node/test/support/spoil-frame.js';
 import { type Create, TestCluster } from '../packages/node/test/support/test-cluster.js';
 import { statusOf } from '../packages/node/test/support/token-requests.js';
@@ -226,6 +229,9 @@ test('earlier release: a node that would ignore it prevents the restriction of a
   await cluster.start('old');
   await expect(client.cluster.change({ add: ['old'] })).rejects.toThrow('upgrade old first');
   await client.consumers.restrict('api', 'archive', { tokens: null });
+  await client.createPartition('local', { timeZone: '+01:00' });
+  await expect(client.cluster.change({ add: ['old'] })).rejects.toThrow('upgrade old first');
+  await client.partition('local').update({ timeZone: null });
   await client.cluster.change({ add: ['old'] });
   await expect(client.consumers.restrict('api', 'archive', { tokens: [] })).rejects.toThrow('upgrade');
   for (const release of [latest, today])
@@ -303,4 +309,51 @@ test('release 4378b67: the pages of a search can come from nodes of both release
     more = `&cursor=${next}`;
   }
   expect(times.sort()).toEqual(events.map(({ time }) => time).sort());
+});
+
+test('release 4378b67: queries and searches are right during the upgrade, and on migrated blocks', async () => {
+  const upgraded = new Set<string | undefined>();
+  await using cluster = await TestCluster.start(3, {}, (options) =>
+    (upgraded.has(options.id) ? today : latest).createNode(options),
+  );
+  const copies = 40;
+  const frames = LOG_FORMATS.flatMap(({ line }, i) =>
+    Array.from({ length: copies }, (_, n) =>
+      frameOf(line, { timeMs: WRITTEN_MS, version: version(1 + i * copies + n) }),
+    ),
+  );
+  await Promise.all(cluster.ids.map((id) => cluster.storeOnlyOn(id, [groupOf('logs', frames)])));
+  await using client = createClient({ nodes: Object.values(cluster.urls) });
+  await expect(client.query('logs', '*')).rejects.toThrow('upgrade');
+  // Some of these have their only replica on a node that is upgraded later.
+  for (const name of 'abcdef')
+    await client
+      .createPartition(`one-${name}`, { replicationFactor: 1 })
+      .then(() => client.partition(`one-${name}`).append('WARN n=1'));
+
+  for (const id of cluster.ids) {
+    await expect(client.partition('logs').update({ timeZone: '+01:00' })).rejects.toThrow();
+    await cluster.stop(id);
+    upgraded.add(id);
+    await cluster.start(id);
+    await cluster.allSeen();
+    const reader = cluster.client(id);
+    expect((await reader.query('one-*', '_level:warn | sum(n) n')).rows).toEqual([{ n: 6 }]);
+    for (const { name, line, time, level, fields } of LOG_FORMATS) {
+      const terms = Object.entries({ ...fields, ...(level && { _level: level }) }).map(
+        ([field, value]) => `${field}:${JSON.stringify(value)}`,
+      );
+      const { rows } = await reader.query('logs', `${terms.join(' ')} | top 50 (_raw)`, {
+        fromTimeMs: Date.parse(time),
+        toTimeMs: Date.parse(time),
+      });
+      expect(rows, name).toContainEqual({ _raw: line, hits: copies });
+    }
+  }
+  expect(await cluster.client('n1').count('logs', '"ERR failed"')).toMatchObject({ total: copies });
+  await cluster.client('n1').partition('logs').update({ timeZone: '+01:00' });
+  await cluster.stopAll();
+  expect((await runMendlog(['downgrade', '--data', cluster.dataDirOf('n1')])).stderr).toContain(
+    '--no-time-zone',
+  );
 });

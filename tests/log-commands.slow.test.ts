@@ -349,6 +349,41 @@ describe('search', () => {
   });
 });
 
+test('query: prints columns, safe CSV and every page, and follows a filter', async () => {
+  await client.createPartition('asked', { timeZone: '+01:00' });
+  const lines = [
+    '2026-01-01 13:00:00 ERROR =cmd(), "x" n=-5',
+    ...Array.from({ length: 1500 }, (_, n) => `id=${n}`),
+  ];
+  await client.partition('asked').appendMany(lines);
+  const { stdout } = await runScript(`mendlog query asked _level:error
+    mendlog query asked '_level:error | fields _message, n' --csv
+    mendlog query asked 'id:*' --raw | sort -u | wc -l | tr -d ' '`);
+  expect(stdout.split('\n')).toEqual([
+    '2026-01-01T12:00:00.000Z\terror\tasked\t=cmd(), "x" n=-5',
+    '_message,n',
+    `"'=cmd(), ""x"" n=-5",-5`,
+    '1500',
+    '',
+  ]);
+  expect((await runScript("mendlog query asked '* | count()' -f")).stderr).toContain(
+    '--follow takes a filter',
+  );
+
+  await using follower = startScript("mendlog query asked '_level:>=warn' -f --json");
+  const printed = () => expect.poll(() => follower.stdout, { timeout: 30_000 });
+  await printed().toContain('cmd');
+  await client.partition('asked').append('INFO skipped');
+  const { version } = await client.partition('asked').append('2026-01-01 14:00:00 WARN later');
+  await printed().toContain('later"}\n');
+  expect(
+    follower.stdout
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line)),
+  ).toMatchObject([{ n: -5 }, { _time: '2026-01-01T13:00:00.000Z', _version: version }]);
+});
+
 test('node kill: a pino app stores each line once, and search -f prints each match once', async () => {
   const { primaries } = await client.createPartition('steady');
   const coordinator = NODE_IDS.find((id) => id === primaries[0]) ?? 'node1';

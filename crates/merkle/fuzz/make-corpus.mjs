@@ -69,7 +69,12 @@ const search = [
   Buffer.from(`${String.fromCharCode(kind, flags)}${field}\n${text}\n${line}`),
 );
 
-const targets = { decode_symbols: decodeSymbols, peel_sketch: peelSketch, rows, trees, search };
+const formats = readFileSync(new URL('../../packages/merkle/test/log-formats.jsonl', crate), 'utf8')
+  .trim()
+  .split('\n')
+  .map((sample) => Buffer.from(JSON.parse(sample).line));
+
+const targets = { decode_symbols: decodeSymbols, peel_sketch: peelSketch, rows, trees, search, formats };
 for (const [target, inputs] of Object.entries(targets)) {
   const folder = new URL(`fuzz/corpus/${target}/`, crate);
   rmSync(folder, { recursive: true, force: true });

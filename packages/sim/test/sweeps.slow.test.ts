@@ -53,6 +53,7 @@ describe('simulator', { timeout: 1_200_000 }, () => {
   test('simulator: a search misses no acknowledged match (SPEC I8 I16 I19)', async () => {
     const perRun = await runSeeds('search', 20);
     expect(perRun('search ok')).toBeGreaterThan(10);
+    expect(perRun('query ok')).toBeGreaterThan(5);
     expect(perRun('count ok')).toBeGreaterThan(5);
     expect(perRun('search ok') / perRun('search ok', 'search fail')).toBeGreaterThan(0.6);
     expect(perRun('search hit')).toBeGreaterThan(100);

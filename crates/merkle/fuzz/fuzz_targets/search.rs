@@ -4,7 +4,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use mendlog_search::{required_tokens, search, summarize};
+use mendlog_search::{Batch, required_tokens, search, summarize};
 
 fuzz_target!(|input: &[u8]| {
     let Some((&[kind, flags], rest)) = input.split_first_chunk::<2>() else { return };
@@ -13,7 +13,7 @@ fuzz_target!(|input: &[u8]| {
     let string = |bytes: &[u8]| [number(bytes.len()), bytes.to_vec()].concat();
     let kind = usize::from(kind % 4);
     let parts = [
-        number(1),
+        [number(0), number(1)].concat(),
         string(field),
         number(3 + kind),
         string(field),
@@ -25,7 +25,17 @@ fuzz_target!(|input: &[u8]| {
     let program = parts[..[4, 6, 7, 6][kind]].concat();
     let run = |value: &[u8]| {
         let frame = [&[0; 26], value].concat();
-        search(&program, &frame, &[frame.len() as u32], 0.0..=f64::INFINITY, true)
+        search(
+            &program,
+            &Batch {
+                partition: "",
+                zone: &[],
+                frames: &frame,
+                ends: &[frame.len() as u32],
+                window: 0.0..=f64::INFINITY,
+                wants_span: true,
+            },
+        )
     };
     let mut quoted = vec![b'"'];
     for &byte in line {
@@ -39,7 +49,7 @@ fuzz_target!(|input: &[u8]| {
         let summary = summarize(&frame, &[frame.len() as u32], false, 0);
         // After the status and the head of a conjunction come pairs of a kind and a hash.
         for pair in required_tokens(&program)[12..].chunks(8) {
-            assert!(summary[24..].chunks(4).any(|hash| hash == &pair[4..]));
+            assert!(summary[56..].chunks(4).any(|hash| hash == &pair[4..]));
         }
     }
     // Whether an expression is too expensive depends on what it has searched before.

@@ -39,10 +39,12 @@ pub struct Event {
 
 impl Event {
     fn around(self, inner: Self) -> Self {
-        let has_zone = matches!(inner.time, Some(StatedTime::Zoned(_)));
+        let has_zone = |event: &Self| matches!(event.time, Some(StatedTime::Zoned(_)));
+        // An envelope without a level has the time at which the line was collected.
+        let is_inner_time = has_zone(&inner) && !(has_zone(&self) && self.level.is_some());
         // Syslog and journald give all that a service prints the level info.
         let level = self.level.filter(|&level| level != Level::Info).or(inner.level).or(self.level);
-        Self { time: if has_zone { inner.time } else { self.time.or(inner.time) }, level, ..inner }
+        Self { time: if is_inner_time { inner.time } else { self.time.or(inner.time) }, level, ..inner }
     }
 }
 

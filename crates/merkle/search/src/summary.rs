@@ -12,7 +12,7 @@
 use crate::Error;
 use crate::escapes::Decoded;
 use crate::fields::{Fields, Kind, Span};
-use crate::format::detect;
+use crate::format::{detect, names::evident_time};
 use crate::readable::{may_differ, readable};
 use crate::record::Record;
 use crate::table::cell::Value;
@@ -20,7 +20,7 @@ use crate::time::{EventTime, TimeSpan};
 use crate::tokens::for_each_token;
 use crate::zone::Zone;
 
-/// A word is rare if it occurs in at most one of this many records.
+/// A word is rare if it occurs at most once in this many records.
 const RARE_WORD_RECORDS: usize = 32;
 /// No record counts as rare if more than one in this many would.
 const RARE_RECORD_RECORDS: usize = 8;
@@ -28,9 +28,8 @@ const RARE_RECORD_RECORDS: usize = 8;
 #[derive(Clone, Copy, Default)]
 struct Token {
     hash: u32,
-    /// The records that have it and are not rare; 0 in a free slot.
+    /// Occurrences in records that are not rare; 0 in a free slot.
     count: u32,
-    last_record: u32,
 }
 
 /// The distinct tokens, in an open-addressing table.
@@ -53,9 +52,9 @@ impl Tokens {
         self.used.len() + text.len().div_ceil(4) <= self.slots.len() / 4 * 3
     }
 
-    /// Counts a token's first occurrence in a record, and then returns its slot.
+    /// Counts an occurrence, and returns the token's slot.
     #[inline(always)]
-    fn count(&mut self, hash: u32, text: &[u8], record: u32) -> Option<u32> {
+    fn count(&mut self, hash: u32, text: &[u8]) -> u32 {
         let mask = self.slots.len() - 1;
         let mut slot = (hash.wrapping_mul(self.multiplier) >> (mask as u32).leading_zeros()) as usize;
         while self.slots[slot].hash != hash && self.slots[slot].count != 0 {
@@ -66,12 +65,9 @@ impl Tokens {
             token.hash = hash;
             let is_word = text.iter().all(u8::is_ascii_alphabetic) && !text.iter().all(u8::is_ascii_hexdigit);
             self.used.push((slot as u32, is_word));
-        } else if token.last_record == record {
-            return None;
         }
         token.count += 1;
-        token.last_record = record;
-        Some(slot as u32)
+        slot as u32
     }
 }
 
@@ -94,22 +90,28 @@ fn summarize_into(
     for frame in crate::frame::frames(frames, ends) {
         let crate::frame::Frame { value, written_ms, .. } = frame?;
         record.reset(value);
-        fields.text.clear();
-        fields.list.clear();
-        let (event, _) = detect(record.line(), &mut fields);
+        let has_escapes = may_differ(record.line());
+        let mut time = if has_escapes { None } else { evident_time(record.line()) };
+        let mut decoded = Vec::new();
+        if time.is_none() {
+            fields.text.clear();
+            fields.list.clear();
+            let (event, _) = detect(record.line(), &mut fields);
+            time = event.time;
+            if has_escapes {
+                decoded = decoded_fields(&fields, event.message);
+            }
+        }
         let written = EventTime::from_ms(written_ms);
         searched.include(record.time().unwrap_or(written));
-        match event.time.and_then(|time| time.local_bounds(written_ms)) {
+        match time.and_then(|time| time.local_bounds(written_ms)) {
             Some(bounds) => bounds.into_iter().for_each(|time| local.include(time)),
-            None => absolute.include(event.time.map_or(written, |time| time.resolve(Zone(&[]), written_ms))),
+            None => absolute.include(time.map_or(written, |time| time.resolve(Zone(&[]), written_ms))),
         }
 
         let first = occurrences.len();
-        let mut others = record.readable_texts();
-        if may_differ(record.line()) {
-            others.push(decoded_fields(&fields, event.message));
-        }
-        for text in others.iter().map(Vec::as_slice).chain([record.text()]) {
+        let readable = if has_escapes { record.readable_texts() } else { Vec::new() };
+        for text in readable.iter().map(Vec::as_slice).chain([&decoded[..], record.text()]) {
             if !tokens.has_room_for(text) {
                 return summarize_into(
                     Tokens::new(4 * tokens.slots.len(), tokens.multiplier),
@@ -118,9 +120,16 @@ fn summarize_into(
                     finds_rare,
                 );
             }
-            for_each_token(text, |from, to, hash| {
-                occurrences.extend(tokens.count(hash, &text[from..to], records.len() as u32))
-            });
+            for_each_token(text, |from, to, hash| occurrences.push(tokens.count(hash, &text[from..to])));
+        }
+        if has_escapes {
+            // Several forms of one text must not make its words look frequent.
+            let mut own = occurrences.split_off(first);
+            own.sort_unstable();
+            for same in own.chunk_by(|a, b| a == b) {
+                tokens.slots[same[0] as usize].count -= same.len() as u32 - 1;
+                occurrences.push(same[0]);
+            }
         }
         records.push(first..occurrences.len());
     }

@@ -1,5 +1,5 @@
 /**
- * Searches and counts, and appends records with event times of their own. I19: a search returns every match
+ * Searches, counts and queries, and appends records with event times of their own. I19: a search returns every match
  * that was acknowledged before it began, once and in order, and nothing that had been replaced by then.
  */
 import { type Client, type SearchHit, textCodec } from '@mendlog/client';
@@ -47,12 +47,13 @@ export class SearchWorkload implements Workload {
       append: () => this.#append(),
       search: () => this.#search(),
       count: () => this.#count(),
+      query: () => this.#query(),
     };
-    await operations[random.weighted({ append: 2, search: 2, count: 1 })]();
+    await operations[random.weighted({ append: 2, search: 2, count: 1, query: 1 })]();
   }
 
   async read(): Promise<boolean> {
-    return (await this.#search()) && (await this.#count());
+    return (await this.#search()) && (await this.#count()) && (await this.#query());
   }
 
   close(): Promise<void> {
@@ -126,6 +127,38 @@ export class SearchWorkload implements Workload {
       .filter((record) => search.matches(record) && !wasReplaced(record, search)).length;
     if (result.total < least || result.total > most)
       this.#violated(search, `counts ${result.total} records, not ${least} to ${most}`, '');
+    return true;
+  }
+
+  /** Grouping by version shows which records the merged partial results have counted. */
+  async #query(): Promise<boolean> {
+    const { cluster, recorder, monitors } = this.#context;
+    const search = this.#begin();
+    const query = `${search.query} | stats by (_partition, _version) count() n`;
+    const { outcome, result } = await recorder.attempt('scan', () =>
+      this.#client.query<{ _partition: string; _version: string; n: number }>(
+        search.patterns,
+        query,
+        search.window,
+      ),
+    );
+    cluster.world.count(`query ${outcome}`);
+    if (result === undefined) return false;
+    const counted = new Set<LedgerRecord>();
+    for (const { _partition: partition, _version: version, n } of result.rows) {
+      const record = monitors.ledger.find(partition, versionOf(version));
+      if (record === undefined || n !== 1 || !search.matches(record) || wasReplaced(record, search))
+        this.#violated(search, `wrongly aggregates ${version} ${n} times in`, partition);
+      else if (
+        decodeFrame(record.frame).key === undefined &&
+        record.rivals.some((rival) => counted.has(rival))
+      )
+        this.#violated(search, `aggregates ${version} and another attempt of that append in`, partition);
+      else counted.add(record);
+    }
+    const missed = this.#owed(search).find((record) => !counted.has(record));
+    if (missed !== undefined)
+      this.#violated(search, `does not aggregate ${formatVersion(missed.version)} of`, missed.partition);
     return true;
   }
 

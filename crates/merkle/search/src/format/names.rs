@@ -1,10 +1,11 @@
 //! The names under which structured loggers write the time, the level and the message.
 
-use super::Event;
 use super::level::{Level, Scale};
 use super::stated_time::StatedTime;
 use super::timestamp;
+use super::{Event, FIELDS_MAX};
 use crate::fields::{Fields, Kind, Span};
+use crate::json::Cursor;
 use crate::number::small_integer;
 use crate::time::EventTime;
 
@@ -26,16 +27,16 @@ enum Role {
 fn role_of(name: &[u8]) -> Option<(Role, u8)> {
     Some(match name {
         b"time" | b"timestamp" | b"@timestamp" | b"ts" | b"@t" | b"_time" => (Role::Time, 0),
-        b"__REALTIME_TIMESTAMP" | b"t.$date" | b"instant.epochSecond" | b"record.time.timestamp" => {
-            (Role::Time, 0)
-        }
+        b"__REALTIME_TIMESTAMP" => (Role::Time, 0),
+        b"t.$date" | b"record.time.timestamp" => (Role::Time, 1),
+        b"instant.epochSecond" => (Role::Time, 3),
         b"Time" | b"Timestamp" | b"TimeStamp" | b"timeStamp" | b"timeMillis" | b"timeUnixNano" => {
             (Role::Time, 1)
         }
         b"asctime" | b"datetime" | b"eventTime" | b"event_time" | b"log_time" => (Role::Time, 1),
         b"time_iso8601" | b"time_local" | b"StartUTC" | b"requestReceivedTimestamp" => (Role::Time, 1),
         b"t" | b"T" | b"date" | b"start_time" | b"observedTime" => (Role::Time, 2),
-        b"instant.nanoOfSecond" => (Role::Nanos, 0),
+        b"instant.nanoOfSecond" => (Role::Nanos, 3),
 
         b"levelname" | b"level_name" | b"levelName" | b"log.level" | b"@l" | b"@level" | b"_level" => {
             (Role::Level(Scale::Common), 0)
@@ -103,6 +104,7 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, bool)
                 // Serilog's compact format omits this level.
                 level.offer(DEMOTION, (name == b"@t").then_some(Level::Info));
             }
+            Role::Nanos if time.rank != 2 * rank => {}
             Role::Nanos => {
                 if let (Some(StatedTime::Zoned(whole)), Some(nanos)) = (&mut time.value, small_integer(value))
                 {
@@ -121,6 +123,32 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, bool)
     // A record with a level of its own comes from a logger, unless it is known as an envelope.
     let unwraps = may_be_line && (is_envelope || level.value.is_none());
     (Event { time: time.value, level: level.value, message }, unwraps)
+}
+
+/// The time that detection would find, if the first members of a JSON line without escapes settle it.
+pub fn evident_time(line: &[u8]) -> Option<StatedTime> {
+    let (mut cursor, mut time, mut has_level) = (Cursor::new(line), None, false);
+    // A short line cannot have too many fields.
+    cursor.take(b'{').filter(|()| line.len() < FIELDS_MAX)?;
+    while time.is_none() || !has_level {
+        let name = cursor.key()?.raw;
+        match role_of(name) {
+            Some((Role::Time, 0)) if time.is_none() => {
+                time = Some(
+                    timestamp::parse_value(cursor.leaf()?.raw)
+                        .filter(|time| matches!(time, StatedTime::Zoned(_)))?,
+                );
+            }
+            Some((Role::Level(scale), _)) if name.len() > 2 => {
+                has_level |= Level::parse(cursor.leaf()?.raw, scale).is_some()
+            }
+            _ => cursor.skip()?,
+        }
+        if cursor.take(b',').is_none() {
+            break;
+        }
+    }
+    time.filter(|_| has_level)
 }
 
 fn marks_envelope(name: &[u8]) -> bool {

@@ -193,17 +193,17 @@ impl Grouping {
     }
 }
 
-/// Keeps fewer than half of the groups. `None` if there are too few for a sketch.
+/// Drops at least half of the groups. `None` if only one is left.
 fn drop_small(groups: &mut Groups) -> Option<()> {
-    let size =
-        Some((groups.list.len() / 4).next_power_of_two().max(8)).filter(|&size| size <= groups.list.len())?;
-    let mut sketch = FrequentItemsSketch::new(size).ok()?;
+    let half = Some(groups.list.len() / 2).filter(|&half| half > 0)?;
+    let mut sketch = FrequentItemsSketch::new((half / 2).next_power_of_two().max(8)).ok()?;
     groups.list.iter().zip(0_u64..).for_each(|(group, index)| sketch.update_with_weight(index, group.weight));
     groups.list.iter_mut().zip(0_u64..).for_each(|(group, index)| group.weight = sketch.lower_bound(&index));
     // If all groups are equally small, the sketch may keep none, but the result still needs rows.
     groups.list.sort_by_key(|group| Reverse((group.weight, group.rows)));
-    groups.list.truncate(sketch.maximum_map_capacity());
-    groups.undercount_max += sketch.maximum_error();
+    let kept = half.min(sketch.maximum_map_capacity());
+    groups.undercount_max += sketch.maximum_error() + groups.list[kept].weight;
+    groups.list.truncate(kept);
     Some(())
 }
 

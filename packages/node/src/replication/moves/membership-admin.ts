@@ -162,6 +162,14 @@ export class MembershipAdmin {
         'UNAVAILABLE',
         `upgrade ${id} first: that release ignores the restrictions of consumers`,
       );
+    if (
+      heartbeat.hasQueries !== true &&
+      this.#options.catalog.existing().some(({ options }) => options.timeZone)
+    )
+      throw new MendlogError(
+        'UNAVAILABLE',
+        `upgrade ${id} first: that release does not know the timeZone of partitions`,
+      );
     // Its announcement is remembered for a while after an aborted change has removed it.
     if ((heartbeat.membership?.epoch ?? 0) > 0)
       throw new MendlogError(

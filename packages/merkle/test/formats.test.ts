@@ -1,0 +1,96 @@
+// What a query detects in a line.
+import { describe, expect, test } from 'vitest';
+import { LOG_FORMATS, WRITTEN_MS } from './log-formats.js';
+import { MATCHERS } from './matchers.js';
+import { runnerOf } from './run-plan.js';
+
+describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
+  const run = runnerOf(matcher);
+
+  test.each(LOG_FORMATS)(
+    '$name, also as a JSON string and with a BOM and CR',
+    ({ line, time, level, fields }) => {
+      const { rows } = run('*', [line, JSON.stringify(line), `\ufeff${line}\r`]);
+      expect(rows.map((row) => row._raw)).toEqual([line, line, `${line}\r`]);
+      for (const row of rows) {
+        expect(row).toMatchObject({ ...fields, _partition: 'p', _version: '1-0123456789abc' });
+        expect([new Date(String(row._time)).toISOString(), row._level]).toEqual([time, level]);
+      }
+    },
+  );
+
+  test.each([
+    ['2026-07-01 12:00:00', 'Europe/Berlin', '2026-12-30', '2026-07-01T10:00:00.000Z'],
+    ['2026-01-01 12:00:00 CST', 'Asia/Shanghai', '2026-12-30', '2026-01-01T04:00:00.000Z'],
+    ['2026-01-01 12:00:00.123456789Z', '+05:45', '2026-12-30', '2026-01-01T12:00:00.123456789Z'],
+    ['2026-10-25 02:30:00', 'Europe/Berlin', '2026-10-25T00:30:01Z', '2026-10-25T00:30:00.000Z'],
+    ['2026-10-25 02:30:00', 'Europe/Berlin', '2026-10-25T01:30:01Z', '2026-10-25T01:30:00.000Z'],
+    ['Dec 31 23:59:59', 'UTC', '2027-01-01', '2026-12-31T23:59:59.000Z'],
+    ['Jan  1 00:00:00', 'UTC', '2026-12-31', '2027-01-01T00:00:00.000Z'],
+    ['Jan  1 00:00:01', 'UTC', '2026-12-31', '2026-01-01T00:00:01.000Z'],
+    ['Feb 29 00:00:00', 'UTC', '2026-12-31', '2024-02-29T00:00:00.000Z'],
+  ])('%s in %s, written at %s', (stamp, zone, written, time) => {
+    expect(
+      run('* | fields _time, _level', [`${stamp} WARN x`], { zone, timeMs: Date.parse(written) }).rows,
+    ).toEqual([{ _time: time, _level: 'warn' }]);
+  });
+
+  test.each([
+    '03/04/2026 10:00:00',
+    '17/06/09 20:10:40',
+    '081109 203615',
+    '10:00:00.123',
+    '2026-02-30 10:00:00',
+  ])('the date of %s is not guessed', (stamp) => {
+    expect(run('*', [`${stamp} WARN x`]).rows).toMatchObject([
+      { _time: new Date(WRITTEN_MS).toISOString(), _level: 'warn', _message: 'x' },
+    ]);
+  });
+
+  test.each([
+    [
+      '_level:>=warn',
+      [{ level: 40 }, { severity: 'CRITICAL' }, 'level=eror'],
+      [{ level: 30 }, 'no error', { _level: 'x' }],
+    ],
+    ['_level:WARNING', [{ levelno: 30 }], [{ level: 50 }]],
+    ['level:>=warn', [{ level: 'error' }, { level: 50 }], [{ level: 'info' }]],
+    [
+      'took:>500ms',
+      ['took=1.5s', 'took=1m0s', { took: '0.6 s' }],
+      ['took=90ms', 'took=600µs', 'took=900', 'took=1GB'],
+    ],
+    ['took_ms:>1s', [{ took_ms: 1001 }], [{ took_ms: 1000 }]],
+    ['took:=1.1s', ['took=1100ms'], ['took=1.2s']],
+    ['size:[1KiB TO 1MB]', ['size=1024', 'size=900kB'], ['size=1KB', 'size=1MiB']],
+    ['_time:>2026-01-01T00:00:00.0001Z', ['2026-01-01T00:00:00.0002Z'], ['2026-01-01T00:00:00.0001Z']],
+    ['items.id:2 OR NOT items:*', [{ items: [{ id: 1 }, { id: 2 }] }, 'x'], [{ items: [{ id: 1 }] }]],
+    [
+      'app:a',
+      [{ message: 'x', labels: { app: 'a' } }],
+      [{ body: { app: 'a' } }, { app: 'b', labels: { app: 'a' } }],
+    ],
+    ['two', ['msg="one\\ntwo"'], ['C:\\ntwo']],
+    ['/a|b/ "c|d" || e', ['a c|d', 'e'], ['c|d']],
+  ])('%s', (query, matching, others) => {
+    expect(run(query, matching).rows).toHaveLength(matching.length);
+    expect(run(query, others).rows).toEqual([]);
+  });
+
+  test('long integers keep their digits, and invalid JSON becomes text', () => {
+    const line =
+      '{"id":12345678901234567890,"a":[9007199254740993,1.5,NaN,{"b":null}],"e":1e999,"z":007,"cut":"';
+    expect(run('* | fields id, a, e, z, cut', [line]).rows).toEqual([
+      { id: '12345678901234567890', a: ['9007199254740993', 1.5, 'NaN', { b: null }], e: '1e999', z: '007' },
+    ]);
+  });
+
+  test.each(['{"a":', '[', 'a=" ', 'a=1 ', '<1>', '{"log":"', '2026-01-01T00:00:00Z stdout F ', ', a: "'])(
+    'a megabyte of %s is one row of bounded size',
+    (part) => {
+      const { rows } = run('*', [part.repeat(1e6 / part.length)]);
+      expect(rows).toHaveLength(1);
+      expect(JSON.stringify(rows).length).toBeLessThan(5e6);
+    },
+  );
+});

@@ -13,6 +13,7 @@ import { temporaryFolder } from '../tests/support/temporary-folder.js';
 import { runTool } from './support/tool.js';
 
 const CONFIG = resolve(import.meta.dirname, 'schemathesis.toml');
+const FORMATS = resolve(import.meta.dirname, 'schemathesis_formats.py');
 
 const SECRET = 'a secret for the tests of the document';
 const OWNER = ownerProof(Buffer.from(SECRET));
@@ -69,6 +70,7 @@ describe('openapi', () => {
       const args = ['--config-file', CONFIG, 'run', `${urls[kind]}/openapi.json`, '--no-color', ...headers];
       const { status, output } = await runTool('schemathesis', [...args, '--seed', String(seed)], {
         cwd: folder.path,
+        env: { ...process.env, SCHEMATHESIS_HOOKS: FORMATS, PYTHONDONTWRITEBYTECODE: '1' },
       });
       const counted = /^ +[0-9]+ generated, .*$/m.exec(output)?.[0].trim();
       console.log(status === 0 ? `${kind}: ${counted}, seed ${seed}` : `${output}\nReplay with: ${replay}`);

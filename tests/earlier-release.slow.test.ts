@@ -343,7 +343,7 @@ test('release 4378b67: queries and searches are right during the upgrade, and on
       const terms = Object.entries({ ...fields, ...(level && { _level: level }) }).map(
         ([field, value]) => `${field}:${JSON.stringify(value)}`,
       );
-      const { rows } = await reader.query('logs', `${terms.join(' ')} | top 50 (_raw)`, {
+      const { rows } = await reader.query('logs', `${terms.join(' ')} | top 100 (_raw)`, {
         fromTimeMs: Date.parse(time),
         toTimeMs: Date.parse(time),
       });

@@ -10,7 +10,7 @@ export interface ToolEnding {
 export async function runTool(
   name: string,
   args: readonly string[],
-  options: { cwd: string },
+  options: { cwd: string; env?: NodeJS.ProcessEnv },
 ): Promise<ToolEnding> {
   const child = spawn(name, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
   let output = '';

@@ -70,6 +70,7 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
       [{ message: 'x', labels: { app: 'a' } }],
       [{ body: { app: 'a' } }, { app: 'b', labels: { app: 'a' } }],
     ],
+    ['_time:2026-01-02', ['2026-01-02 10:00:00 x'], ['2026-01-03 10:00:00 x']],
     ['two', ['msg="one\\ntwo"'], ['C:\\ntwo']],
     ['/a|b/ "c|d" || e', ['a c|d', 'e'], ['c|d']],
   ])('%s', (query, matching, others) => {

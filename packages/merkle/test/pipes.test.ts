@@ -38,7 +38,7 @@ describe.each(MATCHERS)('pipes ($kind)', ({ matcher }) => {
       ],
     ],
     ['* | top 1 by (code)', [{ code: 200, hits: 3 }]],
-    ['* | top (path) | filter hits:<2 | count() n', [{ n: 2 }]],
+    ['* | top (path) | hits:<2 | count() n', [{ n: 2 }]],
     [
       '* | sort by (_level) desc offset 1 | fields _level | limit 2',
       [{ _level: 'warn' }, { _level: 'info' }],
@@ -139,6 +139,8 @@ describe.each(MATCHERS)('pipes ($kind)', ({ matcher }) => {
 
   test.each([
     ['* | stat count()', 'position 5: unknown pipe stat; did you mean stats?'],
+    ['* | stats p99(a)', 'quantile(0.99'],
+    ['* | unpack_json', 'already'],
     ['a|b', 'write OR'],
     ['(a|b)', 'write OR'],
     ['* | stats cont()', 'did you mean count?'],

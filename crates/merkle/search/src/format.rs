@@ -35,6 +35,8 @@ pub struct Event {
     pub time: Option<StatedTime>,
     pub level: Option<Level>,
     pub message: Span,
+    /// The level is a label of the whole stream, or the info that syslog gives to all that a service prints.
+    is_default_level: bool,
 }
 
 impl Event {
@@ -42,8 +44,7 @@ impl Event {
         let has_zone = |event: &Self| matches!(event.time, Some(StatedTime::Zoned(_)));
         // An envelope without a level has the time at which the line was collected.
         let is_inner_time = has_zone(&inner) && !(has_zone(&self) && self.level.is_some());
-        // Syslog and journald give all that a service prints the level info.
-        let level = self.level.filter(|&level| level != Level::Info).or(inner.level).or(self.level);
+        let level = self.level.filter(|_| !self.is_default_level).or(inner.level).or(self.level);
         Self { time: if is_inner_time { inner.time } else { self.time.or(inner.time) }, level, ..inner }
     }
 }
@@ -93,6 +94,10 @@ fn read_text(line: Source, fields: &mut Fields, depth: usize) -> Event {
     let (event, rest) = reader.finish(fields);
     let message = match found.map_or(Body::Message, |&(_, body)| body) {
         Body::Line => return event.around(read_line(rest, fields, depth + 1)),
+        // As after the timestamp that `kubectl logs` adds.
+        Body::Unknown if matches!(event.time, Some(StatedTime::Zoned(_))) => {
+            return event.around(read_line(rest, fields, depth + 1));
+        }
         Body::Extras => {
             pairs::read(rest, fields, first);
             line.span()
@@ -101,7 +106,7 @@ fn read_text(line: Source, fields: &mut Fields, depth: usize) -> Event {
             pairs::read_context(rest, fields);
             rest.span()
         }
-        Body::Message => {
+        Body::Message | Body::Unknown => {
             match event.level.is_none().then(|| read_structured(rest, fields, depth)).flatten() {
                 Some(inner) => return event.around(inner),
                 None => read_message(rest, fields, first),

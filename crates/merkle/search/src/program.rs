@@ -175,7 +175,11 @@ impl<'a> Reader<'a> {
             4 if self.detects && field == b"_level" && flags == 0 => {
                 Ok(Test::Compare(Bound::by_meaning(field, text.as_bytes(), EQUAL)))
             }
-            4 if !text.is_empty() => Ok(Test::Phrase(Phrase::new(text, flags & 1 != 0, flags & 2 != 0))),
+            4 if !text.is_empty() => Ok(Test::Phrase(Phrase::new(
+                text,
+                flags & 1 != 0,
+                flags & 2 != 0 || self.detects && field == b"_time",
+            ))),
             5 => Ok(Test::Pattern(Box::new(Pattern::new(text, flags & 1 != 0, self.number()?)?))),
             6 if self.detects => Ok(Test::Compare(Bound::by_meaning(field, text.as_bytes(), flags))),
             6 => Ok(Test::Compare(Bound::new(text.as_bytes(), flags))),

@@ -124,7 +124,9 @@ function withoutProperties(schema: ObjectSchema, names: readonly string[]): Obje
 /** Lists the error codes for each status. A route with `statusOf` can also send its normal body with 503. */
 function problemResponses(route: Route, successContent: JsonSchema): JsonSchema {
   const responses: JsonSchema = {};
-  for (const [status, codes] of codesByStatus(carriesBody(route), route.errors)) {
+  // The HTTP server refuses an oversized URL or header before any route sees it.
+  const oversized = [431, ['TOO_LARGE']] as const;
+  for (const [status, codes] of [...codesByStatus(carriesBody(route), route.errors), oversized]) {
     const schema = {
       allOf: [{ $ref: '#/components/schemas/Problem' }],
       properties: { status: { const: status }, code: { enum: codes } },

@@ -49,6 +49,8 @@ impl<'a> Reader<'a> {
     pub fn finish(self, fields: &mut Fields) -> (Event, Source<'a>) {
         let Progress { rest, time, level, pairs } = self.progress;
         let first = fields.list.len();
+        let has_priority = self.values.first().is_some_and(|value| value.1 == Shape::Priority);
+        let is_default_level = has_priority && level == Some(Level::Info);
         for (name, shape, value) in self.values {
             let value = match value {
                 b"-" if shape == Shape::Size => fields.store(b"0"),
@@ -61,7 +63,7 @@ impl<'a> Reader<'a> {
         if let Some(text) = pairs {
             pairs::read(self.line.part(text), fields, first);
         }
-        (Event { time, level, ..Event::default() }, self.line.part(rest))
+        (Event { time, level, is_default_level, ..Event::default() }, self.line.part(rest))
     }
 
     /// Returns what follows the step.

@@ -44,6 +44,9 @@ pub enum Shape {
     Priority,
     Capitals,
     Host,
+    /// A name that ends in a number.
+    Container,
+    Protocol,
     /// A word that is not a level.
     Thread,
     Stream,
@@ -103,6 +106,8 @@ fn field(notation: &str) -> Step {
         "capitals" => Shape::Capitals,
         "host" => Shape::Host,
         "thread" => Shape::Thread,
+        "container" => Shape::Container,
+        "protocol" => Shape::Protocol,
         "stream" => Shape::Stream,
         "source" => Shape::Source,
         _ => panic!("unknown shape {shape}"),

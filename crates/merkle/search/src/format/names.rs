@@ -28,21 +28,23 @@ fn role_of(name: &[u8]) -> Option<(Role, u8)> {
     Some(match name {
         b"time" | b"timestamp" | b"@timestamp" | b"ts" | b"@t" | b"_time" => (Role::Time, 0),
         b"__REALTIME_TIMESTAMP" => (Role::Time, 0),
-        b"t.$date" | b"record.time.timestamp" => (Role::Time, 1),
-        b"instant.epochSecond" => (Role::Time, 3),
+        b"t.$date" | b"datetime.date" | b"record.time.timestamp" => (Role::Time, 1),
+        b"instant.epochSecond" | b"timestamp.seconds" | b"timestampSeconds" => (Role::Time, 3),
         b"Time" | b"Timestamp" | b"TimeStamp" | b"timeStamp" | b"timeMillis" | b"timeUnixNano" => {
             (Role::Time, 1)
         }
         b"asctime" | b"datetime" | b"eventTime" | b"event_time" | b"log_time" => (Role::Time, 1),
         b"time_iso8601" | b"time_local" | b"StartUTC" | b"requestReceivedTimestamp" => (Role::Time, 1),
-        b"t" | b"T" | b"date" | b"start_time" | b"observedTime" => (Role::Time, 2),
-        b"instant.nanoOfSecond" => (Role::Nanos, 3),
+        b"t" | b"T" | b"date" | b"start_time" | b"startTime" | b"observedTime" => (Role::Time, 2),
+        b"instant.nanoOfSecond" | b"timestamp.nanos" | b"timestampNanos" => (Role::Nanos, 3),
 
         b"levelname" | b"level_name" | b"levelName" | b"log.level" | b"@l" | b"@level" | b"_level" => {
             (Role::Level(Scale::Common), 0)
         }
         b"severityNumber" | b"SeverityNumber" | b"severity_number" => (Role::Level(Scale::OpenTelemetry), 0),
-        b"level" | b"Level" | b"LEVEL" | b"lvl" | b"record.level.name" => (Role::Level(Scale::Common), 1),
+        b"level" | b"Level" | b"LEVEL" | b"lvl" | b"record.level.name" | b"level.levelStr" => {
+            (Role::Level(Scale::Common), 1)
+        }
         b"loglevel" | b"logLevel" | b"LogLevel" | b"log_level" | b"error_severity" => {
             (Role::Level(Scale::Common), 1)
         }
@@ -120,9 +122,10 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, bool)
         }
     }
     let (message, may_be_line) = message.value.unwrap_or((line, false));
+    let is_default_level = level.rank >= DEMOTION || level.rank == 3 && level.value == Some(Level::Info);
     // A record with a level of its own comes from a logger, unless it is known as an envelope.
     let unwraps = may_be_line && (is_envelope || level.value.is_none());
-    (Event { time: time.value, level: level.value, message }, unwraps)
+    (Event { time: time.value, level: level.value, message, is_default_level }, unwraps)
 }
 
 /// The time that detection would find, if the first members of a JSON line without escapes settle it.

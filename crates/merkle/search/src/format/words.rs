@@ -3,6 +3,7 @@
 use super::layout::Shape;
 use super::level::Level;
 use super::pairs::quoted;
+use crate::time::parse_iso;
 
 /// Words between a time and its level.
 const SKIPPED_MAX: usize = 5;
@@ -36,15 +37,22 @@ pub fn has_shape(value: &[u8], shape: Shape, rest: &[u8]) -> bool {
         Shape::Int | Shape::Size | Shape::Priority => value.iter().all(u8::is_ascii_digit),
         Shape::Capitals => value.iter().all(u8::is_ascii_uppercase),
         Shape::Thread => Level::named(value).is_none(),
+        Shape::Container => first.is_ascii_lowercase() && last.is_ascii_digit() && consists_of(b".-_"),
+        Shape::Protocol => value.starts_with(b"HTTP/"),
         Shape::Stream => matches!(value, b"stdout" | b"stderr"),
         Shape::Host => {
             let is_level = |level: Level| last.is_ascii_uppercase() || level.name().as_bytes() == value;
-            last.is_ascii_alphanumeric() && consists_of(b".-_:") && !Level::named(value).is_some_and(is_level)
+            last.is_ascii_alphanumeric()
+                && parse_iso(value).is_none()
+                && consists_of(b".-_:")
+                && !Level::named(value).is_some_and(is_level)
         }
         Shape::Source => {
             first.is_ascii_alphabetic()
                 && value.iter().any(|byte| matches!(byte, b'.' | b':'))
                 && consists_of(b"._-$/:")
+                && !value.ends_with(b"Exception")
+                && !value.ends_with(b"Error")
                 && (matches!(rest, [b':' | b'\t', ..]) && !rest.starts_with(b"\t{")
                     || matches!(rest.trim_ascii_start(), [b'-' | b':' | b'|' | b'>', b' ' | b'-', ..]))
         }
@@ -82,6 +90,14 @@ pub fn leading_level(text: &[u8]) -> Option<(Level, &[u8])> {
     Some((Level::named(word).filter(|_| !continues)?, rest))
 }
 
+/// The other names are also common as the first word of a sentence, as in "Alert sent".
+fn is_plain_name(level: Level, text: &[u8]) -> bool {
+    let name = level.name().as_bytes();
+    text.starts_with(name)
+        || level != Level::Trace
+            && text.get(..name.len()).is_some_and(|start| start.eq_ignore_ascii_case(name))
+}
+
 /// Skips what looks like a header: ids, dotted names, brackets, and one plain word. After those, a level has to be in
 /// capitals or brackets, so that "connection error" has none.
 pub fn later_level(mut text: &[u8]) -> Option<(Level, &[u8])> {
@@ -94,6 +110,9 @@ pub fn later_level(mut text: &[u8]) -> Option<(Level, &[u8])> {
             match rest.trim_ascii_start() {
                 [b']' | b'>' | b')', rest @ ..] => return Some((level, rest)),
                 _ if is_bracket => {}
+                _ if !is_marked
+                    && matches!(rest, [b' ', b'a'..=b'z', ..])
+                    && !is_plain_name(level, inner) => {}
                 // "Error reading file" has a level, which is also part of its message.
                 [b'a'..=b'z', ..] if skipped == 0 && !is_marked && inner[0].is_ascii_uppercase() => {
                     return Some((level, text));

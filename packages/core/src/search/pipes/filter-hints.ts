@@ -4,11 +4,25 @@ import { habitHint, pastedTextHint } from '../query/no-match-hint.js';
 import { partsOf, type Query } from '../query/query.js';
 import { LEVEL } from '../query/query-warnings.js';
 
+/** Filters of LogsQL and LogQL, which are plain words here. */
+const FOREIGN_SYNTAX: readonly (readonly [RegExp, string])[] = [
+  [/:!/, 'to exclude a value, write NOT field:value'],
+  [/:~/, 'write a regular expression as field:/pattern/'],
+  [/[a-z]\(/, 'filters have no functions: write field:(a OR b) for a list, and field:[1 TO 5] for a range'],
+  [/\{[\w.]+[!=]/, 'filters have no stream selectors: write field:=value'],
+  [/=""\*/, 'write a prefix as field:"text"*, without ='],
+  [/(?:^|\s)(?:and|or|not)\s/, 'the operators AND, OR and NOT are written in capitals'],
+];
+
 /** What to suggest for a filter without matches. */
-export function emptyResultHint(filter: Query): string | undefined {
-  return partsOf(filter)
-    .map(hintFor)
-    .find((hint) => hint !== undefined);
+export function emptyResultHint(text: string, filter: Query): string | undefined {
+  const [start = ''] = text.replace(/"(?:[^"\\]|\\.)*"/g, '""').split(/(?<!\|)\|(?!\|)/);
+  return (
+    FOREIGN_SYNTAX.find(([pattern]) => pattern.test(start))?.[1] ??
+    partsOf(filter)
+      .map(hintFor)
+      .find((hint) => hint !== undefined)
+  );
 }
 
 function hintFor(term: Query): string | undefined {

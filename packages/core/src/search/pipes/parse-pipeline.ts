@@ -52,7 +52,10 @@ export function parsePipeline(text: string): Pipeline {
 }
 
 function pipeName(reader: PipeReader): PipeName {
-  // The word stats may be omitted.
+  if (reader.peek(/(?:unpack_\w+|json|logfmt)(?![\w.:])/y))
+    throw queryError(reader.next(), 'fields are already detected: remove this pipe');
+  // The words filter and stats may be omitted.
+  if (reader.peek(/[\w.@]+:/y)) return 'filter';
   if (reader.peek(new RegExp(String.raw`(?:by|${FUNCTIONS.join('|')})\s*\(`, 'iy'))) return 'stats';
   const advice = '. For alternatives write OR, and to find a | put it in "double quotes"';
   return (

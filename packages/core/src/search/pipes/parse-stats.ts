@@ -111,7 +111,7 @@ function amount(reader: PipeReader, kind: 'time' | 'number'): number {
 
 function statsFunction(reader: PipeReader): StatsFunction {
   const start = reader.next();
-  const kind = reader.oneOf(FUNCTIONS, 'function');
+  const kind = reader.oneOf(FUNCTIONS, 'function', '. Write a percentile as quantile(0.99, field)');
   reader.expect(/(?=\()/y, `parentheses after ${kind}`);
   const given = reader.list(() => reader.name());
   const fields = given.slice(kind === 'quantile' ? 1 : 0).filter((field) => field !== '*');

@@ -28,6 +28,7 @@ const SAMPLED_RECORDS = 16;
 const SEARCHED_FIELDS_MAX = 3;
 /** Records whose field names are compared with an unknown one. */
 const NAMING_RECORDS = 1000;
+const COLON_HINT = ' To find text with a colon, put it in "double quotes"';
 const DURATION = /^[\d.]+(?:[nuµm]?s|m|h)$/;
 
 export async function diagnose(scope: QueryScope, text: string, result: QueryResult): Promise<string[]> {
@@ -43,8 +44,12 @@ export async function diagnose(scope: QueryScope, text: string, result: QueryRes
     for (const warning of [...zoneWarnings(scope, sample), ...unitWarnings(scope, sample, pipeline)])
       warnings.add(warning);
   }
-  for (const warning of await fieldWarnings(scope, unseen).catch(() => [])) warnings.add(warning);
-  const hint = result.rows.length === 0 ? emptyResultHint(pipeline.filter) : undefined;
+  for (const warning of await fieldWarnings(scope, unseen, text).catch(() => [])) warnings.add(warning);
+  // Without groups, stats returns a row for no records too.
+  const isEmpty = result.rows.every((row) =>
+    Object.values(row).every((value) => value === 0 || value === null),
+  );
+  const hint = isEmpty ? emptyResultHint(text, pipeline.filter) : undefined;
   return hint === undefined ? [...warnings] : [...warnings, hint];
 }
 
@@ -85,7 +90,7 @@ function unitWarnings(scope: QueryScope, sample: PackedGroup, pipeline: Pipeline
   });
 }
 
-async function fieldWarnings(scope: QueryScope, unseen: readonly string[]): Promise<string[]> {
+async function fieldWarnings(scope: QueryScope, unseen: readonly string[], text: string): Promise<string[]> {
   const newest = async (filter: string, limit: number): Promise<Uint8Array[]> => {
     const page = new TopHits({ kind: 'hits', window: scope.window, limit });
     await scope.search(filter, page, {});
@@ -103,6 +108,6 @@ async function fieldWarnings(scope: QueryScope, unseen: readonly string[]): Prom
     .filter((field) => !names.some((name) => coversField(field, name)))
     .map(
       (field) =>
-        `${unknownField(field, names, 'no record in this time range has a')} To find text with a colon, put it in "double quotes"`,
+        `${unknownField(field, names, 'no record in this time range has a')}${text.includes(`${field}:`) ? COLON_HINT : ''}`,
     );
 }

@@ -96,9 +96,8 @@ export const RetentionShape = z
 /** Whether the zone exists is checked where it is set, because the nodes' zone databases may differ. */
 export const TimeZoneName = z
   .string()
-  .min(1)
-  .max(64)
-  .meta({ examples: ['Europe/Berlin'] });
+  .refine(({ length }) => length > 0 && length <= 64, 'expected a time zone such as Europe/Berlin')
+  .meta({ format: 'time-zone', examples: ['Europe/Berlin'] });
 
 /** Omitted settings use the cluster's default. */
 export const partitionSettings = {

@@ -118,6 +118,9 @@ test.each([
   ['* | count() total | sort by (totl)', 'did you mean total?'],
   ['n:>5ms', 'unknown unit'],
   ['_time:5m', '--from-time'],
+  ['n:!=5', 'NOT field:value'],
+  ['n:in(1,2) | count()', 'field:(a OR b)'],
+  ['served or lost', 'capitals'],
   ['rare:2', undefined],
 ])('query: the warning for %s', async (query, warning) => {
   expect((await client.query('app', query)).warnings).toEqual(warning && [expect.stringContaining(warning)]);

@@ -81,6 +81,13 @@ describe.each(MATCHERS)('pipes ($kind)', ({ matcher }) => {
     ]);
   });
 
+  test('a rounded result does not pass for a long integer', () => {
+    const lines = ['a=1790000000123456789 d=1e308', 'a=1790000000123456789 d=1e308'];
+    expect(run('* | stats by (a:10) median(a) m, avg(a) v, sum(d) s', lines).rows).toEqual([
+      { a: '1790000000123456780', m: 1.7900000001234568e18, v: 1.7900000001234568e18, s: null },
+    ]);
+  });
+
   test('patterns mask ids, and keep words', () => {
     const ids = [
       '7',

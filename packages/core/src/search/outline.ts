@@ -2,6 +2,7 @@
  * An outline is a replica's digest rows for part of a partition. Where the outlines of a read quorum agree,
  * each of those replicas holds every acknowledged record, so any one of them can filter for all.
  */
+import type { CatalogEntry } from '../catalog/catalog-entry.js';
 import { isSameRow, unpackIndexedRows } from '../digest/indexed-rows.js';
 import { type IndexRange, rowSpan } from '../digest/layout.js';
 import type { Store } from '../ports/store.js';
@@ -10,6 +11,7 @@ export interface OutlineRequest {
   readonly partition: string;
   readonly level: number;
   readonly range: IndexRange;
+  readonly wantsEntry?: boolean | undefined;
 }
 
 export interface Outline {
@@ -18,6 +20,8 @@ export interface Outline {
   readonly head: number;
   readonly trimmedTo: number;
   readonly purgedTo?: number | undefined;
+  /** The partition's committed catalog entry, if a peer has requested it. */
+  readonly entry?: CatalogEntry | undefined;
 }
 
 export interface OutlineRow {

@@ -221,7 +221,10 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
 
     outline({ replicas, ...request }) {
       recovery.expectInSync(request.partition, replicas);
-      return outlineOf(store, request);
+      return {
+        ...outlineOf(store, request),
+        ...(request.wantsEntry && { entry: catalog.entry(request.partition) }),
+      };
     },
     filter: (request, caller) => options.replicaFilter.filterForPeer(request, caller),
     evaluate: (request, caller) => options.replicaFilter.filterForPeer(request, caller),

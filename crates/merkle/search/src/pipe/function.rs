@@ -133,17 +133,17 @@ impl Function {
         Ok(())
     }
 
-    /// Null if it had no value to work on.
+    /// Null if it had no value to work on, or has overflowed.
     pub fn result(&self, state: &State) -> Result<Cell, Error> {
         let cell = match (state, self.operation) {
             (State::Count(count), _) => Some(Cell::literal(count)),
             (State::Sum(_, 0), _) => None,
-            (State::Sum(sum, count), Operation::Avg) => Some(Cell::literal(sum.to_float() / *count as f64)),
-            (State::Sum(sum, _), _) => Some(Cell::literal(sum)),
+            (State::Sum(sum, count), Operation::Avg) => Cell::float(sum.to_float() / *count as f64),
+            (State::Sum(sum, _), _) => sum.to_float().is_finite().then(|| Cell::literal(sum)),
             (State::Best(best), _) => (!best.text.is_empty()).then(|| best.clone()),
             (State::Distinct(distinct), _) => Some(Cell::literal(distinct.count()?)),
             (State::Distribution(distribution), Operation::Quantile(share)) => {
-                distribution.quantile(share)?.map(Cell::literal)
+                distribution.quantile(share)?.and_then(Cell::float)
             }
             (State::Distribution(_), _) => return Err(Error::Malformed),
         };

@@ -2,7 +2,7 @@
 
 use super::message_pattern::write_pattern;
 use crate::fields::Kind;
-use crate::table::cell::Value;
+use crate::table::cell::{Cell, Value};
 use crate::time::{EventTime, parse_time};
 use crate::zone::{DAY_MS, HOUR_MS, Zone};
 
@@ -42,9 +42,19 @@ impl Transform {
                     .write_iso(out);
             }
             Self::Number { step, offset } if let Some(number) = value.to_float() => {
-                // Without the rounding, 0.3 would fall into the bucket before it.
-                let start = rounded((number + offset) / step, 15).floor() * step - offset;
-                out.extend((rounded(start, 15) + 0.0).to_string().bytes());
+                let integer = str::from_utf8(value.text).ok().and_then(|text| text.parse::<i128>().ok());
+                let start = match integer.filter(|_| {
+                    *step >= 1.0 && step.fract() == 0.0 && offset.fract() == 0.0 && number.abs() < 1e30
+                }) {
+                    Some(exact) => {
+                        Some(Cell::literal(exact - (exact + *offset as i128).rem_euclid(*step as i128)))
+                    }
+                    // Without the rounding, 0.3 would fall into the bucket before it.
+                    None => Cell::float(
+                        rounded(rounded((number + offset) / step, 15).floor() * step - offset, 15) + 0.0,
+                    ),
+                };
+                out.extend(start.unwrap_or_default().text);
                 return Kind::Literal;
             }
             _ => {

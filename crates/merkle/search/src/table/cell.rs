@@ -92,6 +92,17 @@ impl Cell {
         Self { text: value.to_string().into_bytes(), kind: Kind::Literal }
     }
 
+    /// The exponent keeps a large one from passing for an exact integer. `None` unless it is finite.
+    pub fn float(number: f64) -> Option<Self> {
+        number.is_finite().then(|| {
+            if number.abs() < 1e15 {
+                Self::literal(number)
+            } else {
+                Self::literal(format_args!("{number:e}"))
+            }
+        })
+    }
+
     pub fn value(&self) -> Value<'_> {
         Value { text: &self.text, kind: self.kind }
     }

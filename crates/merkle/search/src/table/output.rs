@@ -22,7 +22,7 @@ pub fn write_rows(table: &Table, bytes_max: usize, out: &mut Vec<u8>) -> Result<
             write_value(value, out);
             if out.len() > bytes_max {
                 return Err(Error::TooLarge(
-                    "the result is too large; add | limit, or select fewer fields with | fields",
+                    "the result is too large; lower its | limit, or select fewer fields with | fields",
                 ));
             }
         }

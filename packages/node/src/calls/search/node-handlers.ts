@@ -21,6 +21,7 @@ import type { PeerFeatures } from '../../replication/membership/peer-features.js
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import type { RequestedLevel } from '../../replication/protocol/record-service.js';
 import type { RequestCaller } from '../../replication/protocol/request-caller.js';
+import { PartitionZones } from '../../replication/search/partition-zones.js';
 import type { SearchCoordinator } from '../../replication/search/search-coordinator.js';
 import { recordJson } from '../records/message.js';
 import { type NameSources, partitionsMatching } from './partition-names.js';
@@ -39,7 +40,7 @@ interface Searched {
 interface SearchSources extends NameSources {
   readonly searches: SearchCoordinator;
   readonly features: PeerFeatures;
-  readonly catalog: Pick<Catalog, 'optionsOf'>;
+  readonly catalog: Pick<Catalog, 'entry'>;
   readonly matcher: Matcher;
 }
 
@@ -129,25 +130,24 @@ function scopeOf(
   if (!patterns.every((pattern) => pattern.startsWith(prefix)))
     throw new MendlogError('BAD_REQUEST', 'every partition must start with the prefix');
   const shownName = (partition: string): string => partition.slice(prefix.length);
-  // An option that changes during the call must not apply to a part of it.
-  const zones = new Map<string, string | undefined>();
-  const zoneOf = (partition: string): string | undefined => {
-    if (!zones.has(partition)) zones.set(partition, catalog.optionsOf(partition).timeZone);
-    return zones.get(partition);
-  };
-  const of = (partition: string) => ({ name: shownName(partition), partitionZone: zoneOf(partition) });
+  const zones = new PartitionZones(catalog);
+  // A partition whose whole name is the prefix would have no name in the result.
+  const list = async (): Promise<string[]> =>
+    (await partitionsMatching(parts, patterns, { level, caller })).filter(
+      (name) => !/^\.{0,2}$/.test(shownName(name)),
+    );
   let names: Promise<string[]> | undefined;
   return {
     matcher,
     prefix,
     shownName,
-    zoneOf,
+    zoneOf: (partition) => zones.of(partition),
     window: windowOf(input),
     recent: (partition, limit) => searches.recent(partition, limit, { level, caller }),
     search: (query, collector, options) =>
       searches.search(
-        { query, collector, level, caller, detection: { options, of } },
-        () => (names ??= partitionsMatching(parts, patterns, { level, caller })),
+        { query, collector, level, caller, detection: { options, zones, shownName } },
+        () => (names ??= list()),
       ),
   };
 }

@@ -9,6 +9,7 @@ export const OutlineInput = z.object({
   replicas: z.int().min(0),
   level: z.int().min(0).max(1),
   range: z.object({ from: Counter, to: Counter }),
+  wantsEntry: z.boolean().optional(),
 });
 
 const window = z.object({ fromMs: z.int(), toMs: z.int() });

@@ -1,6 +1,8 @@
 /** Coordinates searches. Between calls it keeps only the event times of ranges, by which a search skips. */
+
 import { EventTimeCache, LIMITS, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
-import { type SearchParts, type SearchRequest, SearchRun } from './search-run.js';
+import type { SearchRequest } from './search-request.js';
+import { type SearchParts, SearchRun } from './search-run.js';
 
 export class SearchCoordinator {
   readonly #parts: SearchParts;

@@ -10,16 +10,14 @@
  * Whatever the digests do not prove goes to the range read, which is slower but also works with replicas of
  * earlier releases, and which alone decides that the consistency level cannot be met.
  */
+
 import {
   ALL_TIME,
   allRows,
-  type Collector,
   type CompiledQuery,
   type CompressedRange,
   compareHits,
   compareOutlines,
-  compileSearch,
-  type Detection,
   type DigestKernel,
   type ErrorCode,
   type EventTimeCache,
@@ -33,9 +31,7 @@ import {
   NO_TIME,
   type Outline,
   type OutlineRequest,
-  type PlanOptions,
   packItems,
-  planQuery,
   ROW_BYTES,
   rangeOfCounters,
   rowCount,
@@ -43,7 +39,6 @@ import {
   SEARCH_RULES,
   type TimeWindow,
   TopHits,
-  timeZoneNamed,
   toMendlogError,
   type VersionRange,
 } from '@mendlog/core';
@@ -54,9 +49,10 @@ import type { PartitionSurvey } from '../coordinator/partition-survey.js';
 import type { RangeCoordinator } from '../coordinator/range-coordinator.js';
 import type { Peers } from '../membership/failure-detector.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
-import type { ReadOutcome, RequestedLevel } from '../protocol/record-service.js';
-import { forwardedFor, type RequestCaller } from '../protocol/request-caller.js';
+import type { ReadOutcome } from '../protocol/record-service.js';
+import { forwardedFor } from '../protocol/request-caller.js';
 import type { ReplicaFilter } from './replica-filter.js';
+import { compilerOf, detectionOn, type SearchRequest } from './search-request.js';
 
 export interface SearchParts {
   readonly runtime: Runtime;
@@ -72,15 +68,6 @@ export interface SearchParts {
   readonly metrics: Pick<ReplicationMetrics, 'searched' | 'filtered'>;
   readonly log: Log;
   readonly readTimeoutMs: number;
-}
-
-export interface SearchRequest {
-  readonly query: string;
-  readonly collector: Collector;
-  readonly level: RequestedLevel;
-  readonly caller: RequestCaller;
-  /** Set for `query`. */
-  readonly detection?: { readonly options: PlanOptions; readonly of: (partition: string) => Detection };
 }
 
 /** A span or a segment. */
@@ -122,7 +109,14 @@ export class SearchRun {
     for (let at = 0; at < partitions.length; at += OUTLINES_MAX) {
       const some = partitions.slice(at, at + OUTLINES_MAX);
       const outlines = await Promise.all(
-        some.map((partition) => this.#outlines({ partition, level: 1, range: allRows(1) })),
+        some.map((partition) =>
+          this.#outlines({
+            partition,
+            level: 1,
+            range: allRows(1),
+            ...(this.#request.detection && { wantsEntry: true }),
+          }),
+        ),
       );
       for (const [i, partition] of some.entries()) spans.push(await this.#spans(partition, outlines[i]));
     }
@@ -163,6 +157,10 @@ export class SearchRun {
       return [];
     }
     const outlines = [...byNode.values()];
+    this.#request.detection?.zones.fix(
+      partition,
+      outlines.map(({ entry }) => entry),
+    );
     const trimmedTo = Math.max(...outlines.map((outline) => outline.trimmedTo));
     if (outlines.some(({ head }) => head > trimmedTo)) this.#existing.add(partition);
     return compareOutlines(outlines, 1).map(({ index, counters, digest }) => {
@@ -238,7 +236,7 @@ export class SearchRun {
       query,
       goal,
       segments,
-      ...(detection && { detection: { ...detection.options, ...detection.of(partition) } }),
+      ...(detection && { detection: detectionOn(partition, detection) }),
     };
     try {
       if (node === peers.self) return await replicaFilter.filter(request, caller);
@@ -310,21 +308,6 @@ export class SearchRun {
       }
     }
   }
-}
-
-function compilerOf(
-  matcher: Matcher,
-  { query, collector, detection }: SearchRequest,
-): (partition: string) => CompiledQuery {
-  if (detection === undefined) {
-    const compiled = compileSearch(matcher, query, collector.goal);
-    return () => compiled;
-  }
-  const plan = matcher.compilePlan(planQuery(query, detection.options));
-  return (partition) => {
-    const { name, partitionZone } = detection.of(partition);
-    return plan.on(name, timeZoneNamed(partitionZone));
-  };
 }
 
 function isAgreed(row: Row): row is AgreedExtent {

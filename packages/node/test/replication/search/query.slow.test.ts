@@ -2,7 +2,7 @@
 import { type Client, createClient, textCodec } from '@mendlog/client';
 import { createGateway, type Gateway } from '@mendlog/node';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { counters, frame, groupOf } from '../../support/records.js';
+import { counters, frame, groupOf, version } from '../../support/records.js';
 import { TestCluster } from '../../support/test-cluster.js';
 
 const HOUR_MS = 3_600_000;
@@ -140,6 +140,7 @@ test('query: a tenant sees its own names in rows, groups, filters, cursors and w
     expect(top.rows).toEqual([{ _partition: 'web', id: '12345678901234567890', hits: 1 }]);
     expect(top.warnings).toHaveLength(3);
     expect(JSON.stringify([first, second, top])).not.toMatch(/t[12]\.|secret/);
+    expect(await ask({ partition: 'web', prefix: 'web' })).toMatchObject({ rows: [] });
     expect(await ask({ partition: 'web-secret' })).toMatchObject({ status: 403 });
   }
 });
@@ -153,6 +154,27 @@ test('query: a node without the partition has its replica aggregate, in the zone
         async () => (await get({ partition: 'single', q: '* | stats sum(n) n, min(_time) t' }, { url })).rows,
       )
       .toEqual([{ n: 3, t: '2026-01-01T00:00:00.000Z' }]);
+});
+
+test('query: a coordinator that has missed a change of the zone learns it from the replicas', async () => {
+  await write('moved', ['2026-01-01 12:00:00 x']);
+  for (const hours of [1, 2]) {
+    const entries = [
+      {
+        partition: 'moved',
+        version: version(1000 * hours),
+        exists: true,
+        options: { timeZone: `+0${hours}:00` },
+        floor: 0,
+        chosen: true,
+      },
+    ];
+    await Promise.all(
+      ['n2', 'n3'].map((id) => cluster.ask(id, ({ peer }) => peer.mergeCatalog.mutate({ entries }))),
+    );
+    const { rows } = await get({ partition: 'moved' }, { url: cluster.urlOf('n1') });
+    expect(rows).toMatchObject([{ _time: `2026-01-01T${12 - hours}:00:00.000Z` }]);
+  }
 });
 
 test('query: a sum is complete when the coordinator is behind and a node is down (SPEC I19)', async () => {

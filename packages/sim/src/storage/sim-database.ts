@@ -19,13 +19,15 @@ export class SimDatabase {
     this.#apply(this.#inDoubt.length > 0 && random.chance(0.5) ? this.#inDoubt : []);
   }
 
-  /** Returns false if the table is empty. */
-  flipBit(table: string, part: keyof StoredRow, random: Random): boolean {
+  /** Returns the offset of the changed byte, or undefined if the table is empty. */
+  flipBit(table: string, part: keyof StoredRow, random: Random): number | undefined {
     const rows = this.#rows(table);
     const at = random.below(rows.length);
     const row = rows[at];
-    if (row !== undefined) rows[at] = { ...row, [part]: withFlippedBit(row[part], random) };
-    return row !== undefined;
+    if (row === undefined) return undefined;
+    const flipped = withFlippedBit(row[part], random);
+    rows[at] = { ...row, [part]: flipped };
+    return flipped.findIndex((byte, i) => byte !== row[part][i]);
   }
 
   port({ world, delay, fails }: DriveAccess): Database {

@@ -74,8 +74,12 @@ export class SimFiles {
       cache(name, offset, bytes);
       await delay();
       const file = this.#files.get(name);
+      // Damage may have truncated the file in the meantime.
       if (file !== undefined)
-        this.#files.set(name, { ...file, durable: patched(file.durable, offset, bytes) });
+        this.#files.set(name, {
+          ...file,
+          durable: patched(file.durable, offset, bytes).subarray(0, file.visible.length),
+        });
     };
     return {
       freeBytes,

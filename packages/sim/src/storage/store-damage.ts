@@ -8,6 +8,8 @@ import { withFlippedBit } from './sim-drive.js';
 import type { StoreRig } from './store-rig.js';
 
 const ROW_TABLES = ['metadata', 'metadata copy', 'blocks', 'blocks copy', 'segments', 'spans', 'puts'];
+/** A small block's value starts with a copy of its key. Damage there must heal without a peer. */
+const KEY_COPY_BYTES = 16;
 /** No random write has this source. */
 const FROM_PEER = { purgedTo: 0 };
 
@@ -28,7 +30,7 @@ export function damageRow(rig: StoreRig): void {
     ...(part === 'key' ? ['contents'] : []),
     ...(rig.mayFillUp ? [] : ['appends', 'appends']),
   ];
-  if (!rig.volume.database.flipBit(random.of(tables), part, random)) return;
+  if (rig.volume.database.flipBit(random.of(tables), part, random) === undefined) return;
   rig.damage = 'row';
   rig.note(`corrupt row ${part}`);
 }
@@ -44,8 +46,10 @@ export function damageBlock(rig: StoreRig): void {
   rig.damage = 'block';
   rig.mayHaveMoved = true;
   rig.note(`corrupt block: ${kind}`);
-  if (kind === 'small block') volume.database.flipBit('contents', 'value', random);
-  else if (kind === 'unreadable') for (const name of names) volume.files.unreadable.add(name);
+  if (kind === 'small block') {
+    if ((volume.database.flipBit('contents', 'value', random) ?? KEY_COPY_BYTES) < KEY_COPY_BYTES)
+      rig.damage = 'row';
+  } else if (kind === 'unreadable') for (const name of names) volume.files.unreadable.add(name);
   else volume.files.damage(random.of(names), (bytes) => damagedFile(bytes, kind, random));
   if (volume.compresses || (kind !== 'flipped' && kind !== 'small block') || random.chance(0.5)) return;
   const { length } = findingsOf(rig.store);

@@ -25,7 +25,10 @@ export function repairTables(
   }
   const [contents] = TABLES.contents.copies;
   if (!isSound(TABLES.contents)) {
-    const rows = Array.from(database.rows(contents), (row) => ({ ...row, key: originalKey(row) }));
+    const rows = Array.from(database.rows(contents), (row) => {
+      const key = originalKey(row);
+      return { key, value: TABLES.contents.seal(key, TABLES.contents.unseal(key, row.value)) };
+    });
     rewrite(database, TABLES.contents, rows);
     onRepair(`a corrupt key of the table "${contents}" was restored from its second copy`);
   }

@@ -56,11 +56,15 @@ export const TABLE_NAMES: readonly string[] = Object.values(TABLES).flatMap(({ c
 
 /** The key that a row of `contents` was written under. */
 export function originalKey({ key, value }: StoredRow): Buffer {
-  return KEY_CHECKSUM.verify('', value.subarray(0, KEY_COPY_BYTES)) ?? key;
+  return keyCopyIn(value) ?? key;
+}
+
+function keyCopyIn(value: Buffer): Buffer | undefined {
+  return KEY_CHECKSUM.verify('', value.subarray(0, KEY_COPY_BYTES));
 }
 
 export function isIntactRow(table: TableSchema, row: StoredRow): boolean {
   return table === TABLES.contents
-    ? originalKey(row).equals(row.key)
+    ? keyCopyIn(row.value)?.equals(row.key) === true
     : table.unseal(row.key, row.value) !== undefined;
 }

@@ -13,6 +13,7 @@ mod object;
 mod pairs;
 pub mod stated_time;
 mod timestamp;
+mod traits;
 mod words;
 
 use crate::fields::{Fields, Source, Span};
@@ -90,9 +91,10 @@ fn read_structured(line: Source, fields: &mut Fields, depth: usize) -> Option<Ev
 fn read_text(line: Source, fields: &mut Fields, depth: usize) -> Event {
     let first = fields.list.len();
     let mut reader = header::Reader::new(line);
-    let found = LAYOUTS.iter().find(|(layout, _)| reader.matches(layout));
+    let traits = reader.traits();
+    let found = LAYOUTS.iter().find(|layout| layout.needs & !traits == 0 && reader.matches(&layout.steps));
     let (event, rest) = reader.finish(fields);
-    let message = match found.map_or(Body::Message, |&(_, body)| body) {
+    let message = match found.map_or(Body::Message, |layout| layout.body) {
         Body::Line => return event.around(read_line(rest, fields, depth + 1)),
         // As after the timestamp that `kubectl logs` adds.
         Body::Unknown if matches!(event.time, Some(StatedTime::Zoned(_))) => {

@@ -3,6 +3,7 @@
 use super::layout::{Part, Shape, Step};
 use super::level::Level;
 use super::stated_time::StatedTime;
+use super::traits::{Traits, of_line};
 use super::words::{after_gap, after_structured, has_shape, later_level, leading_level, value_length};
 use super::{Event, pairs, timestamp};
 use crate::fields::{Fields, Source};
@@ -30,7 +31,17 @@ pub struct Reader<'a> {
 impl<'a> Reader<'a> {
     pub fn new(line: Source<'a>) -> Self {
         let progress = Progress { rest: line.bytes, ..Progress::default() };
-        Self { line, progress, values: Vec::new(), last_timestamp: (0, None) }
+        Self {
+            line,
+            progress,
+            values: Vec::new(),
+            last_timestamp: (line.bytes.len(), timestamp::parse_start(line.bytes, timestamp::USUAL)),
+        }
+    }
+
+    /// Call before matching.
+    pub fn traits(&self) -> Traits {
+        of_line(self.line.bytes, self.last_timestamp.1.is_some())
     }
 
     /// Consumes all of the steps or none.
@@ -73,6 +84,9 @@ impl<'a> Reader<'a> {
         match step {
             Step::Byte(byte) => (text.first()? == byte).then(|| &text[1..]),
             Step::Space => text.first().is_none_or(u8::is_ascii_whitespace).then(|| text.trim_ascii_start()),
+            Step::Optional(steps) if matches!(steps[0], Step::Byte(byte) if text.first() != Some(&byte)) => {
+                Some(text)
+            }
             Step::Optional(steps) => {
                 self.matches(steps);
                 Some(self.progress.rest)
@@ -118,7 +132,7 @@ impl<'a> Reader<'a> {
             timestamp::parse_start(text, timestamp::KLOG)?
         } else {
             if self.last_timestamp.0 != text.len() {
-                self.last_timestamp = (text.len(), timestamp::parse_start(text, timestamp::USUAL));
+                self.last_timestamp = (text.len(), Some(timestamp::parse_start(text, timestamp::USUAL)?));
             }
             self.last_timestamp.1?
         };

@@ -3,6 +3,7 @@
 use std::sync::LazyLock;
 
 use super::layout::{Step, compile, has_field};
+use super::traits::{Traits, needed_by};
 
 /// What follows a header.
 #[derive(Clone, Copy)]
@@ -87,10 +88,18 @@ const TABLE: &[(&[&str], Body)] = &[
     (&["{LEVEL} {gap}"], Body::Message),
 ];
 
-pub static LAYOUTS: LazyLock<Vec<(Vec<Step>, Body)>> =
-    LazyLock::new(|| TABLE.iter().map(|&(parts, body)| (compile(&parts.concat()), body)).collect());
+pub struct Layout {
+    pub steps: Vec<Step>,
+    pub needs: Traits,
+    pub body: Body,
+}
+
+pub static LAYOUTS: LazyLock<Vec<Layout>> = LazyLock::new(|| {
+    let compiled = TABLE.iter().map(|&(parts, body)| (compile(&parts.concat()), body));
+    compiled.map(|(steps, body)| Layout { needs: needed_by(&steps), steps, body }).collect()
+});
 
 /// Whether a line can have this field without containing its name.
 pub fn is_layout_field(name: &[u8]) -> bool {
-    LAYOUTS.iter().any(|(layout, _)| has_field(layout, name))
+    LAYOUTS.iter().any(|layout| has_field(&layout.steps, name))
 }

@@ -59,7 +59,7 @@ fn abbreviation(name: &[u8]) -> Option<Option<i64>> {
 }
 
 pub fn is_date_word(word: &[u8]) -> bool {
-    word.len() == 3 && (MONTHS.contains(&word) || WEEKDAYS.contains(&word))
+    matches!(word, [b'A'..=b'W', _, _]) && (MONTHS.contains(&word) || WEEKDAYS.contains(&word))
 }
 
 /// The timestamp with which `text` starts, and the rest. The time is `None` if the date is missing or ambiguous.
@@ -67,7 +67,8 @@ pub fn parse_start<'a>(text: &'a [u8], formats: &[&str]) -> Option<(Option<State
     if !text.first()?.is_ascii_digit() && !is_date_word(text.get(..3)?) {
         return None;
     }
-    formats.iter().find_map(|format| {
+    let starts_alike = |format: &&&str| format.starts_with(['a', 'b']) != text[0].is_ascii_digit();
+    formats.iter().filter(starts_alike).find_map(|format| {
         let mut parts = Parts { rest: text, ..Parts::default() };
         format.bytes().try_for_each(|code| parts.read(code))?;
         parts.is_at_boundary().then(|| (parts.time(), parts.rest))

@@ -239,7 +239,7 @@ describe('access', () => {
             const [subject = '', name = ''] = call.split('.');
             const asked = Reflect.get(Reflect.get(connection.call, subject), name);
             const isQuery =
-              /\.(get|read|scan|tailEnd|records|count|entries|describe|segments|lost|founders|tokens)$/.test(
+              /\.(get|read|scan|tailEnd|records|count|rows|entries|describe|segments|lost|founders|tokens)$/.test(
                 call,
               );
             const outcome = await codeOf(() => (isQuery ? asked.query(input) : asked.mutate(input)));

@@ -169,7 +169,7 @@ function workloadsOf(context: WorkloadContext): Workload[] {
     ...Array.from({ length: clients }, (_, i) => new Kind(i + 1, context)),
     ...(simulation === 'retention' ? [retentionWorkload(context)] : []),
     ...(simulation === 'consumers' ? [new ConsumersWorkload(context)] : []),
-    ...(simulation === 'search' ? [1, 2].map((i) => new SearchWorkload(clients + i, context)) : []),
+    ...(simulation === 'search' ? [1, 2, 3].map((i) => new SearchWorkload(clients + i, context)) : []),
     ...(node.access === 'tokens' ? [new TokensWorkload(context)] : []),
     ...(members === undefined ? [] : [1, 2].map((i) => new MembersWorkload(i, members, context))),
   ];

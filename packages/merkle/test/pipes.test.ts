@@ -88,6 +88,12 @@ describe.each(MATCHERS)('pipes ($kind)', ({ matcher }) => {
     ]);
   });
 
+  test('a row is filtered and grouped after a sort as it is before', () => {
+    const events = ['timeout in db', { level: 50, message: 'x', labels: { app: 'a' } }];
+    for (const pipes of ['filter timeout | count()', 'filter error OR p', 'filter app:a | top (app)'])
+      expect.soft(run(`* | sort by (_time) | ${pipes}`, events), pipes).toEqual(run(`* | ${pipes}`, events));
+  });
+
   test('patterns mask ids, and keep words', () => {
     const ids = [
       '7',

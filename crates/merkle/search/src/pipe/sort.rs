@@ -25,6 +25,8 @@ pub struct SortedRow {
     keys: Vec<Cell>,
     age: Age,
     fields: Vec<(ByteBuf, Cell)>,
+    #[serde(with = "serde_bytes")]
+    prefix_lengths: Vec<u8>,
 }
 
 impl Sort {
@@ -35,6 +37,7 @@ impl Sort {
         let copy = |row: usize| SortedRow {
             keys: columns.iter().map(|column| column[row].to_cell()).collect(),
             age: ages[row],
+            prefix_lengths: table.fields_of(row).iter().map(|field| field.prefix_length).collect(),
             fields: table.entries(row).map(|(name, value)| (ByteBuf::from(name), value.to_cell())).collect(),
         };
         order.into_iter().map(copy).collect()
@@ -55,6 +58,9 @@ impl Sort {
         let mut table = Table::default();
         for row in rows.iter().skip(self.offset) {
             table.push_row(row.fields.iter().map(|(name, cell)| (&name[..], cell)));
+            for (field, &length) in table.fields.list.iter_mut().rev().zip(row.prefix_lengths.iter().rev()) {
+                field.prefix_length = length;
+            }
         }
         table
     }

@@ -27,6 +27,11 @@ export function fieldUse({ filter, pipes }: Pipeline): FieldUse {
   const extracted: string[] = [];
   let columns: readonly string[] | undefined;
   for (const pipe of pipes) {
+    // After a sort, words are sought in this field instead of the stored record.
+    const seeksWords = filtersOf(pipe)
+      .flatMap(partsOf)
+      .some((part) => part.kind !== 'not' && !('field' in part));
+    if (seeksWords && columns === undefined) read.add('_raw');
     for (const field of inputsOf(pipe)) {
       if (columns === undefined && !extracted.includes(field)) read.add(field);
       if (columns !== undefined && !hasField(columns, field))

@@ -7,6 +7,14 @@ import { runnerOf } from './run-plan.js';
 describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
   const run = runnerOf(matcher);
 
+  test.each(['--5', '--1.5', '-+5', '+5', '-', '5.', '.5', '-05', '1e'])(
+    'the malformed number %s is text',
+    (word) => {
+      const { rows } = run('* | fields a, b', [`{"a":${word},"b":[${word}]}`]);
+      expect(rows).toEqual([{ a: word, b: [word] }]);
+    },
+  );
+
   test.each(LOG_FORMATS)(
     '$name, also as a JSON string and with a BOM and CR',
     ({ line, time, level, fields }) => {

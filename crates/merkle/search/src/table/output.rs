@@ -47,7 +47,8 @@ pub fn write_value(Value { text, kind }: Value, out: &mut Vec<u8>) {
 fn write_literal(text: &[u8], out: &mut Vec<u8>) -> Option<()> {
     if !matches!(text, b"true" | b"false" | b"null") {
         let digits = text.strip_prefix(b"-").unwrap_or(text);
-        let is_long = parse_float(digits)? > SAFE_INTEGER_MAX && !digits.iter().any(u8::is_ascii_alphabetic);
+        let is_long =
+            parse_float(text)?.abs() > SAFE_INTEGER_MAX && !digits.iter().any(u8::is_ascii_alphabetic);
         if is_long || matches!(digits, [b'0', b'0'..=b'9', ..]) {
             return None;
         }

@@ -119,14 +119,19 @@ export type QueryResult = z.output<typeof QueryOutput>;
 
 const errors: readonly ErrorCode[] = ['TOO_FEW_NODES', 'READ_TIMEOUT', 'TOO_LARGE'];
 
+const policy = {
+  needs: 'read',
+  route: 'local',
+  scope: 'custom',
+  // A search can take minutes, so searches have slots of their own.
+  takesSlot: false,
+} as const;
+
 export const search = {
   rows: query({
     at: 'GET /api/query',
     summary: 'Filter logs by their detected fields, and aggregate them with pipes',
-    needs: 'read',
-    route: 'local',
-    scope: 'custom',
-    takesSlot: false,
+    ...policy,
     input: z.strictObject({
       ...searched,
       /** Rows of a page, which has 1,000 at most and 100 by default, or of an aggregate. */
@@ -149,11 +154,7 @@ export const search = {
   records: query({
     at: 'GET /api/search',
     summary: 'Find the records that match a query, latest first',
-    needs: 'read',
-    route: 'local',
-    scope: 'custom',
-    // A search can take minutes, so searches have slots of their own.
-    takesSlot: false,
+    ...policy,
     input: z.strictObject({
       ...searched,
       limit: PageLimit.default(100),
@@ -166,10 +167,7 @@ export const search = {
   count: query({
     at: 'GET /api/search/count',
     summary: 'Count the records that match a query, by field and by time',
-    needs: 'read',
-    route: 'local',
-    scope: 'custom',
-    takesSlot: false,
+    ...policy,
     input: z.strictObject({
       ...searched,
       /** The path of a field, such as `req.method`. */

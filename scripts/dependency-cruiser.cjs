@@ -47,6 +47,7 @@ const NODE_LAYERS = [
   'common',
   'settings',
   'replication',
+  'threads',
   'storage',
   'backup',
   'access',

@@ -30,6 +30,7 @@ const SEPARATE = { 'embedded/index': 'embedded/dist/index', 'merkle/locate': 'me
 const PROGRAMS = {
   'cli/main': 'cli/dist/main',
   'node/chunks/worker-main': 'node/dist/worker-main',
+  'threads/scan/thread-main': 'node/dist/threads/scan/thread-main',
   'storage/compression/thread-main': 'node/dist/storage/compression/thread-main',
 };
 const ASSETS = {

@@ -129,12 +129,12 @@ export class ClusterNodes implements AsyncDisposable {
   }
 
   /** Stops a node, applies `change` to its directory, and restarts it. Resolves when it is listening. */
-  async restart(id: string, change: (dataDir: string) => void, checkout?: string): Promise<void> {
+  async restart(id: string, change: (dataDir: string) => unknown, checkout?: string): Promise<void> {
     const at = this.#nodes.findIndex((node) => node.id === id);
     const [node, url] = [this.#nodes[at], this.#urls[at]];
     if (node === undefined || url === undefined) throw new TypeError(`there is no ${id}`);
     await this.#stop(node);
-    change(join(this.#options.folder, id));
+    await change(join(this.#options.folder, id));
     const started = this.#fork(url, checkout);
     this.#nodes[at] = started;
     await untilListens(started, this.#options.signal);

@@ -1,30 +1,39 @@
 /** Sends a log file over HTTP, as a shipper does. */
-import { createReadStream } from 'node:fs';
-import { answerOf } from './stores.js';
+import { once } from 'node:events';
+import { open } from 'node:fs/promises';
+import { request } from 'node:http';
+import { text } from 'node:stream/consumers';
 
 /** About 2,000 lines. */
 const BODY_BYTES = 450_000;
+const LINE_FEED = 0x0a;
 
 /** Cuts the file at line ends. */
 export async function* bodiesOf(path: string): AsyncGenerator<Buffer> {
-  let rest: Buffer = Buffer.of();
-  for await (const chunk of createReadStream(path, { highWaterMark: BODY_BYTES })) {
-    const bytes = Buffer.concat([rest, chunk]);
-    const end = bytes.lastIndexOf('\n') + 1;
-    rest = bytes.subarray(end);
-    yield bytes.subarray(0, end);
+  const file = await open(path);
+  try {
+    for (let position = 0; ; ) {
+      const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(BODY_BYTES), 0, BODY_BYTES, position);
+      if (bytesRead === 0) return;
+      const end = buffer.lastIndexOf(LINE_FEED, bytesRead - 1) + 1 || bytesRead;
+      position += end;
+      yield buffer.subarray(0, end);
+    }
+  } finally {
+    await file.close();
   }
-  if (rest.length > 0) yield rest;
 }
 
 /** Returns the number of lines. */
 export async function sendBody(url: string, body: Buffer): Promise<number> {
-  await answerOf(url, {
-    method: 'POST',
-    body: new Uint8Array(body),
-    headers: { 'content-type': 'application/x-ndjson' },
-  });
+  // fetch() would take a third of the CPU that the server needs.
+  const sending = request(url, { method: 'POST', headers: { 'content-type': 'application/x-ndjson' } }).end(
+    body,
+  );
+  const [response] = await once(sending, 'response');
+  const answer = await text(response);
+  if (response.statusCode >= 300) throw new Error(`${url} answered ${response.statusCode}: ${answer}`);
   let lines = 0;
-  for (let at = body.indexOf('\n'); at >= 0; at = body.indexOf('\n', at + 1)) lines++;
+  for (let at = body.indexOf(LINE_FEED); at >= 0; at = body.indexOf(LINE_FEED, at + 1)) lines++;
   return lines;
 }

@@ -2,17 +2,22 @@
 import { join } from 'node:path';
 import { NODE_PROCESS } from '../cluster/cluster-nodes.js';
 import { inKit } from '../peers/kits.js';
+import type { Question, Workload } from './workloads.js';
 
 export interface LogStore {
   /** The command and its arguments. */
   command(folder: string, address: string): [string, string[]];
   readonly readyPath: string;
-  readonly ingestPath: string;
-  /** Reads all matches of a field's phrase, and returns their number. */
-  find(url: string, query: string): Promise<number>;
+  ingestPath(workload: Workload): string;
+  /** The numbers of an aggregate in any order, or the event times of rows in milliseconds. */
+  ask(url: string, question: Question): Promise<number[]>;
 }
 
-const PAGE_RECORDS = 1000;
+type Row = Record<string, string | number>;
+
+function numberIn({ n, hits, count, eventTimeMs, _time }: Row): number {
+  return Number(n ?? hits ?? count ?? eventTimeMs ?? Date.parse(String(_time)));
+}
 
 export async function answerOf(url: string, init?: RequestInit): Promise<string> {
   const response = await fetch(url, init);
@@ -28,16 +33,12 @@ export function mendlog(checkout: string): LogStore {
       [join(checkout, NODE_PROCESS), JSON.stringify({ id: 'node1', dataDir, listen })],
     ],
     readyPath: '/readyz',
-    ingestPath: '/api/ingest/logs',
-    async find(url, q) {
-      let found = 0;
-      for (let more = {}; ; ) {
-        const search = new URLSearchParams({ partition: 'logs', q, limit: String(PAGE_RECORDS), ...more });
-        const { records, next } = JSON.parse(await answerOf(`${url}/api/search?${search}`));
-        found += records.length;
-        if (next === undefined) return found;
-        more = { cursor: next };
-      }
+    ingestPath: () => '/api/ingest/logs',
+    async ask(url, { query = '', search }) {
+      const path = search === undefined ? 'query' : search.limit === undefined ? 'search/count' : 'search';
+      const parameters = new URLSearchParams({ partition: 'logs', ...(search ?? { q: query }) });
+      const { rows, records, groups, total } = JSON.parse(await answerOf(`${url}/api/${path}?${parameters}`));
+      return groups?.length === 0 ? [total] : (rows ?? records ?? groups).map(numberIn);
     },
   };
 }
@@ -54,12 +55,20 @@ export const victoriaLogs: LogStore = {
     ],
   ],
   readyPath: '/health',
-  ingestPath: '/insert/jsonline?_msg_field=msg&_time_field=time&_stream_fields=hostname',
-  async find(url, query) {
+  ingestPath: ({ fields }) => `/insert/jsonline?${fields}`,
+  async ask(url, { logsQl: query }) {
     const lines = await answerOf(`${url}/select/logsql/query`, {
       method: 'POST',
       body: new URLSearchParams({ query }),
     });
-    return lines.split('\n').filter((line) => JSON.parse(line || 'null') !== null).length;
+    return lines.split('\n').flatMap((line) => (line === '' ? [] : numberIn(JSON.parse(line))));
   },
 };
+
+/** Throws unless the answers agree. Both systems estimate quantiles. */
+export function expectSame({ logsQl, isEstimate }: Question, answers: readonly number[][]): void {
+  const [own = [], other = own] = answers.map((answer) => answer.toSorted((a, b) => a - b));
+  const isClose = (a: number, b = Number.NaN): boolean => Math.abs(a - b) <= (isEstimate ? 0.05 * a : 1e-6);
+  if (own.length !== other.length || !own.every((number, i) => isClose(number, other[i])))
+    throw new Error(`the answers to ${logsQl} differ: ${own.slice(-9)} and ${other.slice(-9)}`);
+}

@@ -312,6 +312,7 @@ export type {
   ApplyResult,
   ArrivalCursor,
   Arrived,
+  ColumnParts,
   CompressedBlock,
   CompressedRange,
   DetectedTimes,
@@ -478,16 +479,23 @@ export { RetryBudget } from './retry-budget.js';
 export { Aggregation } from './search/aggregation.js';
 export {
   ALL_TIME,
+  type Collected,
   type Collector,
   type CountGroup,
   type Extent,
   type Hit,
   joinTimes,
   NO_TIME,
+  type SearchGoal,
 } from './search/collector.js';
-export { compileSearch, type Detection } from './search/compile-search.js';
+export {
+  compileSearch,
+  type Detection,
+  prepareSearch,
+  type SearchDefinition,
+} from './search/compile-search.js';
 export { EventTimeCache } from './search/event-time-cache.js';
-export { compressedRangesOf, filterCompressed, type PartitionSearch } from './search/filter-compressed.js';
+export { filterCompressed, withTimesOf } from './search/filter-compressed.js';
 export {
   type FilterRequest,
   type FilterResponse,
@@ -520,6 +528,7 @@ export type { QueryPageOptions, QueryResult } from './search/pipes/query-call.js
 export { highlightPattern, highlightTerms } from './search/query/highlight.js';
 export type {
   BlockSummary,
+  ColumnMatches,
   CompiledPlan,
   CompiledQuery,
   Matcher,
@@ -532,6 +541,14 @@ export { QUERY_LIMITS, type Query, queryError, type TextTerm } from './search/qu
 export { fieldEquals, quotedName } from './search/query/query-reader.js';
 export { queryWarnings } from './search/query/query-warnings.js';
 export { candidatesFor, type RequiredTokens } from './search/query/required-tokens.js';
+export {
+  type ColumnScanner,
+  type PackedBlocks,
+  type PartitionSearch,
+  packColumnParts,
+  type SearchSteps,
+  scanColumns,
+} from './search/scan-blocks.js';
 export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.js';
 export { type TimeZone, timeZoneNamed } from './search/time-zone.js';
 export { firstPositionOf, TopHits } from './search/top-hits.js';

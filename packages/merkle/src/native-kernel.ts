@@ -35,6 +35,9 @@ const CALLS = [
   'mergePartials',
   'requiredTokens',
   'summarize',
+  'decodeColumns',
+  'scanColumns',
+  'seedHashes',
 ] as const satisfies readonly (keyof Addon)[];
 
 /** Candidate targets per platform. On Linux, the libc is determined by which addon loads. */

@@ -1,25 +1,34 @@
 /* tslint:disable */
 /* eslint-disable */
 
+export function decodeColumns(block: Uint8Array | number[], place?: number | null): Uint8Array;
+
 export function mergePartials(program: Uint8Array | number[], partials: Uint8Array | number[], finishes: boolean): Uint8Array;
 
 export function requiredTokens(program: Uint8Array | number[]): Uint8Array;
+
+export function scanColumns(program: Uint8Array | number[], partition: string, blocks: Uint8Array | number[], numbers: Float64Array | number[]): Uint8Array;
 
 /**
  * `times` has the start and end of the window, and then the zone.
  */
 export function search(program: Uint8Array | number[], partition: string, frames: Uint8Array | number[], ends: Uint32Array | number[], times: Float64Array | number[], wants_span: boolean): Uint8Array;
 
-export function summarize(frames: Uint8Array | number[], ends: Uint32Array | number[], finds_rare: boolean, seed: number): Uint8Array;
+export function seedHashes(seed: number): void;
+
+export function summarize(frames: Uint8Array | number[], ends: Uint32Array | number[], wants_columns: boolean): Uint8Array;
 
 export type InitInput = RequestInfo | URL | Response | BufferSource | WebAssembly.Module;
 
 export interface InitOutput {
     readonly memory: WebAssembly.Memory;
+    readonly decodeColumns: (a: number, b: number, c: number) => [number, number];
     readonly mergePartials: (a: number, b: number, c: number, d: number, e: number) => [number, number];
     readonly requiredTokens: (a: number, b: number) => [number, number];
+    readonly scanColumns: (a: number, b: number, c: number, d: number, e: number, f: number, g: number, h: number) => [number, number];
     readonly search: (a: number, b: number, c: number, d: number, e: number, f: number, g: number, h: number, i: number, j: number, k: number) => [number, number];
-    readonly summarize: (a: number, b: number, c: number, d: number, e: number, f: number) => [number, number];
+    readonly seedHashes: (a: number) => void;
+    readonly summarize: (a: number, b: number, c: number, d: number, e: number) => [number, number];
     readonly __wbindgen_externrefs: WebAssembly.Table;
     readonly __wbindgen_malloc: (a: number, b: number) => number;
     readonly __wbindgen_free: (a: number, b: number, c: number) => void;

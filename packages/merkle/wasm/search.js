@@ -1,6 +1,21 @@
 /* @ts-self-types="./search.d.ts" */
 
 /**
+ * @param {Uint8Array | number[]} block
+ * @param {number | null} [place]
+ * @returns {Uint8Array}
+ */
+export function decodeColumns(block, place) {
+    const val2 = +(isLikeNone(place) ? Number.MAX_SAFE_INTEGER : (place) >>> 0);
+    const ptr0 = passArray8ToWasm0(block, wasm.__wbindgen_malloc);
+    const len0 = WASM_VECTOR_LEN;
+    const ret = wasm.decodeColumns(ptr0, len0, val2);
+    var v3 = getArrayU8FromWasm0(ret[0], ret[1]).slice();
+    wasm.__wbindgen_free(ret[0], ret[1] * 1, 1);
+    return v3;
+}
+
+/**
  * @param {Uint8Array | number[]} program
  * @param {Uint8Array | number[]} partials
  * @param {boolean} finishes
@@ -36,6 +51,37 @@ export function requiredTokens(program) {
     var v2 = getArrayU8FromWasm0(ret[0], ret[1]).slice();
     wasm.__wbindgen_free(ret[0], ret[1] * 1, 1);
     return v2;
+}
+
+/**
+ * @param {Uint8Array | number[]} program
+ * @param {string} partition
+ * @param {Uint8Array | number[]} blocks
+ * @param {Float64Array | number[]} numbers
+ * @returns {Uint8Array}
+ */
+export function scanColumns(program, partition, blocks, numbers) {
+    let ptr0, len0, ptr1, len1, ptr2, len2, ptr3, len3;
+    try {
+        ptr0 = passArray8ToWasm0(program, wasm.__wbindgen_malloc);
+        len0 = WASM_VECTOR_LEN;
+        ptr1 = passStringToWasm0(partition, wasm.__wbindgen_malloc, wasm.__wbindgen_realloc);
+        len1 = WASM_VECTOR_LEN;
+        ptr2 = passArray8ToWasm0(blocks, wasm.__wbindgen_malloc);
+        len2 = WASM_VECTOR_LEN;
+        ptr3 = passArrayF64ToWasm0(numbers, wasm.__wbindgen_malloc);
+        len3 = WASM_VECTOR_LEN;
+    } catch (e) {
+        if (ptr3) { wasm.__wbindgen_free(ptr3, len3 * 8, 8); }
+        if (ptr2) { wasm.__wbindgen_free(ptr2, len2 * 1, 1); }
+        if (ptr1) { wasm.__wbindgen_free(ptr1, len1 * 1, 1); }
+        if (ptr0) { wasm.__wbindgen_free(ptr0, len0 * 1, 1); }
+        throw e;
+    }
+    const ret = wasm.scanColumns(ptr0, len0, ptr1, len1, ptr2, len2, ptr3, len3);
+    var v5 = getArrayU8FromWasm0(ret[0], ret[1]).slice();
+    wasm.__wbindgen_free(ret[0], ret[1] * 1, 1);
+    return v5;
 }
 
 /**
@@ -77,15 +123,20 @@ export function search(program, partition, frames, ends, times, wants_span) {
 }
 
 /**
+ * @param {number} seed
+ */
+export function seedHashes(seed) {
+    wasm.seedHashes(seed);
+}
+
+/**
  * @param {Uint8Array | number[]} frames
  * @param {Uint32Array | number[]} ends
- * @param {boolean} finds_rare
- * @param {number} seed
+ * @param {boolean} wants_columns
  * @returns {Uint8Array}
  */
-export function summarize(frames, ends, finds_rare, seed) {
-    const val3 = +finds_rare;
-    const val4 = +seed;
+export function summarize(frames, ends, wants_columns) {
+    const val3 = +wants_columns;
     let ptr0, len0, ptr1, len1;
     try {
         ptr0 = passArray8ToWasm0(frames, wasm.__wbindgen_malloc);
@@ -97,10 +148,10 @@ export function summarize(frames, ends, finds_rare, seed) {
         if (ptr0) { wasm.__wbindgen_free(ptr0, len0 * 1, 1); }
         throw e;
     }
-    const ret = wasm.summarize(ptr0, len0, ptr1, len1, val3, val4);
-    var v5 = getArrayU8FromWasm0(ret[0], ret[1]).slice();
+    const ret = wasm.summarize(ptr0, len0, ptr1, len1, val3);
+    var v4 = getArrayU8FromWasm0(ret[0], ret[1]).slice();
     wasm.__wbindgen_free(ret[0], ret[1] * 1, 1);
-    return v5;
+    return v4;
 }
 function __wbg_get_imports() {
     const import0 = {
@@ -147,6 +198,10 @@ function getUint8ArrayMemory0() {
         cachedUint8ArrayMemory0 = new Uint8Array(wasm.memory.buffer);
     }
     return cachedUint8ArrayMemory0;
+}
+
+function isLikeNone(x) {
+    return x === undefined || x === null;
 }
 
 function passArray32ToWasm0(arg, malloc) {

@@ -9,7 +9,7 @@ export type { CatalogChangeObserver, ReplicationObserver } from './replication/p
 export { unpackOutcomes } from './replication/protocol/packed-outcomes.js';
 export { LOCAL_CALLER } from './replication/protocol/request-caller.js';
 export { BlockStore } from './storage/engine/block-store.js';
-export { compressBlocks } from './storage/engine/encoding/brotli-encoding.js';
+export { compressBlocks } from './storage/engine/encoding/compress-blocks.js';
 export type { DecodedCommand } from './storage/engine/journal/commands.js';
 export type { Database, RowChange, StoredRow } from './storage/engine/ports/database.js';
 export type { EngineSettings } from './storage/engine/ports/engine-settings.js';

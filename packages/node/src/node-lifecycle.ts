@@ -25,6 +25,7 @@ import { metricSourcesOf } from './metrics/metric-sources.js';
 import type { NodeStore, StorageContext } from './node-store.js';
 import { AdmissionControl } from './overload/admission-control.js';
 import type { ReplicationObserver } from './replication/ports/observer.js';
+import type { ScanHelper } from './replication/ports/scan-helper.js';
 import type { NodeTotals } from './replication/protocol/node-status.js';
 import {
   drainWrites,
@@ -42,6 +43,7 @@ export interface NodePorts<Server extends NodeServer> extends NetworkPorts {
   readonly hostname: string;
   readonly kernel: DigestKernel;
   readonly matcher: Matcher;
+  readonly scanHelper?: ScanHelper | undefined;
   readonly observer?: ReplicationObserver;
   openStorage(context: StorageContext): Promise<NodeStore>;
   createServer(options: ApiServerOptions): Server;

@@ -6,6 +6,7 @@ import { type ApiServer, createApiServer } from './api/server.js';
 import type { NodeOptions } from './config/node-options.js';
 import { type RunningNode, startNode } from './node-lifecycle.js';
 import { openNodeStore } from './node-store.js';
+import { scanThread } from './threads/scan/scan-thread.js';
 
 export function startSystemNode(options: NodeOptions): Promise<RunningNode<ApiServer>> {
   return startNode(options, {
@@ -13,6 +14,7 @@ export function startSystemNode(options: NodeOptions): Promise<RunningNode<ApiSe
     hostname: hostname(),
     kernel: loadKernel(),
     matcher: loadMatcher(),
+    scanHelper: scanThread,
     openStorage: (context) => openNodeStore(options, context),
     createServer: createApiServer,
   });

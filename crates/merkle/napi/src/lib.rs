@@ -281,6 +281,29 @@ pub fn required_tokens(program: Uint8ArraySlice) -> Uint8Array {
 }
 
 #[napi]
-pub fn summarize(frames: Uint8ArraySlice, ends: Uint32ArraySlice, finds_rare: bool, seed: u32) -> Uint8Array {
-    Uint8Array::new(mendlog_search::summarize(&frames, &ends, finds_rare, seed))
+pub fn summarize(frames: Uint8ArraySlice, ends: Uint32ArraySlice, wants_columns: bool) -> Uint8Array {
+    Uint8Array::new(mendlog_search::summarize(&frames, &ends, wants_columns))
+}
+
+#[napi]
+pub fn decode_columns(block: Uint8ArraySlice, place: Option<u32>) -> Uint8Array {
+    Uint8Array::new(mendlog_search::decode_columns(&block, place))
+}
+
+#[napi]
+pub fn scan_columns(
+    program: Uint8ArraySlice,
+    partition: String,
+    blocks: Uint8ArraySlice,
+    numbers: Float64ArraySlice,
+) -> Uint8Array {
+    Uint8Array::new(mendlog_search::scan_columns(
+        &program,
+        &mendlog_search::ColumnScan::new(&partition, &blocks, &numbers),
+    ))
+}
+
+#[napi]
+pub fn seed_hashes(seed: f64) {
+    mendlog_search::seed_hashes(seed as u64);
 }

@@ -31,6 +31,21 @@ pub fn required_tokens(program: &[u8]) -> Vec<u8> {
 }
 
 #[wasm_bindgen]
-pub fn summarize(frames: &[u8], ends: &[u32], finds_rare: bool, seed: u32) -> Vec<u8> {
-    mendlog_search::summarize(frames, ends, finds_rare, seed)
+pub fn summarize(frames: &[u8], ends: &[u32], wants_columns: bool) -> Vec<u8> {
+    mendlog_search::summarize(frames, ends, wants_columns)
+}
+
+#[wasm_bindgen(js_name = decodeColumns)]
+pub fn decode_columns(block: &[u8], place: Option<u32>) -> Vec<u8> {
+    mendlog_search::decode_columns(block, place)
+}
+
+#[wasm_bindgen(js_name = scanColumns)]
+pub fn scan_columns(program: &[u8], partition: &str, blocks: &[u8], numbers: &[f64]) -> Vec<u8> {
+    mendlog_search::scan_columns(program, &mendlog_search::ColumnScan::new(partition, blocks, numbers))
+}
+
+#[wasm_bindgen(js_name = seedHashes)]
+pub fn seed_hashes(seed: f64) {
+    mendlog_search::seed_hashes(seed as u64);
 }

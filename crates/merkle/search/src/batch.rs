@@ -67,19 +67,19 @@ impl Matches {
 }
 
 /// The values of the requested fields. A repeated value usually shares one text, which the caller decodes once.
-struct Values {
-    spans: Vec<u8>,
-    texts: Vec<u8>,
+pub struct Values {
+    pub spans: Vec<u8>,
+    pub texts: Vec<u8>,
     /// The last span of each hash.
     recent: [(u32, u32); 256],
 }
 
 impl Values {
-    fn new() -> Self {
+    pub fn new() -> Self {
         Self { spans: Vec::new(), texts: Vec::new(), recent: [(0, 0); 256] }
     }
 
-    fn push(&mut self, text: &[u8]) {
+    pub fn push(&mut self, text: &[u8]) {
         // Values such as host names differ at their end.
         let hash =
             text.iter().rev().take(8).fold(0u8, |hash, &byte| hash.wrapping_mul(31).wrapping_add(byte));

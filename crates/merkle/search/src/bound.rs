@@ -8,9 +8,9 @@ use crate::number::{Number, parse_float};
 use crate::quantity::Quantity;
 use crate::time::{EventTime, parse_event_time, parse_iso, parse_time};
 
-const LESS: u32 = 1;
+pub const LESS: u32 = 1;
 pub const EQUAL: u32 = 2;
-const GREATER: u32 = 4;
+pub const GREATER: u32 = 4;
 const QUOTED: u32 = 8;
 
 pub struct Bound {

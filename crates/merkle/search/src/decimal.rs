@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::number::{Number, parse_float, small_integer};
+use crate::number::{Number, POWERS_OF_TEN, parse_float, short_decimal};
 use crate::quantity::Quantity;
 
 /// Leaves an `i128` room for 10¹¹ terms.
@@ -23,8 +23,10 @@ pub struct Decimal {
 impl Decimal {
     /// A number, a duration in milliseconds, or a size in bytes.
     pub fn parse(text: &[u8]) -> Option<Self> {
-        if let Some(whole) = small_integer(text) {
-            return Some(Self { whole: whole.into(), ..Self::default() });
+        if let Some((digits, decimals)) = short_decimal(text) {
+            let (whole, rest) = (digits / POWERS_OF_TEN[decimals], digits % POWERS_OF_TEN[decimals]);
+            let fraction = i128::from(rest * POWERS_OF_TEN[15 - decimals]) * const { ONE / 10_i128.pow(15) };
+            return Some(Self { whole: whole.into(), fraction, rounded: 0.0 });
         }
         if let Some(number) = Number::parse(text) {
             return Self::exact(number)
@@ -50,6 +52,14 @@ impl Decimal {
         }
         let whole = parts[0] * 10_i128.pow((-places).max(0) as u32);
         Some(Self { whole, fraction: parts[1] * 10_i128.pow(DIGITS - places.max(0) as u32), rounded: 0.0 })
+    }
+
+    pub fn times(self, count: u64) -> Self {
+        if count == 1 {
+            return self;
+        }
+        let [whole, fraction] = [self.whole, self.fraction].map(|part| part.saturating_mul(count.into()));
+        Self { whole, fraction, rounded: self.rounded * count as f64 }
     }
 
     pub fn add(&mut self, other: Self) {

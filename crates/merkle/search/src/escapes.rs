@@ -136,3 +136,41 @@ fn code_unit(source: &[u8]) -> Option<u32> {
 pub fn has_backslash(bytes: &[u8]) -> bool {
     memchr::memchr(b'\\', bytes).is_some()
 }
+
+/// Decodes a text several times over.
+#[inline(always)]
+pub fn unescaped<'a>(text: &'a [u8], times: u8, [result, spare]: &'a mut [Decoded; 2]) -> &'a [u8] {
+    if times == 0 || !has_backslash(text) {
+        return text;
+    }
+    result.decode(text);
+    for _ in 1..times {
+        spare.decode(result.bytes());
+        std::mem::swap(result, spare);
+    }
+    result.bytes()
+}
+
+/// Tells where an offset in a decoded text lies in its source.
+#[derive(Default)]
+pub struct EscapeMap {
+    /// For each escape: its end once decoded, and by how much the text has shrunk up to there.
+    escapes: Vec<(u32, u32)>,
+}
+
+impl EscapeMap {
+    pub fn scan(&mut self, source: &[u8]) {
+        self.escapes.clear();
+        let (mut at, mut shrunk) = (0, 0);
+        while let Some(plain) = memchr::memchr(b'\\', &source[at..]) {
+            let (read, written) = decode_escape(&source[at + plain..], &mut [0; 4]);
+            (at, shrunk) = (at + plain + read, shrunk + read - written);
+            self.escapes.push(((at - shrunk) as u32, shrunk as u32));
+        }
+    }
+
+    pub fn source_of(&self, offset: u32) -> u32 {
+        let passed = &self.escapes[..self.escapes.partition_point(|&(end, _)| end <= offset)];
+        offset + passed.last().map_or(0, |&(_, shrunk)| shrunk)
+    }
+}

@@ -6,10 +6,25 @@ use crate::escapes::{Decoded, has_backslash};
 use crate::number::is_canonical;
 use crate::readable::{ESCAPE, without_colours};
 
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy, Default, PartialEq)]
 pub struct Span {
     pub start: u32,
     pub end: u32,
+}
+
+impl Span {
+    #[inline(always)]
+    pub fn range(self) -> std::ops::Range<usize> {
+        self.start as usize..self.end as usize
+    }
+
+    pub fn contains(self, other: Self) -> bool {
+        self.start <= other.start && other.end <= self.end
+    }
+
+    pub fn map(self, moved: impl Fn(u32) -> u32) -> Self {
+        Self { start: moved(self.start), end: moved(self.end) }
+    }
 }
 
 /// A group that has the same text in several kinds is shown in the highest.
@@ -36,19 +51,40 @@ pub struct Field {
 pub struct Fields {
     pub text: Vec<u8>,
     pub list: Vec<Field>,
+    pub trace: Trace,
     decoded: Decoded,
 }
 
+/// How the fields of a line were found, by which it is cut into columns.
+#[derive(Default)]
+pub struct Trace {
+    /// Each text whose escapes were decoded, and its source.
+    pub unescaped: Vec<(Span, Span)>,
+    pub has_colours: bool,
+    /// How many fields the line's own JSON object has, if it was read to its end.
+    pub members: Option<usize>,
+    /// The names whose value is `{}`.
+    pub empty_objects: Vec<Span>,
+}
+
 impl Fields {
+    pub fn clear(&mut self) {
+        self.text.clear();
+        self.list.clear();
+        self.trace = Trace::default();
+    }
+
     #[inline(always)]
     pub fn get(&self, span: Span) -> &[u8] {
-        &self.text[span.start as usize..span.end as usize]
+        &self.text[span.range()]
     }
 
+    #[inline(always)]
     pub fn store(&mut self, text: &[u8]) -> Span {
-        self.write(|out| out.extend_from_slice(text))
+        self.write(|out| crate::texts::append_short(out, text))
     }
 
+    #[inline(always)]
     pub fn write(&mut self, write: impl FnOnce(&mut Vec<u8>)) -> Span {
         let start = self.text.len() as u32;
         write(&mut self.text);
@@ -63,7 +99,14 @@ impl Fields {
         let mut decoded = std::mem::take(&mut self.decoded);
         decoded.decode(raw);
         let text = decoded.bytes();
-        let span = if text.contains(&ESCAPE) { self.store(&without_colours(text)) } else { self.store(text) };
+        let span = if text.contains(&ESCAPE) {
+            self.trace.has_colours = true;
+            self.store(&without_colours(text))
+        } else {
+            let span = self.store(text);
+            self.trace.unescaped.push((span, source.span_of(raw)));
+            span
+        };
         self.decoded = decoded;
         span
     }

@@ -36,6 +36,8 @@ pub struct Event {
     pub time: Option<StatedTime>,
     pub level: Option<Level>,
     pub message: Span,
+    /// The line has only fields, and stands in for its message.
+    pub is_whole_line: bool,
     /// The level is a label of the whole stream, or the info that syslog gives to all that a service prints.
     is_default_level: bool,
 }
@@ -56,6 +58,7 @@ pub fn detect(line: &[u8], fields: &mut Fields) -> (Event, Span) {
     if memchr::memchr(ESCAPE, line).is_none() {
         return (read_line(Source { bytes: line, start: raw.start }, fields, 0), raw);
     }
+    fields.trace.has_colours = true;
     let plain = without_colours(line);
     let start = fields.store(&plain).start;
     (read_line(Source { bytes: &plain, start }, fields, 0), raw)
@@ -72,7 +75,9 @@ fn read_line(line: Source, fields: &mut Fields, depth: usize) -> Event {
 fn read_structured(line: Source, fields: &mut Fields, depth: usize) -> Option<Event> {
     let first = fields.list.len();
     if line.bytes.starts_with(b"{") {
-        object::read(line, fields);
+        if object::read(line, fields).is_some() && depth == 0 && line.start == 0 {
+            fields.trace.members = Some(fields.list.len());
+        }
     } else if pairs::starts_with_pair(line.bytes) {
         pairs::read(line, fields, first);
     }
@@ -102,7 +107,7 @@ fn read_text(line: Source, fields: &mut Fields, depth: usize) -> Event {
         }
         Body::Extras => {
             pairs::read(rest, fields, first);
-            line.span()
+            return Event { message: line.span(), is_whole_line: true, ..event };
         }
         Body::Context => {
             pairs::read_context(rest, fields);

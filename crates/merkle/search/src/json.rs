@@ -7,7 +7,7 @@ use crate::escapes::{Decoded, specials};
 use crate::needle::LANES;
 
 /// Levels that a path descends. Deeper values are skipped.
-const DEPTH_MAX: usize = 64;
+pub const DEPTH_MAX: usize = 64;
 
 /// A value that is neither an object nor an array.
 #[derive(Clone, Copy)]

@@ -13,6 +13,8 @@
 
 mod batch;
 mod bound;
+mod column_scan;
+mod columns;
 mod decimal;
 mod escapes;
 mod fields;
@@ -33,6 +35,7 @@ mod scan;
 mod summary;
 mod table;
 mod term;
+mod texts;
 mod time;
 mod tokens;
 mod unicode;
@@ -41,7 +44,9 @@ mod zone;
 use std::cell::RefCell;
 use std::ops::RangeInclusive;
 
+pub use column_scan::ColumnScan;
 use program::Program;
+pub use texts::seed_hashes;
 use tokens::Required;
 
 /// Compiled programs kept per thread, so that callers hold no handle that they would have to free.
@@ -58,9 +63,13 @@ enum Error {
     /// The program or the frames are not in their format: a bug of the caller.
     Malformed,
     /// A regular expression is refused. The offset is in the query, in UTF-16 code units.
-    Query { offset: u32, problem: &'static str },
+    Query {
+        offset: u32,
+        problem: &'static str,
+    },
     /// An aggregate or a result exceeds a limit.
     TooLarge(&'static str),
+    CorruptBlock,
 }
 
 /// Consecutive frames of a partition.
@@ -80,7 +89,8 @@ pub struct Batch<'a> {
 /// Runs `program` (see program.rs) over a batch.
 ///
 /// The result starts with a little-endian `u32`: 0 before the matches (see batch.rs), 1 before the `u32`
-/// offset and the text of an error in the query, 2 for malformed input, or 3 before the text of an exceeded limit.
+/// offset and the text of an error in the query, 2 for malformed input, 3 before the text of an exceeded limit, or 4
+/// for a corrupt block.
 pub fn search(program: &[u8], batch: &Batch) -> Vec<u8> {
     encode(with_program(program, |program| match &mut program.pipeline {
         Some(pipeline) => scan::scan(&mut program.query, pipeline, batch),
@@ -100,13 +110,39 @@ pub fn required_tokens(program: &[u8]) -> Vec<u8> {
     encode(with_program(program, |program| {
         let mut required = Required::default();
         program.query.require(&mut required, program.pipeline.is_some());
-        Ok([0].iter().chain(&required.0).flat_map(|number| number.to_le_bytes()).collect())
+        Ok([vec![0; 4], le_bytes(&required.0)].concat())
     }))
 }
 
-/// The tokens and event times of consecutive frames (see summary.rs). The result does not depend on `seed`.
-pub fn summarize(frames: &[u8], ends: &[u32], finds_rare: bool, seed: u32) -> Vec<u8> {
-    encode(summary::summarize(frames, ends, finds_rare, seed))
+/// The tokens and event times of consecutive frames, and their column block (see summary.rs).
+pub fn summarize(frames: &[u8], ends: &[u32], wants_columns: bool) -> Vec<u8> {
+    encode(summary::summarize(frames, ends, wants_columns))
+}
+
+/// Two sections: the frames of a column block, or only the one at `place`, and their ends.
+pub fn decode_columns(block: &[u8], place: Option<u32>) -> Vec<u8> {
+    let frames = columns::rebuild::decode(block, place).map_err(Error::from);
+    encode(frames.map(|frames| sections(&[&frames.bytes, &le_bytes(&frames.ends)])))
+}
+
+/// Runs `program` on column blocks (see column_scan.rs).
+pub fn scan_columns(program: &[u8], request: &ColumnScan) -> Vec<u8> {
+    encode(with_program(program, |program| Ok(column_scan::scan(program, request)?)))
+}
+
+/// Each part starts at a multiple of 8 bytes, after the status 0 and its length as `u32`.
+fn sections(parts: &[&[u8]]) -> Vec<u8> {
+    let mut out = Vec::with_capacity(parts.iter().map(|part| part.len() + 16).sum());
+    for part in parts {
+        out.resize(out.len().next_multiple_of(8) + 4, 0);
+        out.extend((part.len() as u32).to_le_bytes());
+        out.extend_from_slice(part);
+    }
+    out
+}
+
+fn le_bytes(numbers: &[u32]) -> Vec<u8> {
+    numbers.iter().flat_map(|number| number.to_le_bytes()).collect()
 }
 
 type Outcome = Result<Vec<u8>, Error>;
@@ -134,6 +170,7 @@ fn encode(outcome: Outcome) -> Vec<u8> {
             [&1u32.to_le_bytes(), &offset.to_le_bytes(), problem.as_bytes()].concat()
         }
         Error::TooLarge(problem) => [&3u32.to_le_bytes(), problem.as_bytes()].concat(),
+        Error::CorruptBlock => 4u32.to_le_bytes().to_vec(),
         Error::Malformed => 2u32.to_le_bytes().to_vec(),
     })
 }

@@ -65,6 +65,15 @@ impl<'a> Number<&'a [u8]> {
     }
 }
 
+impl Number<Vec<u8>> {
+    /// Approximate.
+    pub fn to_float(&self) -> f64 {
+        let leading =
+            Number { sign: self.sign, magnitude: self.magnitude, digits: &self.digits[..] }.leading(18);
+        f64::from(self.sign) * (leading as f64 / 1e18) * 10_f64.powi(self.magnitude.clamp(-400, 400) as i32)
+    }
+}
+
 fn significant(digits: &[u8]) -> impl Iterator<Item = u8> {
     digits.iter().filter(|&&digit| digit != b'.').map(|digit| digit - b'0')
 }
@@ -79,10 +88,34 @@ pub fn small_integer(digits: &[u8]) -> Option<i64> {
         .then(|| digits.iter().fold(0, |value, digit| value * 10 + i64::from(digit - b'0')))
 }
 
+pub const POWERS_OF_TEN: [i64; 16] = {
+    let (mut powers, mut exponent) = ([1; 16], 1);
+    while exponent < powers.len() {
+        powers[exponent] = 10 * powers[exponent - 1];
+        exponent += 1;
+    }
+    powers
+};
+
+/// The usual number, of at most 15 characters without a sign or an exponent: its digits, and how many follow the point.
+#[inline]
+pub fn short_decimal(text: &[u8]) -> Option<(i64, usize)> {
+    let (mut digits, mut decimals) = (0, 0);
+    for (at, &byte) in (1..POWERS_OF_TEN.len()).contains(&text.len()).then_some(text)?.iter().enumerate() {
+        match byte {
+            b'0'..=b'9' => digits = digits * 10 + i64::from(byte - b'0'),
+            b'.' if decimals == 0 && at > 0 && at + 1 < text.len() => decimals = text.len() - at - 1,
+            _ => return None,
+        }
+    }
+    Some((digits, decimals))
+}
+
 /// `None` unless it is a finite number.
 pub fn parse_float(text: &[u8]) -> Option<f64> {
-    if let Some(integer) = small_integer(text) {
-        return Some(integer as f64);
+    if let Some((digits, decimals)) = short_decimal(text) {
+        // Both are exact as floats, so the quotient is correctly rounded.
+        return Some(digits as f64 / POWERS_OF_TEN[decimals] as f64);
     }
     Number::parse(text)?;
     str::from_utf8(text).ok()?.parse().ok().filter(|number: &f64| number.is_finite())

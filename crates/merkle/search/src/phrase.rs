@@ -21,6 +21,10 @@ impl Phrase {
     pub fn new(source: &str, is_open_start: bool, is_open_end: bool) -> Self {
         let mut text = Vec::new();
         fold_into(source.as_bytes(), &mut text);
+        Self::of_folded(text, is_open_start, is_open_end)
+    }
+
+    pub fn of_folded(text: Vec<u8>, is_open_start: bool, is_open_end: bool) -> Self {
         Self {
             number: Number::parse(&text)
                 .filter(|_| !is_open_start && !is_open_end)

@@ -11,7 +11,9 @@ mod decode;
 mod extract;
 mod function;
 mod group_key;
+mod group_table;
 mod groups;
+pub mod inputs;
 mod message_pattern;
 mod sketches;
 mod sort;
@@ -23,8 +25,10 @@ use crate::fields::Field;
 use crate::program::Query;
 use crate::table::output::write_rows;
 use crate::table::{Table, is_within};
+use crate::texts::{Dictionary, Texts};
 use extract::Extract;
-use groups::{Grouping, Groups};
+use group_table::Groups;
+use groups::Grouping;
 use sort::{Sort, SortedRow};
 
 /// Groups or sorted rows that a query keeps, and their size, both as a partial result and as JSON.
@@ -55,9 +59,9 @@ pub enum Aggregate {
 
 /// An aggregate uses one of the two parts.
 #[derive(Default, Serialize, Deserialize)]
-pub struct Partial {
-    groups: Groups,
-    rows: Vec<SortedRow>,
+pub struct Partial<Keys = Dictionary> {
+    groups: Groups<Keys>,
+    pub rows: Vec<SortedRow>,
 }
 
 impl Pipeline {
@@ -85,21 +89,31 @@ impl Pipeline {
         Ok(None)
     }
 
+    /// Appends a partial result of the first aggregate.
+    pub fn write(&self, partial: Partial, out: Vec<u8>) -> Result<Vec<u8>, Error> {
+        match self.pipes.iter().find(|pipe| matches!(pipe, Pipe::Aggregate(_))) {
+            Some(Pipe::Aggregate(aggregate)) => aggregate.write(partial, out),
+            _ => Err(Error::Malformed),
+        }
+    }
+
     /// Merges consecutive partial results into one. With `finishes`, returns lines of rows and of warnings instead.
     pub fn merge(&mut self, mut partials: &[u8], finishes: bool) -> Result<Vec<u8>, Error> {
         let mut pipes = self.pipes.iter_mut().skip_while(|pipe| !matches!(pipe, Pipe::Aggregate(_)));
         let Some(Pipe::Aggregate(aggregate)) = pipes.next() else { return Err(Error::Malformed) };
         let mut merged = Partial::default();
         while !partials.is_empty() {
-            let partial: Partial;
+            let partial: Partial<Texts>;
             (partial, partials) = postcard::take_from_bytes(partials).map_err(|_| Error::Malformed)?;
-            merged.groups.append(partial.groups);
+            if let Aggregate::Groups(Grouping { keys, functions, .. }) = aggregate {
+                merged.groups.merge(partial.groups, keys.len(), functions)?;
+            }
             merged.rows.extend(partial.rows);
         }
-        aggregate.compact(&mut merged)?;
+
         let (mut out, mut warnings) = (vec![0; 4], Vec::new());
         if !finishes {
-            return merged.write(out);
+            return aggregate.write(merged, out);
         }
         let mut table = aggregate.finish(merged, &mut warnings)?;
         pipes.try_for_each(|pipe| pipe.run(&mut table, &mut warnings))?;
@@ -109,15 +123,9 @@ impl Pipeline {
     }
 }
 
-impl Partial {
-    pub fn write(&self, out: Vec<u8>) -> Result<Vec<u8>, Error> {
-        postcard::to_extend(self, out).map_err(|_| Error::Malformed)
-    }
-}
-
-fn is_within_limits<Item: Serialize>(items: &[Item]) -> bool {
-    let bytes = || postcard::serialize_with_flavor(items, postcard::ser_flavors::Size::default());
-    items.len() <= ROWS_MAX && bytes().is_ok_and(|bytes| bytes <= BYTES_MAX)
+fn is_small_enough(part: &impl Serialize) -> bool {
+    postcard::serialize_with_flavor(part, postcard::ser_flavors::Size::default())
+        .is_ok_and(|bytes| bytes <= BYTES_MAX)
 }
 
 impl Pipe {
@@ -139,7 +147,12 @@ impl Pipe {
 impl Aggregate {
     pub fn add(&mut self, table: &Table, partial: &mut Partial) -> Result<(), Error> {
         match self {
-            Self::Groups(grouping) => partial.groups.append(grouping.collect(table)?),
+            Self::Groups(grouping) => {
+                grouping.add(table, &mut partial.groups)?;
+                if !grouping.is_overfull(&partial.groups) {
+                    return Ok(());
+                }
+            }
             Self::Sort(sort) => partial.rows.extend(sort.collect(table)),
         }
         self.compact(partial)
@@ -152,7 +165,13 @@ impl Aggregate {
         }
     }
 
-    fn finish(&self, partial: Partial, warnings: &mut Vec<String>) -> Result<Table<'static>, Error> {
+    fn write(&self, mut partial: Partial, out: Vec<u8>) -> Result<Vec<u8>, Error> {
+        self.compact(&mut partial)?;
+        postcard::to_extend(&partial, out).map_err(|_| Error::Malformed)
+    }
+
+    fn finish(&self, mut partial: Partial, warnings: &mut Vec<String>) -> Result<Table<'static>, Error> {
+        self.compact(&mut partial)?;
         match self {
             Self::Groups(grouping) => grouping.finish(partial.groups, warnings),
             Self::Sort(sort) => Ok(sort.finish(&partial.rows)),

@@ -48,6 +48,15 @@ impl Query {
         }
     }
 
+    /// The field of each term.
+    pub fn fields(&self) -> Vec<Vec<u8>> {
+        match self {
+            Self::Term(term) => vec![term.field.clone()],
+            Self::Not(operand) => operand.fields(),
+            Self::And(operands) | Self::Or(operands) => operands.iter().flat_map(Self::fields).collect(),
+        }
+    }
+
     /// The most memory that its regular expressions can take.
     pub fn pattern_bytes_max(&self) -> usize {
         match self {
@@ -117,12 +126,12 @@ impl Query {
 
 impl Program {
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        let mut reader = Reader { rest: bytes, detects: false };
+        let mut reader = Reader::new(bytes);
         reader.detects = reader.flag()?;
         let fields = if reader.detects { Vec::new() } else { reader.list(Reader::bytes)? };
         let query = reader.query(0)?;
         let pipeline = reader.detects.then(|| reader.pipeline()).transpose()?;
-        if reader.rest.is_empty() { Ok(Self { fields, query, pipeline }) } else { Err(Error::Malformed) }
+        if reader.is_empty() { Ok(Self { fields, query, pipeline }) } else { Err(Error::Malformed) }
     }
 
     pub fn pattern_bytes_max(&self) -> usize {
@@ -136,6 +145,14 @@ pub struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
+    pub fn new(bytes: &'a [u8]) -> Self {
+        Self { rest: bytes, detects: false }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.rest.is_empty()
+    }
+
     pub fn query(&mut self, depth: usize) -> Result<Query, Error> {
         if depth > DEPTH_MAX {
             return Err(Error::Malformed);
@@ -194,9 +211,13 @@ impl<'a> Reader<'a> {
     }
 
     pub fn string(&mut self) -> Result<&'a str, Error> {
+        str::from_utf8(self.slice()?).map_err(|_| Error::Malformed)
+    }
+
+    pub fn slice(&mut self) -> Result<&'a [u8], Error> {
         let length = self.number()? as usize;
         let (bytes, rest) = self.rest.split_at_checked(length).ok_or(Error::Malformed)?;
         self.rest = rest;
-        str::from_utf8(bytes).map_err(|_| Error::Malformed)
+        Ok(bytes)
     }
 }

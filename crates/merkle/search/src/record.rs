@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use crate::escapes::{Decoded, has_backslash};
+use crate::fields::{Source, Span};
 use crate::json::{Cursor, Leaf, is_json};
 use crate::needle::Needle;
 use crate::occurrences::Occurrences;
@@ -14,7 +15,7 @@ pub const BOM: &[u8] = b"\xef\xbb\xbf";
 pub struct Record<'a> {
     /// The stored bytes.
     pub value: &'a [u8],
-    batch: &'a [u8],
+    pub batch: &'a [u8],
     /// Where the value is in the batch.
     range: Range<usize>,
     hides_ascii: Option<bool>,
@@ -67,6 +68,7 @@ impl<'a> Record<'a> {
     }
 
     /// The text of a record that is a JSON string, else the stored bytes. Without a byte order mark.
+    #[inline(always)]
     pub fn line(&mut self) -> &[u8] {
         if self.is_wrapped.is_none() {
             self.is_wrapped = Some(self.unwrap());
@@ -74,6 +76,18 @@ impl<'a> Record<'a> {
         line_of(self.value, &self.line, self.is_wrapped)
     }
 
+    /// Where the contents of a record that is a JSON string are, and the length of the line's byte order mark.
+    pub fn line_source(&mut self) -> (Option<Span>, u32) {
+        let length = self.line().len();
+        if self.is_wrapped != Some(true) {
+            return (None, (self.value.len() - length) as u32);
+        }
+        let quoted = self.value.trim_ascii();
+        let contents = Source { bytes: self.value, start: 0 }.span_of(&quoted[1..quoted.len() - 1]);
+        (Some(contents), (self.line.bytes().len() - length) as u32)
+    }
+
+    #[inline(never)]
     fn unwrap(&mut self) -> bool {
         let [b'"', inner @ .., b'"'] = self.value.trim_ascii() else { return false };
         let backslashes = inner.iter().rev().take_while(|&&byte| byte == b'\\').count();

@@ -56,7 +56,7 @@ pub fn scan(query: &mut Query, pipeline: &mut Pipeline, batch: &Batch) -> Result
     }
     let out = matches.encode(&[&rows]);
     match partial {
-        Some(partial) => partial.write(out),
+        Some(partial) => pipeline.write(partial, out),
         None => Ok(out),
     }
 }

@@ -8,6 +8,7 @@ use std::ops::Range;
 
 use crate::fields::{Field, Fields, Kind};
 use crate::json::{Cursor, Leaf, visit_below};
+use crate::texts::is_same;
 use crate::time::EventTime;
 use cell::{Cell, Value};
 
@@ -23,6 +24,14 @@ pub struct Row {
     pub counter: u64,
     /// Where the record's value is in the frames, as long as the row has all its fields.
     pub stored: Option<Range<usize>>,
+    /// How many more records it stands for.
+    pub repeats: u32,
+}
+
+impl Row {
+    pub fn weight(&self) -> u64 {
+        u64::from(self.repeats) + 1
+    }
 }
 
 #[derive(Default)]
@@ -69,7 +78,7 @@ impl Table<'_> {
     /// The last field of that name, which is the innermost if there are envelopes.
     pub fn find(&self, row: usize, name: &[u8]) -> Option<&Field> {
         let fields = self.fields_of(row);
-        let direct = fields.iter().rfind(|field| self.fields.get(field.name) == name);
+        let direct = fields.iter().rfind(|field| is_same(self.fields.get(field.name), name));
         direct.or_else(|| fields.iter().find(|field| self.short_name(field) == Some(name)))
     }
 

@@ -25,8 +25,8 @@ pub enum Test {
 
 pub struct Term {
     /// Empty for the whole record.
-    field: Vec<u8>,
-    test: Test,
+    pub field: Vec<u8>,
+    pub test: Test,
     /// If there are any, the stored bytes of every match contain one, unless they hide ASCII in escapes.
     value_needles: Vec<Occurrences>,
     /// The end of the field's name, under the same condition.
@@ -164,7 +164,7 @@ impl Test {
         Ok(self.holds_for_text(record.text())? || self.holds_for_any(record.readable_texts())?)
     }
 
-    fn holds_for_leaf(&mut self, leaf: Leaf, decoded: &mut Decoded) -> Result<bool, Error> {
+    pub fn holds_for_leaf(&mut self, leaf: Leaf, decoded: &mut Decoded) -> Result<bool, Error> {
         if !leaf.is_string {
             match self {
                 Self::Exists => return Ok(leaf.raw != b"null"),

@@ -23,8 +23,20 @@ pub fn for_each_token(text: &[u8], mut visit: impl FnMut(usize, usize, u32)) {
             let start = at + starts.trailing_zeros() as usize;
             starts &= starts - 1;
             let (end, hash) = read_token(text, start);
-            visit(start, end, hash);
+            if !is_left_out(&text[start..end]) {
+                visit(start, end, hash);
+            }
         }
+    }
+}
+
+/// Short numbers, the middle parts of UUIDs, and times in milliseconds would be most of a filter, and skip little.
+#[inline(always)]
+fn is_left_out(token: &[u8]) -> bool {
+    match token.len() {
+        ..=4 => token.iter().all(u8::is_ascii_hexdigit) && token.iter().any(u8::is_ascii_digit),
+        13 => token[0] == b'1' && token.iter().all(u8::is_ascii_digit),
+        _ => false,
     }
 }
 

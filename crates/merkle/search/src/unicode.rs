@@ -8,6 +8,12 @@ fn is_token(character: char) -> bool {
     character == '_' || character.is_alphanumeric()
 }
 
+/// Whether the byte is ASCII, and no part of a token.
+#[inline(always)]
+pub fn is_separator(byte: u8) -> bool {
+    byte.is_ascii() && !byte.is_ascii_alphanumeric() && byte != b'_'
+}
+
 pub fn starts_token(text: &[u8]) -> bool {
     first_character(text).is_some_and(is_token)
 }

@@ -89,7 +89,8 @@ export function giveVersions(commit: Commit, heads: AssignedHeads, ports: WriteP
     if (write.isRefused) continue;
     const { partition, bytes, ends } = write.group;
     const view = views.of(write.group);
-    let at = bytes.byteOffset;
+    const base = bytes.byteOffset;
+    let at = base;
     if (isStamped(view, at)) {
       refuseStamped(commit, write);
       continue;
@@ -97,7 +98,7 @@ export function giveVersions(commit: Commit, heads: AssignedHeads, ports: WriteP
     write.firstCounter = heads.take(partition, ends.length);
     for (let i = 0; i < ends.length; i++) {
       stampDraft(view, at, { counter: write.firstCounter + i, origin }, timeMs);
-      at = bytes.byteOffset + (ends[i] as number);
+      at = base + (ends[i] as number);
     }
   }
 }

@@ -52,9 +52,10 @@ export function checkDrafts({ bytes, ends }: PackedGroup, view: DataView): void 
         `${LIMITS.batchRecordsMax} records and ${GROUP_BYTES_MAX} bytes`,
     );
   }
-  let start = bytes.byteOffset;
+  const base = bytes.byteOffset;
+  let start = base;
   for (let i = 0; i < records; i++) {
-    const end = bytes.byteOffset + (ends[i] as number);
+    const end = base + (ends[i] as number);
     checkDraft(view, start, end);
     start = end;
   }

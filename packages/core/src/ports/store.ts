@@ -128,6 +128,17 @@ export interface CompressedBlock {
   readonly detectedTimes?: DetectedTimes | undefined;
   /** Its records of the range, in any order. Undefined if it is corrupt or has been rewritten since. */
   readonly read: () => PackedGroup | undefined;
+  /** Set for a column block, which a search reads in parts. It returns undefined like `read`. */
+  readonly readColumns?: ((extents: readonly number[]) => ColumnParts | undefined) | undefined;
+}
+
+/** `extents` and `places` are lists of starts and ends. */
+export interface ColumnParts {
+  readonly head: Uint8Array;
+  /** Its records of the range. */
+  readonly places: readonly number[];
+  /** The requested extents of what follows the head. They carry their own checksums. */
+  readonly body: readonly { readonly offset: number; readonly bytes: Uint8Array }[];
 }
 
 export interface Page {
@@ -340,6 +351,8 @@ export interface Store {
    * unless the store has exactly the records of the digest.
    */
   compressedRanges?(partition: string, row: AgreedRow, tokens: RequiredTokens): CompressedRange[];
+  /** Like compressedRanges(), for segments whose digests the caller checks in the same turn of the event loop. */
+  compressedWithin?(partition: string, counters: IndexRange, tokens: RequiredTokens): CompressedRange[];
   list(partition: string, range: VersionRange): Listing;
   /**
    * The totals of the partition's first segments, which let retention trim them unread. They end before the first

@@ -1,6 +1,6 @@
 /** Collects the partial results of a query's first aggregate. */
 
-import type { PackedGroup } from '../protocol/packed.js';
+import { type PackedGroup, packItems } from '../protocol/packed.js';
 import {
   type AggregateGoal,
   type Collected,
@@ -11,7 +11,7 @@ import {
 import type { CompiledPlan, Matches, QueryRows } from './query/matcher.js';
 
 /** Results wait until they are this large and as large as the merged one, so merging takes linear time in all. */
-const PENDING_BYTES_MIN = 256 * 1024;
+const PENDING_BYTES_MIN = 1024 * 1024;
 
 export class Aggregation implements Collector {
   readonly goal: AggregateGoal;
@@ -25,8 +25,12 @@ export class Aggregation implements Collector {
   }
 
   get collected(): Collected {
-    if (this.#partials.length > 1) this.#compact();
-    return { kind: 'aggregate', partial: this.#partials[0] };
+    if (this.#partials.length > 1 && this.#bytes > PENDING_BYTES_MIN) this.#compact();
+    // Consecutive results are a result too.
+    return {
+      kind: 'aggregate',
+      partial: this.#partials.length > 1 ? packItems('', this.#partials).bytes : this.#partials[0],
+    };
   }
 
   /** Runs the remaining pipes. */

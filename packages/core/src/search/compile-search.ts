@@ -2,12 +2,12 @@
 
 import { MendlogError } from '../error-codes.js';
 import { Aggregation } from './aggregation.js';
-import type { SearchGoal } from './collector.js';
-import type { PartitionSearch } from './filter-compressed.js';
+import type { Collector, SearchGoal } from './collector.js';
 import { GroupCounts } from './group-counts.js';
 import { type PlanOptions, planQuery } from './pipes/plan.js';
-import type { CompiledQuery, Matcher } from './query/matcher.js';
+import type { CompiledPlan, CompiledQuery, Matcher } from './query/matcher.js';
 import { parseQuery } from './query/parse-query.js';
+import type { PartitionSearch } from './scan-blocks.js';
 import { timeZoneNamed } from './time-zone.js';
 import { TopHits } from './top-hits.js';
 
@@ -31,21 +31,21 @@ export function compileSearch(matcher: Matcher, query: string, goal: SearchGoal)
   return matcher.compile(parseQuery(query), goal.kind === 'count' && goal.by !== undefined ? [goal.by] : []);
 }
 
-/** Throws BAD_REQUEST. */
-export function replicaSearch(
+/** Returns a function that starts the search for its goal, or for a narrower one. Both throw BAD_REQUEST. */
+export function prepareSearch(
   matcher: Matcher,
-  { partition, query, goal, detection }: SearchDefinition,
-): PartitionSearch {
+  definition: SearchDefinition,
+): (goal: SearchGoal) => PartitionSearch {
+  const { partition, query, detection } = definition;
   const plan = detection && matcher.compilePlan(planQuery(query, detection));
   const compiled =
     plan?.on(detection?.name ?? partition, timeZoneNamed(detection?.partitionZone)) ??
-    compileSearch(matcher, query, goal);
-  if (goal.kind !== 'aggregate')
-    return {
-      partition,
-      compiled,
-      collector: goal.kind === 'hits' ? new TopHits(goal) : new GroupCounts(goal),
-    };
+    compileSearch(matcher, query, definition.goal);
+  return (goal) => ({ partition, compiled, collector: collectorFor(goal, plan) });
+}
+
+function collectorFor(goal: SearchGoal, plan: CompiledPlan | undefined): Collector {
+  if (goal.kind !== 'aggregate') return goal.kind === 'hits' ? new TopHits(goal) : new GroupCounts(goal);
   if (plan === undefined) throw new MendlogError('BAD_REQUEST', 'an aggregate needs a query with pipes');
-  return { partition, compiled, collector: new Aggregation(goal, plan) };
+  return new Aggregation(goal, plan);
 }

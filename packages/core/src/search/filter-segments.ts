@@ -4,21 +4,22 @@
  */
 
 import { unpackIndexedRows } from '../digest/indexed-rows.js';
-import { segmentCounters } from '../digest/layout.js';
+import { rowIndexOf, segmentCounters } from '../digest/layout.js';
 import { rowCount } from '../digest/row-count.js';
-import type { RangeScan, Store, TimeWindow } from '../ports/store.js';
+import type { CompressedRange, RangeScan, Store, TimeWindow } from '../ports/store.js';
 import { rangeOfCounters, type VersionRange } from '../protocol/listing.js';
 import { packItems } from '../protocol/packed.js';
 import { frameVersion } from '../record.js';
 import { versionAfter } from '../version.js';
 import { type Collected, joinTimes, NO_TIME } from './collector.js';
-import { replicaSearch, type SearchDefinition } from './compile-search.js';
-import { compressedRangesOf, filterCompressed } from './filter-compressed.js';
+import { prepareSearch, type SearchDefinition } from './compile-search.js';
+import { filterCompressed, withTimesOf } from './filter-compressed.js';
 import { isSameDigest } from './outline.js';
 import type { Matcher } from './query/matcher.js';
+import { type ColumnScanner, type PartitionSearch, type SearchSteps, STEP_BYTES } from './scan-blocks.js';
 
-/** Raise it when a query matches or orders differently. Only nodes with the same rules filter for each other. */
-export const SEARCH_RULES = 2;
+/** Raise it when a query matches, orders or merges differently. Only nodes with the same rules filter for each other. */
+export const SEARCH_RULES = 3;
 
 export interface FilterRequest extends SearchDefinition {
   readonly segments: readonly {
@@ -46,68 +47,108 @@ export interface FilterResponse {
 }
 
 export interface FilterPorts {
-  readonly store: Pick<Store, 'readRange' | 'scanRange' | 'compressedRanges' | 'rows'>;
+  readonly store: Pick<Store, 'readRange' | 'scanRange' | 'compressedWithin' | 'rows'>;
   readonly matcher: Matcher;
+  readonly scanner?: ColumnScanner;
   /** Whether to respond now, and leave the remaining segments to another request. */
   readonly isTimeUp: () => boolean;
 }
 
-/** Bytes of records filtered in one turn of the event loop. One record may exceed it. */
-const SLICE_BYTES = 128 * 1024;
+type Segment = FilterRequest['segments'][number];
 
-/** Yields after each slice of work, with the bytes that it has read. Throws BAD_REQUEST and TOO_LARGE. */
+/** Consecutive segments are filtered together while they have at most this many blocks. */
+const RUN_BLOCKS_MAX = 16;
+
+/** Throws BAD_REQUEST and TOO_LARGE. */
 export function* filterSegments(
-  { store, matcher, isTimeUp }: FilterPorts,
+  { store, matcher, scanner, isTimeUp }: FilterPorts,
   request: FilterRequest,
-): Generator<number, FilterResponse> {
-  const search = replicaSearch(matcher, request);
-  const { partition, compiled, collector: all } = search;
+): SearchSteps<FilterResponse> {
+  const search = prepareSearch(matcher, request)(request.goal);
+  const { partition, collector } = search;
   const outcomes: SegmentOutcome[] = [];
-  for (const { index, digest, times: bounds, wantsTimes } of request.segments) {
-    const counters = segmentCounters(index);
-    if (!all.wants({ partition, counters, times: bounds })) {
+  // After a block has failed, this many of the segments are filtered one by one.
+  let alone = 0;
+  for (const [i, segment] of request.segments.entries()) {
+    if (i < outcomes.length) continue;
+    if (i > 0 && isTimeUp()) break;
+    if (!collector.wants({ partition, counters: segmentCounters(segment.index), times: segment.times })) {
       outcomes.push({ isConfirmed: true });
       continue;
     }
-    const [compressed] = compressedRangesOf(store, search, { level: 0, index, digest });
-    if (compressed !== undefined) {
-      const isConfirmed = yield* filterCompressed(search, compressed);
-      outcomes.push({ isConfirmed, times: compressed.times });
-      if (isTimeUp()) break;
+    const run = compressedRun(store, search, request.segments.slice(i, i < alone ? i + 1 : undefined));
+    if (run !== undefined && (yield* filterCompressed(search, run.range, scanner))) {
+      outcomes.push(...run.segments.map(() => ({ isConfirmed: true, times: run.range.times })));
       continue;
     }
-    const part = all.fork();
-    let range: VersionRange | undefined = rangeOfCounters(counters);
-    let times = NO_TIME;
-    let records = 0;
-    let isIntact = true;
-    while (range !== undefined && isIntact) {
-      isIntact = isSameDigest(
-        digest,
-        unpackIndexedRows(store.rows(partition, 0, [{ from: index, to: index }])).get(index),
-      );
-      const { frames, next } = readSlice(store, partition, range);
-      const matches = compiled.match(frames, { window: part.goal.window, wantsSpan: wantsTimes });
-      part.add(frames, matches);
-      times = joinTimes(times, matches.span ?? NO_TIME);
-      records += frames.ends.length;
-      range = next && { ...range, from: next };
-      yield frames.bytes.length;
-    }
-    // The store omits corrupt and trimmed records, which the digest still counts.
-    // @mutation search-skips-corrupt-records
-    const isConfirmed = isIntact && records === rowCount(digest);
-    if (isConfirmed) all.merge(part.collected);
-    outcomes.push({ isConfirmed, times: isConfirmed && wantsTimes ? times : undefined });
-    if (isTimeUp()) break;
+    alone = Math.max(alone, i + (run?.segments.length ?? 0));
+    outcomes.push(yield* filterRecords(store, search, segment));
   }
-  return { rules: SEARCH_RULES, segments: outcomes, collected: all.collected };
+  return { rules: SEARCH_RULES, segments: outcomes, collected: collector.collected };
+}
+
+/** As many of the first segments as are compressed, descend one by one, and have their agreed digests. */
+function compressedRun(
+  store: FilterPorts['store'],
+  { partition, compiled }: PartitionSearch,
+  wanted: readonly Segment[],
+): { range: CompressedRange; segments: readonly Segment[] } | undefined {
+  const top = wanted[0]?.index ?? 0;
+  const rangeOf = (count: number): CompressedRange | undefined => {
+    const counters = { from: segmentCounters(top - count + 1).from, to: segmentCounters(top).to };
+    return withTimesOf(compiled, store.compressedWithin?.(partition, counters, compiled.requiredTokens())).at(
+      -1,
+    );
+  };
+  if (rangeOf(1) === undefined) return undefined;
+  const held = unpackIndexedRows(
+    store.rows(partition, 0, [{ from: Math.max(0, top - wanted.length + 1), to: top }]),
+  );
+  const end = wanted.findIndex(
+    ({ index, digest }, i) => index !== top - i || !isSameDigest(digest, held.get(index)),
+  );
+  for (let count = end < 0 ? wanted.length : end; count > 0; count >>= 1) {
+    const range = rangeOf(count);
+    if (range !== undefined && (count === 1 || range.blocks.length <= RUN_BLOCKS_MAX))
+      return { range, segments: wanted.slice(0, top - rowIndexOf(range.counters.from, 0) + 1) };
+  }
+  return undefined;
+}
+
+function* filterRecords(
+  store: FilterPorts['store'],
+  { partition, compiled, collector: all }: PartitionSearch,
+  { index, digest, wantsTimes }: Segment,
+): SearchSteps<SegmentOutcome> {
+  const part = all.fork();
+  let range: VersionRange | undefined = rangeOfCounters(segmentCounters(index));
+  let times = NO_TIME;
+  let records = 0;
+  let isIntact = true;
+  while (range !== undefined && isIntact) {
+    isIntact = isSameDigest(
+      digest,
+      unpackIndexedRows(store.rows(partition, 0, [{ from: index, to: index }])).get(index),
+    );
+    const { frames, next } = readSlice(store, partition, range);
+    const matches = compiled.match(frames, { window: part.goal.window, wantsSpan: wantsTimes });
+    part.add(frames, matches);
+    times = joinTimes(times, matches.span ?? NO_TIME);
+    records += frames.ends.length;
+    range = next && { ...range, from: next };
+    yield frames.bytes.length;
+  }
+  // The store omits corrupt and trimmed records, which the digest still counts.
+  // @mutation search-skips-corrupt-records
+  const isConfirmed = isIntact && records === rowCount(digest);
+  if (isConfirmed) all.merge(part.collected);
+  return { isConfirmed, times: isConfirmed && wantsTimes ? times : undefined };
 }
 
 function readSlice(store: FilterPorts['store'], partition: string, range: VersionRange): RangeScan {
-  const scanned = store.scanRange?.(partition, range, SLICE_BYTES);
+  const scanned = store.scanRange?.(partition, range, STEP_BYTES);
   if (scanned !== undefined) return scanned;
-  const { frames, truncated } = store.readRange(partition, range, SLICE_BYTES);
+  const { frames, truncated } = store.readRange(partition, range, STEP_BYTES);
   const last = truncated ? frames.at(-1) : undefined;
   return { frames: packItems(partition, frames), next: last && versionAfter(frameVersion(last)) };
 }

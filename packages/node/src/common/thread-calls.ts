@@ -2,7 +2,7 @@
 import type { MessagePort, TransferListItem } from 'node:worker_threads';
 import { type ErrorShape, MendlogError, messageOf, toMendlogError } from '@mendlog/core';
 
-type Methods = Readonly<Record<string, (input: never) => unknown>>;
+export type Methods = Readonly<Record<string, (input: never) => unknown>>;
 
 type Message =
   | { readonly id: number; readonly method: string; readonly input: unknown }

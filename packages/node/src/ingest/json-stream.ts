@@ -2,27 +2,34 @@
 
 import { OBJECT, onOneLine, rootOf, skipSpace, valueEnd } from './json-spans.js';
 import { INGEST_LIMITS } from './limits.js';
-import { lineEndingOf, linesOf } from './lines.js';
+import { lineEndBefore, lineEndingOf, nextLineStart } from './lines.js';
 
 const [COMMA, CLOSING_BRACE] = [0x2c, 0x7d];
 /** Without one of these, no object follows another on its line. */
 const JOINTS = ['}{', '} ', '}\t'];
 
 /** Yields its events, and undefined during other work. What is not JSON stays a line. */
-export function* eventsOfStream(body: Buffer): Generator<Buffer | undefined> {
+export function* eventsOfStream(body: Buffer): Generator<Uint8Array | undefined> {
   const joints = JOINTS.filter((joint) => body.includes(joint));
   // A broken object is scanned as far as it could reach, so the attempts share a budget.
   const scan = { bytesLeft: 4 * body.length, ending: lineEndingOf(body) };
-  let takenTo = 0;
-  for (const line of linesOf(body)) {
-    const lineStart = line.byteOffset - body.byteOffset;
-    const [start, lineEnd] = [lineStart + skipSpace(line, 0), lineStart + line.length];
+  const { buffer, byteOffset, length } = body;
+  for (let [lineStart, next, takenTo] = [0, 0, 0]; lineStart < length; lineStart = next) {
+    next = nextLineStart(body, lineStart, scan.ending);
     if (lineStart < takenTo) continue;
+    const lineEnd = lineEndBefore(body, lineStart, next);
+    const isClosed =
+      lineEnd > lineStart && body[lineEnd - 1] === CLOSING_BRACE && body[skipSpace(body, lineEnd)] !== COMMA;
+    if (isClosed && joints.length === 0) {
+      // The usual line. A Buffer takes several times as long to create.
+      yield new Uint8Array(buffer, byteOffset + lineStart, lineEnd - lineStart);
+      continue;
+    }
+    const line = body.subarray(lineStart, lineEnd);
+    const start = lineStart + skipSpace(line, 0);
     const isPlain =
       body[start] !== OBJECT ||
-      (body[lineEnd - 1] === CLOSING_BRACE &&
-        body[skipSpace(body, lineEnd)] !== COMMA &&
-        !joints.some((joint) => line.includes(joint))) ||
+      (isClosed && !joints.some((joint) => line.includes(joint))) ||
       valueEnd(line, start - lineStart) === rootOf(line).end;
     if (!isPlain && scan.bytesLeft > 0) takenTo = yield* endOfObjects(body, start, scan);
     if (takenTo <= start) yield line;

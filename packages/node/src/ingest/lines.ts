@@ -8,9 +8,17 @@ export function lineEndingOf(body: Buffer): number {
 export function* linesOf(body: Buffer): Generator<Buffer> {
   const ending = lineEndingOf(body);
   for (let start = 0; start < body.length; ) {
-    const found = body.indexOf(ending, start);
-    const end = found === -1 ? body.length : found;
-    yield body.subarray(start, found > start && body[found - 1] === CR ? end - 1 : end);
-    start = end + 1;
+    const next = nextLineStart(body, start, ending);
+    yield body.subarray(start, lineEndBefore(body, start, next));
+    start = next;
   }
+}
+
+/** Beyond the body if the line has no ending. */
+export function nextLineStart(body: Buffer, start: number, ending: number): number {
+  return body.indexOf(ending, start) + 1 || body.length + 1;
+}
+
+export function lineEndBefore(body: Buffer, start: number, next: number): number {
+  return next <= body.length && next - 2 >= start && body[next - 2] === CR ? next - 2 : next - 1;
 }

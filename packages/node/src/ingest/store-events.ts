@@ -42,6 +42,8 @@ interface Ports {
 
 /** How long decoding may hold the event loop. */
 const SLICE_MS = 5;
+const QUICK_BYTES_MAX = 4096;
+const CLOCK_EVENTS = 32;
 /** A value in flight exists as itself, in its packed group, and in the message to other nodes. */
 const COPIES = 3;
 /** What a record counts towards `recordBytesMax` beyond its value, so that empty ones are bounded too. */
@@ -125,9 +127,17 @@ class BodyWriter {
   async #forEach(events: Events, visit: (event: LogEvent) => Promise<void> | undefined): Promise<void> {
     const { runtime, caller } = this.#ports;
     let sliceEndMs = runtime.now() + SLICE_MS;
+    let count = 0;
     for (const event of events) {
       const waiting = event && visit(event);
-      if (waiting === undefined && runtime.now() < sliceEndMs) continue;
+      // Reading the clock takes as long as passing a line on.
+      const isQuick =
+        !this.#body.isEnvelope &&
+        event !== undefined &&
+        'value' in event &&
+        event.value.length < QUICK_BYTES_MAX &&
+        ++count % CLOCK_EVENTS > 0;
+      if (waiting === undefined && (isQuick || runtime.now() < sliceEndMs)) continue;
       await waiting;
       await this.#body.nextSlice();
       if (caller.isCancelled) throw requestAbandoned();

@@ -50,7 +50,10 @@ export class BlockVolume {
       settings: this.settings,
       kernel: store.kernel,
       tagKeyOf: store.tagKeyOf,
-      compress: this.compresses ? async (blocks) => compressBlocks(blocks) : undefined,
+      // Three in four become column blocks.
+      compress: this.compresses
+        ? async (blocks) => blocks.flatMap((frames) => compressBlocks([frames], frames.bytes.length % 4 > 0))
+        : undefined,
       storeId: () => store.storeId,
       hasPeers,
       onLoss,
@@ -83,6 +86,7 @@ function tinySettings(random: Random): EngineSettings {
     checkpointRows: random.of([12, 60, 1000]),
     checkpointMs: random.of([500, 2000]),
     blockBytes: random.of([200, 500]),
+    compressedBlockBytes: 1000,
     inlineBytes: random.of([1, 100, 200]),
     smallBytes: random.of([1, 100, 200]),
     stepRows: random.of([1, 3]),

@@ -1,11 +1,10 @@
 //! The names under which structured loggers write the time, the level and the message.
 
+use super::Event;
 use super::level::{Level, Scale};
 use super::stated_time::StatedTime;
 use super::timestamp;
-use super::{Event, FIELDS_MAX};
 use crate::fields::{Fields, Kind, Span};
-use crate::json::Cursor;
 use crate::number::small_integer;
 use crate::time::EventTime;
 
@@ -121,37 +120,12 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, bool)
             }
         }
     }
+    let is_whole_line = message.value.is_none();
     let (message, may_be_line) = message.value.unwrap_or((line, false));
     let is_default_level = level.rank >= DEMOTION || level.rank == 3 && level.value == Some(Level::Info);
     // A record with a level of its own comes from a logger, unless it is known as an envelope.
     let unwraps = may_be_line && (is_envelope || level.value.is_none());
-    (Event { time: time.value, level: level.value, message, is_default_level }, unwraps)
-}
-
-/// The time that detection would find, if the first members of a JSON line without escapes settle it.
-pub fn evident_time(line: &[u8]) -> Option<StatedTime> {
-    let (mut cursor, mut time, mut has_level) = (Cursor::new(line), None, false);
-    // A short line cannot have too many fields.
-    cursor.take(b'{').filter(|()| line.len() < FIELDS_MAX)?;
-    while time.is_none() || !has_level {
-        let name = cursor.key()?.raw;
-        match role_of(name) {
-            Some((Role::Time, 0)) if time.is_none() => {
-                time = Some(
-                    timestamp::parse_value(cursor.leaf()?.raw)
-                        .filter(|time| matches!(time, StatedTime::Zoned(_)))?,
-                );
-            }
-            Some((Role::Level(scale), _)) if name.len() > 2 => {
-                has_level |= Level::parse(cursor.leaf()?.raw, scale).is_some()
-            }
-            _ => cursor.skip()?,
-        }
-        if cursor.take(b',').is_none() {
-            break;
-        }
-    }
-    time.filter(|_| has_level)
+    (Event { time: time.value, level: level.value, message, is_whole_line, is_default_level }, unwraps)
 }
 
 fn marks_envelope(name: &[u8]) -> bool {

@@ -8,9 +8,10 @@ use crate::json::{Cursor, Leaf};
 /// An object with a longer name stays whole, because each of its fields would repeat the name. It also bounds the depth.
 const NAME_LENGTH_MAX: u32 = 200;
 
-pub fn read(source: Source, fields: &mut Fields) {
+/// `None` unless it has read the whole object.
+pub fn read(source: Source, fields: &mut Fields) -> Option<()> {
     let fields_end = fields.list.len() + FIELDS_MAX;
-    Flattener { source, cursor: Cursor::new(source.bytes), fields, fields_end }.object(None, 0);
+    Flattener { source, cursor: Cursor::new(source.bytes), fields, fields_end }.object(None, 0)
 }
 
 struct Flattener<'a> {
@@ -24,6 +25,7 @@ impl Flattener<'_> {
     fn object(&mut self, parent: Option<Span>, prefix_length: u8) -> Option<()> {
         self.cursor.take(b'{')?;
         if self.cursor.take(b'}').is_some() {
+            self.fields.trace.empty_objects.extend(parent);
             return Some(());
         }
         while self.fields.list.len() < self.fields_end {
@@ -49,9 +51,9 @@ impl Flattener<'_> {
         let key = self.span_of(key);
         let Some(parent) = parent else { return Some(key) };
         Some(self.fields.write(|text| {
-            text.extend_from_within(parent.start as usize..parent.end as usize);
+            repeat(text, parent);
             text.push(b'.');
-            text.extend_from_within(key.start as usize..key.end as usize);
+            repeat(text, key);
         }))
     }
 
@@ -72,4 +74,15 @@ impl Flattener<'_> {
             self.source.span_of(leaf.raw)
         }
     }
+}
+
+/// See [`crate::texts::append`].
+#[inline(always)]
+fn repeat(text: &mut Vec<u8>, part: Span) {
+    let (part, start) = (part.range(), text.len());
+    match text[part.start..].first_chunk::<24>().copied() {
+        Some(chunk) if part.len() <= chunk.len() => text.extend_from_slice(&chunk),
+        _ => text.extend_from_within(part.clone()),
+    }
+    text.truncate(start + part.len());
 }

@@ -6,7 +6,7 @@ use crate::zone::{DAY_MS, HOUR_MS, Zone};
 /// Leap years are at most this far apart.
 const YEARS_BACK_MAX: i64 = 8;
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq)]
 pub enum StatedTime {
     Zoned(EventTime),
     /// Read as if it were UTC.

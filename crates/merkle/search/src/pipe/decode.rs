@@ -11,7 +11,7 @@
 
 use super::extract::{Extract, Keeps, Placeholder};
 use super::function::{Function, Operation};
-use super::group_key::{GroupKey, Transform};
+use super::group_key::{GroupKey, TimeBuckets, Transform};
 use super::groups::Grouping;
 use super::sort::Sort;
 use super::{Aggregate, Pipe, Pipeline};
@@ -63,11 +63,11 @@ impl Reader<'_> {
             1 => Transform::Pattern,
             2 => Transform::FieldName,
             3 => Transform::Number { step: self.float()?, offset: self.float()? },
-            4 => Transform::Time {
+            4 => Transform::Time(TimeBuckets {
                 step_ms: (self.float()? as i64).max(1),
                 offset_ms: self.float()? as i64,
                 zone: self.list(Self::float)?,
-            },
+            }),
             _ => return Err(Error::Malformed),
         };
         Ok(GroupKey { name, field, transform })

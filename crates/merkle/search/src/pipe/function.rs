@@ -37,13 +37,14 @@ pub enum Operation {
 pub enum State {
     Count(u64),
     Sum(Box<Decimal>, u64),
-    Best(Cell),
-    Distinct(Distinct),
-    Distribution(Distribution),
+    Best(Box<Cell>),
+    Distinct(Box<Distinct>),
+    Distribution(Box<Distribution>),
 }
 
 impl State {
     /// Returns how many distinct values it holds.
+    #[inline]
     pub fn compact(&mut self, estimates: bool) -> Result<usize, Error> {
         match self {
             Self::Distinct(distinct) => distinct.compact(estimates),
@@ -61,15 +62,15 @@ impl Function {
     pub fn empty_state(&self) -> State {
         match self.operation {
             Operation::Count => State::Count(0),
-            Operation::CountUniq => State::Distinct(Distinct::default()),
+            Operation::CountUniq => State::Distinct(Box::default()),
             Operation::Sum | Operation::Avg => State::Sum(Box::default(), 0),
-            Operation::Min | Operation::Max | Operation::Example => State::Best(Cell::default()),
-            Operation::Quantile(_) => State::Distribution(Distribution::default()),
+            Operation::Min | Operation::Max | Operation::Example => State::Best(Box::default()),
+            Operation::Quantile(_) => State::Distribution(Box::default()),
         }
     }
 
     /// `group_of` has each row's index in `states`.
-    pub fn add(&mut self, table: &Table, group_of: &[usize], states: &mut [&mut State]) -> Result<(), Error> {
+    pub fn add(&mut self, table: &Table, group_of: &[usize], states: &mut [State]) -> Result<(), Error> {
         let columns: Vec<_> = self.fields.iter().map(|field| table.column(field)).collect();
         let mut text = Vec::new();
         for row in self.condition.select(table, table.all())? {
@@ -77,18 +78,19 @@ impl Function {
             if !columns.is_empty() && values.clone().all(|value| value.text.is_empty()) {
                 continue;
             }
-            match states[group_of[row]] {
-                State::Count(count) => *count += 1,
+            let weight = table.rows[row].weight();
+            match &mut states[group_of[row]] {
+                State::Count(count) => *count += weight,
                 State::Sum(sum, count) => {
                     values.filter_map(|value| Decimal::parse(value.text)).for_each(|term| {
-                        sum.add(term);
-                        *count += 1;
+                        sum.add(term.times(weight));
+                        *count += weight;
                     })
                 }
                 State::Best(best) => values.for_each(|value| self.offer(best, value)),
-                State::Distribution(distribution) => {
-                    distribution.values.extend(values.filter_map(Value::to_float))
-                }
+                State::Distribution(distribution) => distribution
+                    .values
+                    .extend(values.filter_map(Value::to_float).map(|value| (value, weight))),
                 State::Distinct(distinct) => distinct.values.push(values.fold(0, |hash, value| {
                     text.clear();
                     value.write_canonical(&mut text);
@@ -118,6 +120,7 @@ impl Function {
         }
     }
 
+    #[inline]
     pub fn merge(&self, state: &mut State, other: State) -> Result<(), Error> {
         match (state, other) {
             (State::Count(count), State::Count(more)) => *count += more,
@@ -126,8 +129,8 @@ impl Function {
                 *count += more;
             }
             (State::Best(best), State::Best(cell)) => self.offer(best, cell.value()),
-            (State::Distinct(own), State::Distinct(other)) => own.append(other),
-            (State::Distribution(own), State::Distribution(other)) => own.append(other),
+            (State::Distinct(own), State::Distinct(other)) => own.append(*other),
+            (State::Distribution(own), State::Distribution(other)) => own.append(*other),
             _ => return Err(Error::Malformed),
         }
         Ok(())
@@ -140,7 +143,7 @@ impl Function {
             (State::Sum(_, 0), _) => None,
             (State::Sum(sum, count), Operation::Avg) => Cell::float(sum.to_float() / *count as f64),
             (State::Sum(sum, _), _) => sum.to_float().is_finite().then(|| Cell::literal(sum)),
-            (State::Best(best), _) => (!best.text.is_empty()).then(|| best.clone()),
+            (State::Best(best), _) => (!best.text.is_empty()).then(|| Cell::clone(best)),
             (State::Distinct(distinct), _) => Some(Cell::literal(distinct.count()?)),
             (State::Distribution(distribution), Operation::Quantile(share)) => {
                 distribution.quantile(share)?.and_then(Cell::float)

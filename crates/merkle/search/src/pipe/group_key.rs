@@ -25,11 +25,20 @@ pub enum Transform {
         step: f64,
         offset: f64,
     },
-    Time {
-        step_ms: i64,
-        offset_ms: i64,
-        zone: Vec<f64>,
-    },
+    Time(TimeBuckets),
+}
+
+#[derive(Clone)]
+pub struct TimeBuckets {
+    pub step_ms: i64,
+    pub offset_ms: i64,
+    pub zone: Vec<f64>,
+}
+
+impl TimeBuckets {
+    pub fn start_of(&self, time_ms: i64) -> i64 {
+        bucket_start(time_ms + self.offset_ms, self.step_ms, Zone(&self.zone)) - self.offset_ms
+    }
 }
 
 impl Transform {
@@ -37,9 +46,8 @@ impl Transform {
     pub fn write(&self, value: Value, out: &mut Vec<u8>) -> Kind {
         match self {
             Self::Pattern => write_pattern(value.text, out),
-            Self::Time { step_ms, offset_ms, zone } if let Some(time_ms) = parse_time(value.text) => {
-                EventTime::from_ms(bucket_start(time_ms + offset_ms, *step_ms, Zone(zone)) - offset_ms)
-                    .write_iso(out);
+            Self::Time(buckets) if let Some(time_ms) = parse_time(value.text) => {
+                EventTime::from_ms(buckets.start_of(time_ms)).write_iso(out);
             }
             Self::Number { step, offset } if let Some(number) = value.to_float() => {
                 let integer = str::from_utf8(value.text).ok().and_then(|text| text.parse::<i128>().ok());

@@ -1,18 +1,17 @@
 //! `stats`, and the pipes that rank groups by size: `top`, `patterns` and `field_names`.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 use datasketches::frequencies::FrequentItemsSketch;
-use serde::{Deserialize, Serialize};
 
 use super::function::{Function, State};
 use super::group_key::{GroupKey, Transform};
-use super::{BYTES_MAX, is_within_limits};
+use super::group_table::{Groups, Size, push_key};
+use super::{BYTES_MAX, ROWS_MAX};
 use crate::Error;
 use crate::fields::Kind;
-use crate::table::Table;
-use crate::table::cell::{Cell, Value};
+use crate::table::cell::Value;
+use crate::table::{Row, Table};
 
 /// Groups times their keys and functions.
 const CELLS_MAX: usize = 600_000;
@@ -29,142 +28,97 @@ pub struct Grouping {
     pub functions: Vec<Function>,
 }
 
-#[derive(Default, Serialize, Deserialize)]
-pub struct Groups {
-    list: Vec<Group>,
-    /// No group has lost more rows than this by being dropped.
-    undercount_max: u64,
-}
-
-#[derive(Serialize, Deserialize)]
-struct Group {
-    key: Vec<Cell>,
-    rows: u64,
-    /// Its rows, less what the sketch has subtracted from all groups.
-    weight: u64,
-    states: Vec<State>,
-}
-
-impl Groups {
-    pub fn append(&mut self, other: Self) {
-        self.list.extend(other.list);
-        self.undercount_max = self.undercount_max.saturating_add(other.undercount_max);
-    }
-}
-
-impl Group {
-    fn texts(&self) -> impl Iterator<Item = &[u8]> {
-        self.key.iter().map(|cell| &cell.text[..])
-    }
-
-    fn merge(&mut self, other: Self, functions: &[Function]) -> Result<(), Error> {
-        self.count(&other.key, other.rows, other.weight);
-        let pairs = self.states.iter_mut().zip(other.states);
-        functions.iter().zip(pairs).try_for_each(|(function, (state, other))| function.merge(state, other))
-    }
-
-    fn count(&mut self, key: &[Cell], rows: u64, weight: u64) {
-        self.key.iter_mut().zip(key).for_each(|(own, other)| own.kind = own.kind.max(other.kind));
-        self.rows += rows;
-        self.weight += weight;
-    }
-}
-
 impl Grouping {
-    pub fn collect(&mut self, table: &Table) -> Result<Groups, Error> {
+    pub fn add(&mut self, table: &Table, groups: &mut Groups) -> Result<(), Error> {
         if let [GroupKey { transform: Transform::FieldName, .. }] = self.keys[..] {
             let names = field_names(table);
-            let (mut list, _) = self.assign(names.len(), &[names]);
-            list.iter_mut().for_each(|group| group.states = vec![State::Count(group.rows)]);
-            return Ok(Groups { list, undercount_max: 0 });
+            self.assign(groups, names.iter().map(|_| 1), std::slice::from_ref(&names));
+            groups.states = vec![groups.sizes.iter().map(|size| State::Count(size.rows)).collect()];
+            return Ok(());
         }
         let columns: Vec<_> = self.keys.iter().map(|key| table.column(&key.field)).collect();
-        let (mut list, group_of) = self.assign(table.rows.len(), &columns);
-        for (index, function) in self.functions.iter_mut().enumerate() {
-            let mut states: Vec<_> = list.iter_mut().map(|group| &mut group.states[index]).collect();
-            function.add(table, &group_of, &mut states)?;
-        }
-        Ok(Groups { list, undercount_max: 0 })
+        let group_of = self.assign(groups, table.rows.iter().map(Row::weight), &columns);
+        self.functions
+            .iter_mut()
+            .zip(&mut groups.states)
+            .try_for_each(|(function, states)| function.add(table, &group_of, states))
     }
 
-    /// Returns the groups, and the index of each row's group.
-    fn assign(&self, rows: usize, columns: &[Vec<Value>]) -> (Vec<Group>, Vec<usize>) {
-        let (mut list, mut group_of) = (Vec::new(), Vec::with_capacity(rows));
-        let (mut key, mut joined) = (vec![Cell::default(); columns.len()], Vec::new());
-        // A tree, because writers could choose values whose hashes collide.
-        let mut known = BTreeMap::<Vec<u8>, usize>::new();
-        for row in 0..rows {
-            joined.clear();
-            for ((cell, column), GroupKey { transform, .. }) in key.iter_mut().zip(columns).zip(&self.keys) {
-                cell.text.clear();
-                cell.kind = transform.write(column[row], &mut cell.text);
-                joined.extend_from_slice(&cell.text);
-                joined.extend((cell.text.len() as u32).to_le_bytes());
-            }
-            let index = known.get(&joined).copied().unwrap_or(list.len());
-            if index == list.len() {
-                known.insert(joined.clone(), index);
-                list.push(self.empty_group(key.clone()));
-            }
-            list[index].count(&key, 1, 1);
-            group_of.push(index);
-        }
-        (list, group_of)
+    /// Counts rows of these weights, and returns the group of each.
+    fn assign(
+        &self,
+        groups: &mut Groups,
+        weights: impl Iterator<Item = u64>,
+        columns: &[Vec<Value>],
+    ) -> Vec<usize> {
+        let (mut key, mut kinds) = (Vec::new(), Vec::new());
+        let mut count = |row: usize, rows: u64| {
+            key.clear();
+            kinds.clear();
+            kinds.extend(
+                columns
+                    .iter()
+                    .zip(&self.keys)
+                    .map(|(column, own)| push_key(&mut key, |out| own.transform.write(column[row], out))),
+            );
+            groups.count(&key, &kinds, Size { rows, weight: rows })
+        };
+        let group_of = if columns.is_empty() {
+            let (rows, sum) = weights.fold((0, 0), |(rows, sum), weight| (rows + 1, sum + weight));
+            vec![count(0, sum); rows]
+        } else {
+            weights.enumerate().map(|(row, weight)| count(row, weight)).collect()
+        };
+        groups.add_states(&self.functions);
+        group_of
     }
 
-    fn empty_group(&self, key: Vec<Cell>) -> Group {
-        Group { key, rows: 0, weight: 0, states: self.functions.iter().map(Function::empty_state).collect() }
+    pub fn is_overfull(&self, groups: &Groups) -> bool {
+        groups.len() > ROWS_MAX
+            || groups.len() * (self.keys.len() + self.functions.len()) > CELLS_MAX
+            || groups.key_bytes() > BYTES_MAX
     }
 
-    /// Merges the groups with equal keys, and enforces the limits.
+    /// Enforces the limits.
     pub fn compact(&self, groups: &mut Groups) -> Result<(), Error> {
-        groups.list.sort_by(|a, b| a.texts().cmp(b.texts()));
-        for group in std::mem::take(&mut groups.list) {
-            match groups.list.last_mut() {
-                Some(last) if last.texts().eq(group.texts()) => last.merge(group, &self.functions)?,
-                _ => groups.list.push(group),
-            }
-        }
         let mut compact_states = |estimates: bool| -> Result<usize, Error> {
-            groups
-                .list
-                .iter_mut()
-                .flat_map(|group| &mut group.states)
-                .map(|state| state.compact(estimates))
-                .sum()
+            groups.states.iter_mut().flatten().map(|state| state.compact(estimates)).sum()
         };
         if compact_states(false)? > EXACT_VALUES_MAX {
             compact_states(true)?;
         }
-        while groups.list.len() * (self.keys.len() + self.functions.len()) > CELLS_MAX
-            || !is_within_limits(&groups.list)
-        {
+        while self.is_overfull(groups) || !groups.is_small_enough() {
             self.ranked.and_then(|_| drop_small(groups)).ok_or(TOO_LARGE)?;
         }
         Ok(())
     }
 
-    pub fn finish(&self, groups: Groups, warnings: &mut Vec<String>) -> Result<Table<'static>, Error> {
-        let Groups { mut list, undercount_max } = groups;
-        if list.is_empty() && self.keys.is_empty() {
-            list.push(self.empty_group(Vec::new()));
-        }
-        let mut ordered: Vec<_> = list.iter().collect();
+    pub fn finish(&self, mut groups: Groups, warnings: &mut Vec<String>) -> Result<Table<'static>, Error> {
+        // Without keys, there is one group even without rows.
+        self.assign(&mut groups, std::iter::empty(), &vec![Vec::new(); self.keys.len()]);
+        let undercount_max = groups.undercount_max;
+        let mut ordered = Vec::from_iter(0..groups.len());
+        let texts_of = |group: usize| groups.key_of(group).map(|value| value.text);
         match self.ranked {
             Some(count) => {
-                ordered.sort_by_key(|group| Reverse(group.rows));
-                ordered.truncate(count);
+                let order = |&a: &usize, &b: &usize| {
+                    groups.sizes[b].rows.cmp(&groups.sizes[a].rows).then_with(|| texts_of(a).cmp(texts_of(b)))
+                };
+                if count < ordered.len() {
+                    ordered.select_nth_unstable_by(count, order);
+                    ordered.truncate(count);
+                }
+                ordered.sort_by(order);
             }
             None => ordered.sort_by_cached_key(|&group| {
-                Vec::from_iter(
-                    group.key.iter().zip(&self.keys).map(|(cell, key)| cell.value().rank(&key.field)),
-                )
+                let ranks = groups.key_of(group).zip(&self.keys).map(|(value, key)| value.rank(&key.field));
+                (Vec::from_iter(ranks), Vec::from_iter(texts_of(group)))
             }),
         }
         if undercount_max > 0 {
             warnings.push(format!("the ranking is approximate, because there are too many distinct values: a count may be too low by up to {undercount_max}"));
         }
-        if list.iter().flat_map(|group| &group.states).any(State::is_estimate) {
+        if groups.states.iter().flatten().any(State::is_estimate) {
             warnings.push(format!(
                 "count_uniq is approximate beyond {EXACT_VALUES_MAX} distinct values, usually to within 2%"
             ));
@@ -174,17 +128,16 @@ impl Grouping {
             let results: Vec<_> = self
                 .functions
                 .iter()
-                .zip(&group.states)
-                .map(|(function, state)| function.result(state))
+                .zip(&groups.states)
+                .map(|(function, states)| function.result(&states[group]))
                 .collect::<Result<_, _>>()?;
             let names = self
                 .keys
                 .iter()
                 .map(|key| &key.name[..])
                 .chain(self.functions.iter().map(|function| &function.name[..]));
-            table.push_row(
-                names.zip(group.key.iter().chain(&results)).filter(|(_, cell)| !cell.text.is_empty()),
-            );
+            let key = Vec::from_iter(groups.key_of(group).map(Value::to_cell));
+            table.push_row(names.zip(key.iter().chain(&results)).filter(|(_, cell)| !cell.text.is_empty()));
             if table.fields.text.len() > 2 * BYTES_MAX {
                 return Err(TOO_LARGE);
             }
@@ -195,15 +148,20 @@ impl Grouping {
 
 /// Drops at least half of the groups. `None` if only one is left.
 fn drop_small(groups: &mut Groups) -> Option<()> {
-    let half = Some(groups.list.len() / 2).filter(|&half| half > 0)?;
+    let half = Some(groups.len() / 2).filter(|&half| half > 0)?;
     let mut sketch = FrequentItemsSketch::new((half / 2).next_power_of_two().max(8)).ok()?;
-    groups.list.iter().zip(0_u64..).for_each(|(group, index)| sketch.update_with_weight(index, group.weight));
-    groups.list.iter_mut().zip(0_u64..).for_each(|(group, index)| group.weight = sketch.lower_bound(&index));
+    groups
+        .sizes
+        .iter()
+        .zip(0_u64..)
+        .for_each(|(group, index)| sketch.update_with_weight(index, group.weight));
+    groups.sizes.iter_mut().zip(0_u64..).for_each(|(group, index)| group.weight = sketch.lower_bound(&index));
     // If all groups are equally small, the sketch may keep none, but the result still needs rows.
-    groups.list.sort_by_key(|group| Reverse((group.weight, group.rows)));
+    let mut order = Vec::from_iter(0..groups.len());
     let kept = half.min(sketch.maximum_map_capacity());
-    groups.undercount_max += sketch.maximum_error() + groups.list[kept].weight;
-    groups.list.truncate(kept);
+    let (larger, next, _) = order.select_nth_unstable_by_key(kept, |&group| Reverse(groups.sizes[group]));
+    groups.undercount_max += sketch.maximum_error() + groups.sizes[*next].weight;
+    groups.keep(larger);
     Some(())
 }
 

@@ -24,7 +24,8 @@ pub struct Sketched<Item> {
 
 /// Holds the hashes of the values.
 pub type Distinct = Sketched<u64>;
-pub type Distribution = Sketched<f64>;
+/// Holds values, and how often each occurs.
+pub type Distribution = Sketched<(f64, u64)>;
 
 impl From<datasketches::error::Error> for Error {
     fn from(_: datasketches::error::Error) -> Self {
@@ -38,12 +39,8 @@ impl<Item> Sketched<Item> {
         self.sketches.extend(other.sketches);
     }
 
-    fn needs_sketching(&self, estimates: bool) -> bool {
-        if self.sketches.is_empty() {
-            estimates && self.values.len() > ALWAYS_EXACT_MAX
-        } else {
-            self.sketches.len() + self.values.len() > 1
-        }
+    fn needs_sketching(&self, is_large: bool) -> bool {
+        if self.sketches.is_empty() { is_large } else { self.sketches.len() + self.values.len() > 1 }
     }
 }
 
@@ -52,7 +49,7 @@ impl Distinct {
     pub fn compact(&mut self, estimates: bool) -> Result<usize, Error> {
         self.values.sort();
         self.values.dedup();
-        if self.needs_sketching(estimates) {
+        if self.needs_sketching(estimates && self.values.len() > ALWAYS_EXACT_MAX) {
             let mut union = HllUnion::new(REGISTER_BITS)?;
             for bytes in self.sketches.drain(..) {
                 union.update(&HllSketch::deserialize(&bytes)?);
@@ -71,27 +68,27 @@ impl Distinct {
 
 impl Distribution {
     pub fn compact(&mut self) -> Result<(), Error> {
-        if self.needs_sketching(true) {
+        if self.needs_sketching(
+            self.values.iter().fold(0, |sum, value| value.1.saturating_add(sum)) > ALWAYS_EXACT_MAX as u64,
+        ) {
             let mut sketch: DdSketch =
                 DdSketchBuilder::new(RELATIVE_ACCURACY).store(StoreKind::Sparse).build()?;
             for bytes in self.sketches.drain(..) {
                 sketch.merge(&DdSketch::deserialize(&bytes)?)?;
             }
-            self.values.drain(..).for_each(|value| sketch.update(value));
+            self.values.drain(..).for_each(|(value, count)| sketch.update_with_weight(value, count));
             self.sketches.push(sketch.serialize().into());
         }
-        self.values.sort_by(f64::total_cmp);
+        self.values.sort_by(|a, b| a.0.total_cmp(&b.0));
         Ok(())
     }
 
     /// The value that has this share of the values before it, as in LogsQL.
     pub fn quantile(&self, share: f64) -> Result<Option<f64>, Error> {
         let Some(bytes) = self.sketches.first() else {
-            return Ok(self
-                .values
-                .get((share * self.values.len() as f64) as usize)
-                .or(self.values.last())
-                .copied());
+            let values =
+                Vec::from_iter(self.values.iter().flat_map(|&(value, count)| (0..count).map(move |_| value)));
+            return Ok(values.get((share * values.len() as f64) as usize).or(values.last()).copied());
         };
         let sketch: DdSketch = DdSketch::deserialize(bytes)?;
         let count = sketch.total_weight() as f64;

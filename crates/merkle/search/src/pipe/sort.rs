@@ -5,10 +5,10 @@ use std::cmp::Ordering;
 use serde::{Deserialize, Serialize};
 use serde_bytes::ByteBuf;
 
-use super::is_within_limits;
+use super::{ROWS_MAX, is_small_enough};
 use crate::Error;
-use crate::table::Table;
 use crate::table::cell::{Cell, Rank};
+use crate::table::{Selection, Table};
 
 pub struct Sort {
     /// Fields, each with whether it descends. Without any, records come newest first and other rows keep their order.
@@ -43,6 +43,22 @@ impl Sort {
         order.into_iter().map(copy).collect()
     }
 
+    /// The rows that the first key alone does not rule out, beside the compacted rows of earlier tables.
+    pub fn contenders(&self, table: &Table, earlier: &[SortedRow]) -> Selection {
+        let Some((field, is_descending)) = self.keys.first() else { return table.all() };
+        let Some(last) = self.offset.saturating_add(self.limit).checked_sub(1) else { return Vec::new() };
+        let order = |a: &Rank, b: &Rank| if *is_descending { b.cmp(a) } else { a.cmp(b) };
+        let worst = earlier.get(last).map(|row| row.keys[0].value().rank(field));
+        let ranks = table.column(field).into_iter().map(|value| value.rank(field)).enumerate();
+        let mut rows =
+            Vec::from_iter(ranks.filter(|(_, rank)| worst.is_none_or(|worst| order(rank, &worst).is_le())));
+        if last < rows.len() {
+            let (_, worst) = *rows.clone().select_nth_unstable_by(last, |a, b| order(&a.1, &b.1)).1;
+            rows.retain(|(_, rank)| order(rank, &worst).is_le());
+        }
+        rows.into_iter().map(|(row, _)| row).collect()
+    }
+
     pub fn compact(&self, rows: &mut Vec<SortedRow>) -> Result<(), Error> {
         if rows.iter().any(|row| row.keys.len() != self.keys.len()) {
             return Err(Error::Malformed);
@@ -51,7 +67,7 @@ impl Sort {
         let order = self.first_rows(&ages, |row, key| rows[row].keys[key].value().rank(&self.keys[key].0));
         *rows = order.into_iter().map(|row| std::mem::take(&mut rows[row])).collect();
         let problem = "sort and limit keep at most 100000 rows and 6 MiB; set a lower limit, or put | fields before them";
-        is_within_limits(rows).then_some(()).ok_or(Error::TooLarge(problem))
+        (rows.len() <= ROWS_MAX && is_small_enough(rows)).then_some(()).ok_or(Error::TooLarge(problem))
     }
 
     pub fn finish(&self, rows: &[SortedRow]) -> Table<'static> {

@@ -67,7 +67,7 @@ impl<'a> Value<'a> {
                     None => out.extend_from_slice(self.text),
                 }
             }
-            _ => out.extend_from_slice(self.text),
+            _ => crate::texts::append_short(out, self.text),
         }
     }
 

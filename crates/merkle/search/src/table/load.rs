@@ -60,6 +60,7 @@ impl Loader<'_> {
             time,
             counter: frame.counter(),
             stored,
+            repeats: 0,
         });
         time
     }

@@ -3,6 +3,7 @@
  */
 import type { DetectedTimes, TimeWindow } from '../../ports/store.js';
 import type { PackedGroup } from '../../protocol/packed.js';
+import type { Collected, SearchGoal } from '../collector.js';
 import type { QueryRow } from '../pipes/pipe.js';
 import type { Plan } from '../pipes/plan.js';
 import type { TimeZone } from '../time-zone.js';
@@ -17,13 +18,17 @@ export interface Matcher {
   compile(query: Query, fields?: readonly string[]): CompiledQuery;
   /** Like compile(), with detected fields and times, and with pipes. */
   compilePlan(plan: Plan): CompiledPlan;
-  /** Summarizes valid frames for a block's filter. With `findsRare`, it sets the unusual ones apart. */
-  summarize(frames: Pick<PackedGroup, 'bytes' | 'ends'>, options: { findsRare: boolean }): BlockSummary;
+  /** Summarizes valid frames for a block's filter. With `wantsColumns`, it also encodes them. */
+  summarize(frames: Frames, options?: { wantsColumns?: boolean }): BlockSummary;
+  /** The frames of a column block, or only the one at `place`. Undefined if it is corrupt. */
+  decodeColumns(block: Uint8Array, place?: number): Frames | undefined;
 }
 
+type Frames = Pick<PackedGroup, 'bytes' | 'ends'>;
+
 export interface BlockSummary {
-  /** 1 for each record with a word that few others contain. The tokens do not cover those. */
-  readonly isRare: Uint8Array;
+  /** Absent unless it has been decoded to exactly the same frames. */
+  readonly columns: { readonly bytes: Uint8Array; readonly headBytes: number } | undefined;
   /** The hashes of the distinct tokens. */
   readonly tokens: Uint32Array;
   /** The earliest and latest event time, rounded outwards. */
@@ -54,7 +59,21 @@ export interface CompiledQuery {
    * expression proves too expensive on these records.
    */
   match(frames: PackedGroup, options?: MatchOptions): Matches;
+  /**
+   * Works on column blocks in packColumnParts() format for a few milliseconds. Undefined if one is corrupt. Throws
+   * like match(), and TOO_LARGE.
+   */
+  scan(blocks: Uint8Array, goal: SearchGoal): ColumnMatches | undefined;
   requiredTokens(): RequiredTokens;
+}
+
+export interface ColumnMatches {
+  /** For each of the first blocks: the extents that it needs instead of those given, or none if it is done. */
+  readonly wanted: readonly (readonly number[])[];
+  /** What the columns have decided. */
+  readonly collected: Collected;
+  /** The records that they have not, and those that a page may need. They still have to be matched. */
+  readonly rebuilt: Frames;
 }
 
 export interface MatchOptions {

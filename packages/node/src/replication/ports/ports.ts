@@ -7,6 +7,7 @@ import type { Lineage } from './lineage.js';
 import type { ReplicationMetrics } from './metrics.js';
 import type { NodeNotes } from './node-metadata.js';
 import type { ReplicationObserver } from './observer.js';
+import type { ScanHelper } from './scan-helper.js';
 
 export interface StoragePorts {
   readonly store: Store;
@@ -20,6 +21,7 @@ export interface StoragePorts {
 export interface ReplicationPorts extends NetworkPorts, StoragePorts {
   readonly kernel: DigestKernel;
   readonly matcher: Matcher;
+  readonly scanHelper?: ScanHelper | undefined;
   readonly log: Log;
   readonly metrics: ReplicationMetrics;
   readonly observer?: ReplicationObserver | undefined;

@@ -1,8 +1,8 @@
 /** Runs this node's share of all searches in small slices, one per iteration of the event loop. */
 import {
   type Caller,
+  type ColumnScanner,
   type CompressedRange,
-  compressedRangesOf,
   type FilterRequest,
   type FilterResponse,
   filterCompressed,
@@ -12,24 +12,32 @@ import {
   type PartitionSearch,
   requestAbandoned,
   SEARCH_RULES,
+  type SearchDefinition,
+  type SearchSteps,
   type Store,
+  scanColumns,
+  withTimesOf,
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { ForegroundLoad } from '../coordinator/foreground-load.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
+import type { ScanHelper, ScanResult } from '../ports/scan-helper.js';
 
 export interface ReplicaFilterOptions {
   readonly runtime: Runtime;
   readonly store: Store;
   readonly matcher: Matcher;
+  readonly scanHelper?: ScanHelper | undefined;
   readonly load: Pick<ForegroundLoad, 'isIdle'>;
   readonly metrics: Pick<ReplicationMetrics, 'filtered'>;
 }
 
+type SearchText = Pick<SearchDefinition, 'query' | 'detection'>;
+
 /** A request starts no further segment after this time, so that it ends well within the read timeout. */
 const REQUEST_MS = 50;
-/** Spans in which the filters leave nothing to read share a slice for this long. */
-const SLICE_MS = 2;
+/** A slice starts no further step after this time. */
+const SLICE_MS = 1;
 /** While writes are in flight, slices are this far apart, which leaves the CPU to the writes. */
 const PAUSE_MS = 1;
 /** The pauses continue this long after a write, because its writer is likely to send the next. */
@@ -61,7 +69,10 @@ export class ReplicaFilter {
   filter(request: FilterRequest, caller: Caller): Promise<FilterResponse> {
     const { runtime, store, matcher } = this.#options;
     const endMs = runtime.now() + REQUEST_MS;
-    const work = filterSegments({ store, matcher, isTimeUp: () => runtime.now() >= endMs }, request);
+    const work = filterSegments(
+      { store, matcher, scanner: this.#scannerFor(request), isTimeUp: () => runtime.now() >= endMs },
+      request,
+    );
     return this.#run(work, caller);
   }
 
@@ -74,32 +85,62 @@ export class ReplicaFilter {
   }
 
   /** The compressed ranges of a span, if this node holds exactly the records of its digest. */
-  rangesOf(search: PartitionSearch, span: { index: number; digest: Uint8Array }): CompressedRange[] {
-    return compressedRangesOf(this.#options.store, search, { ...span, level: 1 });
+  rangesOf(
+    { partition, compiled }: PartitionSearch,
+    span: { index: number; digest: Uint8Array },
+  ): CompressedRange[] {
+    return withTimesOf(
+      compiled,
+      this.#options.store.compressedRanges?.(partition, { ...span, level: 1 }, compiled.requiredTokens()),
+    );
   }
 
   /** Filters the ranges in order, and resolves to those that could be read. Rejects like filter(). */
   async filterRanges(
-    search: PartitionSearch,
+    search: PartitionSearch & SearchText,
     ranges: readonly CompressedRange[],
     caller: Caller,
   ): Promise<readonly CompressedRange[]> {
-    const isSliceOver = this.#options.runtime.now() >= this.#turnMs + SLICE_MS;
-    if (!isSliceOver && ranges.every(({ blocks }) => blocks.length === 0)) return ranges;
-    function* work(): Generator<number, CompressedRange[]> {
+    if (!this.#isSliceOver && ranges.every(({ blocks }) => blocks.length === 0)) return ranges;
+    const scanner = this.#scannerFor(search);
+    function* work(): SearchSteps<CompressedRange[]> {
       const done: CompressedRange[] = [];
-      for (const range of ranges) if (yield* filterCompressed(search, range)) done.push(range);
+      for (const range of ranges) if (yield* filterCompressed(search, range, scanner)) done.push(range);
       return done;
     }
     return await this.#run(work(), caller);
   }
 
-  async #run<Result>(work: Generator<number, Result>, caller: Caller): Promise<Result> {
-    for (;;) {
-      await this.turn(caller);
-      const step = work.next();
+  get #isSliceOver(): boolean {
+    return this.#options.runtime.now() >= this.#turnMs + SLICE_MS;
+  }
+
+  /** Shares the blocks with the helper. While writes are in flight, it gets all of them. */
+  #scannerFor({ query, detection }: SearchText): ColumnScanner {
+    const { runtime, scanHelper } = this.#options;
+    const isBusy = (): boolean => runtime.now() < this.#pausesUntilMs;
+    return function* (search, blocks) {
+      const [{ partition, collector }, bytes] = [search, blocks.bytes.length];
+      const helping = scanHelper?.offer(
+        { definition: { partition, query, detection, goal: collector.goal }, blocks },
+        isBusy(),
+      );
+      if (helping === undefined) return yield* scanColumns(search, blocks);
+      const result: ScanResult | undefined = yield helping;
+      if (result !== undefined) collector.merge(result.collected);
+      yield bytes;
+      return result?.wanted;
+    };
+  }
+
+  async #run<Result>(work: SearchSteps<Result>, caller: Caller): Promise<Result> {
+    await this.turn(caller);
+    for (let awaited: unknown; ; ) {
+      const step = work.next(awaited);
       if (step.done === true) return step.value;
-      this.#options.metrics.filtered('replica', step.value);
+      if (typeof step.value === 'number') this.#options.metrics.filtered('replica', step.value);
+      else awaited = await step.value;
+      if (this.#isSliceOver || caller.isCancelled) await this.turn(caller);
     }
   }
 }

@@ -37,6 +37,7 @@ import {
   rowCount,
   rowIndexOf,
   SEARCH_RULES,
+  segmentCounters,
   type TimeWindow,
   TopHits,
   toMendlogError,
@@ -83,6 +84,8 @@ type AgreedExtent = Row & { readonly digest: Uint8Array };
 
 /** Partitions whose outlines are requested at once. */
 const OUTLINES_MAX = 16;
+/** Spans that are searched at once, so that neither thread waits for the other, or for a replica. */
+const SPANS_MAX = 4;
 const MERGED_RECORDS = 250;
 const READ_ATTEMPTS_MAX = 3;
 const ALL_COUNTERS: IndexRange = { from: 0, to: Number.MAX_SAFE_INTEGER };
@@ -120,8 +123,7 @@ export class SearchRun {
       );
       for (const [i, partition] of some.entries()) spans.push(await this.#spans(partition, outlines[i]));
     }
-    for (const span of latestFirst(spans.flat()))
-      if (this.#request.collector.wants(span)) await this.#searchSpan(span);
+    await this.#searchSpans(latestFirst(spans.flat()));
     return partitions.filter((name) => this.#existing.has(name) || this.#parts.catalog.exists(name));
   }
 
@@ -169,10 +171,32 @@ export class SearchRun {
     });
   }
 
-  async #searchSpan({ partition, index, counters, times, exactTimes, digest }: Row): Promise<void> {
-    const { collector, caller } = this.#request;
+  async #searchSpans(spans: Row[]): Promise<void> {
+    const { collector } = this.#request;
+    const failures: unknown[] = [];
+    const work = async (queue: Iterable<Row>): Promise<void> => {
+      for (const span of queue)
+        if (failures.length === 0 && collector.wants(span))
+          await this.#searchSpan(span).catch((thrown: unknown) => failures.push(thrown));
+    };
+    // The newest span often fills a page, and then rules out the others.
+    if (collector.goal.kind === 'hits') await work(spans.splice(0, 1));
+    const queue = spans.values();
+    await Promise.all(Array.from({ length: SPANS_MAX }, () => work(queue)));
+    if (failures.length > 0) throw failures[0];
+  }
+
+  async #searchSpan(span: Row): Promise<void> {
+    const { partition, index, counters, exactTimes, digest } = span;
+    const { query, detection, collector, caller } = this.#request;
     const { replicaFilter, spanTimes } = this.#parts;
-    const search = { partition, collector, compiled: this.#compiledFor(partition) };
+    const search = {
+      partition,
+      collector,
+      compiled: this.#compiledFor(partition),
+      query,
+      detection: detection && detectionOn(partition, detection),
+    };
     const ranges = digest === undefined ? [] : replicaFilter.rangesOf(search, { index, digest });
     const done =
       ranges.length === 0 ? [] : await replicaFilter.filterRanges(search, ranges.reverse(), caller);
@@ -185,19 +209,31 @@ export class SearchRun {
         );
       return;
     }
-    const rest = without(counters, done);
+    let rest = await this.#searchSegments(span, without(counters, done));
+    // Records that were in flight have arrived by now, and a moving watermark has removed what it had hidden.
+    if (rest.some(({ from }) => from === segmentCounters(rowIndexOf(from, 0)).from))
+      rest = await this.#searchSegments(span, rest);
+    for (const part of rest)
+      if (collector.wants({ partition, counters: part, times: span.times }))
+        await this.#readMerged(partition, part);
+  }
+
+  /** Searches descending parts of a span on single replicas. Returns the parts that the digests have not proven. */
+  async #searchSegments(
+    { partition, counters, times }: Row,
+    rest: readonly IndexRange[],
+  ): Promise<readonly IndexRange[]> {
+    const { collector } = this.#request;
     const [lowest, highest] = [rest.at(-1) ?? counters, rest[0] ?? counters];
     const range = { from: rowIndexOf(lowest.from, 0), to: rowIndexOf(highest.to, 0) };
     const byNode = await this.#outlines({ partition, level: 0, range });
-    if (byNode === undefined) {
-      for (const part of rest) await this.#readMerged(partition, part);
-      return;
-    }
+    if (byNode === undefined) return rest;
+    const zone = this.#zoneOf(partition);
     const rows = compareOutlines([...byNode.values()], 0).filter(({ counters: { to } }) =>
       rest.some((part) => part.from <= to && to <= part.to),
     );
     const segments = rows.map(({ index, counters, digest }): Row => {
-      const exactTimes = digest && this.#parts.segmentTimes.get(digest, this.#zoneOf(partition));
+      const exactTimes = digest && this.#parts.segmentTimes.get(digest, zone);
       return { index, counters, digest, partition, exactTimes, times: exactTimes ?? times };
     });
     // This node comes first if it is among them.
@@ -212,9 +248,11 @@ export class SearchRun {
       if (response === undefined) replicas.shift();
       else unproven.push(...this.#take(left.splice(0, response.segments.length), response));
     }
-    for (const segment of latestFirst([...unproven, ...left]))
-      if (collector.wants(segment)) await this.#readMerged(partition, segment.counters);
-    if (done.length === 0) this.#rememberSpan(partition, segments);
+    if (highest.from === counters.from && highest.to === counters.to) this.#rememberSpan(partition, segments);
+    return [...unproven, ...left]
+      .filter((segment) => collector.wants(segment))
+      .map((segment) => segment.counters)
+      .sort((a, b) => b.from - a.from);
   }
 
   /** Undefined if the replica fails, or is of a release that searches differently. */

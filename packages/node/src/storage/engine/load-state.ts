@@ -38,7 +38,10 @@ export function loadState(
   const tables = new Tables({ database, cacheBytes: settings.cacheBytes, onCorrupt });
   const saved = namedRows<StoreRow>(tables, 'store').get(STORE_ROW_KEY);
   const identity = options.identify?.(saved?.identity);
-  const state = new StoreState({ ...(saved ?? createStore(options)), identity }, { ...options, tables });
+  const state = new StoreState(
+    { ...(saved ?? createStore(options)), identity },
+    { ...options, tables, compresses: options.compress !== undefined },
+  );
   if (saved === undefined) state.saveSync();
   if (identity !== undefined && !isReload) options.onIdentified?.(identity);
   // @mutation interrupted-rebuild-not-resumed

@@ -1,17 +1,17 @@
 /** Reads, verifies, decodes and caches stored blocks. */
 
 import { crc32 } from 'node:zlib';
-import { LruCache, MendlogError } from '@mendlog/core';
+import { type ColumnParts, codeOf, LruCache, MendlogError } from '@mendlog/core';
 import {
   type BlockContents,
   type BlockEncoding,
   type BlockSource,
   type EncodedBlock,
-  type RareRecords,
   storedBytesOf,
   UNREADABLE,
 } from '../encoding/block-encoding.js';
 import { BROTLI_ENCODING } from '../encoding/brotli-encoding.js';
+import { COLUMN_ENCODING } from '../encoding/column-encoding.js';
 import { checksumOf, plainView } from '../encoding/frames.js';
 import { RAW_ENCODING, RAW_RECORD_BYTES } from '../encoding/raw-encoding.js';
 import type { Files } from '../ports/files.js';
@@ -22,23 +22,21 @@ import { segmentName } from './segment-files.js';
 /** Whether the caller wants many records of a block, or only a few or their hashes. */
 export type Access = 'scan' | 'point';
 
-export interface BlockFilters {
-  readonly common: Uint8Array;
-  readonly rare: Uint8Array | undefined;
-}
-
-const ENCODINGS = new Map([RAW_ENCODING, BROTLI_ENCODING].map((encoding) => [encoding.version, encoding]));
+const ENCODINGS = new Map(
+  [RAW_ENCODING, BROTLI_ENCODING, COLUMN_ENCODING].map((encoding) => [encoding.version, encoding]),
+);
 /** The memory of a cache entry beside its bytes. */
 const ENTRY_BYTES = 800;
 /** Reading this many records one by one costs about twice as much as reading their whole block. */
-const POINT_READS_MAX = 16;
+export const POINT_READS_MAX = 16;
 const NO_BYTES = new Uint8Array(0);
 
 export class BlockReader {
   readonly #files: Files;
   readonly #decoded: LruCache<number, BlockContents>;
   readonly #opened: LruCache<number, BlockContents>;
-  readonly #rare: LruCache<number, RareRecords>;
+  readonly #heads: LruCache<number, Uint8Array>;
+  readonly #filters: LruCache<number, Uint8Array>;
   /** Spares consecutive records of a block the lookup. */
   #last: { readonly id: number; readonly access: Access; readonly contents: BlockContents } | undefined;
 
@@ -46,7 +44,8 @@ export class BlockReader {
     this.#files = files;
     this.#decoded = new LruCache(cacheBytes);
     this.#opened = new LruCache(cacheBytes);
-    this.#rare = new LruCache(cacheBytes);
+    this.#heads = new LruCache(cacheBytes);
+    this.#filters = new LruCache(2 * cacheBytes);
   }
 
   contents(owner: BlockOwner, block: Readonly<Block>, access: Access): BlockContents {
@@ -61,45 +60,59 @@ export class BlockReader {
     return this.#last.contents;
   }
 
-  /** Undefined if they are corrupt. */
-  filters(owner: BlockOwner, block: Readonly<Block>): BlockFilters | undefined {
+  /** Undefined if it is corrupt. */
+  filter(owner: BlockOwner, block: Readonly<Block>): Uint8Array | undefined {
     const { bytes, summary } = storedOf(block);
-    const { filterBytes = 0, filterChecksum = 0, rare } = summary ?? {};
-    const both = new Uint8Array(this.#sourceOf(owner, block).read(bytes, filterBytes));
-    if (checksumOf([both]) !== filterChecksum) return undefined;
-    const rareAt = filterBytes - (rare?.[2] ?? 0);
-    return { common: both.subarray(0, rareAt), rare: rare && both.subarray(rareAt) };
+    return (
+      this.#filters.get(block.id) ??
+      keepIfIntact(
+        this.#filters,
+        block,
+        this.#read(owner, block, bytes, summary?.filterBytes ?? 0),
+        summary?.filterChecksum ?? 0,
+      )
+    );
   }
 
-  /** Undefined if they are corrupt. */
-  rare(owner: BlockOwner, block: Readonly<Block>): RareRecords | undefined {
-    const cached = this.#rare.get(block.id);
-    if (cached !== undefined) return cached;
-    const [bytes = 0, checksum] = storedOf(block).summary?.rare ?? [];
-    const start = this.#sourceOf(owner, block).read(0, bytes);
-    const rare = crc32(start) === checksum ? encodingOf(block).decodeRare?.(start) : undefined;
-    if (rare !== undefined) this.#rare.set(block.id, rare, rare.bytes.length + 2 * ENTRY_BYTES);
-    return rare;
+  /** The head of a column block, and these starts and ends of its body. Undefined if the head is corrupt. */
+  columns(
+    owner: BlockOwner,
+    block: Readonly<Block>,
+    extents: readonly number[],
+  ): Omit<ColumnParts, 'places'> | undefined {
+    const { bytes, summary } = storedOf(block);
+    const [headBytes = 0, checksum] = summary?.head ?? [];
+    const head =
+      this.#heads.get(block.id) ??
+      keepIfIntact(this.#heads, block, this.#read(owner, block, 0, headBytes), checksum);
+    const body = [];
+    for (let i = 0; i < extents.length; i += 2) {
+      const end = Math.min(extents[i + 1] as number, bytes - headBytes);
+      const offset = Math.min(extents[i] as number, end);
+      body.push({ offset, bytes: this.#read(owner, block, headBytes + offset, end - offset) });
+    }
+    return head && { head, body };
   }
 
   /** The block as it is stored, corrupt or not. Undefined if some of it cannot be read. */
   encoded(owner: BlockOwner, block: Readonly<Block>): EncodedBlock | undefined {
     const format = storedOf(block);
-    const bytes = this.#sourceOf(owner, block).read(0, storedBytesOf(format));
+    const bytes = this.#read(owner, block, 0, storedBytesOf(format));
     return bytes.length === storedBytesOf(format) ? { format, chunks: [bytes] } : undefined;
   }
 
   evict(id: number): void {
     this.#decoded.delete(id);
     this.#opened.delete(id);
-    this.#rare.delete(id);
+    this.#heads.delete(id);
+    this.#filters.delete(id);
     this.#last = undefined;
   }
 
   #open(owner: BlockOwner, block: Readonly<Block>): BlockContents | undefined {
     const cached = this.#opened.get(block.id);
     if (cached !== undefined) return cached;
-    const opened = encodingOf(block).open?.(this.#sourceOf(owner, block));
+    const opened = encodingOf(block).open?.(this.#sourceOf(owner, block), storedOf(block));
     if (opened === undefined) return undefined;
     let reads = 0;
     const counted: BlockContents = {
@@ -109,7 +122,11 @@ export class BlockReader {
         return (isHot ? this.contents(owner, block, 'scan') : opened).frame(place);
       },
     };
-    this.#opened.set(block.id, counted, RAW_RECORD_BYTES * block.records + ENTRY_BYTES);
+    this.#opened.set(
+      block.id,
+      counted,
+      (storedOf(block).summary ? storedOf(block).bytes : RAW_RECORD_BYTES * block.records) + ENTRY_BYTES,
+    );
     return counted;
   }
 
@@ -120,22 +137,42 @@ export class BlockReader {
     // @mutation block-not-verified
     const isIntact = encoded.length === bytes && crc32(encoded) === checksum;
     const contents =
-      (isIntact ? tryDecode(encoding, encoded, source) : encoding.open?.(source)) ?? UNREADABLE;
+      (isIntact ? tryDecode(encoding, encoded, source) : encoding.open?.(source, storedOf(block))) ??
+      UNREADABLE;
     this.#opened.delete(block.id);
     this.#decoded.set(block.id, contents, block.frameBytes + RAW_RECORD_BYTES * block.records + ENTRY_BYTES);
     return contents;
   }
 
-  #sourceOf({ contents, hash }: BlockOwner, block: Readonly<Block>): BlockSource {
+  #sourceOf(owner: BlockOwner, block: Readonly<Block>): BlockSource {
     const { id, records, frameBytes } = block;
-    const { file, offset } = storedOf(block);
-    const name = segmentName(file);
-    const read = (start: number, length: number): Uint8Array =>
-      file === IN_DATABASE
-        ? (contents.get(id)?.slice(start, start + length) ?? NO_BYTES)
-        : plainView(this.#files.read(name, offset + start, length));
-    return { id, records, frameBytes, read, hash };
+    return {
+      id,
+      records,
+      frameBytes,
+      hash: owner.hash,
+      read: (start, length) => this.#read(owner, block, start, length),
+    };
   }
+
+  #read({ contents }: BlockOwner, block: Readonly<Block>, start: number, length: number): Uint8Array {
+    const { file, offset } = storedOf(block);
+    return file === IN_DATABASE
+      ? (contents.get(block.id)?.slice(start, start + length) ?? NO_BYTES)
+      : plainView(this.#files.read(segmentName(file), offset + start, length));
+  }
+}
+
+/** Keeps a copy, because a short read is a view of a shared buffer. */
+function keepIfIntact(
+  cache: LruCache<number, Uint8Array>,
+  { id }: Readonly<Block>,
+  bytes: Uint8Array,
+  checksum: number | undefined,
+): Uint8Array | undefined {
+  if (checksumOf([bytes]) !== checksum) return undefined;
+  cache.set(id, new Uint8Array(bytes), bytes.length + ENTRY_BYTES / 2);
+  return bytes;
 }
 
 function tryDecode(
@@ -145,7 +182,9 @@ function tryDecode(
 ): BlockContents | undefined {
   try {
     return encoding.decode(encoded, source);
-  } catch {
+  } catch (thrown) {
+    // A missing decoder says nothing about the block.
+    if (codeOf(thrown) === 'KERNEL_UNAVAILABLE') throw thrown;
     return undefined;
   }
 }

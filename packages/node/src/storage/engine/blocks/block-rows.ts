@@ -64,7 +64,7 @@ function packStored({ file, offset, encoding, bytes, checksum, summary }: Stored
       summary.times.toMs,
       summary.filterBytes,
       summary.filterChecksum,
-      summary.rare,
+      summary.head,
       packTimes(summary.detectedTimes.absolute),
       packTimes(summary.detectedTimes.local),
     ] as const);
@@ -75,9 +75,9 @@ function unpackStored([file, offset, encoding, bytes, checksum, packed]: ReturnT
   typeof packStored
 >): StoredBlock {
   if (packed === undefined) return { file, offset, encoding, bytes, checksum, summary: undefined };
-  const [rules, fromMs, toMs, filterBytes, filterChecksum, rare, absolute, local] = packed;
+  const [rules, fromMs, toMs, filterBytes, filterChecksum, head, absolute, local] = packed;
   const detectedTimes = { absolute: unpackTimes(absolute), local: unpackTimes(local) };
-  const summary = { rules, times: { fromMs, toMs }, detectedTimes, filterBytes, filterChecksum, rare };
+  const summary = { rules, times: { fromMs, toMs }, detectedTimes, filterBytes, filterChecksum, head };
   return { file, offset, encoding, bytes, checksum, summary };
 }
 

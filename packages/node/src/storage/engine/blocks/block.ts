@@ -131,6 +131,31 @@ export function liveRecords(
   return found;
 }
 
+/** The starts and ends of the places of the live records with these counters. */
+export function livePlaces({ runs, dead }: Readonly<Block>, { from, to }: IndexRange): number[] {
+  const places: number[] = [];
+  const add = (start: number, end: number): void => {
+    if (places.at(-1) === start) places[places.length - 1] = end;
+    else places.push(start, end);
+  };
+  let first = 0;
+  for (const { counter, records } of runs) {
+    const end = first + Math.min(records, to - counter + 1);
+    let place = first + Math.max(0, from - counter);
+    for (; place < Math.min(end, 8 * dead.length); place++) if (!isDead(dead, place)) add(place, place + 1);
+    if (place < end) add(place, end);
+    first += records;
+  }
+  return places;
+}
+
+export function countersOf({ runs }: Readonly<Block>): IndexRange {
+  return {
+    from: Math.min(...runs.map(({ counter }) => counter)),
+    to: Math.max(...runs.map(({ counter, records }) => counter + records - 1)),
+  };
+}
+
 export function findInBlock(block: Readonly<Block>, { counter, origin }: Version): Located | undefined {
   let first = 0;
   for (const run of block.runs) {

@@ -3,6 +3,7 @@
 import type { BlockContents } from '../encoding/block-encoding.js';
 import { storedBytesOf } from '../encoding/block-encoding.js';
 import { RAW_ENCODING } from '../encoding/raw-encoding.js';
+import { SUMMARY_RULES } from '../encoding/token-filter.js';
 import type { EngineSettings } from '../ports/engine-settings.js';
 import type { Files } from '../ports/files.js';
 import { type Block, IN_DATABASE, isMostlyDead, type StoredBlock } from './block.js';
@@ -22,15 +23,17 @@ export class Blocks<Owner extends BlockOwner> {
   readonly toRewrite = new Map<number, Owner>();
   /** The size of the stored blocks that have live records. */
   readonly storedBytes = { compressed: 0, uncompressed: 0 };
+  readonly compresses: boolean;
   readonly #settings: EngineSettings;
   readonly #inDatabase = new Map<number, Owner>();
   #databaseBytes = 0;
   #isEmptyingDatabase = false;
 
-  constructor(files: Files, settings: EngineSettings, isHeld: () => boolean) {
+  constructor(files: Files, settings: EngineSettings, isHeld: () => boolean, compresses: boolean) {
+    this.compresses = compresses;
     const { blockBytes, cacheBytes, checkpointBytes } = settings;
     this.#settings = settings;
-    this.memtable = new Memtable(blockBytes);
+    this.memtable = new Memtable(blockBytes, compresses ? settings.compressedBlockBytes : undefined);
     this.segments = new SegmentFiles(files.list(), checkpointBytes / 16, isHeld);
     this.reader = new BlockReader(files, cacheBytes);
   }
@@ -49,7 +52,8 @@ export class Blocks<Owner extends BlockOwner> {
       this.#inDatabase.set(id, owner);
       this.#databaseBytes += storedBytesOf(stored);
     }
-    if (isMostlyDead(block)) this.toRewrite.set(id, owner);
+    const isOutdated = this.compresses && (stored.summary?.rules ?? SUMMARY_RULES) < SUMMARY_RULES;
+    if (isOutdated || isMostlyDead(block)) this.toRewrite.set(id, owner);
     this.#trackSmall(owner, block);
   }
 

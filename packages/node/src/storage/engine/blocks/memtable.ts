@@ -3,13 +3,15 @@
 import { itemAt, itemStart } from '@mendlog/core';
 import { lowerBound } from '../../bytes/lower-bound.js';
 import type { BlockContents, EncodedBlock } from '../encoding/block-encoding.js';
-import { type FrameSlice, type HashedFrames, sliceBytes, tagAt } from '../encoding/frames.js';
+import { isWorthCompressing } from '../encoding/compress-blocks.js';
+import { type FrameSlice, type HashedFrames, joinFrames, sliceBytes, tagAt } from '../encoding/frames.js';
 import { RAW_RECORD_BYTES } from '../encoding/raw-encoding.js';
 import { addRun, type Block, emptyBlock, partOfRun, type Run } from './block.js';
 import type { BlockOwner } from './block-owner.js';
 
-/** Bounds the row of a block of tiny records. */
+/** Bounds the row of a block of tiny records. A compressed block has at most this many runs. */
 export const BLOCK_RECORDS_MAX = 2048;
+export const COMPRESSED_RECORDS_MAX = 8192;
 
 class MemoryBlock<Owner> implements BlockContents {
   readonly owner: Owner;
@@ -22,6 +24,8 @@ class MemoryBlock<Owner> implements BlockContents {
   readonly directory = this;
   /** Set if it has arrived encoded. */
   encoded: EncodedBlock | undefined;
+  /** It will be compressed, and so may grow larger. */
+  isLarge = false;
 
   constructor(owner: Owner) {
     this.owner = owner;
@@ -70,9 +74,12 @@ export class Memtable<Owner extends BlockOwner> {
   /** The block of each partition that takes its next records. */
   readonly #open = new Map<Owner, Block>();
   readonly #blockBytes: number;
+  readonly #compressedBytes: number | undefined;
 
-  constructor(blockBytes: number) {
+  /** `compressedBytes` is undefined if the store does not compress. */
+  constructor(blockBytes: number, compressedBytes: number | undefined) {
     this.#blockBytes = blockBytes;
+    this.#compressedBytes = compressedBytes;
   }
 
   openBlock(owner: Owner): Readonly<Block> | undefined {
@@ -82,15 +89,28 @@ export class Memtable<Owner extends BlockOwner> {
   /** Adds as much of a run as one block takes, and at least one record. */
   append(owner: Owner, run: Run, { frames, from, to }: FrameSlice): { block: number; added: FrameSlice } {
     let block = this.#open.get(owner);
-    if (block === undefined || block.frameBytes >= this.#blockBytes || block.records >= BLOCK_RECORDS_MAX) {
+    let room = block === undefined ? 0 : this.#roomIn(block);
+    if (block === undefined || room <= 0) {
+      room = this.#blockBytes;
       block = this.create(owner, run.position);
       this.#open.set(owner, block);
     }
-    const fullAt = itemStart(frames, from) + this.#blockBytes - block.frameBytes;
+    const fullAt = itemStart(frames, from) + room;
     const records = 1 + lowerBound(to - from - 1, (i) => (frames.ends[from + i] as number) < fullAt);
     const added = { frames, from, to: from + records };
     this.add(block, partOfRun(run, 0, records), added);
     return { block: block.id, added };
+  }
+
+  /** The bytes that an open block still takes. Its last records tell whether it will be compressed. */
+  #roomIn({ id, frameBytes, records, runs }: Readonly<Block>): number {
+    if (frameBytes < this.#blockBytes && records < BLOCK_RECORDS_MAX) return this.#blockBytes - frameBytes;
+    const contents = this.blocks.get(id);
+    if (this.#compressedBytes === undefined || contents === undefined) return 0;
+    contents.isLarge ||= isWorthCompressing(joinFrames(contents.slices.slice(-1)));
+    return contents.isLarge && records < COMPRESSED_RECORDS_MAX && runs.length < BLOCK_RECORDS_MAX
+      ? this.#compressedBytes - frameBytes
+      : 0;
   }
 
   create(owner: Owner, id: number): Block {

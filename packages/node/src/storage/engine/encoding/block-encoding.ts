@@ -13,10 +13,13 @@ export interface BlockContents {
   readonly all?: Frames;
 }
 
-export interface BlockSource {
-  readonly id: number;
+export interface BlockSize {
   readonly records: number;
   readonly frameBytes: number;
+}
+
+export interface BlockSource extends BlockSize {
+  readonly id: number;
   /** Reads encoded bytes, which may be corrupt or fewer than requested. */
   read(offset: number, length: number): Uint8Array;
   hash(frames: Frames): Uint8Array;
@@ -26,21 +29,13 @@ export interface BlockEncoding {
   /** Stored with each block. A changed layout needs a new version. */
   readonly version: number;
   /** Decodes bytes whose checksum is right. Throws if they are invalid nevertheless. */
-  decode(encoded: Uint8Array, source: BlockSource): BlockContents;
-  /** For an encoding that reads and verifies single records. It also reads what is left of a corrupt block. */
-  open?(source: BlockSource): BlockContents;
-  /** Decodes the verified start of a block, which its summary calls rare. */
-  decodeRare?(start: Uint8Array): RareRecords;
-}
-
-/** The records of a block that have a word which few of the others have. A search for errors reads little else. */
-export interface RareRecords extends Frames {
-  /** Ascending. */
-  readonly places: readonly number[];
+  decode(encoded: Uint8Array, size: BlockSize): BlockContents & { readonly all: Frames };
+  /** For an encoding that decodes single records. It verifies them, and reads what is left of a corrupt block. */
+  open?(source: BlockSource, format: BlockFormat): BlockContents;
 }
 
 /** What lets a search skip a block. */
-interface SearchSummary {
+export interface SearchSummary {
   /** The version of the rules that found its tokens and event times. */
   readonly rules: number;
   readonly times: TimeWindow;
@@ -48,8 +43,8 @@ interface SearchSummary {
   /** The token filter follows the encoded records. 0 if there is none. */
   readonly filterBytes: number;
   readonly filterChecksum: number;
-  /** The size and CRC-32 of the start of the block that has its rare records, and their share at the end of the filter. */
-  readonly rare: readonly [bytes: number, checksum: number, filterBytes: number] | undefined;
+  /** The size and CRC-32 of the head of a column block. */
+  readonly head: readonly [bytes: number, checksum: number] | undefined;
 }
 
 export interface BlockFormat {

@@ -1,10 +1,10 @@
 /** A Bloom filter of the tokens in a block. An empty filter excludes nothing. */
 
-/** Raise it when the matcher finds other tokens or event times, or the filter changes. Older summaries are ignored. */
-export const SUMMARY_RULES = 3;
+/** Raise it when the matcher finds other tokens, fields or event times, or the filter changes. Older summaries are ignored. */
+export const SUMMARY_RULES = 4;
 
 const PROBES = 6;
-const TOKEN_BITS_MAX = 16;
+const TOKEN_BITS_MAX = 12;
 /** With fewer bits per token, a filter would skip too little to be worth storing. */
 const TOKEN_BITS_MIN = 4;
 /** A filter's limit, as a share of its block's frames. */

@@ -14,7 +14,7 @@ import {
   type VersionRange,
 } from '@mendlog/core';
 import { findInBlock, type Located, liveRecords, positionOf, versionOf } from '../blocks/block.js';
-import type { Access } from '../blocks/block-reader.js';
+import { type Access, POINT_READS_MAX } from '../blocks/block-reader.js';
 import { type DigestSum, sumOfTags } from './digest-sum.js';
 import { overlapOf, segmentOf } from './digest-tree.js';
 import type { Partition } from './partition.js';
@@ -103,7 +103,9 @@ export function hashesOf(partition: Partition, records: readonly Located[]): Rec
     const directory = run.placeholder
       ? undefined
       : partition.storage.contents(partition, block, 'point').directory;
-    const frame = directory ? undefined : frameOf(partition, record, 'point');
+    const frame = directory
+      ? undefined
+      : frameOf(partition, record, records.length > POINT_READS_MAX ? 'scan' : 'point');
     if (unhashed.length > 0 && (frame === undefined || frameBytes - hashedBytes >= HASH_BYTES)) hashUpTo(i);
     frameBytes += frame?.length ?? directory?.bytes(place) ?? 0;
     const tag = run.placeholder ?? directory?.tag(place);

@@ -49,6 +49,7 @@ export interface StoreRow extends PositionCounter {
 
 interface StateOptions extends Pick<PartitionContext, 'tables' | 'settings' | 'kernel' | 'tagKeyOf'> {
   readonly files: Files;
+  readonly compresses: boolean;
   readonly areFilesHeld?: () => boolean;
 }
 
@@ -80,14 +81,14 @@ export class StoreState implements PartitionContext {
 
   constructor(
     row: StoreRow,
-    { tables, files, settings, kernel, tagKeyOf, areFilesHeld = () => false }: StateOptions,
+    { tables, files, settings, kernel, tagKeyOf, compresses, areFilesHeld = () => false }: StateOptions,
   ) {
     this.row = row;
     this.tables = tables;
     this.settings = settings;
     this.kernel = kernel;
     this.tagKeyOf = tagKeyOf;
-    this.storage = new Blocks(files, settings, areFilesHeld);
+    this.storage = new Blocks(files, settings, areFilesHeld, compresses);
     this.documents = openDocuments(tables);
     this.hints = new HintRows(tables);
     this.#storeRows = namedRows(tables, 'store');

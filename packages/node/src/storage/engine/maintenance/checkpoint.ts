@@ -11,7 +11,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import { IN_DATABASE, type StoredBlock, storedAt } from '../blocks/block.js';
 import { type SegmentFile, segmentName } from '../blocks/segment-files.js';
 import { type EncodedBlock, storedBytesOf } from '../encoding/block-encoding.js';
-import { isWorthCompressing } from '../encoding/brotli-encoding.js';
+import { isWorthCompressing } from '../encoding/compress-blocks.js';
 import { type FrameSlice, type Frames, joinSlices, totalBytes } from '../encoding/frames.js';
 import { encodeRaw } from '../encoding/raw-encoding.js';
 import type { Partition } from '../index/partition.js';
@@ -118,26 +118,36 @@ async function encodeBlocks(
     shipped === undefined ? [] : [{ partition, block, ...shipped }],
   );
   const unencoded = blocks.filter((one) => one.encoded === undefined);
+  const parts: Promise<EncodedPending[]>[] = [];
   for (const part of inParts(unencoded, TURN_BYTES, ({ block }) => block.frameBytes + BLOCK_COST)) {
     await runtime.nextIteration();
-    const joined = part.map(({ partition, block, slices }) => ({
-      partition,
-      block,
-      frames: joinSlices(slices),
-    }));
-    // A filter would let a search skip a placeholder, and so hide that its record is lost.
-    const wanted = joined.filter(
-      ({ block, frames }) =>
-        compress && isWorthCompressing(frames) && block.runs.every((run) => !run.placeholder),
-    );
-    const results = wanted.length === 0 ? [] : await compress?.(wanted.map(({ frames }) => frames));
-    const compressed = new Map(wanted.map(({ block }, i) => [block, results?.[i]]));
-    for (const { partition, block, frames } of joined) {
-      const { format, chunks } = compressed.get(block) ?? encodeRaw(frames, block.id);
-      encoded.push({ partition, block, format, chunks });
-    }
+    // The next part is prepared while this one is compressed. A failure is thrown below.
+    parts.push(encodePart(compress, part));
+    parts.at(-1)?.catch(() => {});
   }
-  return encoded;
+  return encoded.concat(...(await Promise.all(parts)));
+}
+
+async function encodePart(
+  compress: Compress | undefined,
+  part: readonly UnencodedBlock[],
+): Promise<EncodedPending[]> {
+  const joined = part.map(({ partition, block, slices }) => ({
+    partition,
+    block,
+    frames: joinSlices(slices),
+  }));
+  // A filter would let a search skip a placeholder, and so hide that its record is lost.
+  const wanted = joined.filter(
+    ({ block, frames }) =>
+      compress && isWorthCompressing(frames) && block.runs.every((run) => !run.placeholder),
+  );
+  const results = wanted.length === 0 ? [] : await compress?.(wanted.map(({ frames }) => frames));
+  const compressed = new Map(wanted.map(({ block }, i) => [block, results?.[i]]));
+  return joined.map(({ partition, block, frames }) => {
+    const { format, chunks } = compressed.get(block) ?? encodeRaw(frames, block.id);
+    return { partition, block, format, chunks };
+  });
 }
 
 /** Leaves out those that cannot be read. */

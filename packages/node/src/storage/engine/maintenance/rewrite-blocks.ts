@@ -5,7 +5,7 @@
 
 import { packItems } from '@mendlog/core';
 import { type Block, type Located, liveRecords, partOfRun } from '../blocks/block.js';
-import { BLOCK_RECORDS_MAX } from '../blocks/memtable.js';
+import { BLOCK_RECORDS_MAX, COMPRESSED_RECORDS_MAX } from '../blocks/memtable.js';
 import { totalBytes } from '../encoding/frames.js';
 import { segmentOf } from '../index/digest-tree.js';
 import type { Partition } from '../index/partition.js';
@@ -18,19 +18,19 @@ const MERGED_MAX = 16;
 /** Rewrites a block together with the small ones that follow it. */
 export function rewriteBlock({ storage, settings }: StoreState, partition: Partition, id: number): void {
   const merged: { block: Readonly<Block>; records: Located[]; frames: Uint8Array[] }[] = [];
-  let [bytes, count] = [0, 0];
+  let [bytes, count, runs] = [0, 0, 0];
   storage.toRewrite.delete(id);
   if (partition.blocks.get(id) === undefined) return;
   for (const next of partition.blocks.keys(id, MERGED_MAX)) {
     const block = partition.blocks.expect(next);
     const isWanted = next === id || storage.toRewrite.has(next) || block.frameBytes < settings.smallBytes;
-    if (
-      !isWanted ||
-      block.stored === undefined ||
-      bytes >= settings.blockBytes ||
-      count >= BLOCK_RECORDS_MAX / 2
-    )
-      break;
+    const isLarge = storage.compresses && block.stored?.summary !== undefined;
+    const isFull = isLarge
+      ? bytes + block.frameBytes > settings.compressedBlockBytes ||
+        count + block.records > COMPRESSED_RECORDS_MAX ||
+        runs >= BLOCK_RECORDS_MAX / 2
+      : bytes >= settings.blockBytes || count >= BLOCK_RECORDS_MAX / 2;
+    if (!isWanted || block.stored === undefined || (isFull && next !== id)) break;
     const records = liveRecords(block);
     const contents = storage.contents(partition, block, 'scan');
     const frames = records.map(({ place }) => contents.frame(place));
@@ -39,6 +39,7 @@ export function rewriteBlock({ storage, settings }: StoreState, partition: Parti
     merged.push({ block, records, frames });
     bytes += totalBytes(frames);
     count += records.length;
+    runs += block.runs.length;
   }
   if (merged.length === 0) return;
 

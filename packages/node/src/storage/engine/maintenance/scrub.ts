@@ -102,7 +102,7 @@ function scrubBlock(
   if (block.stored !== undefined) {
     const isIntact =
       reader.contents(partition, block, 'scan').all !== undefined &&
-      reader.filters(partition, block) !== undefined;
+      reader.filter(partition, block) !== undefined;
     if (!isIntact || (block.stored.summary?.rules ?? SUMMARY_RULES) !== SUMMARY_RULES)
       toRewrite.set(block.id, partition);
   }

@@ -11,6 +11,8 @@ export interface EngineSettings {
   readonly checkpointMs: number;
   /** Frame bytes at which a block ends. */
   readonly blockBytes: number;
+  /** The same for a block that will be compressed. */
+  readonly compressedBlockBytes: number;
   /** Smaller blocks are merged with their neighbours. */
   readonly smallBytes: number;
   /** A checkpoint with fewer bytes of blocks is not worth a file or compression. Its blocks wait in the database. */
@@ -19,7 +21,7 @@ export interface EngineSettings {
   readonly stepRows: number;
   /** Runs in a row of append keys. Further keys with its prefix get a row each. */
   readonly bucketRunsMax: number;
-  /** For each of the caches: rows, decoded blocks, block directories, rare records and search listings. */
+  /** For each of the caches: rows, decoded blocks, block directories, heads and search listings. Filters get twice as much. */
   readonly cacheBytes: number;
   /** Bytes of commands that wait for the journal. */
   readonly queueBytesMax: number;
@@ -38,6 +40,7 @@ export function settingsForDisk(diskBytes: number): EngineSettings {
     checkpointRows: 65_536,
     checkpointMs: 30_000,
     blockBytes: 128 * KIB,
+    compressedBlockBytes: MIB,
     smallBytes: 16 * KIB,
     inlineBytes: 32 * KIB,
     stepRows: 32,

@@ -9,186 +9,198 @@ import {
   type IndexRange,
   isSameDigest,
   isSameRow,
-  itemAt,
   joinTimes,
   LruCache,
-  type PackedGroup,
-  packItems,
+  NO_TIME,
   type RequiredTokens,
   rowCount,
   segmentCounters,
   type TimeWindow,
 } from '@mendlog/core';
-import { type Block, liveRecords } from '../blocks/block.js';
-import type { BlockFilters } from '../blocks/block-reader.js';
+import { type Block, countersOf, livePlaces } from '../blocks/block.js';
+import type { SearchSummary } from '../encoding/block-encoding.js';
+import { joinFrames } from '../encoding/frames.js';
 import { mayHaveToken, SUMMARY_RULES } from '../encoding/token-filter.js';
 import { SUM_RECORDS } from '../index/digest-sum.js';
-import { overlapOf } from '../index/digest-tree.js';
+import { overlapOf, segmentOf } from '../index/digest-tree.js';
 import type { Partition } from '../index/partition.js';
 import { countersOfRow, digestRows } from './digest-reads.js';
 
+/** Consecutive segments, all of whose blocks have a current summary. */
 interface Stretch {
   readonly counters: { readonly from: number; to: number };
   records: number;
-  readonly blocks: Map<number, Candidate>;
+  /** Bounds on the counters of each block, by its ID. */
+  readonly blocks: Map<number, { readonly from: number; to: number }>;
 }
 
-interface Candidate {
-  readonly id: number;
-  /** Changes when the block is rewritten or loses a record. */
-  readonly revision: number;
-  readonly times: TimeWindow;
+interface ListedBlock extends CompressedBlock {
   readonly detectedTimes: DetectedTimes;
-  readonly counters: { readonly from: number; to: number };
+  readonly mayHave: (token: number) => boolean;
 }
 
-/** The stretches of a row of the digest tree, with the filters of their blocks. */
-interface RowListing {
-  readonly digest: Uint8Array;
-  readonly stretches: readonly (Omit<CompressedRange, 'blocks'> & {
-    readonly candidates: readonly Filtered[];
-  })[];
+interface Listing {
+  readonly ranges: (CompressedRange & { readonly blocks: readonly ListedBlock[] })[];
   /** A block has changed or turned out corrupt. */
   isOutdated: boolean;
 }
 
-type Filtered = Candidate & BlockFilters;
-
-const NO_FILTERS: BlockFilters = { common: new Uint8Array(0), rare: undefined };
-/** The memory of a listed block beside its filters. */
-const CANDIDATE_BYTES = 700;
+/** The memory of a listed block. */
+const LISTED_BYTES = 900;
 
 export class SearchReads {
   /** Spans whose records are all compressed. The digest proves a listing, so the index is not read again. */
-  readonly #listings: LruCache<string, RowListing>;
+  readonly #listings: LruCache<string, { readonly digest: Uint8Array; readonly listing: Listing }>;
 
   constructor(cacheBytes: number) {
     this.#listings = new LruCache(cacheBytes);
   }
 
-  ranges(partition: Partition, row: AgreedRow, tokens: RequiredTokens): CompressedRange[] {
-    const listing = this.#listingOf(partition, row);
-    if (listing === undefined) return [];
-    return listing.stretches.map(({ counters, records, times, detectedTimes, candidates }) => {
-      const matching = (part: keyof BlockFilters): readonly Filtered[] =>
-        candidatesFor(tokens, candidates, (token, left) =>
-          left.filter((one) => one[part] !== undefined && mayHaveToken(one[part], token)),
-        );
-      const whole = new Set(matching('common'));
-      const blocks = Array.from(
-        new Set([...whole, ...matching('rare')]),
-        (one): CompressedBlock => ({
-          counters: one.counters,
-          times: one.times,
-          detectedTimes: one.detectedTimes,
-          read() {
-            const frames = readCandidate(partition, one, whole.has(one));
-            listing.isOutdated ||= frames === undefined;
-            return frames;
-          },
-        }),
-      );
-      return { counters, records, times, detectedTimes, blocks: blocks.sort(latestFirst) };
-    });
-  }
-
-  #listingOf(partition: Partition, { level, index, digest }: AgreedRow): RowListing | undefined {
+  ranges(
+    partition: Partition,
+    { level, index, digest }: AgreedRow,
+    tokens: RequiredTokens,
+  ): CompressedRange[] {
     const held = digestRows(partition, level, [{ from: index, to: index }]).get(index);
-    if (held === undefined || !isSameDigest(digest, held)) return undefined;
+    if (held === undefined || !isSameDigest(digest, held)) return [];
     const [name, wanted] = [`${partition.id} ${level} ${index}`, countersOfRow(level, index)];
     const isTrimming =
       partition.row.cleanedTo < partition.row.trimmedTo && wanted.from <= partition.row.trimmedTo;
     const cached = partition.listedSpans.has(index) ? this.#listings.get(name) : undefined;
-    if (cached?.isOutdated === false && !isTrimming && isSameRow(cached.digest, held)) return cached;
-    let [bytes, listed, isOutdated] = [0, 0, false];
-    const stretches = stretchesOf(partition, wanted).map(({ counters, records, blocks }) => {
-      const candidates = Array.from(
-        blocks.values(),
-        ({ id, revision, times, detectedTimes, counters }): Filtered => {
-          const filters = partition.storage.reader.filters(partition, partition.blocks.expect(id));
-          // A corrupt filter excludes nothing.
-          const { common, rare } = filters ?? NO_FILTERS;
-          isOutdated ||= filters === undefined;
-          bytes += CANDIDATE_BYTES + common.buffer.byteLength;
-          return { id, revision, times, detectedTimes, counters, common, rare };
-        },
+    if (cached?.listing.isOutdated === false && !isTrimming && isSameRow(cached.digest, held))
+      return withTokens(cached.listing, tokens);
+    const whole = isTrimming ? undefined : wholeStretch(partition, wanted, rowCount(held));
+    const listing = listingOf(partition, whole === undefined ? stretchesOf(partition, wanted) : [whole]);
+    if (level === 1 && listing.ranges.reduce((sum, { records }) => sum + records, 0) === rowCount(held)) {
+      this.#listings.set(
+        name,
+        { digest: held, listing },
+        listing.ranges.reduce((sum, { blocks }) => sum + LISTED_BYTES * blocks.length, LISTED_BYTES),
       );
-      listed += records;
-      const joined = (timesOf: (one: Candidate) => TimeWindow): TimeWindow =>
-        candidates.map(timesOf).reduce(joinTimes);
-      const detectedTimes = {
-        absolute: joined((one) => one.detectedTimes.absolute),
-        local: joined((one) => one.detectedTimes.local),
-      };
-      return { counters, records, times: joined((one) => one.times), detectedTimes, candidates };
-    });
-    const listing = { digest: held, stretches, isOutdated };
-    if (level === 1 && listed === rowCount(held)) {
-      this.#listings.set(name, listing, bytes);
       partition.listedSpans.add(index);
     }
-    return listing;
+    return withTokens(listing, tokens);
   }
 }
 
-/** Joins the consecutive segments all of whose blocks have a current summary. */
+export function rangesWithin(
+  partition: Partition,
+  counters: IndexRange,
+  tokens: RequiredTokens,
+): CompressedRange[] {
+  return withTokens(listingOf(partition, stretchesOf(partition, counters)), tokens);
+}
+
+function withTokens({ ranges }: Listing, tokens: RequiredTokens): CompressedRange[] {
+  return ranges.map((range) => ({
+    ...range,
+    blocks: candidatesFor<ListedBlock>(tokens, range.blocks, (token, left) =>
+      left.filter((one) => one.mayHave(token)),
+    ),
+  }));
+}
+
+function listingOf(partition: Partition, stretches: readonly Stretch[]): Listing {
+  const listing: Listing = { ranges: [], isOutdated: false };
+  for (const { counters, records, blocks: ids } of stretches) {
+    const blocks = Array.from(ids, ([id, own]) => listedBlock(partition, id, own, listing)).sort(latestFirst);
+    const joined = (timesOf: (one: ListedBlock) => TimeWindow): TimeWindow =>
+      blocks.map(timesOf).reduce(joinTimes, NO_TIME);
+    const detectedTimes = {
+      absolute: joined((one) => one.detectedTimes.absolute),
+      local: joined((one) => one.detectedTimes.local),
+    };
+    listing.ranges.push({ counters, records, times: joined((one) => one.times), detectedTimes, blocks });
+  }
+  return listing;
+}
+
+/** Reads only the digest rows in which a block ends. Undefined unless the blocks found so have all `records`. */
+function wholeStretch(
+  { digests, blocks, visible }: Partition,
+  wanted: IndexRange,
+  records: number,
+): Stretch | undefined {
+  const { from, to } = overlapOf(visible, wanted);
+  const counters = { from: segmentCounters(segmentOf(from)).from, to: segmentCounters(segmentOf(to)).to };
+  const stretch: Stretch = { counters, records: 0, blocks: new Map() };
+  for (
+    let segment = segmentOf(from), next = 0;
+    segment <= segmentOf(to);
+    segment = Math.max(segment + 1, next)
+  )
+    for (const id of digests.segments.get(segment)?.blocks ?? []) {
+      if (stretch.blocks.has(id)) continue;
+      const block = blocks.expect(id);
+      if (block.stored?.summary?.rules !== SUMMARY_RULES) return undefined;
+      const own = overlapOf(counters, countersOf(block));
+      stretch.blocks.set(id, own);
+      stretch.records += livePlaces(block, own).reduce(
+        (sum, place, i) => (i % 2 === 0 ? sum - place : sum + place),
+        0,
+      );
+      next = segmentOf(own.to + 1);
+    }
+  return stretch.records === records ? stretch : undefined;
+}
+
 function stretchesOf({ digests, blocks, row, visible }: Partition, wanted: IndexRange): Stretch[] {
   const stretches: Stretch[] = [];
+  const isCurrent = (id: number): boolean =>
+    stretches.at(-1)?.blocks.has(id) || blocks.expect(id).stored?.summary?.rules === SUMMARY_RULES;
   for (const [segment, { blocks: ids, sum, isPartial }] of digests.within(overlapOf(visible, wanted))) {
     const { from, to } = segmentCounters(segment);
-    if (isPartial || (row.cleanedTo < row.trimmedTo && from <= row.trimmedTo)) continue;
-    const own = ids.map((id) => blocks.expect(id));
-    if (own.some(({ stored }) => stored?.summary?.rules !== SUMMARY_RULES)) continue;
+    if (isPartial || (row.cleanedTo < row.trimmedTo && from <= row.trimmedTo) || !ids.every(isCurrent))
+      continue;
     if (stretches.at(-1)?.counters.to !== from - 1)
       stretches.push({ counters: { from, to }, records: 0, blocks: new Map() });
     const stretch = stretches.at(-1) as Stretch;
     stretch.counters.to = to;
     stretch.records += sum[SUM_RECORDS];
-    for (const block of own) {
-      const [known, summary] = [stretch.blocks.get(block.id), block.stored?.summary];
-      if (known !== undefined) known.counters.to = to;
-      else if (summary !== undefined)
-        stretch.blocks.set(block.id, {
-          id: block.id,
-          revision: revisionOf(block),
-          times: summary.times,
-          detectedTimes: summary.detectedTimes,
-          counters: { from, to },
-        });
-    }
+    for (const id of ids) stretch.blocks.set(id, { from: stretch.blocks.get(id)?.from ?? from, to });
   }
   return stretches;
 }
 
-function revisionOf({ stored, deadRecords }: Readonly<Block>): number {
-  return (stored?.checksum ?? -1) + deadRecords * 2 ** 32;
+function listedBlock(partition: Partition, id: number, counters: IndexRange, listing: Listing): ListedBlock {
+  const { storage, blocks } = partition;
+  const listed = blocks.expect(id);
+  const [revision, places] = [revisionOf(listed), livePlaces(listed, counters)];
+  const { times, detectedTimes, head } = listed.stored?.summary as SearchSummary;
+  const unlessChanged = <Part>(read: (block: Readonly<Block>) => Part | undefined): Part | undefined => {
+    const block = blocks.get(id);
+    const part = block !== undefined && revisionOf(block) === revision ? read(block) : undefined;
+    listing.isOutdated ||= part === undefined;
+    return part;
+  };
+  return {
+    counters,
+    times,
+    detectedTimes,
+    mayHave(token) {
+      const filter = unlessChanged((block) => storage.reader.filter(partition, block));
+      return filter === undefined || mayHaveToken(filter, token);
+    },
+    read() {
+      const frames = unlessChanged((block) => storage.contents(partition, block, 'scan').all);
+      if (frames === undefined) return undefined;
+      const slices = places.flatMap((from, i) =>
+        i % 2 === 0 ? { frames, from, to: places[i + 1] as number } : [],
+      );
+      return { partition: partition.row.name, ...joinFrames(slices) };
+    },
+    readColumns:
+      head &&
+      ((extents) => {
+        const parts = unlessChanged((block) => storage.reader.columns(partition, block, extents));
+        return parts && { head: parts.head, body: parts.body, places };
+      }),
+  };
 }
 
-/** Only its rare records, unless `isWhole`. */
-function readCandidate(
-  partition: Partition,
-  { id, revision, counters }: Candidate,
-  isWhole: boolean,
-): PackedGroup | undefined {
-  const {
-    storage,
-    row: { name },
-  } = partition;
-  const block = partition.blocks.get(id);
-  if (block === undefined || revisionOf(block) !== revision) return undefined;
-  const rare = isWhole ? undefined : storage.reader.rare(partition, block);
-  const frames = rare ?? storage.contents(partition, block, 'scan').all;
-  if (frames === undefined) return undefined;
-  if (
-    block.deadRecords === 0 &&
-    block.runs.every((run) => run.counter >= counters.from && run.counter + run.records - 1 <= counters.to)
-  )
-    return { partition: name, bytes: frames.bytes, ends: frames.ends };
-  const live = new Set(liveRecords(block, counters).map(({ place }) => place));
-  return packItems(
-    name,
-    [...frames.ends.keys()].filter((i) => live.has(rare?.places[i] ?? i)).map((i) => itemAt(frames, i)),
-  );
+/** Changes when the block is rewritten or loses a record. */
+function revisionOf({ stored, deadRecords }: Readonly<Block>): number {
+  return (stored?.checksum ?? -1) + deadRecords * 2 ** 32;
 }
 
 function latestFirst(a: CompressedBlock, b: CompressedBlock): number {

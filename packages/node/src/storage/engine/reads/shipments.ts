@@ -14,22 +14,23 @@ import {
   segmentCounters,
 } from '@mendlog/core';
 import { z } from 'zod';
-import { type Block, type Located, liveRecords } from '../blocks/block.js';
+import { type Block, countersOf, type Located, liveRecords } from '../blocks/block.js';
 import { type ArrivingFrames, type EncodedBlock, storedBytesOf } from '../encoding/block-encoding.js';
-import { BROTLI_ENCODING, decodeBrotli } from '../encoding/brotli-encoding.js';
+import { BROTLI_ENCODING } from '../encoding/brotli-encoding.js';
+import { COLUMN_ENCODING } from '../encoding/column-encoding.js';
 import { checksumOf, totalBytes } from '../encoding/frames.js';
 import { SUMMARY_RULES } from '../encoding/token-filter.js';
-import { SUM_BYTES } from '../index/digest-sum.js';
+import { SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.js';
 import { overlapOf } from '../index/digest-tree.js';
 import type { Partition } from '../index/partition.js';
 import { frameOf } from '../index/records.js';
 import type { EngineSettings } from '../ports/engine-settings.js';
 import { objectFormat } from '../tables/row-format.js';
 
-export const SHIPMENT_FORMAT = `blocks ${BROTLI_ENCODING.version}.${SUMMARY_RULES}`;
+export const SHIPMENT_FORMAT = `blocks ${COLUMN_ENCODING.version}.${SUMMARY_RULES}`;
 
 /** The receiver decodes and hashes this many blocks in one turn of its event loop. */
-const PAGE_BLOCKS = 6;
+const PAGE_BLOCKS = 2;
 const RECORDS_MAX = 65_536;
 
 const Size = z.int().min(0).max(LIMITS.messageBytesMax);
@@ -41,7 +42,7 @@ const ShippedBlock = z.object({
   frameBytes: Size,
   bytes: Bytes,
   format: z.object({
-    encoding: z.literal(BROTLI_ENCODING.version),
+    encoding: z.literal([BROTLI_ENCODING.version, COLUMN_ENCODING.version]),
     bytes: Size,
     checksum: Checksum,
     summary: z.object({
@@ -50,7 +51,7 @@ const ShippedBlock = z.object({
       detectedTimes: z.object({ absolute: Times, local: Times }),
       filterBytes: Size,
       filterChecksum: Checksum,
-      rare: z.union([z.tuple([Size, Checksum, Size]), z.undefined()]),
+      head: z.union([z.tuple([Size, Checksum]), z.undefined()]),
     }),
   }),
 });
@@ -70,7 +71,7 @@ export function readShipment(
   settings: EngineSettings,
 ): Shipment | undefined {
   const wanted = overlapOf(partition.visible, range);
-  const pageBytes = PAGE_BLOCKS * settings.blockBytes;
+  const pageBytes = PAGE_BLOCKS * settings.compressedBlockBytes;
   const { candidates, end } = firstPage(partition, wanted, pageBytes);
   const isWhole = ({ block, counters }: Candidate): boolean =>
     block.stored?.summary?.rules === SUMMARY_RULES &&
@@ -114,10 +115,11 @@ function firstPage(
   pageBytes: number,
 ): { candidates: Candidate[]; end: number } {
   const ids = new Set<number>();
-  let [bytes, end] = [0, wanted.to];
+  let [bytes, records, end] = [0, 0, wanted.to];
   for (const [segment, row] of digests.within(wanted)) {
     bytes += row.sum[SUM_BYTES];
-    if (bytes > pageBytes) {
+    records += row.sum[SUM_RECORDS];
+    if (bytes > pageBytes || records > RECORDS_MAX / 4) {
       end = segmentCounters(segment).from - 1;
       break;
     }
@@ -125,9 +127,7 @@ function firstPage(
   }
   const candidates = Array.from(ids, (id): Candidate => {
     const block = blocks.expect(id);
-    const from = Math.min(...block.runs.map(({ counter }) => counter));
-    const to = Math.max(...block.runs.map(({ counter, records }) => counter + records - 1));
-    return { block, counters: { from, to } };
+    return { block, counters: countersOf(block) };
   });
   return { candidates: candidates.sort((a, b) => a.counters.from - b.counters.from), end };
 }
@@ -156,7 +156,8 @@ export function unpackShipment(partition: string, packed: Uint8Array): (PackedGr
       bytesLeft -= frameBytes;
       if (recordsLeft < 0 || bytesLeft < 0) throw new RangeError('it is too large');
       if (!isIntact(encoded)) throw new RangeError('a block is corrupt');
-      return { partition, ...decodeBrotli(bytes.subarray(0, format.bytes), part), encoded };
+      const encoding = format.encoding === COLUMN_ENCODING.version ? COLUMN_ENCODING : BROTLI_ENCODING;
+      return { partition, ...encoding.decode(bytes.subarray(0, format.bytes), part).all, encoded };
     });
   } catch (cause) {
     throw new MendlogError('MALFORMED', `a peer has sent invalid blocks of ${partition}`, { cause });

@@ -49,7 +49,7 @@ import { digestRows, oldestSegments, rangesOfTime } from './digest-reads.js';
 import { type DumpedBlock, dumpBlocks } from './dump.js';
 import { ABSENT_KEY, listPutKeys, readKey } from './key-reads.js';
 import { arrivalsWithin, countTombstones, framesOfVersions, framesWithin, listRange } from './range-reads.js';
-import { SearchReads } from './search-reads.js';
+import { rangesWithin, SearchReads } from './search-reads.js';
 import { readTail } from './tail-reads.js';
 
 const EMPTY_LISTING: Listing = { entries: new Uint8Array(0), truncated: false, trimmedTo: 0, head: 0 };
@@ -115,8 +115,13 @@ export abstract class StoreReads {
   compressedRanges(name: string, row: AgreedRow, tokens: RequiredTokens): CompressedRange[] {
     const partition = this.state.partitions.get(name);
     if (this.#search?.state !== this.state)
-      this.#search = { state: this.state, reads: new SearchReads(2 * this.state.settings.cacheBytes) };
+      this.#search = { state: this.state, reads: new SearchReads(this.state.settings.cacheBytes) };
     return partition === undefined ? [] : this.#search.reads.ranges(partition, row, tokens);
+  }
+
+  compressedWithin(name: string, counters: IndexRange, tokens: RequiredTokens): CompressedRange[] {
+    const partition = this.state.partitions.get(name);
+    return partition === undefined ? [] : rangesWithin(partition, counters, tokens);
   }
 
   list(name: string, range: VersionRange): Listing {

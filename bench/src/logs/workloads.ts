@@ -1,0 +1,169 @@
+/** The queries for each kind of log. `n` changes a query's values, so that no cached answer counts. */
+
+export interface Question {
+  /** For `query`. */
+  readonly query?: string;
+  /** For `search` instead: the parameters of a count, or with `limit` those of a page. */
+  readonly search?: Readonly<Record<string, string>>;
+  readonly logsQl: string;
+  readonly isEstimate?: boolean;
+}
+
+export interface Workload {
+  /** The fields that VictoriaLogs is told about. */
+  readonly fields: string;
+  /** VictoriaLogs does not detect formats, so it gets the fields of a text line as JSON. */
+  readonly toJson?: (line: string) => string;
+  /** `sample` is a line of the log. */
+  questions(n: number, sample: string): Record<string, Question>;
+}
+
+const COUNT = 'stats count() n';
+const ACCESS_LINE =
+  /^(\S+) \S+ \S+ \[(.{11}):(.*?)\] "(\S+) ([^ ?]*)\??(\S*) (\S+)" (\d+) (\S+)(?: "(.*)" "(.*)")?/;
+
+function piped(query: string, logsQl = query): Question {
+  return { query, logsQl };
+}
+
+function both(name: string, search: Record<string, string>, question: Question): Record<string, Question> {
+  return { [`${name}, search`]: { ...question, search }, [`${name}, query`]: question };
+}
+
+function counted(name: string, q: string, filter = q): Record<string, Question> {
+  return both(name, { q }, piped(`${q} | ${COUNT}`, `${filter} | ${COUNT}`));
+}
+
+function listed(name: string, q: string, filter = q): Record<string, Question> {
+  return both(
+    name,
+    { q, limit: '100' },
+    { query: `${q} | limit 100`, logsQl: `${filter} | sort by (_time desc) limit 100` },
+  );
+}
+
+function grouped(by: string): Record<string, Question> {
+  return both(`by ${by}`, { q: '', by }, piped(`* | stats by (${by}) count() n`));
+}
+
+function top(field: string, n: number): Question {
+  return piped(`* | top ${10 + n} by (${field})`);
+}
+
+function quantile(field: string, n: number): Question {
+  return { ...piped(`${field}:* | stats quantile(0.${90 - n}, ${field}) n`), isEstimate: true };
+}
+
+function oneOf<Value>(n: number, ...values: Value[]): Value {
+  return values[n % values.length] as Value;
+}
+
+/** A web service's log from pino. */
+const app: Workload = {
+  fields: '_msg_field=msg&_time_field=time&_stream_fields=hostname',
+  questions(n, sample) {
+    const [phrase, part] = [
+      oneOf(n, '"cache miss"', '"cache hit"', '"query done"'),
+      oneOf(n, 'TIMED', 'IMEDO', 'MEDOU'),
+    ];
+    const word = oneOf(n, 'failed', 'miss', 'completed');
+    return {
+      ...listed('one request id', `reqId:"${JSON.parse(sample).reqId}"`),
+      ...both(
+        'histogram',
+        { q: '', every: `${10 + n}m` },
+        piped(`* | stats by (_time:${10 + n}m) count() n`),
+      ),
+      ...counted('level', `level:>=${50 - n}`),
+      ...counted('status', `res.statusCode:${oneOf(n, 502, 404, 304)}`),
+      ...counted('one user', `userId:${4711 + n}`),
+      ...counted('range', `responseTime:>${390 - n}`),
+      ...grouped('res.statusCode'),
+      ...counted('phrase', `msg:${phrase}`, phrase),
+      ...counted('substring', `err.message:*${part}*`, `err.message:~"${part}"`),
+      ...listed('newest 100', `level:<${60 + n}`),
+      word: piped(`${word} | ${COUNT}`),
+      negation: piped(`res.statusCode:* NOT res.statusCode:${oneOf(n, 200, 201, 304)} | ${COUNT}`),
+      'regular expression': piped(
+        `req.url:/(cart|items).${n + 1}[0-9]+$/ | ${COUNT}`,
+        `req.url:~"(cart|items).${n + 1}[0-9]+$" | ${COUNT}`,
+      ),
+      'errors over time': piped(
+        `_level:>=error | stats by (_time:${n + 1}m) count() n`,
+        `level:>=50 | stats by (_time:${n + 1}m) count() n`,
+      ),
+      quantile: quantile('responseTime', n),
+      'average by host': piped(`responseTime:>${n} | stats by (hostname) avg(responseTime) n`),
+      'top addresses': top('req.remoteAddress', n),
+      'top users': top('userId', n),
+      'distinct users': piped(`userId:>${n} | stats count_uniq(userId) n`),
+      slowest: piped(
+        `responseTime:* | sort by (responseTime desc) | limit ${10 + n} | stats sum(responseTime) n`,
+      ),
+    };
+  },
+};
+
+/** Zeek's DNS log as JSON. */
+const zeek: Workload = {
+  fields: '_msg_field=_path&_time_field=ts',
+  questions: (n, sample) => ({
+    ...listed('one connection', `uid:${JSON.parse(sample).uid}`),
+    histogram: piped(`* | stats by (_time:${10 + n}m) count() n`),
+    ...counted('type', `qtype_name:${oneOf(n, 'PTR', 'AAAA', 'SRV')}`),
+    ...counted('address', `id.orig_h:="${JSON.parse(sample)['id.orig_h']}"`),
+    ...counted('range', `id.orig_p:>${60_000 + n}`),
+    ...grouped('rcode_name'),
+    ...counted(
+      'substring',
+      `query:*${oneOf(n, 'oogle', 'buntu')}*`,
+      `query:~"(?i)${oneOf(n, 'oogle', 'buntu')}"`,
+    ),
+    negation: piped(`NOT qtype:${n + 1} | ${COUNT}`),
+    'top names': top('query', n),
+    quantile: quantile('trans_id', n),
+    'newest 100': piped(`id.orig_p:>${n} | sort by (_time desc) | limit 100`),
+  }),
+};
+
+/** The combined format of Apache and nginx. */
+const access: Workload = {
+  fields: '_msg_field=protocol&_time_field=time',
+  toJson(line) {
+    const [, client, day, clock, method, path, query, protocol, status, bytes, referer, agent] =
+      ACCESS_LINE.exec(line) ?? [];
+    return JSON.stringify({
+      time: new Date(`${day} ${clock}`),
+      client,
+      method,
+      path,
+      query,
+      protocol,
+      status,
+      bytes: Number(bytes) || 0,
+      referer,
+      user_agent: agent,
+    });
+  },
+  questions: (n, sample) => ({
+    'one client': piped(`client:="${sample.split(' ')[0]}" | ${COUNT}`),
+    histogram: piped(`* | stats by (_time:${24 + n}h) count() n`),
+    status: piped(`status:${oneOf(n, 404, 500, 304)} | ${COUNT}`),
+    range: piped(`bytes:>${100_000 + n} | ${COUNT}`),
+    'by status': piped('* | stats by (status) count() n'),
+    word: piped(`user_agent:${oneOf(n, 'Macintosh', 'Trident')} | ${COUNT}`),
+    'regular expression': piped(
+      `path:/[0-${n}].(png|css)$/ | ${COUNT}`,
+      `path:~"[0-${n}].(png|css)$" | ${COUNT}`,
+    ),
+    negation: piped(`NOT status:${oneOf(n, 200, 304)} | ${COUNT}`),
+    'top paths': top('path', n),
+    'bytes by method': piped(`bytes:>${n} | stats by (method) sum(bytes) n`),
+    'newest 100': piped(`bytes:>${n} | sort by (_time desc) | limit 100`),
+  }),
+};
+
+export function workloadOf(line: string): Workload {
+  if (ACCESS_LINE.test(line)) return access;
+  return line.includes('"id.orig_h"') ? zeek : app;
+}

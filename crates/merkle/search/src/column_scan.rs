@@ -1,0 +1,201 @@
+//! Runs a query on column blocks. It decides by class where it can, and else by row. The rows that their columns do
+//! not decide, and those that the query returns, are rebuilt for the caller to match as frames.
+//!
+//! The caller supplies only the heads at first, and learns which streams each block needs. Numbers are little-endian
+//! `u32`, a list starts with its count, and bytes start with their length.
+//!
+//! ```text
+//! input   = for each block: head, list of (first place, end) of its wanted rows, list of (offset, bytes of its body)
+//! result  = sections (see lib.rs): outcomes | frames | their ends | partial result or counted groups | their counts
+//! outcome = list of (offset, end) in its body, which is empty if the block is done
+//! ```
+//!
+//! There are outcomes for as many blocks as fit in a slice of time, and for at least one.
+
+mod aggregate;
+mod count;
+mod probe;
+mod select;
+mod view;
+mod words;
+
+use std::ops::{Range, RangeInclusive};
+
+use crate::columns::block::{Block, Grain};
+use crate::columns::rebuild::rebuild;
+use crate::columns::stream::{Body, split_head};
+use crate::columns::{Fault, Result};
+use crate::pipe::Pipeline;
+use crate::program::{Program, Query, Reader};
+use crate::texts::Texts;
+use crate::zone::Zone;
+use crate::{Error, le_bytes, sections};
+use aggregate::Aggregator;
+use count::Counter;
+use select::{Selection, Verdict};
+use view::View;
+
+/// Decoded bytes after which a call ends. They take a few milliseconds.
+const SLICE_BYTES: usize = 4 << 20;
+/// The work on one cell of a table, as decoded bytes.
+const CELL_COST: usize = 32;
+const REBUILT_BYTES_MAX: usize = 256 << 10;
+/// Streams this close are read together.
+const READ_GAP_BYTES: u32 = 8 << 10;
+
+pub struct ColumnScan<'a> {
+    pub partition: &'a str,
+    pub zone: &'a [f64],
+    pub blocks: &'a [u8],
+    pub window: RangeInclusive<f64>,
+    /// The size of a page of the newest records, or 0 for a count or an aggregate.
+    pub limit: usize,
+    /// The time buckets of a count, or 0.
+    pub every_ms: i64,
+}
+
+impl<'a> ColumnScan<'a> {
+    /// `numbers` has the start and end of the window, `limit`, `every_ms`, and then the zone.
+    pub fn new(partition: &'a str, blocks: &'a [u8], numbers: &'a [f64]) -> Self {
+        let (&[from_ms, to_ms, limit, every_ms], zone) =
+            numbers.split_first_chunk().unwrap_or((&[0.0; 4], &[]));
+        Self {
+            partition,
+            zone,
+            blocks,
+            window: from_ms..=to_ms,
+            limit: limit as usize,
+            every_ms: every_ms as i64,
+        }
+    }
+}
+
+enum Goal<'a> {
+    /// `has_filters` if pipes may still reject a selected row.
+    Hits {
+        has_filters: bool,
+    },
+    Count(Box<Counter<'a>>),
+    Aggregate(Box<Aggregator<'a>>),
+}
+
+pub fn scan(Program { fields, query, pipeline }: &mut Program, request: &ColumnScan) -> Result<Vec<u8>> {
+    let zone = pipeline.is_some().then_some(Zone(request.zone));
+    let mut names = [query.fields(), fields.clone()].concat();
+    let mut goal = match pipeline {
+        _ if request.limit > 0 => {
+            Goal::Hits { has_filters: pipeline.as_ref().is_some_and(Pipeline::has_filters) }
+        }
+        None => Goal::Count(Box::new(Counter::new(fields.first().map(Vec::as_slice), request.every_ms))),
+        Some(pipeline) => {
+            let aggregator = Aggregator::new(pipeline);
+            names.extend_from_slice(&aggregator.inputs.fields);
+            Goal::Aggregate(Box::new(aggregator))
+        }
+    };
+    let (mut input, mut outcomes, mut frames, mut work) =
+        (Reader::new(request.blocks), Vec::new(), Texts::default(), 0);
+    // A full page narrows the window for the remaining blocks.
+    let rebuilt_max = if request.limit > 0 { request.limit } else { usize::MAX };
+    while !input.is_empty()
+        && work < SLICE_BYTES
+        && frames.bytes.len() < REBUILT_BYTES_MAX
+        && frames.len() < rebuilt_max
+    {
+        let (head, _) = split_head(input.slice()?)?;
+        let places = input.list(|input| Ok(input.number()? as usize..input.number()? as usize))?;
+        let block =
+            Block::open(&head, Body::new(input.list(|input| Ok((input.number()?, input.slice()?)))?))?;
+        let view = View::new(&block, request, places, zone)?;
+        let wanted = match goal.add(&view, query, &mut frames) {
+            Err(Fault::Missing(offset)) => wanted_extents(&view, &names, offset),
+            outcome => outcome.map(|()| Vec::new())?,
+        };
+        outcomes.push(wanted.len() as u32);
+        outcomes.extend(wanted.into_iter().flat_map(|extent| [extent.start, extent.end]));
+        work += block.body.decoded_bytes.get();
+    }
+    let (result, counts) = match goal {
+        Goal::Hits { .. } => Default::default(),
+        Goal::Count(counter) => counter.finish(),
+        Goal::Aggregate(aggregator) => (aggregator.finish()?, Vec::new()),
+    };
+    Ok(sections(&[&le_bytes(&outcomes), &frames.bytes, &le_bytes(&frames.ends), &result, &le_bytes(&counts)]))
+}
+
+impl Goal<'_> {
+    /// Adds nothing if a stream is missing.
+    fn add(&mut self, view: &View, query: &mut Query, frames: &mut Texts) -> Result<()> {
+        let mut selection = view.select(query)?;
+        match self {
+            _ if selection.is_empty() => Ok(()),
+            Self::Count(counter) => counter.add(view, selection, frames),
+            Self::Aggregate(aggregator) => aggregator.add(view, selection, frames),
+            Self::Hits { has_filters } => {
+                if !*has_filters {
+                    keep_newest(view, &mut selection)?;
+                }
+                selection.doubt_all();
+                rebuild_undecided(view, &selection, frames)
+            }
+        }
+    }
+}
+
+fn rebuild_undecided(view: &View, selection: &Selection, frames: &mut Texts) -> Result<()> {
+    if !selection.has(Verdict::Maybe) {
+        return Ok(());
+    }
+    // This requests the whole block at once, rather than first the columns of the query.
+    view.block.headers()?;
+    let mut rows = selection.clone();
+    rows.refine(view.block, Grain::Row)?;
+    rebuild(view.block, &rows.items(Verdict::Maybe), frames)
+}
+
+/// Drops the rows that are older than a page of matches. Those at the end of the window may be on the previous page.
+fn keep_newest(view: &View, selection: &mut Selection) -> Result<()> {
+    selection.refine(view.block, Grain::Row)?;
+    let (times, ColumnScan { limit, window, .. }) = (view.times.of_rows()?, view.request);
+    let matches = selection.items(Verdict::Yes);
+    let mut certain = Vec::from_iter(
+        matches.iter().map(|&row| times[row as usize]).filter(|&ms| (ms as f64) < *window.end()),
+    );
+    let Some(excess) = certain.len().checked_sub(*limit) else { return Ok(()) };
+    let oldest = *certain.select_nth_unstable(excess).1;
+    matches
+        .iter()
+        .filter(|&&row| times[row as usize] < oldest)
+        .for_each(|&row| selection.verdicts[row as usize] = Verdict::No);
+    Ok(())
+}
+
+/// The streams of the query's fields, or the whole body if the missing stream is not among them.
+fn wanted_extents(view: &View, names: &[Vec<u8>], missing: u32) -> Vec<Range<u32>> {
+    let columns = names
+        .iter()
+        .flat_map(|name| view.columns_at(name))
+        .filter_map(|(column, _)| view.block.stored(column));
+    let streams = columns.map(|column| column.stream).chain([
+        &view.block.head.classes,
+        &view.times.stored.ms,
+        &view.times.stored.nanos,
+    ]);
+    let mut extents = Vec::from_iter(streams.filter_map(|stream| stream.extent()));
+    if !extents.iter().any(|extent| extent.start == missing) {
+        extents.push(0..u32::MAX);
+    }
+    extents.sort_by_key(|extent| extent.start);
+    extents.dedup_by(|next, last| {
+        let is_close = next.start <= last.end.saturating_add(READ_GAP_BYTES);
+        last.end = if is_close { last.end.max(next.end) } else { last.end };
+        is_close
+    });
+    extents
+}
+
+impl From<Fault> for Error {
+    fn from(fault: Fault) -> Self {
+        if let Fault::Query(error) = fault { error } else { Self::CorruptBlock }
+    }
+}

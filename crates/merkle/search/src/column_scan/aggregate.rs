@@ -1,0 +1,200 @@
+//! Feeds the pipes of `query`. Their table has only the fields that they read, and one weighted row for all the
+//! records that agree in those.
+
+use super::select::{Selection, Verdict};
+use super::view::{Cells, View};
+use super::{CELL_COST, rebuild_undecided};
+use crate::columns::block::Grain;
+use crate::columns::combinations::Combinations;
+use crate::columns::values::gather;
+use crate::columns::{Form, Result};
+use crate::escapes::{Decoded, unescaped};
+use crate::fields::{Field, Kind};
+use crate::pipe::inputs::Inputs;
+use crate::pipe::{Aggregate, Partial, Pipeline};
+use crate::table::{Row, Table};
+use crate::texts::Texts;
+use crate::time::EventTime;
+
+/// Blocks share a table until it has this many rows.
+const TABLE_ROWS: usize = 1024;
+
+pub struct Aggregator<'a> {
+    pub inputs: Inputs,
+    pipeline: &'a mut Pipeline,
+    table: Table<'static>,
+    partial: Option<Partial>,
+}
+
+/// What the pipes read of the selected classes or rows.
+struct Projection<'a> {
+    items: Vec<u32>,
+    /// The template of each item, and its time if that is read.
+    templates: Vec<u32>,
+    times: Vec<EventTime>,
+    cells: Vec<(usize, Cells<'a>)>,
+    rows: Combinations,
+    weights: Vec<u32>,
+}
+
+impl<'a> Aggregator<'a> {
+    pub fn new(pipeline: &'a mut Pipeline) -> Self {
+        Self { inputs: pipeline.inputs(), pipeline, table: Table::default(), partial: None }
+    }
+
+    pub fn add(&mut self, view: &View, mut selection: Selection, frames: &mut Texts) -> Result<()> {
+        if self.inputs.needs_records() {
+            selection.doubt_all();
+            return rebuild_undecided(view, &selection, frames);
+        }
+        let projection = self.project(view, &mut selection)?;
+        if self.inputs.is_sorted {
+            return self.rebuild_first(view, selection, &projection, frames);
+        }
+        rebuild_undecided(view, &selection, frames)?;
+        projection.load(view, &self.inputs, &mut self.table)?;
+        if self.table.rows.len() >= TABLE_ROWS { self.flush() } else { Ok(()) }
+    }
+
+    pub fn finish(mut self) -> Result<Vec<u8>> {
+        self.flush()?;
+        match self.partial.filter(|_| !self.inputs.is_sorted) {
+            Some(partial) => Ok(self.pipeline.write(partial, Vec::new())?),
+            None => Ok(Vec::new()),
+        }
+    }
+
+    fn flush(&mut self) -> Result<()> {
+        if !self.table.rows.is_empty()
+            && let Some(aggregate) = self.pipeline.run_row_pipes(&mut self.table)?
+        {
+            aggregate.add(&self.table, self.partial.get_or_insert_default())?;
+        }
+        self.table.rows.clear();
+        self.table.fields.clear();
+        Ok(())
+    }
+
+    /// A sort returns whole rows, so those that it may keep are rebuilt. The partial result only holds their keys.
+    fn rebuild_first(
+        &mut self,
+        view: &View,
+        mut selection: Selection,
+        projection: &Projection,
+        frames: &mut Texts,
+    ) -> Result<()> {
+        let (mut table, mut verdicts) = (Table::default(), vec![Verdict::No; projection.rows.len()]);
+        projection.load(view, &self.inputs, &mut table)?;
+        let Some(Aggregate::Sort(sort)) = self.pipeline.run_row_pipes(&mut table)? else { return Ok(()) };
+        let earlier = &mut self.partial.get_or_insert_default().rows;
+        table.keep(&sort.contenders(&table, earlier));
+        table.rows.iter().for_each(|row| verdicts[row.position] = Verdict::Maybe);
+        for (&item, &row) in projection.items.iter().zip(&projection.rows.of_item) {
+            selection.verdicts[item as usize] = verdicts[row as usize];
+        }
+        earlier.extend(sort.collect(&table));
+        sort.compact(earlier)?;
+        rebuild_undecided(view, &selection, frames)
+    }
+
+    fn project<'b>(&self, view: &View<'b>, selection: &mut Selection) -> Result<Projection<'b>> {
+        let (block, inputs) = (view.block, &self.inputs);
+        let mut columns = Vec::from_iter(
+            inputs.fields.iter().flat_map(|path| view.columns_at(path)).map(|(column, _)| column),
+        );
+        columns.sort_unstable();
+        columns.dedup();
+        let hidden = Vec::from_iter(columns.iter().filter(|&&column| block.stored(column).is_none()));
+        selection.doubt(block, |template| hidden.iter().any(|column| template.columns.contains(column)))?;
+        let stored = || columns.iter().filter_map(|&column| Some((column, block.stored(column)?)));
+        stored().try_for_each(|(_, column)| selection.refine(block, column.grain))?;
+        match &inputs.time_buckets {
+            Some(buckets) => view.refine_for_buckets(selection, |ms| buckets.start_of(ms))?,
+            None if inputs.reads(b"_time") => selection.refine(block, Grain::Row)?,
+            None => {}
+        }
+
+        let (grain, items) = (selection.grain, selection.items(Verdict::Yes));
+        let templates = gather(&block.class_templates, &view.classes_of(grain, &items)?);
+        let cells: Vec<_> = stored()
+            .map(|(index, column)| Ok((index, view.cells(column, grain, &items)?)))
+            .collect::<Result<_>>()?;
+        let (mut rows, mut times) = (Combinations::of(&templates, block.head.templates.len()), Vec::new());
+        if inputs.reads(b"_time") {
+            let ms = gather(view.time_bounds(grain)?[0], &items);
+            let distinct = if let Some(buckets) = &inputs.time_buckets {
+                times.extend(ms.iter().copied().map(EventTime::from_ms));
+                Combinations::of_keys(ms.into_iter().map(|ms| buckets.start_of(ms)))
+            } else {
+                times.extend(
+                    ms.into_iter()
+                        .zip(gather(&view.times.nanos()?, &items))
+                        .map(|(ms, nanos)| EventTime { ms, nanos }),
+                );
+                Combinations::of_keys(times.iter().map(|time| (time.ms, time.nanos)))
+            };
+            rows = rows.refined(&distinct.of_item, distinct.len());
+        }
+        let rows = cells.iter().fold(rows, |rows, (_, cells)| cells.divide(&rows));
+        Ok(Projection { weights: view.weights(&rows, grain, &items), items, templates, times, cells, rows })
+    }
+}
+
+impl Projection<'_> {
+    /// Appends a row for each combination, with that as its position.
+    fn load(
+        &self,
+        View { block, request, .. }: &View,
+        inputs: &Inputs,
+        Table { fields, rows, .. }: &mut Table,
+    ) -> Result<()> {
+        let columns = &block.head.columns;
+        let names = Vec::from_iter(self.cells.iter().map(|&(column, _)| fields.store(&columns[column].name)));
+        let index_of = |column: &usize| self.cells.binary_search_by_key(column, |&(own, _)| own).ok();
+        let orders = Vec::from_iter(
+            block
+                .head
+                .templates
+                .iter()
+                .map(|template| Vec::from_iter(template.columns.iter().filter_map(index_of))),
+        );
+        let time_name = fields.store(b"_time");
+        let partition = inputs
+            .reads(b"_partition")
+            .then(|| (fields.store(b"_partition"), fields.store(request.partition.as_bytes())));
+        // Rows share the text of a repeated value.
+        let mut spans =
+            Vec::from_iter(self.cells.iter().map(|(_, cells)| vec![None; cells.values.entries() + 1]));
+        let (mut piece, mut decoded) = (Vec::new(), <[Decoded; 2]>::default());
+        for (position, (&item, &weight)) in self.rows.first_items.iter().zip(&self.weights).enumerate() {
+            let (first, text_start) = (fields.list.len(), fields.text.len());
+            for &index in &orders[self.templates[item as usize] as usize] {
+                let (column, cells) = &self.cells[index];
+                let Form { kind, prefix_length, escapes, .. } = columns[*column].form;
+                let value = *spans[index][cells.codes[item as usize] as usize].get_or_insert_with(|| {
+                    if escapes == 0 {
+                        fields.write(|out| cells.write(item, out))
+                    } else {
+                        piece.clear();
+                        cells.write(item, &mut piece);
+                        fields.store(unescaped(&piece, escapes, &mut decoded))
+                    }
+                });
+                fields.list.push(Field { name: names[index], value, kind, prefix_length });
+            }
+            if let Some(time) = self.times.get(item as usize) {
+                let value = fields.write(|out| time.write_iso(out));
+                fields.push(time_name, value, Kind::Text);
+            }
+            partition.into_iter().for_each(|(name, value)| fields.push(name, value, Kind::Text));
+            block.body.charge(CELL_COST * (fields.list.len() - first) + fields.text.len() - text_start)?;
+            rows.push(Row {
+                fields: first..fields.list.len(),
+                position,
+                repeats: weight - 1,
+                ..Row::default()
+            });
+        }
+        Ok(())
+    }
+}

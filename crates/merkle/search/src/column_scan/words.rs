@@ -1,0 +1,109 @@
+//! Terms without a field, which apply to a record's whole text. A phrase or a regular expression may span several
+//! pieces of a row, but none of its words does.
+
+use super::probe::{Pivot, Probe, phrase_on_mask};
+use super::select::Verdict::{self, Maybe, No};
+use super::select::{are_all, combine};
+use super::view::View;
+use crate::columns::block::Grain;
+use crate::columns::values::gather;
+use crate::columns::{Form, Result, Storage, letters_of};
+use crate::escapes::has_backslash;
+use crate::phrase::Phrase;
+use crate::term::Test;
+use crate::unicode::{is_separator, starts_token};
+
+/// The longest words of a phrase that are looked for.
+const WORDS_MAX: usize = 3;
+
+/// Looks for a phrase within one piece.
+struct PieceProbe<'a> {
+    phrase: &'a mut Phrase,
+    /// The phrase with open edges, if a piece with escapes counts when it may contain it. Otherwise it never counts.
+    in_escaped: Option<Phrase>,
+}
+
+impl Probe for PieceProbe<'_> {
+    fn holds(&mut self, piece: &[u8], _: Form) -> Result<bool> {
+        if !has_backslash(piece) {
+            return Ok(self.phrase.occurs_in(piece));
+        }
+        let may_be_escaped = !self.phrase.text.is_ascii() && memchr::memmem::find(piece, b"\\u").is_some();
+        Ok(self.in_escaped.as_mut().is_some_and(|open| may_be_escaped || open.occurs_in(piece)))
+    }
+
+    fn on_mask(&mut self, mask: &[u8], is_hex: bool, _: Form) -> Result<Verdict> {
+        Ok(phrase_on_mask(self.phrase, mask, is_hex))
+    }
+
+    fn pivot(&self, _: Form, are_integers: bool) -> Option<Pivot> {
+        Pivot::of_phrase(self.phrase).filter(|_| are_integers)
+    }
+}
+
+impl View<'_> {
+    pub fn test_words(&self, test: &mut Test, grain: Grain) -> Result<Vec<Verdict>> {
+        let mut verdicts = self.uniform(No, grain);
+        match test {
+            Test::Phrase(phrase) => {
+                verdicts =
+                    self.test_each_word(&phrase.text, [phrase.guards_start, phrase.guards_end], grain)?;
+                // The quotes around a line that is stored as a string are not part of its text, nor is a byte order mark.
+                if starts_token(&phrase.text) && !phrase.text.contains(&b'"') && !are_all(&verdicts, No) {
+                    combine(
+                        &mut verdicts,
+                        &self.test_pieces(PieceProbe { phrase, in_escaped: None }, grain)?,
+                        Verdict::max,
+                    );
+                }
+            }
+            Test::Pattern(pattern) if !pattern.literals.is_empty() => {
+                for literal in &pattern.literals {
+                    combine(&mut verdicts, &self.test_each_word(literal, [false; 2], grain)?, Verdict::max);
+                }
+            }
+            _ => verdicts.fill(Maybe),
+        }
+        let hidden = self.block.by_class(|template| Verdict::unless_no(template.traits.hides_words));
+        combine(&mut verdicts, &self.spread(hidden, grain)?, Verdict::max);
+        Ok(verdicts)
+    }
+
+    /// No where a word of the text is absent, and else Maybe. `guards` are the edges that must end a token.
+    fn test_each_word(&self, text: &[u8], guards: [bool; 2], grain: Grain) -> Result<Vec<Verdict>> {
+        let mut words = Vec::from_iter(text.split(|&byte| is_separator(byte)).enumerate());
+        let last = words.len() - 1;
+        words.retain(|(_, word)| !word.is_empty());
+        words.sort_by_key(|(_, word)| std::cmp::Reverse(word.len()));
+        let mut verdicts = self.uniform(Maybe, grain);
+        for (index, word) in words.into_iter().take(WORDS_MAX) {
+            let phrase =
+                &mut Phrase::of_folded(word.to_vec(), index == 0 && !guards[0], index == last && !guards[1]);
+            let in_escaped = Some(Phrase::of_folded(word.to_vec(), true, true));
+            combine(
+                &mut verdicts,
+                &self.test_pieces(PieceProbe { phrase, in_escaped }, grain)?,
+                Verdict::min,
+            );
+            if are_all(&verdicts, No) {
+                break;
+            }
+        }
+        Ok(verdicts)
+    }
+
+    fn test_pieces(&self, mut probe: PieceProbe, grain: Grain) -> Result<Vec<Verdict>> {
+        let (block, letters) = (self.block, letters_of(&probe.phrase.text));
+        let mut holds = |literal: &[u8]| matches!(probe.holds(literal, Form::default()), Ok(true));
+        let by_template = Vec::from_iter(
+            block.layouts()?.iter().map(|layout| Verdict::of(layout.literals.iter().any(&mut holds))),
+        );
+        let pieces = block.head.columns.iter().enumerate().filter(|(_, column)| {
+            column.form.is_piece
+                && letters & !column.letters == 0
+                && !matches!(column.storage, Storage::SameAs(_))
+        });
+        let columns = pieces.map(|(column, _)| (column, block.has(column))).collect();
+        self.test_columns(gather(&by_template, &block.class_templates), columns, &mut probe, grain)
+    }
+}

@@ -1,0 +1,217 @@
+//! Integers, packed at one width. The few that are wider have their high bits listed apart.
+
+use serde::{Deserialize, Serialize};
+
+use super::stream::{Body, Bytes};
+use super::{Fault, ROWS_MAX, Result, ensure};
+
+/// Up to this width, and at 64, a value lies within eight bytes.
+const UNALIGNED_WIDTH_MAX: usize = 57;
+/// Times often count in a smaller unit than their clock has.
+const UNITS: [u64; 2] = [1_000_000, 1000];
+
+#[derive(Serialize, Deserialize)]
+pub struct Ints<'a> {
+    count: usize,
+    transform: Transform,
+    base: u64,
+    unit: u64,
+    width: usize,
+    #[serde(borrow, with = "serde_bytes")]
+    low_bits: Bytes<'a>,
+    /// Pairs of varints: the distance from the previous exception, and the high bits.
+    #[serde(borrow, with = "serde_bytes")]
+    exceptions: Bytes<'a>,
+}
+
+/// What is stored of each value.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+enum Transform {
+    Offset,
+    Rise,
+    /// The difference from the previous value, with its sign in the lowest bit.
+    Difference,
+    /// For indexes into a dictionary: 0 for the next new one, else the index plus one.
+    Reference,
+}
+
+impl Transform {
+    fn apply(self, values: &[u64]) -> (u64, Vec<u64>) {
+        let base =
+            if let Self::Offset = self { values.iter().min() } else { values.first() }.copied().unwrap_or(0);
+        let (values, mut last) = (values.iter().copied(), base);
+        let stored = match self {
+            Self::Offset => values.map(|value| value - base).collect(),
+            Self::Rise => {
+                values.map(|value| value.wrapping_sub(std::mem::replace(&mut last, value))).collect()
+            }
+            Self::Difference => {
+                let differences =
+                    values.map(|value| value.wrapping_sub(std::mem::replace(&mut last, value)) as i64);
+                differences.map(|difference| (difference << 1 ^ difference >> 63) as u64).collect()
+            }
+            Self::Reference => values
+                .map(|value| {
+                    if value == last {
+                        last += 1;
+                        0
+                    } else {
+                        value + 1
+                    }
+                })
+                .collect(),
+        };
+        (base, stored)
+    }
+
+    fn undo(self, mut last: u64, values: &mut [u64]) {
+        let values = values.iter_mut();
+        match self {
+            Self::Offset if last == 0 => {}
+            Self::Offset => values.for_each(|value| *value = value.wrapping_add(last)),
+            Self::Rise => values.for_each(|value| {
+                last = last.wrapping_add(*value);
+                *value = last;
+            }),
+            Self::Difference => values.for_each(|value| {
+                last = last.wrapping_add(*value >> 1 ^ (*value & 1).wrapping_neg());
+                *value = last;
+            }),
+            Self::Reference => values.for_each(|value| {
+                last = last.wrapping_add(u64::from(*value == 0));
+                *value = if *value == 0 { last } else { *value }.wrapping_sub(1);
+            }),
+        }
+    }
+}
+
+impl Ints<'_> {
+    pub fn of(values: impl IntoIterator<Item = u64>) -> Self {
+        let mut values = Vec::from_iter(values);
+        if values.iter().all(|&value| value == values[0]) {
+            return Self { count: values.len(), ..Self::pack(&values[..values.len().min(1)], 1, &[]) };
+        }
+        let unit = UNITS.into_iter().find(|unit| values.iter().all(|value| value % unit == 0));
+        if let Some(unit) = unit {
+            values.iter_mut().for_each(|value| *value /= unit);
+        }
+        Self::pack(
+            &values,
+            unit.unwrap_or(1),
+            &[if values.is_sorted() { Transform::Rise } else { Transform::Difference }],
+        )
+    }
+
+    pub fn of_indexes(indexes: &[u32]) -> Self {
+        let others: &[_] = if indexes.is_sorted() {
+            &[Transform::Rise]
+        } else {
+            &[Transform::Difference, Transform::Reference]
+        };
+        Self::pack(&Vec::from_iter(indexes.iter().map(|&index| index.into())), 1, others)
+    }
+
+    /// Stores offsets, unless one of the other transforms is smaller.
+    fn pack(values: &[u64], unit: u64, others: &[Transform]) -> Self {
+        let attempt = |transform: Transform| {
+            let (base, stored) = transform.apply(values);
+            (best_width(&stored), transform, base, stored)
+        };
+        let ((_, width), transform, base, stored) = others
+            .iter()
+            .map(|&other| attempt(other))
+            .fold(attempt(Transform::Offset), |best, other| if other.0 < best.0 { other } else { best });
+        let mut words = vec![0_u64; stored.len() * width / 64 + 2];
+        let (mut exceptions, mut last) = (Vec::new(), 0);
+        for (index, &value) in stored.iter().enumerate() {
+            let (low, word, shift) = (value & mask_of(width), index * width / 64, index * width % 64);
+            words[word] |= low << shift;
+            words[word + 1] |= low >> 1 >> (63 - shift);
+            if low != value {
+                exceptions =
+                    postcard::to_extend(&(index - last, value >> width), exceptions).unwrap_or_default();
+                last = index;
+            }
+        }
+        let mut low_bits = Vec::from_iter(words.into_iter().map(u64::to_le_bytes)).into_flattened();
+        low_bits.truncate((stored.len() * width).div_ceil(8));
+        Self {
+            count: stored.len(),
+            transform,
+            base,
+            unit,
+            width,
+            low_bits: low_bits.into(),
+            exceptions: exceptions.into(),
+        }
+    }
+
+    pub fn len(&self) -> usize {
+        self.count
+    }
+
+    pub fn decode(&self, count: usize, body: &Body) -> Result<Vec<u64>> {
+        let Self { width, unit, .. } = *self;
+        ensure(
+            count == self.count
+                && count <= ROWS_MAX
+                && width <= 64
+                && self.low_bits.len() == (count * width).div_ceil(8),
+        )?;
+        body.charge(8 * count)?;
+        let mut values = if width == 0 { vec![0; count] } else { unpacked(&self.low_bits, width, count) };
+        let (mut rest, mut index) = (&self.exceptions[..], 0_usize);
+        while !rest.is_empty() {
+            let (distance, high): (usize, u64);
+            ((distance, high), rest) = postcard::take_from_bytes(rest).map_err(|_| Fault::Corrupt)?;
+            index = index.saturating_add(distance);
+            *values.get_mut(index).ok_or(Fault::Corrupt)? |= high.unbounded_shl(width as u32);
+        }
+        self.transform.undo(self.base, &mut values);
+        if unit != 1 {
+            values.iter_mut().for_each(|value| *value = value.wrapping_mul(unit));
+        }
+        Ok(values)
+    }
+
+    /// Each is below `limit`.
+    pub fn indexes(&self, count: usize, limit: usize, body: &Body) -> Result<Vec<u32>> {
+        let indexes = Vec::from_iter(self.decode(count, body)?.iter().map(|&value| value as u32));
+        ensure(count == 0 || (indexes.iter().fold(0, |max, &index| index.max(max)) as usize) < limit)?;
+        Ok(indexes)
+    }
+}
+
+fn unpacked(bits: &[u8], width: usize, count: usize) -> Vec<u64> {
+    let (padded, mask) = ([bits, &[0; 8]].concat(), mask_of(width));
+    let word_at = |byte: usize| padded[byte..].first_chunk().map_or(0, |word| u64::from_le_bytes(*word));
+    if width > 8 {
+        return (0..count).map(|index| word_at(index * width / 8) >> (index * width % 8) & mask).collect();
+    }
+    let eight_of = |word: u64| -> [u64; 8] { std::array::from_fn(|index| word >> (index * width) & mask) };
+    let mut values =
+        Vec::from_iter((0..count.div_ceil(8)).map(|group| eight_of(word_at(group * width)))).into_flattened();
+    values.truncate(count);
+    values
+}
+
+fn mask_of(width: usize) -> u64 {
+    u64::MAX.unbounded_shr(64 - width as u32)
+}
+
+/// The fewest bits in all, and the width that gives them.
+fn best_width(values: &[u64]) -> (usize, usize) {
+    /// An exception takes two bytes beside its high bits, and is slow to decode.
+    const EXCEPTION_BITS: usize = 24;
+    let mut counts = [0; 65];
+    values.iter().for_each(|value| counts[64 - value.leading_zeros() as usize] += 1);
+    let (mut best, mut wider, mut high_bits) = ((64 * values.len(), 64), 0, 0);
+    for width in (0..64).rev() {
+        wider += counts[width + 1];
+        high_bits += wider;
+        if width <= UNALIGNED_WIDTH_MAX {
+            best = best.min((width * values.len() + EXCEPTION_BITS * wider + high_bits, width));
+        }
+    }
+    best
+}

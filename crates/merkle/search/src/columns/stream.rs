@@ -1,0 +1,180 @@
+//! The parts of a block that are read, verified and inflated separately.
+
+use std::borrow::Cow;
+use std::cell::{Cell, RefCell};
+use std::ops::Range;
+
+use serde::{Deserialize, Serialize};
+use xxhash_rust::xxh3::xxh3_64;
+use zlib_rs::{Deflate, DeflateFlush, Inflate, InflateFlush, Status};
+
+use super::{Fault, Head, Result, ensure};
+
+pub type Bytes<'a> = Cow<'a, [u8]>;
+
+/// A shorter stream is part of the head.
+const INLINE_BYTES_MAX: usize = 512;
+/// Every query reads the head, so it is not deflated if it is under this share of the records.
+const PLAIN_HEAD_SHARE: usize = 128;
+const HEAD_BYTES_MAX: usize = 1 << 20;
+/// What decoding one block may allocate, whatever it claims.
+const DECODED_BYTES_MAX: usize = 64 << 20;
+const LEVEL: i32 = 3;
+const WINDOW_BITS: u8 = 15;
+
+thread_local! {
+    static DEFLATE: RefCell<Deflate> = RefCell::new(Deflate::new(LEVEL, false, WINDOW_BITS));
+    static INFLATE: RefCell<Inflate> = RefCell::new(Inflate::new(false, WINDOW_BITS));
+}
+
+#[derive(Serialize, Deserialize)]
+pub enum Stream<'a> {
+    Inline(#[serde(borrow, with = "serde_bytes")] Bytes<'a>),
+    /// The offset counts from the end of the head. It is deflated if the two sizes differ.
+    Stored {
+        offset: u32,
+        size: u32,
+        plain_size: u32,
+        checksum: [u8; 4],
+    },
+}
+
+impl Stream<'_> {
+    pub fn extent(&self) -> Option<Range<u32>> {
+        match *self {
+            Self::Inline(_) => None,
+            Self::Stored { offset, size, .. } => Some(offset..offset.saturating_add(size)),
+        }
+    }
+}
+
+#[derive(Default)]
+pub struct Writer {
+    body: Vec<u8>,
+}
+
+impl Writer {
+    pub fn write(&mut self, value: &impl Serialize) -> Stream<'static> {
+        self.write_or_inline(value, INLINE_BYTES_MAX)
+    }
+
+    /// For what many queries need beside the head.
+    pub fn write_near(&mut self, value: &impl Serialize) -> Stream<'static> {
+        self.write_or_inline(value, 3 * INLINE_BYTES_MAX)
+    }
+
+    fn write_or_inline(&mut self, value: &impl Serialize, inline_max: usize) -> Stream<'static> {
+        let plain = postcard::to_allocvec(value).unwrap_or_default();
+        if plain.len() <= inline_max {
+            return Stream::Inline(plain.into());
+        }
+        let (offset, stored) = (self.body.len() as u32, deflated(&plain));
+        self.body.extend_from_slice(&stored);
+        Stream::Stored {
+            offset,
+            size: stored.len() as u32,
+            plain_size: plain.len() as u32,
+            checksum: checksum_of(&stored),
+        }
+    }
+
+    pub fn finish(self, head: &Head) -> Vec<u8> {
+        let plain = postcard::to_allocvec(head).unwrap_or_default();
+        let stored = if plain.len() * PLAIN_HEAD_SHARE < head.frame_bytes {
+            plain[..].into()
+        } else {
+            deflated(&plain)
+        };
+        let sizes = [stored.len(), plain.len()].map(|size| (size as u32).to_le_bytes());
+        [sizes.as_flattened(), &stored, &self.body].concat()
+    }
+}
+
+/// Returns the plain head, and what follows it. The caller has verified the head.
+pub fn split_head(block: &[u8]) -> Result<(Bytes<'_>, &[u8])> {
+    let (sizes, rest) = block.split_first_chunk().ok_or(Fault::Corrupt)?;
+    let [size, plain_size] = [0, 32].map(|shift| (u64::from_le_bytes(*sizes) >> shift) as u32 as usize);
+    let (stored, body) = rest.split_at_checked(size).ok_or(Fault::Corrupt)?;
+    ensure(plain_size <= HEAD_BYTES_MAX)?;
+    Ok((inflated(stored, plain_size)?, body))
+}
+
+/// What the caller has supplied of a block's streams.
+pub struct Body<'a> {
+    /// Each with its offset.
+    extents: Vec<(u32, &'a [u8])>,
+    pub decoded_bytes: Cell<usize>,
+}
+
+impl<'a> Body<'a> {
+    pub fn new(extents: Vec<(u32, &'a [u8])>) -> Self {
+        Self { extents, decoded_bytes: Cell::new(0) }
+    }
+
+    /// Call before allocating.
+    pub fn charge(&self, bytes: usize) -> Result<()> {
+        self.decoded_bytes.update(|sum| sum.saturating_add(bytes));
+        ensure(self.decoded_bytes.get() <= DECODED_BYTES_MAX)
+    }
+
+    pub fn read<'b>(&'b self, stream: &'b Stream) -> Result<Bytes<'b>> {
+        match *stream {
+            Stream::Inline(ref bytes) => Ok(bytes[..].into()),
+            Stream::Stored { offset, size, plain_size, checksum } => {
+                let within = |&(start, bytes): &(u32, &'a [u8])| {
+                    bytes.get(offset.checked_sub(start)? as usize..)?.get(..size as usize)
+                };
+                let stored = self.extents.iter().find_map(within).ok_or(Fault::Missing(offset))?;
+                ensure(checksum_of(stored) == checksum)?;
+                self.charge(size.max(plain_size) as usize)?;
+                inflated(stored, plain_size as usize)
+            }
+        }
+    }
+}
+
+pub fn parse<'a, Value: Deserialize<'a>>(bytes: &'a [u8]) -> Result<Value> {
+    postcard::from_bytes(bytes).map_err(|_| Fault::Corrupt)
+}
+
+fn checksum_of(bytes: &[u8]) -> [u8; 4] {
+    (xxh3_64(bytes) as u32).to_le_bytes()
+}
+
+/// The bytes stay as they are unless a fifth is saved, because inflating takes longer than all other decoding.
+fn deflated(plain: &[u8]) -> Bytes<'_> {
+    if looks_random(plain) {
+        return plain.into();
+    }
+    let mut out = vec![0; 2 * plain.len() + 64];
+    DEFLATE.with_borrow_mut(|deflate| {
+        deflate.reset();
+        let is_whole = deflate.compress(plain, &mut out, DeflateFlush::Finish) == Ok(Status::StreamEnd);
+        out.truncate(deflate.total_out() as usize);
+        if is_whole && 5 * out.len() < 4 * plain.len() { out.into() } else { plain.into() }
+    })
+}
+
+/// 512 random bytes have about 221 distinct values.
+fn looks_random(bytes: &[u8]) -> bool {
+    let mut is_seen = [false; 256];
+    bytes
+        .iter()
+        .step_by((bytes.len() / 512) | 1)
+        .take(512)
+        .for_each(|&byte| is_seen[usize::from(byte)] = true);
+    is_seen.iter().filter(|&&is_seen| is_seen).count() > 200
+}
+
+fn inflated(stored: &[u8], plain_size: usize) -> Result<Bytes<'_>> {
+    if stored.len() == plain_size {
+        return Ok(stored.into());
+    }
+    let mut out = vec![0; plain_size];
+    INFLATE.with_borrow_mut(|inflate| {
+        inflate.reset(false);
+        let status = inflate.decompress(stored, &mut out, InflateFlush::Finish);
+        ensure(status == Ok(Status::StreamEnd) && inflate.total_out() == plain_size as u64)
+    })?;
+    Ok(out.into())
+}

@@ -1,0 +1,152 @@
+//! The event times of a block's rows. They are stored as in UTC, so that they hold whatever the partition's zone becomes.
+
+use serde::{Deserialize, Serialize};
+
+use super::block::{Block, Lazy};
+use super::combinations::Combinations;
+use super::ints::Ints;
+use super::stream::{Stream, Writer, parse};
+use super::{Result, ensure};
+use crate::format::stated_time::StatedTime;
+use crate::frame::TIME_WORD;
+use crate::time::{EventTime, civil_date};
+use crate::zone::{DAY_MS, Zone};
+
+/// About the year 6400. Rows with a later time, or one before 1970, are opaque.
+const MS_MAX: i64 = (1 << 47) - 1;
+/// A zone can move a time without a year into the year before.
+const LOCAL_MS_MIN: i64 = 9 * 366 * DAY_MS;
+
+/// How a detected time depends on the zone.
+#[derive(Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+pub enum Clock {
+    #[default]
+    Absolute,
+    Local,
+    Yearless,
+}
+
+impl Clock {
+    /// With the time in UTC. `None` if the stated time cannot be told from the two.
+    pub fn of(stated: Option<StatedTime>, written_ms: i64) -> Option<(Self, EventTime)> {
+        let stated = stated.unwrap_or(StatedTime::Zoned(EventTime::from_ms(written_ms)));
+        let time = stated.resolve(Zone(&[]), written_ms);
+        let clock = match stated {
+            StatedTime::Local(_) => Self::Local,
+            StatedTime::Yearless { has_zone: false, .. } => Self::Yearless,
+            _ => Self::Absolute,
+        };
+        let is_exact = clock == Self::Absolute || time.ms >= LOCAL_MS_MIN && clock.stated(time) == stated;
+        (is_exact && is_storable(time)).then_some((clock, time))
+    }
+
+    fn stated(self, time: EventTime) -> StatedTime {
+        match self {
+            Self::Absolute => StatedTime::Zoned(time),
+            Self::Local => StatedTime::Local(time),
+            Self::Yearless => {
+                let (_, month, day) = civil_date(time.ms / DAY_MS);
+                StatedTime::Yearless {
+                    month,
+                    day,
+                    clock: EventTime { ms: time.ms % DAY_MS, ..time },
+                    has_zone: false,
+                }
+            }
+        }
+    }
+}
+
+pub fn is_storable(time: EventTime) -> bool {
+    (0..=MS_MAX).contains(&time.ms)
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(bound(deserialize = "'de: 'a"))]
+pub struct StoredTimes<'a> {
+    /// The earliest and the latest millisecond of each class.
+    bounds: [Ints<'a>; 2],
+    pub ms: Stream<'a>,
+    pub nanos: Stream<'a>,
+}
+
+impl StoredTimes<'_> {
+    pub fn of(times: &[EventTime], classes: &Combinations, writer: &mut Writer) -> Self {
+        let ms = Vec::from_iter(times.iter().map(|time| time.ms));
+        Self {
+            bounds: bounds_of(&ms, &classes.of_item, classes.len())
+                .map(|ends| Ints::of(ends.into_iter().map(i64::cast_unsigned))),
+            ms: writer.write(&Ints::of(ms.into_iter().map(i64::cast_unsigned))),
+            nanos: writer.write(&Ints::of(times.iter().map(|time| time.nanos.into()))),
+        }
+    }
+}
+
+fn bounds_of(ms: &[i64], classes: &[u32], count: usize) -> [Vec<i64>; 2] {
+    let (mut earliest, mut latest) = (vec![MS_MAX; count], vec![0; count]);
+    for (&ms, &class) in ms.iter().zip(classes) {
+        let class = class as usize;
+        (earliest[class], latest[class]) = (earliest[class].min(ms), latest[class].max(ms));
+    }
+    [earliest, latest]
+}
+
+/// The times that one query goes by.
+pub struct Times<'a> {
+    pub stored: &'a StoredTimes<'a>,
+    block: &'a Block<'a>,
+    /// Set if it changes any of them.
+    zone: Option<Zone<'a>>,
+    bounds: Lazy<[Vec<i64>; 2]>,
+    ms: Lazy<Vec<i64>>,
+}
+
+impl<'a> Times<'a> {
+    /// Those of `query` with a zone, and else those of `search`.
+    pub fn new(block: &'a Block<'a>, zone: Option<Zone<'a>>) -> Self {
+        let head = &block.head;
+        let stored = head.searched.as_ref().filter(|_| zone.is_none()).unwrap_or(&head.detected);
+        let is_local = head.templates.iter().any(|template| template.traits.clock != Clock::Absolute);
+        Self {
+            stored,
+            block,
+            zone: zone.filter(|zone| is_local && !zone.0.is_empty()),
+            bounds: Default::default(),
+            ms: Default::default(),
+        }
+    }
+
+    pub fn of_classes(&self) -> Result<&[Vec<i64>; 2]> {
+        let count = self.block.class_sizes.len();
+        self.bounds.get(|| match (self.zone, &self.stored.bounds) {
+            (None, [earliest, latest]) => Ok([self.decode(earliest, count)?, self.decode(latest, count)?]),
+            _ => Ok(bounds_of(self.of_rows()?, self.block.classes()?, count)),
+        })
+    }
+
+    pub fn of_rows(&self) -> Result<&Vec<i64>> {
+        let block = self.block;
+        self.ms.get(|| {
+            let mut times = self.decode(&parse(&block.body.read(&self.stored.ms)?)?, block.head.rows)?;
+            let Some(zone) = self.zone else { return Ok(times) };
+            for ((ms, &class), &written_ms) in
+                times.iter_mut().zip(block.classes()?).zip(&block.headers()?[TIME_WORD])
+            {
+                let stated = block.template_of(class).traits.clock.stated(EventTime::from_ms(*ms));
+                *ms = stated.resolve(zone, written_ms as i64).ms.clamp(0, 2 * MS_MAX);
+            }
+            Ok(times)
+        })
+    }
+
+    pub fn nanos(&self) -> Result<Vec<u32>> {
+        let Block { body, head, .. } = self.block;
+        parse::<Ints>(&body.read(&self.stored.nanos)?)?.indexes(head.rows, 1_000_000, body)
+    }
+
+    fn decode(&self, ints: &Ints, count: usize) -> Result<Vec<i64>> {
+        let values = ints.decode(count, &self.block.body)?;
+        ensure(values.iter().fold(0, |bits, value| bits | value) <= MS_MAX as u64)?;
+        Ok(values.into_iter().map(u64::cast_signed).collect())
+    }
+}

@@ -1,0 +1,189 @@
+//! The values of one column: a list of entries, and references to them if they repeat.
+//!
+//! An entry is a text, or a mask and numbers. `09:12:37` has the mask `00:00:00` and the number 91237. This covers
+//! numbers, times and addresses, and in radix 16 the usual ids.
+
+use serde::{Deserialize, Serialize};
+
+use super::ints::Ints;
+use super::stream::{Body, Bytes};
+use super::{Result, ensure};
+use crate::texts::{Dictionary, Texts, is_same};
+
+const DIGITS: &[u8; 16] = b"0123456789abcdef";
+const MASKED_ENTRIES_MIN: usize = 16;
+const MASK_BYTES_MAX: usize = 128;
+const WORDS_MAX: usize = 4;
+
+#[derive(Serialize, Deserialize)]
+#[serde(bound(deserialize = "'de: 'a"))]
+pub struct StoredValues<'a> {
+    references: Option<Ints<'a>>,
+    /// Of the entries, or of their masks.
+    lengths: Ints<'a>,
+    numbers: Option<Numbers<Ints<'a>, Ints<'a>>>,
+    #[serde(with = "serde_bytes")]
+    texts: Bytes<'a>,
+}
+
+#[derive(Serialize, Deserialize)]
+pub struct Numbers<Indexes, Words> {
+    pub is_hex: bool,
+    /// The mask of each entry.
+    pub masks: Indexes,
+    /// The last digits of each entry are in the first of these, and those that do not fit a `u64` in the others.
+    pub words: [Option<Words>; WORDS_MAX],
+}
+
+pub type DecodedNumbers = Numbers<Vec<u32>, Vec<u64>>;
+
+pub struct Values {
+    /// The entry of each value. Without it, each value has its own.
+    pub references: Option<Vec<u32>>,
+    /// The entries, or their masks.
+    pub texts: Texts,
+    pub numbers: Option<DecodedNumbers>,
+}
+
+impl<'a> StoredValues<'a> {
+    /// Free text is never masked.
+    pub fn of(entries: &'a Texts, references: &[u32], is_free_text: bool) -> Self {
+        let may_mask = !is_free_text
+            && entries.len() >= MASKED_ENTRIES_MIN
+            && !crate::readable::may_differ(&entries.bytes);
+        let masked = may_mask.then(|| masked::<10>(entries).or_else(|| masked::<16>(entries))).flatten();
+        // A reference would take as many bits as a short number.
+        let is_expanded = references.iter().copied().eq(0..entries.len() as u32)
+            || masked
+                .as_ref()
+                .is_some_and(|(_, numbers)| !numbers.is_hex && 4 * entries.len() > 3 * references.len());
+        let order = if is_expanded { references.to_vec() } else { Vec::from_iter(0..entries.len() as u32) };
+        let references = (!is_expanded).then(|| Ints::of_indexes(references));
+        let lengths_of = |texts: &Texts| Ints::of(texts.iter().map(|text| text.len() as u64));
+        let Some((texts, Numbers { is_hex, masks, words })) = masked else {
+            return Self {
+                references,
+                lengths: lengths_of(entries),
+                numbers: None,
+                texts: entries.bytes[..].into(),
+            };
+        };
+        let masks = Ints::of_indexes(&gather(&masks, &order));
+        let words = words.map(|words| Some(Ints::of(gather(&words?, &order))));
+        Self {
+            references,
+            lengths: lengths_of(&texts),
+            numbers: Some(Numbers { is_hex, masks, words }),
+            texts: texts.bytes.into(),
+        }
+    }
+
+    pub fn decode(self, count: usize, body: &Body) -> Result<Values> {
+        let length_max = if self.numbers.is_some() { MASK_BYTES_MAX } else { self.texts.len() };
+        let mut ends = self.lengths.indexes(self.lengths.len(), length_max + 1, body)?;
+        ends.iter_mut().fold(0, |start, length| {
+            *length = length.saturating_add(start);
+            *length
+        });
+        // The padding lets the last texts be copied as fast as the others.
+        let texts = Texts { bytes: [&self.texts[..], &[0; 48]].concat(), ends };
+        ensure(texts.is_valid())?;
+        let mut values = Values { references: None, texts, numbers: None };
+        if let Some(Numbers { is_hex, masks, words }) = self.numbers {
+            let masks = masks.indexes(masks.len(), values.texts.len(), body)?;
+            let [a, b, c, d] =
+                words.map(|words| words.map(|words| words.decode(masks.len(), body)).transpose());
+            values.numbers = Some(Numbers { is_hex, masks, words: [a?, b?, c?, d?] });
+        }
+        match self.references {
+            Some(references) => {
+                values.references = Some(references.indexes(count, values.entries(), body)?)
+            }
+            None => ensure(values.entries() == count)?,
+        }
+        Ok(values)
+    }
+}
+
+impl Values {
+    pub fn entries(&self) -> usize {
+        self.numbers.as_ref().map_or(self.texts.len(), |numbers| numbers.masks.len())
+    }
+
+    #[inline(always)]
+    pub fn entry_of(&self, value: usize) -> usize {
+        self.references.as_ref().map_or(value, |references| references[value] as usize)
+    }
+
+    #[inline(always)]
+    pub fn write(&self, entry: usize, out: &mut Vec<u8>) {
+        let Some(numbers) = &self.numbers else { return self.texts.write(entry, out) };
+        let start = out.len();
+        self.texts.write(numbers.masks[entry] as usize, out);
+        if numbers.is_hex {
+            numbers.fill::<16>(entry, &mut out[start..])
+        } else {
+            numbers.fill::<10>(entry, &mut out[start..])
+        }
+    }
+}
+
+impl DecodedNumbers {
+    fn fill<const RADIX: u64>(&self, entry: usize, mask: &mut [u8]) {
+        let mut places = mask.iter_mut().rev().filter(|byte| **byte == b'0');
+        for words in self.words.iter().map_while(Option::as_ref) {
+            let mut word = words[entry];
+            for place in places.by_ref().take(digits_per_word(RADIX)) {
+                // WebAssembly engines turn only a 32-bit division into a multiplication.
+                let rest =
+                    u32::try_from(word).map_or_else(|_| word / RADIX, |short| (short / RADIX as u32).into());
+                *place = DIGITS[(word - rest * RADIX) as usize % 16];
+                word = rest;
+            }
+        }
+    }
+}
+
+const fn digits_per_word(radix: u64) -> usize {
+    if radix == 16 { 16 } else { 19 }
+}
+
+/// `None` unless many entries share each mask.
+fn masked<const RADIX: u64>(entries: &Texts) -> Option<(Texts, DecodedNumbers)> {
+    static VALUES: [u8; 256] = {
+        let (mut table, mut digit) = ([u8::MAX; 256], 0);
+        while digit < DIGITS.len() {
+            table[DIGITS[digit] as usize] = digit as u8;
+            digit += 1;
+        }
+        table
+    };
+    let mut numbers = DecodedNumbers { is_hex: RADIX == 16, masks: Vec::new(), words: Default::default() };
+    let (mut masks, mut buffer, mut digits, mut last) =
+        (Dictionary::default(), [0; MASK_BYTES_MAX], [0; MASK_BYTES_MAX], 0);
+    for (entry, text) in entries.iter().enumerate() {
+        let (mask, mut count) = (buffer.get_mut(..text.len())?, 0);
+        for (place, &byte) in mask.iter_mut().zip(text) {
+            let digit = VALUES[usize::from(byte)];
+            let is_digit = u64::from(digit) < RADIX;
+            (*place, digits[count % MASK_BYTES_MAX]) = (if is_digit { b'0' } else { byte }, digit);
+            count += usize::from(is_digit);
+        }
+        for (word, digits) in digits[..count].rchunks(digits_per_word(RADIX)).enumerate() {
+            let words = numbers.words.get_mut(word)?.get_or_insert_with(|| vec![0; entries.len()]);
+            words[entry] = digits.iter().fold(0, |word, &digit| word * RADIX + u64::from(digit));
+        }
+        if entry == 0 || !is_same(masks.texts.get(last), mask) {
+            last = masks.index_of(mask);
+        }
+        numbers.masks.push(last as u32);
+        if masks.texts.len() > (64 + entry / 4).min(entries.len() / 4) {
+            return None;
+        }
+    }
+    Some((masks.texts, numbers))
+}
+
+pub fn gather<Item: Copy>(items: &[Item], indexes: &[u32]) -> Vec<Item> {
+    indexes.iter().map(|&index| items[index as usize]).collect()
+}

@@ -1,0 +1,67 @@
+//! What the pipes up to the first aggregate read of a record.
+
+use super::group_key::{TimeBuckets, Transform};
+use super::{Aggregate, Pipe, Pipeline};
+
+#[derive(Default)]
+pub struct Inputs {
+    /// Dotted paths. An empty one stands for the whole record.
+    pub fields: Vec<Vec<u8>>,
+    /// Set if only the bucket of `_time` matters.
+    pub time_buckets: Option<TimeBuckets>,
+    /// The aggregate is a sort, which also reads all fields of the rows that it keeps.
+    pub is_sorted: bool,
+}
+
+impl Inputs {
+    pub fn reads(&self, name: &[u8]) -> bool {
+        self.fields.iter().any(|field| field == name)
+    }
+
+    pub fn needs_records(&self) -> bool {
+        self.fields.iter().any(|field| matches!(&field[..], b"" | b"_raw" | b"_version" | [.., b'*']))
+    }
+}
+
+impl Pipeline {
+    pub fn has_filters(&self) -> bool {
+        self.pipes.iter().any(|pipe| matches!(pipe, Pipe::Filter(_)))
+    }
+
+    pub fn inputs(&self) -> Inputs {
+        let mut inputs = Inputs::default();
+        let fields = &mut inputs.fields;
+        for pipe in &self.pipes {
+            match pipe {
+                Pipe::Filter(query) => fields.extend(query.fields()),
+                Pipe::Fields(names) => fields.extend_from_slice(names),
+                Pipe::Extract(extract) => {
+                    fields.extend(extract.condition.fields().into_iter().chain([extract.from.clone()]))
+                }
+                Pipe::Aggregate(Aggregate::Sort(sort)) => {
+                    fields.extend(sort.keys.iter().map(|(field, _)| field.clone()));
+                    inputs.is_sorted = true;
+                    break;
+                }
+                Pipe::Aggregate(Aggregate::Groups(grouping)) => {
+                    for key in &grouping.keys {
+                        fields.push(if let Transform::FieldName = key.transform {
+                            Vec::new()
+                        } else {
+                            key.field.clone()
+                        });
+                        if let (b"_time", Transform::Time(buckets)) = (&key.field[..], &key.transform) {
+                            inputs.time_buckets = Some(buckets.clone());
+                        }
+                    }
+                    fields.extend(grouping.functions.iter().flat_map(|function| {
+                        [function.fields.clone(), function.condition.fields()].concat()
+                    }));
+                    break;
+                }
+            }
+        }
+        inputs.time_buckets.take_if(|_| fields.iter().filter(|&field| field == b"_time").count() > 1);
+        inputs
+    }
+}

@@ -1,0 +1,70 @@
+/** A worker thread that starts with its first call, and ends when it has been idle for a minute. */
+import { Worker } from 'node:worker_threads';
+import { MendlogError, messageOf } from '@mendlog/core';
+import type { Timer } from '@mendlog/transport/runtime';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { type Methods, ThreadCalls } from './thread-calls.js';
+
+const IDLE_MS = 60_000;
+
+interface Started<Remote extends Methods> {
+  readonly worker: Worker;
+  readonly calls: ThreadCalls<Remote>;
+  hasResponded: boolean;
+}
+
+export class HelperThread<Remote extends Methods> {
+  /** Calls in flight. They keep the process alive. */
+  jobs = 0;
+  readonly #main: URL;
+  readonly #name: string;
+  #thread: Started<Remote> | undefined;
+  #idleTimer: Timer | undefined;
+
+  constructor(main: URL, name: string) {
+    this.#main = main;
+    this.#name = name;
+  }
+
+  /** Whether a call would not have to wait for it to start. */
+  get isReady(): boolean {
+    return this.#thread?.hasResponded === true;
+  }
+
+  /** Rejects if the thread cannot run, as under Node.js's permission model. */
+  async send<Result>(call: (calls: ThreadCalls<Remote>) => Promise<Result>): Promise<Result> {
+    this.#thread ??= this.#start();
+    const thread = this.#thread;
+    if (this.#idleTimer !== undefined) systemRuntime.clearTimeout(this.#idleTimer);
+    this.jobs++;
+    thread.worker.ref();
+    try {
+      const result = await call(thread.calls);
+      thread.hasResponded = true;
+      return result;
+    } finally {
+      if (--this.jobs === 0) {
+        thread.worker.unref();
+        this.#idleTimer = systemRuntime.setTimeout(() => this.#stop(), IDLE_MS).unref();
+      }
+    }
+  }
+
+  #start(): Started<Remote> {
+    // The application's flags would load its hooks and instrumentation again.
+    const worker = new Worker(this.#main, { name: this.#name, execArgv: [] });
+    const thread = { worker, calls: new ThreadCalls<Remote>(worker, {}), hasResponded: false };
+    const fail = (cause: unknown): void => {
+      thread.hasResponded = false;
+      thread.calls.fail(new MendlogError('CLOSED', `it ended with ${messageOf(cause)}`, { cause }));
+    };
+    worker.on('error', fail).on('exit', fail);
+    return thread;
+  }
+
+  /** A thread that has failed is forgotten only here, so it is not started again for every job. */
+  #stop(): void {
+    void this.#thread?.worker.terminate();
+    this.#thread = undefined;
+  }
+}

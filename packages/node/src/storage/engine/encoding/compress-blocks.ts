@@ -1,0 +1,81 @@
+/** Chooses the encoding of each block, and summarizes it for searches. */
+import { crc32 } from 'node:zlib';
+import { frameAppendKeyAt, frameHasKey } from '@mendlog/core';
+import { loadMatcher } from '@mendlog/merkle';
+import { distinctBytes } from '../../bytes/distinct-bytes.js';
+import type { EncodedBlock } from './block-encoding.js';
+import { BROTLI_ENCODING, encodeBrotli } from './brotli-encoding.js';
+import { COLUMN_ENCODING } from './column-encoding.js';
+import { checksumOf, type Frames, joinFrames } from './frames.js';
+import { buildFilter, SUMMARY_RULES } from './token-filter.js';
+
+/** A listing decodes the records that it hashes, so large ones stay raw. */
+const MEAN_FRAME_BYTES_MAX = 0xffff;
+/** Puts are read one at a time. */
+const PUT_SHARE_MAX = 1 / 8;
+/** A sample of 256 random bytes contains about 162 distinct byte values. A sample of text contains fewer than 100. */
+const SAMPLE_BYTES = 256;
+const DISTINCT_MAX = 128;
+
+/** The head of a column block outweighs fewer records. */
+const COLUMN_RECORDS_MIN = 64;
+/** This share of a block is compressed as rows first. The whole is tried only if it could be smaller than the columns. */
+const TRIAL_SHARE = 1 / 16;
+const TRIAL_GAIN_MAX = 1.3;
+
+const matcher = loadMatcher();
+
+export function isWorthCompressing(frames: Frames): boolean {
+  const { bytes, ends } = frames;
+  if (bytes.length > MEAN_FRAME_BYTES_MAX * ends.length) return false;
+  if (distinctBytes(bytes.subarray(-SAMPLE_BYTES)) > DISTINCT_MAX) return false;
+  let puts = 0;
+  for (let i = 0, start = 0; i < ends.length; start = ends[i++] as number)
+    if (frameHasKey(bytes, start) && frameAppendKeyAt(bytes, start) === 0) puts++;
+  return puts <= PUT_SHARE_MAX * ends.length;
+}
+
+/** Takes about 10 ms per MiB, so a node calls it in a worker thread. `prefersColumns` is for the simulator's tiny blocks. */
+export function compressBlocks(blocks: readonly Frames[], prefersColumns = false): EncodedBlock[] {
+  return blocks.map((frames) => {
+    const wantsColumns = prefersColumns || frames.ends.length >= COLUMN_RECORDS_MIN;
+    const { tokens, times, detectedTimes, columns } = matcher.summarize(frames, { wantsColumns });
+    const body =
+      columns === undefined
+        ? encodeBrotli(frames)
+        : prefersColumns
+          ? columns.bytes
+          : smallerOf(columns.bytes, frames);
+    const head =
+      body === columns?.bytes
+        ? ([columns.headBytes, crc32(body.subarray(0, columns.headBytes))] as const)
+        : undefined;
+    const filter = buildFilter(tokens, frames.bytes.length);
+    const summary = {
+      rules: SUMMARY_RULES,
+      times,
+      detectedTimes,
+      filterBytes: filter.length,
+      filterChecksum: checksumOf([filter]),
+      head,
+    };
+    const format = {
+      encoding: (head ? COLUMN_ENCODING : BROTLI_ENCODING).version,
+      bytes: body.length,
+      checksum: crc32(body),
+      summary,
+    };
+    // A copy, because the parts are views of larger buffers.
+    return { format, chunks: [new Uint8Array(Buffer.concat([body, filter]))] };
+  });
+}
+
+function smallerOf(columns: Uint8Array, frames: Frames): Uint8Array {
+  const trial = joinFrames([
+    { frames, from: 0, to: Math.max(COLUMN_RECORDS_MIN, Math.floor(TRIAL_SHARE * frames.ends.length)) },
+  ]);
+  const estimate = (encodeBrotli(trial).length * frames.bytes.length) / trial.bytes.length;
+  if (estimate > TRIAL_GAIN_MAX * columns.length) return columns;
+  const rows = encodeBrotli(frames);
+  return rows.length < columns.length ? rows : columns;
+}

@@ -1,6 +1,6 @@
 /**
  * Queries on three nodes that all receive logs for four partitions while retention trims them, also with a node down.
- * `npm run build && node bench/dist/live-queries.js FILE [--rate 20000] [--kept 1000000] [--seconds 20]`
+ * `npm run build && node bench/dist/live-queries.js FILE [--rate 20000] [--kept 1000000] [--seconds 30]`
  *
  * FILE is the web service's log of logs/workloads.ts.
  */
@@ -27,7 +27,7 @@ const {
   options: {
     rate: { type: 'string', default: '20000' },
     kept: { type: 'string', default: '1000000' },
-    seconds: { type: 'string', default: '20' },
+    seconds: { type: 'string', default: '30' },
     profile: { type: 'string' },
   },
 });
@@ -129,6 +129,7 @@ async function measure(folder: string): Promise<void> {
     await client
       .partition(name)
       .configure({ retention: { maxRecords: Number(values.kept) / PARTITIONS.length } });
+  await phase('the first queries after a start', nodes.urls, INCIDENT);
   await phase('without queries', nodes.urls, {});
   await phase('three nodes', nodes.urls, INCIDENT);
   await phase('beside long queries', nodes.urls, LONG);

@@ -108,7 +108,7 @@ const app: Workload = {
 const zeek: Workload = {
   fields: '_msg_field=_path&_time_field=ts',
   questions: (n, sample) => ({
-    ...listed('one connection', `uid:${JSON.parse(sample).uid}`),
+    ...counted('one connection', `uid:${JSON.parse(sample).uid}`),
     histogram: piped(`* | stats by (_time:${10 + n}m) count() n`),
     ...counted('type', `qtype_name:${oneOf(n, 'PTR', 'AAAA', 'SRV')}`),
     ...counted('address', `id.orig_h:="${JSON.parse(sample)['id.orig_h']}"`),

@@ -85,3 +85,13 @@ export function newAppendKey(runtime: KeySource, partition: string): Uint8Array 
 export function newAppendDraft(runtime: KeySource, partition: string, value: Uint8Array): Draft {
   return generatorOf(runtime).draft(runtime.wallMs(), partition, value);
 }
+
+/** Like newAppendDraft(), with one reading of the clock. */
+export function newAppendDrafts(
+  runtime: KeySource,
+  partition: string,
+  values: readonly Uint8Array[],
+): Draft[] {
+  const [keys, nowMs] = [generatorOf(runtime), runtime.wallMs()];
+  return values.map((value) => keys.draft(nowMs, partition, value));
+}

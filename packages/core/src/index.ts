@@ -89,7 +89,7 @@ export {
   UnverifiedPartitions,
   VERIFIED_MAX,
 } from './anti-entropy/unverified-partitions.js';
-export { AppendKeys, newAppendDraft, newAppendKey } from './append-keys.js';
+export { AppendKeys, newAppendDraft, newAppendDrafts, newAppendKey } from './append-keys.js';
 export { type Backoff, backoffMs } from './backoff.js';
 export { BoundedQueue, type QueueBounds, tooMany } from './bounded-queue.js';
 export {

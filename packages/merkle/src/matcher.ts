@@ -43,7 +43,8 @@ export function matcherOf(load: () => Search): Matcher {
     compilePlan: (plan) => compiledPlan(module(), plan),
     summarize: ({ bytes, ends }, { wantsColumns = false } = {}) =>
       unpackSummary(checked(module().summarize(bytes, ends, wantsColumns))),
-    decodeColumns: (block, place) => unpackFrames(module().decodeColumns(block, place)),
+    decodeColumns: (block, start = 0, end = 2 ** 31) =>
+      unpackFrames(module().decodeColumns(block, start, end)),
   };
 }
 

@@ -14,7 +14,7 @@ import {
 export function columnsOf(matcher: Matcher, frames: PackedGroup) {
   const { columns } = matcher.summarize(frames, { wantsColumns: true });
   if (columns === undefined) throw new Error('the frames did not come back');
-  return { ...columns, places: [0, frames.ends.length] };
+  return { ...columns, places: [[0, frames.ends.length]] };
 }
 
 export function answerOf(collector: Collector) {
@@ -32,13 +32,13 @@ export function onRows({ compiled, collector }: PartitionSearch, frames: PackedG
   return answerOf(collector);
 }
 
-/** Also reports how many bytes of the body it has read, and how many records it has rebuilt. */
+/** Each list of places is searched like a block of its own. Also reports how many bytes of the body it has read, and how many records it has rebuilt. */
 export function onColumns(
   search: PartitionSearch,
   { bytes, headBytes, places }: ReturnType<typeof columnsOf>,
 ) {
   const cost = { read: 0, rebuilt: 0 };
-  const readColumns = (extents: readonly number[]) => {
+  const readerOf = (places: number[]) => (extents: readonly number[]) => {
     const body = extents.flatMap((offset, i) =>
       i % 2 ? [] : { offset, bytes: bytes.subarray(headBytes).subarray(offset, extents[i + 1]) },
     );
@@ -52,7 +52,11 @@ export function onColumns(
   const extent = { counters: { from: 0, to: Number.MAX_SAFE_INTEGER }, times: ALL_TIME };
   const steps = filterCompressed(
     { ...search, compiled: { ...search.compiled, match } },
-    { ...extent, records: 0, blocks: [{ ...extent, read: () => undefined, readColumns }] },
+    {
+      ...extent,
+      records: 0,
+      blocks: places.map((own) => ({ ...extent, read: () => undefined, readColumns: readerOf(own) })),
+    },
   );
   for (;;) {
     const { done, value } = steps.next();

@@ -49,6 +49,7 @@ const PIPES = [
   'top 3 by ($)',
   'patterns',
   'field_names',
+  'sort by ($) | limit 2',
   'sort by ($ desc) | limit 3',
   'fields $ | sort by ($) | limit 2',
   'sort by (_time) | limit 2',
@@ -68,7 +69,7 @@ const request = fc.record({
     { fromMs: 1_700_000_001_000, toMs: WRITTEN_MS + 5000 },
     { fromMs: WRITTEN_MS - 3 * 86_400_000, toMs: WRITTEN_MS },
   ]),
-  skipped: of([0, 0, 0, 2]),
+  skipped: of([0, 0, 2]),
 });
 type Request = (typeof request extends fc.Arbitrary<infer Value> ? Value : never) & {
   query: Query;
@@ -120,7 +121,11 @@ function expectAgreement(matcher: Matcher, values: readonly Buffer[], requests: 
       ],
     ] as const) {
       const search = () => ({ partition: 'p', compiled, collector: collector() });
-      const places = [Math.min(skipped, frames.length), frames.length];
+      const [start, middle] = [Math.min(skipped, frames.length), Math.min(10 * skipped, frames.length)];
+      const places = [
+        [start, middle],
+        [middle, frames.length],
+      ];
       expect(onColumns(search(), { ...columns, places }).answer, JSON.stringify(one)).toEqual(
         onRows(search(), packItems('p', frames.slice(skipped))),
       );

@@ -1,7 +1,7 @@
 /* tslint:disable */
 /* eslint-disable */
 
-export function decodeColumns(block: Uint8Array | number[], place?: number | null): Uint8Array;
+export function decodeColumns(block: Uint8Array | number[], start: number, end: number): Uint8Array;
 
 export function mergePartials(program: Uint8Array | number[], partials: Uint8Array | number[], finishes: boolean): Uint8Array;
 
@@ -22,7 +22,7 @@ export type InitInput = RequestInfo | URL | Response | BufferSource | WebAssembl
 
 export interface InitOutput {
     readonly memory: WebAssembly.Memory;
-    readonly decodeColumns: (a: number, b: number, c: number) => [number, number];
+    readonly decodeColumns: (a: number, b: number, c: number, d: number) => [number, number];
     readonly mergePartials: (a: number, b: number, c: number, d: number, e: number) => [number, number];
     readonly requiredTokens: (a: number, b: number) => [number, number];
     readonly scanColumns: (a: number, b: number, c: number, d: number, e: number, f: number, g: number, h: number) => [number, number];

@@ -2,17 +2,19 @@
 
 /**
  * @param {Uint8Array | number[]} block
- * @param {number | null} [place]
+ * @param {number} start
+ * @param {number} end
  * @returns {Uint8Array}
  */
-export function decodeColumns(block, place) {
-    const val2 = +(isLikeNone(place) ? Number.MAX_SAFE_INTEGER : (place) >>> 0);
+export function decodeColumns(block, start, end) {
+    const val2 = +start;
+    const val3 = +end;
     const ptr0 = passArray8ToWasm0(block, wasm.__wbindgen_malloc);
     const len0 = WASM_VECTOR_LEN;
-    const ret = wasm.decodeColumns(ptr0, len0, val2);
-    var v3 = getArrayU8FromWasm0(ret[0], ret[1]).slice();
+    const ret = wasm.decodeColumns(ptr0, len0, val2, val3);
+    var v4 = getArrayU8FromWasm0(ret[0], ret[1]).slice();
     wasm.__wbindgen_free(ret[0], ret[1] * 1, 1);
-    return v3;
+    return v4;
 }
 
 /**
@@ -198,10 +200,6 @@ function getUint8ArrayMemory0() {
         cachedUint8ArrayMemory0 = new Uint8Array(wasm.memory.buffer);
     }
     return cachedUint8ArrayMemory0;
-}
-
-function isLikeNone(x) {
-    return x === undefined || x === null;
 }
 
 function passArray32ToWasm0(arg, malloc) {

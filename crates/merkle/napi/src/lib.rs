@@ -286,8 +286,8 @@ pub fn summarize(frames: Uint8ArraySlice, ends: Uint32ArraySlice, wants_columns:
 }
 
 #[napi]
-pub fn decode_columns(block: Uint8ArraySlice, place: Option<u32>) -> Uint8Array {
-    Uint8Array::new(mendlog_search::decode_columns(&block, place))
+pub fn decode_columns(block: Uint8ArraySlice, start: u32, end: u32) -> Uint8Array {
+    Uint8Array::new(mendlog_search::decode_columns(&block, start..end))
 }
 
 #[napi]

@@ -36,8 +36,8 @@ pub fn summarize(frames: &[u8], ends: &[u32], wants_columns: bool) -> Vec<u8> {
 }
 
 #[wasm_bindgen(js_name = decodeColumns)]
-pub fn decode_columns(block: &[u8], place: Option<u32>) -> Vec<u8> {
-    mendlog_search::decode_columns(block, place)
+pub fn decode_columns(block: &[u8], start: u32, end: u32) -> Vec<u8> {
+    mendlog_search::decode_columns(block, start..end)
 }
 
 #[wasm_bindgen(js_name = scanColumns)]

@@ -42,7 +42,7 @@ mod unicode;
 mod zone;
 
 use std::cell::RefCell;
-use std::ops::RangeInclusive;
+use std::ops::{Range, RangeInclusive};
 
 pub use column_scan::ColumnScan;
 use program::Program;
@@ -119,9 +119,9 @@ pub fn summarize(frames: &[u8], ends: &[u32], wants_columns: bool) -> Vec<u8> {
     encode(summary::summarize(frames, ends, wants_columns))
 }
 
-/// Two sections: the frames of a column block, or only the one at `place`, and their ends.
-pub fn decode_columns(block: &[u8], place: Option<u32>) -> Vec<u8> {
-    let frames = columns::rebuild::decode(block, place).map_err(Error::from);
+/// Two sections: the frames that a column block has at these places, and their ends.
+pub fn decode_columns(block: &[u8], places: Range<u32>) -> Vec<u8> {
+    let frames = columns::rebuild::decode(block, places).map_err(Error::from);
     encode(frames.map(|frames| sections(&[&frames.bytes, &le_bytes(&frames.ends)])))
 }
 

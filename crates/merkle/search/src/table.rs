@@ -76,6 +76,7 @@ impl Table<'_> {
     }
 
     /// The last field of that name, which is the innermost if there are envelopes.
+    #[inline]
     pub fn find(&self, row: usize, name: &[u8]) -> Option<&Field> {
         let fields = self.fields_of(row);
         let direct = fields.iter().rfind(|field| is_same(self.fields.get(field.name), name));
@@ -131,7 +132,8 @@ impl Table<'_> {
 /// Whether `name` is `path`, or a field below it.
 #[inline(always)]
 pub fn is_within(name: &[u8], path: &[u8]) -> bool {
-    matches!(name.get(path.len()), None | Some(b'.')) && name.starts_with(path)
+    matches!(name.get(path.len()), None | Some(b'.'))
+        && name.get(..path.len()).is_some_and(|start| is_same(start, path))
 }
 
 /// The rows of `all` that are not in `some`.

@@ -122,6 +122,11 @@ impl Dictionary {
         self.find_hashed(text, hash_of(text))
     }
 
+    /// Makes room for this many texts in all.
+    pub fn reserve(&mut self, count: usize) {
+        self.table.reserve(count.saturating_sub(self.texts.len()), |&(hash, _)| widened(hash));
+    }
+
     /// Adds the text if it is new.
     pub fn index_of(&mut self, text: &[u8]) -> usize {
         let hash = hash_of(text);

@@ -1,7 +1,8 @@
 //! Feeds the pipes of `query`. Their table has only the fields that they read, and one weighted row for all the
 //! records that agree in those.
 
-use super::select::{Selection, Verdict};
+use super::probe::FieldProbe;
+use super::select::{Selection, Verdict, combine};
 use super::view::{Cells, View};
 use super::{CELL_COST, rebuild_undecided};
 use crate::columns::block::Grain;
@@ -13,6 +14,7 @@ use crate::fields::{Field, Kind};
 use crate::pipe::inputs::Inputs;
 use crate::pipe::{Aggregate, Partial, Pipeline};
 use crate::table::{Row, Table};
+use crate::term::Test;
 use crate::texts::Texts;
 use crate::time::EventTime;
 
@@ -47,6 +49,10 @@ impl<'a> Aggregator<'a> {
             selection.doubt_all();
             return rebuild_undecided(view, &selection, frames);
         }
+        self.drop_outranked(view, &mut selection)?;
+        if selection.is_empty() {
+            return Ok(());
+        }
         let projection = self.project(view, &mut selection)?;
         if self.inputs.is_sorted {
             return self.rebuild_first(view, selection, &projection, frames);
@@ -72,6 +78,35 @@ impl<'a> Aggregator<'a> {
         }
         self.table.rows.clear();
         self.table.fields.clear();
+        Ok(())
+    }
+
+    /// Once a sort has enough rows, most others are ruled out by the size of a number, without its text.
+    fn drop_outranked(&self, view: &View, selection: &mut Selection) -> Result<()> {
+        let sort = self.pipeline.leading_sort().zip(self.partial.as_ref());
+        let Some((field, bound)) = sort.and_then(|(sort, partial)| sort.outranked(&partial.rows)) else {
+            return Ok(());
+        };
+        let [(column, _)] = view.columns_at(field)[..] else { return Ok(()) };
+        let block = view.block;
+        if block.head.columns[column].name != field
+            || block.stored(column).is_none_or(|stored| stored.range.is_none())
+        {
+            return Ok(());
+        }
+        let (mut test, none) = (Test::Compare(bound), view.uniform(Verdict::No, Grain::Class));
+        let outranked = view.test_columns(
+            none,
+            vec![(column, block.has(column))],
+            &mut FieldProbe::new(&mut test),
+            Grain::Row,
+        )?;
+        selection.refine(block, Grain::Row)?;
+        combine(
+            &mut selection.verdicts,
+            &outranked,
+            |own, is_out| if is_out == Verdict::Yes { Verdict::No } else { own },
+        );
         Ok(())
     }
 

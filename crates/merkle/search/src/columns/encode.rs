@@ -71,7 +71,7 @@ impl Encoder {
     /// `None` unless the block decodes to exactly these frames.
     pub fn finish(self, frames: &[u8], ends: &[u32]) -> Option<Vec<u8>> {
         let block = self.write(frames.len());
-        decode(&block, None)
+        decode(&block, 0..u32::MAX)
             .is_ok_and(|decoded| decoded.ends == ends && is_same(&decoded.bytes, frames))
             .then_some(block)
     }

@@ -7,16 +7,12 @@ use super::{Fault, Result, ensure};
 use crate::frame::write_header;
 use crate::texts::Texts;
 
-/// The frames of a whole block, or only the one at `place`.
-pub fn decode(encoded: &[u8], place: Option<u32>) -> Result<Texts> {
+/// The frames that a block has at these places.
+pub fn decode(encoded: &[u8], places: std::ops::Range<u32>) -> Result<Texts> {
     let (head, body) = split_head(encoded)?;
     let block = Block::open(&head, Body::new(vec![(0, body)]))?;
     let mut frames = Texts::default();
-    rebuild(
-        &block,
-        &place.map_or_else(|| (0..block.head.rows as u32).collect(), |place| vec![place]),
-        &mut frames,
-    )?;
+    rebuild(&block, &Vec::from_iter(places.start..places.end.min(block.head.rows as u32)), &mut frames)?;
     Ok(frames)
 }
 
@@ -35,20 +31,15 @@ pub fn rebuild(block: &Block, rows: &[u32], frames: &mut Texts) -> Result<()> {
     let (headers, layouts, classes) = (block.headers()?, block.layouts()?, block.classes()?);
     let template_of = |row: u32| block.class_templates[classes[row as usize] as usize] as usize;
     let sources = sources_of(block, rows.iter().map(|&row| template_of(row)))?;
-    // The values of each column before the current row, and the rows of each template that are not yet counted there.
+    // The values of each column before the current row.
     let (mut taken, mut skipped, mut next) = (vec![0; sources.len()], vec![0; layouts.len()], 0);
     let end_max = frames.bytes.len() + block.head.frame_bytes;
     frames.bytes.reserve((block.head.frame_bytes / block.head.rows + 1) * rows.len());
     for &row in rows {
-        let passed = (std::mem::replace(&mut next, row + 1)..row).map(template_of);
-        let templates = Vec::from_iter(passed.filter(|&template| {
-            skipped[template] += 1;
-            skipped[template] == 1
-        }));
-        for template in templates {
-            let count = std::mem::take(&mut skipped[template]);
-            block.head.templates[template].columns.iter().for_each(|&column| taken[column] += count);
+        if next < row {
+            skip(block, (next..row).map(template_of), &mut skipped, &mut taken);
         }
+        next = row + 1;
         let (layout, out) = (&layouts[template_of(row)], &mut frames.bytes);
         block.body.charge(layout.pieces.len())?;
         write_header(std::array::from_fn(|word| headers[word][row as usize]), out);
@@ -68,6 +59,18 @@ pub fn rebuild(block: &Block, rows: &[u32], frames: &mut Texts) -> Result<()> {
         frames.end_text();
     }
     Ok(())
+}
+
+/// Passes over rows of these templates. `counts` has a zero for each template, before and after.
+fn skip(block: &Block, templates: impl Iterator<Item = usize>, counts: &mut [usize], taken: &mut [usize]) {
+    let distinct = Vec::from_iter(templates.filter(|&template| {
+        counts[template] += 1;
+        counts[template] == 1
+    }));
+    for template in distinct {
+        let count = std::mem::take(&mut counts[template]);
+        block.head.templates[template].columns.iter().for_each(|&column| taken[column] += count);
+    }
 }
 
 /// The pieces of these templates, by column.

@@ -130,16 +130,21 @@ impl Values {
 
 impl DecodedNumbers {
     fn fill<const RADIX: u64>(&self, entry: usize, mask: &mut [u8]) {
-        let mut places = mask.iter_mut().rev().filter(|byte| **byte == b'0');
-        for words in self.words.iter().map_while(Option::as_ref) {
-            let mut word = words[entry];
-            for place in places.by_ref().take(digits_per_word(RADIX)) {
-                // WebAssembly engines turn only a 32-bit division into a multiplication.
-                let rest =
-                    u32::try_from(word).map_or_else(|_| word / RADIX, |short| (short / RADIX as u32).into());
-                *place = DIGITS[(word - rest * RADIX) as usize % 16];
-                word = rest;
+        let word_at =
+            |index: usize| self.words.get(index).and_then(Option::as_ref).map_or(0, |words| words[entry]);
+        let (mut word, mut index, mut left) = (word_at(0), 0, digits_per_word(RADIX));
+        for place in mask.iter_mut().rev().filter(|byte| **byte == b'0') {
+            if left == 0 {
+                (word, index, left) = (word_at(index + 1), index + 1, digits_per_word(RADIX));
             }
+            // WebAssembly engines turn only a 32-bit division into a multiplication.
+            let rest = if RADIX == 16 || word >> 32 > 0 {
+                word / RADIX
+            } else {
+                (word as u32 / RADIX as u32).into()
+            };
+            *place = DIGITS[(word - rest * RADIX) as usize % 16];
+            (word, left) = (rest, left - 1);
         }
     }
 }

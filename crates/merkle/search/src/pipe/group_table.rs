@@ -107,6 +107,7 @@ impl Groups {
         {
             return Err(Error::Malformed);
         }
+        self.keys.reserve(other.len());
         let targets = Vec::from_iter(
             (0..other.len())
                 .map(|group| self.count(other.keys.get(group), other.kinds_of(group), other.sizes[group])),

@@ -28,6 +28,10 @@ impl Pipeline {
         self.pipes.iter().any(|pipe| matches!(pipe, Pipe::Filter(_)))
     }
 
+    pub fn leading_sort(&self) -> Option<&super::Sort> {
+        if let Pipe::Aggregate(Aggregate::Sort(sort)) = self.pipes.first()? { Some(sort) } else { None }
+    }
+
     pub fn inputs(&self) -> Inputs {
         let mut inputs = Inputs::default();
         let fields = &mut inputs.fields;

@@ -7,6 +7,7 @@ use serde_bytes::ByteBuf;
 
 use super::{ROWS_MAX, is_small_enough};
 use crate::Error;
+use crate::bound::{Bound, GREATER, LESS};
 use crate::table::cell::{Cell, Rank};
 use crate::table::{Selection, Table};
 
@@ -57,6 +58,17 @@ impl Sort {
             rows.retain(|(_, rank)| order(rank, &worst).is_le());
         }
         rows.into_iter().map(|(row, _)| row).collect()
+    }
+
+    /// The first key, and its numbers that come after all of these compacted rows, if those fill the result.
+    pub fn outranked(&self, rows: &[SortedRow]) -> Option<(&[u8], Bound)> {
+        let (field, is_descending) = self.keys.first()?;
+        let last =
+            rows.get(self.offset.saturating_add(self.limit).checked_sub(1)?)?.keys[0].value().to_float()?;
+        // Numbers that round to the same float rank as equal.
+        let (edge, accepts) =
+            if *is_descending { (last.next_down(), LESS) } else { (last.next_up(), GREATER) };
+        edge.is_finite().then(|| (&field[..], Bound::new(format!("{edge:e}").as_bytes(), accepts)))
     }
 
     pub fn compact(&self, rows: &mut Vec<SortedRow>) -> Result<(), Error> {

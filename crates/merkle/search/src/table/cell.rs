@@ -58,6 +58,7 @@ impl<'a> Value<'a> {
     }
 
     /// Writes one spelling for equal values, such as `1.0` and `1`.
+    #[inline]
     pub fn write_canonical(self, out: &mut Vec<u8>) {
         match self.kind {
             Kind::Json => super::output::write_value(self, out),

@@ -20,8 +20,8 @@ export interface Matcher {
   compilePlan(plan: Plan): CompiledPlan;
   /** Summarizes valid frames for a block's filter. With `wantsColumns`, it also encodes them. */
   summarize(frames: Frames, options?: { wantsColumns?: boolean }): BlockSummary;
-  /** The frames of a column block, or only the one at `place`. Undefined if it is corrupt. */
-  decodeColumns(block: Uint8Array, place?: number): Frames | undefined;
+  /** The frames of a column block, or those from one place up to another. Undefined if it is corrupt. */
+  decodeColumns(block: Uint8Array, start?: number, end?: number): Frames | undefined;
 }
 
 type Frames = Pick<PackedGroup, 'bytes' | 'ends'>;

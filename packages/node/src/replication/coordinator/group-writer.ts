@@ -4,6 +4,7 @@
  * copy remains (core/src/coordination/append-deduplication.ts).
  */
 import {
+  appendKeyOf,
   type Backoff,
   backoffMs,
   type Draft,
@@ -13,7 +14,7 @@ import {
   encodeDrafts,
   LIMITS,
   MendlogError,
-  newAppendKey,
+  newAppendDrafts,
   toMendlogError,
   type WriteLevel,
   type WriteOutcome,
@@ -92,18 +93,21 @@ export class GroupWriter {
   async append(values: readonly Uint8Array[], options: GroupOptions): Promise<WrittenGroup> {
     const runtime = this.#runtime;
     // Keys cost disk space, and a lone node has no other node's failure to recover from.
-    const ids = this.#service.isStandalone
-      ? undefined
-      : values.map(() => newAppendKey(runtime, options.partition));
+    const hasKeys = !this.#service.isStandalone;
+    const first = hasKeys
+      ? newAppendDrafts(runtime, options.partition, values)
+      : values.map((value) => draftOf({ value }));
     const endMs = runtime.now() + RETRY_WINDOW_MS;
     let unknown: MendlogError | undefined;
     let attempts = 0;
     let attempt = 0;
     for (let sends = 1; ; sends++) {
-      const drafts = values.map((value, i) => {
-        const id = ids?.[i];
-        return draftOf(id === undefined ? { value } : { value, append: { id, attempt } });
-      });
+      const drafts =
+        attempt === 0
+          ? first
+          : first.map((draft) =>
+              draftOf({ value: draft.value, append: { id: appendKeyOf(draft), attempt } }),
+            );
       try {
         return await this.write(drafts, options);
       } catch (thrown) {
@@ -116,7 +120,7 @@ export class GroupWriter {
         // Without a majority there is no lookup, but a level below it can still be met. Attempt 0 needs no
         // lookup, and its keys still leave one copy.
         attempt = lookupError === 'UNAVAILABLE' ? 0 : attempts;
-        const mayRetry = unknown === undefined ? isTransient(error, options) : ids !== undefined;
+        const mayRetry = unknown === undefined ? isTransient(error, options) : hasKeys;
         if (!mayRetry || sends >= SENDS_MAX || runtime.now() >= endMs || options.caller.isCancelled)
           throw unknown ?? error;
         await runtime.pause(backoffMs(PAUSE, sends, runtime.random()));

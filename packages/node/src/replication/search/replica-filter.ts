@@ -36,8 +36,9 @@ type SearchText = Pick<SearchDefinition, 'query' | 'detection'>;
 
 /** A request starts no further segment after this time, so that it ends well within the read timeout. */
 const REQUEST_MS = 50;
-/** A slice starts no further step after this time. */
-const SLICE_MS = 1;
+/** A slice lasts as long as it has waited for other work, within these bounds. So writes cannot starve a search. */
+const SLICE_MS_MIN = 1;
+const SLICE_MS_MAX = 20;
 /** While writes are in flight, slices are this far apart, which leaves the CPU to the writes. */
 const PAUSE_MS = 1;
 /** The pauses continue this long after a write, because its writer is likely to send the next. */
@@ -46,7 +47,9 @@ const AFTER_WRITE_MS = 5;
 export class ReplicaFilter {
   readonly #options: ReplicaFilterOptions;
   #lastTurn = Promise.resolve();
-  #turnMs = 0;
+  #sliceEndMs = 0;
+  /** When the last step ended. */
+  #workedMs = 0;
   #pausesUntilMs = 0;
 
   constructor(options: ReplicaFilterOptions) {
@@ -56,12 +59,18 @@ export class ReplicaFilter {
   /** Resolves when the caller may do one slice of work. Rejects with REQUEST_TIMEOUT if it has cancelled. */
   async turn(caller: Caller): Promise<void> {
     const { runtime, load } = this.#options;
-    this.#lastTurn = this.#lastTurn.then(() => {
+    this.#lastTurn = this.#lastTurn.then(async () => {
+      const askedMs = runtime.now();
       if (!load.isIdle()) this.#pausesUntilMs = runtime.now() + AFTER_WRITE_MS;
-      return runtime.now() < this.#pausesUntilMs ? runtime.pause(PAUSE_MS) : runtime.nextIteration();
+      await (askedMs < this.#pausesUntilMs && this.#isSliceOver
+        ? runtime.pause(PAUSE_MS)
+        : runtime.nextIteration());
+      const waitedMs = runtime.now() - Math.max(askedMs, this.#workedMs);
+      if (this.#isSliceOver)
+        this.#sliceEndMs = runtime.now() + Math.min(SLICE_MS_MAX, Math.max(SLICE_MS_MIN, waitedMs));
     });
     await this.#lastTurn;
-    this.#turnMs = runtime.now();
+
     if (caller.isCancelled) throw requestAbandoned();
   }
 
@@ -112,7 +121,7 @@ export class ReplicaFilter {
   }
 
   get #isSliceOver(): boolean {
-    return this.#options.runtime.now() >= this.#turnMs + SLICE_MS;
+    return this.#options.runtime.now() >= this.#sliceEndMs;
   }
 
   /** Shares the blocks with the helper. While writes are in flight, it gets all of them. */
@@ -137,6 +146,7 @@ export class ReplicaFilter {
     await this.turn(caller);
     for (let awaited: unknown; ; ) {
       const step = work.next(awaited);
+      this.#workedMs = this.#options.runtime.now();
       if (step.done === true) return step.value;
       if (typeof step.value === 'number') this.#options.metrics.filtered('replica', step.value);
       else awaited = await step.value;

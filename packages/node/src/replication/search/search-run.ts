@@ -6,6 +6,7 @@
  *                                                  \--------> range read with repair, filtered here --/
  *
  * If this node holds an agreed span, it first filters the span's compressed ranges, without listing segments.
+ * Segments that differ are compared once more, since most only had records in flight.
  * Ranges are visited latest first, and skipped if their cached event times cannot change the result.
  * Whatever the digests do not prove goes to the range read, which is slower but also works with replicas of
  * earlier releases, and which alone decides that the consistency level cannot be met.

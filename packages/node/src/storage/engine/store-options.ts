@@ -5,7 +5,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import type { DiskWatch } from '../system/disk-watch.js';
 import type { StoreIdentity } from './index/store-state.js';
 import type { DecodedCommand } from './journal/commands.js';
-import type { Compress } from './maintenance/checkpoint.js';
+import type { Compress } from './maintenance/encode-blocks.js';
 import type { Database } from './ports/database.js';
 import type { EngineSettings } from './ports/engine-settings.js';
 import type { Files } from './ports/files.js';

@@ -5,6 +5,7 @@ import { type ColumnParts, codeOf, LruCache, MendlogError } from '@mendlog/core'
 import {
   type BlockContents,
   type BlockEncoding,
+  type BlockFormat,
   type BlockSource,
   type EncodedBlock,
   storedBytesOf,
@@ -33,6 +34,7 @@ const NO_BYTES = new Uint8Array(0);
 
 export class BlockReader {
   readonly #files: Files;
+  readonly #unwritten: (id: number) => EncodedBlock | undefined;
   readonly #decoded: LruCache<number, BlockContents>;
   readonly #opened: LruCache<number, BlockContents>;
   readonly #heads: LruCache<number, Uint8Array>;
@@ -40,7 +42,9 @@ export class BlockReader {
   /** Spares consecutive records of a block the lookup. */
   #last: { readonly id: number; readonly access: Access; readonly contents: BlockContents } | undefined;
 
-  constructor(files: Files, cacheBytes: number) {
+  /** `unwritten` returns a block of the memtable, if it has been compressed. */
+  constructor(files: Files, cacheBytes: number, unwritten: (id: number) => EncodedBlock | undefined) {
+    this.#unwritten = unwritten;
     this.#files = files;
     this.#decoded = new LruCache(cacheBytes);
     this.#opened = new LruCache(cacheBytes);
@@ -60,9 +64,14 @@ export class BlockReader {
     return this.#last.contents;
   }
 
+  /** Undefined until it has been encoded. */
+  formatOf({ id, stored }: Readonly<Block>): BlockFormat | undefined {
+    return stored ?? this.#unwritten(id)?.format;
+  }
+
   /** Undefined if it is corrupt. */
   filter(owner: BlockOwner, block: Readonly<Block>): Uint8Array | undefined {
-    const { bytes, summary } = storedOf(block);
+    const { bytes = 0, summary } = this.formatOf(block) ?? {};
     return (
       this.#filters.get(block.id) ??
       keepIfIntact(
@@ -80,7 +89,7 @@ export class BlockReader {
     block: Readonly<Block>,
     extents: readonly number[],
   ): Omit<ColumnParts, 'places'> | undefined {
-    const { bytes, summary } = storedOf(block);
+    const { bytes = 0, summary } = this.formatOf(block) ?? {};
     const [headBytes = 0, checksum] = summary?.head ?? [];
     const head =
       this.#heads.get(block.id) ??
@@ -156,7 +165,9 @@ export class BlockReader {
   }
 
   #read({ contents }: BlockOwner, block: Readonly<Block>, start: number, length: number): Uint8Array {
-    const { file, offset } = storedOf(block);
+    if (block.stored === undefined)
+      return this.#unwritten(block.id)?.chunks[0]?.subarray(start, start + length) ?? NO_BYTES;
+    const { file, offset } = block.stored;
     return file === IN_DATABASE
       ? (contents.get(block.id)?.slice(start, start + length) ?? NO_BYTES)
       : plainView(this.#files.read(segmentName(file), offset + start, length));

@@ -2,6 +2,7 @@
 
 import type { BlockContents } from '../encoding/block-encoding.js';
 import { storedBytesOf } from '../encoding/block-encoding.js';
+import { type Frames, joinFrames } from '../encoding/frames.js';
 import { RAW_ENCODING } from '../encoding/raw-encoding.js';
 import { SUMMARY_RULES } from '../encoding/token-filter.js';
 import type { EngineSettings } from '../ports/engine-settings.js';
@@ -35,11 +36,17 @@ export class Blocks<Owner extends BlockOwner> {
     this.#settings = settings;
     this.memtable = new Memtable(blockBytes, compresses ? settings.compressedBlockBytes : undefined);
     this.segments = new SegmentFiles(files.list(), checkpointBytes / 16, isHeld);
-    this.reader = new BlockReader(files, cacheBytes);
+    this.reader = new BlockReader(files, cacheBytes, (id) => this.memtable.blocks.get(id)?.encoded);
   }
 
   contents(owner: Owner, block: Readonly<Block>, access: Access): BlockContents {
     return this.memtable.blocks.get(block.id) ?? this.reader.contents(owner, block, access);
+  }
+
+  /** All frames of a block. Undefined if any is corrupt. */
+  frames(owner: Owner, block: Readonly<Block>): Frames | undefined {
+    const slices = this.memtable.blocks.get(block.id)?.slices;
+    return slices === undefined ? this.reader.contents(owner, block, 'scan').all : joinFrames(slices);
   }
 
   /** Counts the space that a stored block takes, and notes what is worth rewriting. */

@@ -13,7 +13,7 @@ import type { BlockOwner } from './block-owner.js';
 export const BLOCK_RECORDS_MAX = 2048;
 export const COMPRESSED_RECORDS_MAX = 8192;
 
-class MemoryBlock<Owner> implements BlockContents {
+export class MemoryBlock<Owner> implements BlockContents {
   readonly owner: Owner;
   readonly slices: {
     readonly frames: HashedFrames;
@@ -22,8 +22,10 @@ class MemoryBlock<Owner> implements BlockContents {
     readonly place: number;
   }[] = [];
   readonly directory = this;
-  /** Set if it has arrived encoded. */
+  /** Set if it has arrived encoded, or has been compressed. */
   encoded: EncodedBlock | undefined;
+  /** Set once its compression has begun. */
+  compressing: Promise<unknown> | undefined;
   /** It will be compressed, and so may grow larger. */
   isLarge = false;
 
@@ -71,6 +73,8 @@ export class Memtable<Owner extends BlockOwner> {
   readonly blocks = new Map<number, MemoryBlock<Owner>>();
   /** About what its blocks will take on disk without compression. */
   bytes = 0;
+  /** Large blocks that have ended, and can be compressed before their checkpoint. */
+  readonly full: number[] = [];
   /** The block of each partition that takes its next records. */
   readonly #open = new Map<Owner, Block>();
   readonly #blockBytes: number;
@@ -92,6 +96,7 @@ export class Memtable<Owner extends BlockOwner> {
     let room = block === undefined ? 0 : this.#roomIn(block);
     if (block === undefined || room <= 0) {
       room = this.#blockBytes;
+      if (block !== undefined && this.blocks.get(block.id)?.isLarge) this.full.push(block.id);
       block = this.create(owner, run.position);
       this.#open.set(owner, block);
     }
@@ -143,6 +148,7 @@ export class Memtable<Owner extends BlockOwner> {
   /** Later records go to new blocks. */
   seal(): void {
     this.#open.clear();
+    this.full.length = 0;
   }
 
   delete(owner: Owner, { id, records, frameBytes }: Readonly<Block>): void {

@@ -10,7 +10,7 @@ export interface BlockContents {
   /** Set if the block stores hashes and sizes. They are then known for corrupt records too. */
   readonly directory?: { tag(place: number): Uint8Array; bytes(place: number): number } | undefined;
   /** Set if all frames are intact and lie together. */
-  readonly all?: Frames;
+  readonly all?: Frames | undefined;
 }
 
 export interface BlockSize {
@@ -28,8 +28,8 @@ export interface BlockSource extends BlockSize {
 export interface BlockEncoding {
   /** Stored with each block. A changed layout needs a new version. */
   readonly version: number;
-  /** Decodes bytes whose checksum is right. Throws if they are invalid nevertheless. */
-  decode(encoded: Uint8Array, size: BlockSize): BlockContents & { readonly all: Frames };
+  /** Decodes bytes whose checksum is right. If they are invalid nevertheless, it throws or has no records. */
+  decode(encoded: Uint8Array, size: BlockSize): BlockContents;
   /** For an encoding that decodes single records. It verifies them, and reads what is left of a corrupt block. */
   open?(source: BlockSource, format: BlockFormat): BlockContents;
 }

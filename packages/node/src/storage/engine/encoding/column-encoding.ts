@@ -1,22 +1,55 @@
 /** Column blocks, whose format crates/merkle/search/src/columns.rs describes. Record hashes are not stored. */
 import { crc32 } from 'node:zlib';
-import { itemAt, MendlogError } from '@mendlog/core';
+import { DIGEST_LAYOUT, itemAt } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
-import { type BlockEncoding, UNREADABLE } from './block-encoding.js';
+import { type BlockContents, type BlockEncoding, type BlockSize, UNREADABLE } from './block-encoding.js';
+import type { Frames } from './frames.js';
 
 const matcher = loadMatcher();
 
+/** Trims and repairs read one segment, so at first only the records around the requested one are decoded. */
+class ColumnContents implements BlockContents {
+  readonly #encoded: Uint8Array;
+  readonly #size: BlockSize;
+  #part: { readonly start: number; readonly frames: Frames | undefined } | undefined;
+  #isWhole = false;
+
+  constructor(encoded: Uint8Array, size: BlockSize) {
+    this.#encoded = encoded;
+    this.#size = size;
+  }
+
+  get all(): Frames | undefined {
+    if (!this.#isWhole) {
+      const frames = matcher.decodeColumns(this.#encoded);
+      const isValid =
+        frames?.ends.length === this.#size.records && frames.bytes.length === this.#size.frameBytes;
+      [this.#part, this.#isWhole] = [{ start: 0, frames: isValid ? frames : undefined }, true];
+    }
+    return this.#part?.frames;
+  }
+
+  frame(place: number): Uint8Array | undefined {
+    if (this.#part === undefined) {
+      const start = Math.max(0, place - DIGEST_LAYOUT.segmentSize);
+      this.#part = {
+        start,
+        frames: matcher.decodeColumns(this.#encoded, start, place + DIGEST_LAYOUT.segmentSize),
+      };
+    }
+    const { start, frames } = this.#part;
+    if (frames !== undefined && place >= start && place - start < frames.ends.length)
+      return itemAt(frames, place - start);
+    return this.all && itemAt(this.all, place);
+  }
+}
+
 export const COLUMN_ENCODING: BlockEncoding = {
   version: 3,
-  decode(encoded, { records, frameBytes }) {
-    const all = matcher.decodeColumns(encoded);
-    if (all?.ends.length !== records || all.bytes.length !== frameBytes)
-      throw new MendlogError('MALFORMED', 'a column block has an invalid format');
-    return { all, frame: (place) => itemAt(all, place) };
-  },
+  decode: (encoded, size) => new ColumnContents(encoded, size),
   open({ read }, { bytes, checksum }) {
     const encoded = read(0, bytes);
     if (encoded.length !== bytes || crc32(encoded) !== checksum) return UNREADABLE;
-    return { frame: (place) => matcher.decodeColumns(encoded, place)?.bytes };
+    return { frame: (place) => matcher.decodeColumns(encoded, place, place + 1)?.bytes };
   },
 };

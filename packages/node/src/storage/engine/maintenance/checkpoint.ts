@@ -7,13 +7,10 @@
  */
 
 import { codeOf } from '@mendlog/core';
-import type { Runtime } from '@mendlog/transport/runtime';
 import { IN_DATABASE, type StoredBlock, storedAt } from '../blocks/block.js';
 import { type SegmentFile, segmentName } from '../blocks/segment-files.js';
-import { type EncodedBlock, storedBytesOf } from '../encoding/block-encoding.js';
-import { isWorthCompressing } from '../encoding/compress-blocks.js';
-import { type FrameSlice, type Frames, joinSlices, totalBytes } from '../encoding/frames.js';
-import { encodeRaw } from '../encoding/raw-encoding.js';
+import { storedBytesOf } from '../encoding/block-encoding.js';
+import { totalBytes } from '../encoding/frames.js';
 import type { Partition } from '../index/partition.js';
 import type { StoreState } from '../index/store-state.js';
 import type { Journal } from '../journal/journal.js';
@@ -21,31 +18,20 @@ import type { RowChange } from '../ports/database.js';
 import type { Files } from '../ports/files.js';
 import type { FrozenRows } from '../tables/tables.js';
 import type { DiskReserve } from './disk-reserve.js';
-import { type EncodedPending, inParts, type PendingBlock, placeBlocks } from './place-blocks.js';
+import { type EncodeOptions, encodeBlocks, unwrittenBlocks } from './encode-blocks.js';
+import { type EncodedPending, type PendingBlock, placeBlocks } from './place-blocks.js';
 
-export type Compress = (blocks: readonly Frames[]) => Promise<EncodedBlock[]>;
-
-export interface CheckpointOptions {
-  readonly runtime: Runtime;
+export interface CheckpointOptions extends EncodeOptions {
   readonly files: Files;
   readonly state: StoreState;
   readonly journal: Journal;
   readonly reserve: DiskReserve;
-  /** Without it, blocks stay uncompressed. */
-  readonly compress: Compress | undefined;
 }
 
-type UnencodedBlock = PendingBlock & {
-  readonly slices: readonly FrameSlice[];
-  readonly encoded: EncodedBlock | undefined;
-};
 type WrittenBlock = EncodedPending & { readonly stored: StoredBlock };
 
 /** Work per turn of the event loop. */
-const TURN_BYTES = 1024 * 1024;
 const TURN_ROWS = 1024;
-/** The fixed cost of a block, as bytes. */
-const BLOCK_COST = 4096;
 
 /** Also copies the live blocks of the files in `compacted`, and deletes those. */
 export async function writeCheckpoint(
@@ -56,12 +42,7 @@ export async function writeCheckpoint(
   const { memtable, segments } = state.storage;
   const { sequence } = state.row;
   const dead = segments.dead();
-  const fresh = Array.from(memtable.blocks, ([id, { owner, slices, encoded }]) => ({
-    partition: owner,
-    block: owner.blocks.expect(id),
-    slices,
-    encoded,
-  }));
+  const fresh = unwrittenBlocks(memtable);
   // Editing a row makes it part of the frozen state.
   const moving = new Map(
     compacted.map((file) => [
@@ -108,46 +89,6 @@ export async function writeCheckpoint(
   segments.unpinAll();
   for (const block of written) adopt(state, block);
   await deleteFiles(options, dead);
-}
-
-async function encodeBlocks(
-  { runtime, compress }: CheckpointOptions,
-  blocks: readonly UnencodedBlock[],
-): Promise<EncodedPending[]> {
-  const encoded = blocks.flatMap(({ partition, block, encoded: shipped }): EncodedPending[] =>
-    shipped === undefined ? [] : [{ partition, block, ...shipped }],
-  );
-  const unencoded = blocks.filter((one) => one.encoded === undefined);
-  const parts: Promise<EncodedPending[]>[] = [];
-  for (const part of inParts(unencoded, TURN_BYTES, ({ block }) => block.frameBytes + BLOCK_COST)) {
-    await runtime.nextIteration();
-    // The next part is prepared while this one is compressed. A failure is thrown below.
-    parts.push(encodePart(compress, part));
-    parts.at(-1)?.catch(() => {});
-  }
-  return encoded.concat(...(await Promise.all(parts)));
-}
-
-async function encodePart(
-  compress: Compress | undefined,
-  part: readonly UnencodedBlock[],
-): Promise<EncodedPending[]> {
-  const joined = part.map(({ partition, block, slices }) => ({
-    partition,
-    block,
-    frames: joinSlices(slices),
-  }));
-  // A filter would let a search skip a placeholder, and so hide that its record is lost.
-  const wanted = joined.filter(
-    ({ block, frames }) =>
-      compress && isWorthCompressing(frames) && block.runs.every((run) => !run.placeholder),
-  );
-  const results = wanted.length === 0 ? [] : await compress?.(wanted.map(({ frames }) => frames));
-  const compressed = new Map(wanted.map(({ block }, i) => [block, results?.[i]]));
-  return joined.map(({ partition, block, frames }) => {
-    const { format, chunks } = compressed.get(block) ?? encodeRaw(frames, block.id);
-    return { partition, block, format, chunks };
-  });
 }
 
 /** Leaves out those that cannot be read. */

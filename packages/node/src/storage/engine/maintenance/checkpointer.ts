@@ -5,6 +5,7 @@ import type { DiskWatch } from '../../system/disk-watch.js';
 import type { SegmentFile } from '../blocks/segment-files.js';
 import type { Partition } from '../index/partition.js';
 import { type CheckpointOptions, writeCheckpoint } from './checkpoint.js';
+import { compressFullBlocks } from './encode-blocks.js';
 import { rewriteBlock } from './rewrite-blocks.js';
 
 export interface CheckpointerOptions extends CheckpointOptions {
@@ -51,6 +52,7 @@ export class Checkpointer {
   /** Call after each commit. */
   runIfFull(): void {
     const { journal, state } = this.#options;
+    if (!this.#isStopped) compressFullBlocks(this.#options, state.storage.memtable);
     if (journal.needsCheckpoint || state.tables.changedRows >= state.settings.checkpointRows) this.#start();
   }
 

@@ -117,7 +117,7 @@ function listingOf(partition: Partition, stretches: readonly Stretch[]): Listing
 
 /** Reads only the digest rows in which a block ends. Undefined unless the blocks found so have all `records`. */
 function wholeStretch(
-  { digests, blocks, visible }: Partition,
+  { storage: { reader }, digests, blocks, visible }: Partition,
   wanted: IndexRange,
   records: number,
 ): Stretch | undefined {
@@ -132,7 +132,7 @@ function wholeStretch(
     for (const id of digests.segments.get(segment)?.blocks ?? []) {
       if (stretch.blocks.has(id)) continue;
       const block = blocks.expect(id);
-      if (block.stored?.summary?.rules !== SUMMARY_RULES) return undefined;
+      if (reader.formatOf(block)?.summary?.rules !== SUMMARY_RULES) return undefined;
       const own = overlapOf(counters, countersOf(block));
       stretch.blocks.set(id, own);
       stretch.records += livePlaces(block, own).reduce(
@@ -144,10 +144,13 @@ function wholeStretch(
   return stretch.records === records ? stretch : undefined;
 }
 
-function stretchesOf({ digests, blocks, row, visible }: Partition, wanted: IndexRange): Stretch[] {
+function stretchesOf(
+  { storage: { reader }, digests, blocks, row, visible }: Partition,
+  wanted: IndexRange,
+): Stretch[] {
   const stretches: Stretch[] = [];
   const isCurrent = (id: number): boolean =>
-    stretches.at(-1)?.blocks.has(id) || blocks.expect(id).stored?.summary?.rules === SUMMARY_RULES;
+    stretches.at(-1)?.blocks.has(id) || reader.formatOf(blocks.expect(id))?.summary?.rules === SUMMARY_RULES;
   for (const [segment, { blocks: ids, sum, isPartial }] of digests.within(overlapOf(visible, wanted))) {
     const { from, to } = segmentCounters(segment);
     if (isPartial || (row.cleanedTo < row.trimmedTo && from <= row.trimmedTo) || !ids.every(isCurrent))
@@ -165,11 +168,15 @@ function stretchesOf({ digests, blocks, row, visible }: Partition, wanted: Index
 function listedBlock(partition: Partition, id: number, counters: IndexRange, listing: Listing): ListedBlock {
   const { storage, blocks } = partition;
   const listed = blocks.expect(id);
-  const [revision, places] = [revisionOf(listed), livePlaces(listed, counters)];
-  const { times, detectedTimes, head } = listed.stored?.summary as SearchSummary;
+  // A record that is trimmed or overwritten later is still in the block, until that is rewritten.
+  const [format, places] = [storage.reader.formatOf(listed), livePlaces(listed, counters)];
+  const { times, detectedTimes, head } = format?.summary as SearchSummary;
   const unlessChanged = <Part>(read: (block: Readonly<Block>) => Part | undefined): Part | undefined => {
     const block = blocks.get(id);
-    const part = block !== undefined && revisionOf(block) === revision ? read(block) : undefined;
+    const part =
+      block !== undefined && storage.reader.formatOf(block)?.checksum === format?.checksum
+        ? read(block)
+        : undefined;
     listing.isOutdated ||= part === undefined;
     return part;
   };
@@ -182,7 +189,7 @@ function listedBlock(partition: Partition, id: number, counters: IndexRange, lis
       return filter === undefined || mayHaveToken(filter, token);
     },
     read() {
-      const frames = unlessChanged((block) => storage.contents(partition, block, 'scan').all);
+      const frames = unlessChanged((block) => storage.frames(partition, block));
       if (frames === undefined) return undefined;
       const slices = places.flatMap((from, i) =>
         i % 2 === 0 ? { frames, from, to: places[i + 1] as number } : [],
@@ -196,11 +203,6 @@ function listedBlock(partition: Partition, id: number, counters: IndexRange, lis
         return parts && { head: parts.head, body: parts.body, places };
       }),
   };
-}
-
-/** Changes when the block is rewritten or loses a record. */
-function revisionOf({ stored, deadRecords }: Readonly<Block>): number {
-  return (stored?.checksum ?? -1) + deadRecords * 2 ** 32;
 }
 
 function latestFirst(a: CompressedBlock, b: CompressedBlock): number {

@@ -157,7 +157,9 @@ export function unpackShipment(partition: string, packed: Uint8Array): (PackedGr
       if (recordsLeft < 0 || bytesLeft < 0) throw new RangeError('it is too large');
       if (!isIntact(encoded)) throw new RangeError('a block is corrupt');
       const encoding = format.encoding === COLUMN_ENCODING.version ? COLUMN_ENCODING : BROTLI_ENCODING;
-      return { partition, ...encoding.decode(bytes.subarray(0, format.bytes), part).all, encoded };
+      const { all } = encoding.decode(bytes.subarray(0, format.bytes), part);
+      if (all === undefined) throw new RangeError('a block has an invalid format');
+      return { partition, ...all, encoded };
     });
   } catch (cause) {
     throw new MendlogError('MALFORMED', `a peer has sent invalid blocks of ${partition}`, { cause });

@@ -82,9 +82,9 @@ export function removeBlock(partition: Partition, block: Readonly<Block>): void 
   partition.storage.release(partition, block);
 }
 
-function outdateListings({ listedSpans }: Partition, { runs, stored }: Readonly<Block>): void {
-  if (listedSpans.size === 0 || stored?.summary === undefined) return;
-  for (const { counter, records } of runs) {
+function outdateListings({ listedSpans, storage }: Partition, block: Readonly<Block>): void {
+  if (listedSpans.size === 0 || storage.reader.formatOf(block)?.summary === undefined) return;
+  for (const { counter, records } of block.runs) {
     listedSpans.delete(rowIndexOf(counter, 1));
     listedSpans.delete(rowIndexOf(counter + records - 1, 1));
   }

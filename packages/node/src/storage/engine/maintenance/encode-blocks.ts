@@ -1,0 +1,89 @@
+/** Encodes the blocks of the memtable. A full one is compressed at once, because a search reads that form much faster. */
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { MemoryBlock, Memtable } from '../blocks/memtable.js';
+import type { EncodedBlock } from '../encoding/block-encoding.js';
+import { isWorthCompressing } from '../encoding/compress-blocks.js';
+import { type Frames, joinSlices } from '../encoding/frames.js';
+import { encodeRaw } from '../encoding/raw-encoding.js';
+import type { Partition } from '../index/partition.js';
+import { type EncodedPending, inParts, type PendingBlock } from './place-blocks.js';
+
+export type Compress = (blocks: readonly Frames[]) => Promise<EncodedBlock[]>;
+
+export interface EncodeOptions {
+  readonly runtime: Runtime;
+  /** Without it, blocks stay uncompressed. */
+  readonly compress: Compress | undefined;
+}
+
+type Unwritten = PendingBlock & { readonly contents: MemoryBlock<Partition> };
+
+/** Work per turn of the event loop. */
+const TURN_BYTES = 1024 * 1024;
+/** The fixed cost of a block, as bytes. */
+const BLOCK_COST = 4096;
+
+/** Those of the blocks that are still in the memtable. */
+export function unwrittenBlocks(
+  { blocks }: Memtable<Partition>,
+  ids: Iterable<number> = blocks.keys(),
+): Unwritten[] {
+  return [...ids].flatMap((id) => {
+    const contents = blocks.get(id);
+    return contents === undefined
+      ? []
+      : { partition: contents.owner, block: contents.owner.blocks.expect(id), contents };
+  });
+}
+
+/** If it fails, their checkpoint tries again. */
+export function compressFullBlocks(options: EncodeOptions, memtable: Memtable<Partition>): void {
+  for (const one of unwrittenBlocks(memtable, memtable.full.splice(0)))
+    one.contents.compressing = options.runtime
+      .nextIteration()
+      .then(() => encodePart(options, [one]))
+      .catch(() => {});
+}
+
+export async function encodeBlocks(
+  options: EncodeOptions,
+  blocks: readonly Unwritten[],
+): Promise<EncodedPending[]> {
+  await Promise.all(blocks.map(({ contents }) => contents.compressing));
+  const parts: Promise<EncodedPending[]>[] = [];
+  for (const part of inParts(blocks, TURN_BYTES, ({ block, contents }) =>
+    contents.encoded ? 0 : block.frameBytes + BLOCK_COST,
+  )) {
+    await options.runtime.nextIteration();
+    // The next part is prepared while this one is compressed. A failure is thrown below.
+    parts.push(encodePart(options, part));
+    parts.at(-1)?.catch(() => {});
+  }
+  return (await Promise.all(parts)).flat();
+}
+
+async function encodePart(
+  { compress }: EncodeOptions,
+  part: readonly Unwritten[],
+): Promise<EncodedPending[]> {
+  const joined = part.map(({ partition, block, contents }) => ({
+    partition,
+    block,
+    contents,
+    frames: joinSlices(contents.encoded ? [] : contents.slices),
+  }));
+  // A filter would let a search skip a placeholder, and so hide that its record is lost.
+  const wanted = joined.filter(
+    ({ block, contents, frames }) =>
+      compress &&
+      !contents.encoded &&
+      isWorthCompressing(frames) &&
+      block.runs.every((run) => !run.placeholder),
+  );
+  const results = wanted.length === 0 ? [] : await compress?.(wanted.map(({ frames }) => frames));
+  for (const [i, { contents }] of wanted.entries()) contents.encoded = results?.[i];
+  return joined.map(({ partition, block, contents, frames }) => {
+    const { format, chunks } = contents.encoded ?? encodeRaw(frames, block.id);
+    return { partition, block, format, chunks };
+  });
+}

@@ -74,7 +74,25 @@ const formats = readFileSync(new URL('../../packages/merkle/test/log-formats.jso
   .split('\n')
   .map((sample) => Buffer.from(JSON.parse(sample).line));
 
-const targets = { decode_symbols: decodeSymbols, peel_sketch: peelSketch, rows, trees, search, formats };
+const numbered = Array.from(
+  { length: 70 },
+  (_, n) => `{"a":${n / 4},"b":"${(0xabcdef * (n + 2)).toString(16)}"}`,
+);
+const columns = [
+  [line, JSON.stringify(line)],
+  numbered,
+  ...[0, 1, 2, 3, 4, 5, 6].map((part) => formats.filter((_, i) => i % 7 === part)),
+].map((lines) => Buffer.from(['00abc', 'a', '5', ...lines].join('\n')));
+
+const targets = {
+  decode_symbols: decodeSymbols,
+  peel_sketch: peelSketch,
+  rows,
+  trees,
+  search,
+  formats,
+  columns,
+};
 for (const [target, inputs] of Object.entries(targets)) {
   const folder = new URL(`fuzz/corpus/${target}/`, crate);
   rmSync(folder, { recursive: true, force: true });

@@ -532,9 +532,9 @@ export type {
   CompiledPlan,
   CompiledQuery,
   Matcher,
-  Matches,
   MatchOptions,
 } from './search/query/matcher.js';
+export type { Matches } from './search/query/matches.js';
 export { noMatchHint } from './search/query/no-match-hint.js';
 export { ALL_RECORDS, parseQuery } from './search/query/parse-query.js';
 export { QUERY_LIMITS, type Query, queryError, type TextTerm } from './search/query/query.js';

@@ -45,7 +45,7 @@ export function unpackRequired(result: Buffer): RequiredTokens {
   return next();
 }
 
-export function unpackSummary(result: Buffer): BlockSummary {
+export function unpackSummary(result: Buffer, records: number): BlockSummary {
   const tokens = new Uint32Array(
     result.buffer,
     result.byteOffset + SUMMARY_HEAD_BYTES,
@@ -57,6 +57,7 @@ export function unpackSummary(result: Buffer): BlockSummary {
     tokens,
     times,
     detectedTimes: { absolute, local },
+    isRare: new Uint8Array(records),
     columns:
       bytes.length === 0 ? undefined : { bytes, headBytes: COLUMN_PREFIX_BYTES + bytes.readUInt32LE(0) },
   };

@@ -42,7 +42,7 @@ export function matcherOf(load: () => Search): Matcher {
     compile: (query, fields = []) => compiledQuery(module(), encodeProgram(query, fields), fields.length)(),
     compilePlan: (plan) => compiledPlan(module(), plan),
     summarize: ({ bytes, ends }, { wantsColumns = false } = {}) =>
-      unpackSummary(checked(module().summarize(bytes, ends, wantsColumns))),
+      unpackSummary(checked(module().summarize(bytes, ends, wantsColumns)), ends.length),
     decodeColumns: (block, start = 0, end = 2 ** 31) =>
       unpackFrames(module().decodeColumns(block, start, end)),
   };

@@ -17,7 +17,7 @@ export function columnsOf(matcher: Matcher, frames: PackedGroup) {
   return { ...columns, places: [[0, frames.ends.length]] };
 }
 
-export function answerOf(collector: Collector) {
+function answerOf(collector: Collector) {
   if (collector instanceof Aggregation) return collector.finish();
   if (collector instanceof GroupCounts)
     return { groups: collector.groups(), total: collector.total, times: collector.times };

@@ -58,7 +58,7 @@ describe.for(MATCHERS)('columns ($kind)', ({ matcher }) => {
       'took_ms:>2s | stats count()': 'head 0',
       '_time:<2020-01-01 | stats count()': 'head 0',
       'took_ms:>1s | stats by (_time:1s, level) sum(took_ms), avg(took_ms), quantile(0.9, took_ms)': 'part 0',
-      '"cache miss" | stats count()': 'all 0',
+      '"cache miss" | stats count()': 'head 0',
       [`${eventOf(7).id} | limit 10`]: 'all 1',
       'level:info | limit 10': 'all 10',
       '* | sort by (id) | limit 3': 'all 3',

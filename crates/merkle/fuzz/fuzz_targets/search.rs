@@ -46,7 +46,7 @@ fuzz_target!(|input: &[u8]| {
     let (plain, wrapped) = (run(line), run(&quoted));
     if plain.starts_with(&[0, 0, 0, 0, 1]) {
         let frame = [&[0; 26], line].concat();
-        let summary = summarize(&frame, &[frame.len() as u32], false, 0);
+        let summary = summarize(&frame, &[frame.len() as u32], false);
         // After the status and the head of a conjunction come pairs of a kind and a hash.
         for pair in required_tokens(&program)[12..].chunks(8) {
             assert!(summary[56..].chunks(4).any(|hash| hash == &pair[4..]));

@@ -122,6 +122,7 @@ pub fn parse_float(text: &[u8]) -> Option<f64> {
 }
 
 /// Whether the text is a number without an exponent or needless zeros.
+#[inline]
 pub fn is_canonical(text: &[u8]) -> bool {
     let unsigned = text.strip_prefix(b"-").unwrap_or(text);
     match digit_count(unsigned).map(|count| unsigned.split_at(count)) {

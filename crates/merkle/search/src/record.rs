@@ -1,6 +1,9 @@
 //! The forms of one record, each computed at most once and only on demand.
 
 use std::ops::Range;
+use std::sync::LazyLock;
+
+use memchr::memmem::Finder;
 
 use crate::escapes::{Decoded, has_backslash};
 use crate::fields::{Source, Span};
@@ -11,6 +14,8 @@ use crate::readable::{ESCAPE, may_differ, readable};
 use crate::time::{EventTime, parse_event_time};
 
 pub const BOM: &[u8] = b"\xef\xbb\xbf";
+
+static TIME: LazyLock<Finder> = LazyLock::new(|| Finder::new("time"));
 
 pub struct Record<'a> {
     /// The stored bytes.
@@ -128,6 +133,11 @@ impl<'a> Record<'a> {
 
     /// The first top-level `time`, `timestamp` or `@timestamp` that holds a time.
     pub fn time(&mut self) -> Option<EventTime> {
+        // Most logs that use another name are ruled out without parsing.
+        let may_have_name = |line: &[u8]| TIME.find(line).is_some() || has_backslash(line);
+        if !may_have_name(self.line()) {
+            return None;
+        }
         let mut cursor = Cursor::new(self.line());
         let mut decoded = Decoded::default();
         cursor.take(b'{')?;

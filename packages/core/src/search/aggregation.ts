@@ -8,7 +8,8 @@ import {
   type Extent,
   timesOverlap,
 } from './collector.js';
-import type { CompiledPlan, Matches, QueryRows } from './query/matcher.js';
+import type { CompiledPlan, QueryRows } from './query/matcher.js';
+import type { Matches } from './query/matches.js';
 
 /** Results wait until they are this large and as large as the merged one, so merging takes linear time in all. */
 const PENDING_BYTES_MIN = 1024 * 1024;

@@ -6,7 +6,7 @@ import type { IndexRange } from '../digest/layout.js';
 import type { TimeWindow } from '../ports/store.js';
 import type { PackedGroup } from '../protocol/packed.js';
 import type { HitPosition } from './hit-order.js';
-import type { Matches } from './query/matcher.js';
+import type { Matches } from './query/matches.js';
 
 /** Finite, so that it is valid in messages. */
 export const ALL_TIME: TimeWindow = { fromMs: Number.MIN_SAFE_INTEGER, toMs: Number.MAX_SAFE_INTEGER };

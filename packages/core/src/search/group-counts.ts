@@ -19,7 +19,7 @@ import {
   NO_TIME,
   timesOverlap,
 } from './collector.js';
-import type { Matches } from './query/matcher.js';
+import type { Matches } from './query/matches.js';
 
 type Tally = { -readonly [Key in keyof WeightedGroup]: WeightedGroup[Key] };
 

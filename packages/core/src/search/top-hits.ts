@@ -12,7 +12,7 @@ import {
   timesOverlap,
 } from './collector.js';
 import { compareHits, type HitPosition } from './hit-order.js';
-import type { Matches } from './query/matcher.js';
+import type { Matches } from './query/matches.js';
 
 /** The earliest position that a record of the extent can have in the results. */
 export function firstPositionOf({ partition, counters, times }: Extent): HitPosition {

@@ -33,7 +33,8 @@ struct Projection<'a> {
     items: Vec<u32>,
     /// The template of each item, and its time if that is read.
     templates: Vec<u32>,
-    times: Vec<EventTime>,
+    ms: Vec<i64>,
+    nanos: Vec<u32>,
     cells: Vec<(usize, Cells<'a>)>,
     rows: Combinations,
     weights: Vec<u32>,
@@ -144,7 +145,7 @@ impl<'a> Aggregator<'a> {
         let stored = || columns.iter().filter_map(|&column| Some((column, block.stored(column)?)));
         stored().try_for_each(|(_, column)| selection.refine(block, column.grain))?;
         match &inputs.time_buckets {
-            Some(buckets) => view.refine_for_buckets(selection, |ms| buckets.start_of(ms))?,
+            Some(buckets) => view.refine_for_buckets(selection, buckets.starts())?,
             None if inputs.reads(b"_time") => selection.refine(block, Grain::Row)?,
             None => {}
         }
@@ -154,24 +155,36 @@ impl<'a> Aggregator<'a> {
         let cells: Vec<_> = stored()
             .map(|(index, column)| Ok((index, view.cells(column, grain, &items)?)))
             .collect::<Result<_>>()?;
-        let (mut rows, mut times) = (Combinations::of(&templates, block.head.templates.len()), Vec::new());
+        let mut rows = Combinations::of(&templates, block.head.templates.len());
+        let (mut ms, mut nanos) = (Vec::new(), Vec::new());
         if inputs.reads(b"_time") {
-            let ms = gather(view.time_bounds(grain)?[0], &items);
+            ms = gather(view.time_bounds(grain)?[0], &items);
             let distinct = if let Some(buckets) = &inputs.time_buckets {
-                times.extend(ms.iter().copied().map(EventTime::from_ms));
-                Combinations::of_keys(ms.into_iter().map(|ms| buckets.start_of(ms)))
+                Combinations::of_keys(ms.iter().copied().map(buckets.starts()))
             } else {
-                times.extend(
-                    ms.into_iter()
-                        .zip(gather(&view.times.nanos()?, &items))
-                        .map(|(ms, nanos)| EventTime { ms, nanos }),
-                );
-                Combinations::of_keys(times.iter().map(|time| (time.ms, time.nanos)))
+                nanos = gather(&view.times.nanos()?, &items);
+                Combinations::of_keys(ms.iter().zip(&nanos))
             };
             rows = rows.refined(&distinct.of_item, distinct.len());
         }
-        let rows = cells.iter().fold(rows, |rows, (_, cells)| cells.divide(&rows));
-        Ok(Projection { weights: view.weights(&rows, grain, &items), items, templates, times, cells, rows })
+        // Few rows are equal in a column whose values hardly repeat.
+        let is_varied = |cells: &Cells| {
+            grain == Grain::Row && cells.values.references.is_none() && cells.values.numbers.is_some()
+        };
+        let rows = if cells.iter().any(|(_, cells)| is_varied(cells)) {
+            Combinations::apart(items.len())
+        } else {
+            cells.iter().fold(rows, |rows, (_, cells)| cells.divide(&rows))
+        };
+        Ok(Projection {
+            weights: view.weights(&rows, grain, &items),
+            items,
+            templates,
+            ms,
+            nanos,
+            cells,
+            rows,
+        })
     }
 }
 
@@ -217,7 +230,8 @@ impl Projection<'_> {
                 });
                 fields.list.push(Field { name: names[index], value, kind, prefix_length });
             }
-            if let Some(time) = self.times.get(item as usize) {
+            if let Some(&ms) = self.ms.get(item as usize) {
+                let time = EventTime { ms, nanos: self.nanos.get(item as usize).copied().unwrap_or(0) };
                 let value = fields.write(|out| time.write_iso(out));
                 fields.push(time_name, value, Kind::Text);
             }

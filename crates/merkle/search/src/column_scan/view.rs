@@ -111,7 +111,7 @@ impl<'a> View<'a> {
     pub fn refine_for_buckets(
         &self,
         selection: &mut Selection,
-        bucket_of: impl Fn(i64) -> i64,
+        mut bucket_of: impl FnMut(i64) -> i64,
     ) -> Result<()> {
         let [earliest, latest] = self.times.of_classes()?;
         let is_divided =

@@ -19,6 +19,10 @@ impl Combinations {
         Self { of_item: vec![0; codes.len()], first_items: vec![0] }.refined(codes, limit)
     }
 
+    pub fn apart(items: usize) -> Self {
+        Self { of_item: (0..items as u32).collect(), first_items: (0..items as u32).collect() }
+    }
+
     /// Fastest if equal keys follow each other.
     pub fn of_keys<Key: Copy + Eq + std::hash::Hash>(keys: impl Iterator<Item = Key>) -> Self {
         let (mut known, mut first_items, mut last) = (HashMap::with_hasher(hasher()), Vec::new(), (None, 0));

@@ -152,14 +152,7 @@ impl Ints<'_> {
 
     pub fn decode(&self, count: usize, body: &Body) -> Result<Vec<u64>> {
         let Self { width, unit, .. } = *self;
-        ensure(
-            count == self.count
-                && count <= ROWS_MAX
-                && width <= 64
-                && self.low_bits.len() == (count * width).div_ceil(8),
-        )?;
-        body.charge(8 * count)?;
-        let mut values = if width == 0 { vec![0; count] } else { unpacked(&self.low_bits, width, count) };
+        let mut values = self.unpack(count, body, |bits| bits)?;
         let (mut rest, mut index) = (&self.exceptions[..], 0_usize);
         while !rest.is_empty() {
             let (distance, high): (usize, u64);
@@ -176,23 +169,52 @@ impl Ints<'_> {
 
     /// Each is below `limit`.
     pub fn indexes(&self, count: usize, limit: usize, body: &Body) -> Result<Vec<u32>> {
-        let indexes = Vec::from_iter(self.decode(count, body)?.iter().map(|&value| value as u32));
+        let indexes = if let (Transform::Offset, 1, []) = (self.transform, self.unit, &self.exceptions[..]) {
+            let base = self.base as u32;
+            self.unpack(count, body, |bits| base.wrapping_add(bits as u32))?
+        } else {
+            Vec::from_iter(self.decode(count, body)?.iter().map(|&value| value as u32))
+        };
         ensure(count == 0 || (indexes.iter().fold(0, |max, &index| index.max(max)) as usize) < limit)?;
         Ok(indexes)
     }
-}
 
-fn unpacked(bits: &[u8], width: usize, count: usize) -> Vec<u64> {
-    let (padded, mask) = ([bits, &[0; 8]].concat(), mask_of(width));
-    let word_at = |byte: usize| padded[byte..].first_chunk().map_or(0, |word| u64::from_le_bytes(*word));
-    if width > 8 {
-        return (0..count).map(|index| word_at(index * width / 8) >> (index * width % 8) & mask).collect();
+    fn unpack<Value: Copy>(
+        &self,
+        count: usize,
+        body: &Body,
+        value_of: impl Fn(u64) -> Value,
+    ) -> Result<Vec<Value>> {
+        let (width, bits) = (self.width, &self.low_bits[..]);
+        ensure(
+            count == self.count
+                && count <= ROWS_MAX
+                && width <= 64
+                && bits.len() == (count * width).div_ceil(8),
+        )?;
+        body.charge(count * size_of::<Value>())?;
+        let mask = mask_of(width);
+        let word_at = |byte: usize| match bits[byte..].first_chunk() {
+            Some(word) => u64::from_le_bytes(*word),
+            None => bits[byte..].iter().rfold(0, |word, &byte| word << 8 | u64::from(byte)),
+        };
+        if width > 8 {
+            return Ok((0..count)
+                .map(|index| value_of(word_at(index * width / 8) >> (index * width % 8) & mask))
+                .collect());
+        }
+        let eight_of = |mut word: u64| {
+            [(); 8].map(|()| {
+                let value = value_of(word & mask);
+                word >>= width;
+                value
+            })
+        };
+        let mut values = Vec::from_iter((0..count.div_ceil(8)).map(|group| eight_of(word_at(group * width))))
+            .into_flattened();
+        values.truncate(count);
+        Ok(values)
     }
-    let eight_of = |word: u64| -> [u64; 8] { std::array::from_fn(|index| word >> (index * width) & mask) };
-    let mut values =
-        Vec::from_iter((0..count.div_ceil(8)).map(|group| eight_of(word_at(group * width)))).into_flattened();
-    values.truncate(count);
-    values
 }
 
 fn mask_of(width: usize) -> u64 {

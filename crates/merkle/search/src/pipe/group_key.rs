@@ -36,6 +36,18 @@ pub struct TimeBuckets {
 }
 
 impl TimeBuckets {
+    /// Like [`Self::start_of`], and faster for consecutive times in one bucket.
+    pub fn starts(&self) -> impl FnMut(i64) -> i64 {
+        let (mut start, mut known) = (0, 0..0);
+        move |time_ms| {
+            if !known.contains(&time_ms) {
+                start = self.start_of(time_ms);
+                known = if self.zone.is_empty() { start..start + self.step_ms } else { time_ms..time_ms + 1 };
+            }
+            start
+        }
+    }
+
     pub fn start_of(&self, time_ms: i64) -> i64 {
         bucket_start(time_ms + self.offset_ms, self.step_ms, Zone(&self.zone)) - self.offset_ms
     }

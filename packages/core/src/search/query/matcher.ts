@@ -7,6 +7,7 @@ import type { Collected, SearchGoal } from '../collector.js';
 import type { QueryRow } from '../pipes/pipe.js';
 import type { Plan } from '../pipes/plan.js';
 import type { TimeZone } from '../time-zone.js';
+import type { Matches } from './matches.js';
 import type { Query } from './query.js';
 import type { RequiredTokens } from './required-tokens.js';
 
@@ -19,7 +20,7 @@ export interface Matcher {
   /** Like compile(), with detected fields and times, and with pipes. */
   compilePlan(plan: Plan): CompiledPlan;
   /** Summarizes valid frames for a block's filter. With `wantsColumns`, it also encodes them. */
-  summarize(frames: Frames, options?: { wantsColumns?: boolean }): BlockSummary;
+  summarize(frames: Frames, options?: { wantsColumns?: boolean; findsRare?: boolean }): BlockSummary;
   /** The frames of a column block, or those from one place up to another. Undefined if it is corrupt. */
   decodeColumns(block: Uint8Array, start?: number, end?: number): Frames | undefined;
 }
@@ -27,6 +28,8 @@ export interface Matcher {
 type Frames = Pick<PackedGroup, 'bytes' | 'ends'>;
 
 export interface BlockSummary {
+  /** @deprecated A 0 for each record: none is left out of the tokens, even with `findsRare`. */
+  readonly isRare: Uint8Array;
   /** Absent unless it has been decoded to exactly the same frames. */
   readonly columns: { readonly bytes: Uint8Array; readonly headBytes: number } | undefined;
   /** The hashes of the distinct tokens. */
@@ -81,19 +84,4 @@ export interface MatchOptions {
   readonly window?: TimeWindow | undefined;
   /** Requests `Matches.span`, for which the event time of every record is read. */
   readonly wantsSpan?: boolean | undefined;
-}
-
-export interface Matches {
-  /** The indexes of the matching frames, ascending. */
-  readonly positions: Uint32Array;
-  /** The event time of each match, in whole milliseconds since 1970. */
-  readonly timesMs: Float64Array;
-  /** The nanoseconds within that millisecond. */
-  readonly nanos: Uint32Array;
-  /** `values[field][match]`: the field's JSON text as stored, or undefined if the record lacks the field. */
-  readonly values: readonly (readonly (string | undefined)[])[];
-  /** An aggregate reports this instead of its matches, if it has any. */
-  readonly partial?: Uint8Array | undefined;
-  /** If requested, the event times of the batch, rounded outwards, matching or not. Ignores tombstones. */
-  readonly span: TimeWindow | undefined;
 }

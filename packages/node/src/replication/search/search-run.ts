@@ -86,7 +86,7 @@ type AgreedExtent = Row & { readonly digest: Uint8Array };
 /** Partitions whose outlines are requested at once. */
 const OUTLINES_MAX = 16;
 /** Spans that are searched at once, so that neither thread waits for the other, or for a replica. */
-const SPANS_MAX = 4;
+const SPANS_MAX = 6;
 const MERGED_RECORDS = 250;
 const READ_ATTEMPTS_MAX = 3;
 const ALL_COUNTERS: IndexRange = { from: 0, to: Number.MAX_SAFE_INTEGER };

@@ -8,8 +8,8 @@ import type { ScanHelper, ScanJob, ScanResult } from '../../replication/ports/sc
 const JOB_BYTES_MIN = 4 * 1024;
 /** The thread starts once this much has been scanned without it. */
 const START_BYTES = 2 * 1024 * 1024;
-/** One job waits while another runs, so that the thread is never idle. */
-const JOBS_MAX = 2;
+/** Jobs wait while one runs, so that the thread is not idle while the caller works. */
+const JOBS_MAX = 3;
 
 export class ScanThread implements ScanHelper {
   readonly #thread: HelperThread<{ scan(job: ScanJob): ScanResult; start(input: undefined): void }>;

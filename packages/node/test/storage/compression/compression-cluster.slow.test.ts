@@ -19,11 +19,14 @@ const errors = numbers.filter((n) => n % 150 === 0).reverse();
 
 async function compressedCluster(): Promise<TestCluster> {
   const cluster = await TestCluster.start();
-  const groups = [numbers.slice(0, 4000), numbers.slice(4000)].map((some) =>
-    groupOf('app', some.map(keyedLineFrame)),
-  );
-  await Promise.all(cluster.ids.map((id) => cluster.storeOnlyOn(id, groups)));
-  await cluster.stopAll();
+  // Each stop ends a block.
+  for (const [i, some] of [numbers.slice(0, 1000), numbers.slice(1000)].entries()) {
+    if (i > 0) await cluster.startAll();
+    await Promise.all(
+      cluster.ids.map((id) => cluster.storeOnlyOn(id, [groupOf('app', some.map(keyedLineFrame))])),
+    );
+    await cluster.stopAll();
+  }
   return cluster;
 }
 

@@ -18,7 +18,7 @@ const blocksOf = (count: number) =>
 test('compression thread: takes only large jobs', async () => {
   const before = compressionThread.finished;
   expect(await compressionThread.compress(blocksOf(6))).toHaveLength(6);
-  await compressionThread.compress(blocksOf(1));
+  await compressionThread.compress([groupOf('p', [lineFrame(1)])]);
   expect(compressionThread.finished - before).toBe(1);
 });
 

@@ -74,6 +74,7 @@ test('raw block: each flipped bit costs at most one record, and changes none', (
       records: 3,
       frameBytes: packed.bytes.length,
       read: (offset, length) => bytes.subarray(offset, offset + length),
+      readVerified: () => undefined,
       hash: (one) => tagOfFrame('p', one.bytes),
     });
     return frames.map((expected, place) => {

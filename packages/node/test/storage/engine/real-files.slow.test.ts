@@ -142,7 +142,7 @@ test('block store: a placeholder keeps the key and the digest of a lost record, 
 });
 
 test('block store: a corrupt or outdated filter skips nothing, and the scrub renews it', async () => {
-  await using disk = new BlockDisk();
+  await using disk = new BlockDisk({ settings: { compressedBlockBytes: 128 * 1024 } });
   const expectRenewed = async (before: number | undefined) => {
     const store = disk.open();
     expect(blocksFor(store, 'absent')).toBe(before);

@@ -121,7 +121,7 @@ export class BlockReader {
   #open(owner: BlockOwner, block: Readonly<Block>): BlockContents | undefined {
     const cached = this.#opened.get(block.id);
     if (cached !== undefined) return cached;
-    const opened = encodingOf(block).open?.(this.#sourceOf(owner, block), storedOf(block));
+    const opened = encodingOf(block).open?.(this.#sourceOf(owner, block));
     if (opened === undefined) return undefined;
     let reads = 0;
     const counted: BlockContents = {
@@ -140,14 +140,9 @@ export class BlockReader {
   }
 
   #decode(owner: BlockOwner, block: Readonly<Block>): BlockContents {
-    const { bytes, checksum } = storedOf(block);
     const [encoding, source] = [encodingOf(block), this.#sourceOf(owner, block)];
-    const encoded = source.read(0, bytes);
-    // @mutation block-not-verified
-    const isIntact = encoded.length === bytes && crc32(encoded) === checksum;
-    const contents =
-      (isIntact ? tryDecode(encoding, encoded, source) : encoding.open?.(source, storedOf(block))) ??
-      UNREADABLE;
+    const encoded = source.readVerified();
+    const contents = (encoded ? tryDecode(encoding, encoded, source) : encoding.open?.(source)) ?? UNREADABLE;
     this.#opened.delete(block.id);
     this.#decoded.set(block.id, contents, block.frameBytes + RAW_RECORD_BYTES * block.records + ENTRY_BYTES);
     return contents;
@@ -161,6 +156,13 @@ export class BlockReader {
       frameBytes,
       hash: owner.hash,
       read: (start, length) => this.#read(owner, block, start, length),
+      readVerified: () => {
+        const { bytes, checksum } = storedOf(block);
+        const encoded = this.#read(owner, block, 0, bytes);
+        // @mutation block-not-verified
+        const isIntact = encoded.length === bytes && crc32(encoded) === checksum;
+        return isIntact ? encoded : undefined;
+      },
     };
   }
 

@@ -22,11 +22,15 @@ export class Blocks<Owner extends BlockOwner> {
   readonly reader: BlockReader;
   /** The blocks that compaction should write again, by ID. */
   readonly toRewrite = new Map<number, Owner>();
+  /** The first of several compressed blocks that would fill one. They are merged when there is time. */
+  readonly toMerge = new Map<number, Owner>();
   /** The size of the stored blocks that have live records. */
   readonly storedBytes = { compressed: 0, uncompressed: 0 };
   readonly compresses: boolean;
   readonly #settings: EngineSettings;
   readonly #inDatabase = new Map<number, Owner>();
+  /** Each partition's latest underfilled blocks: the ID of the first, and their frame bytes. */
+  readonly #underfilled = new WeakMap<Owner, { readonly id: number; readonly bytes: number }>();
   #databaseBytes = 0;
   #isEmptyingDatabase = false;
 
@@ -62,6 +66,7 @@ export class Blocks<Owner extends BlockOwner> {
     const isOutdated = this.compresses && (stored.summary?.rules ?? SUMMARY_RULES) < SUMMARY_RULES;
     if (isOutdated || isMostlyDead(block)) this.toRewrite.set(id, owner);
     this.#trackSmall(owner, block);
+    this.#trackUnderfilled(owner, block);
   }
 
   /** Gives up a block's contents. Space on disk is reclaimed after the next checkpoint. */
@@ -99,6 +104,22 @@ export class Blocks<Owner extends BlockOwner> {
   #count(stored: StoredBlock, sign: 1 | -1): void {
     const form = stored.encoding === RAW_ENCODING.version ? 'uncompressed' : 'compressed';
     this.storedBytes[form] += sign * storedBytesOf(stored);
+  }
+
+  /** As a partition that gets few records per checkpoint has them. A query pays for each block. */
+  isUnderfilled({ stored, frameBytes }: Readonly<Block>): boolean {
+    return (
+      this.compresses && stored?.summary !== undefined && frameBytes < this.#settings.compressedBlockBytes / 4
+    );
+  }
+
+  #trackUnderfilled(owner: Owner, block: Readonly<Block>): void {
+    const { id, bytes } = this.#underfilled.get(owner) ?? { id: block.id, bytes: 0 };
+    if (block.id < id || block.frameBytes < this.#settings.smallBytes) return;
+    this.#underfilled.delete(owner);
+    if (!this.isUnderfilled(block)) return;
+    if (bytes + block.frameBytes > 0.75 * this.#settings.compressedBlockBytes) this.toMerge.set(id, owner);
+    else this.#underfilled.set(owner, { id, bytes: bytes + block.frameBytes });
   }
 
   #trackSmall(owner: Owner, { id, frameBytes }: Readonly<Block>): void {

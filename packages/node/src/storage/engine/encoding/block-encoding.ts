@@ -22,6 +22,8 @@ export interface BlockSource extends BlockSize {
   readonly id: number;
   /** Reads encoded bytes, which may be corrupt or fewer than requested. */
   read(offset: number, length: number): Uint8Array;
+  /** All encoded bytes, if their checksum is right. */
+  readVerified(): Uint8Array | undefined;
   hash(frames: Frames): Uint8Array;
 }
 
@@ -31,11 +33,11 @@ export interface BlockEncoding {
   /** Decodes bytes whose checksum is right. If they are invalid nevertheless, it throws or has no records. */
   decode(encoded: Uint8Array, size: BlockSize): BlockContents;
   /** For an encoding that decodes single records. It verifies them, and reads what is left of a corrupt block. */
-  open?(source: BlockSource, format: BlockFormat): BlockContents;
+  open?(source: BlockSource): BlockContents;
 }
 
 /** What lets a search skip a block. */
-export interface SearchSummary {
+interface SearchSummary {
   /** The version of the rules that found its tokens and event times. */
   readonly rules: number;
   readonly times: TimeWindow;

@@ -1,5 +1,3 @@
-/** Column blocks, whose format crates/merkle/search/src/columns.rs describes. Record hashes are not stored. */
-import { crc32 } from 'node:zlib';
 import { DIGEST_LAYOUT, itemAt } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
 import { type BlockContents, type BlockEncoding, type BlockSize, UNREADABLE } from './block-encoding.js';
@@ -47,9 +45,9 @@ class ColumnContents implements BlockContents {
 export const COLUMN_ENCODING: BlockEncoding = {
   version: 3,
   decode: (encoded, size) => new ColumnContents(encoded, size),
-  open({ read }, { bytes, checksum }) {
-    const encoded = read(0, bytes);
-    if (encoded.length !== bytes || crc32(encoded) !== checksum) return UNREADABLE;
+  open({ readVerified }) {
+    const encoded = readVerified();
+    if (encoded === undefined) return UNREADABLE;
     return { frame: (place) => matcher.decodeColumns(encoded, place, place + 1)?.bytes };
   },
 };

@@ -4,7 +4,7 @@
 export const SUMMARY_RULES = 4;
 
 const PROBES = 6;
-const TOKEN_BITS_MAX = 12;
+const TOKEN_BITS_MAX = 13;
 /** With fewer bits per token, a filter would skip too little to be worth storing. */
 const TOKEN_BITS_MIN = 4;
 /** A filter's limit, as a share of its block's frames. */

@@ -17,6 +17,8 @@ export interface CheckpointerOptions extends CheckpointOptions {
 /** Dead bytes that segment files may keep, as a share of the live ones. */
 const DEAD_SHARE_MAX = 0.05;
 const RETRY_MS = 1000;
+/** Underfilled blocks are merged at this rate, in the time between checkpoints. It takes a few percent of a core. */
+const MERGE_BYTES_PER_MS = 1000;
 
 export class Checkpointer {
   readonly #options: CheckpointerOptions;
@@ -90,6 +92,7 @@ export class Checkpointer {
     const { size } = storage.toRewrite;
     const isMany = size * settings.blockBytes >= settings.checkpointBytes;
     if (size > 0 && (isMany || this.#isShort || this.idleMs >= settings.checkpointMs)) return true;
+    if (storage.toMerge.size > 0 && this.idleMs >= settings.checkpointMs / 2 && !this.#isShort) return true;
     return storage.segments.dead().length > 0 || this.#filesToCompact().length > 0;
   }
 
@@ -142,12 +145,15 @@ export class Checkpointer {
 
   async #rewriteBlocks(): Promise<void> {
     const { runtime, state } = this.#options;
-    const { toRewrite, memtable } = state.storage;
+    const { toRewrite, toMerge, memtable } = state.storage;
     state.storage.limitDatabase();
     let [leftBytes, turnBytes] = [this.#budgetBytes, 0];
-    for (const [id, partition] of [...toRewrite]) {
+    const merges = this.#isShort
+      ? 0
+      : Math.floor((MERGE_BYTES_PER_MS * this.idleMs) / state.settings.compressedBlockBytes);
+    for (const [id, partition] of [...toRewrite, ...(merges > 0 ? [...toMerge].slice(0, merges) : [])]) {
       if (leftBytes <= 0 || this.#isStopped) return;
-      if (!toRewrite.has(id)) continue;
+      if (!toRewrite.has(id) && !toMerge.has(id)) continue;
       const before = memtable.bytes;
       rewriteBlock(state, partition, id);
       leftBytes -= memtable.bytes - before;

@@ -19,12 +19,16 @@ const MERGED_MAX = 16;
 export function rewriteBlock({ storage, settings }: StoreState, partition: Partition, id: number): void {
   const merged: { block: Readonly<Block>; records: Located[]; frames: Uint8Array[] }[] = [];
   let [bytes, count, runs] = [0, 0, 0];
-  storage.toRewrite.delete(id);
+  const [isRequired, isMerge] = [storage.toRewrite.delete(id), storage.toMerge.delete(id)];
   if (partition.blocks.get(id) === undefined) return;
-  for (const next of partition.blocks.keys(id, MERGED_MAX)) {
+  for (const next of partition.blocks.keys(id, isMerge ? 4 * MERGED_MAX : MERGED_MAX)) {
     const block = partition.blocks.expect(next);
-    const isWanted = next === id || storage.toRewrite.has(next) || block.frameBytes < settings.smallBytes;
-    const isLarge = storage.compresses && block.stored?.summary !== undefined;
+    const isWanted =
+      next === id ||
+      storage.toRewrite.has(next) ||
+      block.frameBytes < settings.smallBytes ||
+      (isMerge && storage.isUnderfilled(block) && !storage.toMerge.has(next));
+    const isLarge = isMerge || (storage.compresses && block.stored?.summary !== undefined);
     const isFull = isLarge
       ? bytes + block.frameBytes > settings.compressedBlockBytes ||
         count + block.records > COMPRESSED_RECORDS_MAX ||
@@ -41,7 +45,7 @@ export function rewriteBlock({ storage, settings }: StoreState, partition: Parti
     count += records.length;
     runs += block.runs.length;
   }
-  if (merged.length === 0) return;
+  if (merged.length < (isRequired ? 1 : 2)) return;
 
   const packed = packItems(
     '',

@@ -11,6 +11,7 @@ import {
   isSameRow,
   joinTimes,
   LruCache,
+  MendlogError,
   NO_TIME,
   type RequiredTokens,
   rowCount,
@@ -18,7 +19,6 @@ import {
   type TimeWindow,
 } from '@mendlog/core';
 import { type Block, countersOf, livePlaces } from '../blocks/block.js';
-import type { SearchSummary } from '../encoding/block-encoding.js';
 import { joinFrames } from '../encoding/frames.js';
 import { mayHaveToken, SUMMARY_RULES } from '../encoding/token-filter.js';
 import { SUM_RECORDS } from '../index/digest-sum.js';
@@ -170,11 +170,12 @@ function listedBlock(partition: Partition, id: number, counters: IndexRange, lis
   const listed = blocks.expect(id);
   // A record that is trimmed or overwritten later is still in the block, until that is rewritten.
   const [format, places] = [storage.reader.formatOf(listed), livePlaces(listed, counters)];
-  const { times, detectedTimes, head } = format?.summary as SearchSummary;
+  if (format?.summary === undefined) throw new MendlogError('INTERNAL', `block ${id} has no summary`);
+  const { times, detectedTimes, head } = format.summary;
   const unlessChanged = <Part>(read: (block: Readonly<Block>) => Part | undefined): Part | undefined => {
     const block = blocks.get(id);
     const part =
-      block !== undefined && storage.reader.formatOf(block)?.checksum === format?.checksum
+      block !== undefined && storage.reader.formatOf(block)?.checksum === format.checksum
         ? read(block)
         : undefined;
     listing.isOutdated ||= part === undefined;

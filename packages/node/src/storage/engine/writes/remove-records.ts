@@ -79,6 +79,7 @@ export function removeBlock(partition: Partition, block: Readonly<Block>): void 
   outdateListings(partition, block);
   partition.blocks.delete(block.id);
   partition.storage.toRewrite.delete(block.id);
+  partition.storage.toMerge.delete(block.id);
   partition.storage.release(partition, block);
 }
 

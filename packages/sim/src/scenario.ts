@@ -35,6 +35,7 @@ export const SIMULATIONS = [
   'storage',
   'blocks',
   'refills',
+  'columns',
 ] as const;
 export type Simulation = (typeof SIMULATIONS)[number];
 
@@ -53,7 +54,10 @@ export interface MemberChanges {
 
 export interface Scenario {
   /** Selects the workload. The `members` simulation runs one of the others while the members change. */
-  readonly simulation: Exclude<Simulation, 'members' | 'retries' | 'removals' | 'blocks' | 'refills'>;
+  readonly simulation: Exclude<
+    Simulation,
+    'members' | 'retries' | 'removals' | 'blocks' | 'refills' | 'columns'
+  >;
   /** The nodes run the block store on simulated files, instead of a MemoryStore. */
   readonly hasBlockStore?: boolean;
   /** Clients mostly append, and every block store compresses. */
@@ -306,17 +310,10 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       SCENARIOS[
         random.weighted({ records: 4, partitions: 1, retention: 1, search: 1, members: 1, consumers: 1 })
       ](random);
-    // A snapshot would bring flipped bits back, so a run has either.
-    const omitted: readonly FaultKind[] = random.chance(0.5)
-      ? DATA_LOSS_FAULTS
-      : ['corrupt metadata', 'corrupt records'];
-    return {
-      ...base,
-      hasBlockStore: true,
-      faultKinds: base.faultKinds.map((kind) => (omitted.includes(kind) ? 'crash' : kind)),
-      epilogue: base.epilogue === 'lost record' ? 'no epilogue' : base.epilogue,
-    };
+    return onBlockStores(base, random);
   },
+
+  columns: (random) => ({ ...onBlockStores(SCENARIOS.search(random), random), hasLogs: true }),
 
   /** Lost disks and new members receive compressed blocks. */
   refills(random) {
@@ -433,4 +430,17 @@ function splitBetween(first: string, second: string): Scenario['blocked'] {
 /** Often only a few kinds, which then overlap with themselves: swarm testing (Groce et al., ISSTA 2012). */
 function someOf(random: Random, kinds: readonly FaultKind[]): readonly FaultKind[] {
   return random.chance(0.4) ? kinds : Array.from({ length: random.between(1, 4) }, () => random.of(kinds));
+}
+
+function onBlockStores(base: Scenario, random: Random): Scenario {
+  // A snapshot would bring flipped bits back, so a run has either.
+  const omitted: readonly FaultKind[] = random.chance(0.5)
+    ? DATA_LOSS_FAULTS
+    : ['corrupt metadata', 'corrupt records'];
+  return {
+    ...base,
+    hasBlockStore: true,
+    faultKinds: base.faultKinds.map((kind) => (omitted.includes(kind) ? 'crash' : kind)),
+    epilogue: base.epilogue === 'lost record' ? 'no epilogue' : base.epilogue,
+  };
 }

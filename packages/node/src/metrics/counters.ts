@@ -112,7 +112,7 @@ export class Metrics implements ReplicationMetrics {
   );
   readonly #searchedBytes = this.#counter(
     'mendlog_search_bytes_total',
-    'Bytes of records filtered on this node',
+    'Bytes of records and columns filtered on this node',
     ['source'],
   );
 

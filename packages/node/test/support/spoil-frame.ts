@@ -36,11 +36,15 @@ export function segmentPaths(dataDir: string): string[] {
     .map((name) => join(log, name));
 }
 
-/** Flips a bit in the second block of a closed store. */
-export function spoilBlock(dataDir: string): void {
+export function storedBlocks(dataDir: string) {
   const rows: Buffer[] = [];
   walkTable(join(dataDir, 'log'), 'blocks', (_, value) => rows.push(value.subarray(0, -4)));
-  const { file = 0, offset = 0, bytes = 0 } = BLOCK_ROWS.values.decode(rows[1] as Buffer).stored ?? {};
+  return rows.map((row) => BLOCK_ROWS.values.decode(row).stored);
+}
+
+/** Flips a bit in the second block of a closed store. */
+export function spoilBlock(dataDir: string): void {
+  const { file = 0, offset = 0, bytes = 0 } = storedBlocks(dataDir)[1] ?? {};
   const path = join(dataDir, 'log', segmentName(file));
   const contents = readFileSync(path);
   contents.writeUInt8(contents.readUInt8(offset + bytes - 100) ^ 0x10, offset + bytes - 100);

@@ -692,6 +692,13 @@ export const MUTATIONS: readonly Mutation[] = [
     needs: faults('corrupt records'),
   },
   {
+    name: 'columns-searched-beyond-their-range',
+    breaks: 'a search reads the dead records of a column block, and those of other ranges',
+    change: { value: 'parts && { ...parts, places: [0, blocks.expect(id).records] }' },
+    simulation: 'columns',
+    invariants: ['I19'],
+  },
+  {
     name: 'majority-of-the-union',
     breaks: 'a joint quorum is a majority of the old and new replicas together',
     change: { condition: 'true' },

@@ -8,28 +8,32 @@ import { expect, test, vi } from 'vitest';
 import { copyAsCrashed } from '../../support/crash-image.js';
 import { eventually } from '../../support/eventually.js';
 import { filesOf } from '../../support/files-of.js';
+import { lineOf } from '../../support/log-lines.js';
 import { damageAtRandom } from '../../support/random-damage.js';
 import { counters, frame, frameOf, groupOf } from '../../support/records.js';
-import { segmentPaths } from '../../support/spoil-frame.js';
+import { storedBlocks } from '../../support/spoil-frame.js';
 import { contentsOf, TestCluster } from '../../support/test-cluster.js';
 
 const SEED = Number(process.env.MENDLOG_SWEEP_SEED ?? 1);
 const ROUNDS = Number(process.env.MENDLOG_SWEEP_ROUNDS ?? 24);
 const ALL = { consistency: 'ALL' } as const;
-const PARTITIONS = ['events', 'keys', 'pair', 'dropped', 'retried', 'compressed', 'raw'];
+const PARTITIONS = ['events', 'keys', 'pair', 'dropped', 'retried', 'compressed', 'raw', 'columns'];
 const LINES = counters(1, 24).map((i) => `line ${i} `.repeat(100));
+const LOGS = counters(1, 600).map(lineOf);
 
 /** Leaves the directories of a crash in crashed-ID, and of a clean stop in stopped-ID. n3 has missed the last changes. */
 async function build(cluster: TestCluster) {
   await cluster.withClient(async (client) => {
     await client.partition('compressed').appendMany(LINES, ALL);
+    await client.partition('columns').appendMany(LOGS, ALL);
     await client.partition('raw').putMany(
       LINES.map((line, i) => [`k${i}`, line]),
       ALL,
     );
   });
   await cluster.stopAll();
-  expect(segmentPaths(cluster.dataDirOf('n1'))).not.toEqual([]);
+  const inFiles = storedBlocks(cluster.dataDirOf('n1')).filter((block) => block?.file);
+  expect(new Set(inFiles.map((block) => block?.encoding))).toEqual(new Set([1, 2, 3]));
   await cluster.startAll();
   const revoked = await cluster.withClient(async (client) => {
     const [events, keys] = [client.partition('events'), client.partition('keys')];
@@ -78,6 +82,7 @@ const EXPECTED = [
   ['2'],
   texts(LINES),
   texts(LINES.map((line, i) => `k${i}=${line}`)),
+  texts(LOGS),
 ];
 
 /** What one node has by itself. */
@@ -138,6 +143,8 @@ test('corruption sweep: all that a majority acknowledged survives on every node'
         await cluster.start(victim, { recover: true });
       });
       await cluster.allSeen();
+      const { total } = await cluster.withClient((client) => client.count('columns', 'request:*7'));
+      expect(total).toBe(LOGS.filter((line) => JSON.parse(line).request.endsWith('7')).length);
       expect(
         await cluster.withClient((client) =>
           Promise.all(PARTITIONS.map((name) => contentsOf(client, name, 'QUORUM'))),

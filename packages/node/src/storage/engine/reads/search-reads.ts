@@ -201,7 +201,9 @@ function listedBlock(partition: Partition, id: number, counters: IndexRange, lis
       head &&
       ((extents) => {
         const parts = unlessChanged((block) => storage.reader.columns(partition, block, extents));
-        return parts && { head: parts.head, body: parts.body, places };
+        // @mutation columns-searched-beyond-their-range
+        const own = parts && { head: parts.head, body: parts.body, places };
+        return own;
       }),
   };
 }

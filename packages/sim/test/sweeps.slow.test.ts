@@ -100,6 +100,11 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     expect(perRun('blocks shipped')).toBeGreaterThan(1);
   });
 
+  test('simulator: searches and queries of column blocks miss no acknowledged match', async () => {
+    const perRun = await runSeeds('columns', 4);
+    for (const name of ['search ok', 'query ok', 'checkpoint']) expect(perRun(name), name).toBeGreaterThan(5);
+  });
+
   test('simulator: a lost node is not removed while a partition change needs it', async () => {
     expect((await runSeed(5496, { simulation: 'members' })).violations).toEqual([]);
   });

@@ -114,7 +114,7 @@ test.for([
   await cluster.converged();
   if (!lost) return await expectAllLines(cluster);
   await cluster.withClient(async (client) => {
-    await expect(client.count('app', '')).rejects.toThrow('health lists corrupt records');
+    await expect(found(client, '', { limit: LINES })).rejects.toThrow('health lists corrupt records');
   });
   expect(await firstOnAll()).toBe(lineOf(FIRST));
 });

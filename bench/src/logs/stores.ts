@@ -46,12 +46,14 @@ export function mendlog(checkout: string): LogStore {
 export const victoriaLogs: LogStore = {
   command: (folder, address) => [
     inKit('victorialogs', 'bin/victoria-logs'),
-    // By default it drops events that are old, or in the future.
+    // By default it drops events that are old or in the future, and queries that have waited for 10 s.
     [
       `-httpListenAddr=${address}`,
       `-storageDataPath=${folder}`,
       '-retentionPeriod=100y',
       '-futureRetention=100y',
+      '-search.maxQueueDuration=10m',
+      '-search.maxQueryDuration=10m',
     ],
   ],
   readyPath: '/health',

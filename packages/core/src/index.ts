@@ -509,6 +509,7 @@ export {
   prepareSearch,
   type SearchDefinition,
 } from './search/compile-search.js';
+export { SPREADSHEET_CSV } from './search/csv-options.js';
 export { EventTimeCache } from './search/event-time-cache.js';
 export { filterCompressed, withTimesOf } from './search/filter-compressed.js';
 export {
@@ -527,7 +528,8 @@ export {
   outlineOf,
 } from './search/outline.js';
 export { emptyResultHint } from './search/pipes/filter-hints.js';
-export { parsePipeline } from './search/pipes/parse-pipeline.js';
+export { type PipeName, parsePipeline, splitPipeline } from './search/pipes/parse-pipeline.js';
+export { FUNCTIONS as STATS_FUNCTIONS } from './search/pipes/parse-stats.js';
 export {
   BUILT_IN_FIELDS,
   type GroupKey,
@@ -537,9 +539,10 @@ export {
   type QueryRow,
   type StatsFunction,
 } from './search/pipes/pipe.js';
+export { escapePipes } from './search/pipes/pipe-reader.js';
 export { coversField, fieldUse, hasField, termsIn, unknownField } from './search/pipes/pipeline-fields.js';
 export { type Plan, type PlanOptions, planQuery } from './search/pipes/plan.js';
-export type { QueryPageOptions, QueryResult } from './search/pipes/query-call.js';
+export type { Confirmations, QueryPageOptions, QueryResult } from './search/pipes/query-call.js';
 export { highlightPattern, highlightTerms } from './search/query/highlight.js';
 export type {
   BlockSummary,
@@ -553,7 +556,7 @@ export type { Matches } from './search/query/matches.js';
 export { noMatchHint } from './search/query/no-match-hint.js';
 export { ALL_RECORDS, parseQuery } from './search/query/parse-query.js';
 export { QUERY_LIMITS, type Query, queryError, type TextTerm } from './search/query/query.js';
-export { fieldEquals, quotedName } from './search/query/query-reader.js';
+export { fieldEquals, quote, quotedName, unquote } from './search/query/query-reader.js';
 export { queryWarnings } from './search/query/query-warnings.js';
 export { candidatesFor, type RequiredTokens } from './search/query/required-tokens.js';
 export {

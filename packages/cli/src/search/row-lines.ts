@@ -1,6 +1,6 @@
 /** Prints the rows of a query: as a table on a terminal, tab-separated in a pipe, or as JSON, CSV or the records' text. */
 
-import { coversField, type QueryRow } from '@mendlog/core';
+import { coversField, type QueryRow, SPREADSHEET_CSV } from '@mendlog/core';
 import { stringify } from 'csv-stringify/sync';
 import { OutputLines } from '../output-lines.js';
 import { safeJson, safeText } from '../terminal-text.js';
@@ -55,7 +55,7 @@ export class RowLines {
       columns.map((name) => (Object.hasOwn(row, name) ? row[name] : undefined)),
     );
     const headed = isFirst ? [columns, ...cells] : cells;
-    if (csv) return headed.map((row) => shown(csvLine(row)));
+    if (csv) return headed.map((row) => shown(stringify([row], { ...SPREADSHEET_CSV, eof: false })));
     return isTTY
       ? this.#table.lines(headed)
       : cells.map((row) => row.map((cell) => safeText(textOf(cell))).join('\t'));
@@ -80,15 +80,4 @@ export class RowLines {
     this.#hasWarned ||= omitted !== undefined;
     return this.#columns;
   }
-}
-
-/** Text that a spreadsheet would run as a formula gets an apostrophe. A negative number does not. */
-function csvLine(cells: readonly unknown[]): string {
-  const number = (value: number) => ({ value: String(value), escape_formulas: false });
-  return stringify([cells], {
-    eof: false,
-    escape_formulas: true,
-    quoted_match: /[\r;\t]/,
-    cast: { number, boolean: String },
-  });
 }

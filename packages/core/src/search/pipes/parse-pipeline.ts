@@ -20,7 +20,7 @@ const PARSERS = {
   field_names: parseFieldNames,
   patterns: parsePatterns,
 } satisfies Record<string, (reader: PipeReader) => Pipe>;
-type PipeName = keyof typeof PARSERS;
+export type PipeName = keyof typeof PARSERS;
 
 const ALIASES = [
   ['order', 'sort'],
@@ -32,14 +32,26 @@ const ENTITIES: Readonly<Record<string, string>> = { '&lt;': '<', '&gt;': '>', '
 
 /** Throws like parseQuery(). */
 export function parsePipeline(text: string): Pipeline {
+  return parse(text).pipeline;
+}
+
+/** The text of the filter, and then that of each pipe. Throws like parseQuery(). */
+export function splitPipeline(text: string): string[] {
+  const { ends } = parse(text);
+  return ends.map((end, i) => text.slice((ends[i - 1] ?? -1) + 1, end));
+}
+
+function parse(text: string): { pipeline: Pipeline; ends: number[] } {
   const { lengthMax, pipesMax, regexesMax, termsMax } = QUERY_LIMITS;
   if (text.length > lengthMax) throw queryError(lengthMax, `a query is limited to ${lengthMax} characters`);
   const reader = new PipeReader(text);
   const filter = reader.filter();
   const pipes: Pipe[] = [];
+  const ends = [reader.next()];
   while (reader.take(/\|/y)) {
     if (pipes.length === pipesMax) throw queryError(reader.next(), `a query is limited to ${pipesMax} pipes`);
     pipes.push(PARSERS[pipeName(reader)](reader));
+    ends.push(reader.next());
   }
   if (reader.peek(/\)/y)) throw queryError(reader.next(), 'this parenthesis was not opened');
   reader.expect(/$/y, 'a comma, the next | or the end of the query');
@@ -48,7 +60,7 @@ export function parsePipeline(text: string): Pipeline {
   if (terms.length > 2 * termsMax) throw queryError(0, `a query is limited to ${termsMax} terms`);
   const excess = terms.filter((term) => term.kind === 'regex')[regexesMax];
   if (excess) throw queryError(excess.offset, `a query is limited to ${regexesMax} regular expressions`);
-  return { filter, pipes };
+  return { pipeline: { filter, pipes }, ends };
 }
 
 function pipeName(reader: PipeReader): PipeName {

@@ -14,6 +14,11 @@ const FILTER_PART = new RegExp(
   'sy',
 );
 
+/** Turns the filter of a `search`, in which `|` is text, into that of a `query`. */
+export function escapePipes(filter: string): string {
+  return filter.replace(new RegExp(FILTER_PART, 'gs'), (part) => (part === '|' ? '\\|' : part));
+}
+
 export class PipeReader extends QueryReader {
   isAtPipeEnd(): boolean {
     return this.peek(/\||$/y) !== null;

@@ -9,6 +9,13 @@ export interface QueryPageOptions {
   readonly timeZone?: string | undefined;
 }
 
+export interface Confirmations {
+  /** The replicas that were compared for every part of the result: as many as the consistency level requires. */
+  readonly confirmed: number;
+  /** All replicas of the partition, including those that are down. */
+  readonly total: number;
+}
+
 export interface QueryResult<Row = Record<string, unknown>> {
   /** Integers beyond 2^53 are strings, so that they keep their digits. */
   readonly rows: Row[];
@@ -18,4 +25,6 @@ export interface QueryResult<Row = Record<string, unknown>> {
   readonly warnings?: readonly string[] | undefined;
   /** The partitions that match and exist. */
   readonly partitions: readonly string[];
+  /** For the partition with the fewest confirmations. Absent if no partition matches. */
+  readonly replicas?: Confirmations | undefined;
 }

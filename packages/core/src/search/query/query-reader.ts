@@ -114,6 +114,6 @@ export function quotedName(field: string): string {
   return /^[a-z_@][\w.@]*$/i.test(field) ? field : quote(field);
 }
 
-function quote(text: string): string {
+export function quote(text: string): string {
   return `"${text.replace(/["\\\n\r\t]/g, (special) => JSON.stringify(special).slice(1, -1))}"`;
 }

@@ -17,6 +17,7 @@ import {
 } from '@mendlog/core';
 import { QuerySlots } from '../../overload/query-slots.js';
 import type { Catalog } from '../../replication/catalog/catalog.js';
+import type { PartitionSurvey } from '../../replication/coordinator/partition-survey.js';
 import type { PeerFeatures } from '../../replication/membership/peer-features.js';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import type { RequestedLevel } from '../../replication/protocol/record-service.js';
@@ -39,6 +40,7 @@ interface Searched {
 
 interface SearchSources extends NameSources {
   readonly searches: SearchCoordinator;
+  readonly survey: Pick<PartitionSurvey, 'confirmations'>;
   readonly features: PeerFeatures;
   readonly catalog: Pick<Catalog, 'entry'>;
   readonly matcher: Matcher;
@@ -143,6 +145,7 @@ function scopeOf(
     shownName,
     zoneOf: (partition) => zones.of(partition),
     window: windowOf(input),
+    confirmations: (partition) => parts.survey.confirmations(partition, level),
     recent: (partition, limit) => searches.recent(partition, limit, { level, caller }),
     search: (query, collector, options) =>
       searches.search(

@@ -136,6 +136,8 @@ export const QueryOutput = z.object({
   next: z.string().optional(),
   warnings,
   partitions,
+  /** How many replicas were compared, for the partition with the fewest. Absent if no partition matches. */
+  replicas: z.object({ confirmed: z.int(), total: z.int() }).optional(),
 });
 export type QueryResult = z.output<typeof QueryOutput>;
 

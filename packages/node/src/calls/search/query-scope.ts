@@ -1,6 +1,6 @@
 /** What one call of `query` may read: its partitions and its time range, at its consistency level. */
 
-import type { Collector, Matcher, PlanOptions, TimeWindow } from '@mendlog/core';
+import type { Collector, Confirmations, Matcher, PlanOptions, TimeWindow } from '@mendlog/core';
 
 export interface QueryScope {
   readonly matcher: Matcher;
@@ -12,6 +12,7 @@ export interface QueryScope {
   zoneOf(partition: string): string | undefined;
   /** Resolves to the partitions that exist. */
   search(query: string, collector: Collector, options: PlanOptions): Promise<string[]>;
+  confirmations(partition: string): Confirmations;
   /** The frames that were written last, whatever their times. */
   recent(partition: string, limit: number): Promise<readonly Uint8Array[]>;
 }

@@ -43,10 +43,14 @@ export async function runQuery(scope: QueryScope, input: QueryInput): Promise<Qu
   }
   const { warnings: own = [], ...rest } = result;
   const warnings = [...own, ...(cursor === undefined ? await diagnose(scope, q, result) : [])];
+  const [replicas] = result.partitions
+    .map((partition) => scope.confirmations(partition))
+    .sort((a, b) => a.confirmed - b.confirmed || b.total - a.total);
   return {
     ...rest,
     ...(warnings.length > 0 && { warnings }),
     partitions: result.partitions.map(scope.shownName),
+    ...(replicas && { replicas }),
   };
 }
 

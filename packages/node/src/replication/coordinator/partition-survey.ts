@@ -1,6 +1,7 @@
 /** Queries a partition's replicas for metadata, without reading or repairing records. */
 
 import {
+  type Confirmations,
   type ErrorCode,
   type KeyPage,
   type KeyRange,
@@ -99,6 +100,13 @@ export class PartitionSurvey {
       needed: (replicas) => responsesNeeded(levelOf(partition, level), replicas),
       caller,
     });
+  }
+
+  /** How many replicas have responded to a read that succeeds at this level. */
+  confirmations(partition: string, level: RequestedLevel): Confirmations {
+    const { placement, levelOf } = this.#options;
+    const replicas = placement.replicaSet(partition);
+    return { confirmed: responsesNeeded(levelOf(partition, level), replicas), total: replicas.length };
   }
 
   /** The first put keys that any of as many replicas as the level requires knows. Rejects like timeRanges(). */

@@ -1,60 +1,26 @@
-// The console's record lists and search page, in a real Chromium against one node.
-import { readFileSync } from 'node:fs';
-import { createNode } from '@mendlog/node';
-import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { temporaryFolder } from '../tests/support/temporary-folder.js';
-import { expectAccessible, launchChromium, openPage } from './support/console.js';
+// The record list of the console's partition page, in a real Chromium against one node.
+import { expect, test } from 'vitest';
+import {
+  button,
+  entries,
+  expectIds,
+  heading,
+  node,
+  open,
+  range,
+  texts,
+  useConsoleNode,
+  write,
+} from './support/console-node.js';
 
-const START_MS = Date.UTC(2026, 0, 5, 12);
 const LIVE = 'New records appear as they arrive.';
-const folder = temporaryFolder();
-let browser: Browser;
-let node: Awaited<ReturnType<typeof createNode>>;
 
-const range = (from: number, to: number) =>
-  Array.from({ length: Math.abs(to - from) + 1 }, (_, i) => from + i * Math.sign(to - from));
-const entries = (from: number, to: number) => range(from, to).map((i) => `entry ${i}`);
-/** One a second; every tenth has failed. */
-const request = (i: number) =>
-  JSON.stringify({
-    time: START_MS + i * 1000,
-    level: i % 10 === 0 ? 50 : 30,
-    msg: `${i % 10 === 0 ? 'payment failed' : 'done'} r${i}`,
-  });
+useConsoleNode();
 
-async function post(path: string, body: string): Promise<void> {
-  const response = await fetch(`${node.url}/api/${path}`, { method: 'POST', body });
-  expect(response.status, await response.text()).toBeLessThan(300);
-}
-const write = (partition: string, lines: readonly string[]) => post(`write/${partition}`, lines.join('\n'));
-const open = (hash: string, options?: BrowserContextOptions) =>
-  openPage(browser, `${node.url}/#/${hash}`, { timezoneId: 'Asia/Kolkata', ...options });
-const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
-const heading = (page: Page, name: string) =>
-  page.getByRole('heading', { name: new RegExp(`^${name}`) }).waitFor();
-const texts = (page: Page, selector: string) =>
-  expect.poll(() => page.locator(selector).allTextContents(), { timeout: 20_000 });
-const expectIds = (page: Page, ids: readonly number[], within = '') =>
-  texts(page, `${within} .about > :first-child`).toEqual(ids.map(String));
-
-beforeAll(async () => {
-  [browser, node] = await Promise.all([launchChromium(), createNode({ dataDir: folder.path })]);
-  await write('api', range(1, 1200).map(request));
-});
-
-afterAll(async () => {
-  await browser.close();
-  await node.close();
-  folder[Symbol.dispose]();
-});
-
-test.each([
-  ['partitions/burst-1', 'burst-1'],
-  ['search?partition=burst-2&q=entry&follow=1', 'burst-2'],
-])('console: %s keeps up with a burst, and loads older records without a gap', async (hash, partition) => {
+test('console: a partition keeps up with a burst, and loads older records without a gap', async () => {
+  const partition = 'burst';
   await write(partition, entries(1, 300));
-  await using page = await open(hash);
+  await using page = await open('partitions/burst');
   await page.getByText(LIVE).waitFor();
   for (const first of [301, 4301, 8301]) await write(partition, entries(first, first + 3999));
   await texts(page, '.records li:first-child .value').toEqual(['entry 12300']);
@@ -115,7 +81,7 @@ test('console: values are shown as stored, with their type and as text, and ever
   const json = String.raw`{"id":1234567890123456789, "price":1.10,"zip":"01234","a b":"say \"OR\" (x*) C:\\new\n","tags":["red"],"attributes":{"http.method":"GET"},"none":null,"empty":""}`;
   const markup = '<img src=x onerror=alert(1)>';
   await write('values', ['{"id":1234567890123456788}', '42', '"42"', markup, json]);
-  await using page = await open('search?partition=values');
+  await using page = await open('partitions/values');
   await texts(page, 'summary .type').toEqual(['object', 'text', 'string', 'number', 'object']);
   await texts(page, 'summary .value').toEqual([json, markup, '42', '42', '{"id":1234567890123456788}']);
   await page.locator('.records summary').first().click();
@@ -124,121 +90,11 @@ test('console: values are shown as stored, with their type and as text, and ever
   await page.getByRole('row', { name: 'zip string 01234' }).waitFor();
   for (let field = 0; field < 8; field++) {
     await page.locator('.fields button:first-child').nth(field).click();
-    await heading(page, '1 record,');
     await expectIds(page, [5]);
-    await page.goBack();
+    await page.getByLabel('Search').fill('');
     await expectIds(page, range(5, 1));
     await page.locator('.records summary').first().click();
   }
   await button(page, 'Filter by NOT id:=1234567890123456789').click();
   await expectIds(page, range(4, 1));
-});
-
-test('search: by keyboard from a wrong query to the surrounding lines, and back', async () => {
-  await using page = await open('search?partition=api');
-  const query = page.getByLabel('Query');
-  await query.fill('level:>=50 "payment');
-  await query.press('Enter');
-  await page.getByText('position 12: this quote is not closed').waitFor();
-  await texts(page, '[role=alert] mark').toEqual(['"']);
-  await page.keyboard.type(' FAILED" r60*\n');
-  await expectIds(page, [600, 60]);
-  await texts(page, 'mark').toEqual(['payment failed', 'r60', 'payment failed', 'r60']);
-  await texts(page, '.records time').toEqual(['2026-01-05 17:40:00.000', '2026-01-05 17:31:00.000']);
-  await page.locator('.records summary').first().press('Enter');
-  await button(page, 'Surrounding lines').press('Enter');
-  await expectIds(page, range(620, 580), 'dialog');
-  await button(page, 'Show more').press('Enter');
-  await expectIds(page, range(700, 500), 'dialog');
-  await page.keyboard.press('Escape');
-  await page.reload();
-  await expectIds(page, [600, 60]);
-  await page.goBack();
-  await page.goBack();
-  await heading(page, '1,200 records');
-  expect(await query.inputValue()).toBe('');
-  await query.fill('ok /a{2,1}/');
-  await query.press('Enter');
-  await page.locator('[role=alert] mark').waitFor();
-});
-
-test('search: the histogram zooms by pointer and by keyboard, and the range can be typed', async () => {
-  await using page = await open('search?partition=api&from=2026-01-05T12:00:00Z&to=2026-01-05T12:16:39.999Z');
-  await heading(page, '999 records');
-  const chart = page.getByRole('slider');
-  const { x = 0, y = 0, width = 0 } = (await chart.boundingBox()) ?? {};
-  await page.mouse.move(x + width * 0.105, y + 20);
-  await page.mouse.down();
-  await page.mouse.move(x + width * 0.195, y + 20);
-  await page.mouse.up();
-  await expectIds(page, range(199, 100));
-  await heading(page, '100 records');
-  await page.mouse.move(0, 0);
-  for (const key of ['Home', 'ArrowRight', 'Shift+ArrowRight', 'Enter']) await chart.press(key);
-  await expectIds(page, [102, 101]);
-  await page.getByLabel('From', { exact: true }).fill('2026-01-05T17:31:39');
-  await button(page, 'Search').click();
-  await expectIds(page, range(102, 99));
-  await page.getByLabel('Time range').selectOption('Last hour');
-  await page.getByText('No records match.').waitFor();
-});
-
-test('search: following a pattern shows only matches, in the order of their own times, also of a new partition', async () => {
-  await write('web-1', [request(20)]);
-  await using page = await open('search?partition=web-*&q=level:50');
-  await button(page, 'Follow').click();
-  await page.getByText(LIVE).waitFor();
-  await write('web-1', [30, 31, 10].map(request));
-  await texts(page, 'summary .value').toEqual([30, 20, 10].map(request));
-  await write('web-2', [request(40)]);
-  await texts(page, '.about b').toEqual(['web-2', 'web-1', 'web-1', 'web-1']);
-  await heading(page, '4 records, 2 partitions searched');
-});
-
-test('search: a download has the stored bytes of all matches, not only those on screen', async () => {
-  await post('write', JSON.stringify({ partitionId: 'latin', messageBase64: btoa('caf\xe9') }));
-  await using page = await open('search?partition=api,latin');
-  const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Download').click()]);
-  expect(readFileSync(await download.path(), 'latin1')).toBe(
-    ['caf\xe9', ...range(1200, 1).map(request), ''].join('\n'),
-  );
-  await page.getByText('Saved 1,201 records.').waitFor();
-});
-
-test.each<BrowserContextOptions>([
-  { colorScheme: 'light' },
-  { colorScheme: 'dark', viewport: { width: 400, height: 800 } },
-])('search: is accessible and fits the window (%j)', async (options) => {
-  await using page = await open('search?q=failed+r10*&to=2026-01-06', options);
-  await page.getByText('Click or drag').waitFor();
-  await page.getByText('Query syntax').click();
-  await page.locator('.records summary').first().click();
-  await button(page, 'Surrounding lines').waitFor();
-  await expectAccessible(page);
-  await button(page, 'Surrounding lines').click();
-  await page.locator('dialog [aria-current]').waitFor();
-  await expectAccessible(page);
-});
-
-test('search: following more than 32 partitions polls, and misses nothing', async () => {
-  await Promise.all(range(1, 33).map((i) => write(`many-${i}`, ['old'])));
-  await using page = await open('search?partition=many-*&q=fresh&follow=1');
-  await page.getByText('Checking for new records regularly.').waitFor();
-  await write('many-33', ['fresh']);
-  await texts(page, '.about b').toEqual(['many-33']);
-});
-
-test('search: a download stops after 100,000 records, and says so', { timeout: 180_000 }, async () => {
-  await post('ingest/long', entries(1, 100_001).join('\n'));
-  await using page = await open('search?partition=long');
-  const saved = page.waitForEvent('download', { timeout: 150_000 });
-  await button(page, 'Download').click();
-  const download = await saved;
-  expect(download.suggestedFilename()).toBe('mendlog-newest-100000.log');
-  expect(
-    readFileSync(await download.path(), 'utf8')
-      .trimEnd()
-      .split('\n'),
-  ).toHaveLength(100_000);
-  await page.getByText('Saved only the newest 100,000 records.').waitFor();
 });

@@ -54,6 +54,7 @@ test(
     await events.appendMany(Array.from({ length: 500 }, (_, i) => `meanwhile ${i}`));
     await page.goto(`${url}/#/search?partition=events&q=meanwhile`);
     await page.getByRole('heading', { name: '500 records, 1 partition searched' }).waitFor();
+    await page.getByText('confirmed by 2 of 3 replicas').waitFor();
 
     await page.getByRole('link', { name: 'Healing', exact: true }).first().click();
     await page.getByText('500 writes').waitFor();
@@ -182,7 +183,7 @@ test(
     await page.getByRole('link', { name: 'Search' }).click();
     await page.getByRole('heading', { name: '1 record, 1 partition searched' }).waitFor();
     await page.getByRole('button', { name: 'Follow' }).click();
-    await page.getByText('New records appear as they arrive.').waitFor();
+    await page.getByText('Checking for new records regularly.').waitFor();
     await owner.partition('orders').append('pushed');
     await page.getByText('pushed').waitFor();
     expect(await page.getByText('not for your eyes').count()).toBe(0);

@@ -1,6 +1,6 @@
 /** The console's tRPC client: plain HTTP, which every proxy passes, with the token entered at sign-in. */
 import type { AppRouter } from '@mendlog/node';
-import { createTRPCClient, httpBatchStreamLink, TRPCClientError } from '@trpc/client';
+import { createTRPCClient, httpBatchStreamLink } from '@trpc/client';
 import type { inferRouterOutputs } from '@trpc/server';
 
 export type Responses = inferRouterOutputs<AppRouter>;
@@ -36,23 +36,3 @@ const client = clientOf(BATCH_CALLS_MAX);
 export const api = () => client;
 /** Each search has a request of its own, because closing the request is what cancels it. */
 export const searchApi = clientOf(1).search;
-
-export interface Failure {
-  readonly code: string;
-  readonly message: string;
-  /** `position` is that of an error in a query, from 1. */
-  readonly details?: { readonly position?: unknown } | undefined;
-}
-
-/** Returns the error that the cluster reported, or UNREACHABLE if the connection was lost. */
-export function failureOf(thrown: unknown): Failure {
-  if (thrown instanceof TRPCClientError) {
-    const error: unknown = thrown.data?.mendlog;
-    if (isFailure(error)) return error;
-  }
-  return { code: 'UNREACHABLE', message: 'The server is not responding. It may have been stopped.' };
-}
-
-function isFailure(error: unknown): error is Failure {
-  return typeof error === 'object' && error !== null && 'code' in error && 'message' in error;
-}

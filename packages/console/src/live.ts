@@ -1,6 +1,6 @@
 /** Polls a value while the page is visible. */
 import { useEffect, useState } from 'preact/hooks';
-import { type Failure, failureOf } from './api.ts';
+import { type Failure, failureOf } from './failure.ts';
 
 export interface Live<Value> {
   /** The latest value. It is kept when a request fails, and `failure` holds the error. */

@@ -1,7 +1,10 @@
 /** The console's entry point: sign-in, navigation and routing. */
 import { render } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
+import { FirstLog } from './parts/first-log.tsx';
+import { forgetQueries } from './search/form/recent-queries.ts';
 import './style.css';
+import './search/search.css';
 import { api, token } from './api.ts';
 import { useLive } from './live.ts';
 import { AccessPage } from './pages/access.tsx';
@@ -32,6 +35,7 @@ function App() {
   const grants = useLive(fetchGrants, 30_000, shown);
   const permissions = useMemo(() => permissionsOf(grants.value ?? {}), [grants.value]);
   const change = (text: string) => {
+    if (text === '') forgetQueries();
     token.set(text);
     setShown(text);
   };
@@ -127,6 +131,7 @@ function Signed({ signOut, isObserver }: { signOut: (() => void) | undefined; is
       <main class={current}>
         <h1 class="unseen">{name ?? titleOf(current)}</h1>
         <FailureNote failure={failure} />
+        {['cluster', 'partitions'].includes(current) && name === undefined && <FirstLog />}
         {current === 'cluster' && value && <ClusterPage health={value} />}
         {current === 'healing' && <HealingPage />}
         {current === 'partitions' &&

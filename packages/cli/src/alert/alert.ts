@@ -29,7 +29,7 @@ export async function runAlert(
   const print = (finding: Finding) => process.stdout.write(`${lineOf(rule, finding, options)}\n`);
   const bodyOf = async (finding: Finding) =>
     webhookBody(rule, finding, {
-      ...(await checker.evidenceFor(finding)),
+      samples: await checker.samplesFor(finding),
       consoleUrl: consoleUrl ?? checker.url,
     });
 

@@ -4,7 +4,7 @@ import type { Client, QueryOptions } from '@mendlog/client';
 import { type ConsistencyLevel, MendlogError, toMendlogError } from '@mendlog/core';
 import { type ClusterOptions, type RunningCluster, runningCluster } from '../connect-cluster.js';
 import { warn } from '../search/partition-argument.js';
-import type { AlertRule, Evidence, Finding } from './rule.js';
+import type { AlertRule, Finding } from './rule.js';
 
 const SAMPLES = 5;
 /** A failed query is repeated once after this time, so that a failover raises no alert. */
@@ -49,20 +49,13 @@ export class Checker implements AsyncDisposable {
   }
 
   /** Never rejects, because an alert without samples is better than none. */
-  async evidenceFor(finding: Finding): Promise<Evidence> {
-    if (finding.state === 'unknown' || finding.count === 0) return { samples: [], isSearchable: false };
+  async samplesFor(finding: Finding): Promise<string[]> {
+    if (finding.state === 'unknown' || finding.count === 0) return [];
     const { patterns, query } = this.#rule;
-    const [newest, searched] = await Promise.allSettled([
-      this.#ask(finding.timeMs, (client, range) =>
-        client.query(patterns, `${query} | fields _raw`, { ...range, limit: SAMPLES }),
-      ),
-      this.#ask(finding.timeMs, (client, range) => client.count(patterns, query, range)),
-    ]);
-    return {
-      samples: newest.status === 'fulfilled' ? newest.value.rows.map(({ _raw = '' }) => String(_raw)) : [],
-      // More may have arrived since the check.
-      isSearchable: searched.status === 'fulfilled' && searched.value.total >= finding.count,
-    };
+    const newest = await this.#ask(finding.timeMs, (client, range) =>
+      client.query(patterns, `${query} | fields _raw`, { ...range, limit: SAMPLES }),
+    ).catch(() => undefined);
+    return newest?.rows.map(({ _raw = '' }) => String(_raw)) ?? [];
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

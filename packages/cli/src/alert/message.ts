@@ -1,6 +1,6 @@
 /** Words an alert, for a terminal and for Slack. Text from logs, queries and errors cannot become markup. */
 import { safeText } from '../terminal-text.js';
-import type { AlertRule, Evidence, Finding } from './rule.js';
+import type { AlertRule, Finding } from './rule.js';
 
 /** With five samples, these keep a message below the 4,000 characters at which Slack may split it. */
 const LINE_LENGTH_MAX = 350;
@@ -26,7 +26,7 @@ export function summaryOf({ overMs, above }: AlertRule, finding: Finding): strin
 export function webhookBody(
   rule: AlertRule,
   finding: Finding,
-  { samples, isSearchable, consoleUrl }: Evidence & { readonly consoleUrl: string | undefined },
+  { samples, consoleUrl }: { readonly samples: readonly string[]; readonly consoleUrl: string | undefined },
 ): string {
   const summary = summaryOf(rule, finding);
   const isUnknown = finding.state === 'unknown';
@@ -40,7 +40,7 @@ export function webhookBody(
   if (consoleUrl !== undefined) {
     const range = { from: new Date(Math.max(0, finding.timeMs - rule.overMs)).toISOString(), to: time };
     const period = { partition: rule.patterns.join(','), ...range };
-    const link = [...(isSearchable ? [{ ...period, q: rule.query }] : []), period, range]
+    const link = [{ ...period, query: rule.query }, period, range]
       .map((search) => `${consoleUrl}/#/search?${new URLSearchParams(search)}`.replaceAll('&', '&amp;'))
       .find(({ length }) => length <= LINK_LENGTH_MAX);
     lines.push(`<${link ?? consoleUrl}|Open the console>`);

@@ -13,14 +13,6 @@ export type Finding = { readonly timeMs: number } & (
   | { readonly state: 'unknown'; readonly error: MendlogError }
 );
 
-/** What a message shows besides the finding. */
-export interface Evidence {
-  /** The newest matching lines. */
-  readonly samples: readonly string[];
-  /** Whether the console finds the same records. Its search detects no formats, and so has no `_level`. */
-  readonly isSearchable: boolean;
-}
-
 /** Throws BAD_REQUEST. */
 export function expectFilter(query: string): void {
   if (parsePipeline(query).pipes.some(({ kind }) => kind !== 'filter' && kind !== 'extract'))

@@ -1,6 +1,7 @@
 /** The Partitions page: a searchable, sortable list. */
 import { useEffect, useState } from 'preact/hooks';
-import { api, type Failure, failureOf, type Responses } from '../api.ts';
+import { api, type Responses } from '../api.ts';
+import { type Failure, failureOf } from '../failure.ts';
 import { Card, FailureNote } from '../parts/basics.tsx';
 import { PartitionForm } from '../parts/partition-form.tsx';
 import { usePermissions } from '../permissions.ts';

@@ -1,16 +1,17 @@
 /** The records of a partition: followed as they come, searched, found by key or by time. */
+
+import { escapePipes } from '@mendlog/core';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { api } from '../api.ts';
 import { useLive } from '../live.ts';
 import { Card, FailureNote } from '../parts/basics.tsx';
-import { usePermissions } from '../permissions.ts';
 import { useFeed } from '../records/feed.ts';
 import { FeedView } from '../records/feed-view.tsx';
+import { checkFilter, withTerm } from '../records/filter.ts';
 import { Rows } from '../records/rows.tsx';
 import { scanSource, searchSource } from '../records/sources.ts';
 import { hashOf } from '../search/address.ts';
-import { checkQuery, withTerm } from '../search/query.ts';
-import { QueryBox, QueryFailure } from '../search/query-box.tsx';
+import { QueryFailure, validityOf } from '../search/query-failure.tsx';
 
 /** The pause in typing after which the query runs. */
 const TYPING_MS = 400;
@@ -22,7 +23,6 @@ interface RecordsProps {
 }
 
 export function Records({ partition, shownErrorCode }: RecordsProps) {
-  const may = usePermissions();
   const [isPaused, setIsPaused] = useState(false);
   const [typed, setTyped] = useState('');
   const [q, setQ] = useState('');
@@ -33,10 +33,10 @@ export function Records({ partition, shownErrorCode }: RecordsProps) {
     const timer = window.setTimeout(() => setQ(typed.trimEnd()), TYPING_MS);
     return () => window.clearTimeout(timer);
   }, [typed]);
-  const { terms, failure: invalid } = useMemo(() => checkQuery(q), [q]);
+  const { terms, hint, failure: invalid } = useMemo(() => checkFilter(q), [q]);
   const source = useMemo(() => {
     if (q === '') return scanSource(partition, until);
-    return invalid ? undefined : searchSource({ partition, q, toTime: until }, may);
+    return invalid ? undefined : searchSource(partition, q, until);
   }, [partition, q, until, epoch]);
   const isFollowing = until === undefined && !isPaused;
   const feed = useFeed(source, isFollowing);
@@ -46,7 +46,7 @@ export function Records({ partition, shownErrorCode }: RecordsProps) {
       title="Records"
       aside={
         <span class="buttons">
-          <a href={hashOf({ partition, q })}>Explore</a>
+          <a href={hashOf({ partition, query: escapePipes(q) })}>Explore</a>
           {until === undefined && (
             <button type="button" class="plain" onClick={() => setIsPaused(!isPaused)}>
               {isPaused ? 'Resume' : 'Pause'}
@@ -56,13 +56,19 @@ export function Records({ partition, shownErrorCode }: RecordsProps) {
       }
     >
       <div class="form">
-        <QueryBox
-          label="Search"
-          description="Search for records with this text"
-          value={typed}
-          failure={failure}
-          onInput={setTyped}
-        />
+        <label class="query">
+          Search
+          <input
+            type="search"
+            value={typed}
+            placeholder='timeout "card declined" level:>=50'
+            spellcheck={false}
+            autocapitalize="off"
+            aria-label="Search for records with this text"
+            {...validityOf(failure)}
+            onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+          />
+        </label>
         <label>
           Until
           <input
@@ -87,7 +93,7 @@ export function Records({ partition, shownErrorCode }: RecordsProps) {
           emptyText={
             q === ''
               ? `There are no records ${until === undefined ? 'yet' : 'that old'}.`
-              : 'No records match.'
+              : `No records match${hint ? `: ${hint}` : ''}.`
           }
           terms={terms}
           onFilter={(term) => setTyped(withTerm(q, term))}

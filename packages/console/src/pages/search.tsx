@@ -1,118 +1,170 @@
-/** The Search page: a query over partitions and time, its histogram and its records. */
-import { useMemo, useState } from 'preact/hooks';
+/** The Search page: a query over partitions and time, with its histogram, fields, rows and patterns. */
+import { toMendlogError } from '@mendlog/core';
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import type { Failure } from '../failure.ts';
 import { Card, FailureNote } from '../parts/basics.tsx';
-import { usePermissions } from '../permissions.ts';
-import { useFeed } from '../records/feed.ts';
-import { FeedView } from '../records/feed-view.tsx';
-import { searchSource } from '../records/sources.ts';
-import { type Address, addressIn, hashOf, rangeFailure, searchOf } from '../search/address.ts';
-import { Download } from '../search/download.tsx';
-import { SearchForm } from '../search/form.tsx';
-import { Histogram, useBuckets } from '../search/histogram.tsx';
-import { checkQuery, withTerm } from '../search/query.ts';
-import { QueryFailure } from '../search/query-box.tsx';
+import { FirstLog } from '../parts/first-log.tsx';
+import { type Address, addressIn, hashOf, rangeFailure, scopeOf, toggled } from '../search/address.ts';
+import { countBuckets } from '../search/charts/buckets.ts';
+import { Histogram } from '../search/charts/histogram.tsx';
+import { fieldNames } from '../search/fields.ts';
+import { Help } from '../search/form/help.tsx';
+import { rememberQuery } from '../search/form/recent-queries.ts';
+import { SearchForm } from '../search/form/search-form.tsx';
+import { narrowed, parse, type Search } from '../search/query.ts';
+import { QueryFailure } from '../search/query-failure.tsx';
+import { Download } from '../search/results/download.tsx';
+import { PatternsView } from '../search/results/patterns-view.tsx';
+import { RowsView } from '../search/results/rows-view.tsx';
+import { useRows } from '../search/results/use-rows.ts';
+import { Sidebar } from '../search/sidebar.tsx';
+import { useQuery } from '../search/use-query.ts';
 import { counted } from '../words.ts';
 
-const EXAMPLES = [
-  ['timeout', 'a whole word, in any case'],
-  ['"card declined"', 'a phrase'],
-  ['conn*', 'words that start with conn'],
-  ['req.method:GET', 'a word in a JSON field'],
-  ['host:=api-1', 'a field with exactly this value'],
-  ['level:>=50', 'a comparison'],
-  ['(a OR b) NOT c', 'operators; AND is implied'],
-  ['/5\\d\\d/', 'a regular expression'],
-];
+/** While following, the histogram is counted this often, and the fields and patterns less often. */
+const RECOUNT_MS = 3000;
+const SUMMARIZE_MS = 15_000;
+const NO_QUORUM = ['UNAVAILABLE', 'READ_TIMEOUT'];
 
 export function SearchPage({ parameters }: { parameters: string }) {
-  const may = usePermissions();
   const address = useMemo(() => addressIn(parameters), [parameters]);
-  const { partition, q, from, to } = address;
+  const { partition, query, from, to, consistency, columns } = address;
   const [epoch, setEpoch] = useState(0);
   const reload = () => setEpoch(epoch + 1);
-  const { terms, hint, invalid, search, source } = useMemo(() => {
-    const { terms, hint, failure } = checkQuery(q);
-    const given = searchOf(address, Date.now());
-    const invalid = failure ?? rangeFailure(given);
-    const search = invalid ? undefined : given;
-    return { terms, hint, invalid, search, source: search && searchSource(search, may) };
-  }, [partition, q, from, to, epoch]);
+  const { search, invalid } = useMemo(
+    () => searchAt(address),
+    [partition, query, from, to, consistency, epoch],
+  );
+  useEffect(() => search && rememberQuery(search.text), [search]);
   const isFollowing = address.follow !== '' && to === '';
-  const feed = useFeed(source, isFollowing);
-  const { buckets, failure: countFailure } = useBuckets(search, isFollowing);
-  const failure = invalid ?? feed.failure;
+  const everyMs = isFollowing ? SUMMARIZE_MS : undefined;
+
+  const rows = useRows(search, isFollowing);
+  const buckets = useQuery(
+    search && ((run) => countBuckets(search, Date.now(), run)),
+    [search],
+    isFollowing ? RECOUNT_MS : undefined,
+  );
+  // The fields wait, so that they do not slow down the rows and the histogram.
+  const isCounted = rows.value && (buckets.value ?? buckets.failure);
+  const fields = useQuery(search && isCounted && ((run) => fieldNames(search, run)), [search], everyMs);
+  const names = fields.value?.names ?? [];
+  const failure = invalid ?? rows.failure;
 
   const go = (change: Partial<Address>) => {
     const hash = hashOf({ ...address, ...change });
     if (hash === hashOf(address)) reload();
     else location.hash = hash;
   };
+  // Whoever types a pipe wants to see its result.
+  const submit = (draft: Address) =>
+    go(
+      draft.view === 'patterns' && draft.query !== query && searchAt(draft).search?.pipes.length
+        ? { ...draft, view: '' }
+        : draft,
+    );
   // Following is not a step in the history.
   const follow = (isOn: boolean) =>
+    isOn !== isFollowing &&
     location.replace(hashOf({ ...address, follow: isOn ? '1' : '', ...(isOn && { to: '' }) }));
-  const iso = (ms: number) => new Date(ms).toISOString();
-  const searched = buckets?.partitions.length;
-  const emptyText =
-    searched === 0
-      ? `No partition that you can read matches ${partition}.`
-      : `No records match${hint ? `: ${hint}` : ''}.`;
+  const zoom = (fromMs: number, toMs: number) =>
+    go({ from: new Date(fromMs).toISOString(), to: new Date(toMs).toISOString(), follow: '' });
+  const onFilter = (term: string) => search && go({ query: narrowed(search, term) });
+  const onColumn = (name: string) => go({ columns: toggled(columns, name) });
+
+  const views = viewsOf(search);
+  const view = views.has(address.view) ? address.view : '';
+  const title =
+    buckets.value && rows.value
+      ? `${counted(buckets.value.total, 'record')}, ${counted(rows.value.partitions.length, 'partition')} searched`
+      : 'Records';
   return (
     <>
       <section class="card">
-        <SearchForm address={address} failure={failure} onSubmit={go} />
-        <QueryFailure query={q} failure={failure} />
-        <details class="syntax">
-          <summary class="hint">Query syntax</summary>
-          <dl>
-            {EXAMPLES.map(([example, meaning]) => (
-              <div key={example}>
-                <dt>{meaning}</dt>
-                <dd class="value">{example}</dd>
-              </div>
-            ))}
-          </dl>
-        </details>
+        <SearchForm address={address} shownFields={names} failure={failure} onSubmit={submit} />
+        <QueryFailure query={query} failure={failure} />
+        <ConsistencyNote address={address} failure={failure} />
+        <Help address={address} />
       </section>
-      {search && (failure === undefined || feed.list.records.length > 0 || isFollowing) && (
-        <Card
-          title={
-            buckets
-              ? `${counted(buckets.total, 'record')}, ${counted(searched ?? 0, 'partition')} searched`
-              : 'Records'
-          }
-          aside={
-            <span class="buttons">
-              <Download search={search} />
-              <button
-                type="button"
-                class="plain"
-                aria-pressed={isFollowing}
-                onClick={() => follow(!isFollowing)}
-              >
-                Follow
-              </button>
-            </span>
-          }
-        >
-          <FailureNote failure={failure ? undefined : countFailure} />
-          {buckets?.total !== 0 && !countFailure && (
-            <Histogram
-              buckets={buckets}
-              onZoom={(fromMs, toMs) => go({ from: iso(fromMs), to: iso(toMs), follow: '' })}
-            />
-          )}
-          <FeedView
-            feed={feed}
-            isFollowing={isFollowing}
-            emptyText={emptyText}
-            terms={terms}
-            showsPartition={/[*,]/.test(partition)}
-            onFilter={(term) => go({ q: withTerm(q, term) })}
-            onPause={() => follow(false)}
-            onReload={reload}
-          />
-        </Card>
+      {rows.value?.partitions.length === 0 && <FirstLog onArrival={reload} />}
+      {search && (failure === undefined || rows.value) && (
+        <div class="results">
+          <Sidebar {...{ search, fields, columns, everyMs, onFilter, onColumn }} />
+          <Card
+            title={title}
+            aside={
+              <span class="buttons">
+                <Download search={search} />
+                <button
+                  type="button"
+                  class="plain"
+                  aria-pressed={isFollowing}
+                  onClick={() => follow(!isFollowing)}
+                >
+                  Follow
+                </button>
+              </span>
+            }
+          >
+            <FailureNote failure={failure ? undefined : buckets.failure} />
+            {buckets.value?.total !== 0 && !buckets.failure && (
+              <Histogram buckets={buckets.value} onZoom={zoom} onFilter={onFilter} />
+            )}
+            <nav class="tabs" aria-label="Views">
+              {[...views].map(([id, label]) => (
+                <a key={id} href={hashOf({ ...address, view: id })} aria-current={id === view || undefined}>
+                  {label}
+                </a>
+              ))}
+            </nav>
+            {view === 'patterns' ? (
+              <PatternsView
+                {...{ search, address, everyMs }}
+                fieldNames={names}
+                onField={(of) => go({ of })}
+              />
+            ) : (
+              <RowsView
+                {...{ search, rows, columns, isFollowing, onFilter, onColumn }}
+                isChart={view === 'chart'}
+                onPause={() => follow(false)}
+                onReload={reload}
+              />
+            )}
+          </Card>
+        </div>
       )}
     </>
+  );
+}
+
+function searchAt(address: Address): { search?: Search; invalid?: Failure } {
+  try {
+    const search = { ...parse(address.query), scope: scopeOf(address, Date.now()) };
+    const invalid = rangeFailure(search.scope);
+    return invalid ? { invalid } : { search };
+  } catch (thrown) {
+    return { invalid: toMendlogError(thrown) };
+  }
+}
+
+function viewsOf(search: Search | undefined): ReadonlyMap<string, string> {
+  const views = new Map([['', search?.columns ? 'Table' : 'Logs']]);
+  if (search?.pipes.some(({ kind }) => kind === 'stats')) views.set('chart', 'Chart');
+  return views.set('patterns', 'Patterns');
+}
+
+function ConsistencyNote({ address, failure }: { address: Address; failure: Failure | undefined }) {
+  const isOne = address.consistency === 'ONE';
+  if (!isOne && !NO_QUORUM.includes(failure?.code ?? '')) return null;
+  return (
+    <p class="note">
+      {isOne
+        ? 'This search reads a single replica, which may lack records.'
+        : 'A single replica can still answer, but may lack records.'}{' '}
+      <a href={hashOf({ ...address, consistency: isOne ? '' : 'ONE' })}>
+        {isOne ? 'Compare replicas again' : 'Read from one replica'}
+      </a>
+    </p>
   );
 }

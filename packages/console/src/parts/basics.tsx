@@ -1,7 +1,7 @@
 /** Small shared components. */
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { type Failure, failureOf } from '../api.ts';
+import { type Failure, failureOf } from '../failure.ts';
 import { time } from '../words.ts';
 
 /** Shows a time in the viewer's time zone, with the ISO timestamp as a tooltip. */

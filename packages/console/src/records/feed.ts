@@ -5,19 +5,16 @@
  */
 import type { TailEvent } from '@mendlog/node';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { type Failure, failureOf } from '../api.ts';
+import { type Failure, failureOf } from '../failure.ts';
 import { pause, useIsVisible } from '../live.ts';
 import { type Entry, NO_RECORDS, type Page, type RecordList, withArrivals, withOlder } from './list.ts';
-import { openTails } from './tail.ts';
+import { openTail } from './tail.ts';
 
 export interface Source {
   /** The page at the cursor `next` of the previous one, else from the record `last` on, else the first. */
   page(start: { next?: string | undefined; last?: Entry | undefined }, signal: AbortSignal): Promise<Page>;
-  /** The partitions to subscribe to. With none, the feed polls. */
-  partitions(): Promise<readonly string[]>;
+  readonly partitionId: string;
   readonly query?: string;
-  /** Whether a new record that matches the query belongs in the list. */
-  readonly accepts?: (entry: Entry) => boolean;
 }
 
 interface FeedState {
@@ -39,9 +36,6 @@ type Update = (change: Partial<FeedState>) => void;
 
 const RENDER_MS = 250;
 const RESTART_MS = 1000;
-const LIST_PARTITIONS_MS = 2000;
-/** More partitions than this are polled. */
-const TAILS_MAX = 32;
 const LOADING: FeedState = { list: NO_RECORDS, isLoading: true };
 
 /** A new `source` starts a new list. Without one, nothing is loaded. */
@@ -103,30 +97,25 @@ async function follow(source: Source, update: Update, signal: AbortSignal): Prom
 
 /** Follows until records may be missed. Returns how long the first page took. */
 async function followOnce(source: Source, update: Update, signal: AbortSignal): Promise<number> {
-  const partitions = await source.partitions();
-  signal.throwIfAborted();
+  const { partitionId, query } = source;
   let list = NO_RECORDS;
-  const onEvent = (partitionId: string, { records, gaps }: TailEvent) => {
+  const onEvent = ({ records, gaps }: TailEvent) => {
     const entries = records.map((record) => ({ ...record, partitionId }));
-    list = withArrivals(list, source.accepts ? entries.filter(source.accepts) : entries);
+    list = withArrivals(list, entries);
     for (const gap of gaps) if (gap.cause === 'trim') update({ gap });
   };
-  const tails =
-    partitions.length > 0 && partitions.length <= TAILS_MAX
-      ? await openTails(partitions, { query: source.query, signal, onEvent })
-      : { isLive: () => false };
+  const tail = await openTail(partitionId, { query, signal, onEvent });
   const startMs = performance.now();
   const first = await extended(NO_RECORDS, source, signal);
   const loadMs = performance.now() - startMs;
   const merged = withArrivals(first, list.records);
   list = { ...merged, hasOlder: merged.hasOlder || list.hasOlder, hasLate: false };
   let shown: RecordList | undefined;
-  for (let ms = RENDER_MS; !signal.aborted; ms += RENDER_MS) {
-    if (list !== shown) update({ list, isLoading: false, isLive: tails.isLive(), failure: undefined });
+  while (!signal.aborted) {
+    if (list !== shown) update({ list, isLoading: false, isLive: tail.isLive(), failure: undefined });
     shown = list;
-    if (!tails.isLive()) break;
+    if (!tail.isLive()) break;
     await pause(RENDER_MS);
-    if (ms % LIST_PARTITIONS_MS === 0 && String(await source.partitions()) !== String(partitions)) break;
   }
   return loadMs;
 }

@@ -1,5 +1,6 @@
 /** Splits a value into the pieces that are styled differently. */
 import { highlightPattern, type TextTerm } from '@mendlog/core';
+import ansiRegex from 'ansi-regex';
 import type { Field } from './value.ts';
 
 export interface Piece {
@@ -11,6 +12,7 @@ export interface Piece {
 /** Returns the pattern to highlight in a field or, without one, anywhere. */
 export type Highlighter = (field?: string) => RegExp | undefined;
 
+const TERMINAL_CODES = ansiRegex();
 const MATCHES_MAX = 500;
 const LINE_CHARS = 480;
 /** Characters shown before a match that would be beyond the end of the line. */
@@ -24,7 +26,13 @@ export function highlighterOf(terms: readonly TextTerm[]): Highlighter {
   return (field) => byField.get(field) ?? anywhere;
 }
 
-export function piecesOf(text: string, pattern: RegExp | undefined, kind: Piece['kind'] = 'plain'): Piece[] {
+/** Terminal colours are left out. */
+export function piecesOf(
+  coloured: string,
+  pattern: RegExp | undefined,
+  kind: Piece['kind'] = 'plain',
+): Piece[] {
+  const text = coloured.replace(TERMINAL_CODES, '');
   const pieces: Piece[] = [];
   let at = 0;
   for (const { 0: match, index } of pattern === undefined ? [] : text.matchAll(pattern)) {
@@ -69,4 +77,13 @@ export function visible(text: string): string {
     const code = (character.codePointAt(0) ?? 0).toString(16).toUpperCase();
     return `⟨U+${code.padStart(4, '0')}⟩`;
   });
+}
+
+/** The start of a value, for a label or a narrow cell. */
+export function excerpt(text: string): string {
+  return visible(
+    lineOf(text, [], () => undefined)
+      .map((piece) => piece.text)
+      .join(''),
+  );
 }

@@ -1,19 +1,19 @@
 /** Shows records. A row opens to its fields, its stored text and the records around it. */
-import { fieldEquals, type TextTerm } from '@mendlog/core';
+import type { TextTerm } from '@mendlog/core';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { api } from '../api.ts';
 import { useLive } from '../live.ts';
 import { Dialog, FailureNote } from '../parts/basics.tsx';
 import { instant } from '../words.ts';
-import { type Highlighter, highlighterOf, lineOf, type Piece, piecesOf, visible } from './highlight.ts';
+import { Fields, Stored, Text } from './details.tsx';
+import { type Highlighter, highlighterOf, lineOf, visible } from './highlight.ts';
 import { type Entry, keyOf } from './list.ts';
-import { FIELDS_MAX, type Field, fieldsOf, valueIn } from './value.ts';
+import { fieldsOf, valueIn } from './value.ts';
 
 export interface RowOptions {
   readonly terms?: readonly TextTerm[] | undefined;
   /** Adds a term to the query. */
   readonly onFilter?: (term: string) => void;
-  readonly showsPartition?: boolean;
 }
 
 interface RowsProps extends RowOptions {
@@ -22,8 +22,6 @@ interface RowsProps extends RowOptions {
   readonly centre?: Entry;
 }
 
-/** A longer term would use up much of a query's length. */
-const TERM_CHARS_MAX = 1000;
 const AROUND = 20;
 const AROUND_MAX = 500;
 const AROUND_REFRESH_MS = 30_000;
@@ -60,22 +58,22 @@ interface RowProps extends RowOptions {
   readonly onSurround: ((record: Entry) => void) | undefined;
 }
 
-function Row({ record, highlighter, isCentre, showsPartition, onFilter, onSurround }: RowProps) {
+function Row({ record, highlighter, isCentre, onFilter, onSurround }: RowProps) {
   const [isOpen, setIsOpen] = useState(false);
-  const { partitionId, id, version, timeMs, eventTimeMs = timeMs, key, message, messageBase64 } = record;
+  const { partitionId, id, version, timeMs, eventTimeMs = timeMs, key } = record;
   const summary = useMemo(() => {
     const value = valueIn(record);
     return (
       <summary>
         <span class="about">
           <span>{id}</span> <time dateTime={new Date(eventTimeMs).toISOString()}>{instant(eventTimeMs)}</time>{' '}
-          {showsPartition && <b>{partitionId}</b>} {key !== undefined && <code>{visible(key)}</code>}
+          {key !== undefined && <code>{visible(key)}</code>}
         </span>
         <span class="type">{value.type}</span>
         <Text pieces={lineOf(value.text, fieldsOf(value), highlighter)} />
       </summary>
     );
-  }, [record, highlighter, showsPartition]);
+  }, [record, highlighter]);
   return (
     <li aria-current={isCentre || undefined}>
       <details onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}>
@@ -83,12 +81,7 @@ function Row({ record, highlighter, isCentre, showsPartition, onFilter, onSurrou
         {isOpen && (
           <div class="opened">
             <Fields fields={fieldsOf(valueIn(record))} highlighter={highlighter} onFilter={onFilter} />
-            {!record.deleted && (
-              <figure>
-                <figcaption class="hint">As stored{message === undefined && ', in base64'}</figcaption>
-                <pre>{message ?? messageBase64}</pre>
-              </figure>
-            )}
+            <Stored record={record} />
             <p class="buttons hint">
               {onSurround && (
                 <button type="button" class="plain" onClick={() => onSurround(record)}>
@@ -107,61 +100,7 @@ function Row({ record, highlighter, isCentre, showsPartition, onFilter, onSurrou
   );
 }
 
-function Text({ pieces }: { pieces: readonly Piece[] }) {
-  return (
-    <span class="value">
-      {pieces.map(({ text, kind }) => {
-        if (kind === 'match') return <mark>{visible(text)}</mark>;
-        return kind === 'syntax' ? <span>{visible(text)}</span> : visible(text);
-      })}
-    </span>
-  );
-}
-
-interface FieldsProps {
-  readonly fields: readonly Field[];
-  readonly highlighter: Highlighter;
-  readonly onFilter: RowOptions['onFilter'];
-}
-
-function Fields({ fields, highlighter, onFilter }: FieldsProps) {
-  if (fields.length === 0) return null;
-  const filters = ({ name, type, text }: Field) => {
-    const term = fieldEquals(name, text);
-    if (!onFilter || name === '' || type === 'object' || type === 'array' || term.length > TERM_CHARS_MAX)
-      return null;
-    return [term, `NOT ${term}`].map((added) => (
-      <button
-        type="button"
-        class="plain"
-        title={`Filter by ${added}`}
-        aria-label={`Filter by ${added}`}
-        onClick={() => onFilter(added)}
-      >
-        {added === term ? '+' : '−'}
-      </button>
-    ));
-  };
-  return (
-    <table class="fields">
-      {fields.length > FIELDS_MAX && <caption class="hint">The first {FIELDS_MAX} fields</caption>}
-      <tbody>
-        {fields.slice(0, FIELDS_MAX).map((field) => (
-          <tr key={field.start}>
-            <td>{filters(field)}</td>
-            <th scope="row">{visible(field.label)}</th>
-            <td class="type">{field.type}</td>
-            <td>
-              <Text pieces={piecesOf(field.text, highlighter(field.name))} />
-            </td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
-  );
-}
-
-function Surroundings({
+export function Surroundings({
   centre,
   terms,
   onClose,

@@ -1,5 +1,5 @@
 /**
- * Subscribes to `records.tail` for several partitions on one WebSocket. Browsers allow only six HTTP streams per
+ * Subscribes to `records.tail` on a WebSocket. Browsers allow only six HTTP streams per
  * server, and tRPC's own WebSocket link is large because it reconnects, which the feed does by starting over.
  */
 import type { TailEvent } from '@mendlog/node';
@@ -13,17 +13,17 @@ const LAG_MS_MAX = 3000;
 export interface TailOptions {
   readonly query: string | undefined;
   readonly signal: AbortSignal;
-  readonly onEvent: (partitionId: string, event: TailEvent) => void;
+  readonly onEvent: (event: TailEvent) => void;
 }
 
-/** Resolves when all tails have begun or one has failed. `isLive()` turns false once records may be missed. */
-export function openTails(
-  partitions: readonly string[],
+/** Resolves when the tail has begun or failed. `isLive()` turns false once records may be missed. */
+export function openTail(
+  partitionId: string,
   { query, signal, onEvent }: TailOptions,
 ): Promise<{ readonly isLive: () => boolean }> {
   const address = new URL('trpc?connectionParams=1', document.baseURI);
   const socket = new WebSocket(address.href.replace(/^http/, 'ws'));
-  const starting = new Set(partitions.keys());
+  let hasBegun = false;
   let isLive = true;
   let isHeard = false;
   /** The least delay so far, which includes the difference between the clocks. */
@@ -40,7 +40,7 @@ export function openTails(
       settle();
     };
     const timer = window.setInterval(() => {
-      if (isHeard && starting.size === 0) socket.send('PING');
+      if (isHeard && hasBegun) socket.send('PING');
       else close();
       isHeard = false;
     }, PING_MS);
@@ -49,21 +49,20 @@ export function openTails(
     socket.onopen = () => {
       const data = token.get() === '' ? {} : { authorization: `Bearer ${token.get()}` };
       socket.send(JSON.stringify({ method: 'connectionParams', data }));
-      for (const [id, partitionId] of partitions.entries()) {
-        const params = { path: 'records.tail', input: { partitionId, query } };
-        socket.send(JSON.stringify({ id, method: 'subscription', params }));
-      }
+      const params = { path: 'records.tail', input: { partitionId, query } };
+      socket.send(JSON.stringify({ id: 0, method: 'subscription', params }));
     };
     socket.onmessage = ({ data }) => {
       isHeard = true;
       if (data === 'PING') return socket.send('PONG');
       if (data === 'PONG') return;
-      const { id, result } = JSON.parse(data);
+      const { result } = JSON.parse(data);
       if (result?.type === 'started') return;
       if (result?.type !== 'data') return close();
       const event: TailEvent = result.data.data;
-      onEvent(partitions[id] ?? '', event);
-      if (starting.delete(id) && starting.size === 0) settle();
+      onEvent(event);
+      hasBegun = true;
+      settle();
       const newest = event.records.at(-1);
       if (newest === undefined) return;
       const delayMs = performance.now() - newest.timeMs;

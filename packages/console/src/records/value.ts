@@ -87,6 +87,9 @@ function namesOf(path: readonly (string | number)[]): Pick<Field, 'name' | 'labe
 }
 
 /** The exact bytes of a value. A string stands for its UTF-8. */
-export function storedBytes({ message, messageBase64 = '' }: Entry): string | Uint8Array<ArrayBuffer> {
+export function storedBytes({
+  message,
+  messageBase64 = '',
+}: Pick<Entry, 'message' | 'messageBase64'>): string | Uint8Array<ArrayBuffer> {
   return message ?? Uint8Array.from(atob(messageBase64), (byte) => byte.charCodeAt(0));
 }

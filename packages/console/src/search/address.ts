@@ -1,25 +1,69 @@
-/** The search page's state, which is kept in its URL: `#/search?partition=api*&q=error&from=1h&follow=1`. */
-import type { Failure } from '../api.ts';
-import type { Search } from '../records/sources.ts';
+/** The search page's state, which is kept in its URL: `#/search?partition=api*&query=error&from=1h&follow=1`. */
+import { escapePipes, QUERY_LIMITS } from '@mendlog/core';
+import type { Failure } from '../failure.ts';
 
-const DEFAULTS = { partition: '*', q: '', from: '', to: '', follow: '' };
-
-/** `from` and `to` are an age such as `15m`, an ISO time, or empty. */
-export type Address = Readonly<typeof DEFAULTS>;
-
-const UNITS_MS: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
-
-export function addressIn(parameters: string): Address {
-  const given = [...new URLSearchParams(parameters)].filter(([, value]) => value !== '');
-  return { ...DEFAULTS, ...Object.fromEntries(given) };
+export interface Address {
+  /** Names and `prefix*`, separated by commas. */
+  readonly partition: string;
+  readonly query: string;
+  /** An age such as `15m`, an ISO time, or empty. */
+  readonly from: string;
+  readonly to: string;
+  readonly follow: string;
+  /** `patterns`, `chart`, or empty for the rows. */
+  readonly view: string;
+  /** The field whose patterns are listed. */
+  readonly of: string;
+  /** `ONE`, or empty for each partition's own level. */
+  readonly consistency: string;
+  readonly columns: readonly string[];
 }
 
-export function hashOf(address: Partial<Address>): string {
+/** What all queries of one search read. Both times are inclusive. */
+export interface Scope {
+  readonly partition: string;
+  readonly fromTime?: number | undefined;
+  readonly toTime?: number | undefined;
+  readonly consistency?: 'ONE' | undefined;
+}
+
+const DEFAULTS: Omit<Address, 'columns'> = {
+  partition: '*',
+  query: '',
+  from: '',
+  to: '',
+  follow: '',
+  view: '',
+  of: '_message',
+  consistency: '',
+};
+const UNITS_MS: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/** `q` is a filter without pipes, as in the links of earlier releases. */
+export function addressIn(text: string): Address {
+  const parameters = new URLSearchParams(text);
+  const given = [...parameters].filter(([name, value]) => value !== '' && Object.hasOwn(DEFAULTS, name));
+  const filter = parameters.get('q') ?? '';
+  return {
+    ...DEFAULTS,
+    query: filter.length > QUERY_LIMITS.lengthMax ? filter : escapePipes(filter),
+    ...Object.fromEntries(given),
+    columns: [...new Set(parameters.getAll('column'))].slice(-QUERY_LIMITS.listMax),
+  };
+}
+
+export function hashOf({ columns = [], ...address }: Partial<Address>): string {
   const given = Object.entries(address).filter(
     ([name, value]) => value && value !== Reflect.get(DEFAULTS, name),
   );
+  const parameters = new URLSearchParams([...given, ...columns.map((name) => ['column', name])]);
   // Colons are legal here, and frequent in queries and times.
-  return `#/search?${new URLSearchParams(given)}`.replaceAll('%3A', ':').replace(/\?$/, '');
+  return `#/search?${parameters}`.replaceAll('%3A', ':').replace(/\?$/, '');
+}
+
+/** Removes the name from the list, or else adds it. */
+export function toggled(names: readonly string[], name: string): string[] {
+  return names.includes(name) ? names.filter((other) => other !== name) : [...names, name];
 }
 
 /** NaN if the text is not a time. Searches start in 1970. */
@@ -30,14 +74,19 @@ export function timeOf(text: string, nowMs: number): number | undefined {
   return Math.max(0, count === undefined ? isoMs : nowMs - Number(count) * (UNITS_MS[unit] ?? 0));
 }
 
-export function searchOf({ partition, q, from, to }: Address, nowMs: number): Search {
-  return { partition, q, fromTime: timeOf(from, nowMs), toTime: timeOf(to, nowMs) };
+export function scopeOf({ partition, from, to, consistency }: Address, nowMs: number): Scope {
+  return {
+    partition,
+    fromTime: timeOf(from, nowMs),
+    toTime: timeOf(to, nowMs),
+    consistency: consistency === 'ONE' ? consistency : undefined,
+  };
 }
 
 export function rangeFailure({
   fromTime = 0,
   toTime = Number.POSITIVE_INFINITY,
-}: Search): Failure | undefined {
+}: Scope): Failure | undefined {
   if (fromTime <= toTime) return undefined;
   const message =
     fromTime > toTime

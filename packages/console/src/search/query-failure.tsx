@@ -1,43 +1,15 @@
-/** The query field, and the note that points at an error in it. */
-import { useEffect, useRef } from 'preact/hooks';
-import type { Failure } from '../api.ts';
+/** The note that points at an error in a query. */
+import type { Failure } from '../failure.ts';
 import { FailureNote } from '../parts/basics.tsx';
-
-interface QueryBoxProps {
-  readonly label: string;
-  readonly description?: string;
-  /** Takes the keyboard focus when it appears. */
-  readonly isPrimary?: boolean;
-  readonly value: string;
-  readonly failure: Failure | undefined;
-  readonly onInput: (text: string) => void;
-}
 
 const positionOf = (failure: Failure | undefined) => Number(failure?.details?.position ?? 0);
 
-export function QueryBox({ label, description, isPrimary = false, value, failure, onInput }: QueryBoxProps) {
-  const isInvalid = positionOf(failure) > 0;
-  const input = useRef<HTMLInputElement>(null);
-  useEffect(() => {
-    if (isPrimary) input.current?.focus();
-  }, [isPrimary]);
-  return (
-    <label class="query">
-      {label}
-      <input
-        ref={input}
-        type="search"
-        value={value}
-        placeholder='timeout "card declined" level:>=50'
-        spellcheck={false}
-        autocapitalize="off"
-        aria-label={description}
-        aria-invalid={isInvalid}
-        aria-describedby={isInvalid ? 'query-error' : undefined}
-        onInput={({ currentTarget }) => onInput(currentTarget.value)}
-      />
-    </label>
-  );
+/** The attributes that connect an input to its QueryFailure. */
+export function validityOf(failure: Failure | undefined): {
+  'aria-invalid'?: true;
+  'aria-describedby'?: string;
+} {
+  return positionOf(failure) > 0 ? { 'aria-invalid': true, 'aria-describedby': 'query-error' } : {};
 }
 
 export function QueryFailure({ query, failure }: { query: string; failure: Failure | undefined }) {

@@ -1,22 +1,53 @@
-/** Checks and extends the text of a query. */
-import { highlightTerms, noMatchHint, parseQuery, type TextTerm, toMendlogError } from '@mendlog/core';
-import type { Failure } from '../api.ts';
+/** What the page derives from the text of a query. */
+import {
+  fieldUse,
+  highlightTerms,
+  type Pipe,
+  parsePipeline,
+  planQuery,
+  splitPipeline,
+  type TextTerm,
+} from '@mendlog/core';
+import { withTerm } from '../records/filter.ts';
+import type { Scope } from './address.ts';
 
-export function checkQuery(text: string): {
-  readonly terms?: readonly TextTerm[];
-  /** Shown if nothing matches. */
-  readonly hint?: string | undefined;
-  readonly failure?: Failure;
-} {
-  try {
-    const query = parseQuery(text);
-    return { terms: highlightTerms(query), hint: noMatchHint(query) };
-  } catch (thrown) {
-    return { failure: toMendlogError(thrown) };
-  }
+export interface ParsedQuery {
+  readonly text: string;
+  /** The filter and the `filter` and `extract` pipes right after it. The histogram, fields and patterns describe its records. */
+  readonly selection: string;
+  readonly pipes: readonly Pipe[];
+  readonly terms: readonly TextTerm[];
+  /** The names and patterns of the result. Undefined if it consists of whole records. */
+  readonly columns: readonly string[] | undefined;
+  readonly isPaged: boolean;
 }
 
-/** Narrows a valid query by one more term. */
-export function withTerm(text: string, term: string): string {
-  return (parseQuery(text).kind === 'or' ? `(${text}) ${term}` : `${text} ${term}`).trim();
+/** A new object runs all queries again. */
+export interface Search extends ParsedQuery {
+  readonly scope: Scope;
+}
+
+/** Throws BAD_REQUEST. */
+export function parse(text: string): ParsedQuery {
+  const pipeline = parsePipeline(text);
+  return {
+    text,
+    selection: splitPipeline(text).slice(0, selectingStages(pipeline.pipes)).join('|'),
+    pipes: pipeline.pipes,
+    terms: highlightTerms(pipeline.filter),
+    columns: fieldUse(pipeline).columns,
+    isPaged: planQuery(text).paging !== undefined,
+  };
+}
+
+function selectingStages(pipes: readonly Pipe[]): number {
+  const other = pipes.findIndex(({ kind }) => kind !== 'filter' && kind !== 'extract');
+  return 1 + (other < 0 ? pipes.length : other);
+}
+
+/** Adds a term to the selection. After an `extract` it becomes a pipe, because it may name an extracted field. */
+export function narrowed({ text, selection, pipes }: ParsedQuery, term: string): string {
+  const start =
+    selectingStages(pipes) === 1 ? withTerm(selection, term) : `${selection.trim()} | filter ${term}`;
+  return `${start} ${text.slice(selection.length)}`.trim();
 }

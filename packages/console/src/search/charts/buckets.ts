@@ -1,19 +1,22 @@
-/** Counts a search's matches over time, in about as many buckets as a histogram can show. */
-import type { Responses } from '../api.ts';
-import type { Search } from '../records/sources.ts';
+/** Counts a search's matches by time and level, in about as many buckets as a histogram can show. */
+import { failureOf } from '../../failure.ts';
+import { LEVELS } from '../cells.ts';
+import type { Search } from '../query.ts';
+import type { RunQuery } from '../use-query.ts';
 
-type Counted = Responses['search']['count'];
-
-export interface Buckets extends Pick<Counted, 'total' | 'partitions'> {
+export interface Buckets {
+  readonly total: number;
   readonly startMs: number;
   readonly stepMs: number;
-  readonly counts: readonly number[];
+  /** The levels that occur, most severe first, and then `none`. */
+  readonly levels: readonly { readonly level: string; readonly counts: readonly number[] }[];
 }
 
-const BARS_MIN = 20;
+const BARS_MIN = 30;
 const BARS_MAX = 100;
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
+const WEEK_MS = 7 * DAY_MS;
 /** Each step is a multiple of the one before, so that buckets can be joined. */
 const STEPS_MS = [
   ...[1, 5, 10, 50, 100, 500],
@@ -22,31 +25,76 @@ const STEPS_MS = [
   ...[1, 7, 28, 364, 3640, 36_400, 3_640_000].map((days) => days * DAY_MS),
 ];
 
-const stepFor = ([first, last]: readonly [number, number]) =>
+/** Without a start time, this step is tried first. For a day to a year of logs, no second query is needed. */
+const FIRST_STEP_MS = HOUR_MS / 2;
+/** Finer steps are used only for a chosen range. */
+const FINEST_STEP_MS = 1000;
+
+interface Counts {
+  readonly stepMs: number;
+  /** In the order of their times. */
+  readonly groups: readonly { readonly ms: number; readonly level: string; readonly count: number }[];
+}
+
+type Range = readonly [firstMs: number, lastMs: number];
+
+const stepFor = ([first, last]: Range) =>
   STEPS_MS.find((step) => step * BARS_MAX >= last - first) ?? last - first;
+const rangeOf = ({ stepMs, groups }: Counts): Range => [
+  groups[0]?.ms ?? 0,
+  (groups.at(-1)?.ms ?? 0) + stepMs - 1,
+];
 
-type Count = (input: Search & { readonly every?: number }) => Promise<Counted>;
+export async function countBuckets(
+  { scope, selection }: Search,
+  nowMs: number,
+  run: RunQuery,
+): Promise<Buckets> {
+  const { fromTime, toTime } = scope;
+  // Hours and days start in the viewer's time zone.
+  const offsetMs = Math.round(-new Date(toTime ?? nowMs).getTimezoneOffset()) * 60_000;
+  const countIn = async (stepMs: number): Promise<Counts> => {
+    const q = `${selection} | stats by (_time:${stepMs}ms offset ${offsetMs}ms, _level) count() as count`;
+    const groups = (await run({ ...scope, q })).rows.map(({ _time, _level, count }) => ({
+      ms: Date.parse(String(_time)),
+      level: LEVELS.find((known) => known === _level) ?? 'none',
+      count: Number(count),
+    }));
+    return { stepMs, groups: groups.filter(({ ms }) => !Number.isNaN(ms)).sort((a, b) => a.ms - b.ms) };
+  };
+  const count = (stepMs: number) =>
+    countIn(stepMs).catch((thrown) => {
+      if (failureOf(thrown).code !== 'TOO_LARGE') throw thrown;
+      return countIn(Math.max(stepMs, WEEK_MS));
+    });
 
-export async function countBuckets(search: Search, nowMs: number, count: Count): Promise<Buckets> {
-  const { fromTime, toTime } = search;
-  // Without a start time, a first count finds the span of the matches.
-  const probe = fromTime === undefined ? await count(search) : undefined;
-  const spanOf = ({ firstTimeMs = 0, lastTimeMs = 0 }: Partial<Counted> = {}): [number, number] =>
+  if (fromTime !== undefined) {
+    const counts = await count(stepFor([fromTime, toTime ?? Math.max(nowMs, fromTime + 60_000)]));
     // Clocks differ, so matches can be later than now.
-    fromTime === undefined ? [firstTimeMs, lastTimeMs] : [fromTime, toTime ?? Math.max(lastTimeMs, nowMs)];
-  const every = stepFor(spanOf(probe));
-  const counted = probe?.total === 0 ? probe : await count({ ...search, every });
-  const [first, last] = spanOf(counted);
-  const stepMs = Math.max(every, stepFor([first, last]));
-  const lastBar = Math.floor(last / stepMs);
-  const firstBar = Math.min(
-    Math.floor(first / stepMs),
-    fromTime === undefined ? lastBar + 1 - BARS_MIN : lastBar,
-  );
-  const counts = Array.from({ length: counted.total === 0 ? 0 : lastBar + 1 - firstBar }, () => 0);
-  for (const group of counted.groups) {
-    const bar = Math.floor((group.timeMs ?? 0) / stepMs) - firstBar;
-    counts[bar] = (counts[bar] ?? 0) + group.count;
+    return barsOf(counts, [fromTime, toTime ?? Math.max(nowMs, fromTime, rangeOf(counts)[1])], offsetMs);
   }
-  return { total: counted.total, partitions: counted.partitions, startMs: firstBar * stepMs, stepMs, counts };
+  let counts = await count(FIRST_STEP_MS);
+  for (;;) {
+    const [first, last] = rangeOf(counts);
+    const shownFirst = Math.min(first, last + 1 - BARS_MIN * counts.stepMs);
+    const stepMs = Math.max(FINEST_STEP_MS, stepFor([first, last]));
+    if (counts.groups.length === 0 || shownFirst === first || stepMs >= counts.stepMs)
+      return barsOf(counts, [shownFirst, last], offsetMs);
+    counts = await countIn(stepMs);
+  }
+}
+
+function barsOf({ stepMs: countedMs, groups }: Counts, [first, last]: Range, offsetMs: number): Buckets {
+  const stepMs = Math.max(countedMs, stepFor([first, last]));
+  // The weeks of a query start on Monday, and 1970 began on a Thursday.
+  const shiftMs = offsetMs + (stepMs % WEEK_MS === 0 ? 3 * DAY_MS : 0);
+  const startMs = Math.floor((first + shiftMs) / stepMs) * stepMs - shiftMs;
+  const barOf = (ms: number) => Math.floor((ms - startMs) / stepMs);
+  const levels = [...LEVELS, 'none'].flatMap((level) => {
+    const own = groups.filter((group) => group.level === level && group.ms >= startMs && group.ms <= last);
+    const counts = Array.from({ length: barOf(last) + 1 }, () => 0);
+    for (const { ms, count } of own) counts[barOf(ms)] = (counts[barOf(ms)] ?? 0) + count;
+    return own.length === 0 ? [] : { level, counts };
+  });
+  return { total: groups.reduce((sum, { count }) => sum + count, 0), startMs, stepMs, levels };
 }

@@ -1,52 +1,24 @@
-/** Matches over time. Click a bar or drag across several to zoom; or use the arrow keys, Shift and Enter. */
-import { useEffect, useState } from 'preact/hooks';
-import { type Failure, failureOf, searchApi } from '../api.ts';
-import { pause, useIsVisible } from '../live.ts';
-import type { Search } from '../records/sources.ts';
-import { counted, instant, short } from '../words.ts';
-import { type Buckets, countBuckets } from './buckets.ts';
-
-const RECOUNT_MS = 3000;
-
-export function useBuckets(
-  search: Search | undefined,
-  isFollowing: boolean,
-): { buckets?: Buckets; failure?: Failure } {
-  const [state, setState] = useState<{ search?: Search; buckets?: Buckets; failure?: Failure }>({});
-  const isActive = useIsVisible() && isFollowing;
-  useEffect(() => {
-    if (search === undefined || (!isActive && state.search === search)) return undefined;
-    const stop = new AbortController();
-    const { signal } = stop;
-    void (async () => {
-      do {
-        const startMs = Date.now();
-        const count = (input: Search) => searchApi.count.query(input, { signal });
-        const outcome = await countBuckets(search, startMs, count).then(
-          (buckets) => ({ buckets }),
-          (thrown) => ({ failure: failureOf(thrown) }),
-        );
-        if (!signal.aborted) setState({ search, ...outcome });
-        // Counting takes at most a tenth of the time.
-        await pause(Math.max(RECOUNT_MS, 9 * (Date.now() - startMs)));
-      } while (isActive && !signal.aborted);
-    })();
-    return () => stop.abort();
-  }, [search, isActive]);
-  return state.search === search ? state : {};
-}
+/** Matches over time, stacked by level. Click a bar or drag across several to zoom; or use the arrow keys, Shift and Enter. */
+import { useMemo, useState } from 'preact/hooks';
+import { counted, instant, number } from '../../words.ts';
+import { levelTerm } from '../fields.ts';
+import type { Buckets } from './buckets.ts';
+import { type Drawing, PLOT_INSET, TimeChart } from './time-chart.tsx';
 
 interface HistogramProps {
   /** Undefined while counting. The element stays, so that it keeps the keyboard focus. */
   readonly buckets: Buckets | undefined;
   readonly onZoom: (fromMs: number, toMs: number) => void;
+  readonly onFilter: (term: string) => void;
 }
 
-export function Histogram({ buckets, onZoom }: HistogramProps) {
-  const { counts = [], startMs = 0, stepMs = 1 } = buckets ?? {};
+export function Histogram({ buckets, onZoom, onFilter }: HistogramProps) {
+  const { levels = [], startMs = 0, stepMs = 1 } = buckets ?? {};
+  const bars = levels[0]?.counts.length ?? 0;
+  const drawing = useMemo(() => buckets && stacked(buckets), [buckets]);
   const [selection, setSelection] = useState<{ readonly anchor: number; readonly at: number }>();
-  const clamp = (bar: number) => Math.max(0, Math.min(bar, counts.length - 1));
-  const at = clamp(selection?.at ?? counts.length);
+  const clamp = (bar: number) => Math.max(0, Math.min(bar, bars - 1));
+  const at = clamp(selection?.at ?? bars);
   const anchor = clamp(selection?.anchor ?? at);
   const [first, last] = [Math.min(anchor, at), Math.max(anchor, at)];
   const select = (bar: number, isExtended: boolean) =>
@@ -55,62 +27,89 @@ export function Histogram({ buckets, onZoom }: HistogramProps) {
   const label = (bar: number) =>
     instant(timeOf(bar)).slice(0, stepMs < 1000 ? undefined : stepMs < 60_000 ? -4 : -7);
   const zoom = () => {
-    if (counts.length > 0) onZoom(timeOf(first), timeOf(last + 1) - 1);
+    if (bars > 0) onZoom(timeOf(first), timeOf(last + 1) - 1);
     setSelection(undefined);
   };
   const point = (event: PointerEvent & { currentTarget: HTMLElement }) => {
     const { currentTarget: chart, clientX, pointerId, type } = event;
     const { left, width } = chart.getBoundingClientRect();
     select(
-      Math.floor(((clientX - left) / width) * counts.length),
+      Math.floor(((clientX - left) / width) * bars),
       chart.hasPointerCapture(pointerId) && type !== 'pointerdown',
     );
     if (type === 'pointerdown' && event.button === 0) chart.setPointerCapture(pointerId);
   };
   const press = (event: KeyboardEvent) => {
-    const bar = { ArrowLeft: at - 1, ArrowRight: at + 1, Home: 0, End: counts.length }[event.key];
+    const bar = { ArrowLeft: at - 1, ArrowRight: at + 1, Home: 0, End: bars }[event.key];
     if (event.altKey || (bar === undefined && event.key !== 'Enter')) return;
     event.preventDefault();
     if (bar === undefined) zoom();
     else select(bar, event.shiftKey);
   };
-  const most = Math.max(1, ...counts);
-  const sum = counts.slice(first, last + 1).reduce((a, b) => a + b, 0);
+  const sumOf = (counts: readonly number[]) => counts.reduce((a, b) => a + b, 0);
+  const sum = sumOf(levels.flatMap(({ counts }) => counts.slice(first, last + 1)));
   const selected = `${counted(sum, 'record')} from ${label(first)} to ${label(last + 1)}`;
   return (
     <figure class="histogram">
-      <div
-        role="slider"
-        tabIndex={0}
-        aria-label="Records over time. Arrow keys move, Shift extends, Enter zooms in."
-        aria-valuemin={0}
-        aria-valuemax={clamp(counts.length)}
-        aria-valuenow={at}
-        aria-valuetext={selected}
-        data-most={counts.length > 0 ? short(most) : ''}
-        onPointerDown={point}
-        onPointerMove={point}
-        onPointerUp={({ currentTarget, pointerId }) => currentTarget.hasPointerCapture(pointerId) && zoom()}
-        onPointerLeave={() => setSelection(undefined)}
-        onBlur={() => setSelection(undefined)}
-        onKeyDown={press}
-      >
-        {counts.map((count, bar) => (
-          <span
-            class={selection && bar >= first && bar <= last ? 'selected' : undefined}
-            style={{ '--share': count === 0 ? '0px' : `max(2px, ${(100 * count) / most}%)` }}
-          />
-        ))}
-      </div>
+      <TimeChart height={150} drawing={drawing}>
+        <div
+          role="slider"
+          tabIndex={0}
+          aria-label="Records over time. Arrow keys move, Shift extends, Enter zooms in."
+          aria-valuemin={0}
+          aria-valuemax={clamp(bars)}
+          aria-valuenow={at}
+          aria-valuetext={selected}
+          style={{ inset: PLOT_INSET }}
+          onPointerDown={point}
+          onPointerMove={point}
+          onPointerUp={({ currentTarget, pointerId }) => currentTarget.hasPointerCapture(pointerId) && zoom()}
+          onPointerLeave={() => setSelection(undefined)}
+          onBlur={() => setSelection(undefined)}
+          onKeyDown={press}
+        >
+          {selection && bars > 0 && (
+            <span
+              style={{ left: `${(100 * first) / bars}%`, width: `${(100 * (last + 1 - first)) / bars}%` }}
+            />
+          )}
+        </div>
+      </TimeChart>
       <figcaption>
-        {counts.length > 0 && (
-          <>
-            <span>{label(0)}</span>
-            <span>{selection ? selected : 'Click or drag to zoom in'}</span>
-            <span>{label(counts.length)}</span>
-          </>
-        )}
+        <ul class="legend">
+          {levels.map(({ level, counts }) => (
+            <li key={level} style={{ '--colour': `var(--level-${level})` }}>
+              <button
+                type="button"
+                class="bare"
+                title="Show only this level"
+                onClick={() => onFilter(levelTerm(level))}
+              >
+                {level === 'none' ? 'no level' : level}{' '}
+                {number(sumOf(selection ? counts.slice(first, last + 1) : counts))}
+              </button>
+            </li>
+          ))}
+        </ul>
+        {bars > 0 && <span>{selection ? selected : 'Click or drag to zoom in'}</span>}
       </figcaption>
     </figure>
   );
+}
+
+/** Each level is drawn up to the sum of itself and the more severe ones, which are drawn over it. */
+function stacked({ levels, startMs, stepMs }: Buckets): Drawing {
+  let tops: number[] = [];
+  const layers = levels
+    .map(({ level, counts }) => {
+      tops = counts.map((count, bar) => count + (tops[bar] ?? 0));
+      return { level, tops };
+    })
+    .reverse();
+  return {
+    timesMs: tops.map((_, bar) => startMs + (bar + 0.5) * stepMs),
+    rangeMs: [startMs, startMs + tops.length * stepMs],
+    series: layers.map(({ level, tops: values }) => ({ label: level, colour: `--level-${level}`, values })),
+    kind: 'bars',
+  };
 }

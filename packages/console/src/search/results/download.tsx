@@ -1,9 +1,15 @@
-/** Saves a search's records as they are stored, one per line, newest first. */
+/** Saves a search's records as the lines that were sent, newest first. */
+
+import type { QueryRow } from '@mendlog/core';
 import { useEffect, useState } from 'preact/hooks';
-import { failureOf, searchApi } from '../api.ts';
-import type { Search } from '../records/sources.ts';
-import { storedBytes } from '../records/value.ts';
-import { counted } from '../words.ts';
+import { failureOf } from '../../failure.ts';
+import { storedBytes } from '../../records/value.ts';
+import { counted } from '../../words.ts';
+import type { Scope } from '../address.ts';
+import { textOf } from '../cells.ts';
+import type { Search } from '../query.ts';
+import { queriesUntil } from '../use-query.ts';
+import { storedRecord } from './stored-record.ts';
 
 const PAGE = 1000;
 /** The file is built in memory. The page that reaches a limit is the last. */
@@ -36,31 +42,42 @@ export function Download({ search }: { search: Search }) {
         {note}
       </span>
       <button type="button" class="plain" onClick={toggle}>
-        {isRunning ? 'Cancel download' : 'Download'}
+        {isRunning ? 'Cancel download' : 'Download records'}
       </button>
     </>
   );
 }
 
 async function save(search: Search, signal: AbortSignal, report: (text: string) => void): Promise<void> {
+  const q = `${search.selection} | fields _raw, _partition, _version`;
   let file = new Blob([], { type: 'text/plain' });
   let count = 0;
   let cursor: string | undefined;
   do {
-    const { records, next } = await searchApi.records.query({ ...search, limit: PAGE, cursor }, { signal });
-    file = new Blob([file, ...records.flatMap((record) => [storedBytes(record), '\n'])], { type: file.type });
-    count += records.length;
+    const { rows, next } = await queriesUntil(signal)({ ...search.scope, q, limit: PAGE, cursor });
+    const lines = await Promise.all(rows.map((row) => bytesOf(row, search.scope)));
+    file = new Blob([file, ...lines.flatMap((line) => [line, '\n'])], { type: file.type });
+    count += rows.length;
     cursor = next;
     report(`${counted(count, 'record')}…`);
   } while (cursor !== undefined && count < RECORDS_MAX && file.size < BYTES_MAX);
-  const href = URL.createObjectURL(file);
-  const download = cursor === undefined ? 'mendlog.log' : `mendlog-newest-${count}.log`;
-  Object.assign(document.createElement('a'), { href, download }).click();
-  window.setTimeout(() => URL.revokeObjectURL(href), 60_000);
+  saveFile(cursor === undefined ? 'mendlog.log' : `mendlog-newest-${count}.log`, file);
   const saved = counted(count, 'record');
   report(
     cursor === undefined
       ? `Saved ${saved}.`
-      : `Saved only the newest ${saved}. For all, use mendlog search --raw.`,
+      : `Saved only the newest ${saved}. For all, use mendlog query --raw.`,
   );
+}
+
+/** In `_raw`, U+FFFD stands for bytes that are not UTF-8. */
+async function bytesOf(row: QueryRow, scope: Scope): Promise<BlobPart> {
+  const text = textOf(row._raw);
+  return text.includes('\ufffd') ? storedBytes(await storedRecord(row, scope)) : text;
+}
+
+export function saveFile(name: string, content: Blob): void {
+  const href = URL.createObjectURL(content);
+  Object.assign(document.createElement('a'), { href, download: name }).click();
+  window.setTimeout(() => URL.revokeObjectURL(href), 60_000);
 }

@@ -1,0 +1,22 @@
+/** The errors of calls, as the console shows them. */
+import { TRPCClientError } from '@trpc/client';
+
+export interface Failure {
+  readonly code: string;
+  readonly message: string;
+  /** `position` is that of an error in a query, from 1. */
+  readonly details?: { readonly position?: unknown } | undefined;
+}
+
+/** Returns the error that the cluster reported, or UNREACHABLE if the connection was lost. */
+export function failureOf(thrown: unknown): Failure {
+  if (thrown instanceof TRPCClientError) {
+    const error: unknown = thrown.data?.mendlog;
+    if (isFailure(error)) return error;
+  }
+  return { code: 'UNREACHABLE', message: 'The server is not responding. It may have been stopped.' };
+}
+
+function isFailure(error: unknown): error is Failure {
+  return typeof error === 'object' && error !== null && 'code' in error && 'message' in error;
+}

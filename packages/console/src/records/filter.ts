@@ -1,0 +1,24 @@
+/** Checks and extends a filter: a query without pipes. */
+import { highlightTerms, noMatchHint, parseQuery, type TextTerm, toMendlogError } from '@mendlog/core';
+import type { Failure } from '../failure.ts';
+
+export function checkFilter(text: string): {
+  readonly terms?: readonly TextTerm[];
+  /** Shown if nothing matches. */
+  readonly hint?: string | undefined;
+  readonly failure?: Failure;
+} {
+  try {
+    const query = parseQuery(text);
+    return { terms: highlightTerms(query), hint: noMatchHint(query) };
+  } catch (thrown) {
+    return { failure: toMendlogError(thrown) };
+  }
+}
+
+/** Narrows a valid filter by one more term. */
+export function withTerm(text: string, term: string): string {
+  const filter = text.replace(/(?<!\\) $/, '').trimStart();
+  if (filter === '' || filter === '*') return term;
+  return parseQuery(filter).kind === 'or' ? `(${filter}) ${term}` : `${filter} ${term}`;
+}

@@ -1,0 +1,63 @@
+/** Turns the rows of a `stats` pipe into one line per group. */
+import type { QueryRow } from '@mendlog/core';
+import { excerpt } from '../../records/highlight.ts';
+import { cellOf, LEVELS, textOf } from '../cells.ts';
+import type { Drawing } from './time-chart.tsx';
+
+const LINES_MAX = 6;
+
+interface LineOptions {
+  /** The column that is drawn. */
+  readonly name: string;
+  /** The group keys other than the time. */
+  readonly keys: readonly string[];
+  readonly stepMs: number;
+  /** The value of an empty bucket, which has no row: a count is 0 there, and an average does not exist. */
+  readonly empty: 0 | null;
+}
+
+export function groupLabel(row: QueryRow, keys: readonly string[]): string {
+  return keys.map((key) => textOf(cellOf(row, key)) || '(none)').join(', ');
+}
+
+export function numberIn(row: QueryRow, name: string): number | null {
+  const value = Number(cellOf(row, name) ?? Number.NaN);
+  return Number.isFinite(value) ? value : null;
+}
+
+/** Draws the groups with the highest peaks. */
+export function linesOf(
+  rows: readonly QueryRow[],
+  { name, keys, stepMs, empty }: LineOptions,
+): Drawing & { readonly groups: number } {
+  const groups = new Map<string, { label: string; peak: number; values: Map<number, number | null> }>();
+  const times = new Set<number>();
+  for (const row of rows) {
+    const id = JSON.stringify(keys.map((key) => textOf(cellOf(row, key))));
+    const group = groups.get(id) ?? { label: groupLabel(row, keys) || name, peak: 0, values: new Map() };
+    const [ms, value] = [Date.parse(textOf(row._time)), numberIn(row, name)];
+    if (Number.isNaN(ms)) continue;
+    group.values.set(ms, value);
+    group.peak = Math.max(group.peak, Math.abs(value ?? 0));
+    groups.set(id, group);
+    times.add(ms);
+  }
+  // The first and the last bucket of a gap stand for all of it. A local day may have 23 or 25 hours.
+  const timesMs = [...times]
+    .sort((a, b) => a - b)
+    .flatMap((ms, i, all) => {
+      const next = all[i + 1] ?? ms;
+      return [ms, ms + stepMs, next - stepMs].slice(0, Math.max(1, Math.round((next - ms) / stepMs)));
+    });
+  const series = [...groups.values()]
+    .sort((a, b) => b.peak - a.peak)
+    .slice(0, LINES_MAX)
+    .map(({ label, values }, i) => ({
+      label: excerpt(label),
+      colour:
+        String(keys) === '_level' ? `--level-${LEVELS.includes(label) ? label : 'none'}` : `--line-${i + 1}`,
+      values: timesMs.map((ms) => values.get(ms) ?? empty),
+    }));
+  const rangeMs: [number, number] = [(timesMs[0] ?? 0) - stepMs / 2, (timesMs.at(-1) ?? 0) + stepMs / 2];
+  return { kind: 'lines', timesMs, rangeMs, series, groups: groups.size };
+}

@@ -1,0 +1,83 @@
+/** Queries for the names and values of fields. */
+import { quote } from '@mendlog/core';
+import { cellOf, LEVELS, textOf } from './cells.ts';
+import type { Search } from './query.ts';
+import type { Result, RunQuery } from './use-query.ts';
+
+export interface FieldNames {
+  readonly names: readonly string[];
+  /** Rare fields may be missing. */
+  readonly isSampled: boolean;
+}
+
+interface TopValues {
+  readonly values: readonly { readonly value: unknown; readonly count: number }[];
+  readonly isApproximate: boolean;
+}
+
+type Selected = Pick<Search, 'scope' | 'selection'>;
+
+const NAMES_MAX = 2000;
+const READ_RECORDS_MAX = 50_000;
+const SAMPLES_MAX = 20;
+const SAMPLE_RECORDS = 100;
+const VALUES_MAX = 10;
+/** Built-in fields whose values rarely repeat, and the name that no query can spell. */
+const UNLISTED = ['_time', '_message', '_version', '_raw', ''];
+
+/**
+ * `field_names` reads whole records. So a large result is sampled by partition and level instead, since errors
+ * are rare and have fields of their own.
+ */
+export async function fieldNames({ scope, selection }: Selected, run: RunQuery): Promise<FieldNames> {
+  const { rows: groups } = await run({
+    ...scope,
+    q: `${selection} | top ${SAMPLES_MAX} by (_partition, _level)`,
+  });
+  const isSampled = groups.reduce((sum, { hits }) => sum + Number(hits), 0) > READ_RECORDS_MAX;
+  const names = new Set<string>();
+  if (isSampled) {
+    for (const { _partition, _level } of groups) {
+      const q = `${selection} | filter ${levelTerm(textOf(_level))}`;
+      const { rows } = await run({ ...scope, partition: textOf(_partition), q, limit: SAMPLE_RECORDS });
+      for (const name of rows.flatMap(Object.keys)) names.add(name);
+    }
+  } else {
+    const { rows } = await run({ ...scope, q: `${selection} | field_names`, limit: NAMES_MAX });
+    for (const { name } of rows) names.add(textOf(name));
+  }
+  return {
+    names: [...names]
+      .filter((name) => !UNLISTED.includes(name))
+      .slice(0, NAMES_MAX)
+      .sort(),
+    isSampled,
+  };
+}
+
+/** Any other text stands for the records without a level. */
+export function levelTerm(level: string): string {
+  return LEVELS.includes(level) ? `_level:=${level}` : 'NOT _level:*';
+}
+
+export async function topValues(
+  { scope, selection }: Selected,
+  field: string,
+  run: RunQuery,
+): Promise<TopValues> {
+  const count = field === 'hits' ? 'count' : 'hits';
+  // One group may be the records without the field.
+  const result = await run({
+    ...scope,
+    q: `${selection} | top ${VALUES_MAX + 1} by (${quote(field)}) hits as ${count}`,
+  });
+  const values = result.rows
+    .map((row) => ({ value: cellOf(row, field), count: Number(row[count]) }))
+    .filter(({ value }) => value !== undefined);
+  return { values: values.slice(0, VALUES_MAX), isApproximate: hasDroppedGroups(result) };
+}
+
+/** Whether `top` or `patterns` met too many groups to keep them all. */
+export function hasDroppedGroups({ warnings = [] }: Result): boolean {
+  return warnings.some((warning) => warning.includes('too low'));
+}

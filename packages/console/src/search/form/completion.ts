@@ -1,0 +1,95 @@
+/** Decides what can follow the text before the caret. That text is unfinished, so the parser is of no help. */
+import { fieldEquals, type PipeName, quotedName, STATS_FUNCTIONS, unquote } from '@mendlog/core';
+import { excerpt } from '../../records/highlight.ts';
+
+export interface Place {
+  /** `name` is a field in a pipe, and `field` one in a filter. */
+  readonly kind: 'pipe' | 'function' | 'name' | 'field' | 'value';
+  /** The offset from which a completion replaces the text. */
+  readonly start: number;
+  readonly prefix: string;
+  /** The field and the comparison before a value. */
+  readonly field?: string;
+  readonly operator?: string;
+}
+
+export interface Completion {
+  readonly text: string;
+  readonly hint: string;
+  readonly inserted: string;
+}
+
+const PIPES: Readonly<Record<PipeName, string>> = {
+  stats: 'by (_time:1m, path) count(), avg(took)',
+  top: '10 by (path)',
+  patterns: 'by (_level)',
+  sort: 'by (took desc)',
+  limit: '10',
+  fields: '_time, path',
+  filter: 'hits:>100',
+  extract: '"from <ip> port <port>"',
+  field_names: '',
+};
+const COMPLETIONS_MAX = 30;
+const LITERAL = /"(?:[^"\\]|\\.)*"|(?<=^|[\s(:])\/(?:[^/\\|\s]|\\.)(?:[^/\\]|\\.)*\/(?=i?[\s)|])|\\.|\|\|/gs;
+const VALUE = /(?<=^|[\s(|])-?([^\s(|:"-][^\s(|:"]*):([<>]?=?)("[^"]*|[^\s()|"]*)$/;
+
+export function placeAt(before: string): Place | undefined {
+  const masked = before.replace(LITERAL, (literal) => '_'.repeat(literal.length));
+  const stageAt = masked.replace(/".*/s, '').lastIndexOf('|') + 1;
+  const stage = masked.slice(stageAt);
+  const isFilter = stageAt === 0 || /^\s*(?:filter|where)\s|\bif\s*\([^)]*$/i.test(stage);
+  const [, name, operator = '', value = ''] = (isFilter && VALUE.exec(masked)) || [];
+  if (name !== undefined) {
+    const start = before.length - `${name}:${operator}${value}`.length;
+    const textAt = (from: number, to?: number) => unquote(before.slice(from, to).replace(/^"|"$/g, ''));
+    return {
+      kind: 'value',
+      start,
+      operator,
+      field: textAt(start, start + name.length),
+      prefix: textAt(before.length - value.length),
+    };
+  }
+  const [, word] = /(?:^|[\s(,|])-?([^\s(),|:]*)$/.exec(masked) ?? [];
+  if (word === undefined || stage.includes('"')) return undefined;
+  const place = { start: before.length - word.length, prefix: before.slice(before.length - word.length) };
+  if (isFilter) return { kind: 'field', ...place };
+  if (stage.trimStart() === word) return { kind: 'pipe', ...place };
+  const isFunction = /^\s*stats\s/i.test(stage) && !/\([^)]*$|\bby\s+\S*$/i.test(stage);
+  return { kind: isFunction ? 'function' : 'name', ...place };
+}
+
+/** `known` has the names of the fields or, at a value, the values of its field. */
+export function completionsAt(place: Place, known: readonly string[]): Completion[] {
+  const offsetIn = ({ text }: Completion) => text.toLowerCase().indexOf(place.prefix.toLowerCase());
+  return candidatesAt(place, known)
+    .filter((completion) => offsetIn(completion) >= 0)
+    .sort((a, b) => Math.sign(offsetIn(a)) - Math.sign(offsetIn(b)))
+    .slice(0, COMPLETIONS_MAX);
+}
+
+function candidatesAt({ kind, field = '', operator }: Place, known: readonly string[]): Completion[] {
+  switch (kind) {
+    case 'pipe':
+      return Object.entries(PIPES).map(([text, hint]) => ({ text, hint, inserted: `${text} ` }));
+    case 'function':
+      return ['by (', 'count()', ...STATS_FUNCTIONS.map((name) => `${name}(`)].map((text) => ({
+        text,
+        hint: '',
+        inserted: text,
+      }));
+    case 'value':
+      return known.map((value) => {
+        const name = quotedName(field);
+        const literal = fieldEquals(field, value).slice(`${name}:=`.length);
+        return { text: excerpt(value), hint: '', inserted: `${name}:${operator || '='}${literal} ` };
+      });
+    default:
+      return known.map((name) => ({
+        text: excerpt(name),
+        hint: '',
+        inserted: `${quotedName(name)}${kind === 'field' ? ':' : ''}`,
+      }));
+  }
+}

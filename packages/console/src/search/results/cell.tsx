@@ -1,0 +1,25 @@
+/** One value of a result. */
+import { FieldText } from '../../records/details.tsx';
+import { lineOf } from '../../records/highlight.ts';
+import { instant } from '../../words.ts';
+import { LEVELS, textOf } from '../cells.ts';
+
+interface CellProps {
+  readonly name: string;
+  readonly value: unknown;
+  readonly highlighted?: RegExp | undefined;
+}
+
+/** A query can give the names `_time` and `_level` to any value. */
+export function Cell({ name, value, highlighted }: CellProps) {
+  const text = textOf(value);
+  if (name === '_level' && LEVELS.includes(text)) return <span class={`level ${text}`}>{text}</span>;
+  const timeMs = name === '_time' && text.endsWith('Z') ? Date.parse(text) : Number.NaN;
+  if (Number.isNaN(timeMs))
+    return <FieldText name={name} text={text} pieces={lineOf(text, [], () => highlighted)} />;
+  return (
+    <time dateTime={text} title={text}>
+      {instant(timeMs)}
+    </time>
+  );
+}

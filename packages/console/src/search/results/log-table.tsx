@@ -1,0 +1,171 @@
+/** Whole records: time, level, partition, the chosen fields and the message. A row opens to its fields and stored text. */
+import { BUILT_IN_FIELDS, type QueryRow } from '@mendlog/core';
+import { useMemo, useState } from 'preact/hooks';
+import { FailureNote } from '../../parts/basics.tsx';
+import { VirtualTable } from '../../parts/virtual-table.tsx';
+import { Fields, Stored } from '../../records/details.tsx';
+import { excerpt, type Highlighter, highlighterOf } from '../../records/highlight.ts';
+import type { Entry } from '../../records/list.ts';
+import { Surroundings } from '../../records/rows.tsx';
+import { fieldsOf } from '../../records/value.ts';
+import { instant } from '../../words.ts';
+import { type Scope, toggled } from '../address.ts';
+import { cellOf, textOf } from '../cells.ts';
+import type { Search } from '../query.ts';
+import { traceLink } from '../trace.ts';
+import { useQuery } from '../use-query.ts';
+import { Cell } from './cell.tsx';
+import { storedRecord } from './stored-record.ts';
+
+const IDS_MAX = 2;
+/** Fields that repeat a column, or say little about a single line. */
+const ROUTINE_FIELD = /^(?:@?time(?:stamp)?|ts|level|severity\w*|priority|pid|hostname|v)$/;
+const PREVIEW_FIELDS = 8;
+
+interface LogTableProps {
+  readonly search: Search;
+  readonly rows: readonly QueryRow[];
+  readonly columns: readonly string[];
+  readonly onFilter: (term: string) => void;
+  readonly onColumn: (name: string) => void;
+  readonly onOpen: () => void;
+}
+
+const keyOf = ({ _partition, _version }: QueryRow) => `${_partition} ${_version}`;
+const ownFields = (row: QueryRow) => Object.entries(row).filter(([name]) => !BUILT_IN_FIELDS.includes(name));
+
+export function LogTable({ search, rows, columns, onFilter, onColumn, onOpen }: LogTableProps) {
+  const { terms, scope } = search;
+  const highlighter = useMemo(() => highlighterOf(terms), [terms]);
+  const [opened, setOpened] = useState<readonly string[]>([]);
+  const [surrounded, setSurrounded] = useState<Entry>();
+  const toggle = (row: QueryRow, { target }: Event) => {
+    const control = (target as Element).closest('a, button')?.tagName;
+    if (control === 'A' || (control === undefined && String(getSelection()) !== '')) return;
+    setOpened(toggled(opened, keyOf(row)));
+    onOpen();
+  };
+  const head = [
+    ...['Time', 'Level', 'Partition'].map((title) => <th>{title}</th>),
+    ...columns.map((name) => (
+      <th>
+        {excerpt(name)}{' '}
+        <button
+          type="button"
+          class="bare"
+          aria-label={`Remove the column ${name}`}
+          onClick={() => onColumn(name)}
+        >
+          ×
+        </button>
+      </th>
+    )),
+    <th class="message">Message</th>,
+  ];
+  const rowsOf = (row: QueryRow) => {
+    const isOpen = opened.includes(keyOf(row));
+    return (
+      <>
+        <tr class="line" onClick={(event) => toggle(row, event)}>
+          <td>
+            <button type="button" class="bare" aria-expanded={isOpen}>
+              <Cell name="_time" value={row._time} />
+            </button>
+          </td>
+          <td>
+            <Cell name="_level" value={row._level} />
+          </td>
+          <td class="partition">{textOf(row._partition)}</td>
+          {columns.map((name) => (
+            <td class="column">
+              <Cell name={name} value={cellOf(row, name)} highlighted={highlighter(name)} />
+            </td>
+          ))}
+          <td class="message">
+            <Message row={row} columns={columns} highlighter={highlighter} />
+          </td>
+        </tr>
+        {isOpen && (
+          <tr>
+            <td colSpan={head.length}>
+              <Opened {...{ row, scope, highlighter, onFilter }} onSurround={setSurrounded} />
+            </td>
+          </tr>
+        )}
+      </>
+    );
+  };
+  return (
+    <>
+      <VirtualTable label="Matching records" kind="logs" head={head} items={rows} keyOf={keyOf}>
+        {rowsOf}
+      </VirtualTable>
+      {surrounded && (
+        <Surroundings centre={surrounded} terms={terms} onClose={() => setSurrounded(undefined)} />
+      )}
+    </>
+  );
+}
+
+interface MessageProps {
+  readonly row: QueryRow;
+  readonly columns: readonly string[];
+  readonly highlighter: Highlighter;
+}
+
+/** The rest of the line has the record's ids, and as many of its other fields as fit. */
+function Message({ row, columns, highlighter }: MessageProps) {
+  const message = textOf(row._message);
+  const fields = ownFields(row)
+    .filter(([name]) => !columns.includes(name) && !ROUTINE_FIELD.test(name))
+    .map(([name, value]) => ({ name, text: textOf(value), link: traceLink(name, textOf(value)) }));
+  const ids = fields.filter(({ link }) => link).slice(0, IDS_MAX);
+  const others = fields.slice(0, PREVIEW_FIELDS).filter(({ link, text }) => !link && !message.includes(text));
+  return (
+    <div>
+      <Cell name="_message" value={message} highlighted={highlighter('_message')} />
+      <span class="preview">{others.map(({ name, text }) => excerpt(`${name}=${text}`)).join(' ')}</span>
+      {ids.map(({ name, text, link = '' }) => (
+        <a class="id" href={link} title={`All lines with this ${name}`}>
+          {excerpt(text)}
+        </a>
+      ))}
+    </div>
+  );
+}
+
+interface OpenedProps {
+  readonly row: QueryRow;
+  readonly scope: Scope;
+  readonly highlighter: Highlighter;
+  readonly onFilter: (term: string) => void;
+  readonly onSurround: (record: Entry) => void;
+}
+
+function Opened({ row, scope, highlighter, onFilter, onSurround }: OpenedProps) {
+  const { value: record, failure } = useQuery(() => storedRecord(row, scope), []);
+  const fields = useMemo(
+    () => fieldsOf({ type: 'object', text: JSON.stringify(Object.fromEntries(ownFields(row))) }),
+    [row],
+  );
+  return (
+    <div class="opened">
+      <Fields fields={fields} highlighter={highlighter} onFilter={onFilter} />
+      <FailureNote failure={failure} />
+      {record && (
+        <>
+          <Stored record={record} />
+          <p class="buttons hint">
+            <button type="button" class="plain" onClick={() => onSurround(record)}>
+              Surrounding lines
+            </button>
+            <span>
+              Version {record.version}
+              {record.key !== undefined && `, key ${excerpt(record.key)}`}, arrived {instant(record.timeMs)}
+            </span>
+          </p>
+        </>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,67 @@
+/** Rows with named columns, which can be sorted and saved as CSV. */
+import type { QueryRow } from '@mendlog/core';
+import type { ComponentChildren } from 'preact';
+import { useMemo, useState } from 'preact/hooks';
+import { VirtualTable } from '../../parts/virtual-table.tsx';
+import { excerpt } from '../../records/highlight.ts';
+import { counted } from '../../words.ts';
+import { cellOf, csvOf, type Order, sorted } from '../cells.ts';
+import { Cell } from './cell.tsx';
+import { saveFile } from './download.tsx';
+
+const COLUMNS_MAX = 100;
+
+interface ResultTableProps {
+  readonly rows: readonly QueryRow[];
+  readonly columns: readonly string[];
+  /** Replaces a cell, unless it returns undefined. */
+  readonly renderCell?: (row: QueryRow, column: string) => ComponentChildren;
+}
+
+export function ResultTable({ rows: given, columns: all, renderCell }: ResultTableProps) {
+  const columns = all.slice(0, COLUMNS_MAX);
+  const [order, setOrder] = useState<Order>();
+  const rows = useMemo(() => (order ? sorted(given, order) : given), [given, order]);
+  const numeric = useMemo(
+    () => columns.filter((name) => given.some((row) => typeof cellOf(row, name) === 'number')),
+    [given],
+  );
+  const classOf = (column: string) => (numeric.includes(column) ? 'number' : undefined);
+  const head = columns.map((column) => {
+    const isSorted = order?.column === column;
+    const isDescending = isSorted ? !order.isDescending : numeric.includes(column);
+    return (
+      <th
+        class={classOf(column)}
+        aria-sort={isSorted ? (order.isDescending ? 'descending' : 'ascending') : undefined}
+      >
+        <button type="button" class="sort" onClick={() => setOrder({ column, isDescending })}>
+          {excerpt(column)}
+        </button>
+      </th>
+    );
+  });
+  const save = () => saveFile('mendlog.csv', new Blob([csvOf(columns, rows)], { type: 'text/csv' }));
+  return (
+    <>
+      <p class="buttons hint">
+        <button type="button" class="plain" onClick={save}>
+          Download CSV
+        </button>
+        {counted(rows.length, 'row')}
+        {all.length > COLUMNS_MAX && `, with the first ${COLUMNS_MAX} of ${counted(all.length, 'column')}`}
+      </p>
+      <VirtualTable label="Result" kind="result" head={head} items={rows}>
+        {(row) => (
+          <tr>
+            {columns.map((name) => (
+              <td class={classOf(name)}>
+                {renderCell?.(row, name) ?? <Cell name={name} value={cellOf(row, name)} />}
+              </td>
+            ))}
+          </tr>
+        )}
+      </VirtualTable>
+    </>
+  );
+}

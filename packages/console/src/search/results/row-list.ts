@@ -1,0 +1,56 @@
+/** The rows on screen: consecutive pages of one result. */
+import type { QueryRow } from '@mendlog/core';
+import { sorted } from '../cells.ts';
+import type { Search } from '../query.ts';
+import type { Result, RunQuery } from '../use-query.ts';
+
+export interface RowList extends Result {
+  /** The first rows were dropped to make space for later pages. */
+  readonly hasNewer?: boolean;
+  /** A sort has more rows than the page asks for. */
+  readonly isTruncated?: boolean;
+}
+
+const FIRST_PAGE_ROWS = 200;
+const PAGE_ROWS = 1000;
+const LOADED_MAX = 20_000;
+const CHARS_MAX = 32_000_000;
+
+export async function firstPage(search: Search, run: RunQuery): Promise<RowList> {
+  const { scope, text: q, isPaged, pipes, columns } = search;
+  const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
+  if (isPaged) return await run({ ...scope, q, limit: FIRST_PAGE_ROWS });
+  if (pipes.some(({ kind }) => kind === 'stats')) return await run({ ...scope, q, timeZone });
+  const result = await run({ ...scope, q, limit: PAGE_ROWS + 1 });
+  const rows = result.rows.slice(0, PAGE_ROWS);
+  const [key, ...others] = pipes.flatMap((pipe) => (pipe.kind === 'sort' ? pipe.keys : []));
+  const isOldestFirst = !columns && key?.field === '_time' && !key.isDescending && others.length === 0;
+  return {
+    ...result,
+    rows: isOldestFirst ? oldestFirst(rows) : rows,
+    isTruncated: result.rows.length > PAGE_ROWS,
+  };
+}
+
+/** The lines of one request often have the same time, and then belong in the order in which they were written. */
+function oldestFirst(rows: readonly QueryRow[]): QueryRow[] {
+  const counterOf = ({ _version }: QueryRow) => Number.parseInt(String(_version), 10);
+  const written = rows.toSorted((a, b) => counterOf(a) - counterOf(b));
+  return sorted(written, { column: '_time', isDescending: false });
+}
+
+export async function withNextPage(list: RowList, { scope, text }: Search, run: RunQuery): Promise<RowList> {
+  const page = await run({ ...scope, q: text, limit: PAGE_ROWS, cursor: list.next });
+  const all = [...list.rows, ...page.rows];
+  let chars = 0;
+  const lastDropped = all.findLastIndex((row, i) => {
+    chars += JSON.stringify(row).length;
+    return all.length - i > LOADED_MAX || chars > CHARS_MAX;
+  });
+  return {
+    ...list,
+    rows: all.slice(lastDropped + 1),
+    next: page.next,
+    hasNewer: list.hasNewer || lastDropped >= 0,
+  };
+}

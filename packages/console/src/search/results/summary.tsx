@@ -1,0 +1,21 @@
+/** How long a result took, how many replicas confirmed it, and its warnings. */
+import { visible } from '../../records/highlight.ts';
+import { counted, number } from '../../words.ts';
+import type { Result } from '../use-query.ts';
+
+export function Summary({ result, note = '' }: { result: Result | undefined; note?: string }) {
+  const { tookMs = 0, replicas, warnings } = result ?? {};
+  const confirmed = replicas
+    ? `, confirmed by ${replicas.confirmed} of ${counted(replicas.total, 'replica')}`
+    : '';
+  return (
+    <div role="status">
+      <p class="hint">{result ? `Took ${number(Math.ceil(tookMs))} ms${confirmed}. ${note}` : 'Loading…'}</p>
+      <Warnings warnings={warnings} />
+    </div>
+  );
+}
+
+export function Warnings({ warnings = [] }: { warnings: Result['warnings'] }) {
+  return warnings.map((warning) => <p class="note">{visible(warning)}</p>);
+}

@@ -1,0 +1,121 @@
+/** The fields of the matching records, each with its most frequent values. */
+import { useState } from 'preact/hooks';
+import { FailureNote } from '../parts/basics.tsx';
+import { Filters } from '../records/details.tsx';
+import { excerpt } from '../records/highlight.ts';
+import { number, short } from '../words.ts';
+import { toggled } from './address.ts';
+import { textOf } from './cells.ts';
+import { type FieldNames, topValues } from './fields.ts';
+import type { Search } from './query.ts';
+import { Cell } from './results/cell.tsx';
+import { type Outcome, useQuery } from './use-query.ts';
+
+const SHOWN_MAX = 100;
+/** Each open field is a query. */
+const OPEN_MAX = 8;
+/** These have columns already. */
+const FIXED = ['_partition', '_level'];
+
+interface SidebarProps {
+  readonly search: Search;
+  readonly fields: Outcome<FieldNames>;
+  readonly columns: readonly string[];
+  readonly everyMs: number | undefined;
+  readonly onFilter: (term: string) => void;
+  readonly onColumn: (name: string) => void;
+}
+
+export function Sidebar({ search, fields, columns, everyMs, onFilter, onColumn }: SidebarProps) {
+  const [isOpen, setIsOpen] = useState(() => matchMedia('(width >= 900px)').matches);
+  const [opened, setOpened] = useState<readonly string[]>(FIXED);
+  const [typed, setTyped] = useState('');
+  const { names = [], isSampled = false } = fields.value ?? {};
+  const matching = names
+    .filter((name) => name.toLowerCase().includes(typed.toLowerCase()))
+    .sort((a, b) => FIXED.indexOf(b) - FIXED.indexOf(a));
+  if (isSampled && typed !== '' && !names.includes(typed)) matching.push(typed);
+  const item = (name: string) => {
+    return (
+      <li key={name}>
+        <div class="field">
+          <button
+            type="button"
+            class="bare"
+            aria-expanded={opened.includes(name)}
+            onClick={() => setOpened(toggled(opened, name).slice(-OPEN_MAX))}
+          >
+            {excerpt(name)}
+          </button>
+
+          <input
+            type="checkbox"
+            title="Show as a column"
+            aria-label={`Show ${name} as a column`}
+            disabled={FIXED.includes(name)}
+            checked={FIXED.includes(name) || columns.includes(name)}
+            onChange={() => onColumn(name)}
+          />
+        </div>
+        {opened.includes(name) && (
+          <Values search={search} name={name} everyMs={everyMs} onFilter={onFilter} />
+        )}
+      </li>
+    );
+  };
+  return (
+    <details
+      class="card sidebar"
+      open={isOpen}
+      onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}
+    >
+      <summary>Fields</summary>
+      <input
+        type="search"
+        aria-label="Find a field"
+        placeholder="Find a field"
+        value={typed}
+        onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+      />
+      <FailureNote failure={fields.failure} />
+      {!fields.failure && matching.length === 0 && (
+        <p class="hint">{fields.value ? 'No fields.' : 'Counting…'}</p>
+      )}
+      <ul>{isOpen && matching.slice(0, SHOWN_MAX).map(item)}</ul>
+      {(isSampled || matching.length > SHOWN_MAX) && (
+        <p class="hint">If a field is not listed, type its name above.</p>
+      )}
+    </details>
+  );
+}
+
+function Values({
+  search,
+  name,
+  everyMs,
+  onFilter,
+}: Pick<SidebarProps, 'search' | 'everyMs' | 'onFilter'> & { name: string }) {
+  const { value: top, failure } = useQuery((run) => topValues(search, name, run), [search], everyMs);
+  if (top === undefined) return failure ? <FailureNote failure={failure} /> : <p class="hint">Counting…</p>;
+  return (
+    <>
+      <ul class="top-values" aria-label={`Values of ${name}`}>
+        {top.values.map(({ value, count }) => (
+          <li key={textOf(value)} style={{ '--share': `${(100 * count) / (top.values[0]?.count ?? 1)}%` }}>
+            <span title={excerpt(textOf(value))}>
+              <Cell name={name} value={value} />
+            </span>
+            <span class="hint" title={`${number(count)} records`}>
+              {short(count)}
+            </span>
+            <Filters
+              field={{ name, text: textOf(value), type: typeof value === 'object' ? 'array' : 'text' }}
+              onFilter={onFilter}
+            />
+          </li>
+        ))}
+      </ul>
+      {top.isApproximate && <p class="hint">There are so many values that these counts may be too low.</p>}
+    </>
+  );
+}

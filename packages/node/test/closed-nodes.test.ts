@@ -13,7 +13,7 @@ async function closedNode(): Promise<WeakRef<object>> {
   return new WeakRef(node.service);
 }
 
-test('closed nodes: their memory is free again', async () => {
+test('closed nodes: their memory is released', async () => {
   setFlagsFromString('--expose-gc');
   const collect: () => void = runInNewContext('gc');
   const closed = [await closedNode(), await closedNode(), await closedNode()];

@@ -112,7 +112,7 @@ test('cluster: a fresh partition begins at 1, and every node reads what any node
   await cluster.converged();
 });
 
-test('cluster: one append of several partitions has an outcome for each, in order', async () => {
+test('cluster: an append to several partitions returns one result per partition, in order', async () => {
   await using cluster = await TestCluster.start();
   const partitions = Array.from({ length: 12 }, (_, i) => `p${i}`);
   const groups = partitions.map((name, i) =>
@@ -130,7 +130,7 @@ test('cluster: one append of several partitions has an outcome for each, in orde
   }
 });
 
-test('cluster: with one node down writes go on, hints wait, and its return replays them (n=3, w=2)', async () => {
+test('cluster: writes continue with one node down, and hints are replayed when it returns (n=3, w=2)', async () => {
   await using cluster = await TestCluster.start();
   await append(cluster.node('n1').service, 'orders', ['before']);
   await cluster.stop('n3');
@@ -151,7 +151,7 @@ test('cluster: with one node down writes go on, hints wait, and its return repla
   ).toBe(true);
 });
 
-test('cluster: hints of more small records than a message holds are replayed all the same', async () => {
+test('cluster: hints are replayed even if they have more records than fit in one message', async () => {
   await using cluster = await TestCluster.start();
   await cluster.stop('n3');
   const perAppend = 1000;
@@ -165,7 +165,7 @@ test('cluster: hints of more small records than a message holds are replayed all
   await cluster.converged();
 });
 
-test('cluster: hints of appends that together exceed a message are replayed all the same', async () => {
+test('cluster: hints are replayed even if their combined size exceeds one message', async () => {
   await using cluster = await TestCluster.start();
   await cluster.stop('n3');
   const { service } = cluster.node('n1');
@@ -197,7 +197,7 @@ test('cluster: hints survive a restart of their coordinator', async () => {
   await replayed(cluster, 2);
 });
 
-test('cluster: what dropped hints leave missing is brought by a triggered job', async () => {
+test('cluster: a manually triggered job repairs the records whose hints were dropped', async () => {
   await using cluster = await TestCluster.start();
   await append(cluster.node('n1').service, 'orders', ['kept']);
   await cluster.stop('n3');
@@ -219,7 +219,7 @@ test('cluster: what dropped hints leave missing is brought by a triggered job', 
   expect(await scanAll(cluster.node('n3').service, 'orders', 'ONE')).toHaveLength(5);
 });
 
-test('cluster: preview tells what each side lacks and moves nothing', async () => {
+test('cluster: a preview reports the records missing on each replica without transferring any', async () => {
   await using cluster = await TestCluster.start();
   await append(cluster.node('n1').service, 'orders', ['everywhere'], 'ALL');
   await cluster.storeOnlyOn('n2', [groupOf('orders', [frame(500, 'a'), frame(501, 'b')])]);
@@ -234,7 +234,7 @@ test('cluster: preview tells what each side lacks and moves nothing', async () =
   expect(new Set(before).size).toBe(3);
 });
 
-test('cluster: anti-entropy brings what only one replica held to all, also where origins share counters', async () => {
+test('cluster: anti-entropy copies records from one replica to all, even when origins share counters', async () => {
   await using cluster = await TestCluster.start();
   // Together more records in the segments of one step than one message may hold.
   const per = 3000;
@@ -248,7 +248,7 @@ test('cluster: anti-entropy brings what only one replica held to all, also where
   await cluster.converged();
 }, 40_000);
 
-test('cluster: a read gives replicas what they lack before it answers (r=3)', async () => {
+test('cluster: a read repairs stale replicas before it returns (r=3)', async () => {
   await using cluster = await TestCluster.start();
   await append(cluster.node('n1').service, 'orders', ['everywhere'], 'ALL');
   await cluster.storeOnlyOn('n2', [groupOf('orders', [frame(2, 'only on n2'), frame(3, 'this too')])]);
@@ -266,7 +266,7 @@ test('cluster: a read gives replicas what they lack before it answers (r=3)', as
   expect(new Set(await cluster.roots()).size).toBe(1);
 });
 
-test('cluster: after a record was stored far ahead, new versions are above it (w=2)', async () => {
+test('cluster: after a record with a much higher version is stored, new versions exceed it (w=2)', async () => {
   await using cluster = await TestCluster.start();
   await cluster.storeOnlyOn('n1', [groupOf('orders', [frame(1000)])]);
   await cluster.storeOnlyOn('n2', [groupOf('orders', [frame(1000)])]);
@@ -275,7 +275,7 @@ test('cluster: after a record was stored far ahead, new versions are above it (w
   }
 });
 
-test('cluster: with two of three nodes down a quorum is UNAVAILABLE, ONE is not, and nothing was written', async () => {
+test('cluster: with two of three nodes down, QUORUM fails with UNAVAILABLE and writes nothing, but ONE succeeds', async () => {
   await using cluster = await TestCluster.start();
   await append(cluster.node('n1').service, 'orders', ['first']);
   await cluster.stop('n2');
@@ -297,7 +297,7 @@ test('cluster: with two of three nodes down a quorum is UNAVAILABLE, ONE is not,
   await cluster.converged();
 });
 
-test('cluster: one node by itself refuses levels that need more and takes the others (n=1)', async () => {
+test('cluster: a single node rejects only the consistency levels that need more replicas (n=1)', async () => {
   await using cluster = await TestCluster.start(1);
   const { service } = cluster.node('n1');
   const group = () => draftsOf('orders', [Buffer.from('x')]);
@@ -316,7 +316,7 @@ function oneByteMore({ partition, bytes }: PackedGroup): PackedGroup {
   return packItems(partition, [Buffer.concat([bytes, Buffer.of(0)])]);
 }
 
-test('cluster: what no replica could take is refused before it is written', async () => {
+test('cluster: a write that no replica could store is rejected up front', async () => {
   await using cluster = await TestCluster.start();
   const { service } = cluster.node('n1');
   const items = (count: number, bytes: number) => draftsOf('orders', Array(count).fill(Buffer.alloc(bytes)));
@@ -338,7 +338,7 @@ test('cluster: what no replica could take is refused before it is written', asyn
   await cluster.converged();
 });
 
-test('cluster: appends at the same time through all nodes have versions of their own (SPEC I6)', async () => {
+test('cluster: concurrent appends through all nodes get unique versions', async () => {
   await using cluster = await TestCluster.start();
   const outcomes = await Promise.all(
     cluster.running.flatMap(({ id, service }) =>
@@ -359,7 +359,7 @@ test('cluster: appends at the same time through all nodes have versions of their
   }
 });
 
-test('cluster: appends sent one after another without waiting are in order (SPEC I10)', async () => {
+test('cluster: pipelined appends keep their order', async () => {
   await using cluster = await TestCluster.start();
   for (const { id, service } of cluster.running) {
     const partition = `of-${id}`;

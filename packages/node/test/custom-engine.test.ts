@@ -32,7 +32,7 @@ async function write(node: { service: TestCluster['services'][number] }, ...valu
   expect(await node.service.write([drafts], { level: 'QUORUM' })).toMatchObject([{ ok: true }]);
 }
 
-test('custom stores: a cluster writes, takes a node back, and heals (engine=memory, n=3)', async () => {
+test('custom stores: a cluster accepts writes and repairs a node that rejoins (engine=memory, n=3)', async () => {
   const stores = new Map<string, MemoryStore>();
   const recordsOf = (id: string) => stores.get(id)?.summary('orders')?.records;
   // A node without a dataDir could only write to the working directory.
@@ -72,7 +72,7 @@ test('custom stores: a cluster writes, takes a node back, and heals (engine=memo
   expect(readdirSync(folder.path)).toEqual([]);
 });
 
-test('custom stores: they outlive their node, which cannot back them up', async () => {
+test('custom stores: a store outlives its node, and the node cannot back it up', async () => {
   const store = newStore();
   const node = await createNode({ ...alone, store });
   await write(node, 'kept');
@@ -130,15 +130,19 @@ test('custom stores: hashes keyed with another secret are rejected, or logged on
 });
 
 test.each<[string, object, RegExp]>([
-  ['a data folder beside it', { dataDir: '/dev/null/none' }, /^store and dataDir are mutually exclusive/],
-  ['a scrub of files that it does not have', { scrub: { pauseMs: 5 } }, /^scrub requires a dataDir/],
-  ['an object that is no store', { store: {} }, /^invalid store/],
   [
-    'notes without a store',
+    'a store combined with dataDir',
+    { dataDir: '/dev/null/none' },
+    /^store and dataDir are mutually exclusive/,
+  ],
+  ['scrub without dataDir', { scrub: { pauseMs: 5 } }, /^scrub requires a dataDir/],
+  ['an invalid store object', { store: {} }, /^invalid store/],
+  [
+    'the notes option without a store',
     { store: undefined, dataDir: '/dev/null/none', notes: {} },
     /^notes requires a custom store/,
   ],
-  ['neither store nor folder', { store: undefined }, /^no storage is configured/],
+  ['omitting both store and dataDir', { store: undefined }, /^no storage is configured/],
 ])('custom stores: %s is BAD_CONFIG', async (_, wrong, message) => {
   const options = { ...alone, store: newStore(), ...wrong };
   await expect(Reflect.apply(createNode, undefined, [options])).rejects.toMatchObject(badConfig(message));

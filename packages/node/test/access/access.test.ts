@@ -205,7 +205,7 @@ describe('access', () => {
     await cluster[Symbol.asyncDispose]();
   });
 
-  test('access: every call that there is has its place in this test', () => {
+  test('access: this suite covers every declared call', () => {
     const declared = Object.entries(binaryCalls)
       .filter(([subject]) => subject !== 'peer')
       .flatMap(([subject, calls]) => Object.keys(calls).map((name) => `${subject}.${name}`));
@@ -213,7 +213,7 @@ describe('access', () => {
   });
 
   test.each(['node', 'gateway'])(
-    'access: every route with each operation alone, and without a token (%s)',
+    'access: every route is checked against each single permission, and without a token (%s)',
     async (door) => {
       const url = doors[door] ?? '';
       for (const who of [...OPERATIONS, 'nobody'] as const) {
@@ -235,7 +235,7 @@ describe('access', () => {
   );
 
   test.each(['node', 'gateway'])(
-    'access: every call that names a partition, with a token for it and with one for another (%s)',
+    'access: every call that names a partition requires a token for that partition (%s)',
     async (door) => {
       const url = doors[door] ?? '';
       for (const operation of OPERATIONS.slice(0, 5)) {
@@ -266,7 +266,7 @@ describe('access', () => {
     },
   );
 
-  test('access: of a batch that one token sends, what it may not write costs the rest nothing', async () => {
+  test('access: forbidden writes in a batch do not fail the permitted ones', async () => {
     const url = doors.node ?? '';
     const { token } = await makeToken(url, { append: ['mine'], put: ['mine'], read: ['mine'] });
     const connection = new Connection<NodeCalls>({ url, token });
@@ -289,7 +289,7 @@ describe('access', () => {
     connection.close();
   });
 
-  test('access: with a prefix of its own a token sees its partitions by shorter names, and no others', async () => {
+  test('access: a token with a prefix sees only its own partitions, with the prefix removed', async () => {
     const url = doors.gateway ?? '';
     const all = { read: ['*'], append: ['*'], administer: ['*'] };
     const { token } = await makeToken(url, { ...all, prefix: 'tenant7.' });
@@ -316,7 +316,7 @@ describe('access', () => {
     });
   });
 
-  test('access: a token makes others that may do no more and live no longer, and ends them with itself', async () => {
+  test("access: a child token cannot exceed its parent's permissions or lifetime, and is revoked with it", async () => {
     const url = doors.node ?? '';
     const expiresAt = Date.now() + 3_600_000;
     const parent = await makeToken(url, { read: ['orders*'], observe: true, expiresAt });
@@ -344,7 +344,7 @@ describe('access', () => {
       );
   });
 
-  test('access: a revoked token ends connections that are open, and stays revoked on a node that was away', async () => {
+  test('access: revoking a token closes its open connections, and also applies on a node that was down', async () => {
     const url = doors.node ?? '';
     // WebSockets have room for 123 bytes of why they end.
     const { id, token } = await makeToken(url, { name: 'n'.repeat(200), read: ['*'] });
@@ -365,7 +365,7 @@ describe('access', () => {
     await cluster.allSeen();
   });
 
-  test('access: nobody gets to know a token again, and what is no token is refused in words', async () => {
+  test('access: the token list reveals no secrets, and an invalid token is rejected with a reason', async () => {
     const url = doors.node ?? '';
     const made = await makeToken(url, { read: ['*'] });
     const { answer } = await ask(url, '/api/tokens', { token: OWNER });
@@ -379,7 +379,7 @@ describe('access', () => {
   });
 });
 
-test('access: a change that a token may make nowhere is in the audit log too', async () => {
+test('access: a change that the token has no permission for is also recorded in the audit log', async () => {
   const audited: unknown[] = [];
   const log = {
     debug() {},
@@ -400,7 +400,7 @@ test('access: a change that a token may make nowhere is in the audit log too', a
   ]);
 });
 
-test('access: where nobody asks for tokens, one that is shown counts all the same', async () => {
+test("access: a token's permissions are enforced even when tokens are optional", async () => {
   await using cluster = await TestCluster.start(1);
   const url = cluster.urlOf('n1');
   const { answer } = await ask(url, '/api/tokens', { method: 'POST', body: { name: 'reader', read: ['*'] } });
@@ -413,7 +413,7 @@ test('access: where nobody asks for tokens, one that is shown counts all the sam
   expect(await write(OWNER)).toMatchObject({ status: 201 });
 });
 
-test('access: one token and those that come from it leave room for others', async () => {
+test('access: the number of tokens derived from one token is limited, so others can still be created', async () => {
   await using cluster = await TestCluster.start(1, CLOSED);
   const url = cluster.urlOf('n1');
   const parent = await makeToken(url, { read: ['*'] });
@@ -425,7 +425,7 @@ test('access: one token and those that come from it leave room for others', asyn
   expect(await makeToken(url, { read: ['*'] })).toMatchObject({ name: 'a test' });
 });
 
-test('access: the connection of a standard tRPC client ends with its token', async () => {
+test('access: a standard tRPC connection is closed when its token is no longer valid', async () => {
   await using cluster = await TestCluster.start(1, CLOSED);
   const url = cluster.urlOf('n1');
   const { id, token } = await makeToken(url, { read: ['*'] });

@@ -38,7 +38,7 @@ describe.each(['n1', 'n2', 'gateway'])('through %s', (entry) => {
     return { batches, write, [Symbol.dispose]: () => connection.close() };
   };
 
-  test('permissions: an append replaces no record, and its retry is stored once (I9)', async () => {
+  test('permissions: an append replaces no record, and its retry is stored once', async () => {
     using token = await writer(partition);
     const append = (text: string, id: Uint8Array, attempt: number) => {
       const drafts = [draftOf({ value: Buffer.from(JSON.stringify(text)), append: { id, attempt } })];
@@ -136,7 +136,7 @@ test('permissions: a tail over HTTP ends with UNAUTHORIZED when its token is rev
   expect(events).toContain('UNAUTHORIZED');
 });
 
-test('permissions: a busy subscription delivers nothing after its token has ended', async () => {
+test('permissions: a busy subscription delivers nothing once its token is no longer valid', async () => {
   const delivered: number[] = [];
   const expectServed = () => {
     if (delivered.length === 2) throw new Error('revoked');

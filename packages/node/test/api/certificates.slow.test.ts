@@ -41,7 +41,7 @@ async function ask(url: string, shown: Shown = {}): Promise<string> {
   });
 }
 
-test('certificates: HTTPS, and TLS with the secret, on one port; a new file is read while the node runs', async () => {
+test('certificates: one port serves HTTPS and TLS-PSK, and a new certificate is loaded without a restart', async () => {
   using folder = temporaryFolder();
   const [first, next] = [certificateOf('first'), certificateOf('second')];
   const files = { certFile: join(folder.path, 'cert.pem'), keyFile: join(folder.path, 'key.pem') };
@@ -79,7 +79,7 @@ test('certificates: HTTPS, and TLS with the secret, on one port; a new file is r
   );
 });
 
-test('certificates: where clients need one of their own, nobody else is let in', async () => {
+test('certificates: when client certificates are required, clients without a valid one are rejected', async () => {
   using folder = temporaryFolder();
   const [server, client] = [certificateOf('first'), certificateOf('client')];
   const shown = ({ certFile, keyFile }: typeof client) => ({
@@ -97,8 +97,8 @@ test('certificates: where clients need one of their own, nobody else is let in',
 });
 
 test.each([
-  { what: 'a file that is not there', files: { certFile: 'nowhere.pem', keyFile: 'nowhere.key' } },
-  { what: 'a file that is no certificate', files: { certFile: 'package.json', keyFile: 'package.json' } },
+  { what: 'a missing file', files: { certFile: 'nowhere.pem', keyFile: 'nowhere.key' } },
+  { what: 'an invalid certificate file', files: { certFile: 'package.json', keyFile: 'package.json' } },
 ])('certificates: $what is refused before the node starts', async ({ files }) => {
   using folder = temporaryFolder();
   const started = createNode({ dataDir: join(folder.path, 'data'), secret, tls: files });

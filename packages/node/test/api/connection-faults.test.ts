@@ -50,14 +50,14 @@ async function expectLogged(reason: string): Promise<void> {
 test.each([
   ['handshake-timeout', 'nothing at all', ''],
   ['handshake-timeout', 'half a request', 'GET /trpc/binary HTTP/1.1\r\nupgrade: web'],
-  ['garbage', 'no HTTP', 'hello\r\n\r\n'],
-])('faults of a node: %s (%s)', async (reason, _, bytes) => {
+  ['garbage', 'not HTTP', 'hello\r\n\r\n'],
+])('connection faults: %s is reported (%s)', async (reason, _, bytes) => {
   await sendRaw(node.url, bytes);
   await expectLogged(reason);
   await neighbour.continues();
 });
 
-test('faults of a node: wrong-secret (a token that is none)', async () => {
+test('connection faults: an invalid token is reported as wrong-secret', async () => {
   const connection = new Connection({ url: node.url, token: 'wrong' });
   await eventually(
     { for: 'the refusal' },
@@ -69,7 +69,7 @@ test('faults of a node: wrong-secret (a token that is none)', async () => {
   await neighbour.continues();
 });
 
-test('faults of a node: wrong-secret (a peer with another secret says so once)', async () => {
+test('connection faults: a peer with a different secret is reported once as wrong-secret', async () => {
   await using other = temporaryNode();
   await eventually(
     { for: 'the complaint of the peer' },

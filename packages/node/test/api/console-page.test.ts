@@ -9,7 +9,7 @@ vi.mock('node:fs', () => ({
   },
 }));
 
-test('console: where its files are missing, nothing is thrown and the request is left to the others', () => {
+test('console: if its files are missing, the request falls through to other handlers without an error', () => {
   const request = { method: 'GET', url: '/', headers: { accept: 'text/html' } } as unknown as IncomingMessage;
   expect(serveConsole(request, {} as ServerResponse)).toBe(false);
 });

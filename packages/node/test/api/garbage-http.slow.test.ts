@@ -40,30 +40,30 @@ function problemIn({ text }: RawAnswer): unknown {
 }
 
 test.each<[what: string, bytes: string | Uint8Array, status: number, code: string]>([
-  ['no request at all', '\0\x01\x02 what is this\r\n\r\n', 400, 'BAD_REQUEST'],
+  ['not HTTP', '\0\x01\x02 what is this\r\n\r\n', 400, 'BAD_REQUEST'],
   ['an unknown method', 'BREW /api/write HTTP/1.1\r\nhost: localhost\r\n\r\n', 400, 'BAD_REQUEST'],
   ['a broken header', 'GET /api/health HTTP/1.1\r\nhost node\r\n\r\n', 400, 'BAD_REQUEST'],
   [
-    'two lengths',
+    'two Content-Length headers',
     'POST /api/write HTTP/1.1\r\nhost: localhost\r\ncontent-length: 5\r\ncontent-length: 6\r\n\r\nhello',
     400,
     'BAD_REQUEST',
   ],
   [
-    'a length and chunks',
+    'Content-Length with chunked encoding',
     'POST /api/write HTTP/1.1\r\nhost: localhost\r\ncontent-length: 5\r\ntransfer-encoding: chunked\r\n\r\n0\r\n\r\n',
     400,
     'BAD_REQUEST',
   ],
   [
-    'a head over the limit',
+    'headers over the limit',
     rawRequest('GET /api/health', { 'x-long': 'x'.repeat(32_768) }),
     431,
     'TOO_LARGE',
   ],
   ['a path over the limit', rawRequest(`GET /api/read/${'p'.repeat(32_768)}/1`), 431, 'TOO_LARGE'],
   [
-    'a body that announces too much',
+    'a Content-Length over the limit',
     rawRequest('POST /api/write', { ...JSON_TYPE, 'content-length': '999999999999' }, '{'),
     413,
     'TOO_LARGE',
@@ -86,8 +86,8 @@ test.each<[what: string, bytes: string | Uint8Array, status: number, code: strin
     413,
     'TOO_LARGE',
   ],
-  ['JSON cut short', rawRequest('POST /api/write', JSON_TYPE, '{"partitionId": "p"'), 400, 'BAD_REQUEST'],
-  ['JSON that is no object', rawRequest('POST /api/write', JSON_TYPE, '["p", "m"]'), 400, 'BAD_REQUEST'],
+  ['truncated JSON', rawRequest('POST /api/write', JSON_TYPE, '{"partitionId": "p"'), 400, 'BAD_REQUEST'],
+  ['JSON that is not an object', rawRequest('POST /api/write', JSON_TYPE, '["p", "m"]'), 400, 'BAD_REQUEST'],
   ['JSON nested deeply', rawRequest('POST /api/write', JSON_TYPE, '['.repeat(1_000_000)), 400, 'BAD_REQUEST'],
   [
     'bytes that are not UTF-8',
@@ -102,19 +102,19 @@ test.each<[what: string, bytes: string | Uint8Array, status: number, code: strin
     'BAD_REQUEST',
   ],
   [
-    'a prototype',
+    'a __proto__ key',
     rawRequest('POST /api/write', JSON_TYPE, '{"partitionId":"p","message":"m","__proto__":{"a":1}}'),
     400,
     'BAD_REQUEST',
   ],
   [
-    'another media type',
+    'an unsupported media type',
     rawRequest('POST /api/write', { 'content-type': 'image/png' }, '{"partitionId":"p","message":"m"}'),
     415,
     'UNSUPPORTED_MEDIA_TYPE',
   ],
   [
-    'another character set',
+    'an unsupported character set',
     rawRequest('POST /api/write', { 'content-type': 'application/json; charset=utf-16' }, '{}'),
     415,
     'UNSUPPORTED_MEDIA_TYPE',
@@ -125,21 +125,21 @@ test.each<[what: string, bytes: string | Uint8Array, status: number, code: strin
     415,
     'UNSUPPORTED_MEDIA_TYPE',
   ],
-  ['a method of another path', rawRequest('POST /api/health'), 405, 'METHOD_NOT_ALLOWED'],
-  ['a method of no path', rawRequest('DELETE /api/write'), 405, 'METHOD_NOT_ALLOWED'],
-  ['a method that echoes', rawRequest('TRACE /openapi.json'), 405, 'METHOD_NOT_ALLOWED'],
-  ['a path of nobody', rawRequest('GET /etc/passwd'), 404, 'NOT_FOUND'],
-  ['a path that climbs', rawRequest('GET /api/../../../etc/passwd'), 404, 'NOT_FOUND'],
-  ['a name that climbs', rawRequest('GET /api/read/..%2f..%2fetc%2fpasswd/1'), 400, 'BAD_REQUEST'],
+  ['POST on a GET route', rawRequest('POST /api/health'), 405, 'METHOD_NOT_ALLOWED'],
+  ['DELETE on a POST route', rawRequest('DELETE /api/write'), 405, 'METHOD_NOT_ALLOWED'],
+  ['the TRACE method', rawRequest('TRACE /openapi.json'), 405, 'METHOD_NOT_ALLOWED'],
+  ['an unknown path', rawRequest('GET /etc/passwd'), 404, 'NOT_FOUND'],
+  ['path traversal', rawRequest('GET /api/../../../etc/passwd'), 404, 'NOT_FOUND'],
+  ['traversal in a name', rawRequest('GET /api/read/..%2f..%2fetc%2fpasswd/1'), 400, 'BAD_REQUEST'],
   ['a name with a zero byte', rawRequest('GET /api/read/p%00/1'), 400, 'BAD_REQUEST'],
   ['a broken escape', rawRequest('GET /api/read/%zz/1'), 400, 'BAD_REQUEST'],
   ['an escape of half a character', rawRequest('GET /api/read/%c3/1'), 400, 'BAD_REQUEST'],
   ['two slashes', rawRequest('GET //'), 404, 'NOT_FOUND'],
-  ['a host that is none', rawRequest('GET http://['), 400, 'BAD_REQUEST'],
-  ['a parameter twice', rawRequest('GET /api/coordinator/jobs?limit=1&limit=2'), 400, 'BAD_REQUEST'],
-  ['a parameter of nobody', rawRequest('GET /api/coordinator/jobs?limits=1'), 400, 'BAD_REQUEST'],
-  ['a cursor of nobody', rawRequest('GET /api/hints/pending?cursor=x'), 400, 'BAD_REQUEST'],
-])('garbage on HTTP: %s', async (_what, bytes, status, code) => {
+  ['an invalid host', rawRequest('GET http://['), 400, 'BAD_REQUEST'],
+  ['a repeated parameter', rawRequest('GET /api/coordinator/jobs?limit=1&limit=2'), 400, 'BAD_REQUEST'],
+  ['an unknown parameter', rawRequest('GET /api/coordinator/jobs?limits=1'), 400, 'BAD_REQUEST'],
+  ['an invalid cursor', rawRequest('GET /api/hints/pending?cursor=x'), 400, 'BAD_REQUEST'],
+])('garbage on HTTP: an invalid request is rejected (%s)', async (_what, bytes, status, code) => {
   const answer = await sendRaw(node.url, bytes);
   expect(answer.status, answer.text.slice(0, 500)).toBe(status);
   expect(problemIn(answer)).toMatchObject({ status, code, type: `urn:mendlog:error:${code}` });
@@ -152,7 +152,7 @@ test('garbage on HTTP: the response to a wrong method lists the allowed ones', a
   expect(text.toLowerCase()).toContain('\r\nallow: get, head\r\n');
 });
 
-test('garbage on HTTP: HEAD is answered as GET is, without a body', async () => {
+test('garbage on HTTP: HEAD returns the same response as GET, without a body', async () => {
   const { status, text } = await sendRaw(node.url, rawRequest('HEAD /api/health'));
   expect(status).toBe(200);
   expect(text).toMatch(/\r\n\r\n$/);
@@ -161,7 +161,7 @@ test('garbage on HTTP: HEAD is answered as GET is, without a body', async () => 
 test.each([
   ['elements', { nodes: Array.from({ length: 100 }, () => 1) }],
   ['names', Object.fromEntries(Array.from({ length: 10_000 }, (_, i) => [`unknown${i}`, 1]))],
-])('garbage on HTTP: many wrong %s in one input are answered with a few', async (_what, input) => {
+])('garbage on HTTP: an input with many invalid %s gets a short error response', async (_what, input) => {
   const body = JSON.stringify(input);
   const answer = await sendRaw(node.url, rawRequest('POST /api/coordinator/trigger', JSON_TYPE, body));
   expect(problemIn(answer)).toMatchObject({ status: 400, detail: expect.stringMatching(/ more$|\.\.\.$/) });
@@ -170,25 +170,25 @@ test.each([
 
 test.each<[what: string, bytes: string | Uint8Array]>([
   ['nothing at all', ''],
-  ['half a head', 'GET /api/hea'],
-  ['a head that never ends', 'GET /api/health HTTP/1.1\r\nhost: localhost\r\nx-a: '],
+  ['half a request line', 'GET /api/hea'],
+  ['unterminated headers', 'GET /api/health HTTP/1.1\r\nhost: localhost\r\nx-a: '],
   ['half a body', rawRequest('POST /api/write', { ...JSON_TYPE, 'content-length': '100' }, '{"part')],
   [
     'half a chunk',
     'POST /api/write HTTP/1.1\r\nhost: localhost\r\ntransfer-encoding: chunked\r\n\r\nff\r\n{"pa',
   ],
   [
-    'half a call of tRPC',
+    'half a tRPC call',
     rawRequest('POST /trpc/records.append', { ...JSON_TYPE, 'content-length': '100' }, '{"'),
   ],
-])('garbage on HTTP: a sender that stalls is cut: %s', async (_what, bytes) => {
+])('garbage on HTTP: a stalled sender is disconnected (%s)', async (_what, bytes) => {
   const answer = await sendRaw(node.url, bytes);
   expect([408, 400, undefined], answer.text).toContain(answer.status);
   await neighbour.continues();
 });
 
 const seed = Number(process.env.MENDLOG_TEST_SEED ?? Math.floor(Math.random() * 2 ** 31));
-test(`garbage on HTTP: random bytes (rounds=100, MENDLOG_TEST_SEED=${seed})`, async () => {
+test(`garbage on HTTP: the node keeps serving after receiving random bytes (rounds=100, MENDLOG_TEST_SEED=${seed})`, async () => {
   const heads = [
     '',
     'GET ',
@@ -215,7 +215,7 @@ test.each<[what: string, path: string, init: RequestInit, status: number]>([
     415,
   ],
   ['a mutation by GET', 'hints.drop', {}, 405],
-  ['a procedure of nobody', 'peer.store', { method: 'POST', body: '{}', headers: JSON_TYPE }, 404],
+  ['an unknown procedure', 'peer.store', { method: 'POST', body: '{}', headers: JSON_TYPE }, 404],
   ['a broken input', 'antiEntropy.jobs?input=%7B', {}, 400],
   [
     'a body over the limit',
@@ -223,7 +223,7 @@ test.each<[what: string, path: string, init: RequestInit, status: number]>([
     { method: 'POST', body: 'x'.repeat(3_000_000), headers: JSON_TYPE },
     413,
   ],
-])('garbage on HTTP: a stock tRPC call with %s', async (_what, path, init, status) => {
+])('garbage on HTTP: a standard tRPC call with %s is rejected', async (_what, path, init, status) => {
   const response = await fetch(`${node.url}/trpc/${path}`, init);
   const text = await response.text();
   expect(response.status, text).toBe(status);

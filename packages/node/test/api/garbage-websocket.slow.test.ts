@@ -64,28 +64,28 @@ async function reactionTo(
 test.each<[what: string, message: string | Uint8Array, closedWith: readonly number[]]>([
   ['text', '[1, 0, "records.append", {}, 1000]', [1007]],
   ['no bytes', Buffer.alloc(0), [1007]],
-  ['no MessagePack', Buffer.from([0xc1]), [1007]],
-  ['another message', packr.pack({ id: 1 }), [1007]],
-  ['a message cut short', packr.pack([1, 1, 'records.append', { a: 1 }, 1000]).subarray(0, 12), [1007]],
+  ['invalid MessagePack', Buffer.from([0xc1]), [1007]],
+  ['a message of the wrong shape', packr.pack({ id: 1 }), [1007]],
+  ['a truncated message', packr.pack([1, 1, 'records.append', { a: 1 }, 1000]).subarray(0, 12), [1007]],
   ['bytes after the message', Buffer.concat([packr.pack([1, 0, 'a', {}, 1000]), Buffer.from([1])]), [1007]],
-  ['arrays in arrays', Buffer.alloc(1_000_000, 0x91), [1007]],
+  ['deeply nested arrays', Buffer.alloc(1_000_000, 0x91), [1007]],
   ['an array of 2^32 - 1', Buffer.from([0xdd, 0xff, 0xff, 0xff, 0xff, 1, 2, 3]), [1007]],
   ['a map of 2^32 - 1', Buffer.from([0xdf, 0xff, 0xff, 0xff, 0xff, 1, 2, 3]), [1007]],
   ['a record definition', Buffer.from([0xd4, 0x72, 0x40, 0x91, 0xa1, 0x61, 0x01]), [1007]],
   ['a message over the limit', Buffer.alloc(LIMITS.messageBytesMax + 1), [1009, 1006]],
-])('garbage on the binary WebSocket: %s closes it', async (_what, message, closedWith) => {
+])('garbage on the binary WebSocket: the connection is closed on %s', async (_what, message, closedWith) => {
   const reaction = await reactionTo('/trpc/binary', [message], SUBPROTOCOL);
   expect(closedWith).toContain(reaction.closedWith);
   await neighbour.continues();
 });
 
 test.each<[what: string, path: string, input: unknown, code: string]>([
-  ['a procedure of nobody', 'records.nothing', {}, 'NOT_FOUND'],
+  ['an unknown procedure', 'records.nothing', {}, 'NOT_FOUND'],
   ['a path into a prototype', '__proto__.constructor', {}, 'NOT_FOUND'],
-  ['a procedure of the peers', 'peer.store', { packed: Buffer.alloc(4) }, 'UNAUTHORIZED'],
-  ['another one', 'peer.propose', { packed: Buffer.alloc(4) }, 'UNAUTHORIZED'],
+  ['peer.store without the secret', 'peer.store', { packed: Buffer.alloc(4) }, 'UNAUTHORIZED'],
+  ['peer.propose without the secret', 'peer.propose', { packed: Buffer.alloc(4) }, 'UNAUTHORIZED'],
   ['a wrong shape', 'records.append', { partitionId: 7 }, 'BAD_REQUEST'],
-  ['no input', 'batches.write', undefined, 'BAD_REQUEST'],
+  ['missing input', 'batches.write', undefined, 'BAD_REQUEST'],
 ])('garbage on the binary WebSocket: %s is refused', async (_what, path, input, code) => {
   const { answer } = await reactionTo('/trpc/binary', [packr.pack([7, 1, path, input, 1000])], SUBPROTOCOL);
   expect(answer === undefined ? undefined : packr.unpack(answer)).toMatchObject([7, 1, { code }]);
@@ -96,21 +96,24 @@ test.each<[what: string, packed: Uint8Array]>([
   ['no bytes', Buffer.alloc(0)],
   ['zeros', Buffer.alloc(64)],
   ['ones', Buffer.alloc(64, 0xff)],
-])('garbage on the binary WebSocket: a batch of %s is refused or holds nothing', async (_what, packed) => {
-  const input = { packed, consistency: 'QUORUM' };
-  const { answer } = await reactionTo(
-    '/trpc/binary',
-    [packr.pack([7, 1, 'batches.write', input, 1000])],
-    SUBPROTOCOL,
-  );
-  const unpacked: unknown = answer === undefined ? undefined : packr.unpack(answer);
-  expect([
-    [7, 1, { code: 'MALFORMED' }],
-    [7, 1, { code: 'BAD_REQUEST' }],
-    [7, 0, { counters: [], acks: [], origins: [], originOf: [], levels: [], levelOf: [], refused: [] }],
-  ]).toContainEqual(withCodeAlone(unpacked));
-  await neighbour.continues();
-});
+])(
+  'garbage on the binary WebSocket: a batch of %s is rejected or treated as empty',
+  async (_what, packed) => {
+    const input = { packed, consistency: 'QUORUM' };
+    const { answer } = await reactionTo(
+      '/trpc/binary',
+      [packr.pack([7, 1, 'batches.write', input, 1000])],
+      SUBPROTOCOL,
+    );
+    const unpacked: unknown = answer === undefined ? undefined : packr.unpack(answer);
+    expect([
+      [7, 1, { code: 'MALFORMED' }],
+      [7, 1, { code: 'BAD_REQUEST' }],
+      [7, 0, { counters: [], acks: [], origins: [], originOf: [], levels: [], levelOf: [], refused: [] }],
+    ]).toContainEqual(withCodeAlone(unpacked));
+    await neighbour.continues();
+  },
+);
 
 function withCodeAlone(answer: unknown): unknown {
   if (!Array.isArray(answer) || answer[1] !== 1) return answer;
@@ -119,7 +122,7 @@ function withCodeAlone(answer: unknown): unknown {
 }
 
 const seed = Number(process.env.MENDLOG_TEST_SEED ?? Math.floor(Math.random() * 2 ** 31));
-test(`garbage on the binary WebSocket: random messages (rounds=200, MENDLOG_TEST_SEED=${seed})`, async () => {
+test(`garbage on the binary WebSocket: the node keeps serving after receiving random messages (rounds=200, MENDLOG_TEST_SEED=${seed})`, async () => {
   const good = packr.pack([
     1,
     1,
@@ -145,9 +148,9 @@ function flipped(bytes: Uint8Array, noise: Uint8Array): Uint8Array {
 }
 
 test.each<[what: string, path: string, protocol: string, status: number]>([
-  ['another protocol', '/trpc/binary', 'mendlog.1', 400],
-  ['another path', '/nowhere', SUBPROTOCOL, 404],
-])('garbage on a WebSocket: a handshake of %s is refused', async (_what, path, protocol, status) => {
+  ['an unsupported protocol', '/trpc/binary', 'mendlog.1', 400],
+  ['an unknown path', '/nowhere', SUBPROTOCOL, 404],
+])('garbage on a WebSocket: a handshake with %s is rejected', async (_what, path, protocol, status) => {
   const headers = { connection: 'upgrade', upgrade: 'websocket', 'sec-websocket-protocol': protocol };
   const answer = await sendRaw(
     node.url,
@@ -157,7 +160,7 @@ test.each<[what: string, path: string, protocol: string, status: number]>([
   await neighbour.continues();
 });
 
-test('garbage on a WebSocket: bytes that are no frames end the connection', async () => {
+test('garbage on a WebSocket: invalid frames close the connection', async () => {
   const handshake = rawRequest('GET /trpc/binary', {
     connection: 'upgrade',
     upgrade: 'websocket',
@@ -171,9 +174,9 @@ test('garbage on a WebSocket: bytes that are no frames end the connection', asyn
 });
 
 test.each([
-  ['no JSON', 'hello'],
-  ['another shape', '{"id":1,"method":7}'],
-  ['bytes', Buffer.from([0, 1, 2])],
+  ['invalid JSON', 'hello'],
+  ['a message of the wrong shape', '{"id":1,"method":7}'],
+  ['binary data', Buffer.from([0, 1, 2])],
 ])('garbage on the JSON WebSocket: %s is answered with an error', async (_what, message) => {
   const { answer, closedWith } = await reactionTo('/trpc', [message]);
   if (closedWith === undefined) {

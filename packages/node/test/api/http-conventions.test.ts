@@ -63,7 +63,7 @@ test('HTTP: an idle connection outlasts a load balancer and the timeouts of requ
   expect((await send(`${other.url}/livez`, options)).headers['keep-alive']).toBe('timeout=620');
 });
 
-test('HTTP: Bearer and connection parameters are read in any case', async () => {
+test('HTTP: the Bearer scheme and connection parameters are case-insensitive', async () => {
   const { url } = await start({ access: 'tokens', secret });
   for (const scheme of ['bearer ', 'BEARER  '])
     expect((await send(`${url}/api/partitions`, { headers: { authorization: scheme + OWNER } })).status).toBe(

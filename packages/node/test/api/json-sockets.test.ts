@@ -45,7 +45,7 @@ async function serve(options: Partial<JsonSocketsOptions>): Promise<Served> {
   };
 }
 
-test('JSON sockets: one that answers no ping ends, and others stay (pingMs=20)', async () => {
+test('JSON sockets: a socket that ignores pings is closed, and the others stay open (pingMs=20)', async () => {
   await using served = await serve({ pingMs: 20 });
   const gone = new WebSocket(served.url, { autoPong: false });
   const there = new WebSocket(served.url);
@@ -64,7 +64,7 @@ test('JSON sockets: one that answers no ping ends, and others stay (pingMs=20)',
   there.terminate();
 });
 
-test('JSON sockets: they have their room together with other clients (max=3, others=2)', async () => {
+test('JSON sockets: the connection limit is shared with other clients (max=3, others=2)', async () => {
   await using served = await serve({ connectionsMax: 3, otherClients: () => 2 });
   const first = new WebSocket(served.url);
   await new Promise((resolve) => first.once('open', resolve));

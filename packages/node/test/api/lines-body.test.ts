@@ -35,9 +35,9 @@ test.each([
   ['by curl', 'application/x-www-form-urlencoded'],
   ['by a shipper', 'application/x-ndjson'],
   ['as text', 'text/plain; charset=utf-8'],
-  ['as JSON, which each line may be', 'application/json'],
+  ['as JSON', 'application/json'],
   ['without a type', ''],
-])('lines: each is a record, in their order (sent %s)', async (_, type) => {
+])('lines: each line becomes a record, in order (sent %s)', async (_, type) => {
   const { status, answer, messages } = await send('{"a":1}\r\n\n  two & = %41\nlast', type);
   expect(status).toBe(201);
   expect(answer).toMatchObject({ id: 1, records: 4, acks: 1, consistency: 'QUORUM' });
@@ -52,7 +52,7 @@ test.each([
   expect(await send(body)).toMatchObject({ status: 201, messages: ['one', 'twö'] });
 });
 
-test('lines: one that is not UTF-8 is stored as it is', async () => {
+test('lines: a line that is not UTF-8 is stored unchanged', async () => {
   const { messages } = await send(new Uint8Array(Buffer.from('a\nJ\xfcrgen\r\nb', 'latin1')));
   expect(messages).toEqual(['a', Buffer.from('J\xfcrgen', 'latin1'), 'b']);
 });
@@ -66,24 +66,19 @@ test('lines: a form upload is refused, because its boundaries would become recor
   });
 });
 
-test('lines: the level is in the query', async () => {
+test('lines: the consistency level is read from the query string', async () => {
   expect((await send('x\n', undefined, '?consistency=ALL')).answer).toMatchObject({ consistency: 'ALL' });
 });
 
 test.each<[string, string | Uint8Array<ArrayBuffer>, number, string]>([
-  ['no line', '', 400, 'at least one line is required'],
-  ['more lines than one write has', 'x\n'.repeat(4097), 400, 'at most 4096 records'],
-  ['more than a body holds', 'x'.repeat(2 * 1024 * 1024 + 1), 413, 'the body exceeds the limit of'],
+  ['no lines', '', 400, 'at least one line is required'],
+  ['too many lines', 'x\n'.repeat(4097), 400, 'at most 4096 records'],
+  ['an oversized body', 'x'.repeat(2 * 1024 * 1024 + 1), 413, 'the body exceeds the limit of'],
   ['a value that is too large', `one\n${'x'.repeat(1024 * 1024 + 1)}`, 413, 'a value'],
-  [
-    'more than a body holds, in gzip',
-    gzip('x'.repeat(2 * 1024 * 1024 + 1)),
-    413,
-    'the body exceeds the limit of',
-  ],
-  ['gzip that is cut short', gzip('one\ntwo\n').slice(0, -9), 400, 'not valid gzip'],
-  ['another compression', Uint8Array.of(0xfd, 0x37, 0x7a, 0x58, 0), 415, 'compressed with xz'],
-])('lines: of %s nothing is written', async (_, body, status, why) => {
+  ['an oversized gzip body', gzip('x'.repeat(2 * 1024 * 1024 + 1)), 413, 'the body exceeds the limit of'],
+  ['truncated gzip', gzip('one\ntwo\n').slice(0, -9), 400, 'not valid gzip'],
+  ['unsupported compression', Uint8Array.of(0xfd, 0x37, 0x7a, 0x58, 0), 415, 'compressed with xz'],
+])('lines: a request with %s writes nothing', async (_, body, status, why) => {
   const refused = await send(body);
   expect(refused).toMatchObject({ status, answer: { detail: expect.stringContaining(why) }, messages: [] });
 });

@@ -37,7 +37,7 @@ function statusesOf(name: string): string[] {
 }
 
 test.each(operations)(
-  'openapi: every answer is listed with its status and type ($name)',
+  'openapi: every response is listed with its status and content type ($name)',
   ({ operation, method }) => {
     const statuses = Object.keys(operation.responses);
     expect(statuses).toEqual(expect.arrayContaining(['400', '503', '504']));
@@ -48,7 +48,7 @@ test.each(operations)(
   },
 );
 
-test('openapi: what only some routes answer is listed there', () => {
+test('openapi: route-specific responses are listed on their routes', () => {
   expect(statusesOf('post /api/write')).toEqual(expect.arrayContaining(['201', '409', '503', '507']));
   expect(statusesOf('get /api/read/{partitionId}/{id}')).toEqual(
     expect.arrayContaining(['200', '404', '409']),
@@ -57,7 +57,7 @@ test('openapi: what only some routes answer is listed there', () => {
   expect(operationOf('get /api/health').responses['503']?.content).toHaveProperty(['application/json']);
 });
 
-test('openapi: the pattern of a record id takes what the core takes', () => {
+test('openapi: the record ID pattern accepts the same IDs as the core parser', () => {
   const parameters = operationOf('get /api/read/{partitionId}/{id}').parameters ?? [];
   const pattern = new RegExp(parameters.find(({ name }) => name === 'id')?.schema.pattern ?? '(?!)');
   const texts = ['0', '1', '1042', '1042-0k3v9x2m7q1ab', '999999999999999', '01', '-1', '1.0', '', ' 1'];
@@ -79,7 +79,7 @@ test('openapi: a write holds exactly one of message and messageBase64', () => {
   expect(schema).toMatchObject({ oneOf: [{ required: ['message'] }, { required: ['messageBase64'] }] });
 });
 
-test('openapi: a job that has ended is no bad request to cancel, but a conflict', async () => {
+test('openapi: cancelling a finished job is a conflict, not a bad request', async () => {
   using folder = temporaryFolder();
   await using node = await createNode({ id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0' });
   const post = (path: string, body: object) =>
@@ -99,7 +99,7 @@ test('openapi: a job that has ended is no bad request to cancel, but a conflict'
   expect(await response.json()).toMatchObject({ code: 'JOB_NOT_WAITING' });
 });
 
-test('openapi: a limit in a query is decimal digits', async () => {
+test('openapi: a limit in a query string must be decimal digits', async () => {
   using folder = temporaryFolder();
   await using node = await createNode({ id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0' });
   await fetch(`${node.url}/api/write`, { method: 'POST', body: '{"partitionId":"p","message":"m"}' });
@@ -109,7 +109,7 @@ test('openapi: a limit in a query is decimal digits', async () => {
   for (const query of ['limit=1', 'limit=1000']) expect(await statusOf(query), query).toBe(200);
 });
 
-test('openapi: a gateway refuses a cursor that no page of hints ended with', async () => {
+test('openapi: a gateway rejects an invalid cursor for the list of hints', async () => {
   await using gateway = await createGateway({
     listen: ['127.0.0.1:0'],
     nodes: { n1: 'http://127.0.0.1:1' },

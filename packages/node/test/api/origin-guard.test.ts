@@ -62,13 +62,13 @@ describe('origin guard', () => {
   });
 
   test.each<[what: string, asked: Asked, message: string, options?: SiteOptions]>([
-    ['rebound', { headers: { host: 'foreign.example:8081' } }, 'http.allowedHosts'],
+    ['DNS rebinding', { headers: { host: 'foreign.example:8081' } }, 'http.allowedHosts'],
     [
-      'rebound, own origin',
+      'DNS rebinding, same origin',
       { headers: { host: 'foreign.example:8081', origin: 'http://foreign.example:8081' } },
       'http.allowedHosts',
     ],
-    ['rebound to a proxy', proxied('http://foreign.example', 'same-origin'), 'foreign.example', PUBLIC],
+    ['DNS rebinding to a proxy', proxied('http://foreign.example', 'same-origin'), 'foreign.example', PUBLIC],
     [
       'another site, Host replaced',
       proxied('https://foreign.example', 'cross-site'),
@@ -94,7 +94,7 @@ describe('origin guard', () => {
       { headers: { host: 'example.' }, localAddress: '172.17.0.2' },
       'http.allowedHosts',
     ],
-    ['more than a name', { headers: { host: 'foreign.example@localhost' } }, 'http.allowedHosts'],
+    ['a Host with user info', { headers: { host: 'foreign.example@localhost' } }, 'http.allowedHosts'],
     [
       'another site',
       { headers: { host: 'localhost:8081', origin: 'https://foreign.example' } },
@@ -111,7 +111,7 @@ describe('origin guard', () => {
       'serve it over HTTP',
     ],
     [
-      'an allowed site with more to its name',
+      'an allowed origin with a suffix',
       { headers: { host: 'localhost:8081', origin: 'https://app.example.com.foreign.example' } },
       'foreign.example',
       { allowedOrigins: ['https://app.example.com'] },

@@ -48,11 +48,11 @@ test.each([
   ['msg:* | top by (msg)', [String.raw`hits{msg="a\"} 1\nup 0\\"} 1`]],
   ['__name__:* | top by (__name__, constructor)', ['hits{_name="up"} 1']],
   ['* | patterns from took | filter pattern:nothing', []],
-])('gauges: %s', async (q, samples) => {
+])('gauges: a query returns the expected series (%s)', async (q, samples) => {
   expect(await scrape({ q })).toMatchObject({ status: 200, samples });
 });
 
-test('gauges: both ends of the range are ages, also for JSON', async () => {
+test('gauges: both ends of the time range can be relative, also for JSON output', async () => {
   const range = { fromTime: '2h', toTime: '30m' };
   expect((await scrape(range)).samples).toEqual(['count 1']);
   expect(JSON.parse((await scrape({ ...range, format: 'json' })).text).rows).toEqual([{ 'count(*)': 1 }]);
@@ -75,7 +75,7 @@ test.each<[Record<string, string>, number, string]>([
   [{ toTime: '1h' }, 400, 'relative time range'],
   [{ format: 'xml' }, 400, 'json or prometheus'],
   [{ partition: 'apj' }, 404, 'no partition matches'],
-])('gauges: a mistake is an error and not a zero (%j)', async (parameters, status, text) => {
+])('gauges: an invalid request returns an error instead of zero (%j)', async (parameters, status, text) => {
   expect(await scrape(parameters)).toMatchObject({ status, text: expect.stringContaining(text) });
 });
 

@@ -25,7 +25,7 @@ test.each([
   expect((await put('/api/keys/p/k', { partitionId: 'p', key: 'k' })).status).toBe(200);
 });
 
-test('rest: a scan in reverse has the last record first, and its next is the end of the page that follows', async () => {
+test('rest: a reverse scan returns the last record first, and `next` is the upper bound of the next page', async () => {
   using folder = temporaryFolder();
   await using node = await createNode({ id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0' });
   for (const message of ['one', 'two', 'three'])
@@ -48,7 +48,7 @@ test.each<[string, string, BufferEncoding]>([
   ['UTF-8 with a byte-order mark', '\ufeff', 'utf8'],
   ['UTF-16 with a byte-order mark', '\ufeff', 'utf16le'],
   ['UTF-16', '', 'utf16le'],
-])('rest: a body is read as its file was saved (%s)', async (_, mark, encoding) => {
+])('rest: the text encoding of a body is detected (%s)', async (_, mark, encoding) => {
   using folder = temporaryFolder();
   await using node = await createNode({ id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0' });
   const body = Buffer.from(`${mark}{"partitionId": "p", "message": "café"}\r\n`, encoding);
@@ -56,7 +56,7 @@ test.each<[string, string, BufferEncoding]>([
   expect(await (await fetch(`${node.url}/api/read/p/1`)).json()).toMatchObject({ message: 'café' });
 });
 
-test('rest: the keys . and .. are keys like others (sent as they are)', async () => {
+test('rest: "." and ".." are ordinary keys (sent unescaped)', async () => {
   using folder = temporaryFolder();
   await using node = await createNode({ id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0' });
   for (const key of ['.', '..', '%2e%2E']) {

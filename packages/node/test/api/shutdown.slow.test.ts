@@ -85,7 +85,7 @@ test('shutdown: every stored write of a tRPC WebSocket is answered', async () =>
   expect(await cluster.contents('a')).toHaveLength(acknowledged);
 });
 
-test('shutdown: no stalled socket holds it up (timeoutMs=50)', async () => {
+test('shutdown: a stalled socket does not block shutdown (timeoutMs=50)', async () => {
   await using server = await start('node', { timeoutMs: 50 });
   const head = 'HTTP/1.1\r\nHost: localhost\r\n';
   const upgrade = `${head}Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: ${'A'.repeat(22)}==\r\n\r\n`;

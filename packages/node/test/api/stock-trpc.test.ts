@@ -40,7 +40,7 @@ async function expectToWork(trpc: TRPCClient<AppRouter>): Promise<void> {
 }
 
 describe('stock tRPC', () => {
-  test('stock tRPC: over HTTP, one call at a time and batched (node, gateway)', async () => {
+  test('stock tRPC: single and batched calls work over HTTP (node, gateway)', async () => {
     await using cluster = await TestCluster.start();
     const nodes = Object.fromEntries(cluster.ids.map((id) => [id, cluster.urlOf(id)]));
     await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes });
@@ -58,7 +58,7 @@ describe('stock tRPC', () => {
     }
   });
 
-  test('stock tRPC: over WebSocket', async () => {
+  test('stock tRPC: calls work over WebSocket', async () => {
     await using cluster = await TestCluster.start();
     const url = `${cluster.urlOf('n3').replace('http', 'ws')}/trpc`;
     // What browsers and newer versions of Node.js have by themselves.

@@ -79,7 +79,7 @@ async function connected(options: Partial<ConnectionOptions>) {
 }
 
 describe('TLS-PSK: one port', () => {
-  test('TLS-PSK: calls go through it, with values of a megabyte', async () => {
+  test('TLS-PSK: calls succeed with one-megabyte values', async () => {
     const connection = await connected({});
     const message = 'm'.repeat(1_000_000);
     const { version } = await connection.call.records.append.mutate({ partitionId: 'p', message });
@@ -89,7 +89,7 @@ describe('TLS-PSK: one port', () => {
     await neighbour.continues();
   });
 
-  test('TLS-PSK: the suite is authenticated and forward secret', async () => {
+  test('TLS-PSK: the cipher suite is authenticated and has forward secrecy', async () => {
     const { hostname, port } = new URL(node.url);
     const socket = connectTls({ host: hostname, port: Number(port), ...pskClientOptions(psk) });
     await once(socket, 'secureConnect');
@@ -101,7 +101,7 @@ describe('TLS-PSK: one port', () => {
     socket.destroy();
   });
 
-  test('TLS-PSK: another secret is UNAUTHORIZED at the caller and wrong-secret in the log', async () => {
+  test('TLS-PSK: a wrong secret returns UNAUTHORIZED and is logged as wrong-secret', async () => {
     const connection = await connected({ psk: pskOf(new TextEncoder().encode('quite another secret')) });
     expect(connection.isOpen).toBe(false);
     const refusal = await connection.call.cluster.health.query().catch(toMendlogError);
@@ -114,7 +114,7 @@ describe('TLS-PSK: one port', () => {
     await neighbour.continues();
   });
 
-  test('TLS-PSK: another identity is wrong-secret', async () => {
+  test('TLS-PSK: a wrong PSK identity is logged as wrong-secret', async () => {
     const { hostname, port } = new URL(node.url);
     const pskCallback = () => ({ psk, identity: 'somebody' });
     const socket = connectTls({ host: hostname, port: Number(port), ...pskClientOptions(psk), pskCallback });
@@ -130,17 +130,17 @@ describe('TLS-PSK: one port', () => {
     ['handshake-timeout', 'the first byte of TLS', Buffer.of(0x16)],
     [
       'handshake-timeout',
-      'a record that does not end',
+      'an incomplete TLS record',
       Buffer.concat([Buffer.of(0x16, 3, 1, 64, 0), Buffer.alloc(50)]),
     ],
-    ['garbage', 'a record of nonsense', Buffer.concat([Buffer.of(0x16, 3, 1, 0, 50), Buffer.alloc(50)])],
-  ])('TLS-PSK: %s (%s)', async (reason, _, bytes) => {
+    ['garbage', 'an invalid TLS record', Buffer.concat([Buffer.of(0x16, 3, 1, 0, 50), Buffer.alloc(50)])],
+  ])('TLS-PSK: a failed handshake is logged as %s (%s)', async (reason, _, bytes) => {
     await sendRaw(node.url, bytes);
     await expectLogged(reason);
     await neighbour.continues();
   });
 
-  test('TLS-PSK: one who is gone before the first byte, or in the middle of the handshake, costs nothing', async () => {
+  test('TLS-PSK: a client that disconnects before or during the handshake does not affect the node', async () => {
     const { hostname, port } = new URL(node.url);
     for (const bytes of ['', '\x16', 'G']) {
       const socket = connect(Number(port), hostname);
@@ -152,7 +152,7 @@ describe('TLS-PSK: one port', () => {
     await neighbour.continues();
   });
 
-  test('TLS-PSK: a node closes with such connections open (plain, in the handshake, within TLS)', async () => {
+  test('TLS-PSK: a node shuts down with connections still open (plaintext, mid-handshake, TLS)', async () => {
     const other = await newNode('closing', {});
     const { hostname, port } = new URL(other.url);
     const sockets = ['', '\x16'].map((bytes) => {
@@ -189,10 +189,10 @@ describe('TLS-PSK: loopback', () => {
   });
 });
 
-describe.skipIf(outside === undefined)(`TLS-PSK: off loopback (${outside})`, () => {
+describe.skipIf(outside === undefined)(`TLS-PSK: on a non-loopback address (${outside})`, () => {
   const listen = `${outside}:0`;
 
-  test('TLS-PSK: a client with the secret reads and writes, REST stays as it is', async () => {
+  test('TLS-PSK: a client with the secret can read and write, and REST is unaffected', async () => {
     await using other = await newNode('outside', { listen });
     await using client = createClient({ nodes: [other.url], secret: SECRET });
     const { id } = await client.partition('p').append('hello');
@@ -200,7 +200,7 @@ describe.skipIf(outside === undefined)(`TLS-PSK: off loopback (${outside})`, () 
     expect((await fetch(`${other.url}/api/health`)).status).toBe(200);
   });
 
-  test('TLS-PSK: a client finds how an earlier version read the secret, where the nodes go on with that', async () => {
+  test("TLS-PSK: a client falls back to an earlier release's parsing of the secret if the nodes still use it", async () => {
     const secret = `${SECRET}\n`;
     const dataDir = join(folder.path, 'earlier');
     const nodeId = 'earlier';
@@ -224,7 +224,7 @@ describe.skipIf(outside === undefined)(`TLS-PSK: off loopback (${outside})`, () 
     expect(refusal).toMatchObject({ code: 'UNAUTHORIZED', message: expect.stringMatching(words) });
   });
 
-  test('TLS-PSK: where tokens are needed, none is taken in the clear, over HTTP or a WebSocket', async () => {
+  test('TLS-PSK: when tokens are required, they are rejected over plaintext HTTP and WebSocket', async () => {
     await using other = await newNode('closed', { listen, access: 'tokens' });
     expect(await fetch(`${other.url}/api/partitions`)).toMatchObject({ status: 403 });
     const socket = new WebSocket(`${other.url.replace('http:', 'ws:')}/trpc`);
@@ -238,7 +238,7 @@ describe.skipIf(outside === undefined)(`TLS-PSK: off loopback (${outside})`, () 
     await client.partition('p').append('hello');
   });
 
-  test('TLS-PSK: nodes and a gateway reach each other, plain HTTP between them is never spoken', async () => {
+  test('TLS-PSK: nodes and a gateway connect to each other without ever using plain HTTP', async () => {
     await using first = await newNode('a', { listen, replicationFactor: 2 });
     // Between the second and the first: sees how each connection begins.
     const firstBytes: (number | undefined)[] = [];

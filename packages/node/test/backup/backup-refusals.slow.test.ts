@@ -67,7 +67,7 @@ describe('backup', () => {
     await verifyBackup(made.at('backup'), { kernel, secret });
   });
 
-  test.each(FILES)('backup: a missing, cut or lengthened file is refused (file=%s)', async (file) => {
+  test.each(FILES)('backup: a missing, truncated or extended file is refused (file=%s)', async (file) => {
     await using made = await BackedUp.make();
     const path = pathOf(made, file);
     const bytes = readFileSync(path);
@@ -89,7 +89,7 @@ describe('backup', () => {
   });
 
   test.each(['extra', 'log/lock.mdb', 'index/other/data.mdb', 'LOCK'])(
-    'backup: a file more than there was is refused (file=%s)',
+    'backup: an unexpected extra file is refused (file=%s)',
     async (file) => {
       await using made = await BackedUp.make();
       mkdirSync(join(made.at('backup'), file, '..'), { recursive: true });
@@ -98,7 +98,7 @@ describe('backup', () => {
     },
   );
 
-  test('backup: a manifest that was changed, cut or removed is refused', async () => {
+  test('backup: a modified, truncated or missing manifest is refused', async () => {
     await using made = await BackedUp.make();
     const path = made.at('backup/manifest.json');
     const text = readFileSync(path, 'utf8');
@@ -125,14 +125,14 @@ describe('backup', () => {
   test.each([
     ['format', 'has backup format 2, but this version of Mendlog supports format 1'],
     ['storeFormat', 'has store format 12, but this version of Mendlog supports format 11'],
-  ])('backup: one of a later version is refused (%s)', async (what, message) => {
+  ])('backup: a newer format version is refused (%s)', async (what, message) => {
     await using made = await BackedUp.make();
     rewriteManifest(made, (manifest) => ({ ...manifest, [what]: Number(manifest[what]) + 1 }));
     await expectRefused(made, 'FORMAT_UNKNOWN', message);
   });
 
   test.each(['../data/meta.json', '/etc/hostname', 'log/../../data/meta.json', 'index/../log/data.mdb'])(
-    'backup: a manifest that leads out of its folder is refused (path=%s)',
+    'backup: a manifest with a path outside the backup directory is refused (path=%s)',
     async (path) => {
       await using made = await BackedUp.make();
       rewriteManifest(made, (manifest) => ({
@@ -143,7 +143,7 @@ describe('backup', () => {
     },
   );
 
-  test('backup: what is none is refused (folder=missing, empty, a data folder)', async () => {
+  test('backup: a directory that is not a backup is refused (missing, empty, a data directory)', async () => {
     await using made = await BackedUp.make();
     mkdirSync(made.at('empty'));
     for (const name of ['missing', 'empty', 'data']) {
@@ -180,7 +180,7 @@ describe('backup', () => {
     ['trimmedTo', 1, 'a: trimmed to 0 instead of 1'],
     ['name', 'c', 'a: not in the manifest'],
   ])(
-    'verification: a manifest that tells something else than the records is refused (%s)',
+    'verification: a manifest that does not match the records is refused (%s)',
     async (what, value, message) => {
       await using made = await BackedUp.make();
       rewriteManifest(made, (manifest) => ({
@@ -193,7 +193,7 @@ describe('backup', () => {
     },
   );
 
-  test("verification: another secret than the cluster's is refused", async () => {
+  test('verification: a wrong cluster secret is refused', async () => {
     await using made = await BackedUp.make();
     const other = new TextEncoder().encode('quite another secret');
     await expect(verifyBackup(made.at('backup'), { kernel, secret: other })).rejects.toThrow(
@@ -201,7 +201,7 @@ describe('backup', () => {
     );
   });
 
-  test('verification: changes nothing, and its copy is gone where it is aborted too', async () => {
+  test('verification: leaves the backup unchanged and removes its temporary copy, even when aborted', async () => {
     await using made = await BackedUp.make();
     const before = { hashes: made.hashes(), names: made.names(), inside: readdirSync(made.at('backup')) };
     const steps = new Set<string>();
@@ -231,7 +231,7 @@ describe('backup', () => {
     );
   });
 
-  test('backup: a folder may be moved, and is the same backup then', async () => {
+  test('backup: remains valid after its directory is moved', async () => {
     await using made = await BackedUp.make();
     using other = temporaryFolder();
     renameSync(made.at('backup'), join(other.path, 'moved'));

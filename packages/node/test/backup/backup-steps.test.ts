@@ -21,7 +21,7 @@ function duringCopy(around: (copy: () => Promise<void>) => Promise<void>): void 
 }
 
 test.each(['before', 'after'])(
-  'backup: a drop and a checkpoint %s the snapshot leave it whole',
+  'backup: a drop and a checkpoint %s the snapshot leave the backup intact',
   async (when) => {
     await using opened = new TestStore();
     using backup = temporaryFolder();
@@ -44,7 +44,7 @@ test.each(['before', 'after'])(
   },
 );
 
-test('backup: no store opens an unfinished one, and a failed one is removed', async () => {
+test('backup: an unfinished backup cannot be opened as a store, and a failed backup is removed', async () => {
   await using opened = new TestStore();
   using folder = temporaryFolder();
   const to = join(folder.path, 'backup');

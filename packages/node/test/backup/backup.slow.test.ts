@@ -67,7 +67,7 @@ class Busy {
   }
 }
 
-test(`backup: what was acknowledged before is in it while writes, keys and trims go on (seconds=${HOT_SECONDS})`, async () => {
+test(`backup: contains all previously acknowledged records despite concurrent appends, puts and trims (seconds=${HOT_SECONDS})`, async () => {
   using folder = temporaryFolder();
   const at = (name: string) => join(folder.path, name);
   const store = openStore(at('data'));
@@ -143,7 +143,7 @@ test.each([
   expect(readdirSync(folder)).toEqual(names);
 });
 
-test('backup: a folder that cannot hold one is refused (a file, within the data folder, no name)', async () => {
+test('backup: an invalid destination is refused (a file, inside the data directory, an empty path)', async () => {
   await using made = await BackedUp.make();
   writeFileSync(made.at('file'), '');
   for (const path of [made.at('file'), made.at('file/x'), made.at('data'), made.at('data/backup'), ''])
@@ -151,7 +151,7 @@ test('backup: a folder that cannot hold one is refused (a file, within the data 
   expect(existsSync(made.at('data/backup'))).toBe(false);
 });
 
-test('backup: one that is aborted leaves nothing, and the store goes on (folder=missing, empty)', async () => {
+test('backup: an aborted backup leaves no files, and the store keeps working (folder=missing, empty)', async () => {
   await using made = await BackedUp.make();
   mkdirSync(made.at('empty'));
   for (const name of ['missing', 'empty']) {
@@ -167,7 +167,7 @@ test('backup: one that is aborted leaves nothing, and the store goes on (folder=
   await verifyBackup(made.at('empty'), { kernel, secret });
 });
 
-test('backup: a store that is closed meanwhile waits for the copy, and no backup is left', async () => {
+test('backup: closing the store during a backup waits for the copy and leaves no backup', async () => {
   await using made = await BackedUp.make();
   const backup = made.store.backup(made.at('late'));
   const refused = expect(backup).rejects.toEqual(expect.objectContaining({ code: 'CLOSED' }));
@@ -190,7 +190,7 @@ test('backup: progress is reported in bytes, up to the total', async () => {
   expect(Number(seen.at(-1)?.split(' ')[1])).toBeGreaterThan(all / 2);
 });
 
-test('backup: of a store without a record', async () => {
+test('backup: an empty store can be backed up', async () => {
   using folder = temporaryFolder();
   const at = (name: string) => join(folder.path, name);
   const store = openStore(at('data'));
@@ -204,7 +204,7 @@ test('backup: of a store without a record', async () => {
   await restored.close();
 });
 
-test('backup: no node opens one by itself', async () => {
+test('backup: a node refuses to open a backup as its data directory', async () => {
   await using made = await BackedUp.make();
   const before = made.hashes();
   expect(() => openStore(made.at('backup'))).toThrow(BAD_CONFIG);
@@ -214,7 +214,7 @@ test('backup: no node opens one by itself', async () => {
   expect(made.hashes()).toEqual(before);
 });
 
-test('restore: the same records under a new store id, and the backup stays as it was (node=same, another)', async () => {
+test('restore: produces the same records under a new store ID, and leaves the backup unchanged (node=same, another)', async () => {
   await using made = await BackedUp.make();
   const before = made.hashes();
   const expected = held(made.store);
@@ -244,7 +244,7 @@ test('restore: the same records under a new store id, and the backup stays as it
   expect(existsSync(made.at('x'))).toBe(false);
 });
 
-test('restore: of a backup that nobody may write (mode=0444)', async () => {
+test('restore: works from a read-only backup (mode=0444)', async () => {
   await using made = await BackedUp.make();
   for (const { path } of made.manifest.files) chmodSync(join(made.at('backup'), path), 0o444);
   await restoreBackup({ from: made.at('backup'), to: made.at('restored') });
@@ -255,7 +255,7 @@ test('restore: of a backup that nobody may write (mode=0444)', async () => {
   await store.close();
 });
 
-test('restore: one that was cut short is opened by no node, and not restored over', async () => {
+test('restore: the directory of an interrupted restore cannot be opened or restored into', async () => {
   await using made = await BackedUp.make();
   await restoreBackup({ from: made.at('backup'), to: made.at('restored') });
   // As a process that dies leaves it: files, and the description that is there until the end.
@@ -278,7 +278,7 @@ test('restore: one that was cut short is opened by no node, and not restored ove
   await openStore(made.at('restored')).close();
 });
 
-test('restore: a node makes a backup of itself, and another starts on what is restored from it', async () => {
+test('restore: a node starts from the restored backup of another node', async () => {
   using folder = temporaryFolder();
   const at = (name: string) => join(folder.path, name);
   const options = { id: 'n1', listen: '127.0.0.1:0' };

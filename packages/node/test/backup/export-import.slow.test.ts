@@ -82,7 +82,7 @@ function isKey(text: string): boolean {
 
 describe('export and import', () => {
   test.each(ENGINES.flatMap((from) => ENGINES.map((to) => [from, to] as const)))(
-    'export: what is imported again is the same, and a second time adds nothing (from=%s, to=%s)',
+    'export: a round trip preserves the records, and a second import adds nothing (from=%s, to=%s)',
     async (from, to) => {
       await fc.assert(
         fc.asyncProperty(
@@ -123,7 +123,7 @@ describe('export and import', () => {
     60_000,
   );
 
-  test('export: the lines of every kind of record', async () => {
+  test('export: every kind of record is written in the expected line format', async () => {
     await using opened = newStore('memory');
     const value = Buffer.from('red');
     const id = Uint8Array.from({ length: 16 }, (_, i) => i);
@@ -147,7 +147,7 @@ describe('export and import', () => {
     );
   });
 
-  test('export: pages of records as large as they may be, and of many small ones (records=12, 5000)', async () => {
+  test('export: paginates both maximum-size records and many small records (records=12, 5000)', async () => {
     await using source = new TestStore();
     await using target = new TestStore();
     const large = counters(1, 12).map((counter) =>
@@ -186,7 +186,7 @@ describe('export and import', () => {
     expect(held(target.store)).toEqual(held(source.store));
   });
 
-  test('export: a partition that is not there', async () => {
+  test('export: a missing partition fails with NOT_FOUND', async () => {
     await using opened = new TestStore();
     await expect(textOf(exportPartition(opened.store, 'p'))).rejects.toEqual(
       expect.objectContaining({ code: 'NOT_FOUND' }),
@@ -230,7 +230,7 @@ describe('export and import', () => {
     expect(target.store.summary('p')?.records ?? 0).toBe(records);
   });
 
-  test('export: large corrupt records that exceed a page (damaged=6 of 8)', async () => {
+  test('export: handles large corrupt records that exceed a page (damaged=6 of 8)', async () => {
     using folder = temporaryFolder();
     let store = openStore(folder.path);
     const frames = counters(1, 8).map((counter) =>
@@ -265,31 +265,31 @@ describe('import', () => {
   test.each<[what: string, lines: readonly string[], number: number, message: string]>([
     ['nothing at all', [], 1, 'the export is empty; expected a partition header'],
     ['no header', [ONE, TWO, END], 1, 'an export has one record per line and begins with {"mendlog":'],
-    ['a name that is none', [HEADER.replace('"p"', '".."'), END], 1, 'a partition name must have'],
+    ['an invalid name', [HEADER.replace('"p"', '".."'), END], 1, 'a partition name must have'],
     [
-      'cut behind the header',
+      'truncated after the header',
       [HEADER],
       2,
       'the end marker is missing: the export is truncated after 0 records',
     ],
     [
-      'cut behind a record',
+      'truncated after a record',
       [HEADER, ONE, TWO],
       4,
       'the end marker is missing: the export is truncated after 2 records',
     ],
-    ['cut within a record', [HEADER, ONE, TWO.slice(0, -9)], 3, 'it is not JSON'],
-    ['cut within the last line', [HEADER, ONE, TWO, END.slice(0, -1)], 4, 'it is not JSON'],
-    ['a record too few', [HEADER, TWO, END], 3, 'the end marker counts 2 records, but the export has 1'],
+    ['truncated within a record', [HEADER, ONE, TWO.slice(0, -9)], 3, 'it is not JSON'],
+    ['truncated within the last line', [HEADER, ONE, TWO, END.slice(0, -1)], 4, 'it is not JSON'],
+    ['a missing record', [HEADER, TWO, END], 3, 'the end marker counts 2 records, but the export has 1'],
     [
-      'a record behind the end',
+      'a record after the end marker',
       [HEADER, ONE, TWO, END, ONE],
       5,
       'unexpected content after the end marker on line 4',
     ],
     ['a second header', [HEADER, HEADER, END], 2, 'version: '],
-    ['no object', [HEADER, '7', END], 2, ''],
-    ['a field that is none', [HEADER, line({ colour: 'red' }), END], 2, ''],
+    ['not an object', [HEADER, '7', END], 2, ''],
+    ['an unknown field', [HEADER, line({ colour: 'red' }), END], 2, ''],
     ['no version', [HEADER, line({ version: undefined }), END], 2, 'version: '],
     ['a counter alone', [HEADER, line({ version: '2' }), END], 2, '2 is not a full version'],
     [
@@ -298,12 +298,12 @@ describe('import', () => {
       2,
       '0-0000000000001 is not a full version',
     ],
-    ['an origin that is none', [HEADER, line({ version: '2-u' }), END], 2, 'a record ID must be a counter'],
-    ['a time that is none', [HEADER, line({ timeMs: -1 }), END], 2, 'timeMs: '],
+    ['an invalid origin', [HEADER, line({ version: '2-u' }), END], 2, 'a record ID must be a counter'],
+    ['an invalid time', [HEADER, line({ timeMs: -1 }), END], 2, 'timeMs: '],
     ['a value that is not base64', [HEADER, line({ value: 'Yg' }), END], 2, 'the value is not valid base64'],
-    ['a value with more', [HEADER, line({ value: 'Yh==' }), END], 2, 'the value is not valid base64'],
+    ['non-canonical base64', [HEADER, line({ value: 'Yh==' }), END], 2, 'the value is not valid base64'],
     ['an empty key', [HEADER, line({ key: '' }), END], 2, 'a key must be 1 to 1024 bytes'],
-    ['half a character as key', [HEADER, line({ key: '\ud800' }), END], 2, 'a key must be 1 to 1024 bytes'],
+    ['a lone surrogate as key', [HEADER, line({ key: '\ud800' }), END], 2, 'a key must be 1 to 1024 bytes'],
     [
       'a tombstone with a value',
       [HEADER, line({ key: 'k', tombstone: true }), END],
@@ -311,7 +311,7 @@ describe('import', () => {
       'a tombstone must have a key',
     ],
     [
-      'a tombstone of nothing',
+      'a tombstone without a key',
       [HEADER, line({ tombstone: true, value: '' }), END],
       2,
       'a tombstone must have a key',
@@ -324,7 +324,7 @@ describe('import', () => {
     ],
     ['a short append key', [HEADER, line({ append: { id: '00', attempt: 0 } }), END], 2, 'append.id: '],
     [
-      'too high an attempt',
+      'an attempt number over the limit',
       [HEADER, line({ append: { id: '0'.repeat(32), attempt: 256 } }), END],
       2,
       'append.attempt: ',
@@ -335,7 +335,7 @@ describe('import', () => {
       2,
       'a frame exceeds the maximum record size',
     ],
-  ])('import: a bad line is refused and named (%s)', async (_, lines, number, message) => {
+  ])('import: an invalid line is rejected with its line number (%s)', async (_, lines, number, message) => {
     await using opened = newStore('memory');
     const text = lines.map((one) => `${one}\n`).join('');
     for (const pieceBytes of [7, 1 << 24]) {
@@ -349,7 +349,7 @@ describe('import', () => {
     expect(opened.store.summary('p')?.records ?? 0).toBeLessThanOrEqual(2);
   });
 
-  test('import: what is not UTF-8, and a line without an end, are refused', async () => {
+  test('import: invalid UTF-8 and an endless line are rejected', async () => {
     await using opened = newStore('memory');
     const bad = Buffer.concat([
       Buffer.from(`${HEADER}\n{"version":"`),
@@ -381,7 +381,7 @@ describe('import', () => {
     expect(await importPartition(opened.store, [text], { partition: 'p' })).toMatchObject({ added: 2 });
   });
 
-  test('import: what was applied before a bad line stays, and the rest comes with the next import', async () => {
+  test('import: records before an invalid line are kept, and the next import adds the rest', async () => {
     await using opened = new TestStore();
     const lines = counters(1, 10_000).map((counter) =>
       JSON.stringify({ version: `${counter}-0000000000001`, timeMs: 1, value: 'YQ==' }),
@@ -405,7 +405,7 @@ describe('import', () => {
     });
   });
 
-  test('import: records that are trimmed here are skipped and reported', async () => {
+  test('import: records already trimmed at the destination are skipped and reported', async () => {
     await using opened = new TestStore();
     await opened.store.trim('p', 1);
     expect(await importPartition(opened.store, [[HEADER, ONE, TWO, END].join('\n')])).toEqual({
@@ -421,7 +421,7 @@ describe('import', () => {
     });
   });
 
-  test('import: waits for each batch before it reads on (batches=4)', async () => {
+  test('import: waits for each batch to be stored before reading more input (batches=4)', async () => {
     const waiting: (() => void)[] = [];
     let applied = 0;
     await using opened = newStore('memory');

@@ -31,14 +31,14 @@ describe('import', () => {
     ['a byte-order mark', Buffer.from(`\ufeff${TEXT}`)],
     ['CRLF', Buffer.from(WINDOWS)],
     ['CRLF, a byte-order mark and a blank last line', Buffer.from(`\ufeff${WINDOWS}\r\n\r\n`)],
-    ['UTF-16 with its mark, little-endian', utf16le(`\ufeff${WINDOWS}`)],
-    ['UTF-16 with its mark, big-endian', utf16be(`\ufeff${TEXT}`)],
-    ['UTF-16 without a mark, little-endian', utf16le(TEXT)],
-    ['UTF-16 without a mark, big-endian', utf16be(TEXT)],
+    ['UTF-16LE with a BOM', utf16le(`\ufeff${WINDOWS}`)],
+    ['UTF-16BE with a BOM', utf16be(`\ufeff${TEXT}`)],
+    ['UTF-16LE without a BOM', utf16le(TEXT)],
+    ['UTF-16BE without a BOM', utf16be(TEXT)],
     ['gzip', gzipSync(TEXT)],
     ['gzip in two members', Buffer.concat([gzipSync(TEXT.slice(0, 99)), gzipSync(TEXT.slice(99))])],
     ['gzip of UTF-16', gzipSync(utf16le(`\ufeff${TEXT}`))],
-  ])('import: an export is read as its user has it (%s)', async (_, bytes) => {
+  ])('import: accepts an export that was re-encoded or compressed (%s)', async (_, bytes) => {
     for (const pieceBytes of [1, 7, 1 << 20]) {
       await using store = Object.assign(newStore(), { [Symbol.asyncDispose]: () => store.close() });
       expect(await importPartition(store, piecesOf(bytes, pieceBytes))).toMatchObject({
@@ -48,7 +48,7 @@ describe('import', () => {
   });
 
   test.each<[what: string, bytes: Uint8Array, message: RegExp]>([
-    ['gzip that was cut', gzipSync(TEXT).subarray(0, 60), /^cannot decompress the gzipped export: /],
+    ['truncated gzip', gzipSync(TEXT).subarray(0, 60), /^cannot decompress the gzipped export: /],
     ['gzip in gzip', gzipSync(gzipSync(TEXT)), /^line 1: it is not UTF-8/],
     [
       'half a character of UTF-16',
@@ -56,7 +56,7 @@ describe('import', () => {
       /^the export starts as UTF-16 but is not valid UTF-16/,
     ],
     [
-      'another text',
+      'text that is not an export',
       Buffer.from('colours\n'),
       /^line 1: an export has one record per line and begins with \{"mendlog":/,
     ],
@@ -65,7 +65,7 @@ describe('import', () => {
       Buffer.from('504b030414000000', 'hex'),
       /^the export is compressed with zip; decompress it first$/,
     ],
-  ])('import: what cannot be read is named (%s)', async (_, bytes, message) => {
+  ])('import: unreadable input is rejected with the reason (%s)', async (_, bytes, message) => {
     await expect(importPartition(newStore(), [bytes])).rejects.toEqual(
       expect.objectContaining({ code: 'MALFORMED', message: expect.stringMatching(message) }),
     );

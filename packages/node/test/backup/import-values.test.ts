@@ -82,7 +82,7 @@ describe('import', () => {
     ['deleted last year', [{ key: 'bread', counter: 51, by: 1 }], [TODAY], '3 euro, of today'],
     ['a later version here', [{ ...LAST_YEAR, counter: 1 }], [{ ...TODAY, counter: 2 }], '3 euro, of today'],
   ])(
-    'import: a present value that the export does not know stays (%s)',
+    'import: an existing value unknown to the export is kept unless overwrite is set (%s)',
     async (_, exported, present, stays) => {
       const text = await exportOf(...exported);
       await using prices = await Prices.of(...present);
@@ -102,7 +102,7 @@ describe('import', () => {
     },
   );
 
-  test('import: a later export of the same data replaces what that has written before', async () => {
+  test("import: a newer export of the same source replaces that source's older values", async () => {
     await using prices = await Prices.of(
       { key: 'bread', counter: 1, by: 1, value: 'old' },
       { key: 'milk', counter: 2, by: 1, value: 'old' },
@@ -117,7 +117,7 @@ describe('import', () => {
     expect(['bread', 'milk', 'tea'].map((key) => prices.value(key))).toEqual(['new', 'old', 'of here']);
   });
 
-  test('import: what was written later wins, also by a writer of which the present value knows nothing', async () => {
+  test('import: the more recent write wins, even if it comes from a different writer', async () => {
     await using prices = await Prices.of(
       { key: 'bread', counter: 1, by: 1, value: 'old' },
       { key: 'milk', counter: 2, by: 1, value: 'same' },
@@ -143,7 +143,7 @@ describe('import', () => {
     expect(prices.store.head('prices')).toBe(21);
   });
 
-  test('import: a store of a cluster takes no value of a key that another node may know better', async () => {
+  test('import: on a cluster member, a key that may be newer on another node requires overwrite', async () => {
     const appended = '{"version":"50-0000000000001","timeMs":1,"value":""}';
     const lines = (await exportOf(LAST_YEAR)).split('\n');
     const text = [lines[0], appended, lines[1], '{"end":true,"records":2}'].join('\n');

@@ -131,7 +131,7 @@ const WAYS: readonly [way: string, call: Way][] = [
     },
   ],
   [
-    'REST of a gateway',
+    'REST through a gateway',
     async () => {
       const sent = request(`${gateway.urls[0]}/api/write`, { method: 'POST' }).on('error', () => {});
       sent.end(JSON.stringify(message()));
@@ -160,22 +160,25 @@ const WAYS: readonly [way: string, call: Way][] = [
 ];
 
 describe('callers', () => {
-  test.each(WAYS)('callers: the coordinator learns that a caller has gone (%s)', async (_, call) => {
-    const held = heldWrites();
-    const takeBack = await call();
-    const [caller] = await eventually(
-      { for: 'the write to come' },
-      () => held,
-      (callers) => callers.length === 1,
-    );
-    expect(caller?.isCancelled).toBe(false);
-    takeBack();
-    await eventually(
-      { for: 'the coordinator to learn it' },
-      () => caller?.isCancelled,
-      (isCancelled) => isCancelled === true,
-    );
-  });
+  test.each(WAYS)(
+    'callers: the coordinator is notified when the caller cancels or disconnects (%s)',
+    async (_, call) => {
+      const held = heldWrites();
+      const takeBack = await call();
+      const [caller] = await eventually(
+        { for: 'the write to come' },
+        () => held,
+        (callers) => callers.length === 1,
+      );
+      expect(caller?.isCancelled).toBe(false);
+      takeBack();
+      await eventually(
+        { for: 'the coordinator to learn it' },
+        () => caller?.isCancelled,
+        (isCancelled) => isCancelled === true,
+      );
+    },
+  );
 
   const TIMEOUT_MS = 3000;
 
@@ -183,7 +186,7 @@ describe('callers', () => {
     ['the coordinator itself', () => node.url],
     ['another node', () => other.url],
     ['a gateway', () => gateway.urls[0] ?? ''],
-  ])('callers: no hop has more time than the call (%s)', async (_, urlOf) => {
+  ])('callers: no hop extends the deadline of a call (%s)', async (_, urlOf) => {
     const held = heldWrites();
     const connection = await connected(urlOf());
     connection.call.batches.write.mutate(batch(), { timeoutMs: TIMEOUT_MS }).catch(() => {});
@@ -196,7 +199,7 @@ describe('callers', () => {
     connection.close();
   });
 
-  test('callers: a call whose deadline has passed is not begun', async () => {
+  test('callers: a call whose deadline has passed is not started', async () => {
     const held = heldWrites();
     const connection = await connected(node.url);
     const late = connection.call.batches.write.mutate(batch(), { timeoutMs: 1e-6 });
@@ -209,9 +212,9 @@ describe('callers', () => {
   });
 
   test.each<[what: string, nodeOf: () => MendlogNode]>([
-    ['here', () => node],
+    ['locally', () => node],
     ['by another node', () => other],
-  ])('callers: nothing is written for a caller that has gone (to be coordinated %s)', async (_, nodeOf) => {
+  ])('callers: nothing is written for a cancelled call (coordinated %s)', async (_, nodeOf) => {
     const before = (await node.service.partition(partition).catch(() => undefined))?.records ?? 0;
     const caller = new RequestCaller(abandonmentOf(AbortSignal.abort()), Number.POSITIVE_INFINITY, {
       clock: systemRuntime,

@@ -12,7 +12,7 @@ function tableOf(held: ReadonlyMap<string, readonly Held[]>, primaries: readonly
   return table;
 }
 
-test('replicas: those that lack most come first, and a node that is away is unknown', () => {
+test('replicas: the replicas furthest behind are listed first, and a node that is down is shown as unknown', () => {
   const held = new Map([
     ['n1', [of('a', 5), of('b', 100), of('c', 7, 'x')]],
     ['n2', [of('a', 5), of('b', 60), of('c', 7, 'y')]],
@@ -37,7 +37,7 @@ test('replicas: those that lack most come first, and a node that is away is unkn
   expect(compared.partitions[1]?.replicas[1]).toEqual({ node: 'n2', records: 7, state: 'differs' });
 });
 
-test('replicas: one that has nothing of a partition lacks all of it', () => {
+test('replicas: a replica without a partition is shown as missing all its records', () => {
   const held = new Map([
     ['n1', [of('a', 5)]],
     ['n2', []],
@@ -46,7 +46,7 @@ test('replicas: one that has nothing of a partition lacks all of it', () => {
   expect(partitions[0]?.replicas[1]).toEqual({ node: 'n2', records: 0, state: 'behind' });
 });
 
-test('replicas: the table follows changes, partitions that go, and nodes that go and come', () => {
+test('replicas: the table reflects changes, dropped partitions, and nodes that stop and restart', () => {
   const table = tableOf(
     new Map([
       ['n1', [of('a', 5), of('b', 9)]],

@@ -27,13 +27,13 @@ const seen = async (own: NodeTotals, others: readonly ('down' | 'silent')[]) =>
   });
 
 test.each([
-  ['a node alone', TOTALS, [], 'UP'],
-  ['its disk is full: it serves reads', FULL, [], 'DEGRADED'],
-  ['its store is new', NEW, [], 'DOWN'],
-  ['peers are alive and do not say how they are', TOTALS, ['silent', 'silent'], 'DEGRADED'],
-  ['one of these, and one that is down', TOTALS, ['silent', 'down'], 'DEGRADED'],
-  ['two are down', TOTALS, ['down', 'down'], 'DOWN'],
-] as const)('health: %s', async (_, own, others, status) => {
+  ['the node is standalone', TOTALS, [], 'UP'],
+  ['the disk is full but reads still work', FULL, [], 'DEGRADED'],
+  ['the store is new', NEW, [], 'DOWN'],
+  ['peers are alive but report no status', TOTALS, ['silent', 'silent'], 'DEGRADED'],
+  ['one peer reports no status and one is down', TOTALS, ['silent', 'down'], 'DEGRADED'],
+  ['two peers are down', TOTALS, ['down', 'down'], 'DOWN'],
+] as const)('health: reports the expected status when %s', async (_, own, others, status) => {
   const health = await seen(own, others);
   expect(health.status).toBe(status);
   expect(health.nodes.map(({ isSilent }) => isSilent === true)).toEqual([

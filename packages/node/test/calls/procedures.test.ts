@@ -124,7 +124,7 @@ async function outcomeOf(
 describe.each(WAYS)('procedures ($how)', (way) => {
   const { how, path, input, malformed, valid } = way;
 
-  test(`procedures: a MendlogError reaches the caller as it is, and is not logged (${how})`, async () => {
+  test(`procedures: a MendlogError reaches the caller unchanged, and is not logged (${how})`, async () => {
     const outcome = await outcomeOf(way, input);
     expect(outcome).toEqual({ code: 'TRIMMED', message: 'the records are gone', details: { to: 5 } });
     expect(asked).toEqual([[path, input]]);
@@ -141,7 +141,7 @@ describe.each(WAYS)('procedures ($how)', (way) => {
     expect(warned).toEqual([['a procedure failed', { path, error: secret }]]);
   });
 
-  test(`procedures: malformed input is refused by its name, and nothing is asked or logged (${how})`, async () => {
+  test(`procedures: malformed input is rejected with the field name, without calling the handler or logging (${how})`, async () => {
     const outcome = await outcomeOf(way, malformed);
     expect(outcome).toMatchObject({
       code: 'BAD_REQUEST',
@@ -150,13 +150,13 @@ describe.each(WAYS)('procedures ($how)', (way) => {
     expect([asked, warned]).toEqual([[], []]);
   });
 
-  test(`procedures: an answer is given as it is (${how})`, async () => {
+  test(`procedures: the handler's response is returned unchanged (${how})`, async () => {
     answer = () => valid;
     expect(await outcomeOf(way, input)).toEqual(valid);
     expect([asked.length, warned]).toEqual([1, []]);
   });
 
-  test(`procedures: a call and its bytes are counted while in flight, however it ends (${how}; SPEC I8)`, async () => {
+  test(`procedures: a call and its bytes are counted while in flight, however it ends (${how})`, async () => {
     let end = () => {};
     const ended = new Promise<void>((resolve) => {
       end = resolve;
@@ -186,12 +186,12 @@ describe.each(WAYS)('procedures ($how)', (way) => {
     }
   });
 
-  test(`procedures: where there is no room a call is refused, and nothing is asked (${how}; SPEC I8)`, async () => {
+  test(`procedures: at capacity, a call is rejected without calling the handler (${how})`, async () => {
     expect(await outcomeOf(way, input, { bytes: 1001 })).toMatchObject({ code: 'OVERLOADED' });
     expect([asked, gate.calls, gate.refused]).toEqual([[], 0, 1]);
   });
 
-  test(`procedures: what waited until its caller had gone is not begun (${how})`, async () => {
+  test(`procedures: a call abandoned by its caller while queued is not started (${how})`, async () => {
     const gone = { code: 'REQUEST_TIMEOUT' };
     expect(await outcomeOf(way, input, { deadlineMs: performance.now() })).toMatchObject(gone);
     const abandonment = abandonmentOf(AbortSignal.abort());
@@ -200,10 +200,10 @@ describe.each(WAYS)('procedures ($how)', (way) => {
   });
 });
 
-describe('procedures of peers', () => {
+describe('peer procedures', () => {
   const way = WAYS[3] as Way;
 
-  test('procedures: a caller without the secret is refused, also where there is no room (SPEC I8)', async () => {
+  test('procedures: a caller without the secret is refused, even when the node is at capacity', async () => {
     for (const bytes of [100, 1001]) {
       expect(await outcomeOf(way, way.input, { identity: ANYONE, bytes })).toMatchObject({
         code: 'UNAUTHORIZED',
@@ -212,7 +212,7 @@ describe('procedures of peers', () => {
     expect([asked, gate.refused]).toEqual([[], 0]);
   });
 
-  test('procedures: a gateway has none of the peers', async () => {
+  test('procedures: a gateway does not serve peer procedures', async () => {
     expect(await outcomeOf(way, way.input, { handlers: new Map() })).toMatchObject({ code: 'NOT_FOUND' });
     expect(asked).toEqual([]);
   });
@@ -229,7 +229,7 @@ test.each([
   ['query', 'antiEntropy.constructor'],
   ['query', 'constructor.name'],
 ] as const)(
-  'procedures: what is not declared is refused, and nothing is asked (%s %s)',
+  'procedures: an undeclared procedure is rejected without calling a handler (%s %s)',
   async (type, path) => {
     const ask = (ctx: CallContext, { input }: IncomingCall) => dispatchCall(ctx, { type, path, input });
     const outcome = await outcomeOf({ ask, type: 'query', path }, {});
@@ -239,7 +239,7 @@ test.each([
 );
 
 test.each(WAYS.slice(0, 2))(
-  'procedures: an answer that does not fit its schema is our fault, and is logged ($how)',
+  'procedures: a response that violates its schema is an internal error, and is logged ($how)',
   async (way) => {
     answer = () => ({ partitionId: 7 });
     expect(await outcomeOf(way, way.input)).toMatchObject({ code: 'INTERNAL' });

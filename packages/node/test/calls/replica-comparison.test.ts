@@ -6,7 +6,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-test('replicas: an answer that waited for a silent node is not shown for minutes', async () => {
+test('replicas: a result delayed by an unresponsive node is not cached for long', async () => {
   let nowMs = 0;
   vi.spyOn(systemRuntime, 'now').mockImplementation(() => nowMs);
   let isSilent = true;

@@ -49,7 +49,7 @@ test('a subscriber at a gateway misses nothing when the replica stops, and resum
   expect(await resumed.until('3')).toEqual(['1', '2', '3']);
 });
 
-test('a subscriber from the start of an empty partition is told of a gap when it resumes', async () => {
+test('a subscriber that started on an empty partition is notified of a gap when it resumes', async () => {
   await using cluster = await TestCluster.start(1);
   const url = cluster.urlOf('n1');
   await using early = subscribe(url, { from: 'start' });
@@ -66,7 +66,7 @@ test('a subscriber from the start of an empty partition is told of a gap when it
   expect(late.events.flatMap(({ data }) => data.gaps)).toMatchObject([{ from: 1, to: 2 }]);
 });
 
-test('a subscriber is told of a gap, and of an invalid event id', async () => {
+test('a subscriber is notified of a gap and of an invalid event ID', async () => {
   await using cluster = await TestCluster.start(1);
   const url = cluster.urlOf('n1');
   await using early = subscribe(url);

@@ -76,7 +76,7 @@ test('tracing: a write is one trace, from the app to the flush of each replica',
   );
 });
 
-test('tracing: a read that repairs a replica shows it, over a gateway too', async () => {
+test('tracing: read repair appears in the trace, also through a gateway', async () => {
   const nodes = Object.fromEntries(cluster.ids.map((id) => [id, cluster.urlOf(id)]));
   await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes });
   const frame = frameOf(5, 'green', { key: 'colour' });

@@ -24,7 +24,7 @@ test.each([
   `${NOON}000`,
   NOON,
   NOON / 1000,
-])('typed time: it is noon (%s)', (typed) => {
+])('time input: each supported format parses to the same instant (%s)', (typed) => {
   expect(readTime(typed)).toBe(NOON);
 });
 
@@ -34,7 +34,7 @@ test.each([
   [Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER],
   [String(Number.MAX_SAFE_INTEGER), Number.MAX_SAFE_INTEGER],
   ['9999999999999999', Number.MAX_SAFE_INTEGER],
-])('typed time: a bound that a program gives stays the same (%s)', (typed, read) => {
+])('time input: a numeric bound from a program keeps its meaning (%s)', (typed, read) => {
   expect(readTime(typed)).toBe(read);
 });
 
@@ -51,6 +51,6 @@ test.each([
   '',
   -1,
   1.5,
-])('typed time: an ambiguous or invalid time is rejected (%j)', (typed) => {
+])('time input: an ambiguous or invalid time is rejected (%j)', (typed) => {
   expect(readTime(typed)).toMatch(/^expected a date and time with a zone/);
 });

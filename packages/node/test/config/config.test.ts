@@ -32,14 +32,14 @@ function thrownBy(action: () => unknown): unknown {
 }
 
 describe('config', () => {
-  test('config: an option that is undefined leaves its default', () => {
+  test('config: an undefined option keeps its default', () => {
     expect(withDefaults({ depth: 10, segmentSize: 1000 }, { depth: undefined, segmentSize: 500 })).toEqual({
       depth: 10,
       segmentSize: 500,
     });
   });
 
-  test('config: options, environment, file, default, in this order', () => {
+  test('config: the order of precedence is options, environment, file, default', () => {
     const inFile = file({
       merkle: { depth: 1, segmentSize: 500 },
       hints: { attemptsMax: 7 },
@@ -198,7 +198,7 @@ describe('config', () => {
     expect(thrownBy(() => file(content))).toEqual(badConfig(message));
   });
 
-  test('config: a file that is not JSON, or whose keys are those of every object', () => {
+  test('config: invalid JSON, an empty file and Object.prototype keys are rejected', () => {
     expect(thrownBy(() => settingsOfFile('{', 'mendlog.json'))).toEqual(
       badConfig(/^mendlog\.json is not JSON: /),
     );
@@ -245,7 +245,7 @@ describe('config', () => {
     },
   );
 
-  test('config: blanks in a list of nodes or addresses mean nothing', () => {
+  test('config: whitespace in a list of nodes or addresses is ignored', () => {
     const found = settingsOfEnvironment({
       MENDLOG_PEERS: ' n1=http://127.0.0.1:1,\n n2 = http://127.0.0.1:2 ',
       MENDLOG_LISTEN: '127.0.0.1:1, 127.0.0.1:2',
@@ -267,7 +267,7 @@ describe('config', () => {
     );
   });
 
-  test('config: a byte-order mark before a file means nothing', () => {
+  test('config: a byte-order mark at the start of a file is ignored', () => {
     expect([...settingsOfFile('\ufeff{"id": "n1"}', 'f')]).toEqual([['id', 'n1']]);
   });
 
@@ -292,7 +292,7 @@ describe('config', () => {
     );
   });
 
-  test('config: JSON that was written by a program has no fault (random content)', () => {
+  test('config: no syntax error is reported for generated JSON (random content)', () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.constantFrom(0, 2), (value, indent) => {
         expect(jsonSyntaxError(JSON.stringify(value, null, indent))).toBeUndefined();
@@ -305,7 +305,7 @@ describe('config', () => {
     expect(jsonSyntaxError(`${'['.repeat(99_000)}x`)).toBeUndefined();
   });
 
-  test('config: quotes and line ends around a variable mean nothing', () => {
+  test('config: quotes and newlines around the value of a variable are ignored', () => {
     const found = settingsOfEnvironment({ MENDLOG_ID: '"n1"', MENDLOG_MERKLE_DEPTH: '8\r\n' });
     expect(Object.fromEntries(found)).toEqual({ id: 'n1', 'merkle.depth': 8 });
   });
@@ -314,7 +314,7 @@ describe('config', () => {
     fc.assert(fc.property(fc.jsonValue(), (value) => duplicateKeyOf(JSON.stringify(value)) === undefined));
   });
 
-  test('config: the secret, the log level and what is not ours are no settings', () => {
+  test('config: the secret, the log level and unrelated variables are not parsed as settings', () => {
     const env = {
       MENDLOG_CLUSTER_SECRET: 's',
       MENDLOG_LOG_LEVEL: 'debug',
@@ -325,7 +325,7 @@ describe('config', () => {
     expect([...settingsOfEnvironment(env)]).toEqual([]);
   });
 
-  test('config: variables of a container platform, for services with names like ours, are no settings', () => {
+  test('config: variables that a container platform sets for similarly named services are ignored', () => {
     const env = {
       MENDLOG_SERVICE_HOST: '10.0.0.11',
       MENDLOG_SERVICE_PORT: '8081',
@@ -352,7 +352,7 @@ describe('config', () => {
     );
   });
 
-  test('config: any JSON is settings or one clear error (random content)', () => {
+  test('config: any JSON yields either valid settings or one clear error (random content)', () => {
     const content = fc.oneof(
       fc.jsonValue(),
       fc.dictionary(fc.constantFrom(...SETTING_KEYS, 'merkle', 'hints', 'ports'), fc.jsonValue()),
@@ -377,7 +377,7 @@ describe('nearest name', () => {
     ['readrepair', 'readRepair.mode'],
     // Of names that are equally far the first.
     ['x'.repeat(100_000), 'transport.plaintext'],
-  ])('nearest name: the fewest edits lead to it (%#)', (name, nearest) => {
+  ])('nearest name: suggests the setting with the smallest edit distance (%#)', (name, nearest) => {
     expect(nearestName(name, SETTING_KEYS)).toBe(nearest);
   });
 });
@@ -391,7 +391,7 @@ describe('documentation', () => {
       .map((cell) => cell.trim()),
   );
 
-  test('configuration.md: the table is the schema, row by row', () => {
+  test('configuration.md: the table matches the schema row by row', () => {
     const defaults = mergeSettings([]);
     const expected = SETTING_KEYS.map((key) => {
       const value = defaults[key];

@@ -20,7 +20,7 @@ test.each([
   ['raw', 'Deflate', deflateRawSync],
   ['zstd', 'zstd', zstd],
   ['undeclared', '', zstd],
-])('encodings: every route takes them (%s)', async (partition, encoding, compress) => {
+])('encodings: every route accepts a compressed body (%s)', async (partition, encoding, compress) => {
   const headers = { ...JSON_TYPE, 'content-encoding': encoding, 'x-mendlog-partition': partition };
   const bodies = {
     [`/api/ingest/${partition}`]: 'ready',
@@ -40,7 +40,7 @@ test.each([
   ['zstd', 'cut short', zstd('one\ntwo').subarray(0, -4), 400],
   ['zstd', 'followed by text', Buffer.concat([zstd('one\n'), Buffer.from('two\n')]), 400],
   ['zstd', 'too large', zstdOfRuns([...Array(256).fill(['a', MIB / 8]), ['a', 1]]), 413],
-])('encodings: nothing of a bad body is stored (%s, %s)', async (encoding, _, body, status) => {
+])('encodings: an invalid body stores nothing (%s, %s)', async (encoding, _, body, status) => {
   const detail = expect.stringContaining(status === 400 ? `not valid ${encoding}` : 'exceeds the limit');
   expect(await post(`${url}/api/ingest/bad`, body, { 'content-encoding': encoding })).toMatchObject({
     status,

@@ -41,7 +41,7 @@ describe.each([
     post(`${url}/elasticsearch/${path}`, body, headers);
   const stored = (partition: string) => storedIn(url, `${name}.${partition}`, owner);
 
-  test('each item has its own result and its own check of the token', async () => {
+  test('each item is authorized separately and has its own result', async () => {
     const exact = '{"id": 12345678901234567890, "index":{}}';
     const body = [
       item('app', exact),
@@ -92,7 +92,7 @@ describe.each([
     expect(answer.items[0].index.status).toBeOneOf([400, 403]);
   });
 
-  test('a file is read however it was saved', async () => {
+  test('a bulk file is accepted however its text was encoded', async () => {
     const clean = item('app-saved', '{"a":"ä"}');
     const files = [
       `\ufeff${clean}`,
@@ -120,7 +120,7 @@ describe.each([
     expect(await stored('app-bad')).toEqual([]);
   });
 
-  test('a token is a password or an API key', async () => {
+  test('a token is accepted as a password or as an API key', async () => {
     const forms = (key: string) => [
       `Basic ${btoa(`elastic:${key}`)}`,
       `ApiKey ${btoa(`id:${key}`)}`,
@@ -157,7 +157,7 @@ describe.each([
   });
 });
 
-test('elasticsearch: items that the cluster cannot take get the status that clients retry', async () => {
+test('elasticsearch: items that the cluster cannot store get a retryable status', async () => {
   using own = temporaryFolder();
   const stopped = await createNode({ id: 'n1', dataDir: own.path });
   await using alone = await createGateway({ listen: ['127.0.0.1:0'], nodes: { n1: stopped.url ?? '' } });

@@ -49,7 +49,7 @@ afterAll(async () => {
 });
 
 test.each(['/api/ingest/p', '/v1/logs', '/loki/api/v1/push', '/elasticsearch/_bulk'])(
-  'ingest limits: a declared length is refused before the body is sent (%s)',
+  'ingest limits: an excessive declared length is refused before the body is sent (%s)',
   async (path) => {
     const sent = request(url + path, {
       method: 'POST',
@@ -61,7 +61,7 @@ test.each(['/api/ingest/p', '/v1/logs', '/loki/api/v1/push', '/elasticsearch/_bu
   },
 );
 
-test('ingest limits: 32 MiB are taken, and one more byte is not', async () => {
+test('ingest limits: 32 MiB is accepted, and one more byte is rejected', async () => {
   const body = Buffer.alloc(32 * MIB, 'x').fill('\na', 32 * MIB - 2);
   expect((await post(`${url}/api/ingest/edge`, body)).answer).toMatchObject({ records: 1, rejected: 1 });
   const sent = request(`${url}/api/ingest/edge`, { method: 'POST' }).on('error', () => {});
@@ -72,20 +72,20 @@ test('ingest limits: 32 MiB are taken, and one more byte is not', async () => {
   expect(await countIn(url, 'edge')).toBe(1);
 });
 
-test('ingest limits: 16 bodies at once that each inflate to 1 GiB', async () => {
+test('ingest limits: 16 concurrent gzip bodies that each expand to 1 GiB are rejected', async () => {
   const bomb = Buffer.concat(Array(256).fill(gzipSync(Buffer.alloc(4 * MIB, 'a\n'))));
   const responses = await Promise.all(Array.from({ length: 16 }, () => post(`${url}/api/ingest/bomb`, bomb)));
   expect(new Set(responses.map(({ status }) => status))).toEqual(new Set([413]));
   expect(await countIn(url, 'bomb')).toBe(0);
 });
 
-test('ingest limits: 16 zstd bodies at once that each expand to 1 GiB', async () => {
+test('ingest limits: 16 concurrent zstd bodies that each expand to 1 GiB are rejected', async () => {
   const bomb = zstdOfRuns(Array(8192).fill(['a', MIB / 8]));
   const responses = await Promise.all(Array.from({ length: 16 }, () => post(`${url}/api/ingest/bomb`, bomb)));
   expect(new Set(responses.map(({ status }) => status))).toEqual(new Set([413]));
 });
 
-test('ingest limits: a bulk request has up to 100,000 actions', async () => {
+test('ingest limits: a bulk request is limited to 100,000 actions', async () => {
   const bulk = (count: number) => post(`${url}/elasticsearch/bulk/_bulk`, '{"index":{}}\n{}\n'.repeat(count));
   const [full, over] = await Promise.all([bulk(100_000), bulk(100_001)]);
   expect([full.answer.items.length, over.status, await countIn(url, 'bulk')]).toEqual([
@@ -93,7 +93,7 @@ test('ingest limits: a bulk request has up to 100,000 actions', async () => {
   ]);
 });
 
-test('ingest limits: Snappy is refused by its declared length', async () => {
+test('ingest limits: an oversized Snappy body is refused based on its declared length', async () => {
   const push = (body: Uint8Array) => post(`${url}/loki/api/v1/push`, body, PROTOBUF_TYPE);
   expect((await push(Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0x0f, 0))).status).toBe(413);
   expect((await push(snappy(field(1, field(2, field(2, 'x'.repeat(5 * MIB))))))).answer).toMatchObject({
@@ -110,7 +110,7 @@ test('ingest limits: a large resource or label set over many records stores noth
   expect(await countIn(url, 'logs')).toBe(0);
 });
 
-test('ingest limits: millions of tiny values are not all in memory', async () => {
+test('ingest limits: millions of tiny values are not held in memory at once', async () => {
   const values = `[${'{},'.repeat(8_000_000)}{}]`;
   const body = `{"resourceLogs":[{"scopeLogs":[{"logRecords":[{"attributes":${values}},{}]}]}]}`;
   const { answer } = await post(`${url}/v1/logs`, body, { ...JSON_TYPE, 'x-mendlog-partition': 'tiny' });

@@ -119,7 +119,7 @@ describe('ingest: /api/ingest', () => {
     }
   });
 
-  test('ingest: an array splits as JSON.parse reads it', () => {
+  test('ingest: an array is split into the same elements as by JSON.parse', () => {
     const property = fc.property(fc.array(fc.jsonValue()), fc.nat(2), (values, indent) => {
       const events = [...plainEvents(Buffer.from(JSON.stringify(values, null, indent)), 'p', '').events()];
       const texts = events.flatMap((event) => (event && 'value' in event ? [String(event.value)] : []));
@@ -128,7 +128,7 @@ describe('ingest: /api/ingest', () => {
     fc.assert(property, { seed: 1, numRuns: 300 });
   });
 
-  test('ingest: objects that never end are not each scanned to the end of the body', () => {
+  test('ingest: unterminated objects are not each scanned to the end of the body', () => {
     const events = [...plainEvents(Buffer.from('{\n'.repeat(300_000)), 'p', '').events()];
     expect(events.filter((event) => event !== undefined).length).toBe(300_000);
   });
@@ -153,8 +153,8 @@ describe('ingest: /api/ingest', () => {
 
   test.each<[string, string, object, number, string]>([
     ['a broken array', '[{"a":1},{"a":', JSON_TYPE, 400, 'a complete value at byte 9'],
-    ['false gzip', 'a', { 'content-encoding': 'gzip' }, 400, 'not valid gzip'],
-    ['another encoding', 'a', { 'content-encoding': 'br' }, 415, 'use gzip'],
+    ['invalid gzip', 'a', { 'content-encoding': 'gzip' }, 400, 'not valid gzip'],
+    ['an unsupported encoding', 'a', { 'content-encoding': 'br' }, 415, 'use gzip'],
     ['a form upload', 'a', { 'content-type': 'multipart/form-data; boundary=b' }, 415, '--data-binary'],
   ])('ingest: %s is refused', async (_, body, headers, status, why) => {
     const answer = { detail: expect.stringContaining(why) };
@@ -221,7 +221,7 @@ describe('ingest: OTLP', () => {
     [request('{"severity_text":"ERROR"}'), 1, '"severity_text" was ignored'],
     [request('{"body":{"string_value":"a"}}'), 1, 'a value was ignored'],
     [request('{"attributes":[{"key":"n","value":{"intValue":"9223372036854775808"}}]}'), 1, '64-bit'],
-  ] as const)('otlp: what is ignored or invalid is reported (%s)', async ([body, length, warning]) => {
+  ] as const)('otlp: ignored and invalid fields are reported (%s)', async ([body, length, warning]) => {
     const partialSuccess = { rejectedLogRecords: '0', errorMessage: expect.stringContaining(warning) };
     expect(await send(OTLP, body, JSON_TYPE)).toMatchObject({
       status: 200,
@@ -230,14 +230,14 @@ describe('ingest: OTLP', () => {
     });
   });
 
-  test('otlp: another content type gets a Status message', async () => {
+  test('otlp: an unsupported content type gets a Status message', async () => {
     const { status, answer } = await send(OTLP, 'a', { 'content-type': 'text/plain' });
     const message =
       'UNSUPPORTED_MEDIA_TYPE: the content type must be application/x-protobuf or application/json';
     expect([status, answer]).toEqual([415, Buffer.from(field(2, message))]);
   });
 
-  test('otlp: the observed time stands in for a missing one', async () => {
+  test('otlp: the observed time is used when the timestamp is missing', async () => {
     const { stored } = await send(
       OTLP,
       request('{"timeUnixNano":"0","observedTimeUnixNano":"1798019020000000000"},{}'),
@@ -246,7 +246,7 @@ describe('ingest: OTLP', () => {
     expect(stored).toEqual(['{"time":"2026-12-23T09:43:40.000Z","body":null}', '{"body":null}']);
   });
 
-  test('otlp: without a header, service.name chooses the partition, else logs', async () => {
+  test('otlp: without a header, the partition comes from service.name and defaults to "logs"', async () => {
     const names = Array.from({ length: 70 }, (_, i) => `unknown_service:node${i}`);
     const services = names.map((name) => resourceLogs(['service.name', name], logRecord(name)));
     await post(
@@ -359,7 +359,7 @@ describe('ingest: Loki', () => {
     expect(await countIn(url, partition)).toBe(before + 1);
   });
 
-  test('loki: a bad entry costs only itself, and a bad timestamp only the time', async () => {
+  test('loki: an invalid entry does not affect the others, and an entry with an invalid timestamp is still stored', async () => {
     expect(await send(LOKI, push({}, [NS, 'x'.repeat(MIB)], [], ['NaN', 'a']), JSON_TYPE)).toMatchObject({
       status: 200,
       answer: { records: 1, rejected: 2 },
@@ -425,7 +425,7 @@ describe('ingest: access', () => {
     ['/api/ingest/limited', zstdOfRuns(Array(5).fill(['x', 100_000])), {}],
     ['/api/write/limited', gzipSync('x'.repeat(500_000)), {}],
     [OTLP, resourceLogs(['a', 'b'.repeat(1000)], ...Array(500).fill(field(2))), PROTOBUF_TYPE],
-  ])('ingest: the rate limit counts what a body expands to (%s)', async (path, body, headers) => {
+  ])('ingest: the rate limit counts the expanded size of a body (%s)', async (path, body, headers) => {
     await using limited = await startGateway({ limits: { bytesPerSecond: 10_000 } });
     expect((await post(limited.urls[0] + path, body, headers)).status).toBeLessThan(300);
     const refused = await post(limited.urls[0] + path, body, headers);

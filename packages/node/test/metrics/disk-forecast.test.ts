@@ -2,7 +2,7 @@ import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
 import { DiskForecast, diskSpaceOf } from '../../src/metrics/disk-forecast.js';
 
-test('disk forecast: it follows the growth of the last hour, through the ups and downs of checkpoints', () => {
+test('disk forecast: tracks growth over the last hour despite fluctuations from checkpoints', () => {
   let [nowMs, free, noise, tick] = [0, 1e10, 0, () => {}];
   const setInterval = (callback: () => void) => {
     tick = callback;
@@ -25,7 +25,7 @@ test('disk forecast: it follows the growth of the last hour, through the ups and
   expect(after(3600, -1000)).toBeUndefined();
 });
 
-test('disk forecast: a node without a directory, or whose directory has gone, reports no space', () => {
+test('disk forecast: a node whose data directory is unset or deleted reports no disk figures', () => {
   expect(diskSpaceOf(tmpdir()).diskTotalBytes).toBeGreaterThan(
     diskSpaceOf(tmpdir()).diskFreeBytes ?? Number.NaN,
   );

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { machineLoad } from '../../src/metrics/machine-load.js';
 
-test('load: what the processor has done counts over the time since the last look', () => {
+test('load: CPU usage is averaged over the time since the previous sample', () => {
   let nowMs = 0;
   const load = machineLoad(() => nowMs);
   expect(load()).toEqual({ cores: 0 });

@@ -23,7 +23,7 @@ async function loneNode(dataDir: string): Promise<MendlogNode> {
   });
 }
 
-test('metrics: what may be reported is there as 0 before it happens', async () => {
+test('metrics: counters are exported as 0 before their first event', async () => {
   using folder = temporaryFolder();
   await using node = await loneNode(folder.path);
   for (const name of [
@@ -43,7 +43,7 @@ test('metrics: what may be reported is there as 0 before it happens', async () =
   expect(await sample(node, `mendlog_kernel{kind="${loadKernel().kind}",node="n1"}`)).toBe(1);
 });
 
-test('metrics: a level that cannot be had counts as a refused write and as a failed read', async () => {
+test('metrics: an unmet consistency level counts as a refused write or a failed read', async () => {
   using folder = temporaryFolder();
   await using node = await loneNode(folder.path);
   const [appended] = await Promise.allSettled([
@@ -54,7 +54,7 @@ test('metrics: a level that cannot be had counts as a refused write and as a fai
   expect(await sample(node, 'mendlog_reads_total{outcome="failed",consistency="QUORUM",node="n1"}')).toBe(1);
 });
 
-test('metrics: reads of keys count by their level, with their time', async () => {
+test('metrics: key reads are counted and timed by consistency level', async () => {
   await using cluster = await TestCluster.start(3);
   const node = cluster.node('n1');
   const reads = (outcome: string, level: string) =>
@@ -70,7 +70,7 @@ test('metrics: reads of keys count by their level, with their time', async () =>
   expect(await sample(lone, 'mendlog_read_seconds_count{node="n1"}')).toBe(0);
 });
 
-test('metrics: a connection that is ended counts by its reason', async () => {
+test('metrics: closed connections are counted by reason', async () => {
   using folder = temporaryFolder();
   await using node = await loneNode(folder.path);
   const headers = { connection: 'upgrade', upgrade: 'websocket', 'sec-websocket-version': '13' };

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { RecentHistory } from '../../src/metrics/history.js';
 
-test('history: steps end by themselves, idle ones are there too, and ten minutes are kept', () => {
+test('history: intervals close automatically, idle intervals are included, and ten minutes are kept', () => {
   let nowMs = 0;
   const recent = new RecentHistory(() => nowMs);
   recent.wrote(10, 1, 0.002);

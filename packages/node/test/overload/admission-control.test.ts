@@ -25,7 +25,7 @@ function fill(gate: AdmissionControl, path: string, bytes = 1): number {
 }
 
 describe('admission control', () => {
-  test('admission control: sheds replay first, then clients, then peers, and never heartbeats (calls, SPEC I8)', () => {
+  test('admission control: sheds replay first, then clients, then peers, and never heartbeats (calls)', () => {
     const gate = gateOf();
     expect(fill(gate, 'peer.replay')).toBe(4);
     expect(fill(gate, 'batches.write')).toBe(2);
@@ -37,7 +37,7 @@ describe('admission control', () => {
     expect(fill(gate, 'peer.store')).toBe(1);
   });
 
-  test('admission control: the same order applies to request bytes (SPEC I8)', () => {
+  test('admission control: the same order applies to request bytes', () => {
     const gate = gateOf();
     expect(fill(gate, 'peer.replay', 200)).toBe(2);
     expect(fill(gate, 'records.append', 100)).toBe(2);

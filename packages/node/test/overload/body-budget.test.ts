@@ -19,7 +19,7 @@ function exhausted(runtime: ConstructorParameters<typeof BodyBudget>[0] = system
   return { budget, inPool, overdrawn };
 }
 
-test('body budget: large requests wait in order, and a small one passes them', async () => {
+test('body budget: large requests queue in order, and a small request bypasses them', async () => {
   const { budget, inPool, overdrawn } = exhausted();
   const admitted: string[] = [];
   const [first, second] = ['first', 'second'].map((name) =>
@@ -37,7 +37,7 @@ test('body budget: large requests wait in order, and a small one passes them', a
   expect(admitted).toEqual(['first', 'second']);
 });
 
-test('body budget: a request that has waited too long is refused, and takes nothing', async () => {
+test('body budget: a request that waits too long is refused and uses no budget', async () => {
   const { budget, overdrawn } = exhausted({
     ...systemRuntime,
     setTimeout: (run) => systemRuntime.setTimeout(run, 0),
@@ -47,7 +47,7 @@ test('body budget: a request that has waited too long is refused, and takes noth
   expect(budget.open().take(poolBytes)).toBeUndefined();
 });
 
-test('body budget: a request that ends while it waits takes nothing', () => {
+test('body budget: a request cancelled while waiting uses no budget', () => {
   const { budget, overdrawn } = exhausted();
   const aborted = budget.open();
   expect(aborted.take(poolBytes)).toBeDefined();

@@ -83,7 +83,7 @@ async function callUntilRefused(partition: Partition<Uint8Array>): Promise<Promi
 }
 
 describe('overload', () => {
-  test('overload: a client refuses what comes while the oldest waits too long, and what it let in is done (SPEC I8)', async () => {
+  test('overload: a client rejects new calls while its oldest has waited too long, and completes the accepted ones', async () => {
     const state = held();
     await using client = createClient({ nodes: [node.url], timeoutMs: 8000 });
     const partition = client.partition('p', { codec: bytesCodec });
@@ -95,7 +95,7 @@ describe('overload', () => {
     await partition.append(VALUE, ONCE);
   });
 
-  test('overload: what has waited in a client until its time was over is not sent', async () => {
+  test("overload: a call that times out in the client's queue is not sent", async () => {
     const state = held();
     await using client = createClient({ nodes: [node.url], timeoutMs: 600 });
     const partition = client.partition('p', { codec: bytesCodec });
@@ -134,7 +134,7 @@ describe('overload', () => {
   test.each([
     ['REST', '/api/write'],
     ['tRPC', '/trpc/records.append'],
-  ])('overload: over HTTP it is a 503 that says when to try again (%s)', async (_, path) => {
+  ])('overload: HTTP returns 503 with a retry delay (%s)', async (_, path) => {
     busy();
     const body = JSON.stringify({ partitionId: 'p', message: 'x' });
     const headers = { 'content-type': 'application/json' };
@@ -143,7 +143,7 @@ describe('overload', () => {
     expect(JSON.stringify(await response.json())).toContain('"OVERLOADED"');
   });
 
-  test('overload: an append that a busy node refuses goes through when it is no more, a put is refused', async () => {
+  test('overload: an append rejected by a busy node is retried and succeeds, but a put fails', async () => {
     await using client = createClient({ nodes: [node.url] });
     const partition = client.partition('p', { codec: bytesCodec });
     busy();

@@ -2,7 +2,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test, vi } from 'vitest';
 import { RejectionDelay } from '../../src/overload/rejection-delay.js';
 
-test('refusals: many at once leave one after another, within a second, and later ones do not pay for them', async () => {
+test('rejection delay: a burst of rejections is spread over one second and does not delay later ones', async () => {
   using now = vi.spyOn(systemRuntime, 'now').mockReturnValue(0);
   using pause = vi.spyOn(systemRuntime, 'pause').mockResolvedValue();
   const pace = new RejectionDelay();

@@ -5,7 +5,7 @@ import { ResponseBudget } from '../../src/overload/response-budget.js';
 
 const MB = 1_000_000;
 
-test('response budget: a connection gets half, and gets it back when its responses are sent', () => {
+test('response budget: a connection may use half the budget, which is released when its responses are sent', () => {
   const budget = new ResponseBudget({ now: () => 0 }, 10 * MB);
   const [greedy, other] = [budget.open(() => {}), budget.open(() => {})];
   greedy.hold(5 * MB);
@@ -31,7 +31,7 @@ test('response budget: when it is used up, small responses pass and stalled conn
   expect(closed).toEqual(['stalled']);
 });
 
-test('query slots: callers take turns', async () => {
+test('query slots: are shared round-robin between callers', async () => {
   const slots = new QuerySlots(1);
   expect(slots.acquire('a')).toBeUndefined();
   const order: string[] = [];

@@ -90,23 +90,26 @@ async function overSocket(url: string, method: string, calls: readonly object[])
 describe.each(['node', 'gateway'] as const)('small heap (%s)', (kind) => {
   const expectAlive = async () => expect((await fetch(`${urls[kind]}/livez`)).status).toBe(200);
 
-  test.each(QUERIES)('small heap: $path in a batch and on a WebSocket', async (call) => {
-    const count = call.input === undefined ? 10 : 50;
-    const inputs = JSON.stringify({ ...Array(count).fill(call.input) });
-    const target = `/trpc/${Array(count).fill(call.path)}?batch=1&input=${encodeURIComponent(inputs)}`;
-    const batch = await (await fetch(urls[kind] + target)).json();
-    expect(batch).toHaveLength(count);
-    // On a busy machine, the gateway may have given up on the node for a moment.
-    await expect
-      .poll(async () => (await fetch(`${urls[kind]}/readyz`)).status, { timeout: 15_000 })
-      .toBe(200);
-    const outcomes = await overSocket(urls[kind], 'query', Array(3 * count).fill(call));
-    if (call.input !== undefined) expect(outcomes).toContain('OK');
-    expect(outcomes).not.toContain('INTERNAL');
-    await expectAlive();
-  });
+  test.each(QUERIES)(
+    'small heap: the process survives many $path calls in a batch and on a WebSocket',
+    async (call) => {
+      const count = call.input === undefined ? 10 : 50;
+      const inputs = JSON.stringify({ ...Array(count).fill(call.input) });
+      const target = `/trpc/${Array(count).fill(call.path)}?batch=1&input=${encodeURIComponent(inputs)}`;
+      const batch = await (await fetch(urls[kind] + target)).json();
+      expect(batch).toHaveLength(count);
+      // On a busy machine, the gateway may have given up on the node for a moment.
+      await expect
+        .poll(async () => (await fetch(`${urls[kind]}/readyz`)).status, { timeout: 15_000 })
+        .toBe(200);
+      const outcomes = await overSocket(urls[kind], 'query', Array(3 * count).fill(call));
+      if (call.input !== undefined) expect(outcomes).toContain('OK');
+      expect(outcomes).not.toContain('INTERNAL');
+      await expectAlive();
+    },
+  );
 
-  test('small heap: invalid values are not each described', async () => {
+  test('small heap: invalid values are not reported individually', async () => {
     const call = (count: number) => ({
       path: 'records.appendMany',
       input: { partitionId: 'a', messages: Array(count).fill(1) },
@@ -144,7 +147,7 @@ describe.each(['node', 'gateway'] as const)('small heap (%s)', (kind) => {
     expect(await overSocket(urls[kind], 'mutation', [large])).toEqual(new Set(['OK']));
   });
 
-  test('small heap: tails that read get every record beside tails that do not', async () => {
+  test('small heap: active tails receive every record while other tails are stalled', async () => {
     const partitionId = `tailed-${kind}`;
     await using client = createClient({ nodes: [urls.node] });
     const params = { path: 'records.tail', input: { partitionId, from: 'start' } };
@@ -170,7 +173,7 @@ describe.each(['node', 'gateway'] as const)('small heap (%s)', (kind) => {
     await expectAlive();
   });
 
-  test('small heap: clients that do not read their responses', async () => {
+  test('small heap: the process survives clients that do not read their responses', async () => {
     const scan = `${urls[kind]}/api/scan/wide`;
     const request = 'GET /api/scan/wide HTTP/1.1\r\nHost: localhost\r\n\r\n';
     const sockets = Array.from({ length: 12 }, () =>

@@ -58,7 +58,7 @@ test('tail pacer: parked tails get every page once, in order', async () => {
   expect(state.openSources).toBe(0);
 });
 
-test('tail pacer: waiting tails hold few pages, and stalled ones make way for those that read', async () => {
+test('tail pacer: waiting tails hold few pages, and stalled tails yield to active ones', async () => {
   const { state, follow } = server();
   const stalled = [follow(false), follow(false)];
   const reading = Array.from({ length: 10 }, () => follow(true));

@@ -15,8 +15,8 @@ const REPLACED = '\ufffd'.repeat(RANDOM.length);
 /** What was given, and as what earlier versions took it. */
 const GIVEN: readonly (readonly [what: string, given: string | Uint8Array, before: string])[] = [
   ['random bytes', RANDOM, REPLACED],
-  ['six bytes that passed for eighteen', RANDOM.subarray(0, 6), REPLACED.slice(0, 6)],
-  ['a variable with a line end', 'a secret of the cluster\n', 'a secret of the cluster\n'],
+  ['six bytes formerly counted as eighteen', RANDOM.subarray(0, 6), REPLACED.slice(0, 6)],
+  ['a variable with a trailing newline', 'a secret of the cluster\n', 'a secret of the cluster\n'],
 ];
 
 /** A data folder with one record, as an earlier version made it. */
@@ -26,15 +26,18 @@ async function oldFolder(dataDir: string, nodeId: string, secret: string): Promi
   await store.close();
 }
 
-test.each(GIVEN)('secret: a folder of an earlier version opens (%s)', async (_, secret, before) => {
-  using folder = temporaryFolder();
-  await oldFolder(folder.path, 'n1', before);
-  await using node = await createNode({ id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0', secret });
-  expect((await fetch(`${node.url}/api/read/orders/1`)).status).toBe(200);
-});
+test.each(GIVEN)(
+  'secret: a data directory from an earlier release still opens (%s)',
+  async (_, secret, before) => {
+    using folder = temporaryFolder();
+    await oldFolder(folder.path, 'n1', before);
+    await using node = await createNode({ id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0', secret });
+    expect((await fetch(`${node.url}/api/read/orders/1`)).status).toBe(200);
+  },
+);
 
 test.each(GIVEN)(
-  'secret: a gateway, and a node whose disk is new, go on with that of the nodes (%s)',
+  'secret: a gateway and a node with a new disk adopt the form of the secret that existing nodes use (%s)',
   async (_, secret, before) => {
     using folder = temporaryFolder();
     const [old, fresh] = [join(folder.path, 'old'), join(folder.path, 'new')];
@@ -53,7 +56,7 @@ test.each(GIVEN)(
   },
 );
 
-test('secret: a gateway that was there first finds the nodes of an earlier version', async () => {
+test('secret: a gateway that starts first connects to nodes with data from an earlier release', async () => {
   using folder = temporaryFolder();
   const [, secret = '', before = ''] = GIVEN[0] ?? [];
   await oldFolder(folder.path, 'n1', before);
@@ -87,7 +90,7 @@ test('secret: a new node with the right secret causes no warning about a wrong o
   expect(metrics).toMatch(/reason="wrong-secret".* 2\n/);
 });
 
-test('secret: six bytes are no secret for a node that begins', async () => {
+test('secret: a new node rejects a six-byte secret', async () => {
   using folder = temporaryFolder();
   const secret = RANDOM.subarray(0, 6);
   const options = { id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0', secret };

@@ -18,7 +18,7 @@ function allUp(cluster: TestCluster) {
 }
 
 describe('secrets', { timeout: 180_000 }, () => {
-  test('a directory takes its first secret, and then needs it', async () => {
+  test('a data directory accepts its first secret, and requires it from then on', async () => {
     await using cluster = TestCluster.empty();
     await cluster.start('a');
     await cluster.client('a').partition('settings').put('colour', 'green');
@@ -69,7 +69,7 @@ describe('secrets', { timeout: 180_000 }, () => {
   });
 });
 
-test('secrets: an empty node that started before its peers takes their hash secret at its next start', async () => {
+test('secrets: an empty node that started before its peers adopts their hash secret on restart', async () => {
   await using cluster = await TestCluster.start(3, { secret: OLD });
   await cluster
     .client('n1', { secret: OLD })

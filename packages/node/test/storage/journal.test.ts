@@ -53,7 +53,7 @@ const spoil =
 
 describe('journal', () => {
   test.each([
-    { journal: 'whole', change: () => {}, kept: [1, 2, 3, 4, 5], isLoss: false },
+    { journal: 'intact', change: () => {}, kept: [1, 2, 3, 4, 5], isLoss: false },
     { journal: 'torn at its end', change: spoil('record 5'), kept: [1, 2, 3, 4], isLoss: false },
     { journal: 'damaged at its start', change: spoil('record 2'), kept: [1, 3, 4, 5], isLoss: true },
     { journal: 'damaged in the middle', change: spoil('record 4'), kept: [1, 2, 3, 5], isLoss: true },
@@ -64,7 +64,7 @@ describe('journal', () => {
       isLoss: true,
     },
     {
-      journal: 'cut',
+      journal: 'truncated',
       change: (path: string) => truncateSync(path, 4 * 4096),
       kept: [1, 2, 3, 4],
       isLoss: true,
@@ -72,7 +72,7 @@ describe('journal', () => {
     { journal: 'overwritten', change: spoil('mendlog', 'record 5'), kept: [1, 2, 3, 4], isLoss: true },
     { journal: 'missing', change: (path: string) => rmSync(path), kept: [1], isLoss: true },
   ])(
-    'after a crash, $journal: only a loss is reported and changes the store ID',
+    'after a crash, only data loss is reported and changes the store ID (journal $journal)',
     async ({ change, kept, isLoss }) => {
       using folder = await crashedFolder();
       const dataDir = folder.path;
@@ -93,7 +93,7 @@ describe('journal', () => {
     },
   );
 
-  test('what a trim has removed does not come back from it', async () => {
+  test('replay does not resurrect trimmed records', async () => {
     await using opened = new TestStore();
     for (const counter of counters(1, 5)) await write(opened.store, record(counter));
     await opened.store.trim('orders', 4);
@@ -103,7 +103,7 @@ describe('journal', () => {
     expect((await opened.store.verify()).findings).toEqual([]);
   });
 
-  test('no backup is made that would lack what neither LMDB nor its file can give', async () => {
+  test('a backup fails if a record is readable from neither LMDB nor the journal file', async () => {
     await using opened = new TestStore();
     using backup = temporaryFolder();
     const store = opened.store;
@@ -117,7 +117,7 @@ describe('journal', () => {
     expect((await store.backup(backup.path)).partitions).toMatchObject([{ records: 2 }]);
   });
 
-  test('a write that cannot be erased has an unknown outcome, and does not come back behind a fence', async () => {
+  test('a write that cannot be erased has an unknown outcome, and does not reappear after a fence', async () => {
     await using opened = new TestStore();
     const { store } = opened;
     for (const counter of [1, 2]) await write(store, record(counter));
@@ -140,7 +140,7 @@ describe('journal', () => {
     expectDigestsOf(opened.store, 'orders', [1, 2].map(record));
   });
 
-  test('a store that has lost a commit gives its purge watermark up', async () => {
+  test('a store that has lost a commit discards its purge watermark', async () => {
     await using opened = new TestStore();
     await write(opened.store, record(1));
     await opened.store.fence('orders', 5, 0);
@@ -150,7 +150,7 @@ describe('journal', () => {
     expect(opened.store.summary('orders')).toMatchObject({ records: 0, head: 5, fencedTo: 0, purgedTo: 0 });
   });
 
-  test(`crashes over several laps leave a prefix of the commits, with all acknowledged (MENDLOG_JOURNAL_SEED=${SEED})`, async () => {
+  test(`crashes over several wraparounds leave a prefix of the commits that includes all acknowledged ones (MENDLOG_JOURNAL_SEED=${SEED})`, async () => {
     const numbers = seededNumbers(SEED);
     const draw = (below: number) => Math.floor((numbers() / 2 ** 32) * below);
     await using opened = new TestStore({ settings: { checkpointBytes: 1024 ** 2 } });

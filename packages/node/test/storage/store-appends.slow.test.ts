@@ -32,7 +32,7 @@ function holdersOf(store: Store, keys: readonly RecordKey[]): unknown[] {
 }
 
 test.for(counters(seed, seed + ROUNDS - 1))(
-  `appends: keys that ascend, repeat and come late are held as in memory (MENDLOG_SEED=%i npx vitest run packages/node/test/storage/store-appends.slow.test.ts)`,
+  `appends: ascending, repeated and late keys behave as in the in-memory store (MENDLOG_SEED=%i npx vitest run packages/node/test/storage/store-appends.slow.test.ts)`,
   async (own) => {
     const numbers = seededNumbers(own);
     const random = () => numbers() / 2 ** 32;
@@ -104,7 +104,7 @@ test.for<[string, (n: number) => { id?: Buffer; attempt?: number; counter?: numb
   ['a skipped key', (n) => ({ id: inRun(n + 1) })],
   ['a repeated key', (n) => ({ id: inRun(n - 1) })],
   ['a later time', (n) => ({ id: inRun(n, 3) })],
-  ['another tail', (n) => ({ id: inRun(n, 8) })],
+  ['a different key suffix', (n) => ({ id: inRun(n, 8) })],
   ['another last byte', (n) => ({ id: inRun(n, 15) })],
   ['another attempt', () => ({ attempt: 1 })],
   ['a skipped counter', (n) => ({ counter: n + 1 })],

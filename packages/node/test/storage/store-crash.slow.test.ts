@@ -138,7 +138,7 @@ async function storeAndDie(dataDir: string, story: Story, deaths: number): Promi
 }
 
 test(
-  `store: a process that stores is killed, and nothing that it acknowledged is lost (SPEC I1, I5, I7; deaths=${ROUNDS}, seed=${SEED})`,
+  `store: killing a process during writes loses no acknowledged record (deaths=${ROUNDS}, seed=${SEED})`,
   async () => {
     using folder = temporaryFolder();
     const story = new Story();

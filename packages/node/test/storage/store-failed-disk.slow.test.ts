@@ -22,7 +22,7 @@ function keepFailing(): { end(): void } {
 
 const codeOf = (thrown: unknown) => (thrown instanceof MendlogError ? thrown.code : String(thrown));
 
-describe.skipIf(!canFail)('store: a disk that fails', () => {
+describe.skipIf(!canFail)('store: disk failures', () => {
   const write = (store: Store, counter: number) => store.apply([groupOf('orders', [large(counter)])], []);
   const large = (counter: number) => frame(counter, 'x'.repeat(50_000));
   const settings = { checkpointBytes: 256 * 1024 };

@@ -72,7 +72,7 @@ test('metadata: a row of the index that becomes corrupt while the store is open 
   await store.close();
 });
 
-test('purge: at every moment, exactly the tombstones above the visible watermark are held', async () => {
+test('purge: exactly the tombstones above the visible watermark are stored at all times', async () => {
   await using opened = new TestStore({ settings: { stepRows: 4 } });
   const { store } = opened;
   const count = 4000;
@@ -105,22 +105,25 @@ test.each([
   { field: 'flags of the table of tables', isMeta: true, at: 100, mask: 2 },
   { field: 'transaction of a page', isMeta: false, at: 13, mask: 4 },
   { field: 'free space of a page', isMeta: false, at: 22, mask: 2 },
-])('metadata: LMDB never gets a file that would end the process ($field)', async ({ isMeta, at, mask }) => {
-  using folder = temporaryFolder();
-  await openStore(folder.path).close();
-  const path = join(folder.path, 'log/data.mdb');
-  const bytes = readFileSync(path);
-  const pageBytes = bytes.readUInt32LE(48);
-  for (const page of isMeta ? [0, 1] : counters(2, bytes.length / pageBytes - 1))
-    bytes.writeUInt8(bytes.readUInt8(page * pageBytes + at) ^ mask, page * pageBytes + at);
-  writeFileSync(path, bytes);
-  expect(corruptionIn(dirname(path), SCHEMA)).toMatchObject({ code: 'MALFORMED' });
-  // With all its rows readable, the file is salvaged.
-  if (at === 22) await openStore(folder.path).close();
-  else expect(() => openStore(folder.path)).toThrow(expect.objectContaining({ code: 'LOG_DAMAGED' }));
-});
+])(
+  'metadata: LMDB is never given a file that would crash the process ($field)',
+  async ({ isMeta, at, mask }) => {
+    using folder = temporaryFolder();
+    await openStore(folder.path).close();
+    const path = join(folder.path, 'log/data.mdb');
+    const bytes = readFileSync(path);
+    const pageBytes = bytes.readUInt32LE(48);
+    for (const page of isMeta ? [0, 1] : counters(2, bytes.length / pageBytes - 1))
+      bytes.writeUInt8(bytes.readUInt8(page * pageBytes + at) ^ mask, page * pageBytes + at);
+    writeFileSync(path, bytes);
+    expect(corruptionIn(dirname(path), SCHEMA)).toMatchObject({ code: 'MALFORMED' });
+    // With all its rows readable, the file is salvaged.
+    if (at === 22) await openStore(folder.path).close();
+    else expect(() => openStore(folder.path)).toThrow(expect.objectContaining({ code: 'LOG_DAMAGED' }));
+  },
+);
 
-test('metadata: the header of a large row is repaired, since LMDB frees what it says', async () => {
+test('metadata: the header of a large row is repaired, because LMDB relies on it to free pages', async () => {
   await using opened = new TestStore();
   await opened.store.apply([groupOf('p', [frame(1, 'large'.repeat(4000))])], []);
   await opened.store.close();

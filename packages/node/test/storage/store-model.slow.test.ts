@@ -10,7 +10,7 @@ const RUNS = Number(process.env.MENDLOG_MODEL_RUNS ?? 60);
 const SEED = Number(process.env.MENDLOG_MODEL_SEED ?? Date.now() % 2 ** 31);
 const REPLAY = `MENDLOG_MODEL_SEED=${SEED} MENDLOG_MODEL_RUNS=${RUNS} npx vitest run packages/node/test/storage/store-model.slow.test.ts`;
 
-test(`store: the engine on LMDB and the one in memory answer alike, through crashes too (SPEC I1, I5, I7; runs=${RUNS}; ${REPLAY})`, async () => {
+test(`store: the LMDB and in-memory engines return the same results, even across crashes (runs=${RUNS}; ${REPLAY})`, async () => {
   await fc.assert(
     fc.asyncProperty(anyCommands, anyManner, async (commands, manner) => {
       await using opened = new TestStore();

@@ -117,7 +117,7 @@ class Race {
   }
 }
 
-test('store: a trim beside the records that it covers leaves none of them in the digests (rounds=20)', async () => {
+test('store: a trim concurrent with writes leaves no trimmed record in the digests (rounds=20)', async () => {
   const hint = { target: 'n2', createdAtMs: 1, attempts: 0, nextAttemptAtMs: 1, groups: [] };
   for (let round = 0; round < 20; round++) {
     await using opened = new TestStore();
@@ -141,7 +141,7 @@ test('store: a trim beside the records that it covers leaves none of them in the
 });
 
 test.each(MANNERS)(
-  `store: batches, trims, checks and failing commits leave it sound (SPEC I2, I5, I7; partitions=$partitions, rounds=$rounds, seed=${SEED})`,
+  `store: stays consistent under concurrent batches, trims, checks and failing commits (partitions=$partitions, rounds=$rounds, seed=${SEED})`,
   async ({ partitions, steps, rounds }) => {
     const names = Array.from({ length: partitions }, (_, i) => `p${i}`);
     for (let round = 0; round < rounds; round++) {

@@ -42,7 +42,7 @@ describe('store: a corrupt record', () => {
     ['its format', 0, 'rebuilt'],
     ['its counter', 9, 'rebuilt'],
   ])(
-    'store: changed in %s: it is listed and never given out, others are, and it is taken again (byte=%i, index=%s)',
+    'store: a record corrupt in %s is listed but never returned, does not affect others, and can be repaired (byte=%i, index=%s)',
     async (_, offset, index) => {
       await using opened = new TestStore();
       const frames = counters(1001, 1030).map((counter) => frame(counter, `the value of ${counter}.`));
@@ -72,7 +72,7 @@ describe('store: a corrupt record', () => {
     },
   );
 
-  test('store: another record of its version takes its place only with a higher tag', async () => {
+  test('store: a corrupt record is replaced by a different one of the same version only if that has a higher hash', async () => {
     await using opened = new TestStore();
     const [low = frame(1), high = frame(1)] = [
       frame(1, 'one of two values'),
@@ -90,7 +90,7 @@ describe('store: a corrupt record', () => {
     expect(framesOf(opened.store, 'orders').map(hex)).toEqual([hex(high)]);
   });
 
-  test('store: it is preserved when its neighbours are trimmed', async () => {
+  test('store: a corrupt record is preserved when its neighbours are trimmed', async () => {
     await using opened = new TestStore();
     const lasting = frame(1, 'a short value that stays');
     await opened.store.apply(
@@ -135,7 +135,7 @@ describe('store: a commit that fails', () => {
     return { [Symbol.dispose]: () => spy.mockRestore() };
   }
 
-  test('store: a record that was on its way with it is not acknowledged when it comes again', async () => {
+  test('store: a concurrent duplicate of a record in a failing commit is not acknowledged', async () => {
     await using opened = new TestStore();
     const { store } = opened;
     await store.apply([groupOf('orders', [frame(1)])], []);
@@ -160,7 +160,7 @@ describe('store: a commit that fails', () => {
   });
 
   test.each(['fails', 'holds'] as const)(
-    'store: another record of a version that is on its way hides nothing until its flush (the commit %s)',
+    'store: a record stays visible until its same-version replacement is flushed (the commit %s)',
     async (ending) => {
       await using opened = new TestStore();
       const { store } = opened;
@@ -187,7 +187,7 @@ describe('store: a commit that fails', () => {
     },
   );
 
-  test('store: a trim that failed is made again', async () => {
+  test('store: a failed trim can be retried', async () => {
     await using opened = new TestStore();
     const { store } = opened;
     await store.apply(
@@ -217,7 +217,7 @@ describe('store: a commit that fails', () => {
 });
 
 describe('journal', () => {
-  test('journal: where it is full writes wait for a checkpoint, and none is lost', async () => {
+  test('journal: when it is full, writes wait for a checkpoint and none is lost', async () => {
     await using opened = new TestStore({ settings: { checkpointBytes: 4096 } });
     const all = counters(1, 40).map((i) =>
       counters(25 * i - 24, 25 * i).map((counter) => frame(counter, `v${counter}`)),
@@ -228,12 +228,12 @@ describe('journal', () => {
   });
 });
 
-describe('store: room', () => {
+describe('store: disk usage', () => {
   const VALUE = 'v'.repeat(1000);
   const KEPT = 2000;
   const PARTITIONS = ['a', 'b', 'c', 'd'];
 
-  test('store: ten times the records that are kept leave a log of a few times their size (partitions=4)', async () => {
+  test('store: after writing ten times the retained data, the log is only a few times the retained size (partitions=4)', async () => {
     await using opened = new TestStore({ compresses: false });
     const { store, dataDir } = opened;
     const per = KEPT / PARTITIONS.length;
@@ -300,7 +300,7 @@ describe('store: room', () => {
   });
 });
 
-test('store: a page is bounded by its records and its bytes also where the journal holds it', async () => {
+test('store: record and byte limits also apply to pages read from the journal', async () => {
   await using opened = new TestStore();
   const { store } = opened;
   const frames = counters(1, 100).map((counter) => frame(counter, 'v'.repeat(100)));

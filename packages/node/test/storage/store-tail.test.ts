@@ -30,7 +30,7 @@ test('tail: a cursor finds new records after a full trim and an index rebuild', 
   expect({ records: records.length, atEnd }).toEqual({ records: 10, atEnd: true });
 });
 
-test('tail: a cursor passes records that cannot be read, however many (records=1100)', async () => {
+test('tail: a cursor advances past any number of unreadable records (records=1100)', async () => {
   await using opened = new TestStore({ compresses: false });
   const frames = counters(1, 1105).map((counter) => frame(counter, `value ${counter}.`));
   await Promise.all(frames.map((bytes) => opened.store.apply([groupOf('a', [bytes])], [])));

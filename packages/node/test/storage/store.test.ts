@@ -34,6 +34,6 @@ const seed = Number(process.env.MENDLOG_TEST_SEED ?? Math.floor(Math.random() * 
 describe.each([
   { name: 'LMDB', engine: lmdb },
   { name: 'memory', engine: memory },
-])(`store (SPEC I5, I7; engine=$name, MENDLOG_TEST_SEED=${seed})`, ({ engine }) => {
+])(`store (engine=$name, MENDLOG_TEST_SEED=${seed})`, ({ engine }) => {
   for (const { name, run } of storeConformance(engine, { seed })) test(name, run);
 });

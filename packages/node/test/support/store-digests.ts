@@ -26,7 +26,7 @@ export function tagOfFrame(partition: string, bytes: Uint8Array): Uint8Array {
   return tag;
 }
 
-/** SPEC I7: digests are those of the records, at every level and at the root. */
+/** Checks that the digests match the records, at every level and at the root. */
 export function expectDigestsOf(store: Store, partition: string, frames: readonly Uint8Array[]): void {
   expectDigests(store, partition, { frames, tags: { kernel, tagKeyOf } });
 }

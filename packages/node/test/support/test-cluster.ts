@@ -264,7 +264,7 @@ export class TestCluster implements AsyncDisposable {
     return summaries.map(([summary]) => summary?.root ?? 'none');
   }
 
-  /** SPEC I2: waits until all running replicas hold the same records. */
+  /** Waits until all running replicas hold the same records. */
   async converged(): Promise<void> {
     await eventually(
       { for: 'equal roots' },

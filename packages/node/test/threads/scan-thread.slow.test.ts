@@ -39,7 +39,7 @@ async function started(main: URL) {
   return thread;
 }
 
-test('scan thread: starts when there is work, and takes only what it can start soon unless the caller is busy', async () => {
+test('scan thread: starts on demand, and accepts only jobs that it can start soon unless the caller is busy', async () => {
   const thread = await started(new URL('../../dist/threads/scan/thread-main.js', import.meta.url));
   const results = await Promise.all(
     [false, false, false, false, true].map((isBusy) => thread.offer(jobOf('err:timeout'), isBusy)),
@@ -49,7 +49,7 @@ test('scan thread: starts when there is work, and takes only what it can start s
   await expect(thread.offer(jobOf('', 'request'), false)).rejects.toMatchObject({ code: 'TOO_LARGE' });
 });
 
-test('scan thread: if it dies, its job has no result and later ones stay with the caller', async () => {
+test('scan thread: if it dies, its job has no result and later jobs run on the calling thread', async () => {
   const source = `import { parentPort as port } from 'node:worker_threads';
     port.on('message', ({ id, input }) => (input?.definition.query ? process.exit(1) : port.postMessage({ id, output: 1 })));`;
   const thread = await started(new URL(`data:text/javascript,${encodeURIComponent(source)}`));

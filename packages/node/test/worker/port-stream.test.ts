@@ -9,7 +9,7 @@ function pair(): [PortStream, PortStream] {
   return [new PortStream(port1), new PortStream(port2)];
 }
 
-test('port stream: a reader that stalls holds up the writer, and then gets every byte in order', async () => {
+test('port stream: a stalled reader blocks the writer, and then gets every byte in order', async () => {
   const [near, far] = pair();
   const chunks = Array.from({ length: 200 }, (_, i) => Buffer.alloc(10_000, i));
   const writing = (async () => {

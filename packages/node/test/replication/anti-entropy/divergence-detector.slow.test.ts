@@ -13,7 +13,7 @@ async function jobsOf(cluster: TestCluster): Promise<string[]> {
   return [...new Set(jobs)].sort();
 }
 
-test.concurrent('divergence: a surplus, a loss and a missed trim are found on any replica of a quiet partition (SPEC I2)', async () => {
+test.concurrent('divergence: extra records, lost records and a missed trim are detected on any replica of an idle partition', async () => {
   await using cluster = await TestCluster.start(3, HOURLY);
   for (const id of cluster.ids) {
     const names = [
@@ -72,7 +72,7 @@ test.concurrent('divergence: a loss is found under overwrites and trims, while h
   expect(await jobsOf(cluster)).toEqual(['divergence holed']);
 });
 
-test.concurrent('divergence: a loss in a partition that never rests is found (SPEC I2)', async () => {
+test.concurrent('divergence: data loss is detected in a partition under continuous writes', async () => {
   await using cluster = await TestCluster.start(3, HOURLY);
   await using client = createClient({ nodes: Object.values(cluster.urls) });
   for (const id of ['n1', 'n2']) await cluster.storeOnlyOn(id, [groupOf('holed', [frame(1, 'lost')])]);

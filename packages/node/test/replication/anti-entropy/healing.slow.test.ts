@@ -35,7 +35,7 @@ async function jobsOf(service: Service, holds: (jobs: Job[]) => boolean): Promis
 const statsOf = async (cluster: TestCluster, id: string) => await cluster.node(id).service.hintStats();
 
 describe('hints', () => {
-  test('hints: what expires leaves a job that waits for the target and brings the record', async () => {
+  test('hints: an expired hint creates a repair job that waits for the target and delivers the record', async () => {
     await using cluster = await TestCluster.start(3, { hints: { expiryMs: 200 } });
     const partition = partitionOf('n1');
     await cluster.stop('n3');
@@ -90,7 +90,7 @@ describe('hints', () => {
 });
 
 describe('anti-entropy', () => {
-  test('anti-entropy: the schedule finds what differs and leaves equal partitions alone', async () => {
+  test('anti-entropy: scheduled runs find divergent partitions and skip identical ones', async () => {
     // A memory store has no divergence detector, which would race the schedule.
     const kernel = loadKernel();
     const tagKeyOf = (name: string) => partitionKey(kernel, clusterSecret(undefined, '127.0.0.1'), name);
@@ -121,7 +121,7 @@ describe('anti-entropy', () => {
     expect((await cluster.node('n2').service.jobs({ limit: 10 })).jobs).toEqual([]);
   });
 
-  test('anti-entropy: jobs survive a restart, and one that was waiting is done after it', async () => {
+  test('anti-entropy: jobs survive a restart, and a pending job then completes', async () => {
     await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 0 } });
     const partition = partitionOf('n1');
     await cluster.storeOnlyOn('n2', [groupOf(partition, [frame(1)])]);
@@ -137,7 +137,7 @@ describe('anti-entropy', () => {
     await cluster.converged();
   });
 
-  test('anti-entropy: of waiting jobs the most urgent runs first, and a cancelled one never', async () => {
+  test('anti-entropy: the highest-priority pending job runs first, and a cancelled job never runs', async () => {
     await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 0 } });
     const { service } = cluster.node('n1');
     const partitions = ['low', 'high', 'middle', 'cancelled'].map((prefix) => partitionOf('n1', prefix));
@@ -163,7 +163,7 @@ describe('anti-entropy', () => {
     expect(jobs.find(({ id }) => id === cancelledId)).toMatchObject({ status: 'CANCELLED', attempts: 0 });
   });
 
-  test('anti-entropy: a node that is down keeps nobody from the others, and its job waits for it alone', async () => {
+  test('anti-entropy: a node that is down does not block repair of the others, and the job waits only for that node', async () => {
     await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 100 } });
     const partition = partitionOf('n1');
     await cluster.stop('n3');
@@ -188,7 +188,7 @@ describe('anti-entropy', () => {
     await cluster.converged();
   });
 
-  test('anti-entropy: what a failed job did is counted, and naming nobody to compare with is refused', async () => {
+  test('anti-entropy: the progress of a failed job is counted, and a job with no peer to compare is rejected', async () => {
     await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 0 } });
     const partition = partitionOf('n1');
     const { service } = cluster.node('n1');
@@ -260,7 +260,7 @@ describe('anti-entropy', () => {
     ).toMatchObject({ recordsRepaired: 6002, attempts: 1 });
   }, 40_000);
 
-  test('anti-entropy: pages of jobs go on after the last one, newest first', async () => {
+  test('anti-entropy: jobs are paginated newest first', async () => {
     await using cluster = await TestCluster.start(1, { reconciliation: { intervalMs: 0 } });
     const { service } = cluster.node('n1');
     await service.setPaused(true);
@@ -289,7 +289,7 @@ describe('anti-entropy', () => {
 });
 
 describe('merkle', () => {
-  test('merkle: a tree is kept until its partition changes, and its shape is the configured one', async () => {
+  test('merkle: a tree has the configured shape and is cached until its partition changes', async () => {
     await using cluster = await TestCluster.start(3, { merkle: { depth: 6, segmentSize: 500 } });
     const { service } = cluster.node('n1');
     for (const id of cluster.ids) await cluster.storeOnlyOn(id, [groupOf('orders', [frame(1)])]);
@@ -313,7 +313,7 @@ describe('merkle', () => {
     expect((await service.merkleBuild('orders', 'n3')).rootHash).toBe(built.rootHash);
   });
 
-  test('merkle: a comparison names the ranges and counts both sides', async () => {
+  test('merkle: a comparison reports the differing ranges and the counts on both replicas', async () => {
     await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 0 } });
     const { service } = cluster.node('n3');
     for (const id of ['n1', 'n2']) await cluster.storeOnlyOn(id, [groupOf('orders', [frame(1), frame(2)])]);

@@ -56,7 +56,7 @@ function sidesWith(change: (items: Items) => Items): { sides: SessionPeers; here
 
 const counterOf = (bytes: Uint8Array) => new DataView(bytes.buffer, bytes.byteOffset).getUint32(6);
 
-test('session: what follows a record that the peer cannot read is brought all the same', async () => {
+test('session: records after one that the peer cannot read are still transferred', async () => {
   const without = (items: Items): Items => ({
     ...items,
     frames: items.frames.filter((bytes) => counterOf(bytes) !== 3),
@@ -66,7 +66,7 @@ test('session: what follows a record that the peer cannot read is brought all th
   expect(framesOf(here, 'p').map(hex)).toEqual(ALL.filter((_, i) => i !== 2).map(hex));
 });
 
-test('session: a record that comes twice does not stand for another', async () => {
+test('session: a duplicate record does not hide a missing one', async () => {
   const twice = (items: Items): Items => ({
     ...items,
     frames: items.frames.map((bytes) => (counterOf(bytes) === 3 ? frame(2) : bytes)),
@@ -75,7 +75,7 @@ test('session: a record that comes twice does not stand for another', async () =
   await expect(runSession(sides, 'p', { preview: false })).rejects.toMatchObject({ code: 'NOT_FOUND' });
 });
 
-test('session: all is brought by a peer that answers as it should', async () => {
+test('session: all records are transferred from a healthy peer', async () => {
   const { sides, here } = sidesWith((items) => items);
   expect(await runSession(sides, 'p', { preview: false })).toMatchObject({ equal: true, isWhole: true });
   expect([...itemsOf(groupOf('p', framesOf(here, 'p')))]).toHaveLength(RECORDS);

@@ -43,7 +43,7 @@ describe('anti-entropy: sketches', () => {
     }
   });
 
-  test('anti-entropy: a preview by sketches counts and moves nothing', async () => {
+  test('anti-entropy: a sketch-based preview counts differences without transferring records', async () => {
     await using cluster = await TestCluster.start(2);
     await cluster.storeOnlyOn('n1', [groupOf('orders', without([17, 300]))]);
     await cluster.storeOnlyOn('n2', [groupOf('orders', FRAMES)]);
@@ -52,7 +52,7 @@ describe('anti-entropy: sketches', () => {
     expect(new Set(await cluster.roots()).size).toBe(2);
   });
 
-  test('anti-entropy: nodes that are written to while they are compared hold the same in the end', async () => {
+  test('anti-entropy: nodes converge even if they receive writes during the comparison', async () => {
     await using cluster = await TestCluster.start(2);
     await cluster.storeOnlyOn('n1', [groupOf('orders', without(counters(1, 200).map((i) => 13 * i)))]);
     await cluster.storeOnlyOn('n2', [groupOf('orders', without(counters(1, 150).map((i) => 17 * i)))]);
@@ -68,7 +68,7 @@ describe('anti-entropy: sketches', () => {
     await cluster.converged();
   });
 
-  test('anti-entropy: records that are superseded before they are fetched end no job (keys=200)', async () => {
+  test('anti-entropy: records superseded before they are fetched do not fail the job (keys=200)', async () => {
     await using cluster = await TestCluster.start(2);
     const put = (counter: number) => frameOf(counter, `value ${counter}`, { key: `key ${counter % 200}` });
     await cluster.storeOnlyOn('n1', [groupOf('orders', [put(1)])]);
@@ -116,7 +116,7 @@ describe('peer: symbols and items', () => {
       { first: 0, symbols: 1 },
     ],
   ];
-  test('peer: questions beyond their bounds are refused, and the next one is answered', async () => {
+  test('peer: requests over the limits are rejected, and the next request is served', async () => {
     await using cluster = await TestCluster.start(1);
     await cluster.storeOnlyOn('n1', [groupOf('orders', FRAMES)]);
     for (const [, segments, range] of questions) {
@@ -149,7 +149,7 @@ describe('peer: symbols and items', () => {
     expect(decodePacked(answered.packed).flatMap((group) => [...itemsOf(group)])).toEqual([]);
   });
 
-  test('peer: there are no symbols of more records than a sketch is made of', async () => {
+  test('peer: no symbols are returned for a range over the record limit of a sketch', async () => {
     await using cluster = await TestCluster.start(1);
     const count = LIMITS.sketchRecordsMax + 1;
     const frames = counters(1, count).map((counter) => frame(counter));

@@ -60,7 +60,7 @@ async function untilPurgesHaveRun(): Promise<void> {
 }
 
 describe('tombstones', () => {
-  test('tombstones: they go from all replicas, and what they had deleted is refused (SPEC I5; n=3)', async () => {
+  test('tombstones: are purged from all replicas, which then reject the deleted records (n=3)', async () => {
     await using cluster = await TestCluster.start(3, OPTIONS);
     await put(cluster, 'stays', 'here');
     const first = await put(cluster, 'goes', 'away');
@@ -84,7 +84,7 @@ describe('tombstones', () => {
     expect(text).toMatch(/mendlog_tombstone_purges_total\{outcome="failed",node="n1"\} 0/);
   });
 
-  test('tombstones: while a replica is away they stay; when it is back they reach it, and go (SPEC I5; n=3)', async () => {
+  test('tombstones: are kept while a replica is down, and purged after it has received them (n=3)', async () => {
     await using cluster = await TestCluster.start(3, { ...OPTIONS, hints: { expiryMs: 1 } });
     await put(cluster, 'goes', 'away');
     await cluster.converged();
@@ -103,7 +103,7 @@ describe('tombstones', () => {
       ]);
   });
 
-  test('tombstones: a replica that was wiped meanwhile is brought what lives, and none of what was deleted (SPEC I5; n=3)', async () => {
+  test('tombstones: a wiped replica receives the live records and none of the deleted ones (n=3)', async () => {
     await using cluster = await TestCluster.start(3, OPTIONS);
     await put(cluster, 'stays', 'here');
     const deleted = await put(cluster, 'stays-not', undefined);
@@ -117,7 +117,7 @@ describe('tombstones', () => {
     expect(await held(cluster)).toEqual(['stays=here']);
   });
 
-  test('tombstones: none is purged where that is switched off', async () => {
+  test('tombstones: are kept when purging is disabled', async () => {
     await using cluster = await TestCluster.start(3, { ...OPTIONS, tombstones: { purgeIntervalMs: 0 } });
     await put(cluster, 'goes', undefined);
     await untilPurgesHaveRun();

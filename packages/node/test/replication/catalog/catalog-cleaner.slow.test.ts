@@ -42,7 +42,7 @@ async function namesLeft(cluster: TestCluster): Promise<string[]> {
   return names[0] ?? [];
 }
 
-test('catalog: partitions come and go, and leave no names; one that comes again goes on above what was used', async () => {
+test('catalog: entries of dropped partitions are removed, and a recreated partition starts above its old counters', async () => {
   await using cluster = await TestCluster.start();
   const { service } = cluster.node('n1');
   const options: PartitionOptions = { retention: { maxRecords: 10 } };
@@ -68,7 +68,7 @@ test('catalog: partitions come and go, and leave no names; one that comes again 
   expect(await service.partition('stays')).toMatchObject(options);
 });
 
-test('catalog: a node that comes from a backup forgets what was dropped since', async () => {
+test('catalog: a node restored from a backup removes the partitions dropped since the backup', async () => {
   using folder = temporaryFolder();
   await using cluster = await TestCluster.start();
   await cluster.node('n1').service.createPartition('dropped-since', { replicationFactor: 1 });

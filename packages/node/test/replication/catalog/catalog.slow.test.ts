@@ -73,7 +73,7 @@ async function settled(cluster: TestCluster): Promise<CatalogEntry | undefined> 
 }
 
 describe('catalog: changes whose coordinator has died', () => {
-  test('catalog: what one of three nodes has accepted never takes effect, and nothing that was written since is gone', async () => {
+  test('catalog: a change accepted by one of three nodes never takes effect, and no later write is lost', async () => {
     await using cluster = await TestCluster.start(3, { retention: { intervalMs: 50 } });
     await leaveBehind(cluster, ['n1'], { replicationFactor: 1, retention: { maxRecords: 1 } });
     for (let i = 0; i < 5; i++) await append(cluster.node('n2').service, `line ${i}`);
@@ -86,7 +86,7 @@ describe('catalog: changes whose coordinator has died', () => {
     await cluster.converged();
   });
 
-  test('catalog: what two of three nodes have accepted takes effect on all, and only then', async () => {
+  test('catalog: a change accepted by two of three nodes is invisible until committed, then applies on all', async () => {
     await using cluster = await TestCluster.start();
     const retention = { maxRecords: 100 };
     await leaveBehind(cluster, ['n1', 'n3'], { retention });
@@ -96,7 +96,7 @@ describe('catalog: changes whose coordinator has died', () => {
     for (const service of cluster.services) expect(await service.partition(P)).toMatchObject({ retention });
   });
 
-  test('catalog: the next change begins with what a majority may have accepted', async () => {
+  test('catalog: a new change first completes any change that a majority may have accepted', async () => {
     await using cluster = await TestCluster.start();
     await leaveBehind(cluster, ['n1', 'n2'], { consistency: 'ALL' });
     await expect(cluster.node('n3').service.createPartition(P, {})).rejects.toMatchObject({
@@ -128,7 +128,7 @@ describe('catalog: changes whose coordinator has died', () => {
 });
 
 describe('catalog: entries of an older build', () => {
-  test('catalog: one that comes late, and would take a partition from its records, is outvoted', async () => {
+  test("catalog: a late entry that would make a partition's records unreachable is overridden by the majority", async () => {
     await using cluster = await TestCluster.start(4, { retention: { intervalMs: 50 } });
     for (let i = 0; i < 3; i++) await append(cluster.node('n1').service, `line ${i}`);
     const { primaries } = await cluster.node('n1').service.partition(P);
@@ -173,7 +173,7 @@ describe('catalog: entries of an older build', () => {
 });
 
 describe('catalog: coordinators that are behind', () => {
-  test('catalog: who has not heard of further replicas gets no answer that counts, nor a write acknowledged', async () => {
+  test('catalog: replicas reject reads and writes from a coordinator with an outdated replication factor', async () => {
     await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
     const { service } = cluster.node('n1');
     await service.createPartition(P, { replicationFactor: 3 });

@@ -37,7 +37,7 @@ const namesOf = async (service: Service) =>
   (await service.partitions({ limit: 100 })).partitions.map(({ partitionId }) => partitionId);
 
 describe('partitions: options', () => {
-  test('partitions: every node keeps the options of one that any node created', async () => {
+  test("partitions: every node stores a partition's options, whichever node created it", async () => {
     await using cluster = await TestCluster.start();
     const retention = { maxRecords: 100 };
     const created = await cluster
@@ -83,7 +83,7 @@ describe('partitions: options', () => {
     expect(await cluster.node('n2').service.partition('orders')).toMatchObject({ consistency: 'ONE' });
   });
 
-  test('partitions: what cannot be is refused, each with its code', async () => {
+  test('partitions: each invalid request is rejected with its error code', async () => {
     await using cluster = await TestCluster.start();
     const { service } = cluster.node('n1');
     await append(service, 'implicit');
@@ -114,7 +114,7 @@ describe('partitions: options', () => {
     }
   });
 
-  test('partitions: pages go on after the last name', async () => {
+  test('partitions: pagination resumes after the last name', async () => {
     await using cluster = await TestCluster.start();
     const { service } = cluster.node('n1');
     const names = counters(10, 16).map((n) => `p${n}`);
@@ -131,7 +131,7 @@ describe('partitions: options', () => {
   });
 });
 
-describe('partitions: drop and trim (SPEC I5)', () => {
+describe('partitions: drop and trim', () => {
   test('partitions: a dropped partition is gone everywhere, and restarts above its old counters', async () => {
     await using cluster = await TestCluster.start();
     const { service } = cluster.node('n1');
@@ -149,7 +149,7 @@ describe('partitions: drop and trim (SPEC I5)', () => {
     await cluster.converged();
   });
 
-  test('partitions: a node that was down while it was dropped does not bring it back', async () => {
+  test('partitions: a node that missed a drop does not resurrect the partition', async () => {
     await using cluster = await TestCluster.start();
     const { service } = cluster.node('n1');
     await append(service, 'orders', 5);
@@ -173,7 +173,7 @@ describe('partitions: drop and trim (SPEC I5)', () => {
     expect(await countersOf(cluster.node('n3').service, 'orders')).toEqual([9]);
   });
 
-  test('partitions: scans skip what a lagging replica still holds, however much (records=3000)', async () => {
+  test('partitions: scans skip any number of removed records that a lagging replica still holds (records=3000)', async () => {
     await using cluster = await TestCluster.start();
     const { service } = cluster.node('n1');
     await cluster.stop('n3');
@@ -190,7 +190,7 @@ describe('partitions: drop and trim (SPEC I5)', () => {
     }
   });
 
-  test('partitions: an append meets a trim that its replicas did (trimmed above what the coordinator knew)', async () => {
+  test('partitions: after a trim, an append gets a counter above the trim point, whichever node is down', async () => {
     await using cluster = await TestCluster.start();
     const { service } = cluster.node('n1');
     await append(service, 'orders', 5);
@@ -204,7 +204,7 @@ describe('partitions: drop and trim (SPEC I5)', () => {
   });
 });
 
-describe('partitions: a trim between the version of a write and its storing', () => {
+describe('partitions: a trim between assigning a version and storing the write', () => {
   /** The next writes of a client find the partition trimmed to 50 on these replicas, after they have their version. */
   function trimBetween(replicas: number) {
     const { apply } = LmdbStore.prototype;
@@ -229,7 +229,7 @@ describe('partitions: a trim between the version of a write and its storing', ()
     await cluster.converged();
   });
 
-  test('partitions: an append of a client goes on above it by itself', async () => {
+  test("partitions: a client's append is retried automatically above the trim point", async () => {
     await using cluster = await TestCluster.start();
     await append(cluster.node('n1').service, 'orders', 5);
     await using client = createClient({ nodes: [cluster.urlOf('n1')] });
@@ -240,7 +240,7 @@ describe('partitions: a trim between the version of a write and its storing', ()
 });
 
 describe('partitions: trims that fail', () => {
-  test('partitions: one that the other replicas did not do removes nothing, now or later', async () => {
+  test('partitions: a trim that failed on the other replicas removes nothing, now or later', async () => {
     await using cluster = await TestCluster.start();
     const { service } = cluster.node('n1');
     await append(service, 'orders', 5);
@@ -263,8 +263,8 @@ describe('partitions: trims that fail', () => {
   });
 });
 
-describe('partitions: replicas that were away (SPEC I5)', () => {
-  test('partitions: recreated with more replicas, it starts above the counters dropped on fewer', async () => {
+describe('partitions: replicas that were down', () => {
+  test('partitions: a partition recreated with more replicas starts above its old counters', async () => {
     await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
     const { service } = cluster.node('n1');
     await append(service, 'orders', 5);
@@ -280,7 +280,7 @@ describe('partitions: replicas that were away (SPEC I5)', () => {
     for (const each of cluster.services) expect(await countersOf(each, 'orders')).toEqual([6, 7, 8]);
   });
 
-  test('partitions: one that was away while it was dropped or trimmed knows before it serves', async () => {
+  test('partitions: a replica that missed a drop or trim applies it before serving requests', async () => {
     await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 0 } });
     const away = (await cluster.node('n1').service.createPartition('trimmed', { consistency: 'ONE' }))
       .primaries[0];
@@ -309,7 +309,7 @@ describe('partitions: replicas that were away (SPEC I5)', () => {
     await cluster.converged();
   });
 
-  test('partitions: many records are out of sight at once, whatever it takes to remove them (records=12000)', async () => {
+  test('partitions: removed records are hidden immediately, however long the cleanup takes (records=12000)', async () => {
     await using cluster = await TestCluster.start();
     const { service } = cluster.node('n1');
     for (let i = 0; i < 12; i++) await append(service, 'orders', 1000);
@@ -320,8 +320,8 @@ describe('partitions: replicas that were away (SPEC I5)', () => {
   });
 });
 
-describe('partitions: changes at the same time', () => {
-  test('partitions: of many creations one succeeds, and of many settings all nodes keep the same', async () => {
+describe('partitions: concurrent changes', () => {
+  test('partitions: only one concurrent create succeeds, and all nodes agree after concurrent option changes', async () => {
     await using cluster = await TestCluster.start();
     const created = await Promise.allSettled(
       counters(1, 9).map((maxRecords) =>
@@ -347,7 +347,7 @@ describe('partitions: changes at the same time', () => {
     expect(new Set(kept.map(({ retention }) => retention?.maxRecords)).size).toBe(1);
   });
 
-  test('partitions: one that was created is there without options and without records, until it is dropped', async () => {
+  test('partitions: a created partition exists until it is dropped, even without options or records', async () => {
     await using cluster = await TestCluster.start();
     const { service } = cluster.node('n1');
     await service.createPartition('plain', {});
@@ -364,7 +364,7 @@ describe('partitions: changes at the same time', () => {
     expect(await namesOf(service)).toEqual(['implicit']);
   });
 
-  test('partitions: a drop that no majority can hear of changes nothing', async () => {
+  test('partitions: a drop that cannot reach a majority changes nothing', async () => {
     await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
     const [holder] = (await cluster.node('n1').service.createPartition('orders', { consistency: 'ONE' }))
       .primaries;
@@ -377,7 +377,7 @@ describe('partitions: changes at the same time', () => {
 });
 
 describe('partitions: retention', () => {
-  test('partitions: a leader that was away takes in what others hold before it trims, and keeps what lives', async () => {
+  test('partitions: a leader that was down catches up before it trims, and keeps the live records', async () => {
     await using cluster = await TestCluster.start(3, { retention: { intervalMs: 50 } });
     const partition = 'settings';
     const { primaries } = await cluster
@@ -415,7 +415,7 @@ describe('partitions: retention', () => {
     expect(await service.partition(partition)).toMatchObject({ trimmedTo: 0 });
   });
 
-  test('partitions: the oldest records go by number on every replica, the newest stay', async () => {
+  test('partitions: retention by count removes the oldest records on every replica and keeps the newest', async () => {
     await using cluster = await TestCluster.start(3, { retention: { intervalMs: 50 } });
     const { service } = cluster.node('n1');
     await service.createPartition('orders', { retention: { maxRecords: 10 } });
@@ -434,7 +434,7 @@ describe('partitions: retention', () => {
     await cluster.converged();
   });
 
-  test('partitions: the oldest records go by bytes on every replica, and the files stay small (written=10 times what is kept)', async () => {
+  test('partitions: retention by size removes the oldest records on every replica and keeps files small (written=10 times the limit)', async () => {
     const maxBytes = 2 * 1024 * 1024;
     const value = Buffer.alloc(16 * 1024, 'x');
     const perStep = maxBytes / 2 / value.length;
@@ -464,7 +464,7 @@ describe('partitions: retention', () => {
     await cluster.converged();
   });
 
-  test('partitions: what is trimmed and not removed yet does not count: nothing goes for it (records=30000)', async () => {
+  test('partitions: trimmed records awaiting cleanup do not count towards the retention limit (records=30000)', async () => {
     await using cluster = await TestCluster.start(1, { retention: { intervalMs: 5 } });
     const { service } = cluster.node('n1');
     for (let i = 0; i < 30; i++) await append(service, 'orders', 1000);
@@ -480,7 +480,7 @@ describe('partitions: retention', () => {
     expect(await countersOf(service, 'orders')).toEqual(counters(30_001, 30_500));
   });
 
-  test('partitions: records go by age, by the clock of who wrote them', async () => {
+  test("partitions: retention by age uses the writer's timestamps", async () => {
     await using cluster = await TestCluster.start(3, { retention: { intervalMs: 50 } });
     const { service } = cluster.node('n1');
     // Written long ago, as far as their coordinator's clock tells.
@@ -500,8 +500,8 @@ describe('partitions: retention', () => {
   });
 });
 
-describe('partitions: times', () => {
-  test('partitions: a scan by time finds what was written then, in pages', async () => {
+describe('partitions: scans by time', () => {
+  test('partitions: a scan by time returns the records written in the range, in pages', async () => {
     await using cluster = await TestCluster.start();
     const { service } = cluster.node('n1');
     const at = (counter: number) =>
@@ -528,7 +528,7 @@ describe('partitions: times', () => {
     expect(found).toEqual(counters(2995, 3005));
   });
 
-  test('partitions: a scan by time in reverse begins with the last record of the time', async () => {
+  test('partitions: a reverse scan by time starts with the last record in the range', async () => {
     await using cluster = await TestCluster.start(1);
     const { service } = cluster.node('n1');
     // Times fall and rise, so that they lie in several parts of the partition.
@@ -549,7 +549,7 @@ describe('partitions: times', () => {
     expect(found).toEqual([3011, 3010, 2011, 2010, 1011, 1010, 11, 10]);
   });
 
-  test('partitions: a scan by time finds what one of the asked replicas alone holds, and repairs it', async () => {
+  test('partitions: a scan by time finds records held by only one queried replica, and repairs the others', async () => {
     await using cluster = await TestCluster.start();
     const { service } = cluster.node('n1');
     const at = (counter: number, timeMs: number) =>

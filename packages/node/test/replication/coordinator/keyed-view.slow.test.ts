@@ -59,7 +59,7 @@ function bytesOf(outcome: KeyOutcome | undefined): number[] | undefined {
 }
 
 describe('keyed view', () => {
-  test('keyed view: every node reads what any node put last, and nothing of what was deleted (n=3, r=2, w=2)', async () => {
+  test('keyed view: every node reads the latest put from any node, and no deleted value (n=3, r=2, w=2)', async () => {
     await using cluster = await TestCluster.start();
     const [first, second, third] = cluster.services as [Service, Service, Service];
     expect(textOf(await get(first, 'colour'))).toBeUndefined();
@@ -78,7 +78,7 @@ describe('keyed view', () => {
     expect(frames).toHaveLength(1);
   });
 
-  test('keyed view: a scan shows of a key only what holds it, whichever replica is behind (one page, several)', async () => {
+  test('keyed view: a scan returns only the latest record of each key, whichever replica is behind (one page, several)', async () => {
     await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
     const [between, after] = [frameOf(6, 'between', {}), frameOf(12, 'after', {})];
     const onBoth = groupOf('settings', [between, after]);
@@ -109,7 +109,7 @@ describe('keyed view', () => {
     }
   });
 
-  test('keyed view: a read gives asked replicas what they lack before it answers (blocking read repair)', async () => {
+  test('keyed view: a read repairs the queried replicas before it returns (blocking read repair)', async () => {
     await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
     const newest = frameOf(9, 'newest', { key: 'k' });
     await cluster.storeOnlyOn('n1', [groupOf('settings', [frameOf(5, 'older', { key: 'k' })])]);
@@ -124,7 +124,7 @@ describe('keyed view', () => {
     }
   });
 
-  test('keyed view: a scan leaves out what is superseded on a replica that it asks (range below what superseded it)', async () => {
+  test('keyed view: a scan omits a record that is superseded on a queried replica (newer record outside the range)', async () => {
     await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
     await cluster.storeOnlyOn('n1', [groupOf('settings', [frameOf(5, 'older', { key: 'k' })])]);
     for (const id of ['n2', 'n3'])
@@ -142,7 +142,7 @@ describe('keyed view', () => {
     expect(frames.map((frame) => decodeFrame(frame).version)).toEqual([version(9)]);
   });
 
-  test('keyed view: scans while keys are put miss no record that stays, and no key', async () => {
+  test('keyed view: scans during concurrent puts miss no live record and no key', async () => {
     await using cluster = await TestCluster.start();
     const [first, second] = cluster.services as [Service, Service];
     const lines = Array.from({ length: 50 }, (_, i) => `line ${i}`);
@@ -164,7 +164,7 @@ describe('keyed view', () => {
     expect(await allPages(first)).toHaveLength(53);
   });
 
-  test('keyed view: hundreds of keys in one call have outcomes in order, absent ones too', async () => {
+  test('keyed view: a call with hundreds of keys returns results in order, including absent keys', async () => {
     await using cluster = await TestCluster.start();
     const [first] = cluster.services as [Service];
     const names = Array.from({ length: 300 }, (_, i) => `key-${i}`);
@@ -179,7 +179,7 @@ describe('keyed view', () => {
     );
   });
 
-  test('keyed view: a read of large values by several replicas is answered whole (r=2, 16 values of 1 MB)', async () => {
+  test('keyed view: a read of large values from several replicas returns all of them (r=2, 16 values of 1 MB)', async () => {
     await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
     const names = Array.from({ length: 16 }, (_, i) => `key-${i}`);
     const large = (name: string) => name.padEnd(1_000_000, '.');
@@ -206,7 +206,7 @@ describe('keyed view', () => {
     expect([...left]).toEqual([]);
   });
 
-  test('keyed view: bytes that are no key are refused, and other keys of the same turn are read', async () => {
+  test('keyed view: an invalid key is rejected, and the other keys in the same batch are read', async () => {
     await using cluster = await TestCluster.start();
     const { service } = cluster.node('n1');
     await put(service, 'k', 'v');
@@ -242,7 +242,7 @@ describe('retried appends', () => {
     append: { id, attempt: number },
   });
 
-  test('retried append: the first retry completes an existing record, later ones write again, and one record remains (SPEC I9)', async () => {
+  test('retried append: the first retry completes an existing record, later ones write again, and one record remains', async () => {
     await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
     // As if the first attempt had reached one replica before its coordinator died.
     const left = frameOf(4, 'once', { append: { id, attempt: 0 } });
@@ -269,8 +269,8 @@ describe('retried appends', () => {
   });
 });
 
-describe('levels by number', () => {
-  test('levels: { r, w } waits for so many replicas, and more than there are is TOO_FEW_NODES (n=3)', async () => {
+describe('numeric consistency levels', () => {
+  test('levels: { r, w } waits for that many replicas, and fails with TOO_FEW_NODES if there are fewer (n=3)', async () => {
     await using cluster = await TestCluster.start();
     const { service } = cluster.node('n1');
     const group = () => packItems('settings', [encodeDraft({ value: Buffer.from('x') })]);

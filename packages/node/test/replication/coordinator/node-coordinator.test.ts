@@ -45,7 +45,7 @@ const PRIMARIES = ['n1', 'n2', 'n3'];
 const group = () => packItems('p', [encodeDraft({ value: Buffer.from('x') })]);
 
 describe('node coordinator', () => {
-  test('node coordinator: peers that die between being alive and being asked make a write UNAVAILABLE', async () => {
+  test('node coordinator: a write fails with UNAVAILABLE if peers die between the liveness check and the request', async () => {
     const coordinator = coordinatorOf();
     expect(await coordinator.write([group()], {})).toMatchObject([
       { ok: false, error: { code: 'UNAVAILABLE' } },
@@ -66,7 +66,7 @@ describe('node coordinator', () => {
     expect(await coordinator.write([group()], {})).toMatchObject([{ ok: false, error: { code: 'CLOSED' } }]);
   });
 
-  test('node coordinator: a write whose peers die after it was sent is kept here, and its outcome unknown', async () => {
+  test('node coordinator: if peers die after a write is sent, it is kept locally and its outcome is unknown', async () => {
     const coordinator = coordinatorOf();
     const outcomes = await coordinator.write([group()], { order: 'causal' });
     expect(outcomes).toMatchObject([

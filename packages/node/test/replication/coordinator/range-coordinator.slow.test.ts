@@ -23,7 +23,7 @@ async function scanned(cluster: TestCluster, id: string, descending: boolean): P
 }
 
 describe('range coordinator', () => {
-  test('range coordinator: a read whose caller goes ends at once, others go on', async () => {
+  test('range coordinator: a cancelled read stops immediately, and other reads continue', async () => {
     await using cluster = await TestCluster.start(3);
     await cluster.storeOnlyOn('n2', [groupOf('orders', [frame(1, 'x')])]);
     const { service } = cluster.node('n1');
@@ -55,7 +55,7 @@ describe('range coordinator', () => {
   // Which three hold it is a matter of names: n4 is none of them.
   test.each([
     ['a replica', 'n1'],
-    ['no replica', 'n4'],
+    ['a non-replica', 'n4'],
   ])(
     'range coordinator: large records come in pages, in either order, from %s (n=4, rf=3)',
     async (_, id) => {
@@ -80,7 +80,7 @@ test('range coordinator: ids in any order, repeated or missing, each get their o
   expect(records.map((record) => record?.value)).toEqual(ids.map((id) => (id > 200 ? undefined : id)));
 });
 
-test('range coordinator: ids whose records are too much for one answer are read, and none counts as failed', async () => {
+test('range coordinator: a read by IDs that exceeds one response succeeds, and no failure is counted', async () => {
   await using cluster = await TestCluster.start(1);
   await using client = createClient({ nodes: [cluster.urlOf('n1')] });
   const partition = client.partition('large');

@@ -40,7 +40,7 @@ async function readAt(cluster: TestCluster, id: string, level: 'ONE' | 'QUORUM' 
 }
 
 describe('read repair', () => {
-  test('read repair: blocking gives every asked replica the record before it answers, absent ones included', async () => {
+  test('read repair: blocking mode repairs every queried replica before returning, including those without the record', async () => {
     await using cluster = await TestCluster.start(3, { readRepair: 'blocking' });
     await cluster.storeOnlyOn('n2', [groupOf('orders', [frame(1, 'x')])]);
     expect(await readAt(cluster, 'n1', 'ALL')).toEqual({ values: ['x'], repaired: true });
@@ -50,7 +50,7 @@ describe('read repair', () => {
     expect(await repairsOf(cluster, 'n1')).toBe(1);
   });
 
-  test('read repair: of two records of one version the same one ends on every asked replica', async () => {
+  test('read repair: queried replicas converge on the same record when two records share a version', async () => {
     await using cluster = await TestCluster.start(3, { readRepair: 'blocking' });
     for (const [id, value] of [
       ['n1', 'left'],
@@ -62,7 +62,7 @@ describe('read repair', () => {
     expect(new Set(await cluster.roots()).size).toBe(1);
   });
 
-  test('read repair: async answers first and repairs behind', async () => {
+  test('read repair: async mode returns first and repairs in the background', async () => {
     await using cluster = await TestCluster.start(3, { readRepair: 'async' });
     await cluster.storeOnlyOn('n2', [groupOf('orders', [frame(1, 'x')])]);
     expect(await readAt(cluster, 'n1', 'ALL')).toEqual({ values: ['x'], repaired: false });
@@ -74,7 +74,7 @@ describe('read repair', () => {
     expect(await repairsOf(cluster, 'n1')).toBe(1);
   });
 
-  test('read repair: off answers the newest and moves nothing', async () => {
+  test('read repair: when disabled, a read returns the newest record and repairs nothing', async () => {
     await using cluster = await TestCluster.start(3, { readRepair: 'off' });
     await cluster.storeOnlyOn('n2', [groupOf('orders', [frame(1, 'x')])]);
     for (let i = 0; i < 10; i++) {
@@ -84,7 +84,7 @@ describe('read repair', () => {
     expect(await repairsOf(cluster, 'n1')).toBe(0);
   });
 
-  test('read repair: by chance replicas beyond those asked are compared behind the answer (chance=1)', async () => {
+  test('read repair: probabilistic repair compares the unqueried replicas in the background (chance=1)', async () => {
     await using cluster = await TestCluster.start(3, { readRepair: 'off', readRepairChance: 1 });
     await cluster.storeOnlyOn('n1', [groupOf('orders', [frame(1, 'x')])]);
     expect(await readAt(cluster, 'n1', 'ONE')).toEqual({ values: ['x'], repaired: false });

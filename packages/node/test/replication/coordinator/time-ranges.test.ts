@@ -13,7 +13,7 @@ const answer = (
   isKnown = true,
 ): ReplicaTimeRanges => ({ ranges: ranges.map(([from, to]) => ({ from, to })), next, isKnown });
 
-test('time ranges: what any replica names is in the answer, ranges that meet are one', () => {
+test("time ranges: the result is the union of all replicas' ranges, with adjacent ranges merged", () => {
   const merged = mergeTimeRanges([
     answer([
       [0, 249],
@@ -30,7 +30,7 @@ test('time ranges: what any replica names is in the answer, ranges that meet are
   );
 });
 
-test('time ranges: the answer ends where the first replica left something out', () => {
+test('time ranges: the result ends at the earliest point where a replica truncated its response', () => {
   const merged = mergeTimeRanges([
     answer(
       [
@@ -51,12 +51,12 @@ test('time ranges: the answer ends where the first replica left something out', 
   expect(merged).toEqual(answer([[0, 999]], 1000));
 });
 
-test('time ranges: a partition is known where one replica knows it', () => {
+test('time ranges: a partition is known if any replica knows it', () => {
   expect(mergeTimeRanges([answer([], undefined, false), answer([])])).toEqual(answer([]));
   expect(mergeTimeRanges([answer([], undefined, false)]).isKnown).toBe(false);
 });
 
-test('time ranges: every counter that a replica names below the end is in exactly one range (random answers)', () => {
+test('time ranges: every counter that a replica reports below the end is in exactly one range (random responses)', () => {
   const range = fc.tuple(fc.nat(60), fc.nat(10)).map(([from, length]) => ({ from, to: from + length }));
   const anyAnswer = fc.record({
     ranges: fc.array(range, { maxLength: 5 }),
@@ -80,7 +80,7 @@ test('time ranges: every counter that a replica names below the end is in exactl
   );
 });
 
-test('time ranges: a range is cut to another one', () => {
+test('time ranges: a range is clipped to another range', () => {
   expect(clipped({ from: 5, to: 10 }, { from: 7, to: 20 })).toEqual({ from: 7, to: 10 });
   expect(clipped({ from: 5, to: 10 }, { from: 10, to: 10 })).toEqual({ from: 10, to: 10 });
   expect(clipped({ from: 5, to: 10 }, { from: 11, to: 20 })).toBeUndefined();

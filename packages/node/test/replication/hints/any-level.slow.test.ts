@@ -63,7 +63,7 @@ describe('ANY', () => {
     for (const id of primaries) expect(await valuesAt(cluster, id, name)).toEqual(['x', 'y', 'z']);
   });
 
-  test('ANY: with a replica alive it is a write at ONE, on whichever node receives it', async () => {
+  test('ANY: with a live replica, a write behaves as at ONE on whichever node receives it', async () => {
     await using cluster = await TestCluster.start(4);
     const { name, primaries } = partitionWithoutN4();
     for (const id of primaries.slice(1)) await cluster.stop(id);
@@ -71,7 +71,7 @@ describe('ANY', () => {
     expect(await cluster.node('n4').service.hintStats()).toMatchObject({ pending: 0 });
   });
 
-  test('ANY: a read at ANY is BAD_REQUEST, and so is a partition whose level it is', async () => {
+  test("ANY: using ANY for a read or as a partition's level fails with BAD_REQUEST", async () => {
     await using cluster = await TestCluster.start(1);
     const get = await fetch(`${cluster.urlOf('n1')}/api/keys/p/k?consistency=ANY`);
     expect(await get.json()).toMatchObject({ code: 'BAD_REQUEST' });
@@ -116,7 +116,7 @@ describe('ANY', () => {
     );
   });
 
-  test('ANY: a node at its hint limit returns OVERLOADED, and accepts writes again below it (SPEC I8)', async () => {
+  test('ANY: a node at its hint limit returns OVERLOADED, and accepts writes again below it', async () => {
     const { carriedBytesMax } = LIMITS;
     await using cluster = await TestCluster.start(4);
     const { name, primaries } = partitionWithoutN4();

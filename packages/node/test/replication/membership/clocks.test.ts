@@ -20,7 +20,7 @@ afterEach(() => {
 });
 
 describe('clocks', () => {
-  test('clocks: all nodes that start two days ahead remove nothing that was seconds old (n=1, 3)', async () => {
+  test('clocks: restarting all nodes with clocks two days ahead does not expire recent records (n=1, 3)', async () => {
     for (const nodes of [1, 3]) {
       aheadMs = 0;
       await using cluster = await TestCluster.start(nodes, { retention: { intervalMs: 20 } });
@@ -46,7 +46,7 @@ describe('clocks', () => {
     }
   });
 
-  test('clocks: a job that was queued an hour ahead runs when the clock is right again', async () => {
+  test('clocks: a job queued while the clock was an hour ahead runs after the clock is corrected', async () => {
     await using cluster = await TestCluster.start(2);
     const { service } = cluster.node('n1');
     await service.write([draftsOf('orders', [Buffer.from('x')])], {});

@@ -28,7 +28,7 @@ async function stopAll(cluster: TestCluster): Promise<void> {
   for (const { id } of cluster.running) await cluster.stop(id);
 }
 
-test('layout: a raised factor is refused where there are records, and the former one goes on (1 to 3)', async () => {
+test('layout: raising the replication factor is refused if records exist, and the old factor still works (1 to 3)', async () => {
   await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
   const [lead = ''] = preferenceList(PARTITION, cluster.ids, 1).primaries;
   const others = cluster.ids.filter((id) => id !== lead);
@@ -46,7 +46,7 @@ test('layout: a raised factor is refused where there are records, and the former
   for (const { service } of cluster.running) expect(await get(service)).toBe('blue');
 });
 
-test('layout: folders that a backup was restored to take a raised factor, and miss nothing (1 to 3)', async () => {
+test('layout: directories restored from a backup accept a higher replication factor and lose no records (1 to 3)', async () => {
   using folder = temporaryFolder();
   await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
   const [lead = ''] = preferenceList(PARTITION, cluster.ids, 1).primaries;
@@ -98,7 +98,7 @@ test('layout: a dead node is replaced, and the next one after the first is in sy
   );
 });
 
-test('layout: nodes with lists that do not go together do not work together, and say why', async () => {
+test('layout: nodes with incompatible peer lists reject each other and report why', async () => {
   using folder = temporaryFolder();
   await using cluster = await TestCluster.start(2);
   const listen = '127.0.0.1:0';
@@ -122,7 +122,7 @@ test('layout: nodes with lists that do not go together do not work together, and
 });
 
 test.each(['a folder of its own', 'a copy of the folder'])(
-  'twins: the second process of an id is refused with both addresses, and the others go on (%s)',
+  'duplicate node ID: the second process is refused with both addresses, and the others keep running (%s)',
   async (what) => {
     using folder = temporaryFolder();
     await using cluster = await TestCluster.start(2);

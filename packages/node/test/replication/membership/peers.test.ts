@@ -13,7 +13,7 @@ import { TestCluster } from '../../support/test-cluster.js';
 
 const secret = clusterSecret(undefined, '127.0.0.1');
 
-test('peers: who stood still itself takes nobody for dead when it goes on (n=1)', async () => {
+test('peers: a process that resumes after a pause does not mark its peers as dead (n=1)', async () => {
   await using cluster = await TestCluster.start(1);
   const lines: string[] = [];
   const log = { debug() {}, info: (line: string) => void lines.push(line), warn() {} };
@@ -44,7 +44,7 @@ test('peers: who stood still itself takes nobody for dead when it goes on (n=1)'
   peers.close();
 });
 
-test('peers: a node that restarts comes back while clients have all the room there is for them (room=1)', async () => {
+test('peers: a restarted node reconnects even when clients have reached the connection limit (limit=1)', async () => {
   const most = LIMITS.connectionsMax;
   Reflect.set(LIMITS, 'connectionsMax', 1);
   await using cluster = await TestCluster.start(2).finally(() => Reflect.set(LIMITS, 'connectionsMax', most));

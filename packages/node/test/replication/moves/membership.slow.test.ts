@@ -102,7 +102,7 @@ describe('membership', { timeout: 180_000 }, () => {
     await expectFilled(client);
   });
 
-  test('during a change, a partition gets no options that the change would break', async () => {
+  test('partition options that conflict with a membership change in progress are refused', async () => {
     await using cluster = TestCluster.empty();
     const client = await cluster.form(['a', 'b', 'c']);
     await fill(client, 'x'.repeat(100_000));
@@ -177,7 +177,7 @@ describe('membership', { timeout: 180_000 }, () => {
     });
   });
 
-  test('a throttled change refuses a second one, and is aborted', async () => {
+  test('a throttled change blocks a second change, and can be aborted', async () => {
     await using cluster = TestCluster.empty();
     await cluster.start('a');
     const client = cluster.client('a');
@@ -221,7 +221,7 @@ describe('membership', { timeout: 180_000 }, () => {
     await expectFilled(client);
   });
 
-  test('a cluster of peers changes its factor over REST, and restarts with its old options', async () => {
+  test('a cluster configured by peer list changes its replication factor over REST, and restarts with its old options', async () => {
     await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
     await cluster.withClient(fill);
     const body = JSON.stringify({ replicationFactor: 3 });
@@ -277,7 +277,7 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
     await expectFilled(cluster.client('a'));
   });
 
-  test('backups from both sides of a change are refused, and those from one side restore everything', async () => {
+  test('mixing backups from before and after a change is refused, and a consistent set restores everything', async () => {
     await using cluster = TestCluster.empty();
     const client = await cluster.form(['a', 'b', 'c'], { replicationFactor: 1 });
     await fill(client);
@@ -307,7 +307,7 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
     await expectFilled(cluster.client('a'));
   });
 
-  test('two emptied founders that have formed a cluster stop serving when the members call', async () => {
+  test('two wiped founding nodes that formed a new cluster stop serving when the members contact them', async () => {
     await using cluster = TestCluster.empty();
     const { peers, start } = await startFounders(cluster);
     for (const id of ['d', 'e']) await cluster.start(id, { join: peers.c });
@@ -359,7 +359,7 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
     await expectFilled(cluster.client('a', { nodes: [url, cluster.node('b').url] }));
   });
 
-  test('two emptied former members form a cluster, which does not keep a member from starting', async () => {
+  test('a cluster formed by two wiped former members does not prevent a member from starting', async () => {
     await using cluster = TestCluster.empty();
     const { start } = await startFounders(cluster);
     await cluster.client('c').cluster.change({ remove: ['a', 'b'], replicationFactor: 1 });

@@ -51,7 +51,7 @@ test.each(requests)(
   },
 );
 
-test('range server: a replica that loses its vote between two slices does not respond', async () => {
+test('range server: a replica that falls out of sync between two slices does not respond', async () => {
   await using opened = await storeOf(220, 'tea');
   const runtime = clock(40);
   const check = () => {

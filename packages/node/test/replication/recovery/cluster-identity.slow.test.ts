@@ -27,7 +27,7 @@ async function refound(cluster: TestCluster): Promise<void> {
   await cluster.allSeen();
 }
 
-test.concurrent('cluster identity: a node of another cluster is refused untouched, and its records can be imported', async () => {
+test.concurrent('cluster identity: a node of another cluster is refused with its data unchanged, and its records can be imported', async () => {
   await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } });
   await refound(cluster);
   await append(cluster, 'new');
@@ -63,7 +63,7 @@ test.concurrent('cluster identity: a node of another cluster is refused untouche
   ]);
 });
 
-test.concurrent('cluster identity: a foreign node that starts first exchanges nothing, and keeps nobody from starting', async () => {
+test.concurrent('cluster identity: a foreign node that starts first exchanges no data and does not block other nodes from starting', async () => {
   await using cluster = await TestCluster.start();
   await refound(cluster);
   await append(cluster, 'new');
@@ -79,7 +79,7 @@ test.concurrent('cluster identity: a foreign node that starts first exchanges no
   expect(await cluster.contents('queue')).toEqual(['new']);
 });
 
-test.concurrent('cluster identity: a cluster that has stored nothing gives way to the one that has', async () => {
+test.concurrent('cluster identity: an empty cluster yields to the cluster that has data', async () => {
   await using cluster = await TestCluster.start();
   await refound(cluster);
   await cluster.start('n3');
@@ -88,7 +88,7 @@ test.concurrent('cluster identity: a cluster that has stored nothing gives way t
   expect(await cluster.contents('queue')).toEqual(['old 3']);
 });
 
-test.concurrent('cluster identity: a node that holds no partition does not join two clusters', async () => {
+test.concurrent('cluster identity: a node refuses to join a different cluster even if it holds no partition', async () => {
   await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
   await append(cluster, 'old');
   const [holder = '', second = '', idle = ''] = preferenceList('queue', cluster.ids, 3).primaries;
@@ -105,7 +105,7 @@ test.concurrent('cluster identity: a node that holds no partition does not join 
 });
 
 test.concurrent.each(['backups', 'snapshots', 'empty nodes first'])(
-  'cluster identity: after all nodes went back, the undone period is refused (%s)',
+  'cluster identity: after the whole cluster is rolled back, a node with data from the discarded period is refused (%s)',
   async (how) => {
     await using cluster = await TestCluster.start();
     await append(cluster, 'monday');

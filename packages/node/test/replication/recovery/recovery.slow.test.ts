@@ -15,7 +15,7 @@ async function refill(cluster: TestCluster, id: string): Promise<void> {
 }
 
 test.concurrent.each([false, true])(
-  'recovery: a record with no intact copy is named, and fails only its own reads (purged=%s)',
+  'recovery: a record with no intact copy is reported, and only reads of that record fail (purged=%s)',
   async (isPurged) => {
     await using cluster = await TestCluster.start();
     await cluster.withClient((client) =>
@@ -100,7 +100,7 @@ test.concurrent('recovery: counters and watermarks may be any distance ahead of 
   expect(await cluster.contents('trimmed', 'ALL')).toEqual(['4']);
 });
 
-test('recovery: counters may be too sparse for digests', async () => {
+test('recovery: succeeds when counters are too sparse for digests', async () => {
   await using cluster = await TestCluster.start(2);
   const frames = counters(1, LIMITS.rowsMax + 1).map((i) => frame(i * 2 ** 32));
   await cluster.ask('n1', async ({ peer }) => {
@@ -146,7 +146,7 @@ test.concurrent('recovery: a restored replica discards deleted keys for good, an
   expect(await cluster.contents('kv', 'ALL')).toEqual(['appended', ...survivors]);
 });
 
-test.concurrent('recovery: a purge that no replica vouches for removes nothing', async () => {
+test.concurrent('recovery: a purge that no replica confirms removes nothing', async () => {
   await using cluster = await TestCluster.start();
   await cluster.withClient((client) => client.partition('kv').put('k', 1, ALL));
   await expect(
@@ -163,7 +163,7 @@ test.concurrent('recovery: a backup says whether its store was complete', async 
   expect(await cluster.backUp('n1', 'partial')).toMatchObject({ complete: false });
 });
 
-test.concurrent('recovery: a wiped acceptor inherits what it had promised and accepted', async () => {
+test.concurrent('recovery: a wiped acceptor recovers its promises and accepted proposals', async () => {
   await using cluster = await TestCluster.start();
   const accept = {
     partition: 'p',
@@ -192,7 +192,7 @@ test.concurrent('recovery: a wiped acceptor inherits what it had promised and ac
   });
 });
 
-test.concurrent('recovery: nodes restart with the list that they ran with, whatever was created meanwhile', async () => {
+test.concurrent('recovery: nodes restart with their previous peer list, regardless of partitions created since', async () => {
   await using cluster = await TestCluster.start();
   await cluster.withClient((client) => client.partition('old').append(1, ALL));
   await cluster.stopAll();
@@ -211,7 +211,7 @@ test.concurrent('recovery: nodes restart with the list that they ran with, whate
   expect(await cluster.contents('pair')).toEqual(['2']);
 });
 
-test.concurrent('recovery: a put that an isolated new store has acknowledged is not taken for a deleted one', async () => {
+test.concurrent('recovery: a put acknowledged by an isolated new store is not mistaken for a deleted one', async () => {
   await using cluster = await TestCluster.start();
   await cluster.withClient((client) => client.partition('kv').put('old', 1, ALL));
   await cluster.purge('kv');

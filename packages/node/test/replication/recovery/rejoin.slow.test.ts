@@ -17,7 +17,7 @@ async function snapshot(cluster: TestCluster, id: string) {
 }
 
 test.each([false, true])(
-  'rejoin: all replicas of a partition are from before the change (recover=%s)',
+  'rejoin: rolling back all replicas of a partition to before a membership change is detected (recover=%s)',
   async (recover) => {
     await using cluster = await TestCluster.start(2, { replicationFactor: 2 });
     const client = cluster.client('n1');
@@ -47,7 +47,7 @@ test.each([false, true])(
   },
 );
 
-test('rejoin: a first node that was rolled back keeps the writes that it took alone', async () => {
+test('rejoin: a first node that was rolled back keeps the writes that it accepted on its own', async () => {
   await using cluster = TestCluster.empty();
   await cluster.start('a');
   const settings = () => cluster.client('a').partition('settings');

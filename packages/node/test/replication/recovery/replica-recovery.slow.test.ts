@@ -72,7 +72,7 @@ async function untilVotes(cluster: TestCluster, id: string): Promise<void> {
 
 describe('replica recovery', () => {
   test.each(['wiped', 'restored from a backup'])(
-    'votes: a store that was %s misses nothing that was acknowledged, and votes when it has caught up (n=3)',
+    'replica recovery: a store that was %s loses no acknowledged write, and rejoins quorums after catching up (n=3)',
     async (what) => {
       using folder = temporaryFolder();
       await using cluster = await TestCluster.start(3);

@@ -70,7 +70,7 @@ function ledBy(id: string, { ids }: TestCluster): string {
 }
 
 test.concurrent.each([false, true])(
-  'rollback: without a witness it takes the flag, or the return of a witness (recover=%s)',
+  'rollback: recovery starts with the recover flag, or when a peer that saw the newer state returns (recover=%s)',
   async (recover) => {
     await using cluster = await TestCluster.start();
     await put(cluster, 'first', ALL);
@@ -91,7 +91,7 @@ test.concurrent.each([false, true])(
   },
 );
 
-test.concurrent('rollback: crashes and restarts are not taken for one, and a corrupt last journal commit is', async () => {
+test.concurrent('rollback: a corrupt last journal commit is treated as a rollback, but crashes and restarts are not', async () => {
   await using cluster = await TestCluster.start();
   const storeIds = () => cluster.ids.map((id) => storeIdOf(cluster, id));
   const before = storeIds();
@@ -131,7 +131,7 @@ test.concurrent('recover: a lost meta.json is rewritten, under the right secret 
   expect(await cluster.contents('kv')).toEqual(['k=kept']);
 });
 
-test.concurrent('rollback: the stale memory of a rolled-back node sends no peer into recovery', async () => {
+test.concurrent('rollback: the stale state of a rolled-back node does not force a peer into recovery', async () => {
   await using cluster = await TestCluster.start();
   await put(cluster, 'first', ALL);
   await cluster.stop('n2');
@@ -151,7 +151,7 @@ test.concurrent('rollback: the stale memory of a rolled-back node sends no peer 
   expect(storeIdOf(cluster, 'n1')).toBe(storeId);
 });
 
-test.concurrent('recover: it does not turn a node into a cluster of one', async () => {
+test.concurrent('recover: the flag does not turn a member into a single-node cluster', async () => {
   await using cluster = await TestCluster.start();
   await put(cluster, 'first', ALL);
   await cluster.stopAll();

@@ -5,7 +5,7 @@ import { RootPages } from '../../../src/replication/replica/root-pages.js';
 import { frame, groupOf } from '../../support/records.js';
 import { kernel, tagKeyOf } from '../../support/test-store.js';
 
-test('root pages: in order of name, after one, with what a partition holds now', () => {
+test('root pages: list partitions by name after a cursor, with their current root digests', () => {
   const store = new MemoryStore({ storeId: 'here', kernel, tagKeyOf });
   for (const name of ['c', 'a', 'd', 'b']) store.applyNow([groupOf(name, [frame(1)])], []);
   const pages = new RootPages(store);

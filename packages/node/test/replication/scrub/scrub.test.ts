@@ -73,7 +73,7 @@ test('scrub: a corrupt record with no intact copy stays flagged, and scrubbing c
   expect(await bytesAt(cluster, 'n1', 18)).toEqual([hex(FRAMES[17] as Uint8Array)]);
 });
 
-test('scrub: none where no bytes a second are allowed', async () => {
+test('scrub: a rate of zero bytes per second disables scrubbing', async () => {
   await using cluster = await TestCluster.start(1, { scrub: { bytesPerSecondMax: 0, pauseMs: 0 } });
   await cluster.storeOnlyOn('n1', [groupOf('orders', FRAMES)]);
   await using scrubbing = await TestCluster.start(1, { scrub: AT_ONCE });

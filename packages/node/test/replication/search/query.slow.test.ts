@@ -97,7 +97,7 @@ test('query: blocks are skipped by their detected times, in whichever zone the p
   }
 });
 
-test('query: a steady offset is reported until the zone is set, which survives a configure', async () => {
+test('query: a constant time offset is reported until the time zone is set, and the zone survives reconfiguration', async () => {
   await write('west', [`${local(Date.now() - 7 * HOUR_MS)} ERROR late`]);
   const recent = () => client.query('west', '* | fields _message', { fromTimeMs: Date.now() - HOUR_MS });
   expect(await recent()).toMatchObject({
@@ -122,7 +122,7 @@ test.each([
   ['n:in(1,2) | count()', 'field:(a OR b)'],
   ['served or lost', 'capitals'],
   ['rare:2', undefined],
-])('query: the warning for %s', async (query, warning) => {
+])('query: returns the expected warning, if any, for %s', async (query, warning) => {
   expect((await client.query('app', query)).warnings).toEqual(warning && [expect.stringContaining(warning)]);
 });
 
@@ -145,7 +145,7 @@ test('query: a tenant sees its own names in rows, groups, filters, cursors and w
   }
 });
 
-test('query: a node without the partition has its replica aggregate, in the zone of the partition', async () => {
+test("query: a node without the partition delegates aggregation to a replica, in the partition's time zone", async () => {
   await client.createPartition('single', { replicationFactor: 1, timeZone: '+01:00' });
   await write('single', ['2026-01-01 01:00:00 n=1', '2026-01-01 02:00:00 n=2']);
   for (const url of Object.values(cluster.urls))
@@ -177,7 +177,7 @@ test('query: a coordinator that has missed a change of the zone learns it from t
   }
 });
 
-test('query: a sum is complete when the coordinator is behind and a node is down (SPEC I19)', async () => {
+test('query: a sum is complete when the coordinator is behind and a node is down', async () => {
   await Promise.all(
     ['n2', 'n3'].map((id) => cluster.storeOnlyOn(id, [groupOf('app', [frame(77, 'n=0.5', 2)])])),
   );

@@ -32,7 +32,7 @@ async function expectAnswers(client: Client) {
   });
 }
 
-test('search: coloured and wrapped words, and times within a millisecond', async () => {
+test('search: finds coloured and wrapped words, and orders timestamps within a millisecond', async () => {
   await using cluster = await TestCluster.start();
   const groups = Object.entries({ a: [step(3), step(0), step(1), ...LINES], b: [step(4), step(2)] }).map(
     ([name, lines]) => groupOf(name, [...lines.map((line, i) => frame(i + 1, line)), ...filler]),

@@ -14,7 +14,7 @@ afterAll(() => cluster[Symbol.asyncDispose]());
 
 const metrics = async () => (await Promise.all(cluster.services.map((one) => one.metrics()))).join('');
 
-test('search: every node finds the partitions that only others hold, and they filter for it', async () => {
+test('search: every node can search partitions stored on other nodes, which do the filtering', async () => {
   const names = Array.from({ length: 20 }, (_, i) => `spread-${i}`);
   await cluster.withClient((client) =>
     Promise.all(names.map((name) => client.partition(name).append({ name }, { consistency: 'ALL' }))),
@@ -38,7 +38,7 @@ test('search: a pattern that matches too many partitions is refused', async () =
   });
 });
 
-test('count: it outlasts the timeout of the client, and the node that coordinates it', async () => {
+test("count: completes despite exceeding the client's timeout and losing its coordinator", async () => {
   const { primaries: replicas } = preferenceList('long', cluster.ids, 3);
   // One record per segment, each of which takes a turn of the event loop.
   const group = groupOf(

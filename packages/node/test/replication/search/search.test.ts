@@ -104,7 +104,7 @@ test('search: a record that arrives inside a searched range is not skipped by it
   expect(await all(client.search('late', '', { toTimeMs: START_MS - 1 }))).toMatchObject([{ id: 1 }]);
 });
 
-test('search: records with one time are paged by partition and version, without reading all again', async () => {
+test('search: records with equal timestamps are paged by partition and version, without rereading them all', async () => {
   const same = Array.from({ length: 2000 }, (_, i) => frame(i + 1, 'same'));
   const groups = [groupOf('tie-a', same), groupOf('tie-b', same)];
   await Promise.all(cluster.ids.map((id) => cluster.storeOnlyOn(id, groups)));
@@ -119,7 +119,7 @@ test('search: records with one time are paged by partition and version, without 
   expect(bytes).toBeLessThan(1000 * (same[0]?.length ?? 0));
 });
 
-test('count: by field and interval, over REST and the client', async () => {
+test('count: groups by field and interval, over REST and the client', async () => {
   expect(await client.count('app', 'level:>=50')).toEqual({
     partitions: ['app'],
     total: 1200,
@@ -179,7 +179,7 @@ test.each([
   expect(await get(path)).toMatchObject({ status: 400, detail: expect.stringMatching(detail) });
 });
 
-test('search: a token finds only what it may read, by the names that it knows', async () => {
+test('search: a token searches only the partitions it may read, with names relative to its prefix', async () => {
   for (const name of ['t1.web', 't1.web-secret', 't1.work', 't2.web'])
     await client.partition(name).append('tenant', { consistency: 'ALL' });
   const { token } = await client.createToken('tenant', { prefix: 't1.', read: ['web', 'wo*'] });
@@ -219,7 +219,7 @@ test('search: searches beyond the limit are refused, and cancelled ones stop', a
   expect(bytes).toBeLessThan(LIMITS.searchesMax * BYTES);
 });
 
-test('search: no match is missed when the coordinator is behind and a node is down (SPEC I19)', async () => {
+test('search: no match is missed when the coordinator is behind and a node is down', async () => {
   const held = [frame(1, 'old'), frame(300, 'old')];
   await Promise.all(cluster.ids.map((id) => cluster.storeOnlyOn(id, [groupOf('behind', held)])));
   const missed = [

@@ -29,7 +29,7 @@ const bring = (store: MemoryStore, partition: string, ...counters: number[]) =>
     [],
   );
 
-test('arrival watch: commits of other partitions are passed over without a read (commits=100)', async () => {
+test('arrival watch: commits to other partitions are skipped without a read (commits=100)', async () => {
   const store = newStore();
   await bring(store, 'mine', 1);
   using watch = new ArrivalWatch(store, 'mine', undefined);
@@ -47,7 +47,7 @@ test('arrival watch: commits of other partitions are passed over without a read 
   });
 });
 
-test('arrival watch: what came while a page was in use follows it, then what others brought is passed over', async () => {
+test("arrival watch: records that arrive while a page is in use come next, and other partitions' records are skipped", async () => {
   const store = newStore();
   await bring(store, 'mine', 1, 2, 3);
   using watch = new ArrivalWatch(store, 'mine', undefined);
@@ -63,7 +63,7 @@ test('arrival watch: what came while a page was in use follows it, then what oth
   expect(found).toEqual([3, 4]);
 });
 
-test('arrival watch: a wait ends with its signal, and when it is disposed of', async () => {
+test('arrival watch: a wait ends when its signal aborts or the watch is disposed', async () => {
   const store = newStore();
   const watch = new ArrivalWatch(store, 'mine', undefined);
   watch.next(LIMITS);

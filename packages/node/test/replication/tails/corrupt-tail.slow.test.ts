@@ -74,7 +74,7 @@ test('corrupt tail: every record of a lost file is reported once', async () => {
   expect(await backlog(cluster.client('n1'))).toEqual({ handled: 0, lost: [] });
 });
 
-test('corrupt tail: it waits for the replica that may have a copy, says so, and warns of what none has', async () => {
+test('corrupt tail: reports that it is waiting for a replica that may have a copy, and warns if no copy exists', async () => {
   await using cluster = await filled(3, 20);
   const [first, second, third] = cluster.ranked;
   for (const id of [first, second]) spoilFrame(cluster.dataDirOf(id), lineAt(7), lineAt(7).length - 1);

@@ -84,7 +84,7 @@ async function started(lines: Partition<string>, options: TailOptions = {}) {
 }
 
 describe('tail: one node', () => {
-  test('tail: records come in order, those there and those that follow, and deletions', async () => {
+  test('tail: delivers existing records, new records and deletions in order', async () => {
     await using cluster = await TestCluster.start(1);
     await using client = clientOf(cluster);
     const lines = linesOf(client);
@@ -101,7 +101,7 @@ describe('tail: one node', () => {
     expect(taken[101]).toMatchObject({ key: 'k', deleted: true, id: 102, timeMs: expect.any(Number) });
   });
 
-  test('tail: now is only what comes later', async () => {
+  test('tail: starting from "now" delivers only later records', async () => {
     await using cluster = await TestCluster.start(1);
     await using client = clientOf(cluster);
     const lines = linesOf(client);
@@ -111,7 +111,7 @@ describe('tail: one node', () => {
     await tail.return();
   });
 
-  test('tail: a cursor goes on behind its record, after the node was restarted', async () => {
+  test('tail: a cursor resumes after its record following a node restart', async () => {
     await using cluster = await TestCluster.start(1);
     let cursor: TailCursor;
     {
@@ -125,7 +125,7 @@ describe('tail: one node', () => {
     expect(valuesOf(await take(linesOf(client), 18, { from: cursor }))).toEqual(numbers(13, 30));
   });
 
-  test('tail: it goes on by itself when the node was restarted', async () => {
+  test('tail: resumes automatically after a node restart', async () => {
     await using cluster = await TestCluster.start(1);
     await using client = clientOf(cluster);
     const lines = linesOf(client);
@@ -144,7 +144,7 @@ describe('tail: one node', () => {
     expect(valuesOf(taken)).toEqual(numbers(1, 15));
   });
 
-  test(`tail: the node lets go of each that is left (tails=${LIMITS.arrivalListenersMax + 50})`, async () => {
+  test(`tail: the node releases the listener of every closed tail (tails=${LIMITS.arrivalListenersMax + 50})`, async () => {
     await using cluster = await TestCluster.start(1);
     await using client = clientOf(cluster);
     const lines = linesOf(client);
@@ -154,7 +154,7 @@ describe('tail: one node', () => {
       expect(await take(lines, 1, { from: 'start', patienceMs: 1 })).toHaveLength(1);
   });
 
-  test('tail: an aborted one throws the reason, also while it waits', async () => {
+  test('tail: throws the abort reason when aborted, even while waiting', async () => {
     await using cluster = await TestCluster.start(1);
     await using client = clientOf(cluster);
     const lines = linesOf(client);
@@ -167,7 +167,7 @@ describe('tail: one node', () => {
     await expect(waiting).rejects.toThrow('enough');
   });
 
-  test('tail: with the client closed it is CLOSED', async () => {
+  test('tail: fails with CLOSED when the client is closed', async () => {
     await using cluster = await TestCluster.start(1);
     await using client = clientOf(cluster);
     const lines = linesOf(client);
@@ -179,7 +179,7 @@ describe('tail: one node', () => {
     await expect(waiting).rejects.toMatchObject({ code: 'CLOSED' });
   });
 
-  test('tail: with no node for longer than its patience it is UNAVAILABLE', async () => {
+  test('tail: fails with UNAVAILABLE when no node is reachable within patienceMs', async () => {
     await using cluster = await TestCluster.start(1);
     await using client = clientOf(cluster);
     const lines = linesOf(client);
@@ -190,7 +190,7 @@ describe('tail: one node', () => {
     await expect(tail.next()).rejects.toMatchObject({ code: 'UNAVAILABLE' });
   });
 
-  test("tail: an earlier release's cursor of a store that was wiped is BAD_REQUEST", async () => {
+  test("tail: an earlier release's cursor into a wiped store fails with BAD_REQUEST", async () => {
     await using cluster = await TestCluster.start(1);
     let cursor: TailCursor;
     {
@@ -309,7 +309,7 @@ describe('tail: three nodes', () => {
     return [a, b, c] as const;
   };
 
-  test('tail: with the serving node stopped, everything that was acknowledged comes', async () => {
+  test('tail: delivers every acknowledged record when the serving node stops', async () => {
     await using cluster = await TestCluster.start();
     await using client = clientOf(cluster);
     await using writer = clientOf(cluster);
@@ -329,7 +329,7 @@ describe('tail: three nodes', () => {
   });
 
   test.each(['now', 'start'] as const)(
-    'tail: a low version that only the next node has comes from it (from=%s)',
+    'tail: after a failover, delivers a low-version record that only the new node has (from=%s)',
     async (from) => {
       await using cluster = await TestCluster.start();
       await using client = clientOf(cluster);
@@ -346,7 +346,7 @@ describe('tail: three nodes', () => {
     },
   );
 
-  test('tail: a node that was down when it began takes over above the low water', async () => {
+  test('tail: fails over to a node that was down at the start, and resumes above the low watermark', async () => {
     await using cluster = await TestCluster.start();
     const [serving, next] = orderOf(cluster);
     await using writer = clientOf(cluster);
@@ -374,7 +374,7 @@ describe('tail: three nodes', () => {
     expect(numbers(1, 5).filter((line) => seen.includes(line))).toEqual([]);
   });
 
-  test('tail: what all nodes are known to hold is not repeated by the next one', async () => {
+  test('tail: records known to be on all nodes are not repeated after a failover', async () => {
     await using cluster = await TestCluster.start();
     await using client = clientOf(cluster);
     await using writer = clientOf(cluster);
@@ -401,7 +401,7 @@ describe('tail: three nodes', () => {
     expect(seen.map(({ version }) => version)).not.toContain(first?.version);
   });
 
-  test('tail: the places at other nodes advance while keys are overwritten without a pause', async () => {
+  test('tail: the cursor positions for other nodes advance while keys are continuously overwritten', async () => {
     await using cluster = await TestCluster.start();
     await using client = clientOf(cluster);
     const lines = linesOf(client);
@@ -416,7 +416,7 @@ describe('tail: three nodes', () => {
     expect([...marks]).toEqual([...marks].sort((a, b) => a - b));
   });
 
-  test('tail: a cursor goes on at another node when its own is gone', async () => {
+  test('tail: a cursor resumes on another node when its original node is down', async () => {
     await using cluster = await TestCluster.start();
     const [serving] = orderOf(cluster);
     let cursor: TailCursor;
@@ -440,7 +440,7 @@ describe('tail: three nodes', () => {
     expect(numbers(1, 5).filter((line) => !seen.has(line))).toEqual([]);
   });
 
-  test('tail: a node that is no replica says who is (n=3, replicas=1)', async () => {
+  test('tail: a node that is not a replica returns the replica set (n=3, replicas=1)', async () => {
     await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
     await using client = clientOf(cluster);
     const [replica, other] = orderOf(cluster);

@@ -1,4 +1,4 @@
-// Tokens fail closed: across restarts, outages, lost disks and restores (I18).
+// Tokens fail closed: across restarts, outages, lost disks and restores.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
@@ -36,7 +36,7 @@ async function tailOf(url: string, token: string): Promise<{ readonly ended: Pro
   });
 }
 
-test('tokens: a process that starts without a majority serves none, and revoke names it', async () => {
+test('tokens: a process that starts without a majority accepts no tokens, and is listed in the result of revoke', async () => {
   await using cluster = await TestCluster.start(3, CLOSED);
   await using owner = ownerOf(cluster);
   const [leaked, valid] = [await owner.createToken('leaked', READ), await owner.createToken('valid', READ)];
@@ -68,7 +68,7 @@ test('tokens: a process that starts without a majority serves none, and revoke n
 });
 
 test.each(['lost disk', 'corrupt file'])(
-  'tokens: a node that has lost a revocation does not complete a majority (%s)',
+  'tokens: a node that has lost a revocation does not count towards a majority (%s)',
   async (loss) => {
     await using cluster = await TestCluster.start(3, CLOSED);
     await using owner = ownerOf(cluster);
@@ -116,7 +116,7 @@ test('tokens: tokenLeaseMs ends data calls and tails without a majority, but not
   await expect(gatewayOf(cluster, { tokenLeaseMs: 30 })).rejects.toMatchObject({ code: 'BAD_CONFIG' });
 });
 
-test('tokens: a new one works at once on any process and transport, and can be revoked there', async () => {
+test('tokens: a new token works immediately on any process and transport, and can be revoked there', async () => {
   await using cluster = await TestCluster.start(3, CLOSED);
   await using gateway = await gatewayOf(cluster);
   await using owner = ownerOf(cluster);
@@ -152,7 +152,7 @@ test('tokens: a new one works at once on any process and transport, and can be r
   expect(await statusOf(gateway.url, `mendlog_${'0'.repeat(12)}_${'0'.repeat(40)}`)).toBe(401);
 });
 
-test('tokens: more of them than fit in a page reach a gateway', async () => {
+test('tokens: a gateway receives all tokens when they span several pages', async () => {
   await using cluster = await TestCluster.start(1, CLOSED);
   await using owner = ownerOf(cluster);
   const names = Array.from({ length: 100 }, (_, i) => `${i}`.padEnd(200, 'x'));
@@ -162,7 +162,7 @@ test('tokens: more of them than fit in a page reach a gateway', async () => {
   for (const { token } of created) expect(await statusOf(gateway.url, token)).toBe(200);
 });
 
-test('tokens: a restore keeps them and every known revocation, and gateways agree', async () => {
+test('tokens: a restore keeps the tokens and every known revocation, and gateways agree', async () => {
   await using cluster = await TestCluster.start(3, CLOSED);
   await using owner = ownerOf(cluster);
   await owner.partition('news').append(1, { consistency: 'ALL' });

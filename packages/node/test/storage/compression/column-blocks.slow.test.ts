@@ -24,7 +24,7 @@ const formsOf = (store: LmdbStore) =>
     blocks.map((block) => (block.readColumns ? 'columns' : 'rows')),
   );
 
-test('column blocks: rows are kept where they are smaller', () => {
+test('column blocks: the row format is kept when it is smaller', () => {
   const idAsKey = (n: number) => lineFrame(n, { value: Buffer.from(`{"${requestOf(n)}":{"a":1,"b":2}}`) });
   const blocks = [counters(1, 900).map(keyedLineFrame), counters(1, 900).map(idAsKey), [lineFrame(1)]];
   expect(
@@ -45,7 +45,7 @@ test('column blocks: a full block is searched by its columns before its checkpoi
   expect(block?.readColumns?.([0, 100])).toEqual(before);
 });
 
-test('column blocks: those of a slow partition are merged, and keep their order of arrival', async () => {
+test('column blocks: blocks of a low-volume partition are merged and keep their arrival order', async () => {
   await using opened = new TestStore({ settings: { checkpointMs: 3000 } });
   const [{ store }, frames] = [opened, counters(1, 6000).map(keyedLineFrame)];
   for (let at = 0; at < frames.length; at += 500) {
@@ -62,16 +62,23 @@ test('column blocks: those of a slow partition are merged, and keep their order 
 test.for([
   { fixture: 'row-blocks', before: [] },
   { fixture: 'column-blocks', before: ['columns'] },
-])('column blocks: stored $fixture are read, and end up as current columns', async ({ fixture, before }) => {
-  using folder = temporaryFolder();
-  execFileSync('tar', ['-xzf', fileURLToPath(new URL(`../../fixtures/${fixture}.tar.gz`, import.meta.url))], {
-    cwd: folder.path,
-  });
-  const store = openStore(folder.path, { settings: { checkpointMs: 100 } });
-  await using _ = { [Symbol.asyncDispose]: () => store.close() };
-  const frames = counters(1, 3000).map(keyedLineFrame);
-  expect([formsOf(store), joined(framesOf(store, 'p'))]).toEqual([before, joined(frames)]);
-  await expect.poll(() => formsOf(store), WAIT).toEqual(['columns']);
-  expectDigestsOf(store, 'p', frames);
-  expect((await store.verify()).findings).toEqual([]);
-});
+])(
+  'column blocks: stored $fixture are readable, and are converted to the current column format',
+  async ({ fixture, before }) => {
+    using folder = temporaryFolder();
+    execFileSync(
+      'tar',
+      ['-xzf', fileURLToPath(new URL(`../../fixtures/${fixture}.tar.gz`, import.meta.url))],
+      {
+        cwd: folder.path,
+      },
+    );
+    const store = openStore(folder.path, { settings: { checkpointMs: 100 } });
+    await using _ = { [Symbol.asyncDispose]: () => store.close() };
+    const frames = counters(1, 3000).map(keyedLineFrame);
+    expect([formsOf(store), joined(framesOf(store, 'p'))]).toEqual([before, joined(frames)]);
+    await expect.poll(() => formsOf(store), WAIT).toEqual(['columns']);
+    expectDigestsOf(store, 'p', frames);
+    expect((await store.verify()).findings).toEqual([]);
+  },
+);

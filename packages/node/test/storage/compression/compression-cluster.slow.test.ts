@@ -55,7 +55,7 @@ async function bytesFiltered(cluster: TestCluster): Promise<number> {
   );
 }
 
-test('compressed search: finds what is there, late records too, and reads little for a rare word', async () => {
+test('compressed search: finds all matches, including late records, and reads few bytes for a rare word', async () => {
   await using cluster = await compressedCluster();
   await cluster.startAll();
   await cluster.withClient(async (client) => {

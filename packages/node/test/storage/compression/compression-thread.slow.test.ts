@@ -15,7 +15,7 @@ const blocksOf = (count: number) =>
     ),
   );
 
-test('compression thread: takes only large jobs', async () => {
+test('compression thread: accepts only large jobs', async () => {
   const before = compressionThread.finished;
   expect(await compressionThread.compress(blocksOf(6))).toHaveLength(6);
   await compressionThread.compress([groupOf('p', [lineFrame(1)])]);

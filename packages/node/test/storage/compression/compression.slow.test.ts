@@ -31,7 +31,7 @@ async function compressed(): Promise<{ opened: TestStore; frames: Uint8Array[] }
   return { opened, frames };
 }
 
-test('compression: the stored bytes move from one form to the other', async () => {
+test('compression: storedBytes shifts from uncompressed to compressed', async () => {
   await using opened = new TestStore(SMALL_BLOCKS);
   await writeLines(opened.store, 'p', LINES);
   const { compressed: none, uncompressed: before = 0 } = opened.store.storedBytes;
@@ -84,7 +84,7 @@ test.for([
   },
   { what: 'puts', frameOf: (n: number) => lineFrame(n, { key: `key ${n}` }) },
   { what: 'large records', frameOf: (n: number) => lineFrame(n, { value: Buffer.alloc(65_536, 'a') }) },
-])('compression: $what stay as they are', async ({ frameOf }) => {
+])('compression: $what stay uncompressed', async ({ frameOf }) => {
   await using opened = new TestStore(SMALL_BLOCKS);
   await writeLines(opened.store, 'p', 60, frameOf);
   const before = await storedBytes(opened);
@@ -93,7 +93,7 @@ test.for([
   expect(before.brotli).toBe(0);
 });
 
-test('compression: begins by itself, after a crash too', async () => {
+test('compression: starts automatically, also after a crash', async () => {
   await using opened = new TestStore({ settings: { checkpointMs: 1000 } });
   await writeLines(opened.store, 'p', LINES);
   await opened.crash();
@@ -170,7 +170,7 @@ test('compression: blocks with equal event times are ordered and bounded by thei
   }
 });
 
-test('compression: a span that a search has skipped is looked at again once it changes', async () => {
+test('compression: a span that a search has skipped is searched again once it changes', async () => {
   await using opened = new TestStore(SMALL_BLOCKS);
   const { store } = opened;
   await writeLines(store, 'p', 1000);
@@ -245,7 +245,7 @@ test.for([
 });
 
 test.for([{ lines: LINES }, { lines: 1900 }])(
-  'compression: a tail names and marks the records of a corrupt block for repair (lines=$lines)',
+  'compression: a tail reports and marks the records of a corrupt block for repair (lines=$lines)',
   async ({ lines }) => {
     await using opened = new TestStore(SMALL_BLOCKS);
     await writeLines(opened.store, 'p', lines);

@@ -109,7 +109,7 @@ async function answersOf(store: LmdbStore, { hasTrimmedKeys = false }) {
 }
 
 test.for(counters(SEED, SEED + RUNS - 1))(
-  'conversion: changes no answer, after a crash too (MENDLOG_CONVERSION_SEED=%i)',
+  'conversion: changes no read result, even after a crash (MENDLOG_CONVERSION_SEED=%i)',
   { timeout: 120_000 },
   async (seed) => {
     using folder = temporaryFolder();

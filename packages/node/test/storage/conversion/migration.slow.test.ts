@@ -120,7 +120,7 @@ test.for([
   },
 );
 
-test('migration: without its index, a corrupt block is a loss, under a new store ID', async () => {
+test('migration: without the index, a corrupt block counts as data loss and the store gets a new ID', async () => {
   using options = oldDirectory();
   await changeRow(join(options.dataDir, 'log'), 'packs', 2);
   await changeRow(indexOf(options.dataDir), 'ranges', 0);
@@ -130,7 +130,7 @@ test('migration: without its index, a corrupt block is a loss, under a new store
   expect(store.summary('p')?.records).toBeGreaterThan(8000);
 });
 
-test('migration: it does not switch if the roots differ, and names a way that works', async () => {
+test('migration: fails if the root digests differ, and the error suggests a working remedy', async () => {
   using options = oldDirectory();
   await changeRow(indexOf(options.dataDir), 'partitions', 0, (row, key) =>
     new RowChecksum('partitions').append(key, row.subarray(0, -4).fill(0, 40, 48)),
@@ -177,7 +177,7 @@ test.for([false, true])(
 );
 
 test.for([migrateStore, downgradeStore])(
-  'conversion: a crash at any rename leaves a whole store ($name)',
+  'conversion: a crash at any rename leaves a complete store ($name)',
   async (convert) => {
     using options = oldDirectory();
     using images = temporaryFolder();
@@ -198,7 +198,7 @@ test.for([migrateStore, downgradeStore])(
   },
 );
 
-test('migration: without room the old release still opens the directory, and another directory takes the copy', async () => {
+test('migration: on a full disk the old release can still open the directory, and the copy can go to another directory', async () => {
   using options = oldDirectory();
   using other = temporaryFolder();
   const full = vi.spyOn(SystemFiles.prototype, 'freeBytes').mockReturnValue(0);
@@ -224,7 +224,7 @@ test('migration: --recover finds the format of a log that has lost its meta.json
   await expectWhole(openMigrated({ ...options, recover: true }));
 });
 
-test('migration: hints of store format 8, which have no checksums, come as they were put', async () => {
+test('migration: hints in store format 8, which have no checksums, are migrated unchanged', async () => {
   using folder = temporaryFolder();
   mkdirSync(join(folder.path, 'log'));
   writeFileSync(
@@ -242,7 +242,7 @@ test('migration: hints of store format 8, which have no checksums, come as they 
   expect(Buffer.from(hints[2]?.payload ?? []).toString('latin1')).toContain('pay 1000 to account 7');
 });
 
-test('migration: a node answers its probes meanwhile, and logs its progress', async () => {
+test('migration: a migrating node responds to probes and logs its progress', async () => {
   using folder = temporaryFolder();
   const options = { id: 'n1', dataDir: folder.path, listen: `127.0.0.1:${await freeBasePort()}` };
   await (await release.createNode(options)).close();

@@ -41,7 +41,7 @@ function wordsOf(pid: number | undefined): string {
   return `${pid} ${stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19]}`;
 }
 
-test('data folder: a second process is refused while the first holds it', async () => {
+test('data directory: a second process is refused while the first holds it', async () => {
   using folder = temporaryFolder();
   const store = openStore(folder.path);
   {
@@ -54,7 +54,7 @@ test('data folder: a second process is refused while the first holds it', async 
   await again.close();
 });
 
-test('data folder: this process is refused while another one holds it, hears who that is, and takes it over once that was killed', async () => {
+test('data directory: opening fails with an error naming the lock owner, and succeeds once the owner is killed', async () => {
   using folder = temporaryFolder();
   await using other = await openInOtherProcess(folder.path);
   expect(other.said).toBe('open');
@@ -76,7 +76,7 @@ test('data folder: this process is refused while another one holds it, hears who
   await store.close();
 });
 
-test('data folder: of processes that find a dead owner together, one takes the folder over (processes=6)', async () => {
+test('data directory: when several processes find a stale lock at once, exactly one acquires it (processes=6)', async () => {
   using folder = temporaryFolder();
   await (await openInOtherProcess(folder.path)).kill();
   const others = await Promise.all(Array.from({ length: 6 }, () => openInOtherProcess(folder.path)));
@@ -87,7 +87,7 @@ test('data folder: of processes that find a dead owner together, one takes the f
   }
 });
 
-test('data folder: a worker thread that is terminated while it writes leaves it to the next one (workers=3)', async () => {
+test('data directory: a worker thread terminated while writing releases the lock for the next worker (workers=3)', async () => {
   using folder = temporaryFolder();
   for (let nth = 1; nth <= 3; nth++) {
     const worker = new Worker(OWNER, { argv: [folder.path, SECRET], stdout: true });
@@ -102,7 +102,7 @@ test('data folder: a worker thread that is terminated while it writes leaves it 
   await store.close();
 });
 
-test('data folder: an owner lives whatever its number says, as one in another container does', async () => {
+test('data directory: a held lock is respected regardless of the recorded PID, as with an owner in another container', async () => {
   using folder = temporaryFolder();
   await using other = await openInOtherProcess(folder.path);
   expect(other.said).toBe('open');
@@ -113,7 +113,7 @@ test('data folder: an owner lives whatever its number says, as one in another co
 });
 
 test.runIf(processTimesKnown)(
-  'data folder: an owner is dead whatever its number says, as after a start of the machine that gives the same ones',
+  'data directory: a stale lock is taken over even if its PID is in use, as after a reboot',
   async () => {
     using folder = temporaryFolder();
     for (const text of [`${wordsOf(process.ppid)} {"host":"web-1","node":"n1"}\n`, wordsOf(process.pid)]) {
@@ -124,7 +124,7 @@ test.runIf(processTimesKnown)(
 );
 
 test.runIf(processTimesKnown)(
-  'data folder: releases that lock by process number are respected, and respect this one',
+  'data directory: locking is compatible in both directions with releases that lock by PID',
   async () => {
     using folder = temporaryFolder();
     writeFileSync(join(folder.path, 'LOCK'), `${wordsOf(process.ppid)}\n`);
@@ -137,30 +137,27 @@ test.runIf(processTimesKnown)(
   },
 );
 
-test.runIf(processTimesKnown)(
-  'data folder: a killed owner whose parent never asks for its status holds nothing',
-  async () => {
-    using folder = temporaryFolder();
-    // A shell that goes on after its child was killed, and does not wait for it.
-    const program = `process.kill(process.pid, 'SIGKILL')`;
-    const parent = spawn('bash', ['-c', `"${process.execPath}" -e "${program}" & echo $!; exec sleep 60`]);
-    try {
-      const [pid] = await once(createInterface(parent.stdout), 'line');
-      await eventually(
-        { for: 'the child to be a zombie' },
-        () => readFileSync(`/proc/${pid}/stat`, 'utf8'),
-        (stat) => stat.includes(') Z '),
-      );
-      writeFileSync(join(folder.path, 'LOCK'), `${wordsOf(pid)}\n`);
-      await openStore(folder.path).close();
-    } finally {
-      parent.kill('SIGKILL');
-    }
-  },
-);
+test.runIf(processTimesKnown)('data directory: a zombie process does not hold the lock', async () => {
+  using folder = temporaryFolder();
+  // A shell that goes on after its child was killed, and does not wait for it.
+  const program = `process.kill(process.pid, 'SIGKILL')`;
+  const parent = spawn('bash', ['-c', `"${process.execPath}" -e "${program}" & echo $!; exec sleep 60`]);
+  try {
+    const [pid] = await once(createInterface(parent.stdout), 'line');
+    await eventually(
+      { for: 'the child to be a zombie' },
+      () => readFileSync(`/proc/${pid}/stat`, 'utf8'),
+      (stat) => stat.includes(') Z '),
+    );
+    writeFileSync(join(folder.path, 'LOCK'), `${wordsOf(pid)}\n`);
+    await openStore(folder.path).close();
+  } finally {
+    parent.kill('SIGKILL');
+  }
+});
 
 test.each(['', 'nonsense', '-1 5', '0 0', '99999999999 1'])(
-  'data folder: a lock that names no process is taken over ("%s")',
+  'data directory: a lock that names no process is taken over ("%s")',
   async (text) => {
     using folder = temporaryFolder();
     writeFileSync(join(folder.path, 'LOCK'), text);

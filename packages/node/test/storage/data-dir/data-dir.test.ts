@@ -12,7 +12,7 @@ import { filesOf } from '../../support/files-of.js';
 import { frame, groupOf } from '../../support/records.js';
 import { openStore } from '../../support/test-store.js';
 
-test('data folder: another node, an older or newer format and no meta at all are refused before anything is touched, and the lock is freed', async () => {
+test('data directory: a wrong node ID, an unsupported format or missing metadata is refused without changes, and the lock is released', async () => {
   using folder = temporaryFolder();
   await openStore(folder.path).close();
   const path = join(folder.path, 'meta.json');
@@ -43,7 +43,7 @@ test('data folder: another node, an older or newer format and no meta at all are
   await store.close();
 });
 
-test('data folder: another cluster secret is refused, and the folder stays as it is', async () => {
+test('data directory: a different cluster secret is refused, and the directory is unchanged', async () => {
   using folder = temporaryFolder();
   const kernel = loadKernel();
   const open = (secret: string) =>
@@ -62,7 +62,7 @@ test('data folder: another cluster secret is refused, and the folder stays as it
   await again.close();
 });
 
-test('data folder: files of somebody else stay, also beside the blocks', async () => {
+test('data directory: unrelated files are preserved, even next to the block files', async () => {
   using folder = temporaryFolder();
   const log = join(folder.path, 'log');
   const page = join(log, 'home.html');

@@ -38,7 +38,7 @@ function flipped(bytes: Uint8Array, bit: number) {
   return copy;
 }
 
-test('header prediction: any frames come back byte for byte', () => {
+test('header prediction: arbitrary frames round-trip byte for byte', () => {
   fc.assert(
     fc.property(anyFrames, ({ bytes, ends }) => {
       expect(joinHeaders(splitHeaders({ bytes, ends }), ends.length, bytes.length)).toEqual({ bytes, ends });
@@ -62,7 +62,7 @@ test('header prediction: damaged input is refused, or gives frames of the stated
   );
 });
 
-test('raw block: each flipped bit costs at most one record, and changes none', () => {
+test('raw block: a flipped bit loses at most one record and never alters one', () => {
   const frames = [frame(1, 'one'), frame(2), frame(3, 'three')];
   const packed = packItems('p', frames);
   const stored = Buffer.concat(
@@ -89,7 +89,7 @@ test('raw block: each flipped bit costs at most one record, and changes none', (
   expect(read(stored, 8)).toEqual(['corrupt', 'corrupt', 'corrupt']);
 });
 
-test('journal: each flipped bit and each truncation is harmless or noticed', () => {
+test('journal: every flipped bit and truncation is harmless or detected', () => {
   const layout = { salt: 0x0102_0304, pageBytes: 64 };
   const commands = [Buffer.alloc(40, 1), Buffer.alloc(5, 2)];
   const file = Buffer.concat([
@@ -111,7 +111,7 @@ test('journal: each flipped bit and each truncation is harmless or noticed', () 
   expect([...outcomes].sort()).toEqual(['harmless', 'noticed']);
 });
 
-test('token filter: it has all its tokens and few others', () => {
+test('token filter: has no false negatives and few false positives', () => {
   const hashes = Uint32Array.from({ length: 11_000 }, (_, i) => Math.imul(i + 1, 0x9e37_79b1));
   const filter = buildFilter(hashes.subarray(0, 1000), 128 * 1024);
   const found = hashes.filter((hash) => mayHaveToken(filter, hash));

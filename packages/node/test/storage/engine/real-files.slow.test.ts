@@ -92,7 +92,7 @@ test.each(['both copies corrupt', 'missing'])(
   },
 );
 
-test('block store: tables that have fallen back by a checkpoint are a reported loss', async () => {
+test('block store: tables rolled back by one checkpoint are reported as data loss', async () => {
   await using disk = new BlockDisk();
   const path = join(disk.folder.path, 'data.mdb');
   await filled(disk, LINES.slice(0, 1000));
@@ -121,7 +121,7 @@ test('block store: a tail that has passed a corrupt record gets its repair, even
   expectDigestsOf(replayed, 'p', LINES);
 });
 
-test('block store: a placeholder keeps the key and the digest of a lost record, until a copy turns up', async () => {
+test('block store: a placeholder keeps the key and the digest of a lost record, until a copy is found', async () => {
   await using source = new BlockDisk({ compresses: false });
   await using target = new BlockDisk();
   const put = frameOf(1, 'precious'.repeat(5000), { key: 'ключ' });
@@ -141,7 +141,7 @@ test('block store: a placeholder keeps the key and the digest of a lost record, 
   expect([store.integrity.damaged(), scrub(store)]).toEqual([[], []]);
 });
 
-test('block store: a corrupt or outdated filter skips nothing, and the scrub renews it', async () => {
+test('block store: a corrupt or outdated filter skips no records, and the scrub rebuilds it', async () => {
   await using disk = new BlockDisk({ settings: { compressedBlockBytes: 128 * 1024 } });
   const expectRenewed = async (before: number | undefined) => {
     const store = disk.open();
@@ -165,7 +165,7 @@ test('block store: a corrupt or outdated filter skips nothing, and the scrub ren
   await expectRenewed(undefined);
 });
 
-test('block store: a drop returns its share of the files that it has in common with others', async () => {
+test('block store: dropping a partition frees its space in files shared with other partitions', async () => {
   await using disk = new BlockDisk({ compresses: false, settings: { checkpointBytes: 256 * 1024 } });
   const store = disk.open();
   const names = counters(1, 20).map((i) => `p${i}`);
@@ -249,7 +249,7 @@ test('block store: a corrupt key in an inner page of LMDB hides no record', asyn
   expect(disk.repairs).toHaveLength(1);
 });
 
-test('block store: a rebuild gives a key back to its highest version', async () => {
+test('block store: a rebuild maps each key to its highest version', async () => {
   await using disk = new BlockDisk();
   const latest = frameOf(150, 'new', { key: 'k' });
   await filled(disk, [latest]);
@@ -322,7 +322,7 @@ test('block store: a checkpoint that does not fit deletes trimmed files, but non
   expectDigestsOf(disk.open(), 'p', LINES.slice(500, 600));
 });
 
-test('block store: a file that dies during a checkpoint stays until the next, because a replay reads it', async () => {
+test('block store: a file that becomes obsolete during a checkpoint is kept until the next one, because replay needs it', async () => {
   await using disk = new BlockDisk({ compresses: false });
   await filled(disk);
   const store = disk.open();

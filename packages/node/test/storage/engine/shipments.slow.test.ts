@@ -67,7 +67,7 @@ test('shipping: the records survive a crash before the checkpoint', async () => 
   expectDigestsOf(receiver.store, 'p', framesOf(sender.store, 'p'));
 });
 
-test('shipping: dead, late and trimmed records, and those that the receiver has or has replaced', async () => {
+test('shipping: handles superseded, late and trimmed records, and records that the receiver already has or has replaced', async () => {
   await using sender = await source();
   await using receiver = new TestStore();
   const retry = (n: number) => lineFrame(LINES + n, { append: { id: appendIdOf(n), attempt: 1 } });
@@ -93,12 +93,12 @@ test('shipping: stays within the range, and leaves out a corrupt block', async (
   expectDigestsOf(receiver.store, 'p', framesOf(sender.store, 'p'));
 });
 
-test('shipping: a store without compression takes no blocks', async () => {
+test('shipping: a store without compression accepts no blocks', async () => {
   await using opened = new TestStore({ compresses: false });
   expect(opened.store.shipping).toBeUndefined();
 });
 
-test('shipping: a changed shipment is refused or has the same records, and its size is bounded (seed=1)', async () => {
+test('shipping: a corrupted shipment is refused or yields the same records, and its size is bounded (seed=1)', async () => {
   await using sender = await source(200);
   const { shipping } = sender.store;
   const packed = shipping?.read('p', ALL)?.packed ?? new Uint8Array(0);

@@ -105,7 +105,7 @@ function stateOf(cluster: TestCluster, id: string) {
   });
 }
 
-test('corruption sweep: all that a majority acknowledged survives on every node', {
+test('corruption sweep: every write acknowledged by a majority survives on every node', {
   timeout: 60_000 + ROUNDS * 10_000,
 }, async () => {
   await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } });

@@ -29,7 +29,7 @@ async function spoilAndLoseTheIndex(opened: TestStore, bytes: Uint8Array, at: nu
 }
 
 test.each(['put', 'append'] as const)(
-  'damaged keys: a record that comes again has its own key, and not what the disk made of it (%s)',
+  'damaged keys: a repaired record is indexed under its real key, not the corrupted one (%s)',
   async (kind) => {
     await using opened = new TestStore();
     const { own, other } = kinds[kind];

@@ -83,7 +83,7 @@ describe('integrity: verify', () => {
     },
   );
 
-  test('integrity: who holds a key is unknown from the first look-up on that meets a changed record', async () => {
+  test("integrity: a key's state is unknown from the first lookup that finds its record corrupt", async () => {
     await using opened = new TestStore({ compresses: false });
     await fill(opened.store);
     const bytes = keyed(4 * 40 + 17, 'key 17');
@@ -103,7 +103,7 @@ describe('integrity: verify', () => {
     expect(store.keyHoldings(asked, UNBOUNDED).frames).toEqual([bytes, sound, undefined]);
   });
 
-  test('integrity: what is known of changed records is forgotten at a restart, and nothing is lost by it', async () => {
+  test('integrity: the list of corrupt records is cleared on restart without losing data', async () => {
     await using opened = new TestStore({ compresses: false });
     await fill(opened.store);
     const bytes = keyed(4 * 40 + 17, 'key 17');
@@ -126,7 +126,7 @@ describe('integrity: verify', () => {
   });
 });
 
-test('integrity: a superseded append is none that the index has lost once its successors are trimmed', async () => {
+test('integrity: a superseded append is not reported as missing from the index after its successors are trimmed', async () => {
   await using opened = new TestStore({ compresses: false });
   const large = (counter: number) => frame(counter, 'x'.repeat(1000));
   // The second takes the place of the first, and the third, which has a lower version, that of the second.
@@ -146,7 +146,7 @@ test('integrity: a superseded append is none that the index has lost once its su
 });
 
 test.each([false, true])(
-  'integrity: pages go on behind records that are all damaged (descending=%s)',
+  'integrity: pagination continues past a run of corrupt records (descending=%s)',
   async (descending) => {
     await using opened = new TestStore({ compresses: false });
     const frames = counters(1, 30).map((counter) => frame(counter, `the value of ${counter}.`));
@@ -165,7 +165,7 @@ test.each([false, true])(
   },
 );
 
-describe('integrity: an index that says something else than the log', () => {
+describe('integrity: an index that disagrees with the log', () => {
   type Table = 'segments' | 'spans' | 'puts';
   const change = async (
     dataDir: string,
@@ -189,9 +189,9 @@ describe('integrity: an index that says something else than the log', () => {
   };
 
   test.each([
-    { what: 'a digest', table: 'segments', spoil: flipped(5) },
+    { what: 'a corrupt digest', table: 'segments', spoil: flipped(5) },
     { what: 'a lost digest', table: 'segments', spoil: () => undefined },
-    { what: 'a span', table: 'spans', spoil: flipped(5) },
+    { what: 'a corrupt span', table: 'spans', spoil: flipped(5) },
     { what: 'a lost span', table: 'spans', spoil: () => undefined },
     { what: 'a lost key', table: 'puts', spoil: () => undefined },
   ] as const)('integrity: $what is detected, and the index is rebuilt', async ({ table, spoil }) => {
@@ -212,7 +212,7 @@ describe('integrity: an index that says something else than the log', () => {
   });
 });
 
-describe('log: one that cannot be trusted', () => {
+describe('log: corrupt or missing files', () => {
   const options = (dataDir: string, reports: string[] = []) => ({
     dataDir,
     nodeId: 'n1',
@@ -224,13 +224,13 @@ describe('log: one that cannot be trusted', () => {
     truncateSync(path, Math.floor((statSync(path).size * share) / 4096) * 4096);
 
   test.each<[string, (path: string) => void]>([
-    ['other bytes', (path) => writeFileSync(path, 'x'.repeat(9000))],
+    ['overwritten', (path) => writeFileSync(path, 'x'.repeat(9000))],
     ['half a page', (path) => writeFileSync(path, '\0'.repeat(2048))],
-    ['cut to its first pages', (path) => truncateSync(path, 8192)],
-    ['cut to a tenth', cutTo(0.1)],
-    ['cut to a third', cutTo(0.34)],
+    ['truncated to its first pages', (path) => truncateSync(path, 8192)],
+    ['truncated to a tenth', cutTo(0.1)],
+    ['truncated to a third', cutTo(0.34)],
   ])(
-    'log: it is set aside, and the node begins without records under another store id (%s)',
+    'log: a corrupt log is set aside, and the node starts empty with a new store ID (%s)',
     async (_, spoil) => {
       using folder = temporaryFolder();
       const store = await openStore(options(folder.path));
@@ -262,7 +262,7 @@ describe('log: one that cannot be trusted', () => {
     },
   );
 
-  test('log: a folder that loses its log again and again is refused', async () => {
+  test('log: a data directory that repeatedly loses its log is refused', async () => {
     using folder = temporaryFolder();
     const spoil = () => writeFileSync(join(folder.path, 'log/data.mdb'), 'x'.repeat(9000));
     for (let times = 0; times < 3; times++) {
@@ -280,7 +280,7 @@ describe('log: one that cannot be trusted', () => {
     expect(existsSync(join(folder.path, 'log/data.mdb'))).toBe(true);
   });
 
-  test('log: where only the end of a segment file is cut, the records there are found to be damaged', async () => {
+  test('log: if only the end of a segment file is truncated, the affected records are reported as corrupt', async () => {
     using folder = temporaryFolder();
     const store = await openStore(options(folder.path));
     const values = counters(1, 2000).map((counter) => frame(counter, `${counter} `.repeat(50)));
@@ -305,7 +305,7 @@ describe('log: one that cannot be trusted', () => {
     ['no folder', (path: string) => rmSync(path, { recursive: true })],
     ['an empty file', (path: string) => truncateSync(join(path, 'data.mdb'), 0)],
   ])(
-    'log: one that is gone takes the store id with it, and is not taken for an empty one (%s)',
+    'log: a missing log changes the store ID and is not mistaken for an empty log (%s)',
     async (_, spoil) => {
       using folder = temporaryFolder();
       const store = await openStore(options(folder.path));
@@ -328,7 +328,7 @@ describe('log: one that cannot be trusted', () => {
     },
   );
 
-  test('log: one of another store is set aside with the rest', async () => {
+  test('log: a log from a different store is set aside with the other files', async () => {
     using folder = temporaryFolder();
     using other = temporaryFolder();
     for (const path of [folder.path, other.path]) {

@@ -79,7 +79,7 @@ afterAll(() => {
 });
 
 test.each(PAGE_SIZES)(
-  `log: the loss of any page of a table costs no record (pageBytes=%d)`,
+  `log: losing any page of a table loses no record (pageBytes=%d)`,
   async (pageBytes) => {
     const sound = await open(originalOf(pageBytes));
     const expected = heldIn(sound);
@@ -100,7 +100,7 @@ test.each(PAGE_SIZES)(
 );
 
 test.each(PAGE_SIZES)(
-  `log: a store opens whatever changes in a page, and goes on (pageBytes=%d, changes=${CHANGES}, MENDLOG_PAGES_SEED=${SEED})`,
+  `log: a store opens and keeps working after arbitrary corruption of a page (pageBytes=%d, changes=${CHANGES}, MENDLOG_PAGES_SEED=${SEED})`,
   async (pageBytes) => {
     const numbers = seededNumbers(SEED);
     const draw = (below: number) => Math.floor((numbers() / 2 ** 32) * below);
@@ -124,7 +124,7 @@ test.each(PAGE_SIZES)(
   TIMEOUT_MS,
 );
 
-test('log: what keeps LMDB from opening it, and is no damage, ends as that error, and nothing is set aside', async () => {
+test('log: an LMDB open error that is not corruption is thrown, and nothing is set aside', async () => {
   using folder = changed(4096, () => {});
   const path = join(folder.path, 'log');
   // Another program has the environment open, and the file that the two share says something else.
@@ -156,7 +156,7 @@ test('log: what keeps LMDB from opening it, and is no damage, ends as that error
   await store.close();
 });
 
-test('log: bad pages cost only the rows that have no other copy', async () => {
+test('log: corrupt pages lose only the rows that have no other copy', async () => {
   await using opened = new TestStore();
   const names = counters(100, 299).map((n) => `partition-${n}`);
   await opened.store.apply(

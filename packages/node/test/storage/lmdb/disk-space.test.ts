@@ -35,7 +35,7 @@ test.each([
   { free: GIB, end: 100 * GIB, room: (128 * KIB + 256) * KIB },
   { free: 100 * KIB, end: 0, room: 100 * KIB },
 ])(
-  'disk room: a low disk gives the file a reserve that grows with it (free=$free, end=$end)',
+  'disk space: when space is low, the file gets a reserve that grows with its size (free=$free, end=$end)',
   ({ free, end, room }) => {
     [disk.free, file.end] = [free, end];
     newRoom().check();
@@ -43,7 +43,7 @@ test.each([
   },
 );
 
-test('disk room: on a full disk, commits and probes use what the file has', async () => {
+test('disk space: on a full disk, commits and probes use the space already allocated to the file', async () => {
   const room = newRoom();
   file.room = 64 * KIB;
   room.check();

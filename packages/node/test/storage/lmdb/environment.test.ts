@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import { Environment } from '../../../src/storage/lmdb/environment.js';
 
-test('environment: what is being committed when it is closed is there afterwards', async () => {
+test('environment: a commit in progress during close is persisted', async () => {
   using folder = temporaryFolder();
   const opened = () => {
     const environment = new Environment(folder.path, {

@@ -3,7 +3,7 @@ import { Table } from '../../../src/storage/lmdb/table.js';
 import { writeLines } from '../../support/log-lines.js';
 import { TestStore } from '../../support/test-store.js';
 
-test('store: an intact file that LMDB misreads is refused, and not taken for corrupt', async () => {
+test('store: an intact file that LMDB misreads is refused, and not treated as corrupt', async () => {
   await using opened = new TestStore();
   await writeLines(opened.store, 'p', 3);
   const misread = () => void vi.spyOn(Table.prototype, 'getBinaryFast').mockReturnValue(undefined);

@@ -39,7 +39,7 @@ test.for([
   { retention: { maxRecords: 501 }, deleted: 2900 },
   { retention: { maxRecords: 2000 }, deleted: 100 },
 ])(
-  'retention: trims as far by segments as by records ($retention, deleted=$deleted)',
+  'retention: trimming by segments reaches the same point as trimming by records ($retention, deleted=$deleted)',
   async ({ retention, deleted }) => {
     await using bySegments = new TestStore();
     await using byRecords = new TestStore();

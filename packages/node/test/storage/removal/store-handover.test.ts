@@ -10,7 +10,7 @@ const idOf = (last: number) => new Uint8Array(16).fill(last, 15);
 const appended = (counter: number) => frameOf(counter, 'v', { append: { id: idOf(counter), attempt: 0 } });
 
 test.each(['reopen', 'crash'] as const)(
-  'a discarded partition leaves nothing, and can come back (%s)',
+  'a discarded partition leaves no data, and can be stored again (%s)',
   async (restart) => {
     await using opened = new TestStore();
     const records = groupOf(
@@ -32,7 +32,7 @@ test.each(['reopen', 'crash'] as const)(
   },
 );
 
-test('discarded partitions free their space in the background, while writes and trims go on', async () => {
+test('discarded partitions free their space in the background while writes and trims continue', async () => {
   await using opened = new TestStore();
   const { store } = opened;
   const names = ['first', 'second'];
@@ -49,7 +49,7 @@ test('discarded partitions free their space in the background, while writes and 
   expect(store.summary('kept')).toMatchObject({ records: head - 10 });
 });
 
-test('a new replica does not call the keys absent that an old one has trimmed', async () => {
+test('a new replica does not report keys trimmed by the previous replica as absent', async () => {
   await using old = new TestStore();
   await using fresh = new TestStore();
   await old.store.apply([groupOf('orders', [3, 5, 8].map(appended))], []);

@@ -136,7 +136,7 @@ async function deleteAndDie(dataDir: string, story: Story, deaths: number): Prom
 }
 
 test(
-  `purge: a process that purges is killed, and nothing that was deleted is back (SPEC I1, I5, I7; deaths=${ROUNDS}, seed=${SEED})`,
+  `purge: killing a process during a purge resurrects no deleted record (deaths=${ROUNDS}, seed=${SEED})`,
   async () => {
     using folder = temporaryFolder();
     const story = new Story();

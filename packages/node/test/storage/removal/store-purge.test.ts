@@ -61,7 +61,7 @@ describe('purge', () => {
     await expectPurged(opened, [...held, ...above]);
   });
 
-  test('purge: a replica that had no part in the proof drops what lies in its log too', async () => {
+  test('purge: a replica that did not take part in the purge decision also drops the records from its log', async () => {
     await using opened = new TestStore({ compresses: false });
     const { held, above, deletedAt } = await fill(opened);
     await opened.store.purge('orders', deletedAt);
@@ -76,7 +76,7 @@ describe('purge', () => {
     expect((await opened.store.verify()).findings).toEqual([]);
   });
 
-  test('purge: an append that a dropped retry had superseded stays away, though its counter is above', async () => {
+  test('purge: an append superseded by a purged retry does not reappear, even above the purge watermark', async () => {
     await using opened = new TestStore({ compresses: false });
     const append = (counter: number, attempt: number) =>
       frameOf(counter, `v${counter}`, { append: { id: new Uint8Array(16).fill(7), attempt } });
@@ -97,7 +97,7 @@ describe('purge', () => {
     await expectPurged(opened, [...held, ...above]);
   });
 
-  test('fence: a store that is restored from a backup does not have it', async () => {
+  test('fence: a store restored from a backup has no fence', async () => {
     await using opened = new TestStore({ compresses: false });
     const { deletedAt } = await fill(opened);
     await opened.store.fence('orders', 50, 0);
@@ -115,7 +115,7 @@ describe('purge', () => {
     });
   });
 
-  test('purge: one that fails changes nothing, and can be repeated', async () => {
+  test('purge: a failed purge changes nothing and can be retried', async () => {
     await using opened = new TestStore({ compresses: false });
     const { held, above, deletedAt } = await fill(opened);
     await opened.store.fence('orders', deletedAt, 0);

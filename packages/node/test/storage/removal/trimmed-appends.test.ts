@@ -1,4 +1,4 @@
-// Appends that are made again after a trim has taken their record: one record, also for who consumes and trims (SPEC I9).
+// An append that is retried after its record was trimmed is stored only once, so a consumer that trims sees it once.
 import {
   appendKey,
   encodeDraft,
@@ -34,7 +34,7 @@ describe('trimmed appends: on three nodes', () => {
   const recordsAt = async (service: Service) =>
     (await service.scan('jobs', EVERYTHING, 'QUORUM')).frames.length;
 
-  test('trimmed appends: each retry is answered with the version that was consumed, also after a restart', async () => {
+  test('trimmed appends: each retry returns the version that was consumed, even after a restart', async () => {
     await using cluster = await TestCluster.start();
     const [first, second] = cluster.services as [Service, Service];
     const consumed = await write(first, 0);
@@ -60,7 +60,7 @@ describe('trimmed appends: on three nodes', () => {
     expect(await recordsAt(service)).toBe(1);
   });
 
-  test('trimmed appends: while the replica that could tell is down the outcome is unknown', async () => {
+  test('trimmed appends: the outcome is unknown while the replica that knows it is down', async () => {
     await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
     await cluster.storeOnlyOn('n2', [groupOf('jobs', [frameOf(4, 'once', { append: { id, attempt: 0 } })])]);
     const { service } = cluster.node('n2');
@@ -70,7 +70,7 @@ describe('trimmed appends: on three nodes', () => {
     expect(await recordsAt(service)).toBe(0);
   });
 
-  test('trimmed appends: an attempt that only a dead node has stays away when that is back (SPEC I9, I2)', async () => {
+  test('trimmed appends: an attempt stored only on a dead node does not reappear when the node returns', async () => {
     await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 100 } });
     const early = frameOf(9, 'once', { append: { id, attempt: 0 } });
     const others = [7, 8, 10].map((counter) => frameOf(counter, 'other', {}));
@@ -93,7 +93,7 @@ describe('trimmed appends: on three nodes', () => {
   });
 });
 
-describe('trimmed appends: of so many the lowest are forgotten, and it is known that they are', () => {
+describe('trimmed appends: over the limit, the lowest keys are evicted and reported as forgotten', () => {
   const { trimmedAppendsMax } = LIMITS;
   const kept = 200;
   afterEach(() => void Object.assign(LIMITS, { trimmedAppendsMax }));

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { flipBits } from '../src/combined/flip-bits.js';
 
-test('flip: it changes data, however much larger the empty files are (seeds 1 to 10)', () => {
+test('flip: corrupts real data even when zero-filled files are much larger (seeds 1 to 10)', () => {
   using folder = temporaryFolder();
   const data = Buffer.alloc(20_000, 'a line\n');
   writeFileSync(join(folder.path, 'reserve'), Buffer.alloc(500_000));

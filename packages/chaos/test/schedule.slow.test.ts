@@ -56,7 +56,7 @@ describe('schedule', () => {
     expect(randomSchedule(7, MINUTE_MS, [])).toEqual([]);
   });
 
-  test('schedule: one of each is each kind once, one after another', () => {
+  test('schedule: the one-of-each schedule runs every kind of fault once, in sequence', () => {
     const faults = oneOfEach(8000, FAULT_KINDS);
     expect(faults.map(({ kind }) => kind)).toEqual(FAULT_KINDS);
     for (const [i, { atMs, forMs }] of faults.entries())
@@ -72,7 +72,7 @@ describe('faults', () => {
     ['two stopped', [fault('stop', ['node1']), fault('stop', ['node2'])], false],
     ['one killed, the others split', [fault('kill', ['node1']), fault('split', ['node2', 'node3'])], false],
     [
-      'one killed, one way between the others',
+      'one killed, a one-way link between the others',
       [fault('kill', ['node1']), fault('one-way', ['node2', 'node3'])],
       false,
     ],
@@ -84,9 +84,9 @@ describe('faults', () => {
       [fault('disk', ['node1']), fault('split', ['node2', 'node3'])],
       false,
     ],
-    ['a wrong clock and a twin', [fault('clock', ['node1']), fault('twin', ['node2'])], true],
+    ['a wrong clock and a duplicate node ID', [fault('clock', ['node1']), fault('twin', ['node2'])], true],
     ['two pairs split', [fault('split', ['node1', 'node2']), fault('split', ['node2', 'node3'])], true],
-  ])('faults: whether two nodes are up and connected (%s)', (_, faults, can) => {
+  ])('faults: determines whether two nodes are up and connected (%s)', (_, faults, can) => {
     expect(canProgress(faults)).toBe(can);
   });
 });

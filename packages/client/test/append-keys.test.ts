@@ -16,7 +16,7 @@ function expectAscending(keys: readonly Uint8Array[]): void {
   for (const text of texts) expect(text).toMatch(/^[0-9a-f]{12}7[0-9a-f]{3}[89ab][0-9a-f]{15}$/);
 }
 
-test('append keys: those of a partition form a run for a second, whatever other partitions get', () => {
+test('append keys: a partition gets consecutive keys for one second, regardless of other partitions', () => {
   const generator = new AppendKeys(systemRuntime);
   const pairs = Array.from({ length: 1500 }, (_, ms) =>
     ['a', 'b'].map((name) => generator.make(NOW_MS + ms, name)),
@@ -28,7 +28,7 @@ test('append keys: those of a partition form a run for a second, whatever other 
   expect(new Set(pairs.flat().map(hex)).size).toBe(3000);
 });
 
-test('append keys: they ascend after so many partitions that the runs are forgotten', () => {
+test('append keys: keys keep ascending after many other partitions have evicted the cached runs', () => {
   const generator = new AppendKeys(systemRuntime);
   const first = generator.make(NOW_MS, 'a');
   for (let i = 0; i < 8192; i++) generator.make(NOW_MS, `other ${i}`);
@@ -44,7 +44,7 @@ test('append keys: a counter overflow continues in the next millisecond', () => 
   expect(msOf(keys.at(-1) as Uint8Array)).toBeLessThanOrEqual(NOW_MS + 10);
 });
 
-test('append keys: they ascend though the clock goes back', () => {
+test('append keys: keys keep ascending when the clock moves backwards', () => {
   const generator = new AppendKeys(systemRuntime);
   expectAscending([NOW_MS, NOW_MS - 60_000, NOW_MS - 60_000, NOW_MS + 1].map((ms) => generator.make(ms)));
 });

@@ -12,11 +12,14 @@ test.each([
   [MIB / 4, 4],
   [MIB, 1],
   [MIB + 1, 0],
-])('buffer pool: it keeps 1 MiB of a size, and hands each buffer out once (bytes=%d)', (bytes, kept) => {
-  const acquireSix = () => Array.from({ length: 6 }, () => acquireBuffer(bytes));
-  const released = acquireSix();
-  for (const buffer of released) releaseBuffer(buffer);
-  const again = acquireSix();
-  expect(new Set(again).size).toBe(6);
-  expect(again.filter((buffer) => released.includes(buffer)).length).toBe(kept);
-});
+])(
+  'buffer pool: keeps up to 1 MiB per size class, and hands out each buffer only once (bytes=%d)',
+  (bytes, kept) => {
+    const acquireSix = () => Array.from({ length: 6 }, () => acquireBuffer(bytes));
+    const released = acquireSix();
+    for (const buffer of released) releaseBuffer(buffer);
+    const again = acquireSix();
+    expect(new Set(again).size).toBe(6);
+    expect(again.filter((buffer) => released.includes(buffer)).length).toBe(kept);
+  },
+);

@@ -23,7 +23,7 @@ afterAll(async () => {
 const REASON = new Error('the browser has left');
 
 describe('signals', () => {
-  test('signals: each call rejects with the reason, and what was not sent is not written', async () => {
+  test('signals: an aborted call rejects with the abort reason, and unsent writes are not stored', async () => {
     const lines = client.partition('lines', { codec: textCodec });
     await lines.put('key', 'there');
     const gone = AbortSignal.abort(REASON);

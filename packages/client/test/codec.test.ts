@@ -49,18 +49,18 @@ describe('codec', () => {
     expect(codec.decode(codec.encode(value))).toEqual(read);
   });
 
-  it('text: bytes that are not UTF-8 are refused, a byte order mark stays', () => {
+  it('text: invalid UTF-8 is rejected, and a byte order mark is preserved', () => {
     expect(textCodec.decode(textCodec.encode('\u{feff}ü'))).toBe('\u{feff}ü');
     expect(() => textCodec.decode(Uint8Array.of(0xff))).toThrow(TypeError);
   });
 
-  it('text and bytes: a value of another type is refused, and not written as something else', () => {
+  it('text and bytes: a value of the wrong type is rejected instead of coerced', () => {
     for (const codec of [textCodec, bytesCodec])
       expect(() => Reflect.apply(codec.encode, codec, [5])).toThrow(TypeError);
     expect(() => Reflect.apply(bytesCodec.encode, bytesCodec, ['text'])).toThrow(TypeError);
   });
 
-  it('bytes: are passed through unchanged', () => {
+  it('bytes: values pass through unchanged', () => {
     const bytes = Uint8Array.of(0, 13, 10, 255);
     expect(bytesCodec.decode(bytesCodec.encode(bytes))).toBe(bytes);
   });

@@ -30,14 +30,14 @@ test('flattened: concurrent calls resolve in order', async () => {
   expect((await Promise.all(answers)).map(({ value }) => value)).toEqual([1, 2, 3, 4, 5, 6, undefined]);
 });
 
-test('flattened: leaving in the middle of a page ends the pages', async () => {
+test('flattened: breaking out in the middle of a page closes the page iterator', async () => {
   const { values, ended } = reading([1, 2, 3], [4]);
   for await (const value of values) if (value === 2) break;
   expect(ended).toHaveBeenCalledOnce();
   expect(await values.next()).toEqual({ done: true, value: undefined });
 });
 
-test('flattened: an error in a page ends the pages, after the values before it', async () => {
+test('flattened: an error in a page closes the page iterator after the earlier values are yielded', async () => {
   const { values, ended } = reading([1, new Error('unreadable'), 3], [4]);
   expect((await values.next()).value).toBe(1);
   await expect(values.next()).rejects.toThrow('unreadable');

@@ -16,7 +16,7 @@ const offline = (node: MendlogNode) => ({
   connect: () => node.connect(),
 });
 
-test('local node: written, read and followed without the network', async () => {
+test('local node: writes, reads and tails bypass the network', async () => {
   using folder = temporaryFolder();
   await using node = await createNode({ dataDir: folder.path });
   await using client = createClient({ nodes: [offline(node)] });
@@ -42,7 +42,7 @@ test('local node: access control still applies', async () => {
   await owner.partition('orders').append(1);
 });
 
-test('local node: once it is closed, the client uses its address', async () => {
+test('local node: once the node is closed, the client falls back to its network address', async () => {
   using folder = temporaryFolder();
   const node = await createNode({ dataDir: folder.path });
   await using client = createClient({ nodes: [node] });

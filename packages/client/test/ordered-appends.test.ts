@@ -84,7 +84,7 @@ test('ordered appends: calls made while a batch is in flight form the next batch
 
 const seeds = Array.from({ length: 8 }, () => Math.floor(Math.random() * 2 ** 31));
 test.each(process.env.MENDLOG_SEED === undefined ? seeds : [Number(process.env.MENDLOG_SEED)])(
-  'ordered appends: those that are acknowledged are in the order of their calls, each once (MENDLOG_SEED=%s)',
+  'ordered appends: acknowledged appends are stored exactly once, in call order (MENDLOG_SEED=%s)',
   async (seed) => {
     const seeded = new Seeded(seed);
     const fates: readonly Fate[] = ['refused', 'overtaken', 'stored, answer lost', 'lost'];
@@ -143,7 +143,7 @@ test('ordered appends: if no node is known an append rejects, and later ones are
   expect(await appends.append('p', Buffer.from('y'), HOW)).toMatchObject({ id: 1 });
 });
 
-test('ordered appends: queued bytes are bounded, and earlier calls are unaffected (SPEC I8)', async () => {
+test('ordered appends: queued bytes are bounded, and earlier calls are unaffected', async () => {
   const log = new TestLog(() => 'acknowledged');
   const appends = new OrderedAppends(systemRuntime, log, ready);
   const value = Buffer.alloc(LIMITS.valueBytesMax - 100);

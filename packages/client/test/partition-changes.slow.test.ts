@@ -25,7 +25,7 @@ async function namesSeenBy(one: Client): Promise<string[]> {
   return names;
 }
 
-test('partitions: options are set, replaced and returned', async () => {
+test('partitions: options can be set, replaced and read back', async () => {
   const retention = { maxRecords: 10, maxAgeMs: 3_600_000 };
   const created = await client.createPartition('audit', {
     replicationFactor: 2,
@@ -42,7 +42,7 @@ test('partitions: options are set, replaced and returned', async () => {
   await expect(client.createPartition('audit')).rejects.toMatchObject({ code: 'PARTITION_EXISTS' });
 });
 
-test('partitions: a trim takes a version or a counter, and a drop takes all', async () => {
+test('partitions: a trim accepts a version or a counter, and a drop removes all records', async () => {
   const lines = client.partition('lines');
   await lines.appendMany([1, 2, 3, 4]);
   expect(await lines.trim(1)).toMatchObject({ trimmedTo: 1, head: 4 });

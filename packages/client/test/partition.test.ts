@@ -31,7 +31,7 @@ describe('partition', () => {
     await rm(dataDir, { recursive: true });
   });
 
-  test('partition: a value that the codec cannot read is MALFORMED and named, the others can be read', async () => {
+  test('partition: an undecodable value fails with a MALFORMED error that identifies it, and other values stay readable', async () => {
     const raw = client.partition('mixed', { codec: bytesCodec });
     const { version } = await raw.append(Uint8Array.of(0x7b, 0xff));
     const json = client.partition('mixed');
@@ -41,7 +41,7 @@ describe('partition', () => {
     expect((await raw.read(version))?.value).toEqual(Buffer.of(0x7b, 0xff));
   });
 
-  test('partition: a value that the codec refuses is BAD_REQUEST with its error, also among many', async () => {
+  test('partition: a value that the codec rejects fails with BAD_REQUEST and the codec error, even in a batch', async () => {
     const refusal = new TypeError('not a number');
     const schema = {
       parse(value: unknown): number {
@@ -66,7 +66,7 @@ describe('partition', () => {
   });
 
   test.each(['now ', '{"node":"node1"}', null, {}, 7])(
-    'partition: %s is no place to begin a tail at',
+    'partition: %s is not a valid start position for a tail',
     async (from) => {
       const tail = Reflect.apply(client.partition('lines').tail, client.partition('lines'), [{ from }]);
       await expect(tail.next()).rejects.toMatchObject({ code: 'BAD_REQUEST' });
@@ -79,7 +79,7 @@ describe('partition', () => {
   });
 
   test.each([Number.NaN, -1, 0])(
-    'client: a timeout of %s is refused, and makes no call wait for ever',
+    'client: a timeout of %s is rejected instead of making calls hang',
     (timeoutMs) => {
       expect(() => createClient({ nodes: [node.url], timeoutMs })).toThrow(
         expect.objectContaining({ code: 'BAD_CONFIG' }),
@@ -100,7 +100,7 @@ describe('partition', () => {
     expect(found).toEqual(['ONE', 'b deleted']);
   });
 
-  test('partition: ordered appends have the order of their calls, also with appends of the other kind beside them', async () => {
+  test('partition: ordered appends keep call order, even when mixed with unordered appends', async () => {
     const lines = client.partition('ordered', { codec: textCodec });
     const values = Array.from({ length: 3000 }, (_, i) => `line ${i}`);
     const beside = Array.from({ length: 100 }, (_, i) => lines.append(`beside ${i}`));
@@ -210,7 +210,7 @@ describe('partition', () => {
     await expect(lines.append('never')).rejects.toMatchObject({ code: 'CLOSED' });
   });
 
-  test('partition: a key is put, read, put again and deleted, and scans show what is left', async () => {
+  test('partition: a key can be put, read, overwritten and deleted, and scans return the remaining records', async () => {
     const settings = client.partition('settings', { codec: textCodec });
     expect(await settings.get('colour')).toBeUndefined();
     const first = await settings.put('colour', 'green');
@@ -234,7 +234,7 @@ describe('partition', () => {
     expect(left).toEqual(['a line']);
   });
 
-  test('partition: a scan with a limit passes deleted keys in a few pages, and gives no more than that', async () => {
+  test('partition: a scan with a limit skips deleted keys in a few pages, and does not exceed the limit', async () => {
     const settings = client.partition('passed', { codec: textCodec });
     await settings.appendMany(['1', '2', '3']);
     await Promise.all(Array.from({ length: 500 }, (_, i) => settings.delete(`key-${i}`)));
@@ -253,7 +253,7 @@ describe('partition', () => {
     expect(found).toEqual(['1', '2', '3', '4']);
   });
 
-  test('partition: two thousand reads in one iteration each get their own result', async () => {
+  test('partition: two thousand reads in one event-loop iteration each get their own result', async () => {
     const numbers = client.partition('numbers', { codec: textCodec });
     const keys = Array.from({ length: 1000 }, (_, i) => `k${i}`);
     const put = await Promise.all(keys.map((key) => numbers.put(key, `v${key}`)));
@@ -276,7 +276,7 @@ describe('partition', () => {
       await expect(call).rejects.toMatchObject({ code: 'BAD_REQUEST' });
   });
 
-  test('partition: an append that is not to be retried has no key, others have one each', async () => {
+  test('partition: only idempotent appends get an append key', async () => {
     const lines = client.partition('bulk', { codec: textCodec });
     await Promise.all([
       ...['a', 'b'].map((line) => lines.append(line)),
@@ -309,7 +309,7 @@ describe('partition', () => {
     expect((await many.get('k'))?.value).toBe('second');
   });
 
-  test('partition: a causal write is above everything that its client has read or written (SPEC I10)', async () => {
+  test('partition: a causal write gets a higher version than anything its client has read or written', async () => {
     const seen = client.partition('causal', { codec: textCodec });
     // As if another coordinator had given this version, and only a replica of it had been read.
     const far = packItems('causal', [encodeDraft({ key: 'k', value: Buffer.from('far') })]);
@@ -325,7 +325,7 @@ describe('partition', () => {
     ]);
   });
 
-  test('partition: a call without a level takes that of its partition', async () => {
+  test('partition: a call defaults to the consistency level of its partition', async () => {
     await node.service.createPartition('levels', { consistency: 'ALL' });
     expect(await client.partition('levels').append('x')).toMatchObject({ id: 1, acks: 1 });
     await expect(client.partition('levels').append('x', { consistency: 'TWO' })).rejects.toMatchObject({

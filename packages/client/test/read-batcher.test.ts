@@ -32,7 +32,7 @@ test('read batcher: an unreadable record does not fail the others', async () => 
   expect(requests).toEqual([['1', '2', '3'], ['1'], ['2'], ['3']]);
 });
 
-test('read batcher: each partition and level has a request of its own', async () => {
+test('read batcher: sends one request per partition and consistency level', async () => {
   const { pool, requests } = poolWithout('none');
   const batcher = new ReadBatcher(pool);
   await Promise.all([

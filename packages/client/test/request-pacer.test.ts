@@ -73,7 +73,7 @@ describe('request pacer', () => {
     [16, 2],
     [1000, 2],
   ])(
-    'request pacer: an eighth of the trip later other answers have brought calls about (trip of %s ms: %s ms)',
+    'request pacer: waits an eighth of the round trip to collect calls triggered by other responses (round trip=%s ms, wait=%s ms)',
     (tripMs, waitMs) => {
       const mayProceed = vi.fn();
       const pacer = answeredAfter(tripMs, () => true, mayProceed);

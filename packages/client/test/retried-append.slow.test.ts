@@ -51,7 +51,7 @@ function append(batcher: ScriptedBatcher, budget = newRetryBudget()): Promise<Wr
 }
 
 describe('retried append', () => {
-  test('retried append: attempts of unknown outcome are followed by others of the same key, numbered (SPEC I9)', async () => {
+  test('retried append: an attempt with an unknown outcome is retried with the same key and the next attempt number', async () => {
     const batcher = new ScriptedBatcher('WRITE_TIMEOUT', 'CONNECTION_LOST', 'INTERNAL', 'done');
     expect(await append(batcher)).toEqual(RESULT);
     const keys = batcher.drafts.map((draft) => Buffer.from(appendKeyOf(draft)).toString('hex'));
@@ -62,7 +62,7 @@ describe('retried append', () => {
   });
 
   test.each<ErrorCode>(['UNAVAILABLE', 'OVERLOADED', 'UNREACHABLE', 'TOO_LARGE', 'CLOSED'])(
-    'retried append: a first attempt of which nothing was written is refused as it is (%s)',
+    'retried append: a first attempt that wrote nothing fails with its original error (%s)',
     async (code) => {
       const batcher = new ScriptedBatcher(code);
       await expect(append(batcher)).rejects.toMatchObject({ code });
@@ -77,13 +77,13 @@ describe('retried append', () => {
     }
   });
 
-  test('retried append: attempts are bounded (SPEC I8)', async () => {
+  test('retried append: attempts are bounded', async () => {
     const batcher = new ScriptedBatcher('WRITE_TIMEOUT');
     await expect(append(batcher)).rejects.toMatchObject({ code: 'WRITE_TIMEOUT', message: 'attempt 3' });
     expect(batcher.drafts).toHaveLength(4);
   });
 
-  test('retried append: an append rejected by a busy node is resent as the same attempt, a few times (SPEC I8, I9)', async () => {
+  test('retried append: an append rejected by a busy node is resent as the same attempt, a few times', async () => {
     const batcher = new ScriptedBatcher('busy', 'CONNECTION_LOST', 'busy', 'done');
     expect(await append(batcher)).toEqual(RESULT);
     expect(batcher.drafts.map(({ keyPart }) => keyPart[0])).toEqual([0, 0, 1, 1]);
@@ -93,7 +93,7 @@ describe('retried append', () => {
   });
 
   test.each<ErrorCode>(['TRIMMED', 'FENCED'])(
-    'retried append: what was refused for its version alone is sent again as the same attempt, a few times (%s; SPEC I8, I9)',
+    'retried append: an append rejected only because of its version is resent as the same attempt, a limited number of times (%s)',
     async (code) => {
       const batcher = new ScriptedBatcher(code, 'CONNECTION_LOST', code, 'done');
       expect(await append(batcher)).toEqual(RESULT);

@@ -64,7 +64,7 @@ function writerOf(nodes: Nodes) {
 }
 
 describe('write batcher', () => {
-  test('write batcher: after a response, calls gather only while another response is due', async () => {
+  test('write batcher: after a response, calls are held for batching only while another response is expected', async () => {
     const nodes = new Nodes();
     const write = writerOf(nodes);
     const first = write('a');

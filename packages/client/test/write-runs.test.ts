@@ -118,7 +118,7 @@ test.each([
   [300, 10_000],
   [2, LIMITS.valueBytesMax],
 ])(
-  'write runs: requests keep to the limits and to call order (records=%d, bytes=%d)',
+  'write runs: requests respect the size limits and preserve call order (records=%d, bytes=%d)',
   async (count, bytes) => {
     const { write, sent } = setUp();
     const values = numbered(count, bytes);
@@ -130,7 +130,7 @@ test.each([
   },
 );
 
-test('write runs: interleaved partitions have a run each', async () => {
+test('write runs: interleaved writes form one run per partition', async () => {
   const { write, pick, sent } = setUp();
   const ids = ['p1', 'q1', 'p2', 'q2', 'p3'].map((text) => write(text, HOW, text.charAt(0)));
   const requests = await sent();
@@ -180,7 +180,7 @@ test('write runs: a run ends when its node stops responding', async () => {
   expect((await sent()).map(summaryOf)).toEqual(['a: 1', 'b: 2']);
 });
 
-test('write runs: a rejected run moves to another node intact, while other runs take buffers', async () => {
+test('write runs: a rejected run is resent intact to another node, even while other runs reuse buffers', async () => {
   const { write, sent } = setUp();
   void [write('1'), write('2')];
   const [first] = await sent();
@@ -209,7 +209,7 @@ test('write runs: each append of a lost run is retried with its key and value, a
   expect((await sent(1000)).flatMap(contentsOf).sort()).toEqual(secondAttempts);
 });
 
-test('write runs: each retry is a group of its own', async () => {
+test('write runs: each retry is sent as a separate group', async () => {
   const { write, sent } = setUp();
   const how = { ...HOW, isRetry: true };
   void [write('1', how), write('2', how)];

@@ -40,7 +40,7 @@ test('append claims: merging keeps the highest claim of each key', () => {
   );
 });
 
-test('append claims: beyond the bound the lowest keys are forgotten (SPEC I8; kept=5)', () => {
+test('append claims: the lowest keys are evicted once the limit is exceeded (kept=5)', () => {
   Object.assign(LIMITS, { retriedAppendsMax: 5 });
   const claims = Array.from({ length: 9 }, (_, i) => ({ id: idOf(i), attempt: 1, version: version(9 - i) }));
   const kept = unpackAppendClaims(packAppendClaims(claims));

@@ -7,7 +7,7 @@ const BOUNDS = { itemsMax: 3, bytesMax: 100, waitMsMax: 500, refusal: tooMany('w
 const overloaded = (retryAfterMs: number) => ({ code: 'OVERLOADED', details: { retryAfterMs } });
 
 describe('bounded queue', () => {
-  test('bounded queue: rejects at the item limit, and admits again after a dequeue (SPEC I8)', () => {
+  test('bounded queue: rejects at the item limit, and admits again after a dequeue', () => {
     const line = new BoundedQueue<number>(BOUNDS);
     for (const item of [1, 2, 3]) line.add(item, 1, 0);
     expect([line.hasCapacity(1), line.refusal(10)]).toMatchObject([false, overloaded(50)]);
@@ -15,7 +15,7 @@ describe('bounded queue', () => {
     expect([line.hasCapacity(1), line.hasCapacity(1, 1)]).toEqual([true, false]);
   });
 
-  test('bounded queue: full in bytes, exactly (SPEC I8)', () => {
+  test('bounded queue: enforces the byte limit exactly', () => {
     const line = new BoundedQueue<number>(BOUNDS);
     line.add(1, 60, 0);
     expect([line.hasCapacity(40), line.hasCapacity(41)]).toEqual([true, false]);
@@ -23,7 +23,7 @@ describe('bounded queue', () => {
     expect([line.bytes, line.hasCapacity(100)]).toEqual([0, true]);
   });
 
-  test('bounded queue: rejects new items while the oldest has waited too long after a drain (SPEC I8)', () => {
+  test('bounded queue: rejects new items while the oldest has waited too long after a drain', () => {
     const line = new BoundedQueue<number>(BOUNDS);
     line.add(1, 1, 0);
     line.add(2, 1, 300);
@@ -36,7 +36,7 @@ describe('bounded queue', () => {
     expect(line.hasCapacity(1)).toBe(true);
   });
 
-  test('bounded queue: a short queue has a longer wait limit (SPEC I8)', () => {
+  test('bounded queue: a short queue has a longer wait limit', () => {
     const line = new BoundedQueue<number>({ ...BOUNDS, short: { itemsMax: 1, waitMsMax: 2000 } });
     const hasRoomAt = (nowMs: number) => {
       line.turned(nowMs);

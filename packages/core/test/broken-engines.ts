@@ -98,7 +98,7 @@ const BREAKS: readonly (readonly [
     (_, { storesOpened }) => ({ storeId: `opened ${storesOpened} times` }),
   ],
   [
-    'counts what was there already as added',
+    'counts existing records as added',
     'a batch applied twice',
     (store) => ({
       async apply(groups, hints) {
@@ -108,7 +108,7 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'gives the same bytes to everyone who reads them',
+    'shares one buffer between readers',
     'frames are copied on write and on read',
     (store, { given }) => ({
       read(partition, id) {
@@ -133,12 +133,12 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'reads a bare counter as that of one record',
+    'returns only one record for a bare counter',
     'a bare counter matches all its records, and a version only one',
     (store) => ({ read: (partition, id) => store.read(partition, id).slice(0, 1) }),
   ],
   [
-    'gives out a superseded record by its version',
+    'returns a superseded record by its version',
     'the highest claim on a key wins (put, lower version first, batches=2)',
     (store, memories) => ({
       ...remembering(store, memories),
@@ -185,7 +185,7 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'leaves a key to the first record that has it',
+    'never overwrites a key',
     'the highest claim on a key wins (put, lower version first, batches=2)',
     (store) => ({
       apply: (groups, hints) =>
@@ -203,7 +203,7 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'takes the lower version for the holder of a key, where it comes later',
+    'lets a late lower version overwrite a key',
     'the highest claim on a key wins (put, a late lower version, batches=2)',
     (store, memories) => ({
       ...remembering(store, memories),
@@ -220,7 +220,7 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'lets put keys and append keys meet',
+    'lets put keys and append keys collide',
     'put keys and append keys do not conflict',
     (store) => ({
       readKeys(partition, keys, bytesMax) {
@@ -253,7 +253,7 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'keeps a key from others once its holder is trimmed',
+    'keeps a key reserved after its record is trimmed',
     'a put key is free again once its holder is trimmed',
     (store, memories) => ({
       async apply(groups, hints) {
@@ -268,7 +268,7 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'forgets who held an append key once that is trimmed',
+    'forgets the version of a trimmed append',
     'a trimmed append is reported with its former version',
     (store) => ({
       keyStates: (partition, keys) =>
@@ -289,7 +289,7 @@ const BREAKS: readonly (readonly [
     (store) => ({ trim: (partition, counter) => store.trim(partition, counter) }),
   ],
   [
-    'takes an early attempt once the last one is trimmed',
+    'accepts an earlier attempt after the last one is trimmed',
     'an earlier attempt stays superseded after a later one is trimmed',
     (store) => ({
       apply: (groups, hints) =>
@@ -332,7 +332,7 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'takes writes after closing',
+    'accepts writes after closing',
     'after close, writes fail with CLOSED and closing again is a no-op',
     () => ({ deleteJobs: () => Promise.resolve() }),
   ],
@@ -342,7 +342,7 @@ const BREAKS: readonly (readonly [
     (store) => ({ list: (partition, range) => store.list(partition, { ...range, descending: false }) }),
   ],
   [
-    'reads the first records of a range, and turns them round where it descends',
+    'serves a descending range by reversing its first records',
     'pages and listings span several batches (descending=true)',
     (store) => ({
       readRange(partition, range, bytesMax) {
@@ -352,7 +352,7 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'says of every full listing that more follows',
+    'marks every full listing as truncated',
     'a listing has versions and tags, and reports truncation',
     (store) => ({
       list(partition, range) {
@@ -362,7 +362,7 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'says of no page that more follows',
+    'never marks a page as truncated',
     'a page ends at its limit or its bytes',
     (store) => ({
       readRange: (partition, range, bytesMax) => ({
@@ -372,7 +372,7 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'gives an empty page where the first record is longer than bytesMax',
+    'returns an empty page if the first record exceeds bytesMax',
     'a page ends at its limit or its bytes',
     (store) => ({
       readRange(partition, range, bytesMax) {
@@ -383,7 +383,7 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'reads versions in their own order',
+    'reads versions in sorted order instead of request order',
     'versions are read in request order, skipping missing ones',
     (store) => ({
       readVersions: (partition, versions, bytesMax) =>
@@ -391,7 +391,7 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'gives out as many digest rows as there are',
+    'does not limit the number of digest rows',
     'a request for too many digest rows is rejected',
     (store) => ({
       rows(partition, level, ranges) {
@@ -404,7 +404,7 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'lets a trim fall',
+    'lets the trim watermark decrease',
     'trimmed records stay gone and the head is kept, also across restarts',
     (store, { trims }) => ({
       async trim(partition, counter) {
@@ -439,7 +439,7 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'has the highest counter of those that it holds for its head',
+    'derives the head only from stored records',
     'a trim raises the head, and creates an unknown partition',
     (store) => ({
       summary(partition) {
@@ -460,7 +460,7 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'tells of arrivals partition by partition',
+    'groups arrivals by partition',
     'records of all partitions come in the order of arrival',
     (store) => ({
       tail(range) {
@@ -470,7 +470,7 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'tells each record the place of the last one of its page',
+    'gives every record the position of the last one in its page',
     'the position of each record is a cursor just after it',
     (store) => ({
       tail(range) {
@@ -480,12 +480,12 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'takes the first arrival for the end',
+    'returns the first arrival as the end cursor',
     'the end cursor sees only later records',
     (store) => ({ arrivalEnd: () => ({ ...store.arrivalEnd(), arrival: 1 }) }),
   ],
   [
-    'tells a listener of each partition of a commit apart',
+    'notifies a listener once per partition instead of per commit',
     'a listener is called once per commit that adds records',
     (store) => ({
       onArrival: (listener) =>
@@ -494,9 +494,9 @@ const BREAKS: readonly (readonly [
         }),
     }),
   ],
-  ['takes any number of listeners', 'listeners are bounded', () => ({ onArrival: () => () => {} })],
+  ['does not limit the number of listeners', 'listeners are bounded', () => ({ onArrival: () => () => {} })],
   [
-    'goes on from the cursor of another store',
+    'accepts the cursor of another store',
     'a cursor of another store is refused',
     (store) => ({
       tail: ({ after, ...range }) =>
@@ -504,17 +504,17 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'gives hints in the reverse order',
+    'returns hints in reverse order',
     'hints are returned unchanged and in order, also after a restart',
     (store) => ({ hints: (options) => store.hints(options).reverse() }),
   ],
   [
-    'gives hints from the first one on, whatever they are asked after',
+    'ignores the cursor when reading hints',
     'hints are read page by page',
     (store) => ({ hints: ({ after: _, ...options }) => store.hints(options) }),
   ],
   [
-    'takes a target for another one whose name it begins with',
+    'confuses targets whose names share a prefix',
     'hints are kept per target',
     (store) => ({
       hints({ target = '', ...options }): StoredHintBatch[] {
@@ -523,22 +523,22 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'names the target of the first hint alone',
+    'lists only the target of the first hint',
     'hints are kept per target',
     (store) => ({ hintTargets: () => store.hintTargets().slice(0, 1) }),
   ],
   [
-    'names targets that have no hint any more',
+    'lists targets that no longer have hints',
     'a hint can be updated and deleted',
     () => ({ hintTargets: () => ['n2', 'n3'] }),
   ],
   [
-    'forgets what a hint carries when it is changed',
+    'loses the payload of a hint on update',
     'a hint keeps its payload without creating a partition',
     (store) => ({ putHint: (hint) => store.putHint({ ...hint, payload: undefined }) }),
   ],
   [
-    'puts a hint that is changed beside the one that it was',
+    'duplicates a hint on update',
     'a hint can be updated and deleted',
     (store) => ({ putHint: (hint) => store.putHint({ ...hint, sequence: hint.sequence + 1000 }) }),
   ],
@@ -571,17 +571,17 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'takes late writes',
+    'accepts writes below the fence',
     'the fence rejects new writes and keeps stored records',
     (store) => ({ apply: (groups, hints) => store.apply(groups, hints, 'repair') }),
   ],
   [
-    'refuses repairs that are late',
+    'rejects repairs below the fence',
     'the fence rejects new writes and keeps stored records',
     (store) => ({ apply: (groups, hints) => store.apply(groups, hints, 'write') }),
   ],
   [
-    'refuses what it holds as late',
+    'rejects already stored records as fenced',
     'the fence rejects new writes and keeps stored records',
     (store) => ({
       async apply(groups, hints, source) {
@@ -594,19 +594,19 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'takes a fence after a purge that it has not made',
+    'accepts a fence despite having missed a purge',
     'a fence requires a matching purge watermark',
     (store) => ({
       fence: (partition, counter) => store.fence(partition, counter, store.summary(partition)?.purgedTo ?? 0),
     }),
   ],
   [
-    'leaves the head where it was below a fence',
+    'does not raise the head to the fence',
     'a fence raises the head, and creates an unknown partition',
     () => ({ head: () => 0 }),
   ],
   [
-    'keeps the tombstones that it is to purge',
+    'keeps tombstones that it should purge',
     'a purge removes only the tombstones at or below it',
     () => ({ purge: async () => undefined }),
   ],
@@ -616,7 +616,7 @@ const BREAKS: readonly (readonly [
     (store) => ({ purge: (partition) => store.purge(partition, store.summary(partition)?.fencedTo ?? 0) }),
   ],
   [
-    'drops what lives where tombstones are purged',
+    'drops live records during a purge',
     'a purge removes only the tombstones at or below it',
     (store, { storesOpened }) => ({
       // Like a replica that took no part in the proof.
@@ -625,7 +625,7 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'takes back what a purged tombstone had deleted',
+    'resurrects records deleted by a purged tombstone',
     'records deleted by a purged tombstone are not resurrected',
     (store) => ({
       apply: (groups, hints, source) =>
@@ -633,7 +633,7 @@ const BREAKS: readonly (readonly [
     }),
   ],
   [
-    'trusts what it holds though it had no part in the proof',
+    'keeps unverified records in a purge above its fence',
     'a purge above the fence drops all records at or below it',
     (store) => ({
       async purge(partition, counter) {
@@ -646,7 +646,7 @@ const BREAKS: readonly (readonly [
 
 /** Acknowledges, and forgets when it is closed. */
 const forgetful: BrokenEngine = {
-  what: 'forgets on a restart what it has acknowledged',
+  what: 'loses acknowledged writes on restart',
   caughtBy: 'what was applied is read back',
   engine: {
     ...MEMORY_OPTIONS,

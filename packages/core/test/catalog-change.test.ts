@@ -127,7 +127,7 @@ class Nodes {
 }
 
 describe('catalog change', () => {
-  test('catalog change: it is committed on all notified nodes, and the next version is higher', () => {
+  test('catalog change: a change is committed on all notified nodes, and the next one gets a higher version', () => {
     const nodes = new Nodes();
     expect(nodes.change('a', { consistency: 'ONE' })).toBe('changed');
     const [first] = nodes.entries;
@@ -137,7 +137,7 @@ describe('catalog change', () => {
     expect(nodes.change('a', {}, { reach: () => ['a'] })).toBe('unreached');
   });
 
-  test('catalog change: the acceptance of a store that is gone makes no majority', () => {
+  test('catalog change: an acceptance from a replaced store does not count toward a majority', () => {
     const nodes = new Nodes();
     expect(nodes.change('a', { consistency: 'ONE' }, { reach: () => ['a', 'b'], replaced: 'b' })).toBe(
       'unknown',
@@ -163,7 +163,7 @@ describe('catalog change', () => {
     expect(NODES.flatMap((node) => nodes.at(node).undecided)).toEqual([]);
   });
 
-  test('catalog change: what too few have accepted is left out, though one of them is back', () => {
+  test('catalog change: a proposal accepted by a minority is discarded, even if its acceptor is reachable again', () => {
     const nodes = new Nodes();
     const reach = (need: string) => (need === 'promises' ? NODES : ['b']);
     expect(nodes.change('a', { replicationFactor: 1 }, { reach, until: 'announce' })).toBe('unknown');
@@ -174,7 +174,7 @@ describe('catalog change', () => {
     expect(nodes.at('b').isPlacedHere(P)).toBe(true);
   });
 
-  test('catalog change: what a majority may have accepted is completed first', () => {
+  test('catalog change: a proposal that a majority may have accepted is completed first', () => {
     const nodes = new Nodes();
     expect(nodes.change('a', { replicationFactor: 1 }, { until: 'announce' })).toBeUndefined();
     expect(nodes.entries).toEqual([undefined, undefined, undefined]);
@@ -188,7 +188,7 @@ describe('catalog change', () => {
     expect(before?.options).toEqual({ replicationFactor: 1 });
   });
 
-  test('catalog change: what too few of its replicas have accepted is left out, though a majority of the nodes has', () => {
+  test('catalog change: a proposal accepted by a majority of nodes but too few replicas is discarded', () => {
     const nodes = new Nodes(['a', 'b', 'c', 'd', 'e']);
     const reach = (need: string) => (need === 'promises' ? nodes.ids : ['c', 'd', 'e']);
     expect(nodes.change('a', { replicationFactor: 1 }, { reach })).toBe('unknown');
@@ -218,7 +218,7 @@ describe('catalog change', () => {
     expect(accepted?.lists).toEqual([nodes.ids]);
   });
 
-  test('catalog change: a node with records above the floor accepts no other number of replicas', () => {
+  test('catalog change: a node with records above the floor rejects a new replication factor', () => {
     const nodes = new Nodes();
     for (const node of NODES) nodes.heads.set(node, 1);
     expect(nodes.change('a', { replicationFactor: 1 })).toBe('in-use');
@@ -245,14 +245,14 @@ describe('catalog change', () => {
     };
   }
 
-  test('catalog change: what only some have accepted, since others had promised more, is proposed again', () => {
+  test('catalog change: a partly accepted proposal is retried when other nodes have promised a higher ballot', () => {
     const nodes = new Nodes();
     expect(nodes.change('a', { consistency: 'ONE' }, { reach: besideAnother(nodes) })).toBe('changed');
     for (const entry of nodes.entries) expect(entry?.options).toEqual({ consistency: 'ONE' });
     expect(NODES.flatMap((node) => nodes.at(node).undecided)).toEqual([]);
   });
 
-  test('catalog change: it is not proposed again over what others have changed since', () => {
+  test('catalog change: a proposal is not retried if another change was committed in the meantime', () => {
     const nodes = new Nodes();
     const reach = besideAnother(nodes, () => {
       expect(nodes.change('c', { consistency: 'TWO' })).toBe('changed');

@@ -20,7 +20,7 @@ const entryOf = (counter: number, origin: number, maxRecords?: number): CatalogE
 });
 
 describe('catalog', () => {
-  test('catalog: the entry of the higher version stays, whichever came first', () => {
+  test('catalog: the entry with the higher version wins, regardless of arrival order', () => {
     const [older, newer, tied] = [entryOf(1, 9), entryOf(2, 1), entryOf(2, 2)];
     for (const [a, b, stays] of [
       [older, newer, newer],
@@ -31,7 +31,7 @@ describe('catalog', () => {
     }
   });
 
-  test('catalog: a floor never falls, whichever entry stays; two entries of one version end as one', () => {
+  test('catalog: merging never lowers the floor, and two entries with the same version converge', () => {
     const dropped: CatalogEntry = { ...entryOf(1, 1), exists: false, options: {}, floor: 9 };
     const recreated = entryOf(2, 1, 5);
     for (const merged of [mergeEntries(dropped, recreated), mergeEntries(recreated, dropped)])
@@ -40,7 +40,7 @@ describe('catalog', () => {
     expect(mergeEntries(one, other)).toEqual(mergeEntries(other, one));
   });
 
-  test('catalog: entries in any order end as the same one (random orders)', () => {
+  test('catalog: merging entries gives the same result in any order (random orders)', () => {
     const entries = fc.array(
       fc
         .tuple(fc.integer({ min: 1, max: 4 }), fc.integer({ min: 1, max: 3 }))
@@ -59,7 +59,7 @@ describe('catalog', () => {
     );
   });
 
-  test('catalog: entries that differ in anything have different texts', () => {
+  test('catalog: different entries have different serializations', () => {
     const base: CatalogEntry = {
       partition: 'a',
       version: version(1, 1),
@@ -82,7 +82,7 @@ describe('catalog', () => {
     expect(new Set(entries.map(catalogEntryText)).size).toBe(entries.length);
   });
 
-  test('catalog: options that cannot be kept are refused (nodes=3)', () => {
+  test('catalog: unsatisfiable options are rejected (nodes=3)', () => {
     const cluster = { nodes: 3, replicationFactor: 2 };
     const kept: PartitionOptions = {
       replicationFactor: 3,
@@ -107,18 +107,18 @@ describe('retention', () => {
     counters.map((counter) => ({ counter, timeMs: counter * 100, bytes: 10 }));
 
   test.each([
-    ['nothing is over any limit', { maxRecords: 5, maxBytes: 50, maxAgeMs: 1000 }, undefined],
-    ['two records are too many', { maxRecords: 3 }, 2],
-    ['bytes are too many by a part of one record', { maxBytes: 41 }, 1],
-    ['three are too old', { maxAgeMs: 300 }, 3],
-    ['the strictest limit counts', { maxRecords: 4, maxBytes: 20, maxAgeMs: 400 }, 3],
+    ['no limit is exceeded', { maxRecords: 5, maxBytes: 50, maxAgeMs: 1000 }, undefined],
+    ['the record limit is exceeded by two', { maxRecords: 3 }, 2],
+    ['the byte limit is exceeded by part of a record', { maxBytes: 41 }, 1],
+    ['three records are too old', { maxAgeMs: 300 }, 3],
+    ['several limits apply', { maxRecords: 4, maxBytes: 20, maxAgeMs: 400 }, 3],
     ['nothing is kept', { maxRecords: 0 }, 5],
-    ['no limit', {}, undefined],
-  ])('retention: %s', (_, retention, cut) => {
+    ['there is no limit', {}, undefined],
+  ])('retention: computes the trim point when %s', (_, retention, cut) => {
     expect(retentionCut(records(1, 2, 3, 4, 5), { records: 5, bytes: 50 }, retention, 650)).toBe(cut);
   });
 
-  test('retention: it stops at the first record that stays, though an older clock wrote a later one', () => {
+  test('retention: stops at the first retained record, even if a later record has an older timestamp', () => {
     const [first, second] = records(1, 2);
     const drifted = [
       { ...first, timeMs: 500 },
@@ -127,14 +127,14 @@ describe('retention', () => {
     expect(retentionCut(drifted, { records: 2, bytes: 20 }, { maxAgeMs: 200 }, 600)).toBeUndefined();
   });
 
-  test('retention: records that share a counter go together or stay together', () => {
+  test('retention: records that share a counter are trimmed or kept together', () => {
     const shared = records(1, 2, 2, 3);
     expect(retentionCut(shared, { records: 4, bytes: 40 }, { maxRecords: 2 }, 0)).toBe(1);
     expect(retentionCut(shared, { records: 4, bytes: 40 }, { maxRecords: 1 }, 0)).toBe(2);
     expect(retentionCut(records(2, 2), { records: 2, bytes: 20 }, { maxRecords: 1 }, 0)).toBeUndefined();
   });
 
-  test('retention: tombstones push nothing out, and go by themselves only where nothing lives before them', () => {
+  test('retention: tombstones do not count toward the limits, and are trimmed only if no live record precedes them', () => {
     const deleted = records(2, 3, 4).map((record) => ({ ...record, isTombstone: true }));
     const held = { records: 4, bytes: 40, tombstones: { records: 3, bytes: 30 } };
     const [config] = records(1);
@@ -145,7 +145,7 @@ describe('retention', () => {
     }
   });
 
-  test('retention: never cuts what the limits keep (random partitions)', () => {
+  test('retention: never trims records that are within the limits (random partitions)', () => {
     const sizes = fc.array(
       fc.record({ counter: fc.integer({ min: 1, max: 30 }), timeMs: fc.nat(100), bytes: fc.nat(50) }),
       {

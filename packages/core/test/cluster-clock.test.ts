@@ -95,7 +95,7 @@ describe('cluster clock', () => {
   test.each([
     ['ahead', 2 * DAY],
     ['behind', -2 * DAY],
-  ])('cluster clock: of three the one that is two days %s is found, and nobody goes by it', (_, jumpMs) => {
+  ])('cluster clock: one of three clocks that is two days %s is detected and ignored', (_, jumpMs) => {
     const clocks = new Clocks([0, 0, 0]);
     clocks.pass(1000);
     clocks.aheadMs[0] = jumpMs;
@@ -109,7 +109,7 @@ describe('cluster clock', () => {
     expect(clocks.stamps()).toEqual([0, 0, 0]);
   });
 
-  test('cluster clock: of two clocks that are apart the earlier one counts, and both are named', () => {
+  test('cluster clock: when two clocks disagree, the earlier one is used and both are reported', () => {
     const clocks = new Clocks([0, 0]);
     clocks.aheadMs[1] = DAY;
     clocks.pass(1000);
@@ -117,7 +117,7 @@ describe('cluster clock', () => {
     expect(clocks.apart()).toEqual([false, { n1: -DAY, n2: DAY }]);
   });
 
-  test('cluster clock: where nobody is away, a wrong clock does not change what others stamp (n=2)', () => {
+  test('cluster clock: with all nodes up, a wrong clock does not affect the timestamps of other nodes (n=2)', () => {
     const clocks = new Clocks([0, 2 * DAY]);
     clocks.pass(60_000);
     clocks.startAgain(0);
@@ -138,13 +138,13 @@ describe('cluster clock', () => {
     expect(clocks.stamps()[0]).toBe(0);
   });
 
-  test('cluster clock: a clock that is set back is not believed before it is compared', () => {
+  test('cluster clock: a clock that was set back is not trusted until it has been compared with peers', () => {
     const clocks = new Clocks([0, 0, 0]);
     clocks.aheadMs[0] = -DAY;
     expect(clocks.stamps()).toEqual([0, 0, 0]);
   });
 
-  test('cluster clock: one that starts again behind stamps as the others do, before its first beat', () => {
+  test('cluster clock: a node that restarts with a slow clock uses the time of its peers before its first heartbeat', () => {
     const clocks = new Clocks([-DAY, 0, 0]);
     clocks.startAgain(0);
     clocks.tell();
@@ -152,7 +152,7 @@ describe('cluster clock', () => {
   });
 
   test.each([false, true])(
-    'cluster clock: one that is behind goes on by the time of the others while one of them is away (n=3, started again=%s)',
+    'cluster clock: a node with a slow clock keeps using cluster time while one peer is down (n=3, restarted=%s)',
     (isStartedAgain) => {
       const clocks = new Clocks([-DAY, 0, 0]);
       clocks.isDown[2] = true;
@@ -163,7 +163,7 @@ describe('cluster clock', () => {
     },
   );
 
-  test('cluster clock: all that jump together are followed slowly, a suspended machine too (n=1, 3)', () => {
+  test('cluster clock: trusted time catches up gradually after all clocks jump or the machine is suspended (n=1, 3)', () => {
     for (const nodes of [1, 3]) {
       const jumped = new Clocks(Array(nodes).fill(0));
       jumped.aheadMs.fill(2 * DAY);
@@ -192,7 +192,7 @@ describe('cluster clock', () => {
     expect(again.ownTrustedMs(clocks.reading(0))).toBe(START);
   });
 
-  test('cluster clock: no record looks older than it is with one wrong clock, despite outages and restarts (n=3, random)', () => {
+  test('cluster clock: one wrong clock never makes a record look older than it is, despite outages and restarts (n=3, random)', () => {
     const step = fc.record({
       aheadMs: fc.constantFrom(0, 2 * DAY, -2 * DAY),
       away: fc.constantFrom(undefined, 0, 1, 2),
@@ -222,7 +222,7 @@ describe('cluster clock', () => {
     );
   });
 
-  test('cluster clock: a jump that was corrected is over, also while nobody can tell whose clock is right (n=2)', () => {
+  test('cluster clock: a corrected clock jump stops affecting timestamps, even while the clocks still disagree (n=2)', () => {
     const clocks = new Clocks([0, 15_000]);
     clocks.aheadMs[0] = 365 * DAY;
     clocks.pass(60_000);
@@ -232,7 +232,7 @@ describe('cluster clock', () => {
     expect(clocks.stamps()[0]).toBeLessThan(5 * 60_000);
   });
 
-  test('cluster clock: no record seems old before a quarter of that has passed, whatever all clocks do (random jumps)', () => {
+  test('cluster clock: the age of a record is never overestimated more than fourfold, however the clocks jump (random jumps)', () => {
     const jump = fc.record({
       node: fc.nat(2),
       aheadMs: fc.integer({ min: -3 * DAY, max: 3 * DAY }),

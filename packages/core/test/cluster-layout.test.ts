@@ -73,7 +73,7 @@ function* changes(): Generator<readonly [before: ClusterLayout, after: ClusterLa
           }
 }
 
-test('layout: no change that is safe hides an acknowledged record (up to 5 nodes)', () => {
+test('layout: a change classified as safe never hides an acknowledged record (up to 5 nodes)', () => {
   const safe = new Set<string>();
   for (const [before, after] of changes()) {
     const change = layoutChange(before, after);
@@ -86,7 +86,7 @@ test('layout: no change that is safe hides an acknowledged record (up to 5 nodes
   );
 });
 
-test('layout: the former one is forgotten only where a majority holds each record again (up to 5 nodes)', () => {
+test('layout: the previous layout is discarded only if a majority of the new replicas holds each record (up to 5 nodes)', () => {
   for (const [before, after] of changes()) {
     if (layoutChange(before, after) !== 'safe' || !canForgetLayout(before, after)) continue;
     for (const partition of PARTITIONS) {
@@ -97,7 +97,7 @@ test('layout: the former one is forgotten only where a majority holds each recor
   }
 });
 
-test('layout: where all stores are new, it is unsafe only if a majority may be gone (up to 5 nodes)', () => {
+test('layout: for new stores, a change is unsafe only if it may remove a majority of the replicas (up to 5 nodes)', () => {
   for (const [before, after] of changes()) {
     // In that case every remaining node holds everything, and anything missing is lost.
     if (before.replicationFactor >= before.nodes.length && after.replicationFactor >= after.nodes.length)
@@ -114,33 +114,39 @@ const three = { nodes: ids(3), replicationFactor: 3 };
 
 test.each<[string, KnownLayout, ClusterLayout, LayoutFacts, string]>([
   ['the same nodes in another order', three, { ...three, nodes: ['n3', 'n1', 'n2'] }, {}, 'none'],
-  ['a factor that was above the nodes already', three, { ...three, replicationFactor: 5 }, {}, 'none'],
-  ['a factor that is raised', { ...three, replicationFactor: 1 }, three, {}, 'unsafe'],
-  ['three nodes more than there are replicas', three, { ...three, nodes: ids(6) }, {}, 'unsafe'],
-  ['one node exchanged', three, { ...three, nodes: ids(3, 1) }, {}, 'safe'],
   [
-    'the same, with a partition of two replicas',
+    'a replication factor already above the node count',
+    three,
+    { ...three, replicationFactor: 5 },
+    {},
+    'none',
+  ],
+  ['a higher replication factor', { ...three, replicationFactor: 1 }, three, {}, 'unsafe'],
+  ['three nodes more than there are replicas', three, { ...three, nodes: ids(6) }, {}, 'unsafe'],
+  ['one node replaced', three, { ...three, nodes: ids(3, 1) }, {}, 'safe'],
+  [
+    'one node replaced, with a partition of two replicas',
     three,
     { ...three, nodes: ids(3, 1) },
     { ownFactors: [2] },
     'unsafe',
   ],
-  ['other nodes', three, { ...three, nodes: ids(3, 2) }, {}, 'unsafe'],
+  ['two nodes replaced', three, { ...three, nodes: ids(3, 2) }, {}, 'unsafe'],
   [
-    'other nodes, for a store that catches up first',
+    'two nodes replaced, for a store that catches up first',
     three,
     { ...three, nodes: ids(3, 2) },
     { isNew: true },
     'safe',
   ],
   [
-    'a node that was exchanged before',
+    'a node that was replaced earlier',
     { ...three, former: ['n4'] },
     { ...three, nodes: ids(3, 1) },
     {},
     'unsafe',
   ],
-  ['nothing, with a partition of two replicas', three, three, { ownFactors: [2] }, 'none'],
-])('layout: %s', (_, before, after, facts, change) => {
+  ['no change, with a partition of two replicas', three, three, { ownFactors: [2] }, 'none'],
+])('layout: classifies a change (%s)', (_, before, after, facts, change) => {
   expect(layoutChange(before, after, facts)).toBe(change);
 });

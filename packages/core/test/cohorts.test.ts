@@ -36,7 +36,7 @@ test('cohorts: each partition that a replica may be recovering gets its own coho
   ]);
 });
 
-test('cohorts: the order of the replicas makes no difference', () => {
+test('cohorts: replica order does not matter', () => {
   const other = { ...write('q'), replicas: ['c', 'a', 'b'] };
   expect(cohortsOf([write('p'), other], { self: 'a', isInSyncOn: () => true })).toHaveLength(1);
 });

@@ -4,12 +4,12 @@ import { storeConformance } from '../src/conformance/index.js';
 import { BROKEN_ENGINES, engineWith } from './broken-engines.js';
 import { memoryEngine } from './memory-engine.js';
 
-describe('store (SPEC I5, I7; engine=memory)', () => {
+describe('store (engine=memory)', () => {
   for (const { name, run } of storeConformance(memoryEngine)) test(name, run);
 });
 
 describe('conformance', () => {
-  test('conformance: every case has a name of its own', () => {
+  test('conformance: case names are unique', () => {
     const names = storeConformance(memoryEngine).map(({ name }) => name);
     expect(new Set(names).size).toBe(names.length);
   });
@@ -21,14 +21,14 @@ describe('conformance', () => {
   };
 
   for (const broken of BROKEN_ENGINES) {
-    test(`conformance: an engine that breaks a promise fails (it ${broken.what})`, async () => {
+    test(`conformance: an engine that violates the contract fails (it ${broken.what})`, async () => {
       // The unmodified engine must pass.
       await caughtBy({ ...broken, engine: engineWith(() => ({})) });
       await expect(caughtBy(broken)).rejects.toThrow(/: expected .*, got /);
     });
   }
 
-  test('conformance: the random case finds one broken promise among its steps, and shows few of them', async () => {
+  test('conformance: the randomized case finds a contract violation and shrinks it to a few steps', async () => {
     const engine = engineWith((store) => ({
       readKeys: (partition, keys) => store.readKeys(partition, keys.slice(1), Number.MAX_SAFE_INTEGER),
     }));

@@ -8,7 +8,7 @@ import {
   WRITE_LEVELS,
 } from '../src/quorum/consistency-levels.js';
 
-test('consistency: responses needed for each level, or BAD_REQUEST (n=1 to 5)', () => {
+test('consistency: each level maps to its required number of responses, or to BAD_REQUEST (n=1 to 5)', () => {
   const needed = (n: number) =>
     CONSISTENCY_LEVELS.map((level) => {
       try {
@@ -41,7 +41,7 @@ test('consistency: two majorities share a replica (n=1 to 100)', () => {
   }
 });
 
-test('partition name: 1 to 200 of the alphabet, anything else is BAD_REQUEST', () => {
+test('partition name: must be 1 to 200 allowed characters, and anything else is BAD_REQUEST', () => {
   for (const name of ['a', 'A-Z_a.z-09', '...', '.x', 'x'.repeat(200)]) checkPartitionName(name);
   for (const name of ['', '.', '..', 'x'.repeat(201), 'a/b', 'a b', 'ä', 'a\n', 'a\0', '%41', 'a:b']) {
     expect(() => checkPartitionName(name)).toThrow(expect.objectContaining({ code: 'BAD_REQUEST' }));

@@ -6,7 +6,7 @@ import { handledRecords } from '../src/consumers/handled-records.js';
 import { MemoryStore, packItems, putKey } from '../src/index.js';
 import { oracleKernel } from './oracle-kernel.js';
 
-test('leases: an owner expires only after a whole lease of silence under watch', () => {
+test('leases: a lease expires only after the coordinator has seen no renewal for its full duration', () => {
   const leases = new ConsumerLeases();
   const asks = (version: string, ...timesMs: number[]) =>
     timesMs.map((ms) => leases.hasExpired('p/c', version, ms));
@@ -32,7 +32,7 @@ test('dead letters: the longest names and keys give a valid key', () => {
   expect(putKey(key).length).toBeGreaterThan(900);
 });
 
-test('handled records: one that arrived after the cursor stops the count below its counter', async () => {
+test('handled records: the handled range ends just before a record that arrived after the cursor', async () => {
   const store = new MemoryStore({ storeId: 's', kernel: oracleKernel, tagKeyOf: () => new Uint8Array(32) });
   const arrive = (...counters: number[]) =>
     store.apply(

@@ -45,7 +45,7 @@ async function readHotKey(asReceived: (request: RangeRequest) => RangeRequest) {
   return { result, latest: version(counter) };
 }
 
-test('contended range: the read gets the record with the listing', async () => {
+test('contended range: the record is returned together with the listing', async () => {
   const { result, latest } = await readHotKey((request) => request);
   expect(result.ok && result.outcomes.map(({ frames }) => frames.map(frameVersion))).toEqual([[latest]]);
 });

@@ -102,7 +102,7 @@ const sameRoots = (stores: readonly MemoryStore[], partition: string) =>
   1;
 
 describe('exchange', () => {
-  test('exchange: an empty store is filled with many partitions, and equal ones cost one comparison', async () => {
+  test('exchange: an empty store receives many partitions, and identical partitions need only one comparison', async () => {
     const names = Array.from({ length: 500 }, (_, i) => `p${i}`);
     const there = holding(Object.fromEntries(names.map((name) => [name, frames(1, 10)])));
     const here = holding({ p0: frames(1, 10) });
@@ -115,7 +115,7 @@ describe('exchange', () => {
     expect(steps).toEqual(['sides', ...Array(10).fill('pull'), 'nothing']);
   });
 
-  test('exchange: what either side lacks goes there', async () => {
+  test('exchange: missing records are copied in both directions', async () => {
     const here = holding({ both: frames(1, 5), mine: frames(1, 3) });
     const there = holding({ both: frames(4, 8), theirs: frames(1, 2) });
     const { outcome } = await run([here, there], ['both', 'mine', 'theirs', 'none']);
@@ -128,7 +128,7 @@ describe('exchange', () => {
     for (const name of ['both', 'mine', 'theirs']) expect(sameRoots([here, there], name)).toBe(true);
   });
 
-  test('exchange: a larger partition is moved where most of it is missing, else it is left to a session', async () => {
+  test('exchange: a larger partition is copied if most of it is missing, and otherwise deferred to a session', async () => {
     const all = frames(1, 200);
     const here = holding({ few: all.slice(0, 20), most: all.slice(1), whole: [], large: [] });
     const large = frames(1, LIMITS.batchRecordsMax + 1);
@@ -138,7 +138,7 @@ describe('exchange', () => {
     expect(outcome.left).toEqual(['most', 'large']);
   });
 
-  test('exchange: a lower watermark is raised here first, and one of the peer is left to a session', async () => {
+  test('exchange: a lower local watermark is raised first, and a lower remote one is deferred to a session', async () => {
     const here = holding({ trimmed: frames(1, 9), purged: frames(1, 2), behind: frames(1, 9) });
     const there = holding({ trimmed: frames(1, 9), purged: frames(1, 9), behind: frames(1, 9) });
     await there.trim('trimmed', 5);
@@ -152,7 +152,7 @@ describe('exchange', () => {
     for (const name of ['trimmed', 'purged']) expect(sameRoots([here, there], name)).toBe(true);
   });
 
-  test('exchange: partitions that are written all the time are left in the end', async () => {
+  test('exchange: gives up on partitions that are written continuously', async () => {
     const [here, there] = [
       holding({ busy: frames(1, 2) }),
       holding({ busy: frames(1, 3), quiet: frames(1, 1) }),
@@ -165,7 +165,7 @@ describe('exchange', () => {
     expect([...outcome.equal.keys(), ...outcome.left]).toEqual(['quiet', 'busy']);
   });
 
-  test('exchange: of a partition of which the peer cannot give everything nothing is said to be equal', () => {
+  test('exchange: a partition is not reported as equal if the peer cannot send all its records', () => {
     const exchange = new Exchange(['p']);
     const [empty, held] = [holding({}), holding({ p: frames(1, 3) })];
     expect(exchange.start().need).toBe('sides');
@@ -177,7 +177,7 @@ describe('exchange', () => {
     expect(step).toEqual({ need: 'nothing', outcome: { equal: new Map(), left: ['p'] } });
   });
 
-  test('exchange: answers about other partitions are refused', () => {
+  test('exchange: responses for the wrong partitions are rejected', () => {
     const side = replicaSummary(holding({ p: frames(1, 3) }), 'p');
     const none = replicaSummary(holding({}), 'p');
     const malformed = expect.objectContaining({ code: 'MALFORMED' });

@@ -13,7 +13,7 @@ test('hint policy: a fresh hint is replayed', () => {
   expect(decideHint(fresh, 1_000, policy)).toEqual({ do: 'replay' });
 });
 
-test('hint policy: it expires at its age, whatever its attempts', () => {
+test('hint policy: a hint expires at its maximum age, regardless of its attempts', () => {
   expect(decideHint(fresh, 10_999, policy)).toEqual({ do: 'replay' });
   expect(decideHint(fresh, 11_000, policy)).toEqual({ do: 'end', as: 'expired' });
   expect(decideHint({ ...fresh, attempts: 3, nextAttemptAtMs: 99_999 }, 11_000, policy)).toEqual({
@@ -22,26 +22,26 @@ test('hint policy: it expires at its age, whatever its attempts', () => {
   });
 });
 
-test('hint policy: it waits for its next attempt', () => {
+test('hint policy: a hint is not replayed before its next attempt is due', () => {
   const hint = { ...fresh, attempts: 1, nextAttemptAtMs: 2_000 };
   expect(decideHint(hint, 1_999, policy)).toEqual({ do: 'wait', untilMs: 2_000 });
   expect(decideHint(hint, 2_000, policy)).toEqual({ do: 'replay' });
 });
 
-test('hint policy: a clock that is set back keeps it waiting no longer than the longest pause', () => {
+test('hint policy: setting the clock back delays a hint by at most the maximum backoff', () => {
   const hint = { ...fresh, attempts: 1, nextAttemptAtMs: 9_000 };
   expect(decideHint(hint, 9_000 - policy.backoffMaxMs, policy)).toEqual({ do: 'wait', untilMs: 9_000 });
   expect(decideHint(hint, 9_000 - policy.backoffMaxMs - 1, policy)).toEqual({ do: 'replay' });
 });
 
-test('hint policy: it fails after its last attempt, and waits no longer', () => {
+test('hint policy: a hint fails immediately after its last attempt', () => {
   expect(decideHint({ ...fresh, attempts: 3, nextAttemptAtMs: 5_000 }, 2_000, policy)).toEqual({
     do: 'end',
     as: 'failed',
   });
 });
 
-test('hint policy: the wait doubles up to its maximum, half of it by chance (jitter=0, 1)', () => {
+test('hint policy: the backoff doubles up to its maximum, and half of it is random (jitter=0, 1)', () => {
   const waits = [0, 1].map((jitter) => {
     let hint = fresh;
     return [1, 2, 3, 4].map((attempt) => {
@@ -56,6 +56,6 @@ test('hint policy: the wait doubles up to its maximum, half of it by chance (jit
   ]);
 });
 
-test('hint policy: by default three attempts in three hours', () => {
+test('hint policy: defaults to three attempts within three hours', () => {
   expect(HINT_POLICY_DEFAULT).toMatchObject({ attemptsMax: 3, expiryMs: 10_800_000 });
 });

@@ -5,7 +5,7 @@ import { type Job, jobCancelled, jobStarted, newJob } from '../src/anti-entropy/
 const job = (id: string, partition: string): Job =>
   newJob({ id, partition, nodes: ['n1', 'n2'], reason: 'scheduled' }, 1);
 
-test('job list: jobs that are not over are found by partition, and all are counted by status', () => {
+test('job list: unfinished jobs are indexed by partition, and all jobs are counted by status', () => {
   const jobs = new JobList();
   for (const one of [job('a', 'p'), job('b', 'p'), job('c', 'q')]) jobs.put(one);
   jobs.put(jobStarted(job('a', 'p'), 2));

@@ -22,8 +22,8 @@ const nextJob = (jobs: readonly Job[], nowMs: number) => nextJobs(jobs, nowMs, 1
 const NOTHING = { recordsCompared: 0, recordsRepaired: 0, bytesSent: 0, bytesReceived: 0 };
 const PROGRESS = { recordsCompared: 10, recordsRepaired: 2, bytesSent: 30, bytesReceived: 40 };
 
-describe('job: which is next', () => {
-  test('job: the reason gives the priority unless one is given', () => {
+describe('job: scheduling order', () => {
+  test('job: the default priority depends on the reason for the job', () => {
     const made = (priority?: number) =>
       newJob({ id: 'a', partition: 'p', nodes: [], reason: 'hint-lost', priority }, 1).priority;
     expect(made()).toBe(JOB_PRIORITIES['hint-lost']);
@@ -41,7 +41,7 @@ describe('job: which is next', () => {
     expect(nextJob([], 1000)).toBeUndefined();
   });
 
-  test('job: the next ones are of one priority, the oldest first, and no more than asked for', () => {
+  test('job: a batch holds jobs of one priority, oldest first, up to the requested count', () => {
     const jobs = [7, 3, 5].map((createdAtMs) => job(`at ${createdAtMs}`, { createdAtMs, priority: 90 }));
     const ids = (countMax: number) =>
       nextJobs([job('low', { createdAtMs: 1 }), ...jobs], 1000, countMax).map(({ id }) => id);
@@ -49,7 +49,7 @@ describe('job: which is next', () => {
     expect(ids(2)).toEqual(['at 3', 'at 5']);
   });
 
-  test('job: only what is pending and due is next', () => {
+  test('job: only jobs that are pending and due are selected', () => {
     const others = (['RUNNING', 'COMPLETED', 'FAILED', 'CANCELLED'] as const).map((status) =>
       job(status, { status }),
     );
@@ -59,7 +59,7 @@ describe('job: which is next', () => {
     expect(nextJob([later, job('now')], 1999)?.id).toBe('now');
   });
 
-  test('job: a clock that is set back holds nothing up, neither by a pause nor behind what is queued since', () => {
+  test('job: setting the clock back neither extends a backoff nor lets newer jobs go first', () => {
     const anHourAhead = 3_600_000;
     const paused = job('paused', { notBeforeMs: anHourAhead });
     expect(isJobDue(paused, 0)).toBe(true);
@@ -71,8 +71,8 @@ describe('job: which is next', () => {
   });
 });
 
-describe('job: what becomes of it', () => {
-  test('job: it starts, completes, and keeps what it found', () => {
+describe('job: lifecycle', () => {
+  test('job: starts, completes and records its results', () => {
     const started = jobStarted(job('a'), 200);
     expect(started).toMatchObject({ status: 'RUNNING', attempts: 1, startedAtMs: 200 });
     expect(jobCompleted(started, PROGRESS, 300)).toMatchObject({
@@ -82,7 +82,7 @@ describe('job: what becomes of it', () => {
     });
   });
 
-  test('job: it is tried again after a growing wait, then has failed (jitter=0, 1)', () => {
+  test('job: retries with increasing backoff, and finally fails (jitter=0, 1)', () => {
     const waits = [0, 1].map((jitter) => {
       let attempt = job('a');
       return Array.from({ length: JOB_POLICY.attemptsMax }, () => {
@@ -103,7 +103,7 @@ describe('job: what becomes of it', () => {
     ]);
   });
 
-  test('job: with some nodes down it waits for them alone, and that attempt does not count', () => {
+  test('job: waits only for the nodes that were down, without using up an attempt', () => {
     const started = jobStarted(job('a', { nodes: ['n1', 'n2', 'n3'], left: ['n2', 'n3'] }), 200);
     const waiting = jobLeft(started, PROGRESS, ['n3']);
     expect(waiting).toMatchObject({ status: 'PENDING', attempts: 0, left: ['n3'], ...PROGRESS });
@@ -116,7 +116,7 @@ describe('job: what becomes of it', () => {
     });
   });
 
-  test('job: what failed attempts did counts as well', () => {
+  test('job: the totals include progress made by failed attempts', () => {
     let current = job('a');
     for (let i = 0; i < JOB_POLICY.attemptsMax; i++) {
       current = jobFailed(jobStarted(current, 1), { error: 'cut off', jitter: 0, progress: PROGRESS }, 2);
@@ -131,7 +131,7 @@ describe('job: what becomes of it', () => {
     expect(completed.attempts).toBe(2);
   });
 
-  test('job: after a restart what was running is pending, and all else as it was', () => {
+  test('job: a restart resets running jobs to pending, and leaves the others unchanged', () => {
     const running = jobStarted(job('a'), 200);
     expect(jobAfterRestart(running)).toMatchObject({ status: 'PENDING', attempts: 1 });
     for (const other of [job('b'), jobCompleted(running, PROGRESS, 3), jobCancelled(job('c'), 4)]) {
@@ -139,7 +139,7 @@ describe('job: what becomes of it', () => {
     }
   });
 
-  test('job: a job that is cut off again and again fails in the end', () => {
+  test('job: a repeatedly interrupted job eventually fails', () => {
     let current = job('a');
     for (let i = 0; i < JOB_POLICY.attemptsMax; i++) current = jobAfterRestart(jobStarted(current, 1));
     expect(
@@ -147,7 +147,7 @@ describe('job: what becomes of it', () => {
     ).toBe('FAILED');
   });
 
-  test('job: cancelled, it is over', () => {
+  test('job: cancelling a job finishes it', () => {
     expect(jobCancelled(job('a'), 500)).toMatchObject({ status: 'CANCELLED', finishedAtMs: 500 });
   });
 });

@@ -13,7 +13,7 @@ function filled(latencies: readonly number[]): LatencyHistogram {
 }
 
 describe('latency histogram', () => {
-  test('latency histogram: empty, and empty again', () => {
+  test('latency histogram: is empty at first and after a reset', () => {
     const histogram = filled([1, 2]);
     histogram.clear();
     for (const empty of [histogram, new LatencyHistogram()]) {
@@ -22,11 +22,11 @@ describe('latency histogram', () => {
     }
   });
 
-  test('latency histogram: one latency is every quantile', () => {
+  test('latency histogram: with a single sample, every quantile equals that sample', () => {
     expect(filled([12.5]).summary()).toEqual({ p50: 12.5, p90: 12.5, p99: 12.5, max: 12.5 });
   });
 
-  test('latency histogram: beyond its range it keeps count and maximum (0, a day)', () => {
+  test('latency histogram: out-of-range samples still update the count and maximum (0, a day)', () => {
     const day = 86_400_000;
     const histogram = filled([0, day]);
     expect(histogram.count).toBe(2);
@@ -34,7 +34,7 @@ describe('latency histogram', () => {
     expect(histogram.summary().max).toBe(day);
   });
 
-  test('latency histogram: a quantile is that of the sorted latencies, or little more (random latencies)', () => {
+  test('latency histogram: a quantile equals or slightly exceeds the exact value (random latencies)', () => {
     const latency = fc.oneof(
       fc.double({ min: MICROSECOND_MS, max: 10, noNaN: true }),
       fc.integer({ min: 1, max: 100_000 }),

@@ -12,7 +12,7 @@ import { leafRanges } from '../src/digest/merkle-layout.js';
 
 const SMALL = { segmentSize: 10, fanout: 4, levels: 3 };
 
-test('layout: a record is in one row a level (segmentSize=10, fanout=4)', () => {
+test('layout: a record belongs to one row per level (segmentSize=10, fanout=4)', () => {
   expect([0, 1, 2].map((level) => rowSpan(level, SMALL))).toEqual([10, 40, 160]);
   expect([0, 1, 2].map((level) => rowIndexOf(799, level, SMALL))).toEqual([79, 19, 4]);
   expect(segmentCounters(79, SMALL)).toEqual({ from: 790, to: 799 });
@@ -29,7 +29,7 @@ test('layout: the last row of a level holds the last counter (default and small)
   }
 });
 
-test('layout: one that no digest can have is BAD_CONFIG', () => {
+test('layout: an invalid digest layout is BAD_CONFIG', () => {
   for (const valid of [DIGEST_LAYOUT, SMALL, { segmentSize: 1, fanout: 2, levels: 53 }])
     checkDigestLayout(valid);
   const invalid = [

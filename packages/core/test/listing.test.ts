@@ -5,7 +5,7 @@ import { compareTags, listingEntries, sameTag } from '../src/protocol/listing.js
 import { version } from './bytes.js';
 import { entry, everything, listing, tag } from './listings.js';
 
-test('listing: entries come back in order', () => {
+test('listing: entries round-trip in order', () => {
   const entries = [entry(version(1, 2), 7), entry(version(1, 3), 8), entry(version(2, 0), 9)];
   expect(listingEntries(listing(entries), everything())).toEqual(entries);
   expect(listingEntries(listing(entries, true), everything())).toEqual(entries);
@@ -14,7 +14,7 @@ test('listing: entries come back in order', () => {
 
 test.each([
   ['repeated', [entry(version(1)), entry(version(1))]],
-  ['repeated with another tag', [entry(version(1), 1), entry(version(1), 2)]],
+  ['repeated with another record hash', [entry(version(1), 1), entry(version(1), 2)]],
   ['descending by counter', [entry(version(2)), entry(version(1))]],
   ['descending by origin', [entry(version(1, 2)), entry(version(1, 1))]],
 ])('listing: entries that do not ascend are MALFORMED (%s)', (_, entries) => {
@@ -23,7 +23,7 @@ test.each([
   );
 });
 
-test('listing: cut inside an entry it is MALFORMED (every length)', () => {
+test('listing: input that ends inside an entry is MALFORMED (every length)', () => {
   const whole = listing([entry(version(1)), entry(version(2))]);
   const { entries } = whole;
   for (let length = 0; length <= entries.length; length++) {
@@ -33,13 +33,13 @@ test('listing: cut inside an entry it is MALFORMED (every length)', () => {
   }
 });
 
-test('listing: truncated to nothing it is MALFORMED, since it would never go on', () => {
+test('listing: an empty listing marked as truncated is MALFORMED, because paging would never advance', () => {
   expect(() => listingEntries(listing([], true), everything())).toThrow(
     expect.objectContaining({ code: 'MALFORMED' }),
   );
 });
 
-test('listing: what was not asked for is MALFORMED', () => {
+test('listing: entries that were not requested are MALFORMED', () => {
   const range = { from: version(2, 5), to: version(4, 5), limit: 2 };
   const read = (...entries: ReturnType<typeof entry>[]) => listingEntries(listing(entries), range);
   expect(read(entry(version(2, 5)), entry(version(4, 5)))).toHaveLength(2);
@@ -52,7 +52,7 @@ test('listing: what was not asked for is MALFORMED', () => {
   }
 });
 
-test('listing: of a descending range entries descend, and others are MALFORMED', () => {
+test('listing: entries of a descending range must descend, or the listing is MALFORMED', () => {
   const range = { ...everything(), descending: true };
   const [low, high] = [entry(version(2)), entry(version(3))];
   expect(listingEntries(listing([high, low]), range)).toHaveLength(2);
@@ -66,7 +66,7 @@ test('listing: of a descending range entries descend, and others are MALFORMED',
   }
 });
 
-test('listing: any bytes are ascending entries or MALFORMED (random bytes)', () => {
+test('listing: arbitrary bytes decode to ascending entries or fail with MALFORMED (random bytes)', () => {
   const words = fc.array(fc.uint8Array({ minLength: 32, maxLength: 32 }), { maxLength: 4 });
   const bytes = fc.oneof(
     fc.uint8Array({ maxLength: 100 }),
@@ -85,7 +85,7 @@ test('listing: any bytes are ascending entries or MALFORMED (random bytes)', () 
   );
 });
 
-test('tags: order is that of their bytes', () => {
+test('record hashes: ordered bytewise', () => {
   const last = (byte: number) => Uint8Array.from({ length: 16 }, (_, i) => (i === 15 ? byte : 0));
   expect(sameTag(tag(3), tag(3))).toBe(true);
   expect(sameTag(last(0), last(1))).toBe(false);

@@ -44,7 +44,7 @@ test('a joint quorum contains a majority of the old and of the new replicas', ()
 });
 
 describe('placement', () => {
-  test('without zones it is that of a peer list', () => {
+  test('without zones, placement matches that of a static peer list', () => {
     for (const partition of PARTITIONS.slice(0, 100))
       expect(rankedMembers(partition, membersOf(IDS))).toEqual(preferenceList(partition, IDS, 5).primaries);
   });
@@ -69,7 +69,7 @@ describe('placement', () => {
   });
 });
 
-describe('a move', () => {
+describe('a membership change', () => {
   const begun = withMove(cluster(3), { ...plan(cluster(3), { add: ['d'] }), bytes: 0 });
   const step = (membership: Membership, next: typeof advanced) =>
     membership.move === undefined ? membership : next(membership, membership.move);
@@ -85,13 +85,13 @@ describe('a move', () => {
     });
   });
 
-  test('aborts by way of learning', () => {
+  test('returns to the learning phase before it aborts', () => {
     const back = step(step(step(begun, advanced), advanced), reverted);
     expect(back.move?.phase).toBe('learning');
     expect(step(back, reverted)).toMatchObject({ roster: cluster(3).roster, ended: { as: 'aborted' } });
   });
 
-  test('copies from a node that is called gone but responds', () => {
+  test('copies from a node that was declared lost but still responds', () => {
     expect(plan(cluster(3), { gone: ['c'], add: ['d'] }).gone).toEqual([]);
     expect(plan(cluster(3), { gone: ['c'], add: ['d'] }, ['a', 'b', 'd']).gone).toEqual(['c']);
   });
@@ -111,7 +111,7 @@ describe('a move', () => {
     expect(() => plan(cluster(3), change, up)).toThrow(reason);
   });
 
-  test('keeps a factor above the number of nodes, as long as no partition loses a replica', () => {
+  test('allows a replication factor above the node count, as long as no partition loses a replica', () => {
     expect(plan(cluster(1), { add: ['b'] }).to.replicationFactor).toBe(3);
     expect(() => plan(cluster(2), { remove: ['b'] })).toThrow(/factor of 2 needs more than the 1 remaining/);
   });
@@ -142,7 +142,7 @@ test('an acceptor keeps its promise, and a proposer completes the latest proposa
   expect(highestBallots([promised, later, {}]).accepted?.value).toEqual(cluster(4));
 });
 
-test('a partition that was changed as a move began holds the move up', () => {
+test('a partition change that races with the start of a membership change delays it', () => {
   const move = plan(cluster(3), { add: ['d'], gone: ['c'], replicationFactor: 2 }, ['a', 'b', 'd']);
   const begun = withMove(cluster(3), { ...move, bytes: 0 });
   const entries = (options: object) => PARTITIONS.slice(0, 20).map((partition) => ({ partition, options }));

@@ -24,7 +24,7 @@ function holding(counters: readonly number[], origins = 1): MemoryStore {
 
 const from = (first: number, count: number) => Array.from({ length: count }, (_, i) => first + i);
 
-test('range streaming: those of which most is missing, joined where they meet', () => {
+test('range streaming: selects ranges in which most records are missing, and merges adjacent ones', () => {
   const rows = (store: MemoryStore) => store.rows('p', RANGE_ROWS.level, RANGE_ROWS.ranges);
   const there = holding([0, 1, 2, 4].flatMap((row) => from(row * SPAN + 1, 1000)));
   const here = holding([...from(1, 900), ...from(SPAN + 1, 400)]);
@@ -46,7 +46,7 @@ function pagesOf(store: MemoryStore, to: number): { records: Set<string>; pages:
   return { records, pages };
 }
 
-test('range streaming: pages lead through all records, those of one counter too (origins=1, 3)', () => {
+test('range streaming: paging covers all records, including those that share a counter (origins=1, 3)', () => {
   for (const origins of [1, 3]) {
     const { records, pages } = pagesOf(holding(from(1, 5000), origins), 5000);
     expect([records.size, pages]).toEqual([
@@ -57,7 +57,7 @@ test('range streaming: pages lead through all records, those of one counter too 
   expect(pagesOf(holding(from(1, 100)), 50).records.size).toBe(50);
 });
 
-test('range streaming: a counter with more records than a page holds stops nobody', () => {
+test('range streaming: paging advances past a counter with more records than fit in a page', () => {
   const { records } = pagesOf(holding([1], LIMITS.fillPageRecords + 10), 9);
   expect(records.size).toBe(LIMITS.fillPageRecords);
 });

@@ -35,14 +35,14 @@ function u32(value: number): string {
 }
 
 describe('packed groups', () => {
-  test('packed groups: golden, since peers and clients exchange them', () => {
+  test('packed groups: the wire encoding matches the golden bytes', () => {
     expect(hex(encodePacked(GROUPS))).toBe(GOLDEN);
     expect(contentOf(decodePacked(fromHex(GOLDEN)))).toEqual([['orders', '61', '', '626364'], ['x']]);
     expect(hex(encodePacked([]))).toBe('0100000000');
     expect(decodePacked(fromHex('0100000000'))).toEqual([]);
   });
 
-  test('packed groups: drafts lie in them as they do one by one (random drafts)', () => {
+  test('packed groups: packed drafts have the same bytes as individually encoded ones (random drafts)', () => {
     const value = fc.uint8Array({ maxLength: 40 });
     const key = fc.stringMatching(/^[a-z]{1,9}$/);
     const record = fc.oneof(fc.record({ value }), fc.record({ value, key }));
@@ -60,7 +60,7 @@ describe('packed groups', () => {
     );
   });
 
-  test('packed groups: runs in used buffers are encoded like their drafts (random runs)', () => {
+  test('packed groups: runs in reused buffers have the same encoding as their drafts (random runs)', () => {
     const value = fc.uint8Array({ maxLength: 40 });
     const draft = fc.oneof(fc.record({ value }), fc.record({ value, key: fc.constant('k') })).map(draftOf);
     const group = fc.record({
@@ -85,7 +85,7 @@ describe('packed groups', () => {
     );
   });
 
-  test('packed groups: the first draft of a group carries the counter that versions are to be above', () => {
+  test('packed groups: the first draft of a group carries the counter that its versions must exceed', () => {
     const drafts = [draftOf({ value: utf8('a') }), draftOf({ value: utf8('b') })];
     const packed = encodeDrafts([
       { partition: 'x', drafts, floor: 2 ** 40 + 7 },
@@ -100,14 +100,14 @@ describe('packed groups', () => {
     expect(floors).toEqual([[2 ** 40 + 7, 0], [], [0, 0]]);
   });
 
-  test('packed groups: items by index are those by iteration, and views on the same bytes', () => {
+  test('packed groups: indexing and iteration return the same items, as views of the same buffer', () => {
     const [group] = decodePacked(fromHex(GOLDEN));
     if (group === undefined) throw new Error('there are two groups');
     expect([0, 1, 2].map((i) => hex(itemAt(group, i)))).toEqual([...itemsOf(group)].map(hex));
     expect(itemAt(group, 0).buffer).toBe(group.bytes.buffer);
   });
 
-  test('packed groups: any groups come back as they went (random groups)', () => {
+  test('packed groups: arbitrary groups round-trip (random groups)', () => {
     const group = fc.tuple(
       fc.stringMatching(/^[A-Za-z0-9_-][A-Za-z0-9._-]{0,199}$/),
       fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 12 }),
@@ -125,7 +125,7 @@ describe('packed groups', () => {
     );
   });
 
-  test('packed groups: cut anywhere, or with a byte more, they are MALFORMED', () => {
+  test('packed groups: truncated input or a trailing byte is MALFORMED', () => {
     const whole = fromHex(GOLDEN);
     for (let length = 0; length < whole.length; length++) {
       expect(() => decodePacked(whole.subarray(0, length))).toThrow(
@@ -166,7 +166,7 @@ describe('packed groups', () => {
     expect(() => decodePacked(fromHex(text))).toThrow(expect.objectContaining({ code }));
   });
 
-  test('packed groups: as many groups and items as allowed are taken', () => {
+  test('packed groups: the maximum numbers of groups and items are accepted', () => {
     const groups = Array.from({ length: LIMITS.batchGroupsMax }, (_, i) =>
       packItems(`p${i}`, [Uint8Array.of(1)]),
     );
@@ -183,7 +183,7 @@ describe('packed groups', () => {
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(16 * 1024 * 1024);
   });
 
-  test('packed groups: any bytes are groups or a MendlogError (random bytes, random changes of good ones)', () => {
+  test('packed groups: arbitrary bytes decode to groups or throw a MendlogError (random bytes, mutated valid input)', () => {
     const change = fc.tuple(fc.nat(GOLDEN.length / 2 - 1), fc.nat(255));
     const bytes = fc.oneof(
       fc.uint8Array({ maxLength: 80 }),

@@ -139,6 +139,6 @@ test.for([
   ['size:>1.5MiB', 1],
   [`took:>${'1m'.repeat(60)}x`, 0],
   ['level:>=40 level:=warn took:500ms name:>m time:>2026-01-01', 0],
-] as const)('query: %s has %i comparisons that order by letters unexpectedly', ([text, count]) => {
+] as const)('query: %s has %i comparisons that are unexpectedly lexicographic', ([text, count]) => {
   expect(queryWarnings(parseQuery(text))).toHaveLength(count);
 });

@@ -15,7 +15,7 @@ const catalog = {
     partition !== 'elsewhere' && [0, partition === 'orders' ? 3 : 1].includes(counted),
 };
 
-test('placed groups: what a coordinator writes that counts on fewer replicas than there are is refused', () => {
+test('placed groups: a write is rejected if its coordinator assumes too few replicas', () => {
   expect(placedGroups([ORDERS, EVENTS], catalog, [3, 1])).toEqual({ taken: [ORDERS, EVENTS], fenced: [] });
   expect(placedGroups([ORDERS, EVENTS], catalog, [1, 1])).toEqual({
     taken: [EVENTS],
@@ -23,7 +23,7 @@ test('placed groups: what a coordinator writes that counts on fewer replicas tha
   });
 });
 
-test('placed groups: a coordinator of an older build does not say what it counts on, and is believed', () => {
+test('placed groups: a write from an older coordinator that sends no replica count is accepted', () => {
   const elsewhere = groupOf('elsewhere', 9);
   expect(placedGroups([ORDERS, elsewhere], catalog)).toEqual({
     taken: [ORDERS],

@@ -5,7 +5,7 @@ import { preferenceList } from '../src/placement.js';
 const nodesOf = (count: number) => Array.from({ length: count }, (_, i) => `n${i + 1}`);
 const partitions = Array.from({ length: 6000 }, (_, i) => `partition-${i}`);
 
-test('placement: golden, since a node that places otherwise would look in the wrong place', () => {
+test('placement: matches the golden values, so that all releases choose the same replicas', () => {
   const lists = ['orders', 'orders-1', 'a', 'users.eu'].map((name) => {
     const { primaries, fallbacks } = preferenceList(name, nodesOf(5), 3);
     return [name, primaries.join(' '), fallbacks.join(' ')];
@@ -18,7 +18,7 @@ test('placement: golden, since a node that places otherwise would look in the wr
   ]);
 });
 
-test('placement: every node once, whatever the order of the configuration (random names)', () => {
+test('placement: ranks every node exactly once, regardless of configuration order (random names)', () => {
   const names = fc.uniqueArray(fc.string({ maxLength: 12 }), { minLength: 1, maxLength: 8 });
   const shuffled = names.chain((ids) =>
     fc.tuple(fc.constant(ids), fc.shuffledSubarray(ids, { minLength: ids.length })),
@@ -42,23 +42,26 @@ test('placement: every node once, whatever the order of the configuration (rando
   );
 });
 
-test.each([3, 5, 8])('placement: nodes share first places and replicas evenly (nodes=%i)', (count) => {
-  const ids = nodesOf(count);
-  const firsts = new Map<string, number>();
-  const replicas = new Map<string, number>();
-  for (const partition of partitions) {
-    const { primaries } = preferenceList(partition, ids, 3);
-    const [first = ''] = primaries;
-    firsts.set(first, (firsts.get(first) ?? 0) + 1);
-    for (const id of primaries) replicas.set(id, (replicas.get(id) ?? 0) + 1);
-  }
-  for (const id of ids) {
-    expect(Math.abs((firsts.get(id) ?? 0) / (partitions.length / count) - 1)).toBeLessThan(0.1);
-    expect(Math.abs((replicas.get(id) ?? 0) / ((3 * partitions.length) / count) - 1)).toBeLessThan(0.1);
-  }
-});
+test.each([3, 5, 8])(
+  'placement: first-ranked replicas and all replicas are spread evenly across nodes (nodes=%i)',
+  (count) => {
+    const ids = nodesOf(count);
+    const firsts = new Map<string, number>();
+    const replicas = new Map<string, number>();
+    for (const partition of partitions) {
+      const { primaries } = preferenceList(partition, ids, 3);
+      const [first = ''] = primaries;
+      firsts.set(first, (firsts.get(first) ?? 0) + 1);
+      for (const id of primaries) replicas.set(id, (replicas.get(id) ?? 0) + 1);
+    }
+    for (const id of ids) {
+      expect(Math.abs((firsts.get(id) ?? 0) / (partitions.length / count) - 1)).toBeLessThan(0.1);
+      expect(Math.abs((replicas.get(id) ?? 0) / ((3 * partitions.length) / count) - 1)).toBeLessThan(0.1);
+    }
+  },
+);
 
-test('placement: a node that joins only takes, and takes its share (5 nodes to 6)', () => {
+test('placement: partitions move only to a joining node, which gets a fair share (5 nodes to 6)', () => {
   let taken = 0;
   for (const partition of partitions) {
     const before = preferenceList(partition, nodesOf(5), 3).primaries;
@@ -71,7 +74,7 @@ test('placement: a node that joins only takes, and takes its share (5 nodes to 6
   expect(Math.abs(taken / (partitions.length / 2) - 1)).toBeLessThan(0.1);
 });
 
-test('placement: of a node that leaves, only its own partitions move', () => {
+test('placement: when a node leaves, only its partitions move', () => {
   for (const partition of partitions) {
     const before = preferenceList(partition, nodesOf(5), 3);
     const after = preferenceList(partition, ['n1', 'n2', 'n4', 'n5'], 3);

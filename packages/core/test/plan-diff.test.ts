@@ -16,14 +16,14 @@ const many = (count: number, recordsHere: number, recordsThere: number) =>
   Array.from({ length: count }, (_, i) => differing(i + 1, recordsHere, recordsThere));
 const plan = (segments: readonly DifferingSegment[], trimmedTo = 0) => planDiff(segments, { trimmedTo });
 
-test('planner: a few differences in one segment are sketched, with symbols for a few', () => {
+test('planner: a few differences in one segment get a small sketch', () => {
   expect(plan([differing(7, 249, 250)])).toEqual({
     listed: [],
     sketches: [{ segments: [7], recordsThere: 250, symbols: 16 }],
   });
 });
 
-test('planner: counts that are apart ask for symbols for as many differences, equal ones for two a segment', () => {
+test('planner: a sketch is sized by the difference in record counts, assuming two differences per segment if counts are equal', () => {
   expect(plan([differing(7, 230, 250), differing(9, 250, 250)]).sketches).toEqual([
     { segments: [7, 9], recordsThere: 500, symbols: 49 },
   ]);
@@ -31,31 +31,31 @@ test('planner: counts that are apart ask for symbols for as many differences, eq
 
 test.each([
   ['the peer holds nothing in it', differing(7, 250, 0)],
-  ['nothing of it is here', differing(7, 0, 250)],
+  ['it is empty locally', differing(7, 0, 250)],
   ['most of it is missing', differing(7, 5, 250)],
   ['the peer holds few records in it', differing(7, 5, 6)],
-  ['it holds more than a sketch is made of', differing(7, 40_000, 40_001)],
-  ['a peer claims to hold more than there can be', differing(7, 10, Number.MAX_VALUE)],
-])('planner: a segment is listed where %s', (_, segment) => {
+  ['it has too many records for a sketch', differing(7, 40_000, 40_001)],
+  ['a peer reports an impossible record count', differing(7, 10, Number.MAX_VALUE)],
+])('planner: a segment is listed instead of sketched when %s', (_, segment) => {
   expect(plan([segment])).toEqual({ listed: [7], sketches: [] });
 });
 
-test('planner: the first segment is none that a trim has reached (trimmedTo=0 and 1)', () => {
+test('planner: the first segment is listed only if it has been trimmed (trimmedTo=0 and 1)', () => {
   expect(plan([differing(0, 248, 249)], 0)).toMatchObject({ listed: [] });
   expect(plan([differing(0, 248, 249)], 1)).toMatchObject({ listed: [0] });
 });
 
-test('planner: what a trim has reached is listed (trimmedTo=1000)', () => {
+test('planner: segments affected by a trim are listed (trimmedTo=1000)', () => {
   const segments = [differing(3, 250, 249), differing(4, 250, 249), differing(5, 250, 249)];
   expect(plan(segments, 1000)).toMatchObject({ listed: [3, 4], sketches: [{ segments: [5] }] });
 });
 
-test('planner: segments with few records each are worth a sketch together (1 and 100 segments of 4 records)', () => {
+test('planner: many sparse segments are combined into one sketch (1 and 100 segments of 4 records)', () => {
   expect(plan(many(1, 4, 3))).toMatchObject({ listed: [1] });
   expect(plan(many(100, 4, 3))).toMatchObject({ listed: [], sketches: [{ symbols: 175 }] });
 });
 
-test('planner: more symbols are asked for, as many as seem needed, until a listing costs less or the limit', () => {
+test('planner: requests the estimated number of extra symbols, until a listing is cheaper or the limit is reached', () => {
   const few = { segments: [1], recordsThere: 250, symbols: 16 };
   expect(symbolsAfter({ symbols: 16, differences: 9 }, few)).toBe(48);
   expect(symbolsAfter({ symbols: 48, differences: 31 }, few)).toBe(72);
@@ -67,7 +67,7 @@ test('planner: more symbols are asked for, as many as seem needed, until a listi
   expect(symbolsAfter({ symbols: LIMITS.sketchSymbolsMax, differences: 9 }, most)).toBeUndefined();
 });
 
-test('planner: every segment is compared once, each sketch is bounded and begins at less than a listing (random)', () => {
+test('planner: every segment is compared once, and each sketch is bounded and initially smaller than a listing (random)', () => {
   const records = fc.oneof(fc.nat(300), fc.nat(40_000));
   const segment = fc.tuple(fc.integer({ min: 1, max: 50 }), records, records);
   fc.assert(

@@ -24,7 +24,7 @@ function merge(replicas: Record<string, ReturnType<typeof listing>>, limit = 100
 }
 
 describe('range read', () => {
-  test('range read: what any replica holds is in the answer, and missing where it is not', () => {
+  test('range read: a record on any replica is returned, and marked as missing on the others', () => {
     const { answer, entries, missing } = merge({
       a: listing([entry(version(1)), entry(version(3))]),
       b: listing([entry(version(2)), entry(version(3))]),
@@ -37,13 +37,13 @@ describe('range read', () => {
     expect(answer.holders(version(9))).toEqual([]);
   });
 
-  test('range read: equal replicas lack nothing', () => {
+  test('range read: identical replicas have no missing records', () => {
     const held = listing([entry(version(1)), entry(version(2))]);
     expect(merge({ a: held, b: held })).toMatchObject({ missing: {}, entries: ['1:0', '2:0'] });
     expect(merge({ a: listing([]), b: listing([]) })).toMatchObject({ missing: {}, entries: [] });
   });
 
-  test('range read: of one version with two tags the higher wins, and its loser is missing it', () => {
+  test('range read: the higher record hash wins a version conflict, and the record is marked as missing on the other replica', () => {
     const { answer, entries, missing } = merge({
       a: listing([entry(version(1), 5)]),
       b: listing([entry(version(1), 9)]),
@@ -54,7 +54,7 @@ describe('range read', () => {
     expect(answer.holders(version(1))).toEqual(['b', 'c']);
   });
 
-  test('range read: a truncated listing proves nothing beyond its end', () => {
+  test('range read: the result does not extend past the end of a truncated listing', () => {
     const { answer, entries, missing } = merge({
       a: listing([entry(version(1)), entry(version(2))], true),
       b: listing([entry(version(2)), entry(version(3)), entry(version(4))]),
@@ -65,7 +65,7 @@ describe('range read', () => {
     expect(answer.next).toEqual(versionAfter(version(2)));
   });
 
-  test('range read: the limit cuts the answer, and what is missing with it', () => {
+  test('range read: the limit applies to both the result and the list of missing records', () => {
     const { answer, entries, missing } = merge(
       { a: listing([1, 3].map((i) => entry(version(i)))), b: listing([2, 3].map((i) => entry(version(i)))) },
       2,
@@ -75,7 +75,7 @@ describe('range read', () => {
     expect(answer.next).toEqual(versionAfter(version(2)));
   });
 
-  test('range read: from the end on, what is proven reaches down to the last of a truncated listing', () => {
+  test('range read: a descending result stops at the last entry of a truncated listing', () => {
     const downward = (counters: readonly number[], truncated = false) =>
       listing(
         counters.map((counter) => entry(version(counter))),
@@ -101,7 +101,7 @@ describe('range read', () => {
     expect(mergeListings(short, { ...range, from: version(7) }).next).toBeUndefined();
   });
 
-  test('range read: what lies below any watermark is gone, and missing nowhere', () => {
+  test('range read: records below any watermark are neither returned nor marked as missing', () => {
     const { answer, entries, missing } = merge({
       a: { ...listing([entry(version(3))]), trimmedTo: 2 },
       b: listing([entry(version(1)), entry(version(2)), entry(version(3)), entry(version(4))]),
@@ -120,14 +120,14 @@ describe('range read', () => {
     expect(merge({ a: all, b: behind }).answer.next?.counter).toBe(Number.MAX_SAFE_INTEGER);
   });
 
-  test('range read: a range that was answered to its end has no next page', () => {
+  test('range read: a fully read range has no next page', () => {
     const range = { from: version(1), to: version(2), limit: 2 };
     const full = listing([entry(version(1)), entry(version(2))], true);
     expect(mergeListings(new Map([['a', full]]), range).next).toBeUndefined();
     expect(versionAfter(VERSION_HIGHEST)).toBeUndefined();
   });
 
-  test('range read: a partition is known where any replica holds records above every watermark', () => {
+  test('range read: a partition exists if any replica holds records above all watermarks', () => {
     const empty = listing([]);
     const held = { ...empty, head: 5 };
     const trimmed = { ...empty, head: 5, trimmedTo: 5 };
@@ -143,12 +143,12 @@ describe('range read', () => {
     }
   });
 
-  test('range read: a malformed listing spoils the answer', () => {
+  test('range read: a malformed listing fails the read', () => {
     const bad = listing([entry(version(2)), entry(version(1))]);
     expect(() => merge({ a: listing([]), b: bad })).toThrow(expect.objectContaining({ code: 'MALFORMED' }));
   });
 
-  test('range read: the answer is a prefix of the union of what the replicas hold (random sets, limits)', () => {
+  test('range read: the result is a prefix of the union of the records on all replicas (random sets, limits)', () => {
     const held = fc.uniqueArray(
       fc
         .tuple(fc.integer({ min: 1, max: 12 }), fc.nat(1), fc.nat(2))

@@ -30,13 +30,13 @@ const changed = (at: number, ...bytes: number[]) => {
 };
 
 describe('frame', () => {
-  test('frame: golden, since replicas hash it', () => {
+  test('frame: the encoding, which replicas hash, matches the golden bytes', () => {
     expect(hex(encodeFrame(RECORD))).toBe(hex(GOLDEN));
     expect(decodeFrame(GOLDEN)).toEqual(RECORD);
     expect(frameVersion(GOLDEN)).toEqual(RECORD.version);
   });
 
-  test('frame: any record comes back as it went, with one encoding (random records)', () => {
+  test('frame: every record round-trips and has exactly one encoding (random records)', () => {
     const record = fc.record({
       version: anyVersion,
       timeMs: fc.maxSafeNat(),
@@ -60,7 +60,7 @@ describe('frame', () => {
     );
   });
 
-  test('frame: golden of each kind of key', () => {
+  test('frame: each kind of key matches its golden bytes', () => {
     const head = (flags: string) => `01${flags}${hex(GOLDEN).slice(4, 52)}`;
     const kinds = [
       { record: { ...RECORD, key: 'kä' }, golden: `${head('01')}00036bc3a468656c6c6f` },
@@ -79,7 +79,7 @@ describe('frame', () => {
     }
   });
 
-  test('frame: any record with a key comes back as it went, with one encoding (random records)', () => {
+  test('frame: every keyed record round-trips and has exactly one encoding (random records)', () => {
     const key = fc.oneof(
       fc.record({ key: fc.string({ unit: 'binary', minLength: 1, maxLength: 40 }) }),
       fc.record({
@@ -117,7 +117,7 @@ describe('frame', () => {
     { name: 'no key', key: {} },
     { name: 'a put key', key: { key: 'k'.repeat(LIMITS.keyBytesMax) } },
     { name: 'an append key', key: { append: { id: new Uint8Array(16), attempt: 255 } } },
-  ])('frame: an empty value and the largest one are records, one byte more is none ($name)', ({ key }) => {
+  ])('frame: empty and maximum-size values are valid, and one more byte is rejected ($name)', ({ key }) => {
     expect(decodeFrame(encodeFrame({ ...RECORD, ...key, value: new Uint8Array(0) })).value).toHaveLength(0);
     const largest = encodeFrame({ ...RECORD, ...key, value: new Uint8Array(LIMITS.valueBytesMax) });
     expect(largest.length).toBeLessThanOrEqual(FRAME_BYTES_MAX);
@@ -133,11 +133,11 @@ describe('frame', () => {
     ['flag 128', changed(1, 128)],
     ['a tombstone without a key', changed(1, 2)],
     ['both kinds of key', changed(1, 5)],
-    ['an append key that is cut', changed(1, 4)],
-    ['a put key that is cut', changed(1, 1)],
-    ['a put key without a byte', fromHex(`${hex(changed(1, 1)).slice(0, 52)}0000ff`)],
-    ['a put key that is no UTF-8', fromHex(`${hex(changed(1, 1)).slice(0, 52)}0002c328`)],
-    ['a put key with a cut surrogate', fromHex(`${hex(changed(1, 1)).slice(0, 52)}0003eda080`)],
+    ['a truncated append key', changed(1, 4)],
+    ['a truncated put key', changed(1, 1)],
+    ['an empty put key', fromHex(`${hex(changed(1, 1)).slice(0, 52)}0000ff`)],
+    ['a put key that is not UTF-8', fromHex(`${hex(changed(1, 1)).slice(0, 52)}0002c328`)],
+    ['a put key with a lone surrogate', fromHex(`${hex(changed(1, 1)).slice(0, 52)}0003eda080`)],
     [
       'a put key that is too long',
       Uint8Array.of(...changed(1, 1).subarray(0, 26), 4, 1, ...Array(1025).fill(97)),
@@ -155,12 +155,12 @@ describe('frame', () => {
   ];
 
   // Both, since what is stored by its version must be readable as a record later.
-  test.each(malformed)('frame: what is none is MALFORMED (%s)', (_, frame) => {
+  test.each(malformed)('frame: an invalid frame is MALFORMED (%s)', (_, frame) => {
     expect(() => decodeFrame(frame)).toThrow(expect.objectContaining({ code: 'MALFORMED' }));
     expect(() => frameVersion(frame)).toThrow(expect.objectContaining({ code: 'MALFORMED' }));
   });
 
-  test('frame: any bytes are the one frame of a record, or MALFORMED (random bytes)', () => {
+  test('frame: arbitrary bytes are either the canonical encoding of a record or MALFORMED (random bytes)', () => {
     const bytes = fc.oneof(
       fc.uint8Array({ maxLength: 60 }),
       fc.uint8Array({ minLength: 24, maxLength: 40 }).map((rest) => Uint8Array.of(1, 0, 0, 0, ...rest)),

@@ -12,7 +12,7 @@ function hint(sequence: number, of: Partial<StoredHintBatch> = {}): StoredHintBa
   return { ...hintOf('n2', sequence), sequence, createdAtMs, ...of };
 }
 
-/** Sequence numbers: those that end, and those that go. */
+/** Sequence numbers: the hints to discard, and the hints to send. */
 function planned(
   hints: readonly StoredHintBatch[],
   { nowMs = createdAtMs, isTargetAlive = true, bytes = 1 } = {},
@@ -24,11 +24,11 @@ function planned(
   };
 }
 
-test('replay plan: those that are due go together, in the order of writing', () => {
+test('replay plan: due hints are batched in write order', () => {
   expect(planned([hint(1), hint(2), hint(3)])).toEqual({ ended: [], due: [1, 2, 3] });
 });
 
-test('replay plan: what is over is ended, and those behind it go on', () => {
+test('replay plan: expired and failed hints are discarded without blocking later ones', () => {
   const hints = [
     hint(1, { isDamaged: true }),
     hint(2, { createdAtMs: -9000 }),
@@ -38,12 +38,12 @@ test('replay plan: what is over is ended, and those behind it go on', () => {
   expect(planned(hints)).toEqual({ ended: ['1 damaged', '2 expired', '3 failed'], due: [4] });
 });
 
-test('replay plan: to a dead target nothing goes, and what is over ends all the same', () => {
+test('replay plan: nothing is sent to a dead target, but its expired hints are still discarded', () => {
   const hints = [hint(1, { isDamaged: true }), hint(2, { createdAtMs: -9000 }), hint(3), hint(4)];
   expect(planned(hints, { isTargetAlive: false })).toEqual({ ended: ['1 damaged', '2 expired'], due: [] });
 });
 
-test('replay plan: one that has failed goes alone, when its time has come', () => {
+test('replay plan: a hint that failed before is retried alone once it is due', () => {
   const failed = hint(2, { attempts: 1, nextAttemptAtMs: createdAtMs + 100 });
   const hints = [hint(1), failed, hint(3)];
   expect(planned(hints).due).toEqual([1]);
@@ -52,7 +52,7 @@ test('replay plan: one that has failed goes alone, when its time has come', () =
   expect(planned(hints.slice(1), { nowMs: createdAtMs + 100 }).due).toEqual([2]);
 });
 
-test('replay plan: as many as fit one message, and one at least (bytes, records)', () => {
+test('replay plan: a batch holds as many hints as fit in a message, and at least one (bytes, records)', () => {
   const hints = [hint(1), hint(2), hint(3)];
   expect(planned(hints, { bytes: LIMITS.batchBytesTarget / 2 }).due).toEqual([1, 2]);
   expect(planned(hints, { bytes: LIMITS.batchBytesTarget + 1 }).due).toEqual([1]);

@@ -24,7 +24,7 @@ const storeWith = ({ records, cleanedTo }: Pick<PartitionSummary, 'records' | 'c
 });
 
 describe('retention', () => {
-  test('retention: nothing goes while trimmed records are counted, since living ones would', () => {
+  test('retention: does not trim while the counts still include trimmed records, which would remove live ones', () => {
     const how = { retention: { maxRecords: 3 }, nowMs: undefined };
     expect(retentionPage(storeWith({ records: 9, cleanedTo: 3 }), 'orders', how)).toBeUndefined();
     expect(retentionPage(storeWith({ records: 4, cleanedTo: 5 }), 'orders', how)).toMatchObject({ cut: 6 });
@@ -38,7 +38,7 @@ describe('retention', () => {
     { primaries: ['a', 'b', 'c'], voters: ['a'], others: undefined },
     { primaries: ['a', 'b', 'c'], voters: ['b', 'c'], others: undefined },
   ])(
-    'retention: a leader trims once it has synced with a majority (primaries=$primaries, voters=$voters)',
+    'retention: a leader trims once it has synced with a majority (replicas=$primaries, in sync=$voters)',
     ({ primaries, voters, others }) => {
       expect(syncedWith(primaries, 'a', (nodeId) => voters.includes(nodeId))).toEqual(others);
     },

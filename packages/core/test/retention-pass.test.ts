@@ -80,23 +80,27 @@ test('retention pass: a leader syncs with a majority before trimming', async () 
 });
 
 test.each([
-  ['without a retention', {}, [NOTHING]],
-  ['where all of it is kept', { retention: { maxRecords: 10 } }, [{ need: 'cleaned' }, NOTHING]],
+  ['without a retention policy', {}, [NOTHING]],
   [
-    'where too few are in sync',
+    'when all records are within the limits',
+    { retention: { maxRecords: 10 } },
+    [{ need: 'cleaned' }, NOTHING],
+  ],
+  [
+    'when too few replicas are in sync',
     { retention: { maxRecords: 4 }, voters: ['a'] },
     [{ need: 'cleaned' }, NOTHING],
   ],
   [
-    'where a peer did not give all that it holds',
+    'when a peer did not send all its records',
     { retention: { maxRecords: 4 }, brought: 'not all' },
     [{ need: 'cleaned' }, { need: 'level', nodes: ['b'] }, NOTHING],
   ],
-] satisfies [string, Made, unknown][])('retention pass: nothing goes %s', async (_, made, taken) => {
+] satisfies [string, Made, unknown][])('retention pass: nothing is trimmed %s', async (_, made, taken) => {
   expect(await steps(storeWith(tenRecords), made)).toEqual(taken);
 });
 
-test('retention pass: what was deleted while the leader was away pushes nothing out', async () => {
+test('retention pass: records deleted while the leader was down do not count toward the limits', async () => {
   const put = (counter: number) => keyedFrame(version(counter), 'x', { key: `key ${counter}` });
   const deleted = counters(2, 9).map((counter) =>
     keyedFrame(version(counter + 10), '', { key: `key ${counter}`, tombstone: true }),
@@ -131,7 +135,7 @@ test.each([
   expect(store.trimmedTo(P)).toBe(6);
 });
 
-test('retention pass: tombstones that arrive between two pages push no live record out', async () => {
+test('retention pass: tombstones that arrive between two pages do not cause live records to be trimmed', async () => {
   const total = LIMITS.trimStepRecords + 10;
   const store = storeWith(counters(1, total).map((counter) => frame(counter)));
   const written = counters(1, 3).map((i) =>

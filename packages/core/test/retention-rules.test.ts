@@ -20,7 +20,7 @@ test('rules: the exact name wins, then the longest prefix, and internal partitio
     ).toEqual(['*', 'app', 'app*', 'app.web*', undefined, undefined]);
 });
 
-test('rules: at their limit, one can still be replaced or removed', () => {
+test('rules: a rule can still be replaced or removed at the rule limit', () => {
   let rules: RetentionRule[] = [];
   for (let i = 0; i < LIMITS.retentionRulesMax; i++)
     rules = changedRules(rules, { pattern: `p${i}`, maxAgeMs: 1 });
@@ -49,7 +49,7 @@ const cuts = (limit: number, ...ofA: ReturnType<typeof replica>[]) => [
   ).values(),
 ];
 
-test('size limit: the oldest records go, whichever partition they are in', () => {
+test('size limit: the oldest records across all partitions are trimmed first', () => {
   expect([80, 79, 40, 10, 9].map((limit) => cuts(limit, replica(a), replica(a)))).toEqual([
     [0, 0],
     [1, 0],
@@ -59,7 +59,7 @@ test('size limit: the oldest records go, whichever partition they are in', () =>
   ]);
 });
 
-test('size limit: one replica that is larger, behind or wrong about the time changes nothing', () => {
+test('size limit: a single replica that is larger, lagging or has a wrong clock does not affect the result', () => {
   for (const odd of [replica(a, 1000), replica([1]), [], replica([90, 91, 92, 93]), replica([0, 0, 0, 0])]) {
     expect(cuts(80, odd, replica(a), replica(a))).toEqual([0, 0]);
     expect(cuts(40, odd, replica(a), replica(a))).toEqual([3, 1]);
@@ -69,7 +69,7 @@ test('size limit: one replica that is larger, behind or wrong about the time cha
 });
 
 test.each([1, 1e4, 1e7, 1e12])(
-  'slices: 100,000 blocks make a bounded number, and no time is after a later one (limit=%d)',
+  'slices: 100,000 blocks yield a bounded number of slices, whose times never decrease (limit=%d)',
   (limitBytes) => {
     const extents = Array.from({ length: 100_000 }, (_, i) => ({
       from: i * 1000 + 1,

@@ -93,7 +93,7 @@ test('group counts: the largest of any number of groups are kept, within the sta
   expect(all.undercountMax).toBeLessThanOrEqual((2 * all.total) / LIMITS.searchGroupsMax);
 });
 
-test('top hits: the page is the same in whatever order and batches the hits come, and keeps no views', () => {
+test('top hits: the page does not depend on the order or batching of hits, and retains no buffer views', () => {
   const memory = new Uint8Array(LIMITS.searchPageBytesMax);
   const found = fc.record({ eventTimeMs: fc.nat(20), bytes: fc.constantFrom(1, 1, 1, memory.length / 4) });
   const batches = fc.array(fc.array(found, { maxLength: 8 }), { maxLength: 8 });

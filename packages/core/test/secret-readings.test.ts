@@ -14,27 +14,27 @@ function bigEndian(text: string): Buffer {
   return Buffer.from(text, 'utf16le').swap16();
 }
 
-describe('secret readings', () => {
+describe('secret decoding', () => {
   test.each([
     ['a variable', SECRET],
-    ['a variable with a line end', `${SECRET}\n`],
+    ['a variable with a trailing newline', `${SECRET}\n`],
     ['a file', Buffer.from(SECRET)],
-    ['a file with a line end of Windows', Buffer.from(`${SECRET}\r\n`)],
-    ['a file with a mark', Buffer.from(MARK + SECRET)],
+    ['a file that ends in CRLF', Buffer.from(`${SECRET}\r\n`)],
+    ['a file with a BOM', Buffer.from(MARK + SECRET)],
     ['UTF-16', Buffer.from(`${MARK + SECRET}\r\n`, 'utf16le')],
-    ['UTF-16 of the other order', bigEndian(MARK + SECRET)],
-    ['UTF-16 without a mark', Buffer.from(SECRET, 'utf16le')],
-  ])('secret readings: the same text is the same secret (%s)', (_, given) => {
+    ['byte-swapped UTF-16', bigEndian(MARK + SECRET)],
+    ['UTF-16 without a BOM', Buffer.from(SECRET, 'utf16le')],
+  ])('secret decoding: the same text gives the same secret from any source (%s)', (_, given) => {
     expect(meantBy(given)).toBe(hex(Buffer.from(SECRET)));
   });
 
-  test('secret readings: bytes that are no text stay as they are, but for the line ends that a shell drops', () => {
+  test('secret decoding: binary secrets are unchanged, except for trailing newlines that a shell would strip', () => {
     const bytes = Buffer.from('8091b899900aa1b5', 'hex');
     expect(meantBy(bytes)).toBe('8091b899900aa1b5');
     expect(meantBy(Buffer.concat([bytes, Buffer.from('\r\n')]))).toBe('8091b899900aa1b5');
   });
 
-  test('secret readings: two that are no text are two secrets, which they were not', () => {
+  test('secret decoding: two binary secrets that earlier releases confused are now distinct', () => {
     const [one, other] = [Buffer.alloc(32, 0x80), Buffer.alloc(32, 0x81)].map((bytes) =>
       secretReadings(bytes),
     );
@@ -42,7 +42,7 @@ describe('secret readings', () => {
     expect(one?.earlier).toEqual(other?.earlier);
   });
 
-  test('secret readings: earlier versions read a file as Node.js decodes it, and a variable as it was (random content)', () => {
+  test('secret decoding: the legacy form is a file as decoded by Node.js, or a variable unchanged (random content)', () => {
     const asBefore = (text: string) => hex(new TextEncoder().encode(text));
     const readingsOf = (given: string | Uint8Array) => {
       const { meant, earlier } = secretReadings(given);
@@ -60,14 +60,14 @@ describe('secret readings', () => {
     );
   });
 
-  test('secret readings: of most secrets there is one', () => {
+  test('secret decoding: an ordinary secret has no separate legacy form', () => {
     expect(secretReadings(SECRET).earlier).toEqual([]);
     expect(secretReadings(Buffer.from(SECRET)).earlier).toEqual([]);
   });
 });
 
 describe('text', () => {
-  test('text: what is in another encoding is none', () => {
+  test('text: bytes in an unsupported encoding are not treated as text', () => {
     expect(textOf(Buffer.from('Données', 'latin1'))).toBeUndefined();
     expect(textOf(Buffer.from('fffe00', 'hex'))).toBeUndefined();
     expect(textOf(Buffer.alloc(0))).toBe('');

@@ -41,7 +41,7 @@ function storeWith(isDamaged: (version: Version) => boolean) {
 }
 
 test.each([0, 1, 5, 40])(
-  'frames: answers are bounded where some records are damaged (damaged=%i)',
+  'frames: responses stay bounded when some records are corrupt (damaged=%i)',
   (damaged) => {
     const isDamaged = ({ counter }: Version) => counter <= damaged;
     const found: string[] = [];

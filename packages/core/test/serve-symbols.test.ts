@@ -59,7 +59,7 @@ describe('symbols on demand', () => {
 });
 
 describe('items', () => {
-  test('items: they are the same again once unpacked', () => {
+  test('items: packing and unpacking round-trips', () => {
     const items = [
       { counter: 1, tagPrefix: tag(3).slice(0, 8) },
       { counter: Number.MAX_SAFE_INTEGER, tagPrefix: tag(255).slice(0, 8) },
@@ -82,7 +82,7 @@ describe('items', () => {
     expect(code(new Uint8Array(16 * (LIMITS.recordItemsMax + 1)))).toMatchObject({ code: 'TOO_LARGE' });
   });
 
-  test('items: what is listed and cannot be read is neither given nor vanished', () => {
+  test('items: a listed but unreadable record is neither returned nor reported as vanished', () => {
     const { list } = endlessStore(100);
     const store = { list, readVersions: () => [], readRange: () => ({ frames: [], truncated: false }) };
     const items = [5, 50, 500].map((counter) => ({ counter, tagPrefix: tag(7) }));
@@ -92,14 +92,14 @@ describe('items', () => {
   });
 
   test.each([
-    ['answers nothing', { frames: [], answered: 0, vanished: 0 }],
-    ['answers more than was asked for', { frames: [], answered: 4, vanished: 0 }],
-    ['gives more than it answers', { frames: [tag(1), tag(2)], answered: 1, vanished: 0 }],
-    ['says of what it gives that it has vanished', { frames: [tag(1)], answered: 1, vanished: 1 }],
-    ['answers a part of one', { frames: [], answered: 0.5, vanished: 0 }],
-    ['says no number', { frames: [], answered: Number.NaN, vanished: 0 }],
-    ['says that fewer than none have vanished', { frames: [tag(1), tag(2)], answered: 1, vanished: -1 }],
-  ])('items: an answer that %s is refused', (_, answer) => {
+    ['covers no items', { frames: [], answered: 0, vanished: 0 }],
+    ['covers more items than requested', { frames: [], answered: 4, vanished: 0 }],
+    ['has more records than items', { frames: [tag(1), tag(2)], answered: 1, vanished: 0 }],
+    ['reports a returned record as vanished', { frames: [tag(1)], answered: 1, vanished: 1 }],
+    ['has a fractional count', { frames: [], answered: 0.5, vanished: 0 }],
+    ['has a count of NaN', { frames: [], answered: Number.NaN, vanished: 0 }],
+    ['has a negative vanished count', { frames: [tag(1), tag(2)], answered: 1, vanished: -1 }],
+  ])('items: a response that %s is rejected', (_, answer) => {
     expect(() => unreadItems(3, answer)).toThrow(expect.objectContaining({ code: 'MALFORMED' }));
   });
 });

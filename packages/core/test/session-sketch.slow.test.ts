@@ -26,11 +26,11 @@ const LOST = [17, 300, 301, 777, 1250, 1499, 1500, 2020, 2498];
 describe('session: sketches find the difference', () => {
   test.each([
     ['a record of one segment', [1234], []],
-    ['scattered records that are missing here', LOST, []],
-    ['scattered records that are missing there', [], LOST],
-    ['scattered records of both sides', LOST.slice(0, 5), LOST.slice(5)],
+    ['scattered records that are missing locally', LOST, []],
+    ['scattered records that are missing remotely', [], LOST],
+    ['scattered records that are missing on either replica', LOST.slice(0, 5), LOST.slice(5)],
     ['a hundred records', counters(1, 100).map((i) => i * 24), counters(1, 60).map((i) => i * 40 + 3)],
-  ])('session: a sketch finds %s, for a fraction of a listing', (_, lostHere, lostThere) => {
+  ])('session: a sketch finds %s at a fraction of the cost of a listing', (_, lostHere, lostThere) => {
     const here = new MemoryReplica(without(ALL, lostHere));
     const there = new MemoryReplica(without(ALL, lostThere));
     const differing = new Set([...lostHere, ...lostThere].map((counter) => Math.floor(counter / 250)));
@@ -45,7 +45,7 @@ describe('session: sketches find the difference', () => {
     expect(here.records).toEqual(there.records);
   });
 
-  test('session: a preview counts what a sketch finds, and moves nothing', () => {
+  test('session: a preview counts the differences that a sketch finds, and transfers nothing', () => {
     const [here, there] = [new MemoryReplica(without(ALL, LOST)), new MemoryReplica(without(ALL, [5, 6]))];
     const { outcome, needed } = runSession(here, there, { preview: true });
     expect(outcome).toMatchObject({
@@ -58,7 +58,7 @@ describe('session: sketches find the difference', () => {
     expect(here.records).toHaveLength(ALL.length - LOST.length);
   });
 
-  test('session: what is missing as a whole is listed beside what is sketched', () => {
+  test('session: entirely missing segments are listed while the others are sketched', () => {
     const lost = [...counters(500, 999), 2020];
     const [here, there] = [new MemoryReplica(without(ALL, lost)), new MemoryReplica(ALL)];
     const { outcome, needed, pulled } = runSession(here, there, REPAIR);
@@ -67,7 +67,7 @@ describe('session: sketches find the difference', () => {
     expect(sorted(countersOf(pulled))).toEqual(sorted(lost));
   });
 
-  test('session: of two records of one version the higher tag ends on both sides, by a sketch too', () => {
+  test('session: a sketch also resolves a version conflict to the higher record hash on both replicas', () => {
     const here = new MemoryReplica([...without(ALL, [100, 2000]), record(100, 'a'), record(2000, 'b')]);
     const there = new MemoryReplica([...without(ALL, [100, 2000]), record(100, 'c'), record(2000, 'd')]);
     const { outcome, needed } = runSession(here, there, REPAIR);
@@ -76,7 +76,7 @@ describe('session: sketches find the difference', () => {
     expect(here.records).toEqual(there.records);
   });
 
-  test('session: exactly what differs is found, by sketches and listings together (random sets)', () => {
+  test('session: sketches and listings together find exactly the differing records (random sets)', () => {
     const lost = fc.oneof(
       fc.uniqueArray(fc.integer({ min: 1, max: 999 }), { maxLength: 30 }),
       fc
@@ -123,7 +123,7 @@ describe('session: sketches under writes', () => {
     expect(needed).toMatchObject({ held: 2, listings: 0 });
   });
 
-  test('session: a peer whose records change with every message, by more than was asked for, has them listed', () => {
+  test('session: falls back to a listing if the records of the peer change too much between messages', () => {
     const moved = [500, 1000, 1500, 2000].flatMap((from) => counters(from, from + 9));
     const here = new MemoryReplica(ALL);
     const there = new MemoryReplica([...without(ALL, moved), ...recordsOf(moved, 'other', 2)]);
@@ -141,7 +141,7 @@ describe('session: sketches under writes', () => {
     expect(here.records).toEqual(there.records);
   });
 
-  test('session: what is written here while the peer makes its symbols is found in the next round at the latest', () => {
+  test('session: local writes made while the peer computes symbols are found by the next round', () => {
     const here = new MemoryReplica(without(ALL, LOST));
     const there = new MemoryReplica(ALL);
     let isWritten = false;
@@ -156,7 +156,7 @@ describe('session: sketches under writes', () => {
     expect(outcome).toMatchObject({ equal: true, rounds: 2, missingHere: LOST.length, missingThere: 1 });
   });
 
-  test('session: not all is here where a record has gone before it was asked for', () => {
+  test('session: the local copy is reported as incomplete if a record vanishes before it is fetched', () => {
     const here = new MemoryReplica(without(ALL, LOST));
     const there = new MemoryReplica(ALL);
     // As if 777 were superseded by what lies in no segment that is compared.
@@ -169,7 +169,7 @@ describe('session: sketches under writes', () => {
   });
 });
 
-describe('session: what sketches fail at is listed', () => {
+describe('session: falling back from sketches to listings', () => {
   const sides = () => ({
     here: new MemoryReplica(without(ALL, LOST)),
     there: new MemoryReplica(without(ALL, [5, 6, 7])),
@@ -198,14 +198,14 @@ describe('session: what sketches fail at is listed', () => {
 
   const honest = sides().there;
   const fails: [string, Peer['symbols']][] = [
-    ['says that it holds too much', () => undefined],
+    ['reports too many records for a sketch', () => undefined],
     ['sends nothing', () => ({ message: new Uint8Array(0), row: new Uint8Array(ROW_BYTES) })],
     ['sends garbage', () => ({ message: new Uint8Array(500).fill(7), row: new Uint8Array(ROW_BYTES) })],
     [
       'sends fewer symbols than were asked for',
       (question) => honest.symbols({ ...question, symbols: question.symbols - 1 }),
     ],
-    ['sends more', (question) => honest.symbols({ ...question, symbols: question.symbols + 1 })],
+    ['sends too many symbols', (question) => honest.symbols({ ...question, symbols: question.symbols + 1 })],
     [
       'sends symbols without a row',
       (question) => ({
@@ -213,10 +213,10 @@ describe('session: what sketches fail at is listed', () => {
         row: new Uint8Array(0),
       }),
     ],
-    ['shows a record outside the segments', symbolsOf(honest, record(9999))],
+    ['advertises a record outside the segments', symbolsOf(honest, record(9999))],
     ['hides that it holds a record twice', symbolsOf(honest, record(1250), record(1250))],
     [
-      'shows random cells',
+      'sends random cells',
       (question) => {
         const cells = new Uint8Array(question.symbols * CELL_BYTES);
         for (let at = 0, seed = 7; at < cells.length; at++) {
@@ -227,7 +227,7 @@ describe('session: what sketches fail at is listed', () => {
       },
     ],
   ];
-  test.each(fails)('session: a peer that %s has its segments listed', (_, symbols) => {
+  test.each(fails)('session: falls back to a listing if the peer %s', (_, symbols) => {
     const { here, there } = sides();
     const { outcome, needed } = runSession(here, peerWith(there, { symbols }), REPAIR);
     expect(outcome).toMatchObject({
@@ -241,7 +241,7 @@ describe('session: what sketches fail at is listed', () => {
     expect(here.records).toEqual(there.records);
   });
 
-  test('session: a peer that claims to hold the same is found out by its root, and left at the bound', () => {
+  test('session: the root digest exposes a peer that falsely claims to be identical, and the session stops at the round limit', () => {
     const { here, there } = sides();
     const lying = peerWith(there, { symbols: symbolsOf(here) });
     const { outcome, needed } = runSession(here, lying, REPAIR);
@@ -254,7 +254,7 @@ describe('session: what sketches fail at is listed', () => {
     expect(needed).toMatchObject({ symbols: LIMITS.sessionRoundsMax, listings: 0 });
   });
 
-  test('session: a record that a peer shows and does not give is not missed for ever', () => {
+  test('session: finishes even if a peer advertises a record that it never sends', () => {
     const { here, there } = sides();
     const lying = peerWith(there, { symbols: symbolsOf(there, record(301, 'none', 5)) });
     const { outcome, needed, pulled } = runSession(here, lying, REPAIR);
@@ -264,7 +264,7 @@ describe('session: what sketches fail at is listed', () => {
     expect(sorted(countersOf(pulled))).toEqual(LOST);
   });
 
-  test('session: more differences than a listing costs are listed, and the next sketches are not begun', () => {
+  test('session: switches to a listing when that is cheaper, and skips the remaining sketches', () => {
     // All are other records, as many as before: nothing tells beforehand that a sketch is in vain.
     const here = new MemoryReplica(ALL);
     const there = new MemoryReplica(recordsOf(counters(1, 2499), 'other', 2));
@@ -274,7 +274,7 @@ describe('session: what sketches fail at is listed', () => {
     expect(needed.symbols).toBeLessThanOrEqual(15);
   }, 60_000);
 
-  test('session: where one sketch of a round fails, the segments of the others are listed too, each once', () => {
+  test('session: if one sketch fails, the segments of all sketches in the round are listed once each', () => {
     const segments = counters(1, 200).map((segment) => ({ segment, recordsHere: 250, recordsThere: 249 }));
     const round = new SegmentRound(oracleKernel, segments, { trimmedTo: 0, usesSketches: true });
     const first = round.next();
@@ -298,7 +298,7 @@ describe('session: what sketches fail at is listed', () => {
     expect(sorted(listed)).toEqual(counters(1, 200));
   });
 
-  test('session: a sketch that failed is the last one of the session', () => {
+  test('session: no more sketches are tried after one fails', () => {
     const { here, there } = sides();
     let turn = 0;
     const lying = peerWith(there, {

@@ -33,7 +33,7 @@ function lacking(to: MemoryReplica, from: MemoryReplica): string[] {
 }
 
 describe('session: finds the difference', () => {
-  test('session: equal replicas are done after their roots (0, 1, 1000 records)', () => {
+  test('session: identical replicas only compare root digests (0, 1, 1000 records)', () => {
     for (const count of [0, 1, 1000]) {
       const records = counters(1, count).map((counter) => record(counter));
       const run = runSession(new MemoryReplica(records), new MemoryReplica(records), REPAIR);
@@ -48,7 +48,7 @@ describe('session: finds the difference', () => {
     }
   });
 
-  test('session: one lost record among many costs one row list a level and one listing', () => {
+  test('session: finding one lost record takes one row list per level and one listing', () => {
     const records = counters(1, 3000).map((counter) => record(counter));
     const here = new MemoryReplica(records.filter(({ version }) => version.counter !== 1234));
     const run = runSession(here, new MemoryReplica(records), REPAIR);
@@ -76,7 +76,7 @@ describe('session: finds the difference', () => {
     expect(countersOf(runSession(here, there, REPAIR).pulled)).toEqual([1000]);
   });
 
-  test('session: an outage is a range, and both sides give what they have', () => {
+  test('session: ranges missed during an outage are repaired in both directions', () => {
     const here = new MemoryReplica(counters(1, 1000).map((counter) => record(counter)));
     const there = new MemoryReplica([
       ...counters(1, 600).map((counter) => record(counter)),
@@ -90,7 +90,7 @@ describe('session: finds the difference', () => {
     expect(here.records).toEqual(there.records);
   });
 
-  test('session: an empty replica gets everything, a full one gives it', () => {
+  test('session: all records are copied to an empty replica, whether it is local or remote', () => {
     const records = [...counters(1, 40), ...counters(100_000, 100_040), 2 ** 40, 2 ** 50].map((n) =>
       record(n),
     );
@@ -105,7 +105,7 @@ describe('session: finds the difference', () => {
     }
   });
 
-  test('session: of two records of one version the higher tag ends on both sides', () => {
+  test('session: a version conflict resolves to the higher record hash on both replicas', () => {
     const here = new MemoryReplica([record(1), record(2, 'left'), record(3, 'a')]);
     const there = new MemoryReplica([record(1), record(2, 'right'), record(3, 'b')]);
     const { outcome } = runSession(here, there, REPAIR);
@@ -114,7 +114,7 @@ describe('session: finds the difference', () => {
     expect(here.records).toEqual(there.records);
   });
 
-  test('session: exactly what differs is found and moved, and a second session finds nothing (random sets)', () => {
+  test('session: transfers exactly the differing records, and a second session finds none (random sets)', () => {
     const counter = fc.oneof(
       fc.integer({ min: 1, max: 6 }),
       fc.integer({ min: SEGMENT - 2, max: SEGMENT + 2 }),
@@ -167,7 +167,7 @@ describe('session: preview', () => {
     expect([here.records.length, there.records.length]).toEqual([600, 600]);
   });
 
-  test('session: a preview of equal replicas says so', () => {
+  test('session: a preview reports identical replicas as equal', () => {
     const records = [record(1), record(2)];
     expect(runSession(new MemoryReplica(records), new MemoryReplica(records), PREVIEW).outcome).toMatchObject(
       {
@@ -179,7 +179,7 @@ describe('session: preview', () => {
 });
 
 describe('session: trim watermarks', () => {
-  test('session: what one side has trimmed goes from the other, and does not come back (SPEC I5)', () => {
+  test('session: records trimmed on one replica are trimmed on the other, and never restored', () => {
     const records = counters(1, 600).map((counter) => record(counter));
     for (const trimmedFirst of [true, false]) {
       const [here, there] = [new MemoryReplica(records), new MemoryReplica(records)];
@@ -194,7 +194,7 @@ describe('session: trim watermarks', () => {
     }
   });
 
-  test('session: the lower purge watermark is raised before anything is compared (SPEC I5)', () => {
+  test('session: the lower purge watermark is raised before anything is compared', () => {
     for (const isHere of [true, false]) {
       const [here, there] = [new MemoryReplica([record(1)]), new MemoryReplica([record(2)])];
       (isHere ? here : there).purge(40);
@@ -208,7 +208,7 @@ describe('session: trim watermarks', () => {
     }
   });
 
-  test('session: what is moved comes from a side that has purged as much as both have', () => {
+  test('session: a transfer carries the purge watermark that its source must have reached', () => {
     const [here, there] = [new MemoryReplica(), new MemoryReplica([record(1)])];
     for (const side of [here, there]) side.purge(7);
     const session = new AntiEntropySession(oracleKernel, REPAIR);
@@ -237,7 +237,7 @@ describe('session: trim watermarks', () => {
 });
 
 describe('session: bounds', () => {
-  test('session: a segment of more records than one listing is resolved to its end', () => {
+  test('session: a segment that needs several listings is fully repaired', () => {
     const made = (origins: number) =>
       counters(1, 2).flatMap((counter) => counters(1, origins).map((o) => entry(version(counter, o), 1)));
     const here = new MemoryReplica(made(LIMITS.batchRecordsMax));
@@ -249,7 +249,7 @@ describe('session: bounds', () => {
     expect(countersOf(pulled)).toEqual([3]);
   });
 
-  test('session: more differing segments than one round resolves take the next round', () => {
+  test('session: differing segments that exceed one round are repaired in the next', () => {
     const count = LIMITS.sessionSegmentsMax + 100;
     const records = counters(1, count).map((segment) => entry(version(segment * SEGMENT), segment % 256));
     const here = new MemoryReplica(records);
@@ -278,7 +278,7 @@ describe('session: bounds', () => {
     expect(outcome.differences).toEqual([{ from: SEGMENT, to: (count + 1) * SEGMENT - 1 }]);
   }, 60_000);
 
-  test('session: all is here that the other side held, also where both go on being written to', () => {
+  test('session: the local copy is reported as complete once it has the initial remote records, despite ongoing writes', () => {
     const here = new MemoryReplica([record(1)]);
     const there = new MemoryReplica(counters(1, 3).map((counter) => record(counter)));
     let next = 1000;
@@ -294,7 +294,7 @@ describe('session: bounds', () => {
     expect(runSession(here, there, REPAIR).outcome).toMatchObject({ equal: true, isWhole: true });
   });
 
-  test('session: not all is here after rounds that left something out, nor after a preview', () => {
+  test('session: the local copy is reported as incomplete after partial rounds or a preview', () => {
     const here = new MemoryReplica([record(1)]);
     const there = new MemoryReplica([record(1), record(2)]);
     const peer = (list: Peer['list']) => peerWith(there, { list, apply: () => {} });
@@ -309,7 +309,7 @@ describe('session: bounds', () => {
     expect(preview.outcome).toMatchObject({ equal: false, isWhole: false });
   });
 
-  test('session: a peer that takes nothing is left after so many rounds', () => {
+  test('session: stops at the round limit if the peer stores nothing', () => {
     const here = new MemoryReplica([record(1), record(2)]);
     const nothing = new MemoryReplica();
     const deaf: Peer = {
@@ -327,7 +327,7 @@ describe('session: bounds', () => {
     expect(pushed).toHaveLength(2 * LIMITS.sessionRoundsMax);
   });
 
-  test('session: differences that never end are left after so many rounds and steps', () => {
+  test('session: stops at the round and step limits if differences keep appearing', () => {
     const here = new MemoryReplica([record(1)]);
     let turn = 0;
     // Every answer differs from the last, in every row that was asked for.
@@ -355,7 +355,7 @@ describe('session: bounds', () => {
     expect(outcome.differences.length).toBeLessThanOrEqual(1000);
   });
 
-  test('session: listed ranges and rows stay within what a message may ask for', () => {
+  test('session: requests for ranges and rows stay within the message limits', () => {
     const here = new MemoryReplica([record(1)]);
     const asked = { ranges: 0, rows: 0 };
     const wide: Peer = {
@@ -385,7 +385,7 @@ describe('session: bounds', () => {
 const tag24 = new Uint8Array(ROW_BYTES).fill(9);
 let watermark = 0;
 
-describe('session: hostile answers', () => {
+describe('session: malicious responses', () => {
   const honest = () => new MemoryReplica([record(1), record(300)]);
   const answering = (answers: Partial<Peer>) => peerWith(honest(), answers);
 
@@ -401,13 +401,13 @@ describe('session: hostile answers', () => {
       { list: () => ({ ...listing([]), entries: new Uint8Array(31) }) },
     ],
     ['a listing that does not ascend', { list: () => listing([entry(version(2)), entry(version(1))]) }],
-    ['a truncated listing of nothing', { list: () => listing([], true) }],
+    ['an empty listing marked as truncated', { list: () => listing([], true) }],
     ['an empty root', { root: () => ({ root: new Uint8Array(0), trimmedTo: 0, purgedTo: 0 }) }],
-    ['a watermark that is none', { root: () => ({ root: tag24, trimmedTo: 0, purgedTo: Number.NaN }) }],
+    ['an invalid watermark', { root: () => ({ root: tag24, trimmedTo: 0, purgedTo: Number.NaN }) }],
     ['a row that was not asked for', { rows: () => indexedRows([[Number.MAX_SAFE_INTEGER, tag24]]) }],
     ['records outside the range', { list: () => listing([entry(version(2 ** 50), 3)]) }],
-    ['a counter that is none', { list: () => ({ ...listing([]), entries: new Uint8Array(32).fill(255) }) }],
-  ])('session: %s ends it with an error', (_, answers) => {
+    ['an invalid counter', { list: () => ({ ...listing([]), entries: new Uint8Array(32).fill(255) }) }],
+  ])('session: fails with an error when the peer sends %s', (_, answers) => {
     expect(() => runSession(new MemoryReplica(), answering(answers), REPAIR)).toThrow();
   });
 
@@ -418,18 +418,21 @@ describe('session: hostile answers', () => {
       { list: ({ from }) => listing([entry({ ...from, counter: from.counter + 9 })]), find: () => undefined },
     ],
     [
-      'a watermark that rises for ever',
+      'an ever-increasing trim watermark',
       { root: () => ({ root: tag24, trimmedTo: ++watermark, purgedTo: 0 }) },
     ],
-    ['a purge that rises for ever', { root: () => ({ root: tag24, trimmedTo: 0, purgedTo: ++watermark }) }],
+    [
+      'an ever-increasing purge watermark',
+      { root: () => ({ root: tag24, trimmedTo: 0, purgedTo: ++watermark }) },
+    ],
     ['a listing cut at its first entry, each time', { list: ({ from }) => listing([entry(from, 3)], true) }],
-  ])('session: %s ends it at its bound', (_, answers) => {
+  ])('session: stops at its limit when the peer sends %s', (_, answers) => {
     const { outcome } = runSession(new MemoryReplica([record(7)]), answering(answers), REPAIR);
     expect(outcome.rounds).toBeLessThanOrEqual(LIMITS.sessionRoundsMax);
     expect(outcome.equal).toBe(false);
   });
 
-  test('session: too few listings leave the rest to another round', () => {
+  test('session: if the peer returns too few listings, the rest are handled in another round', () => {
     const here = new MemoryReplica([record(1), record(1000)]);
     const session = new AntiEntropySession(oracleKernel, PREVIEW);
     session.roots(here.root(), new MemoryReplica().root());
@@ -447,7 +450,7 @@ describe('session: hostile answers', () => {
     });
   });
 
-  test('session: whatever a peer answers, it ends with an error or its bound (random answers)', () => {
+  test('session: arbitrary responses end in an error or at the session limit (random responses)', () => {
     const index = fc.oneof(fc.nat(20), fc.maxSafeNat());
     const rows = fc.oneof(
       fc.uint8Array({ maxLength: 70 }),

@@ -50,7 +50,7 @@ test('sketch decoder: finds what each side lacks, as symbols arrive (differences
   for (const { counter, tagPrefix } of found) expect(tagPrefix).toEqual(tagOf(counter).slice(0, 8));
 });
 
-test('sketch decoder: equal sets are complete with one symbol', () => {
+test('sketch decoder: one symbol is enough to decode identical sets', () => {
   const decoder = newDecoder();
   expect(decoder.push(piece(here, 0, 1).message, here)).toBe(true);
   expect(decoder.items()).toEqual([]);
@@ -64,7 +64,7 @@ test('sketch decoder: symbols beyond the bound are TOO_LARGE (symbolsMax=3)', ()
   );
 });
 
-test('sketch decoder: a wrong message is MALFORMED and changes nothing', () => {
+test('sketch decoder: an invalid message is MALFORMED and leaves the state unchanged', () => {
   const decoder = newDecoder();
   decoder.push(piece(there, 0, 5).message, here);
   const next = piece(there, 5, 10);
@@ -101,7 +101,7 @@ test.each([
   ['on one side', 200, 0],
   ['on both sides alike', 100, 100],
   ['on both sides', 150, 30],
-])('sketch decoder: a few symbols tell about how many differences there are (200 or so %s)', (_, a, b) => {
+])('sketch decoder: estimates the number of differences from a few symbols (about 200 %s)', (_, a, b) => {
   const all = Array.from({ length: a + b }, (__, i) => 1000 + i);
   const decoder = newDecoder();
   decoder.push(piece(sketchOf(all.slice(a)), 0, SYMBOLS).message, sketchOf(all.slice(0, a)));

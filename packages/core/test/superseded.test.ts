@@ -20,7 +20,7 @@ const countersOf = (frames: readonly Uint8Array[]) => frames.map((frame) => fram
 const anywhere = () => true;
 
 describe('superseded', () => {
-  test('superseded: keys are in doubt where a replica lacks a record, each once, and none without a key', () => {
+  test('superseded: each key whose record is missing on a replica is flagged once, and keyless records are ignored', () => {
     const frames = [
       frameOf(1, {}),
       frameOf(2, { key: 'a' }),
@@ -36,7 +36,7 @@ describe('superseded', () => {
     expect(doubtfulKeys(frames, missing)).toEqual([putKey('b'), appendKey(APPEND_ID)]);
   });
 
-  test('superseded: of a key only the newest stays, whether it was listed or found', () => {
+  test('superseded: only the newest record of a key is kept, whether listed or looked up', () => {
     const key = putKey('a');
     const listed = [frameOf(2, { key: 'a' }), frameOf(3, {}), frameOf(5, { key: 'a' })];
     const pageWith = (frame: Uint8Array | undefined) =>
@@ -47,14 +47,14 @@ describe('superseded', () => {
     expect(pageWith(undefined)).toEqual([3]);
   });
 
-  test('superseded: what belongs on another page is not shown on this one', () => {
+  test('superseded: a record that belongs on another page is omitted', () => {
     const listed = [frameOf(2, { key: 'a' }), frameOf(3, {})];
     const found = [{ key: putKey('a'), frame: frameOf(9, { key: 'a' }) }];
     const page = withoutSuperseded(listed, found, ({ counter }) => counter < 9);
     expect(countersOf(page)).toEqual([3]);
   });
 
-  test('superseded: of an append the highest attempt stays, also at a lower version', () => {
+  test('superseded: the highest attempt of an append wins, even with a lower version', () => {
     const listed = [frameOf(4, {}), frameOf(5, { append: { id: APPEND_ID, attempt: 0 } })];
     const frame = frameOf(3, { append: { id: APPEND_ID, attempt: 2 } });
     const page = withoutSuperseded(listed, [{ key: appendKey(APPEND_ID), frame }], anywhere);

@@ -35,7 +35,7 @@ describe('token set', () => {
     expect(setOf(many(LIMITS.tokensMax)).limitReached([], 0)).toMatch(/4096 valid tokens/);
   });
 
-  test('tokens: ended tokens are bounded, and only the latest keep their grants (I8)', () => {
+  test('tokens: the number of expired and revoked tokens is bounded, and only the latest keep their grants', () => {
     const ended = many(LIMITS.tokenEntriesOfOneMax, { issuers: ['root'], revoked: true });
     const set = setOf([entry('root'), ...ended]);
     expect(set.limitReached(['root'], 0)).toMatch(/valid and ended tokens descend/);
@@ -74,10 +74,13 @@ test.each([
   ],
   ['all nodes, which were all restored', [Number.POSITIVE_INFINITY, 7, 5], [0, 1, 2], 5],
   ['a gateway and five nodes', [9, 8, 7, 6, 5], [0], 6],
-])('token sync: %s', (_, times, partial: number[], expected) => {
-  const sources = times.map((asOfMs, i) => ({ asOfMs, isComplete: !partial.includes(i) }));
-  expect(tokensSyncedMs(sources)).toBe(expected ?? Number.NEGATIVE_INFINITY);
-});
+])(
+  'token sync: decides whether enough nodes have responded (%s)',
+  (_, times, partial: number[], expected) => {
+    const sources = times.map((asOfMs, i) => ({ asOfMs, isComplete: !partial.includes(i) }));
+    expect(tokensSyncedMs(sources)).toBe(expected ?? Number.NEGATIVE_INFINITY);
+  },
+);
 
 test('list cursor: a hidden name is replaced by a position before the next pattern', () => {
   const grants = { read: ['b*'], append: ['news'] };
@@ -91,7 +94,7 @@ test('list cursor: a hidden name is replaced by a position before the next patte
   ]);
 });
 
-test('floor budget: each partition may jump once, and then at a fixed rate', () => {
+test('floor budget: the floor of each partition may jump once, and then rise at a fixed rate', () => {
   const budget = new FloorBudget();
   const { tokenFloorJumpMax: burst, tokenFloorJumpPerSecondMax: rate } = LIMITS;
   expect(budget.spend('a', 2 * burst, 0)).toBe(false);

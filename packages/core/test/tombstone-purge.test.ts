@@ -38,7 +38,7 @@ function fenced(purge: TombstonePurge): PurgeStep {
 const UNPROVEN = { need: 'nothing', outcome: 'unproven' };
 
 describe('purge machine', () => {
-  test('purge machine: fence, equal digests, purge on all', () => {
+  test('purge machine: sets a fence, checks that the digests match, then purges on all replicas', () => {
     const purge = purgeOf(40);
     expect(purge.start()).toEqual({ need: 'states' });
     expect(purge.states(toAll(state(10, 10)))).toEqual({ need: 'fence', counter: 40, purgedTo: 10 });
@@ -47,7 +47,7 @@ describe('purge machine', () => {
     expect(purge.purged()).toEqual({ need: 'nothing', outcome: 'purged' });
   });
 
-  test('purge machine: a fence that some have already is taken by all', () => {
+  test('purge machine: a higher fence on one replica is adopted by all', () => {
     const purge = purgeOf(40);
     expect(purge.states(toAll(state(10, 10), { b: state(60, 10) }))).toEqual({
       need: 'fence',
@@ -56,12 +56,12 @@ describe('purge machine', () => {
     });
   });
 
-  test('purge machine: nothing is old enough that is not purged', () => {
+  test('purge machine: stays idle if everything old enough is already purged', () => {
     expect(purgeOf(10).states(toAll(state(10, 10)))).toEqual({ need: 'nothing', outcome: 'idle' });
     expect(purgeOf(0).states(toAll(state(0, 0)))).toEqual({ need: 'nothing', outcome: 'idle' });
   });
 
-  test('purge machine: those that lag purge first, and are asked again, so often', () => {
+  test('purge machine: lagging replicas purge first and are rechecked, a limited number of times', () => {
     const purge = purgeOf(40);
     const lagging = toAll(state(10, 10), { b: state(10, 0) });
     for (let i = 0; i < 2; i++) {
@@ -71,7 +71,7 @@ describe('purge machine', () => {
     expect(purge.states(lagging)).toEqual(UNPROVEN);
   });
 
-  test('purge machine: those that differ are compared by sessions, so often', () => {
+  test('purge machine: differing replicas are repaired by sessions, a limited number of times', () => {
     const purge = purgeOf(40);
     fenced(purge);
     const differing = toAll(digest(1), { b: digest(2) });
@@ -82,7 +82,7 @@ describe('purge machine', () => {
     expect(purge.digests(differing)).toEqual(UNPROVEN);
   });
 
-  test('purge machine: one that has not got the fence, or has it no more, ends it', () => {
+  test('purge machine: aborts if a replica did not receive the fence or has lost it', () => {
     const refused = purgeOf(40);
     refused.states(toAll(state(10, 10)));
     expect(refused.fenced(toAll(true, { c: false }))).toEqual(UNPROVEN);
@@ -94,7 +94,7 @@ describe('purge machine', () => {
     }
   });
 
-  test('purge machine: without a digest of each nothing is purged', () => {
+  test('purge machine: purges nothing unless every replica returns a digest', () => {
     const unknown = { fencedTo: 40, purgedTo: 10, digest: undefined };
     for (const [others, next] of [
       [{ c: unknown }, { need: 'sessions', nodes: ['c'] }],
@@ -116,7 +116,7 @@ describe('purge machine', () => {
 describe('prefix digest', () => {
   const put = (counter: number) => keyedFrame(version(counter), 'v', { key: `k${counter % 5}` });
 
-  test('prefix digest: equal where the records at or below are, whatever lies above', async () => {
+  test('prefix digest: depends only on the records at or below the given counter', async () => {
     const [one, other] = [new MemoryStore(MEMORY_OPTIONS), new MemoryStore(MEMORY_OPTIONS)];
     const counters = [1, 2, 249, 250, 251, 63_999, 64_000, 64_001, 64_300];
     const above = counters.map((counter) => frame(counter + 7, 'above', 2));
@@ -154,7 +154,7 @@ describe('prefix digest', () => {
     );
   });
 
-  test('prefix digest: none of a segment that holds more records than a listing', async () => {
+  test('prefix digest: unavailable for a segment with more records than fit in a listing', async () => {
     const store = new MemoryStore(MEMORY_OPTIONS);
     const many = Array.from({ length: 4097 }, (_, i) => frame(3, '', i + 1));
     await store.apply([groupOf('p', many)], []);
@@ -163,7 +163,7 @@ describe('prefix digest', () => {
     expect(digestTo(249)).toBeDefined();
   });
 
-  test('purge: three stores in memory, one of which missed a deletion, purge it without bringing it back', async () => {
+  test('purge: three in-memory stores purge a tombstone that one had missed, without resurrecting the record', async () => {
     const stores = new Map(NODES.map((node) => [node, new MemoryStore(MEMORY_OPTIONS)]));
     const tombstone = keyedFrame(version(9), '', { key: 'k1', tombstone: true });
     for (const [node, store] of stores) {

@@ -15,19 +15,19 @@ function repairs(rounds: number, verdictOf: (round: number) => ReplicaVerdict): 
   });
 }
 
-test('unverified: a lasting difference is repaired, with a bounded backoff', () => {
+test('unverified: a persistent difference is repaired, with a bounded backoff', () => {
   expect(repairs(400, () => ({ is: 'different' }))).toEqual([3, 7, 15, 31, 63, 127, 247, 367]);
   expect(repairs(7, () => ({ is: 'other watermarks', lower: '1 0' }))).toEqual([6]);
 });
 
-test('unverified: writes and trims in flight, and silence, start no repair', () => {
+test('unverified: in-flight writes, in-flight trims and missing responses do not trigger a repair', () => {
   for (const is of ['equal', 'lagging'] as const)
     expect(repairs(50, (round) => ({ is: round % 3 === 0 ? is : 'different' }))).toEqual([]);
   expect(repairs(50, (round) => ({ is: 'other watermarks', lower: `${round >> 2} 0` }))).toEqual([]);
   expect(repairs(50, () => ({ is: 'unknown' }))).toEqual([]);
 });
 
-test('unverified: a round is bounded, and starves no partition', () => {
+test('unverified: a round is bounded, and no partition is starved', () => {
   const unverified = new UnverifiedPartitions();
   const names = Array.from({ length: 2 * VERIFIED_MAX }, (_, i) => `p${i}`);
   const compared = new Set<string>();

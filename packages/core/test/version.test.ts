@@ -26,7 +26,7 @@ function encoded(version: Version): Uint8Array {
 const decoded = (bytes: Uint8Array) => readVersion(new DataView(bytes.buffer, bytes.byteOffset), 0);
 
 describe('version', () => {
-  test('version: golden text and bytes, since stored versions depend on them', () => {
+  test('version: the stored text and binary forms match the golden values', () => {
     const golden = version(1042, 0x0123456789abcdefn);
     expect(formatVersion(golden)).toBe('1042-028t5cy4tqkff');
     expect(hex(encoded(golden))).toBe('00000000000004120123456789abcdef');
@@ -35,7 +35,7 @@ describe('version', () => {
     expect(originFromBits(2n ** 64n + 5n)).toBe(originFromBits(5n));
   });
 
-  test('version: text and bytes come back as they went (random versions)', () => {
+  test('version: the text and binary forms round-trip (random versions)', () => {
     fc.assert(
       fc.property(anyVersion, (version) => {
         expect(parseRecordId(formatVersion(version))).toEqual(version);
@@ -44,7 +44,7 @@ describe('version', () => {
     );
   });
 
-  test('version: order is that of counter, then origin bits, and bytes sort alike (random versions)', () => {
+  test('version: versions sort by counter and then origin, and so do their encodings (random versions)', () => {
     const bits = (origin: string) => Buffer.from(encoded({ counter: 1, origin })).readBigUInt64BE(8);
     fc.assert(
       fc.property(anyVersion, anyVersion, (a, b) => {
@@ -61,7 +61,7 @@ describe('version', () => {
     );
   });
 
-  test('version: more origins than are remembered come back all the same', () => {
+  test('version: origins round-trip even when they overflow the cache', () => {
     const versions = Array.from({ length: 10_000 }, (_, i) => version(1, BigInt(i) * 0x1_0000_0001n));
     for (const version of versions) expect(decoded(encoded(version))).toEqual(version);
     for (const version of versions.slice(0, 10)) expect(decoded(encoded(version))).toEqual(version);
@@ -76,7 +76,7 @@ describe('version', () => {
     expect(() => decoded(bytes)).toThrow(expect.objectContaining({ code: 'MALFORMED' }));
   });
 
-  test('version: an invalid origin is misuse', () => {
+  test('version: an invalid origin throws', () => {
     for (const origin of ['', '0'.repeat(12), '0'.repeat(14), `g${'0'.repeat(12)}`, `0${'i'.repeat(12)}`]) {
       expect(() => encoded({ counter: 1, origin })).toThrow(TypeError);
     }
@@ -113,11 +113,11 @@ describe('record id', () => {
     '１',
     '1\n',
     'abc',
-  ])('record id: an invalid one is BAD_REQUEST (%j)', (text) => {
+  ])('record id: an invalid id is BAD_REQUEST (%j)', (text) => {
     expect(() => parseRecordId(text)).toThrow(expect.objectContaining({ code: 'BAD_REQUEST' }));
   });
 
-  test('record id: any text is an id or BAD_REQUEST (random text)', () => {
+  test('record id: arbitrary text parses as an id or fails with BAD_REQUEST (random text)', () => {
     fc.assert(
       fc.property(fc.oneof(fc.string(), fc.stringMatching(/^[0-9a-z-]{0,30}$/)), (text) => {
         try {

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { WriteQuorum } from '../src/quorum/write-quorum.js';
 
 describe('write quorum', () => {
-  test('write quorum: acknowledged at the level, and not before (n=3, w=2)', () => {
+  test('write quorum: succeeds only once the required number of replicas acknowledge (n=3, w=2)', () => {
     const quorum = new WriteQuorum(['a', 'b', 'c'], 2);
     expect(quorum.verdict).toBe('waiting');
     expect(quorum.answer('b', 'acknowledged')).toBe('waiting');
@@ -11,7 +11,7 @@ describe('write quorum', () => {
     expect(quorum.acks).toBe(2);
   });
 
-  test('write quorum: a late answer counts and changes no verdict (n=3, w=2)', () => {
+  test('write quorum: a late response is counted but does not change the outcome (n=3, w=2)', () => {
     const quorum = new WriteQuorum(['a', 'b', 'c'], 2);
     for (const replica of ['a', 'b']) quorum.answer(replica, 'acknowledged');
     expect(quorum.answer('c', 'acknowledged')).toBe('acknowledged');
@@ -19,7 +19,7 @@ describe('write quorum', () => {
     expect(quorum.timeUp()).toBe('acknowledged');
   });
 
-  test('write quorum: an acknowledgement that is lost counts no more, once the verdict is reached it does (n=3, w=2)', () => {
+  test('write quorum: a lost acknowledgement is subtracted only until the outcome is decided (n=3, w=2)', () => {
     const quorum = new WriteQuorum(['a', 'b', 'c'], 2);
     quorum.answer('b', 'acknowledged');
     expect([quorum.lose('a'), quorum.lose('b'), quorum.lose('b')]).toEqual([false, true, false]);
@@ -29,7 +29,7 @@ describe('write quorum', () => {
     expect([quorum.lose('c'), quorum.verdict, quorum.acks]).toEqual([false, 'acknowledged', 2]);
   });
 
-  test('write quorum: unknown when too many acknowledgements are lost (n=3, w=2)', () => {
+  test('write quorum: the outcome is unknown when too many acknowledgements are lost (n=3, w=2)', () => {
     const quorum = new WriteQuorum(['a', 'b', 'c'], 2);
     quorum.answer('a', 'failed');
     quorum.answer('b', 'acknowledged');
@@ -37,7 +37,7 @@ describe('write quorum', () => {
     expect(quorum.verdict).toBe('unknown');
   });
 
-  test('write quorum: unknown as soon as the level is out of reach (n=3, w=2)', () => {
+  test('write quorum: the outcome is unknown as soon as the quorum becomes unreachable (n=3, w=2)', () => {
     const quorum = new WriteQuorum(['a', 'b', 'c'], 2);
     expect(quorum.answer('a', 'failed')).toBe('waiting');
     expect(quorum.answer('b', 'failed')).toBe('unknown');
@@ -45,13 +45,13 @@ describe('write quorum', () => {
     expect(quorum.acks).toBe(1);
   });
 
-  test('write quorum: one failure ends ALL (n=3, w=3)', () => {
+  test('write quorum: a single failure fails a write at ALL (n=3, w=3)', () => {
     const quorum = new WriteQuorum(['a', 'b', 'c'], 3);
     quorum.answer('a', 'acknowledged');
     expect(quorum.answer('b', 'failed')).toBe('unknown');
   });
 
-  test('write quorum: refused once every replica has stored nothing (n=3, w=2)', () => {
+  test('write quorum: a write is rejected once every replica reports that it stored nothing (n=3, w=2)', () => {
     const quorum = new WriteQuorum(['a', 'b', 'c'], 2);
     quorum.answer('a', 'refused');
     expect(quorum.answer('b', 'refused')).toBe('waiting');
@@ -59,7 +59,7 @@ describe('write quorum', () => {
   });
 
   test.each(['acknowledged', 'failed'] as const)(
-    'write quorum: unknown where one replica may have stored it (n=3, w=2, third=%s)',
+    'write quorum: the outcome is unknown if one replica may have stored the write (n=3, w=2, third=%s)',
     (third) => {
       const quorum = new WriteQuorum(['a', 'b', 'c'], 2);
       quorum.answer('a', 'refused');
@@ -68,7 +68,7 @@ describe('write quorum', () => {
     },
   );
 
-  test('write quorum: time is up, and acknowledgements after it come too late', () => {
+  test('write quorum: acknowledgements after the timeout do not change the outcome', () => {
     const quorum = new WriteQuorum(['a', 'b'], 2);
     quorum.answer('a', 'acknowledged');
     expect(quorum.timeUp()).toBe('unknown');
@@ -84,12 +84,12 @@ describe('write quorum', () => {
     expect(quorum.acks).toBe(1);
   });
 
-  test('write quorum: sent to too few it is unknown at once', () => {
+  test('write quorum: the outcome is immediately unknown if the write is sent to too few replicas', () => {
     expect(new WriteQuorum(['a'], 2).verdict).toBe('unknown');
     expect(new WriteQuorum([], 1).verdict).toBe('unknown');
   });
 
-  test('write quorum: a model that looks at the whole history agrees (random events)', () => {
+  test('write quorum: agrees with a reference model that sees the whole history (random events)', () => {
     const event = fc.oneof(
       {
         weight: 10,

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { createNode } from '../src/index.js';
 
-test('node.client: each ends by itself, and all end with the node', async () => {
+test('node.client: clients close independently, and closing the node closes them all', async () => {
   using folder = temporaryFolder();
   await using node = await createNode({ dataDir: folder.path });
   const [first, second] = [node.client(), node.client()];
@@ -15,7 +15,7 @@ test('node.client: each ends by itself, and all end with the node', async () => 
   expect(() => node.client()).toThrow(expect.objectContaining({ code: 'CLOSED' }));
 });
 
-test('node.client: it may do everything, or what its token allows (access=tokens)', async () => {
+test('node.client: has full access by default, or the permissions of its token (access=tokens)', async () => {
   using folder = temporaryFolder();
   await using node = await createNode({
     dataDir: folder.path,

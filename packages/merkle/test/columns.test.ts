@@ -66,7 +66,7 @@ describe.for(MATCHERS)('columns ($kind)', ({ matcher }) => {
     expect(Object.fromEntries(Object.keys(costs).map((query) => [query, costOf(query)]))).toEqual(costs);
   });
 
-  test('a flipped bit in a stream fails a query that reads it, and changes no answer', () => {
+  test('a flipped bit in a stream fails the queries that read it, and never causes a wrong result', () => {
     const frames = framesOf(600, json);
     const [columns, query] = [columnsOf(matcher, frames), '* | stats sum(took_ms)'];
     const answers = new Set();
@@ -87,7 +87,7 @@ describe.for(MATCHERS)('columns ($kind)', ({ matcher }) => {
       ),
       'long names': framesOf(10, (n) => `{"${String(n).repeat(100_000)}":1,"a":${n}}`),
     }),
-  )('records beyond the limits stay whole (%s)', ([, frames]) => {
+  )('records that exceed the column limits are stored unsplit (%s)', ([, frames]) => {
     const query = 'a:>1 | stats sum(a)';
     const { answer, rebuilt } = onColumns(searchOf(query), columnsOf(matcher, frames));
     expect(answer).toEqual(onRows(searchOf(query), frames));

@@ -8,7 +8,7 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
   const run = runnerOf(matcher);
 
   test.each(['--5', '--1.5', '-+5', '+5', '-', '5.', '.5', '-05', '1e'])(
-    'the malformed number %s is text',
+    'the malformed number %s is treated as text',
     (word) => {
       const { rows } = run('* | fields a, b', [`{"a":${word},"b":[${word}]}`]);
       expect(rows).toEqual([{ a: word, b: [word] }]);
@@ -16,7 +16,7 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
   );
 
   test.each(LOG_FORMATS)(
-    '$name, also as a JSON string and with a BOM and CR',
+    'parses $name, also as a JSON string and with a BOM and CR',
     ({ line, time, level, fields }) => {
       const { rows } = run('*', [line, JSON.stringify(line), `\ufeff${line}\r`]);
       expect(rows.map((row) => row._raw)).toEqual([line, line, `${line}\r`]);
@@ -37,7 +37,7 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
     ['Jan  1 00:00:00', 'UTC', '2026-12-31', '2027-01-01T00:00:00.000Z'],
     ['Jan  1 00:00:01', 'UTC', '2026-12-31', '2026-01-01T00:00:01.000Z'],
     ['Feb 29 00:00:00', 'UTC', '2026-12-31', '2024-02-29T00:00:00.000Z'],
-  ])('%s in %s, written at %s', (stamp, zone, written, time) => {
+  ])('parses the timestamp %s in time zone %s, written at %s', (stamp, zone, written, time) => {
     expect(
       run('* | fields _time, _level', [`${stamp} WARN x`], { zone, timeMs: Date.parse(written) }).rows,
     ).toEqual([{ _time: time, _level: 'warn' }]);
@@ -81,7 +81,7 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
     ['_time:2026-01-02', ['2026-01-02 10:00:00 x'], ['2026-01-03 10:00:00 x']],
     ['two', ['msg="one\\ntwo"'], ['C:\\ntwo']],
     ['/a|b/ "c|d" || e', ['a c|d', 'e'], ['c|d']],
-  ])('%s', (query, matching, others) => {
+  ])('evaluates the filter %s', (query, matching, others) => {
     expect(run(query, matching).rows).toHaveLength(matching.length);
     expect(run(query, others).rows).toEqual([]);
   });

@@ -10,7 +10,7 @@ const word = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
 const key = fc.uint8Array({ minLength: 32, maxLength: 32 });
 const frameList = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 });
 
-test('kernels: tags agree (random frames)', () => {
+test('kernels: record hashes agree (random frames)', () => {
   fc.assert(
     fc.property(key, frameList, (key, frames) => {
       const answers = KERNELS.map((kernel) => tagsOf(kernel, key, frames));
@@ -19,7 +19,7 @@ test('kernels: tags agree (random frames)', () => {
   );
 });
 
-test('kernels: frames that are hashed side by side have the tags that they have alone (every length to 1,100)', () => {
+test('kernels: hashing frames in a batch matches hashing them individually (every length to 1,100)', () => {
   const key = Uint8Array.from({ length: 32 }, (_, i) => i);
   // Long and short frames are adjacent.
   const frames = Array.from({ length: 1101 }, (_, i) =>
@@ -29,7 +29,7 @@ test('kernels: frames that are hashed side by side have the tags that they have 
     expect(tagsOf(kernel, key, frames)).toBe(frames.map((frame) => tagsOf(kernel, key, [frame])).join(''));
 });
 
-test('kernels: tags of groups agree, and are those of a call a group (random keys and frames)', () => {
+test('kernels: record hashes of groups agree, and match one call per group (random keys and frames)', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(key, frameList), { maxLength: 8 }), (groups) => {
       const frames = groups.flatMap(([, frames]) => frames);
@@ -45,7 +45,7 @@ test('kernels: tags of groups agree, and are those of a call a group (random key
   );
 });
 
-test('kernels: groups are refused alike, and then nothing is written (random ends)', () => {
+test('kernels: all reject the same invalid groups, without writing output (random ends)', () => {
   // Small numbers, so that the groups cover the frames sometimes.
   const ends = fc.array(fc.nat(3), { maxLength: 4 });
   fc.assert(
@@ -69,7 +69,7 @@ test('kernels: groups are refused alike, and then nothing is written (random end
   );
 });
 
-test('kernels: rows agree, and removal in any order undoes addition (random tags)', () => {
+test('kernels: rows agree, and removal in any order undoes addition (random hashes)', () => {
   const rowsCount = 4;
   const tagged = fc.tuple(fc.nat(rowsCount - 1), word, word);
   const scenario = fc

@@ -9,7 +9,7 @@ for (const kernel of KERNELS) {
   describe(`${kernel.kind} kernel`, () => {
     for (const { name, check } of CASES) test(name, () => check(kernel));
 
-    test.each(NO_UINT32)('merkleTree: depth is not a uint32 (depth=%s)', (depth) => {
+    test.each(NO_UINT32)('merkleTree: rejects a depth that is not a uint32 (depth=%s)', (depth) => {
       const nodes = untouched(32);
       expect(() => kernel.merkleTree(new Uint8Array(32), new Uint8Array(24), depth, nodes)).toThrow(
         TypeError,
@@ -17,7 +17,7 @@ for (const kernel of KERNELS) {
       expectUntouched(nodes);
     });
 
-    test.each(NO_UINT32)('trees: leaf or depth is not a uint32 (it=%s)', (it) => {
+    test.each(NO_UINT32)('trees: rejects a leaf or depth that is not a uint32 (value=%s)', (it) => {
       const nodes = new Uint8Array(32);
       const calls = [
         () => kernel.diffTrees(nodes, nodes, it, new Uint32Array(1)),
@@ -29,13 +29,13 @@ for (const kernel of KERNELS) {
     });
 
     test.each([-1, 0, 0.5, 2 ** 53, Number.NaN])(
-      'foldRows: span is no positive integer (span=%s)',
+      'foldRows: rejects a span that is not a positive integer (span=%s)',
       (span) => {
         expect(() => kernel.foldRows(new Uint8Array(32), span, new Uint8Array(24))).toThrow(TypeError);
       },
     );
 
-    test.each(NO_UINT32)('sketch: first is not a symbol index (first=%s)', (first) => {
+    test.each(NO_UINT32)('sketch: rejects an invalid index for the first symbol (first=%s)', (first) => {
       const cells = new Uint8Array(24);
       const calls = [
         () => kernel.addToSketch(cells, first, Float64Array.of(1), new Uint8Array(16), 1),

@@ -7,7 +7,7 @@ const kernel = loadKernel();
 const secret = Uint8Array.from({ length: 32 }, (_, i) => i);
 const bytes = (text: string) => new TextEncoder().encode(text);
 
-test('keys: golden, since stored tags depend on them', () => {
+test('keys: derived keys match the golden values that stored record hashes depend on', () => {
   for (const kernel of KERNELS) {
     expect(hex(partitionKey(kernel, secret, 'orders'))).toBe(
       'e440f2004f2c881efff1edd6e10f720639044caf2e00f3a93b75468a05a947da',
@@ -18,11 +18,11 @@ test('keys: golden, since stored tags depend on them', () => {
   }
 });
 
-test('keys: secret and partition cannot trade bytes', () => {
+test('keys: moving bytes between the secret and the partition name changes the key', () => {
   expect(partitionKey(kernel, bytes('ab'), 'c')).not.toEqual(partitionKey(kernel, bytes('a'), 'bc'));
 });
 
-test('keys: each use, partition and secret has its own', () => {
+test('keys: each purpose, partition and secret gives a different key', () => {
   const keys = [
     partitionKey(kernel, secret, 'orders'),
     partitionKey(kernel, secret, 'Orders'),

@@ -85,7 +85,7 @@ const TIMES: readonly (readonly [string, number])[] = [
 /** A line as it is, and as a JSON string. */
 const formsOf = (line: string) => [line, JSON.stringify(line)];
 
-test.for(CASES)('oracle: %s', ([query, matching, others]) => {
+test.for(CASES)('oracle: matches the expected records for %s', ([query, matching, others]) => {
   const matches = (value: string) => new OracleRecord(Buffer.from(value)).matches(parseQuery(query));
   expect([...matching, ...others].flatMap(formsOf).filter(matches)).toEqual(matching.flatMap(formsOf));
 });
@@ -101,12 +101,12 @@ describe.for(MATCHERS)('matcher ($kind)', ({ matcher }) => {
   const matches = (query: string, value: string | Uint8Array) =>
     compile(query).match([frameOf(value)]).positions.length === 1;
 
-  test.for(CASES)('%s', ([query, matching, others]) => {
+  test.for(CASES)('matches the expected records for %s', ([query, matching, others]) => {
     const values = [...matching, ...others].flatMap(formsOf);
     expect(values.filter((value) => matches(query, value))).toEqual(matching.flatMap(formsOf));
   });
 
-  test.for(TIMES)('the event time of %s', ([line, timeMs]) => {
+  test.for(TIMES)('extracts the event time from %s', ([line, timeMs]) => {
     expect([...compile('').match(formsOf(line).map((value) => frameOf(value))).timesMs]).toEqual([
       timeMs,
       timeMs,
@@ -133,7 +133,7 @@ describe.for(MATCHERS)('matcher ($kind)', ({ matcher }) => {
     expect(compile('').match([], { wantsSpan: true }).span).toBeUndefined();
   });
 
-  test('field values are returned as stored, however many differ', () => {
+  test('field values are returned as stored, regardless of cardinality', () => {
     const texts = [
       '"\\u00e9"',
       '[1, 2]',
@@ -145,13 +145,13 @@ describe.for(MATCHERS)('matcher ($kind)', ({ matcher }) => {
     expect(values).toEqual([texts, texts.map(() => undefined)]);
   });
 
-  test('a record of the largest size may be nested all the way, in a batch of any size', () => {
+  test('handles a maximum-size, maximally nested record in a batch of any size', () => {
     const depth = MIB / 2 - 20;
     const frame = frameOf(`{"a":${'['.repeat(depth)}"x"${']'.repeat(depth)},"b":1}`);
     expect([...compile('a:x b:1 NOT a.b:*').match([frame, frame, frame]).positions]).toEqual([0, 1, 2]);
   });
 
-  test('a query at the limits compiles, and queries stay valid while others displace them', () => {
+  test('a query at the limits compiles, and queries remain usable after cache eviction', () => {
     const { depthMax } = QUERY_LIMITS;
     expect(matches(`${'x OR y ('.repeat(depthMax)}z${')'.repeat(depthMax)}`, 'y z')).toBe(true);
     const queries = Array.from({ length: 20 }, (_, i) => compile(`/^${i}$/`));
@@ -178,7 +178,7 @@ describe.for(MATCHERS)('matcher ($kind)', ({ matcher }) => {
     expect([...query.match(frames.toReversed()).positions]).toEqual([0, 1, 3]);
   });
 
-  test('a long phrase that nearly matches everywhere is found where it does', () => {
+  test('a long phrase is found among many near matches', () => {
     const phrase = `${'a '.repeat(1000)}b ${'a '.repeat(1000)}`;
     const text = 'a '.repeat(MIB / 2 - 4000);
     expect([text, text + phrase].map((value) => matches(`"${phrase}"`, value))).toEqual([false, true]);
@@ -199,7 +199,7 @@ describe.for(MATCHERS)('matcher ($kind)', ({ matcher }) => {
     [raw`/[^\x00-\ud7ff\ue000-\uffff]/`, '\ud7ff\ue000', false],
     ['/^(.{1000}){8}$/', 'é'.repeat(8000), true],
   ] as const)(
-    'a regular expression has our meaning where the library has another (%s)',
+    'a regular expression follows Mendlog semantics where the regex library differs (%s)',
     ([query, line, isMatch]) => {
       expect(matches(query, line)).toBe(isMatch);
     },
@@ -241,7 +241,7 @@ describe.for(MATCHERS)('matcher ($kind)', ({ matcher }) => {
     );
   });
 
-  test('a summary has room for the tokens of both forms of a record', () => {
+  test('a summary has capacity for the tokens of both forms of a record', () => {
     const words = Array.from({ length: 4000 }, (_, i) => (16 * 1296 + i).toString(36));
     const frame = frameOf(`${words.join(' ')} \x1b[31merror`);
     expect(matcher.summarize(packItems('p', [frame])).tokens).toHaveLength(4002);

@@ -7,11 +7,11 @@ import { sourcesOf } from './sources.js';
 const { files, sources } = nativeBuild();
 const built = files.length > 0;
 
-test(`native build: absent, or made from these sources (built=${built}; else run scripts/build-native.sh)`, () => {
+test(`native build: is absent or was built from the current sources (built=${built}; else run scripts/build-native.sh)`, () => {
   expect(sources).toBe(built ? sourcesOf('napi') : '');
 });
 
-test(`native loader: one instance, or KERNEL_UNAVAILABLE (built=${built})`, () => {
+test(`native loader: returns a single instance, or throws KERNEL_UNAVAILABLE (built=${built})`, () => {
   const load = () => loadKernel({ kind: 'native' });
   if (built) {
     expect(load().kind).toBe('native');

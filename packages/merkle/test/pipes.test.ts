@@ -63,11 +63,11 @@ describe.each(MATCHERS)('pipes ($kind)', ({ matcher }) => {
       'user | patterns',
       [{ pattern: 'user <*> from <*> port <*>', count: 2, example: 'user -4 from 10.0.0.22 port 80' }],
     ],
-  ])('%s', (query, rows) => {
+  ])('evaluates %s', (query, rows) => {
     for (const batch of [1, 4]) expect(run(query, EVENTS, { batch })).toEqual({ rows, warnings: [] });
   });
 
-  test('a day bucket follows a change of the clocks', () => {
+  test('day buckets follow daylight saving time changes', () => {
     expect(run('* | stats by (_time:1d) count() n', EVENTS, { timeZone: 'Europe/Berlin' }).rows).toEqual([
       { _time: '2026-03-28T23:00:00.000Z', n: 2 },
       { _time: '2026-03-29T22:00:00.000Z', n: 2 },
@@ -81,14 +81,14 @@ describe.each(MATCHERS)('pipes ($kind)', ({ matcher }) => {
     ]);
   });
 
-  test('a rounded result does not pass for a long integer', () => {
+  test('a rounded result is not presented as an exact long integer', () => {
     const lines = ['a=1790000000123456789 d=1e308', 'a=1790000000123456789 d=1e308'];
     expect(run('* | stats by (a:10) median(a) m, avg(a) v, sum(d) s', lines).rows).toEqual([
       { a: '1790000000123456780', m: 1.7900000001234568e18, v: 1.7900000001234568e18, s: null },
     ]);
   });
 
-  test('a row is filtered and grouped after a sort as it is before', () => {
+  test('filtering and grouping treat a row the same before and after a sort', () => {
     const events = ['timeout in db', { level: 50, message: 'x', labels: { app: 'a' } }];
     for (const pipes of ['filter timeout | count()', 'filter error OR p', 'filter app:a | top (app)'])
       expect.soft(run(`* | sort by (_time) | ${pipes}`, events), pipes).toEqual(run(`* | ${pipes}`, events));
@@ -126,7 +126,7 @@ describe.each(MATCHERS)('pipes ($kind)', ({ matcher }) => {
     }
   });
 
-  test('beyond their limits, top and count_uniq say that they approximate, and stats and sort refuse', () => {
+  test('beyond their limits, top and count_uniq report approximate results, and stats and sort fail', () => {
     const lines = times(150_000, (n) => `a=${n % 10 === 0 ? 'hot' : n} b=${n}`);
     const large = (query: string) => run(query, lines, { batch: 5000 });
     expect(large('* | top 1 (a)')).toEqual({

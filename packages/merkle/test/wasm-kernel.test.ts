@@ -13,12 +13,12 @@ test('wasm build: the module was built from these sources (else run scripts/buil
   expect(readFileSync(file('../wasm/SOURCES.sha256'), 'utf8').replaceAll('\r\n', '\n')).toBe(sources);
 });
 
-test('wasm build: the module names no path of the machine that built it', () => {
+test('wasm build: the module contains no paths from the build machine', () => {
   const module = readFileSync(file('../wasm/kernel_simd.wasm'), 'latin1');
   expect(module.match(/\/(?:home|root|Users|tmp)\/|\.cargo|[A-Z]:\\/)).toBeNull();
 });
 
-test('wasm memory: flat while batches go through (records=1000000, batch=1000)', () => {
+test('wasm memory: stays constant while batches are processed (records=1000000, batch=1000)', () => {
   const kernel = loadKernel({ kind: 'wasm' });
   const batchRecords = 1_000;
   const frameBytes = 256;
@@ -42,7 +42,7 @@ test('wasm memory: flat while batches go through (records=1000000, batch=1000)',
   expect(new DataView(rows.buffer).getBigUint64(16, true)).toBe(250_000n);
 });
 
-test('wasm memory: flat while items enter a sketch (items=10000000, batch=10000)', () => {
+test('wasm memory: stays constant while items are added to a sketch (items=10000000, batch=10000)', () => {
   const kernel = loadKernel({ kind: 'wasm' });
   const batchItems = 10_000;
   const batches = 1_000;
@@ -66,7 +66,7 @@ test('wasm memory: flat while items enter a sketch (items=10000000, batch=10000)
   expect(new DataView(cells.buffer).getInt32(16, true)).toBe(batchItems * batches);
 });
 
-test('wasm memory: a refused call keeps none of it (calls=10000)', () => {
+test('wasm memory: a rejected call leaks no memory (calls=10000)', () => {
   const kernel = loadKernel({ kind: 'wasm' });
   const frames = new Uint8Array(65_536);
   const refused = () => kernel.tags(new Uint8Array(32), frames, Uint32Array.of(1), new Uint8Array(16));

@@ -3,8 +3,8 @@ import { describe, expect, test } from 'vitest';
 import { checkExactlyOnce, checkSessionOrder } from '../src/checkers/appends.js';
 import { finalOf, madeHistory, operationOf } from './made-operations.js';
 
-describe('exactly-once append (SPEC I9)', () => {
-  test('exactly-once append: acknowledged ones once, unknown ones at most once, failed ones never', () => {
+describe('exactly-once append', () => {
+  test('exactly-once append: acknowledged appends appear once, those of unknown outcome at most once, and failed ones never', () => {
     const history = madeHistory(
       'append a 0..1 @1',
       'append? b 2..3',
@@ -73,7 +73,7 @@ describe('exactly-once append (SPEC I9)', () => {
   });
 });
 
-describe('session order (SPEC I10)', () => {
+describe('session order', () => {
   test('session order: pipelined appends and those of other clients are unconstrained', () => {
     const history = madeHistory(
       'append a 0..5 @2 #1',
@@ -84,7 +84,7 @@ describe('session order (SPEC I10)', () => {
     expect(checkSessionOrder(history)).toMatchObject({ invariant: 'I10', checked: 4, violationCount: 0 });
   });
 
-  test('session order: an awaited append before the one that it waited for is a violation', () => {
+  test('session order: sequential appends stored in reverse order are a violation', () => {
     const history = madeHistory('append a 0..1 @2 #1', 'append b 2..3 @1 #1');
     expect(checkSessionOrder(history).violations[0]?.operations.map(({ value }) => value)).toEqual([
       'a',
@@ -92,7 +92,7 @@ describe('session order (SPEC I10)', () => {
     ]);
   });
 
-  test('session order: an append of unknown outcome follows what was acknowledged before it', () => {
+  test('session order: an append of unknown outcome must follow previously acknowledged appends', () => {
     const history = madeHistory('append a 0..1 @2 #1', 'append? b 2..3 #1', finalOf('b@1', 'a@2'));
     expect(checkSessionOrder(history).violationCount).toBe(1);
     const late = madeHistory('append? a 0..1 #1', 'append b 2..3 @1 #1', finalOf('b@1', 'a@2'));

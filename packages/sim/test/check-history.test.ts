@@ -24,7 +24,7 @@ function checkLines(...lines: readonly (string | HistoryLine)[]) {
   return check(file);
 }
 
-test('check-history: a valid history has a verdict for each check, and status 0', () => {
+test('check-history: a valid history prints a result for each check and exits with status 0', () => {
   const ending = checkLines(
     'put a 0..1 @1 #1',
     'get a 2..3 @1 #2',
@@ -48,7 +48,7 @@ ok    I5   trimmed records stay away: 0 violations, 0 checked
   });
 });
 
-test('check-history: a violation is reported with its operations, and status 1', () => {
+test('check-history: a violation prints its operations and exits with status 1', () => {
   const { status, stdout } = checkLines(
     'put a 0..1 @1 #1',
     'put b 2..3 @2 #1',

@@ -52,7 +52,7 @@ describe('disk', () => {
   });
 
   test.each([0, 1])(
-    'disk: a crash loses what is not flushed, or keeps the first of it (kept=%i)',
+    'disk: a crash loses unflushed writes, or keeps only a prefix of them (kept=%i)',
     async (kept) => {
       const { disk, process, outcomes, put, pass, holder } = open();
       put(1);

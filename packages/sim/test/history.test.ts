@@ -37,7 +37,7 @@ async function read(text: string | Uint8Array, options: ReadOptions & { chunkByt
 const linesOf = (lines: readonly HistoryLine[]) => lines.map((line) => `${encodeLine(line)}\n`).join('');
 
 describe('history line', () => {
-  test('history line: golden text, since other programs read it', () => {
+  test('history line: the format that other programs read matches the golden text', () => {
     expect(encodeLine(operationOf('put a 10..20 @7 #1'))).toBe(
       '{"client":1,"op":"put","partition":"p1","key":"k","value":"a","version":"7-0000000000001","start":10,"end":20,"outcome":"ok"}',
     );
@@ -220,7 +220,7 @@ describe('history', () => {
     expect(HISTORY_LIMITS.lineBytesMax).toBeGreaterThan(LIMITS.valueBytesMax);
   });
 
-  test('history: exceeding the line count is TOO_LARGE', async () => {
+  test('history: exceeding the line limit is TOO_LARGE', async () => {
     const collector = new HistoryCollector({ linesMax: 2 });
     collector.add(operationOf('put a 0..1'));
     collector.add(finalOf());

@@ -72,7 +72,7 @@ function expectLinearization(operations: readonly Operation[]): void {
 }
 
 describe('linearizable', () => {
-  test(`linearizable: every order of a small history gives the same verdict (SPEC I3; histories=${SMALL_HISTORIES}, seed=${seed})`, () => {
+  test(`linearizable: agrees with a brute-force search of all orders on small histories (histories=${SMALL_HISTORIES}, seed=${seed})`, () => {
     const random = new Seeded(seed);
     const verdicts = { right: 0, wrong: 0 };
     for (let round = 0; round < SMALL_HISTORIES; round++) {
@@ -87,7 +87,7 @@ describe('linearizable', () => {
     expect(Math.min(verdicts.right, verdicts.wrong), replay).toBeGreaterThan(SMALL_HISTORIES / 20);
   });
 
-  test(`linearizable: what an explanation shows contradicts itself, and its prefix does not (histories=${SMALL_HISTORIES}, seed=${seed})`, () => {
+  test(`linearizable: the operations reported for a violation are not linearizable, but the reported prefix is (histories=${SMALL_HISTORIES}, seed=${seed})`, () => {
     const random = new Seeded(seed);
     for (let round = 0; round < SMALL_HISTORIES; round++) {
       const operations = anyOperations(random);
@@ -98,7 +98,7 @@ describe('linearizable', () => {
     }
   });
 
-  test(`linearizable: Lowe's search gives the same verdict on longer histories (SPEC I3; histories=${LONGER_HISTORIES}, seed=${seed})`, () => {
+  test(`linearizable: Lowe's search gives the same verdict on longer histories (histories=${LONGER_HISTORIES}, seed=${seed})`, () => {
     const random = new Seeded(seed);
     const verdicts = { linearizable: 0, 'not linearizable': 0, undecided: 0 };
     for (let round = 0; round < LONGER_HISTORIES; round++) {
@@ -127,7 +127,7 @@ describe('linearizable', () => {
     { operations: 20_000, clients: 8, keys: 3, unknownPercent: 2, appendPercent: 10, deletePercent: 5 },
     { operations: 10_000, clients: 16, keys: 1, unknownPercent: 10, appendPercent: 0, deletePercent: 20 },
   ])(
-    `history: a long one of correct registers passes every check (operations=$operations, clients=$clients, keys=$keys, seed=${seed})`,
+    `history: a long history of correct registers passes every check (operations=$operations, clients=$clients, keys=$keys, seed=${seed})`,
     (options) => {
       const lines = simulatedHistory(new Seeded(seed), options);
       for (const report of checkHistory(historyOf(lines))) {
@@ -139,7 +139,7 @@ describe('linearizable', () => {
     },
   );
 
-  test(`linearizable: a valid history with one get changed to an older value is rejected (SPEC I3; seed=${seed})`, () => {
+  test(`linearizable: a valid history with one get changed to an older value is rejected (seed=${seed})`, () => {
     const random = new Seeded(seed);
     for (let round = 0; round < 50; round++) {
       const options = {

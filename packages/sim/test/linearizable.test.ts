@@ -6,7 +6,7 @@ import { checkLinearizable } from '../src/checkers/linearizable.js';
 import { madeHistory } from './made-operations.js';
 
 const GOOD: readonly (readonly [what: string, ...operations: string[]])[] = [
-  ['nothing at all'],
+  ['an empty history'],
   ['one get of a key that was never written', 'get - 0..1'],
   ['a get after a put', 'put a 0..1', 'get a 2..3'],
   [
@@ -17,7 +17,7 @@ const GOOD: readonly (readonly [what: string, ...operations: string[]])[] = [
     'get b 6..8',
   ],
   ['overlapping gets that see new and old', 'put a 0..1', 'put b 2..20', 'get b 3..9', 'get a 4..8'],
-  ['a put that takes effect before its outcome comes', 'put a 0..100', 'get a 1..2', 'get a 3..4'],
+  ['a put that takes effect before it returns', 'put a 0..100', 'get a 1..2', 'get a 3..4'],
   ['an unknown put seen at once', 'put? a 0..1', 'get a 2..3'],
   ['an unknown put never seen', 'put a 0..1', 'put? b 2..3', 'get a 4..5', 'get a 6..7'],
   [
@@ -44,7 +44,7 @@ const GOOD: readonly (readonly [what: string, ...operations: string[]])[] = [
   ['a delete concurrent with a put, the put last', 'delete 0..10', 'put a 1..9', 'get a 11..12'],
   ['a delete concurrent with a put, the delete last', 'delete 0..10', 'put a 1..9', 'get - 11..12'],
   [
-    'a delete beside two puts, with absence between',
+    'a delete concurrent with two puts, observed between them',
     'put a 0..9',
     'delete 0..9',
     'put b 0..9',
@@ -65,7 +65,7 @@ const GOOD: readonly (readonly [what: string, ...operations: string[]])[] = [
   ],
   ['events at one instant count as concurrent', 'put a 0..1', 'put b 1..2', 'get a 2..3'],
   [
-    'keys apart',
+    'keys are independent',
     'put a 0..1 in x',
     'put b 0..1 in y',
     'get a 2..3 in x',
@@ -76,9 +76,9 @@ const GOOD: readonly (readonly [what: string, ...operations: string[]])[] = [
 
 const BAD: readonly (readonly [what: string, core: number, ...operations: string[]])[] = [
   ['stale read', 3, 'put a 0..1', 'put b 2..3', 'get a 4..5'],
-  ['lost update: an acknowledged put is not there', 2, 'put a 0..1', 'get - 2..3'],
+  ['lost update: an acknowledged put is missing', 2, 'put a 0..1', 'get - 2..3'],
   [
-    'lost update: the put before it comes back',
+    'lost update: the previous value reappears',
     3,
     'put a 0..1',
     'get a 2..3',
@@ -122,7 +122,7 @@ const BAD: readonly (readonly [what: string, core: number, ...operations: string
   ],
   ['a deleted value comes back', 3, 'put a 0..1', 'delete 2..3', 'get a 4..5'],
   [
-    'a get of nothing after a put, with deletes only before',
+    'a key is absent after a put, with only earlier deletes',
     2,
     'put z 0..1',
     'delete 2..3',
@@ -141,10 +141,10 @@ const BAD: readonly (readonly [what: string, core: number, ...operations: string
     'get b 5..6',
     'get - 7..8',
   ],
-  ['a delete that starts after the get of nothing', 2, 'put a 0..1', 'get - 2..3', 'delete 4..5'],
+  ['a key is absent before its delete starts', 2, 'put a 0..1', 'get - 2..3', 'delete 4..5'],
 ];
 
-describe('linearizable: valid histories (SPEC I3)', () => {
+describe('linearizable: valid histories', () => {
   for (const [what, ...operations] of GOOD) {
     test(`linearizable: ${what}`, () => {
       expect(checkLinearizable(madeHistory(...operations))).toMatchObject({
@@ -157,7 +157,7 @@ describe('linearizable: valid histories (SPEC I3)', () => {
   }
 });
 
-describe('linearizable: invalid histories (SPEC I3)', () => {
+describe('linearizable: invalid histories', () => {
   for (const [what, core, ...operations] of BAD) {
     test(`linearizable: ${what}`, () => {
       const { violationCount, violations } = checkLinearizable(madeHistory(...operations));
@@ -191,7 +191,7 @@ describe('linearizable: explanations', () => {
     );
   });
 
-  test('linearizable: a value without a write says whether a write of it failed', () => {
+  test('linearizable: the report of an unwritten value says whether a write of that value failed', () => {
     const message = (...lines: string[]) => checkLinearizable(madeHistory(...lines)).violations[0]?.message;
     expect(message('put! a 0..1', 'get a 2..3')).toBe('a get returned the value of a failed write');
     expect(message('put a 0..1', 'get z 2..3')).toBe(
@@ -199,7 +199,7 @@ describe('linearizable: explanations', () => {
     );
   });
 
-  test('linearizable: of many broken keys all are counted and few are explained', () => {
+  test('linearizable: all keys with violations are counted, but only a few are explained', () => {
     const keys = VIOLATIONS_KEPT_MAX + 5;
     const lines = Array.from({ length: keys }, (_, i) => `get v${i} 0..1 in key${i}`);
     const report = checkLinearizable(madeHistory(...lines));
@@ -208,7 +208,7 @@ describe('linearizable: explanations', () => {
     expect(describeReport(report).at(-1)).toBe('      and 5 more violations');
   });
 
-  test('linearizable: a contradiction of many operations is shown in part', () => {
+  test('linearizable: the report of a violation with many operations is truncated', () => {
     // Each get that finds nothing needs its own delete, and one is missing.
     const puts = Array.from({ length: 20 }, (_, i) => [
       `put v${i} ${i * 10}..${i * 10 + 1}`,

@@ -33,7 +33,7 @@ test('mutations: each changes the built code in exactly one place, and leaves it
   }
 });
 
-test('mutations: a change reaches only the marked statement', () => {
+test('mutations: a mutation changes only the marked statement', () => {
   const around = (code: string) => `if (a) b();\n// @mutation bug\n${code}\nif (a) b();`;
   const plant = (code: string, change: Change) =>
     mutated(around(code), { name: 'bug', breaks: '', invariants: [], change });

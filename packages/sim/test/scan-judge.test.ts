@@ -52,7 +52,7 @@ describe('scan judge', () => {
     expect(judge.reports().every(({ checked }) => checked === 2)).toBe(true);
   });
 
-  test('scan judge: an append that was acknowledged before is missing, or at another version', () => {
+  test('scan judge: an acknowledged append that is missing or has another version is a violation', () => {
     const judge = new TestJudge();
     judge.acknowledged(null, 'x', 1);
     judge.scan([]);
@@ -82,7 +82,7 @@ describe('scan judge', () => {
     expect(judge.found).toEqual([expect.stringMatching(/^a scan missed x3/)]);
   });
 
-  test('scan judge: a record of a key is older than what was acknowledged, or is missing', () => {
+  test('scan judge: a key that is missing or older than its acknowledged write is a violation', () => {
     const judge = new TestJudge();
     judge.acknowledged('k', 'old', 1);
     judge.acknowledged('k', 'new', 2);
@@ -122,7 +122,7 @@ describe('scan judge', () => {
     expect(judge.found).toEqual([expect.stringMatching(/^a scan returned old at 1-.* and new at 2-/)]);
   });
 
-  test('scan judge: an append is shown twice, and versions fall', () => {
+  test('scan judge: duplicate appends and decreasing versions are violations', () => {
     const judge = new TestJudge();
     judge.acknowledged(null, 'x', 2);
     judge.scan([append('x', 1), append('x', 2)]);
@@ -160,7 +160,7 @@ describe('scan judge', () => {
     ]);
   });
 
-  test('scan judge: several pages may miss a key or an append that is written meanwhile, one page may not', () => {
+  test('scan judge: only a multi-page scan may miss a key or an append that is written concurrently', () => {
     const judge = new TestJudge();
     judge.acknowledged('k', 'old', 1);
     judge.begun('k', 'new');

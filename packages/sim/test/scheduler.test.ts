@@ -32,7 +32,7 @@ describe('scheduler', () => {
     expect(ran).toEqual(['microtask', 'event']);
   });
 
-  test('scheduler: endless events, and no events, are errors (eventsMax=100)', async () => {
+  test('scheduler: exceeding the event limit and running out of events are both errors (eventsMax=100)', async () => {
     const scheduler = new Scheduler();
     const again = () => void scheduler.after(0, again);
     again();

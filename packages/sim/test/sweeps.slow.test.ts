@@ -11,7 +11,7 @@ const COMMON_FAULTS = FAULT_KINDS.filter((kind) => !RARE_FAULTS.includes(kind));
 const of = (outcome: string) => ['append', 'put', 'delete', 'get'].map((op) => `${op} ${outcome}`);
 
 describe('simulator', { timeout: 1_200_000 }, () => {
-  test('simulator: records, tails and tokens under all faults (SPEC I1 I2 I3 I4 I5 I6 I8 I9 I10 I13 I14 I15 I16 I17 I18)', async () => {
+  test('simulator: invariants for records, tails and tokens hold under all faults', async () => {
     const perRun = await runSeeds('records', 200);
     expect(perRun(...of('ok'))).toBeGreaterThan(200);
     expect(perRun(...of('ok')) / perRun(...of('ok'), ...of('fail'), ...of('unknown'))).toBeGreaterThan(0.6);
@@ -31,7 +31,7 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     expect(perRun('rollback without --recover')).toBeGreaterThan(0);
   });
 
-  test('simulator: partitions change one step after another (SPEC I1 I2 I3 I5 I6 I8 I11)', async () => {
+  test('simulator: partition changes are serialized', async () => {
     const perRun = await runSeeds('partitions', 200);
     expect(perRun('catalog change: changed')).toBeGreaterThan(10);
     expect(perRun('catalog change: unknown')).toBeGreaterThan(0.1);
@@ -43,20 +43,20 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     for (const kind of RARE_FAULTS) expect(perRun(kind), kind).toBeGreaterThan(0.01);
   });
 
-  test('simulator: retention removes no record that it is to keep (SPEC I1 I2 I5 I6 I8 I11 I12)', async () => {
+  test('simulator: retention never removes a record early', async () => {
     const perRun = await runSeeds('retention', 30);
     expect(perRun('retention trim')).toBeGreaterThan(2);
     expect(perRun('catalog change: changed')).toBeGreaterThan(1);
     expect(perRun(...of('ok'))).toBeGreaterThan(100);
   });
 
-  test('simulator: retention rules remove only what is beyond a current rule (I8 I11 I16 I23)', async () => {
+  test('simulator: retention rules remove only records that exceed a current rule', async () => {
     const perRun = await runSeeds('rules', 20);
     expect(perRun('rule trim')).toBeGreaterThan(2);
     expect(perRun('catalog change: changed')).toBeGreaterThan(3);
   });
 
-  test('simulator: a search misses no acknowledged match (SPEC I8 I16 I19)', async () => {
+  test('simulator: a search misses no acknowledged match', async () => {
     const perRun = await runSeeds('search', 20);
     expect(perRun('search ok')).toBeGreaterThan(10);
     expect(perRun('query ok')).toBeGreaterThan(5);
@@ -65,7 +65,7 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     expect(perRun('search hit')).toBeGreaterThan(100);
   });
 
-  test('simulator: the members change under all faults (SPEC I1 I2 I3 I4 I5 I8 I16 I20)', async () => {
+  test('simulator: invariants hold during membership changes under all faults', async () => {
     const perRun = await runSeeds('members', 40);
     expect(perRun('epoch: committed')).toBeGreaterThan(1);
     for (const name of ['epoch: aborted', 'partition discarded', 'removed node refused', 'purge'])
@@ -73,14 +73,14 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     expect(perRun(...of('ok')) / perRun(...of('ok'), ...of('fail'), ...of('unknown'))).toBeGreaterThan(0.6);
   });
 
-  test('simulator: a consumer handles every record, and retention waits for it (SPEC I8 I12 I16 I21)', async () => {
+  test('simulator: a consumer handles every record, and retention waits for it', async () => {
     const perRun = await runSeeds('consumers', 20);
     expect(perRun('batch consumed')).toBeGreaterThan(10);
     expect(perRun('retention trim')).toBeGreaterThan(1);
     expect(perRun('keys listed')).toBeGreaterThan(2);
   });
 
-  test('simulator: a block store keeps what it has acknowledged on a faulty drive (SPEC I8 I22)', async () => {
+  test('simulator: a block store keeps acknowledged writes on a faulty drive', async () => {
     const perRun = await runSeeds('storage', 40);
     for (const name of ['write ok', 'checkpoint', 'file deleted'])
       expect(perRun(name), name).toBeGreaterThan(10);
@@ -95,13 +95,13 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     expect(perRun('journal loss reported')).toBeGreaterThan(0);
   });
 
-  test('simulator: clusters on the block store (SPEC I1 I2 I3 I5 I8 I16 I22)', async () => {
+  test('simulator: invariants hold for clusters that use the block store', async () => {
     const perRun = await runSeeds('blocks', 10);
     expect(perRun(...of('ok'))).toBeGreaterThan(50);
     expect(perRun('checkpoint')).toBeGreaterThan(10);
   });
 
-  test('simulator: empty replicas take over compressed blocks (SPEC I1 I2 I5 I22)', async () => {
+  test('simulator: empty replicas recover by copying compressed blocks', async () => {
     const perRun = await runSeeds('refills', 6);
     expect(perRun('blocks shipped')).toBeGreaterThan(1);
   });

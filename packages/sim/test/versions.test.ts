@@ -10,7 +10,7 @@ import { finalOf, madeHistory, operationOf, twinOf, versionAt } from './made-ope
 
 const inPartition = (text: string, partition: string) => ({ ...operationOf(text), partition });
 
-test('unique versions: one record may be observed many times (SPEC I6)', () => {
+test('unique versions: one record may be observed many times', () => {
   const history = madeHistory(
     'put a 0..1 @1',
     'get a 2..3 @1',
@@ -27,7 +27,7 @@ test('unique versions: one record may be observed many times (SPEC I6)', () => {
   });
 });
 
-test('unique versions: partitions have versions of their own, and origins tell versions apart (SPEC I6)', () => {
+test('unique versions: a counter may repeat in another partition or with another origin', () => {
   const twin = { ...operationOf('put c 0..1'), version: twinOf(versionAt(1)) };
   const history = madeHistory('put a 0..1 @1', inPartition('put b 0..1 @1', 'p2'), twin);
   expect(checkUniqueVersions(history).violationCount).toBe(0);
@@ -41,19 +41,19 @@ test.each([
   ['a value and its removal', ['put a 0..1 @1', 'delete 2..3 @1']],
   ['a put and an append', ['put a 0..1 @1', 'append b 2..3 @1']],
   ['two appends', ['append a 0..1 @1', 'append b 0..1 @1']],
-])('unique versions: one version of two records is a violation (%s; SPEC I6)', (_, lines) => {
+])('unique versions: two records with the same version are a violation (%s)', (_, lines) => {
   const { violationCount, violations } = checkUniqueVersions(madeHistory(...lines));
   expect(violationCount).toBe(1);
   expect(violations[0]?.message).toMatch(/^1-0000000000001 is the version of .+ and of .+$/);
   expect(violations[0]?.operations).toHaveLength(2);
 });
 
-test('unique versions: two records of a final read under one version are a violation (SPEC I6)', () => {
+test('unique versions: two records with the same version in a final read are a violation', () => {
   const history = madeHistory('append? a 0..1', 'append? b 0..1', finalOf('a@1', 'b@1'));
   expect(checkUniqueVersions(history).violationCount).toBe(1);
 });
 
-test('monotonic reads: gets that overlap may return versions in any order (SPEC I4)', () => {
+test('monotonic reads: gets that overlap may return versions in any order', () => {
   const history = madeHistory(
     'get b 0..5 @2',
     'get a 5..6 @1',
@@ -69,7 +69,7 @@ test('monotonic reads: gets that overlap may return versions in any order (SPEC 
   });
 });
 
-test('monotonic reads: an older version after a newer one is a violation, of any client (SPEC I4)', () => {
+test('monotonic reads: reading an older version after a newer one is a violation, even across clients', () => {
   const history = madeHistory(
     'get b 0..5 @2 #1',
     'get a 6..7 @1 #2',
@@ -84,7 +84,7 @@ test('monotonic reads: an older version after a newer one is a violation, of any
   expect(violations[1]?.operations.map(({ value }) => value)).toEqual(['c', 'b']);
 });
 
-test('reads after writes: a get that starts after an acknowledgement returns no older version (SPEC I3)', () => {
+test('reads after writes: a get that starts after an acknowledgement returns no older version', () => {
   const fine = madeHistory(
     'put a 0..1 @1',
     'put b 2..9 @2',
@@ -101,7 +101,7 @@ test('reads after writes: a get that starts after an acknowledgement returns no 
   ]);
 });
 
-test('order of writes: writes that overlap, failed ones and other partitions are unconstrained (SPEC I3)', () => {
+test('order of writes: writes that overlap, failed ones and other partitions are unconstrained', () => {
   const history = madeHistory(
     'put b 0..5 @2',
     'put a 5..6 @1 in x',
@@ -118,13 +118,13 @@ test.each([
   ['appends of two clients', ['append a 0..1 @2 #1', 'append b 2..3 @1 #2']],
   ['a put at the same version', ['put a 0..1 @2', 'put b 2..3 @2']],
   ['a delete', ['put a 0..1 @2', 'delete 2..3 @1']],
-])('order of writes: a later write with no higher version is a violation (%s; SPEC I3)', (_, lines) => {
+])('order of writes: a later write with no higher version is a violation (%s)', (_, lines) => {
   const { violationCount, violations } = checkWriteOrder(madeHistory(...lines));
   expect(violationCount).toBe(1);
   expect(violations[0]?.operations).toHaveLength(2);
 });
 
-test('order of writes: an append of unknown outcome that was found is bound by what ended before it (SPEC I3)', () => {
+test('order of writes: a stored append of unknown outcome must follow the writes that finished before it started', () => {
   const wrong = madeHistory('put a 0..1 @2', 'append? b 2..3', finalOf('b@1'));
   expect(checkWriteOrder(wrong).violationCount).toBe(1);
   // It may take effect after what began after it.

@@ -4,7 +4,7 @@ import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
 
 test.each(['put', 'append'] as const)(
-  'circuit breaker: an isolated node is asked no longer, and again once it is back (%s)',
+  'circuit breaker: the client avoids an isolated node, and uses it again once it reconnects (%s)',
   async (write) => {
     await using cluster = await startCluster();
     const events: CircuitEvent[] = [];

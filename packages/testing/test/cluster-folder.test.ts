@@ -24,7 +24,7 @@ async function pathMadeBy(next: string): Promise<string> {
 }
 
 describe('cluster folder', () => {
-  test('cluster folder: it goes when it is removed, and with its process', async () => {
+  test('cluster folder: deleted by remove() and on process exit', async () => {
     const folder = ClusterFolder.make();
     expect(existsSync(folder.path)).toBe(true);
     folder.remove();
@@ -32,7 +32,7 @@ describe('cluster folder', () => {
     expect(existsSync(await pathMadeBy('process.exit(1)'))).toBe(false);
   });
 
-  test('cluster folder: what a killed process left goes, and what is in use stays', async () => {
+  test('cluster folder: folders left by killed processes are cleaned up, and folders in use are kept', async () => {
     const inUse = ClusterFolder.make();
     const left = await pathMadeBy("process.kill(process.pid, 'SIGKILL')");
     removeAbandoned();

@@ -29,7 +29,7 @@ function post(url: string, body: unknown): Promise<Response> {
 }
 
 describe('cluster', () => {
-  test('cluster: acknowledged records are there after all nodes were killed while clients write', async () => {
+  test('cluster: acknowledged records survive killing all nodes during writes', async () => {
     await using cluster = await startCluster();
     const partition = visitsOf(cluster);
     const acknowledged: string[] = [];
@@ -48,7 +48,7 @@ describe('cluster', () => {
     expect(await valuesOf(cluster)).toEqual(expect.arrayContaining(acknowledged));
   });
 
-  test('cluster: a killed node says nothing from the call on, and the next start gets what it missed', async () => {
+  test('cluster: a killed node stops responding immediately, and catches up after a restart', async () => {
     await using cluster = await startCluster();
     const visits = visitsOf(cluster);
     await visits.append('before');
@@ -66,7 +66,7 @@ describe('cluster', () => {
     expect(await valuesOf(cluster)).toEqual(['before', 'meanwhile']);
   });
 
-  test('cluster: a paused node answers when it is resumed, and others meanwhile', async () => {
+  test('cluster: a paused node responds once resumed, and the other nodes keep responding', async () => {
     await using cluster = await startCluster();
     const visits = visitsOf(cluster);
     await visits.append('before');
@@ -85,7 +85,7 @@ describe('cluster', () => {
     expect(await valuesOf(cluster)).toEqual(['before', 'meanwhile']);
   });
 
-  test('cluster: an isolated node answers clients, and has no quorum', async () => {
+  test('cluster: an isolated node responds to clients but cannot reach a quorum', async () => {
     await using cluster = await startCluster();
     await visitsOf(cluster).append('before');
     const [coordinator = '', other = ''] = await replicasOf(cluster, 'visits');
@@ -101,7 +101,7 @@ describe('cluster', () => {
     expect(await valuesOf(cluster)).toEqual(['before', 'meanwhile']);
   });
 
-  test('cluster: what differs is named where it does not heal in time', async () => {
+  test('cluster: the error lists the differences if replicas do not converge in time', async () => {
     // Hints that expire at once, and no anti-entropy: nothing brings the node what it missed.
     await using cluster = await startCluster({ hints: { expiryMs: 1 } });
     const visits = visitsOf(cluster);
@@ -143,7 +143,7 @@ describe('cluster', () => {
     expect(await valuesOf(cluster)).toEqual(['before', 'meanwhile']);
   });
 
-  test('cluster: misuse is refused with the next step', async () => {
+  test('cluster: misuse throws an error that says how to fix it', async () => {
     await expect(startCluster({ nodes: 0 })).rejects.toThrow('nodes is 0: expected an integer from 1 to 9');
     const mistyped: object = { replicationfactor: 2 };
     await expect(startCluster(mistyped)).rejects.toThrow('did you mean replicationFactor?');

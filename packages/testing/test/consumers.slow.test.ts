@@ -92,7 +92,7 @@ test('entries: each key appears once and in order, while it is rewritten and a r
   });
 });
 
-test('entries: large values span pages, and a limit passes over deleted and trimmed keys', async () => {
+test('entries: large values span pages, and deleted and trimmed keys do not count toward a limit', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const files = cluster.client.partition('files', { codec: textCodec });
   const { id } = await files.put('a', 'trimmed');
@@ -110,7 +110,7 @@ test('entries: large values span pages, and a limit passes over deleted and trim
   await expect(keysOf({ prefix: 'x'.repeat(1025) })).rejects.toMatchObject({ code: 'BAD_REQUEST' });
 });
 
-test('entries: a prefix in place of the options is refused', async () => {
+test('entries: passing a prefix instead of an options object is rejected', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const entries = cluster.client.partition('settings').entries('ui.' as EntriesOptions);
   await expect(entries.next()).rejects.toThrow('such as { prefix }');
@@ -183,7 +183,7 @@ test('consume: onCaughtUp follows the commit of the backlog, also if the last re
   expect(await drain()).toContain('dead');
 });
 
-test('reset: the end is that of the partition, not of a replica that is behind', async () => {
+test('reset: uses the end of the partition, not the end of a lagging replica', async () => {
   await using cluster = await startCluster({ reconciliation: { intervalMs: 0 } });
   const { client } = cluster;
   const orders = client.partition('orders');
@@ -208,7 +208,7 @@ test('reset: the end is that of the partition, not of a replica that is behind',
   }
 });
 
-test('reset: it passes over an isolated node, and needs a majority of the replicas', async () => {
+test('reset: skips an isolated node, and needs a majority of the replicas', async () => {
   await using cluster = await startCluster();
   const { client } = cluster;
   await client.createPartition('orders', { replicationFactor: 2 });
@@ -227,7 +227,7 @@ test('reset: it passes over an isolated node, and needs a majority of the replic
   });
 });
 
-test('consume: one process is active, and another takes over after its crash and that of a node', async () => {
+test('consume: only one process is active, and another takes over after that process and a node crash', async () => {
   await using cluster = await startCluster();
   const orders = cluster.client.partition('orders');
   const doomed = createClient({ nodes: cluster.urls });
@@ -299,7 +299,7 @@ test('consumers: in a cluster at its limit, removing one makes space for another
   expect(await create()).toMatchObject({ name: 'billing' });
 });
 
-test('consumers: a tenant sees and moves only its own, and cannot reach where they are stored', async () => {
+test('consumers: a tenant can see and reset only its own consumers, and cannot access their internal storage', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const owner = cluster.client;
   const as = async (grants: CreateTokenOptions) =>
@@ -332,7 +332,7 @@ test('consumers: a tenant sees and moves only its own, and cannot reach where th
     await expect(refused()).rejects.toMatchObject({ code: 'FORBIDDEN' });
 });
 
-test('waitFor: a purge goes as far as a consumer that is behind', async () => {
+test('waitFor: a purge stops at the position of a lagging consumer', async () => {
   await using cluster = await startCluster({ nodes: 1, tombstones: { purgeIntervalMs: 100 } });
   const keys = cluster.client.partition('keys');
   await cluster.client.createPartition('keys', { waitFor: 'archive' });
@@ -364,7 +364,7 @@ test('waitFor: health warns while a replica that is down holds retention back', 
   await consumer.stop();
 });
 
-test('waitFor: retention stops at what the consumer has handled, and health says so', async () => {
+test('waitFor: retention stops at the position of the consumer, and health reports it', async () => {
   await using cluster = await startCluster({ retention: { intervalMs: 50 } });
   const { client } = cluster;
   const logs = client.partition('logs');
@@ -397,7 +397,7 @@ test('waitFor: retention stops at what the consumer has handled, and health says
   expect(gaps).toEqual([]);
 });
 
-test('consume: neither a retry nor a dead letter sees what a failed attempt has changed', async () => {
+test('consume: changes that a failed handler made to a record affect neither retries nor dead letters', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const blobs = cluster.client.partition('blobs', { codec: bytesCodec });
   await blobs.appendMany([Buffer.from('ab'), Buffer.from('cd')]);
@@ -420,7 +420,7 @@ test('consume: neither a retry nor a dead letter sees what a failed attempt has 
   expect(dead).toEqual(['ab', 'cd']);
 });
 
-test('consume: a trim before the first commit is a gap, but not one before the consumer existed', async () => {
+test('consume: a trim before the first commit is reported as a gap, unless it predates the consumer', async () => {
   await using cluster = await startCluster();
   const orders = cluster.client.partition('orders');
   await orders.appendMany(numbers(0, 100));
@@ -441,7 +441,7 @@ test('consume: a trim before the first commit is a gap, but not one before the c
   }
 });
 
-test('leases: a long one outlasts the default, and the commit of a replaced owner counts if it is ahead', async () => {
+test('leases: a long lease outlasts the default duration, and a commit by a replaced owner counts if it is ahead', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const { client } = cluster;
   const renew = async (name: string, owner: string, more = {}) => {

@@ -57,7 +57,7 @@ async function said(socket: Socket, text: string): Promise<string> {
 }
 
 describe('link', () => {
-  test('link: bytes pass both ways, and the end of a connection too', async () => {
+  test('link: forwards data in both directions, and propagates a close', async () => {
     await using echo = await new Echo().start();
     const socket = await echo.call();
     expect(await said(socket, 'hello')).toBe('hello');
@@ -65,7 +65,7 @@ describe('link', () => {
     await once(socket, 'close');
   });
 
-  test('link: what is held on its way arrives when the way is open again (way=out)', async () => {
+  test('link: held data is delivered when the link reopens (direction=out)', async () => {
     await using echo = await new Echo().start();
     await using other = await new Echo().start();
     const socket = await echo.call();
@@ -83,7 +83,7 @@ describe('link', () => {
     socket.destroy();
   });
 
-  test('link: responses are held while requests pass (way=back)', async () => {
+  test('link: responses are held while requests pass (direction=back)', async () => {
     await using echo = await new Echo().start();
     const socket = await echo.call();
     await said(socket, 'a');
@@ -101,7 +101,7 @@ describe('link', () => {
     socket.destroy();
   });
 
-  test('link: connections are broken where a way is refused, and new ones too, until it is open', async () => {
+  test('link: a refusing link breaks existing and new connections until it reopens', async () => {
     await using echo = await new Echo().start();
     const socket = await echo.call();
     await said(socket, 'a');

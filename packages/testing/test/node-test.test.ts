@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 
-test('node:test: a file with a cluster passes, and its process ends', async () => {
+test('node:test: a test file that starts a cluster passes, and its process exits', async () => {
   const file = fileURLToPath(new URL('fixtures/cluster.mjs', import.meta.url));
   const child = spawn(process.execPath, ['--test', file], { timeout: 50_000, killSignal: 'SIGKILL' });
   let said = '';

@@ -3,22 +3,25 @@ import { createClient } from '@mendlog/client';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
 
-test.concurrent.each(['isolate', 'pause'] as const)('a tail leaves a replica after %s()', async (fault) => {
-  await using cluster = await startCluster();
-  await using reader = createClient({ nodes: cluster.urls, timeoutMs: Number.POSITIVE_INFINITY });
-  await cluster.client.partition('settings').put('flag', 0);
-  await using tail = reader.partition('settings').tail({ from: 'start' });
-  const serving = (await tail.next()).value?.cursor.node ?? '';
-  await cluster[fault](serving);
-  await using writer = createClient({
-    nodes: cluster.nodes.filter(({ id }) => id !== serving).map(({ url }) => url),
-  });
-  await writer.partition('settings').append(1);
-  let record = (await tail.next()).value;
-  while (record?.value === 0) record = (await tail.next()).value;
-  expect(record?.value).toBe(1);
-  expect(record?.cursor.node).not.toBe(serving);
-});
+test.concurrent.each(['isolate', 'pause'] as const)(
+  'a tail fails over to another replica after %s()',
+  async (fault) => {
+    await using cluster = await startCluster();
+    await using reader = createClient({ nodes: cluster.urls, timeoutMs: Number.POSITIVE_INFINITY });
+    await cluster.client.partition('settings').put('flag', 0);
+    await using tail = reader.partition('settings').tail({ from: 'start' });
+    const serving = (await tail.next()).value?.cursor.node ?? '';
+    await cluster[fault](serving);
+    await using writer = createClient({
+      nodes: cluster.nodes.filter(({ id }) => id !== serving).map(({ url }) => url),
+    });
+    await writer.partition('settings').append(1);
+    let record = (await tail.next()).value;
+    while (record?.value === 0) record = (await tail.next()).value;
+    expect(record?.value).toBe(1);
+    expect(record?.cursor.node).not.toBe(serving);
+  },
+);
 
 test.concurrent('calls that an isolated node rejects succeed on another, in call order', async () => {
   await using cluster = await startCluster();

@@ -10,7 +10,7 @@ vi.mock('@mendlog/node/free-ports', async (importOriginal) => {
   return { freePort: vi.fn(original.freePort) };
 });
 
-test('cluster: a node whose port was taken meanwhile takes another one', async () => {
+test('cluster: a node picks a new port if its previous port is taken', async () => {
   await using other = createServer((socket) => socket.resume()).listen(0, '127.0.0.1');
   await once(other, 'listening');
   const { port } = other.address() as AddressInfo;

@@ -18,32 +18,35 @@ import {
 import { optionalPackage } from '../src/optional-package.js';
 import { all, exported, fill } from './records.js';
 
-test.each(['node1', 'node2', 'node3'])('backup: it holds what %s has missed while isolated', async (id) => {
-  using folder = temporaryFolder();
-  await using cluster = await startCluster();
-  const { client } = cluster;
-  const revoked = await client.createToken('revoked', { read: ['*'] });
-  await cluster.isolate(id);
-  await using writer = createClient({
-    nodes: cluster.nodes.filter((node) => node.id !== id).map(({ url }) => url),
-  });
-  await writer.partition('orders').append('tea');
-  await eventually(
-    'a token is created',
-    () => writer.createToken('reader', { read: ['orders'] }).catch(() => undefined),
-    Boolean,
-  );
-  await eventually(
-    'a token is revoked',
-    () => writer.revokeToken(revoked.id).catch(() => undefined),
-    Boolean,
-  );
+test.each(['node1', 'node2', 'node3'])(
+  'backup: includes the records that %s missed while isolated',
+  async (id) => {
+    using folder = temporaryFolder();
+    await using cluster = await startCluster();
+    const { client } = cluster;
+    const revoked = await client.createToken('revoked', { read: ['*'] });
+    await cluster.isolate(id);
+    await using writer = createClient({
+      nodes: cluster.nodes.filter((node) => node.id !== id).map(({ url }) => url),
+    });
+    await writer.partition('orders').append('tea');
+    await eventually(
+      'a token is created',
+      () => writer.createToken('reader', { read: ['orders'] }).catch(() => undefined),
+      Boolean,
+    );
+    await eventually(
+      'a token is revoked',
+      () => writer.revokeToken(revoked.id).catch(() => undefined),
+      Boolean,
+    );
 
-  await backupCluster(client, { to: folder.path });
-  await using target = await startCluster({ nodes: 1 });
-  expect(await restoreCluster(target.client, { from: folder.path })).toMatchObject({ records: 1 });
-  expect((await target.client.tokens()).map(({ name }) => name)).toEqual(['reader']);
-});
+    await backupCluster(client, { to: folder.path });
+    await using target = await startCluster({ nodes: 1 });
+    expect(await restoreCluster(target.client, { from: folder.path })).toMatchObject({ records: 1 });
+    expect((await target.client.tokens()).map(({ name }) => name)).toEqual(['reader']);
+  },
+);
 
 test('backup: with a node down, it restores records, options, tokens and consumers into a smaller cluster', async () => {
   using folder = temporaryFolder();
@@ -112,7 +115,7 @@ test('backup: with a node down, it restores records, options, tokens and consume
   ).rejects.toMatchObject({ code: 'FORBIDDEN' });
 });
 
-test('backup: a later one sends what changed, and neither an interruption nor corruption is inherited', async () => {
+test('backup: an incremental backup uploads only changes, and is unaffected by an interrupted or corrupt predecessor', async () => {
   using folder = temporaryFolder();
   const to = folder.path;
   await using cluster = await startCluster({ nodes: 1 });
@@ -237,7 +240,7 @@ test('mirror: a bad target or pattern is refused at once, and a missing package 
   await expect(optionalPackage('not-installed', '1')).rejects.toThrow('run: npm install not-installed@1');
 });
 
-test('backup: a cluster is refused until its restore has ended', async () => {
+test('backup: refuses to back up a cluster until its restore has finished', async () => {
   using folder = temporaryFolder();
   await using source = await startCluster({ nodes: 1 });
   await using target = await startCluster({ nodes: 1 });

@@ -16,7 +16,7 @@ const s3At = (endpoint: string) => ({
   AWS_EC2_METADATA_DISABLED: 'true',
 });
 
-test.concurrent('a mistake fails with its cause', async () => {
+test.concurrent('an invalid command fails with a message that names the cause', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const url = cluster.urls.join();
   for (const [args, cause] of [

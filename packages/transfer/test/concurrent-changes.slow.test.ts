@@ -24,7 +24,7 @@ async function fenceOf(client: Client, partition: string): Promise<number> {
   return (await loadFrames(new ClusterCalls(client, undefined), partition, [probe])).fencedTo;
 }
 
-test('backup: a trim that overtakes it leaves no hole, and is reported to the operator and the consumer', async () => {
+test('backup: a trim that overtakes the backup leaves no gap, and is reported to the operator and the consumer', async () => {
   using folder = temporaryFolder();
   await using cluster = await startCluster({ nodes: 1 });
   const logs = cluster.client.partition('logs');
@@ -53,7 +53,7 @@ test('backup: a trim that overtakes it leaves no hole, and is reported to the op
   expect(gaps).toMatchObject([{ cause: 'trim', to: 55_000 }]);
 });
 
-test('backup: a trim of what it has read already changes nothing', async () => {
+test('backup: trimming records that were already read does not affect the backup', async () => {
   using folder = temporaryFolder();
   await using cluster = await startCluster({ nodes: 1 });
   await fill(cluster.client, 'logs', 60_000);
@@ -69,7 +69,7 @@ test('backup: a trim of what it has read already changes nothing', async () => {
   expect(await cluster.client.partition('logs').details()).toMatchObject({ trimmedTo: 1000 });
 });
 
-test('export: it warns of a trim meanwhile', async () => {
+test('export: warns about a concurrent trim', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   await fill(cluster.client, 'logs', 10);
   const warnings: string[] = [];

@@ -61,7 +61,7 @@ test('archive: a file that cannot be read is named, with the cause', async () =>
   }
 });
 
-test('archive: records that the partition has already are not stored again', async () => {
+test('archive: records that already exist in the partition are not stored again', async () => {
   using folder = temporaryFolder();
   await using cluster = await startCluster({ nodes: 1 });
   const orders = cluster.client.partition('orders', { codec: bytesCodec });

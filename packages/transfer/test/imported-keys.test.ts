@@ -45,7 +45,7 @@ test.each([false, true])(
   },
 );
 
-test('archive: more keys than fit in memory are refused only if it spans a restore', async () => {
+test('archive: exceeding the memory limit for keys is an error only if the archive spans a restore', async () => {
   async function* files(counter: number) {
     yield [{ version: { counter: 5, origin: A }, timeMs: 1, key: 'a' }];
     yield [{ version: { counter, origin: B }, timeMs: 2, key: 'b' }];
@@ -54,7 +54,7 @@ test('archive: more keys than fit in memory are refused only if it spans a resto
   await expect(ArchivedKeys.of(files(5), 300)).rejects.toMatchObject({ code: 'TOO_LARGE' });
 });
 
-test('import: what it overwrites takes no version of its source', async () => {
+test('import: overwriting a key does not use up a version that a later import from the source needs', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const { client } = cluster;
   const [source, copy] = [client.partition('shop'), client.partition('copy')];
@@ -72,7 +72,7 @@ test('import: what it overwrites takes no version of its source', async () => {
   expect(await all(copy.scan())).toHaveLength(7);
 });
 
-test('import: an overwritten key is as new as any write, and has a counter of its own', async () => {
+test('import: an overwritten key is treated as a new write, with its own counter', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   await cluster.client.createPartition('shop', { retention: { maxAgeMs: 3_600_000 } });
   const shop = cluster.client.partition('shop', { codec: textCodec });

@@ -8,7 +8,7 @@ import { eventually } from '../../../tests/support/eventually.js';
 import { mirror } from '../src/index.js';
 import { SLOTS } from '../src/mirror/partition-slots.js';
 
-test('mirror: it outlasts an outage in which a partition makes way without a commit', async () => {
+test('mirror: survives an outage during which a partition yields its slot without committing', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const { client } = cluster;
   for (let i = 0; i <= SLOTS; i++) await client.partition(`api${i}`).append(i);

@@ -17,7 +17,7 @@ function rotation(count: number) {
   return { names, held, slots };
 }
 
-test('slots: a partition makes way after 1 s if it has caught up, 10 s if it writes, and 30 s if it is stuck', async () => {
+test('slots: a partition yields its slot after 1 s if caught up, 10 s if writing, and 30 s if stuck', async () => {
   const { names, held, slots } = rotation(4 * SLOTS);
   const holdersAfter = async (ms: number) => {
     await vi.advanceTimersByTimeAsync(ms);
@@ -35,7 +35,7 @@ test('slots: a partition makes way after 1 s if it has caught up, 10 s if it wri
   expect([held.size, vi.getTimerCount()]).toEqual([0, 0]);
 });
 
-test('slots: dropped partitions leave the rotation, which ends when the rest fit', async () => {
+test('slots: dropped partitions leave the rotation, which stops once every remaining partition has a slot', async () => {
   const { names, held, slots } = rotation(2 * SLOTS);
   const left = names.filter((_, i) => i % 2 === 0);
   slots.follow(left);

@@ -104,7 +104,7 @@ test.for<[string, Run, Run, (letters: string) => Run]>([
     backup,
   ],
 ])(
-  'prune: no backup is damaged, at any pair of pauses (beside %s)',
+  'prune: no backup is corrupted at any pair of pause points (concurrent with %s)',
   { timeout: 180_000 },
   async ([, run, meanwhile, initial]) => {
     const start = await filesAfter(initial('ab'), initial('bc'));
@@ -128,7 +128,7 @@ test.for<[string, Run, Run, (letters: string) => Run]>([
   },
 );
 
-test('backup: one that is paused for several backups and prunes still succeeds, and is intact', async () => {
+test('backup: a backup paused across several other backups and prunes still succeeds, and is intact', async () => {
   for (let i = 0, isLast = false; !isLast; i++) {
     const files = await filesAfter(backup('ab'));
     const paused = new ScheduledProcess(files, backup('ac'));
@@ -142,7 +142,7 @@ test('backup: one that is paused for several backups and prunes still succeeds, 
   }
 });
 
-test('backup and prune: both give up if other backups keep ending first', async () => {
+test('backup and prune: both give up if other backups keep finishing first', async () => {
   const files = await filesAfter(backup('a'));
   const busy = storeOn(files, async () => void (await backup('a')(storeOn(files))));
   for (const run of [backup('b'), prune(1)])
@@ -188,7 +188,7 @@ test(`prune: the newest backups stay complete through pauses, kills and wrong cl
   }
 });
 
-test('prune: chunks of an earlier release stay until that release is kept out, or with `upgraded`', async () => {
+test('prune: chunks of an earlier release are kept until that release is locked out or `upgraded` is set', async () => {
   const files = await filesAfter(earlierBackup('ab'), earlierBackup('bc'));
   expect(await pruneStore(storeOn(new Map(files)), { keep: 1, upgraded: true })).toMatchObject({
     deletedChunks: 1,

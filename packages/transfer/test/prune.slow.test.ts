@@ -34,7 +34,7 @@ const filesIn = (path: string) => readdirSync(path, { recursive: true }).sort();
 const chunkOf = async (from: string, id: string) =>
   join(from, 'chunks', allChunksOf(await readManifest(new DirectoryStore(from), { id }))[0]?.sha256 ?? '');
 
-test('prune: the command deletes only with --yes, and a cluster from a pruned backup continues the location', async () => {
+test('prune: the command deletes only with --yes, and a cluster restored from a pruned backup can back up to the same location', async () => {
   using folder = temporaryFolder();
   const from = folder.path;
   await using cluster = await startCluster({ nodes: 1 });
@@ -125,7 +125,7 @@ test('prune: it counts only complete backups, and deletes nothing if a manifest 
   });
 });
 
-test('prune: a backup that is paused in the middle of a file outlasts another backup and a prune', async () => {
+test('prune: a backup paused in the middle of a file survives another backup and a prune', async () => {
   using folder = temporaryFolder();
   const from = folder.path;
   await using cluster = await startCluster({ nodes: 1 });
@@ -143,7 +143,7 @@ test('prune: a backup that is paused in the middle of a file outlasts another ba
   expect(await exported(target.client, 'logs')).toBe(await exported(client, 'logs'));
 });
 
-test('backup: while retention trims quickly, each one restores without a hole', async () => {
+test('backup: backups taken during rapid retention trimming restore without gaps', async () => {
   using folder = temporaryFolder();
   const from = folder.path;
   await using cluster = await startCluster({ retention: { intervalMs: 100 } });

@@ -164,7 +164,7 @@ test('restore: a consumer gets old records that are imported into a partition th
   expect(await consumed(target.client, (values) => values.includes('last'))).toEqual(['late', 'last']);
 });
 
-test('restore: it warns of a consumer that a purge had overtaken', async () => {
+test('restore: warns about a consumer that is behind the purge watermark', async () => {
   using folder = temporaryFolder();
   await using cluster = await startCluster({ nodes: 1, tombstones: { purgeIntervalMs: 100 } });
   const { client } = cluster;
@@ -185,7 +185,7 @@ test('restore: it warns of a consumer that a purge had overtaken', async () => {
   ]);
 });
 
-test('restore: the position of a consumer follows counters that are used again', async () => {
+test('restore: a consumer position is adjusted when counters are reused', async () => {
   using folder = temporaryFolder();
   await using cluster = await startCluster({ nodes: 1 });
   await fill(cluster.client, 'orders', 300);

@@ -65,7 +65,7 @@ test('restore: it refuses a cluster with a matching rule, and sets none without 
   expect(await target.client.retention.list()).toEqual([]);
 });
 
-test('backup: a cluster of an earlier release has no rules, and takes none', async () => {
+test('backup: a cluster of an earlier release neither provides nor accepts retention rules', async () => {
   using folder = temporaryFolder();
   await backUpWithRules(folder.path);
   await using cluster = await TestCluster.start(1, {}, earlier.createNode);
@@ -75,7 +75,7 @@ test('backup: a cluster of an earlier release has no rules, and takes none', asy
   expect(await backupCluster(client, { to: folder.path })).toMatchObject({ records: 9 });
 });
 
-test('partition restore: it loads no rule, and is exempt from those of the cluster', async () => {
+test('partition restore: loads no retention rules, and is exempt from the rules of the cluster', async () => {
   using folder = temporaryFolder();
   await backUpWithRules(folder.path);
   await using target = await eager();

@@ -27,7 +27,7 @@ function consume(client: Client) {
   );
 }
 
-test('restriction: it holds at every node and gateway, and outlasts all but its own removal', async () => {
+test('consumer restriction: enforced by every node and gateway, and persists until it is explicitly removed', async () => {
   await using cluster = await TestCluster.start(3, CLOSED);
   const admin = cluster.client('n1', { secret });
   const [mirror, reader] = [
@@ -73,7 +73,7 @@ test('restriction: it holds at every node and gateway, and outlasts all but its 
   expect(await as(reader)).toBe('allowed');
 });
 
-test('restriction: it is bounded, refuses a gateway that names no token, and blocks a downgrade', async () => {
+test('consumer restriction: limited in number, rejects a gateway that sends no token id, and blocks a downgrade', async () => {
   await using cluster = await TestCluster.start(1);
   const names = ['archive', ...Array.from({ length: 99 }, (_, i) => `c${i}`)];
   const { consumers } = cluster.client('n1');

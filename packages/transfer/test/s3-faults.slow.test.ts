@@ -54,7 +54,7 @@ async function startServer(script: Respond[], config = '') {
   };
 }
 
-test('S3: a download outlasts throttling and a cut connection', async () => {
+test('S3: a download survives throttling and a dropped connection', async () => {
   using s3 = await startServer([refuse(429), refuse(503), cut]);
   expect(new TextDecoder().decode(await s3.store.get('a'))).toBe('hello');
 });
@@ -62,11 +62,14 @@ test('S3: a download outlasts throttling and a cut connection', async () => {
 test.for([
   [429, 'UNREACHABLE', 7],
   [403, 'BAD_CONFIG', 1],
-] as const)('S3: a lasting %i ends as %s after %i attempts', async ([status, code, attempts]) => {
-  using s3 = await startServer(Array(100).fill(refuse(status)));
-  await expect(s3.store.put('a', Uint8Array.of(1))).rejects.toMatchObject({ code });
-  expect(s3.regions).toHaveLength(attempts);
-});
+] as const)(
+  'S3: a persistent status %i fails with %s after %i attempts',
+  async ([status, code, attempts]) => {
+    using s3 = await startServer(Array(100).fill(refuse(status)));
+    await expect(s3.store.put('a', Uint8Array.of(1))).rejects.toMatchObject({ code });
+    expect(s3.regions).toHaveLength(attempts);
+  },
+);
 
 test.for([
   ['[default]\r\nregion = eu-central-1\r\n', 'eu-central-1'],
@@ -78,7 +81,7 @@ test.for([
   expect(s3.regions).toEqual([region]);
 });
 
-test('mirror: a partition that it may not read is reported once, and ends it only if it was named', async () => {
+test('mirror: a forbidden partition is reported once, and stops the mirror only if it was named explicitly', async () => {
   using s3 = await startServer([]);
   await using cluster = await startCluster({ nodes: 1 });
   const { token } = await cluster.client.createToken('mirror', { read: ['api1'], append: ['api2'] });

@@ -14,7 +14,7 @@ async function single() {
 }
 
 test.each(['this release', 'an earlier release'])(
-  'backup: only its own or a restored cluster continues a location of %s',
+  'backup: only the original or a restored cluster may add to a location written by %s',
   async (release) => {
     using folder = temporaryFolder();
     const to = folder.path;
@@ -91,7 +91,7 @@ test.each([1, 3])(
 );
 
 test.each([{ maxAgeMs: 1 }, { maxRecords: 0 }, { maxBytes: 1 }])(
-  'restore: it warns of what retention deletes at once (%o)',
+  'restore: warns about records that retention will delete immediately (%o)',
   async (retention) => {
     using folder = temporaryFolder();
     await using cluster = await TestCluster.start(1, { retention: { intervalMs: 3_600_000 } });

@@ -86,7 +86,7 @@ function expectFaults(server: TestServer, ...reasons: FaultReason[]): void {
   expect(new Map(counted)).toEqual(expected);
 }
 
-describe('faults: what ends a connection', () => {
+describe('faults: reasons for closing a connection', () => {
   test.each<[reason: FaultReason, what: string, bytes: readonly Buffer[]]>([
     ['garbage', 'no frames', [Buffer.alloc(1000, 0xff)]],
     ['garbage', 'a frame that is not masked', [Buffer.of(0x82, 1, 0)]],
@@ -103,7 +103,7 @@ describe('faults: what ends a connection', () => {
         Buffer.of(0),
       ],
     ],
-  ])('faults: %s (%s), and another connection is unaffected', async (reason, _, parts) => {
+  ])('faults: a connection is closed as %s (%s), without affecting another', async (reason, _, parts) => {
     await using server = await TestServer.start();
     await besideAnother(server, async () => {
       const { socket, ended } = await rawSocket(server.url);
@@ -118,18 +118,21 @@ describe('faults: what ends a connection', () => {
     ['a message that is cut short', [frameHead(0x82, 100_000), Buffer.alloc(1000)]],
     ['a frame that is cut short', [Buffer.of(0x82)]],
     ['nothing', []],
-  ])('faults: silent (%s), and another connection is unaffected', async (_, parts) => {
-    await using server = await TestServer.start({ pingMs: 50 });
-    await besideAnother(server, async () => {
-      const { socket, ended } = await rawSocket(server.url);
-      for (const part of parts) socket.write(part);
-      socket.resume();
-      await ended;
-    });
-    expectFaults(server, 'silent');
-  });
+  ])(
+    'faults: a connection is closed as silent after sending %s, without affecting another',
+    async (_, parts) => {
+      await using server = await TestServer.start({ pingMs: 50 });
+      await besideAnother(server, async () => {
+        const { socket, ended } = await rawSocket(server.url);
+        for (const part of parts) socket.write(part);
+        socket.resume();
+        await ended;
+      });
+      expectFaults(server, 'silent');
+    },
+  );
 
-  test('faults: silent (a message that comes byte by byte), and another connection is unaffected', async () => {
+  test('faults: a connection that trickles a message byte by byte is closed as silent, without affecting another', async () => {
     await using server = await TestServer.start({ pingMs: 50 });
     await besideAnother(server, async () => {
       const { socket, ended } = await rawSocket(server.url);
@@ -142,7 +145,7 @@ describe('faults: what ends a connection', () => {
     expectFaults(server, 'silent');
   });
 
-  test('faults: answers-unread (more than may wait), and another connection is unaffected', async () => {
+  test('faults: a connection with too many unread responses is closed, without affecting another', async () => {
     await using server = await TestServer.start();
     await besideAnother(server, async () => {
       await leaveUnread(server, LIMITS.connectionBytesMax / LIMITS.messageBytesMax + 4);
@@ -150,7 +153,7 @@ describe('faults: what ends a connection', () => {
     expectFaults(server, 'answers-unread');
   });
 
-  test('faults: answers-unread (for too long), and another connection is unaffected', async () => {
+  test('faults: a connection that leaves responses unread for too long is closed, without affecting another', async () => {
     await using server = await TestServer.start({ pingMs: 250 });
     await besideAnother(server, async () => {
       await leaveUnread(server, 4);
@@ -171,7 +174,7 @@ describe('faults: what ends a connection', () => {
     expectFaults(server, 'garbage');
   });
 
-  test('faults: wrong-protocol (an older version), and another connection is unaffected', async () => {
+  test('faults: a connection with an older protocol version is refused, without affecting another', async () => {
     await using server = await TestServer.start();
     await besideAnother(server, async () => {
       const { socket, ended } = await rawSocket(server.url, 'mendlog.1');
@@ -181,7 +184,7 @@ describe('faults: what ends a connection', () => {
     expectFaults(server, 'wrong-protocol');
   });
 
-  test('faults: a caller learns why its connection is refused, and none is left behind', async () => {
+  test('faults: a caller learns why its connection is refused, and no connection leaks', async () => {
     const why = 'this node has another cluster secret';
     await using server = await TestServer.start({
       admit: ({ headers }) =>
@@ -201,7 +204,7 @@ describe('faults: what ends a connection', () => {
     expect(server.faults.counts.get('wrong-secret')).toBeGreaterThan(0);
   });
 
-  test('faults: a handshake that gets 404 points to the proxy', async () => {
+  test('faults: the error for a 404 handshake response suggests checking the proxy', async () => {
     await using server = await TestServer.start({
       admit: () => ({ reason: 'wrong-protocol', status: '404 Not Found', why: 'no such path' }),
     });
@@ -211,7 +214,7 @@ describe('faults: what ends a connection', () => {
     connection.close();
   });
 
-  test('faults: too-many-connections, until one of them ends', async () => {
+  test('faults: new connections are refused at the connection limit, until one closes', async () => {
     await using server = await TestServer.start({ connectionsMax: 2 });
     const first = await server.connectOpen();
     const second = await server.connectOpen();
@@ -258,8 +261,8 @@ describe('faults: what ends a connection', () => {
   });
 });
 
-describe('faults: the log', () => {
-  test('faults: lines are bounded by the minute, counts are not', () => {
+describe('faults: logging', () => {
+  test('faults: log lines are rate-limited per minute, but every fault is counted', () => {
     const lines: Readonly<Record<string, unknown>>[] = [];
     let nowMs = 0;
     const faults = new ConnectionFaults({ warn: (_, facts) => lines.push(facts), nowMs: () => nowMs });

@@ -14,7 +14,7 @@ import { type TestCalls, TestServer } from './test-server.js';
 const failsWith = (error: object) => ({ name: 'MendlogError', ...error });
 
 describe('connection: calls', () => {
-  test('connection: values arrive as they were sent', async () => {
+  test('connection: values round-trip unchanged', async () => {
     await using server = await TestServer.start();
     const { call } = await server.connectOpen();
     const values = [undefined, null, 0, -1.5, 2 ** 40, '', 'ä€😀', true, [1, [2]], { a: { b: null } }];
@@ -24,14 +24,14 @@ describe('connection: calls', () => {
     expect(await call.bytes.query(1_000_000)).toHaveLength(1_000_000);
   });
 
-  test('connection: many calls at once get their own answers', async () => {
+  test('connection: concurrent calls each get their own response', async () => {
     await using server = await TestServer.start();
     const { call } = await server.connectOpen();
     const sent = Array.from({ length: 1000 }, (_, i) => i);
     expect(await Promise.all(sent.map((i) => call.echo.query(i)))).toEqual(sent);
   });
 
-  test('connection: answers may come in any order', async () => {
+  test('connection: responses may arrive in any order', async () => {
     await using server = await TestServer.start();
     const { call } = await server.connectOpen();
     const first = call.wait.query();
@@ -67,8 +67,8 @@ describe('connection: calls', () => {
   });
 });
 
-describe('connection: going away', () => {
-  test('connection: not open, a call is UNREACHABLE at once', async () => {
+describe('connection: disconnects', () => {
+  test('connection: a call fails immediately with UNREACHABLE if the connection is not open', async () => {
     await using server = await TestServer.start();
     const connection = server.connect();
     expect(connection.isOpen).toBe(false);
@@ -134,7 +134,7 @@ describe('connection: going away', () => {
     expect(await connection.call.echo.query(1)).toBe(1);
   });
 
-  test('connection: waiting for an open connection ends in time', async () => {
+  test('connection: waiting for the connection to open times out', async () => {
     await using server = await TestServer.start();
     await server.die();
     const connection = server.connect();
@@ -194,8 +194,8 @@ describe('adapter: misbehaving clients', () => {
     ['text', 'hello'],
     ['garbage', Buffer.from('c1ffffff', 'hex')],
     ['an empty message', Buffer.alloc(0)],
-    ['no request', new Packr().pack({ hello: 1 })],
-    ['arrays without end', Buffer.alloc(1_000_000, 0x91)],
+    ['a message that is not a request', new Packr().pack({ hello: 1 })],
+    ['deeply nested arrays', Buffer.alloc(1_000_000, 0x91)],
     ['a message over the limit', Buffer.alloc(LIMITS.messageBytesMax + 1)],
   ])('adapter: %s closes its connection and no other', async (_, message) => {
     await using server = await TestServer.start();
@@ -250,7 +250,7 @@ describe('adapter: misbehaving clients', () => {
     );
   });
 
-  test('adapter: an unknown procedure is refused, not fatal', async () => {
+  test('adapter: an unknown procedure is rejected without closing the connection', async () => {
     await using server = await TestServer.start();
     const stranger = await server.connectRaw();
     const paths = ['nothing', 'echo.more', ''];
@@ -272,7 +272,7 @@ describe('adapter: misbehaving clients', () => {
     });
   });
 
-  test('connection: a server that answers nonsense is dropped, and its calls end as CONNECTION_LOST', async () => {
+  test('connection: a malformed response closes the connection, and pending calls fail with CONNECTION_LOST', async () => {
     const server = new WebSocketServer({
       port: 0,
       host: '127.0.0.1',

@@ -25,7 +25,7 @@ function countWrites(socket: Socket): { count: number } {
   return writes;
 }
 
-test('corked writer: a hundred messages of one iteration are one write, and later ones another', async () => {
+test('corked writer: a hundred messages in one event-loop iteration share a socket write, and later ones use another', async () => {
   await using server = await TestServer.start();
   const socket = new WebSocket(`${server.url.replace('http', 'ws')}/trpc/binary`, [...PROTOCOLS]);
   const received: Uint8Array[] = [];
@@ -51,7 +51,7 @@ test('corked writer: a hundred messages of one iteration are one write, and late
   socket.terminate();
 });
 
-test('corked writer: the requests of one iteration are one write, and so are the responses', async () => {
+test('corked writer: requests in one event-loop iteration share a socket write, and so do responses', async () => {
   await using server = await TestServer.start();
   // Between the two, chunks are seen as they were written.
   const seen: { up: number; down: number } = { up: 0, down: 0 };

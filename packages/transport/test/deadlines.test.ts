@@ -44,7 +44,7 @@ describe('deadlines: the timer', () => {
     return { begin, deadlines, ended, inFlight };
   }
 
-  test('deadlines: a thousand calls have one timer (the earliest)', () => {
+  test('deadlines: a thousand calls share one timer, set to the earliest deadline', () => {
     const { begin, ended, inFlight } = watched();
     for (let i = 0; i < 1000; i++) begin(5000 - i);
     expect(vi.getTimerCount()).toBe(1);
@@ -56,7 +56,7 @@ describe('deadlines: the timer', () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
-  test('deadlines: calls that ended in time are not ended again, and leave no timer', () => {
+  test('deadlines: calls that finish in time do not time out later, and leave no timer', () => {
     const { begin, ended, inFlight } = watched();
     inFlight.delete(begin(10));
     begin(100);
@@ -68,7 +68,7 @@ describe('deadlines: the timer', () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
-  test('deadlines: an earlier one moves the timer, one beyond what a timer can wait keeps it', () => {
+  test('deadlines: an earlier deadline reschedules the timer, and one beyond the maximum timer delay does not fire early', () => {
     const { begin, deadlines, ended } = watched();
     begin(2 ** 40);
     begin(20);
@@ -81,7 +81,7 @@ describe('deadlines: the timer', () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
-  test('deadlines: stopped, it begins again with the next call', () => {
+  test('deadlines: a stopped timer restarts with the next call', () => {
     const { begin, deadlines, ended } = watched();
     begin(20);
     deadlines.stop();
@@ -94,7 +94,7 @@ describe('deadlines: the timer', () => {
 });
 
 describe('deadlines: at the server', () => {
-  test('deadlines: a procedure is aborted at the deadline, and its late answer is not sent', async () => {
+  test('deadlines: a procedure is aborted at the deadline, and its late response is not sent', async () => {
     await using server = await TestServer.start();
     const stranger = await server.connectRaw();
     stranger.socket.send(
@@ -110,7 +110,7 @@ describe('deadlines: at the server', () => {
     expect(stranger.received.map(decodeResponse)).toEqual([{ id: 2, type: 'answer', data: 'next' }]);
   });
 
-  test('deadlines: an aborted call ends at both ends, and the connection stays open', async () => {
+  test('deadlines: an aborted call is cancelled on both client and server, and the connection stays open', async () => {
     await using server = await TestServer.start();
     const { call } = await server.connectOpen({ timeoutMs: 60_000 });
     const controller = new AbortController();
@@ -127,7 +127,7 @@ describe('deadlines: at the server', () => {
     expect(await other).toBe('done');
   });
 
-  test('deadlines: a call that was aborted before is not sent', async () => {
+  test('deadlines: an already aborted call is not sent', async () => {
     await using server = await TestServer.start();
     const { call } = await server.connectOpen();
     const signal = AbortSignal.abort();
@@ -138,7 +138,7 @@ describe('deadlines: at the server', () => {
     expect(server.waiting.size).toBe(0);
   });
 
-  test('deadlines: a call that timed out at its caller ends at the server', async () => {
+  test('deadlines: a call that times out on the client is aborted on the server', async () => {
     await using server = await TestServer.start();
     const { call } = await server.connectOpen();
     await expect(call.wait.query(undefined, { timeoutMs: 20 })).rejects.toMatchObject(
@@ -209,7 +209,7 @@ describe('deadlines: at the server', () => {
     ]);
   });
 
-  test('adapter: two calls in flight with one id end the connection', async () => {
+  test('adapter: two in-flight calls with the same id close the connection', async () => {
     await using server = await TestServer.start();
     const stranger = await server.connectRaw();
     for (let i = 0; i < 2; i++)

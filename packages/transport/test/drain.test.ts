@@ -25,7 +25,7 @@ test('drain: a call in flight is answered, and a new one is rejected', async () 
   await drained;
 });
 
-test('drain: a call that crosses the close frame is known not to have been executed', async () => {
+test('drain: a call that races with the close frame is reported as not executed', async () => {
   await using server = await TestServer.start();
   const { call } = await server.connectOpen();
   await call.echo.query(1);
@@ -43,7 +43,7 @@ test('drain: a call that outlasts the timeout has an unknown outcome (timeoutMs=
   await drained;
 });
 
-test('drain: peers outlast clients, and are rejected only after their earlier calls', async () => {
+test('drain: peers are still served after clients are drained, and are rejected only after their earlier calls finish', async () => {
   await using server = await TestServer.start({ isPeer: () => true });
   const { call, inFlight, finish } = await withCallInFlight(server);
   await server.drain('clients', 60_000);
@@ -58,7 +58,7 @@ test('drain: peers outlast clients, and are rejected only after their earlier ca
   expect(ends).toMatchObject(['done', { code: 'UNREACHABLE', ...NOT_EXECUTED }]);
 });
 
-test('drain: neither a subscription nor a client that reads nothing holds it up', async () => {
+test('drain: is not blocked by a subscription or by a client that stops reading', async () => {
   await using server = await TestServer.start();
   const { call } = await server.connectOpen();
   const ended = new Promise((onError) => {

@@ -14,7 +14,7 @@ const overloaded = { name: 'MendlogError', code: 'OVERLOADED' };
 const bytes = LIMITS.connectionBytesMax;
 
 describe('grant: calls and bytes', () => {
-  test('grant: the caller refuses calls beyond it, and sends them once there is capacity (3 calls)', async () => {
+  test('grant: the client rejects calls beyond the granted limit, and sends calls again once there is capacity (3 calls)', async () => {
     await using server = await TestServer.start({ grant: { calls: 3, bytes } });
     const { call } = await server.connectOpen({ timeoutMs: 60_000 });
     const calls = [call.wait.query(), call.wait.query(), call.wait.query()];
@@ -25,7 +25,7 @@ describe('grant: calls and bytes', () => {
     expect(await call.echo.query(1)).toBe(1);
   });
 
-  test('grant: the caller refuses bytes beyond it (1000 bytes)', async () => {
+  test('grant: the client rejects calls beyond the granted byte limit (1000 bytes)', async () => {
     await using server = await TestServer.start({ grant: { calls: 100, bytes: 1000 } });
     const { call } = await server.connectOpen();
     await expect(call.length.mutate(new Uint8Array(1000))).rejects.toMatchObject(overloaded);
@@ -40,7 +40,7 @@ describe('grant: calls and bytes', () => {
   test.each([
     ['calls', { calls: 2, bytes }],
     ['bytes', { calls: 100, bytes: 60 }],
-  ])('grant: a caller that exceeds it is refused call by call (%s)', async (_, grant) => {
+  ])('grant: the server rejects each call that exceeds the granted limit (%s)', async (_, grant) => {
     await using server = await TestServer.start({ grant });
     const stranger = await server.connectRaw();
     const input = 'x'.repeat(10);
@@ -59,7 +59,7 @@ describe('grant: calls and bytes', () => {
 });
 
 describe('grant: the header', () => {
-  test('grant: golden header, capped at the local limits', () => {
+  test('grant: the header matches the golden text, and its values are capped at the local limits', () => {
     expect(formatGrant({ calls: 10, bytes: 2000 })).toBe('calls=10, bytes=2000');
     expect(parseGrant('calls=10, bytes=2000')).toEqual({ calls: 10, bytes: 2000 });
     expect(parseGrant('calls=999999999, bytes=999999999999')).toEqual({

@@ -29,7 +29,7 @@ test('memory: values are counted without decoding them', () => {
   );
 });
 
-test('memory: a message of very many values is not decoded', async () => {
+test('memory: a message with too many values is not decoded', async () => {
   await using server = await TestServer.start();
   const client = await server.connectRaw();
   client.socket.send(

@@ -25,19 +25,19 @@ const REQUEST_HEX = '95'
   .concat('de0001', 'a6', Buffer.from('packed').toString('hex'), 'c403', '010203', 'cd07d0');
 
 describe('messages', () => {
-  test('messages: golden request, since other versions read it', () => {
+  test('messages: a request matches the golden wire bytes', () => {
     expect(hex(encodeRequest(REQUEST))).toBe(REQUEST_HEX);
     const { input, ...rest } = decodeCall(Buffer.from(REQUEST_HEX, 'hex'));
     expect(rest).toEqual({ id: 7, type: 'mutation', path: 'peer.store', timeoutMs: 2000 });
     expect(input).toEqual({ packed: Buffer.of(1, 2, 3) });
   });
 
-  test('messages: golden cancel, since other versions read it', () => {
+  test('messages: a cancellation matches the golden wire bytes', () => {
     expect(hex(encodeRequest({ id: 7, type: 'cancel' }))).toBe('920703');
     expect(decodeRequest(Buffer.from('920703', 'hex'))).toEqual({ id: 7, type: 'cancel' });
   });
 
-  test('messages: golden subscription, since other versions read it', () => {
+  test('messages: a subscription matches the golden wire bytes', () => {
     const subscribe = { id: 7, type: 'subscription', path: 'a', input: 1, creditBytes: 1000 } as const;
     const credit = { id: 7, type: 'credit', creditBytes: 1000 } as const;
     const item = { id: 7, type: 'item', data: 'a' } as const;
@@ -50,7 +50,7 @@ describe('messages', () => {
     for (const message of [item, end]) expect(decodeResponse(encodeResponse(message))).toEqual(message);
   });
 
-  test('messages: golden answers, since other versions read them', () => {
+  test('messages: responses match the golden wire bytes', () => {
     const answer = { id: 1, type: 'answer', data: [1, 'a'] } as const;
     expect(hex(encodeResponse(answer))).toBe('9301009201a161');
     expect(decodeResponse(Buffer.from('9301009201a161', 'hex'))).toEqual(answer);
@@ -64,42 +64,42 @@ describe('messages', () => {
     ['a number', pack(5)],
     ['too few fields', pack([1, 0, 'a', null])],
     ['too many fields', pack([1, 0, 'a', null, 5, 6])],
-    ['an id that is no number', pack(['1', 0, 'a', null, 5])],
-    ['an id that is no integer', pack([1.5, 0, 'a', null, 5])],
+    ['a non-numeric id', pack(['1', 0, 'a', null, 5])],
+    ['a non-integer id', pack([1.5, 0, 'a', null, 5])],
     ['an unknown type', pack([1, 9, 'a', null, 5])],
     ['a call without fields', pack([1, 0])],
-    ['a cancel with more', pack([1, 3, 'a'])],
-    ['a credit of nothing', pack([1, 4, 0])],
-    ['a credit that is taken back', pack([1, 4, -1])],
-    ['credit without end', pack([1, 4, Number.POSITIVE_INFINITY])],
+    ['a cancellation with extra fields', pack([1, 3, 'a'])],
+    ['zero credit', pack([1, 4, 0])],
+    ['negative credit', pack([1, 4, -1])],
+    ['unbounded credit', pack([1, 4, Number.POSITIVE_INFINITY])],
     ['a subscription without credit', pack([1, 2, 'a', null])],
-    ['time without end', pack([1, 0, 'a', null, Number.POSITIVE_INFINITY])],
-    ['a path that is no text', pack([1, 0, 5, null, 5])],
-    ['no time', pack([1, 0, 'a', null, 0])],
-    ['a time that is no number', pack([1, 0, 'a', null, Number.NaN])],
+    ['an unbounded timeout', pack([1, 0, 'a', null, Number.POSITIVE_INFINITY])],
+    ['a path that is not a string', pack([1, 0, 5, null, 5])],
+    ['a zero timeout', pack([1, 0, 'a', null, 0])],
+    ['a non-numeric timeout', pack([1, 0, 'a', null, Number.NaN])],
     ['bytes after the end', Buffer.concat([encodeRequest(REQUEST), Buffer.of(0)])],
-    ['an array that claims more than there is', Buffer.from('ddffffffff00', 'hex')],
-    ['arrays in arrays that claim much', Buffer.from('dd00ffffff'.repeat(200), 'hex')],
-    ['maps in maps that claim much', Buffer.from('df00ffffffa161'.repeat(200), 'hex')],
-    ['arrays in arrays, deeper than any stack', Buffer.alloc(1_000_000, 0x91)],
+    ['an array shorter than its declared length', Buffer.from('ddffffffff00', 'hex')],
+    ['nested arrays with huge declared lengths', Buffer.from('dd00ffffff'.repeat(200), 'hex')],
+    ['nested maps with huge declared sizes', Buffer.from('df00ffffffa161'.repeat(200), 'hex')],
+    ['arrays nested deeply enough to overflow the stack', Buffer.alloc(1_000_000, 0x91)],
   ])('messages: a malformed request is refused (%s)', (_, bytes) => {
     expect(() => decodeRequest(bytes)).toThrow(expect.objectContaining({ code: 'MALFORMED' }));
   });
 
   test.each([
     ['an unknown kind', pack([1, 9, null])],
-    ['an end with more', pack([1, 3, null])],
-    ['an item without anything', pack([1, 2])],
+    ['an end message with extra fields', pack([1, 3, null])],
+    ['an item without a value', pack([1, 2])],
     ['an error without a code', pack([1, 1, { message: 'm' }])],
     ['an error with an unknown code', pack([1, 1, { code: 'TOO_BAD', message: 'm' }])],
     ['an error with an inherited code', pack([1, 1, { code: 'toString', message: 'm' }])],
     ['an error without a message', pack([1, 1, { code: 'CLOSED' }])],
     ['no error', pack([1, 1, null])],
-  ])('messages: a malformed answer is refused (%s)', (_, bytes) => {
+  ])('messages: a malformed response is rejected (%s)', (_, bytes) => {
     expect(() => decodeResponse(bytes)).toThrow(expect.objectContaining({ code: 'MALFORMED' }));
   });
 
-  test('messages: any bytes are a message or MALFORMED (random bytes)', () => {
+  test('messages: arbitrary bytes decode to a message or fail with MALFORMED (random bytes)', () => {
     const bytes = fc.oneof(
       fc.uint8Array({ maxLength: 60 }),
       // Begins as a request does, so that more of it is read.

@@ -17,7 +17,7 @@ test.each([
   { client: LATER, server: NEXT, chosen: 'mendlog.6' },
   { client: [...NEXT].reverse(), server: NEXT, chosen: 'mendlog.6' },
 ])(
-  'protocol: the latest that both speak is chosen (client $client, server $server)',
+  'protocol: the highest common version is chosen (client $client, server $server)',
   async ({ client, server: protocols, chosen }) => {
     await using server = await TestServer.start({ protocols });
     const connection = await server.connectOpen({ protocols: client });

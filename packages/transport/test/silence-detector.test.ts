@@ -28,7 +28,7 @@ describe('silence', () => {
     return { side, silence };
   }
 
-  test('silence: three checks in a row without a message, after the first (interval=500 ms)', () => {
+  test('silence: detected after the initial check and three more without a message (interval=500 ms)', () => {
     const { side, silence } = watched();
     vi.advanceTimersByTime(1999);
     expect(silence.isSilent).toBe(false);
@@ -48,7 +48,7 @@ describe('silence', () => {
     expect(silence.isSilent).toBe(true);
   });
 
-  test('silence: a side that answers pings is never silent, however long a call takes', () => {
+  test('silence: a peer that responds to pings is never considered silent, however long a call takes', () => {
     const { silence } = watched();
     for (let look = 0; look < 100; look++) {
       vi.advanceTimersByTime(500);
@@ -57,7 +57,7 @@ describe('silence', () => {
     }
   });
 
-  test('silence: no timer runs without a pending call; a silent side is pinged until it responds', () => {
+  test('silence: no timer runs without a pending call, and a silent peer is pinged until it responds', () => {
     const { side, silence } = watched();
     vi.advanceTimersByTime(3000);
     side.waiting = false;

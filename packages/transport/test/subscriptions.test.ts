@@ -42,7 +42,7 @@ describe('subscriptions: items', () => {
     { items: 1, bytes: 10 },
     { items: 5000, bytes: 1 },
     { items: 300, bytes: 20_000 },
-  ])('subscriptions: all come, in order ($items of $bytes bytes)', async (input) => {
+  ])('subscriptions: all items arrive in order ($items of $bytes bytes)', async (input) => {
     await using server = await TestServer.start();
     const connection = await server.connectOpen();
     expect(await consumed(itemsFrom(connection, input))).toEqual({ numbers: upTo(input.items) });
@@ -101,7 +101,7 @@ describe('subscriptions: a slow consumer', () => {
     },
   );
 
-  test('subscriptions: one that is paused holds up no other and no call', async () => {
+  test('subscriptions: a paused subscription does not block other subscriptions or calls', async () => {
     await using server = await TestServer.start();
     const connection = await server.connectOpen();
     const paused = itemsFrom(connection, { items: 1000, bytes: 50_000 });
@@ -135,8 +135,8 @@ describe('subscriptions: a slow consumer', () => {
   });
 });
 
-describe('subscriptions: ends', () => {
-  test('subscriptions: a consumer that leaves ends the generator (paused for credits)', async () => {
+describe('subscriptions: termination', () => {
+  test('subscriptions: the generator is closed when the consumer stops iterating (paused for credits)', async () => {
     await using server = await TestServer.start();
     const connection = await server.connectOpen();
     for await (const { number } of itemsFrom(connection, { items: 1_000_000, bytes: 1000 }))
@@ -162,7 +162,7 @@ describe('subscriptions: ends', () => {
     expect(errors).toEqual([]);
   });
 
-  test('subscriptions: a signal ends the wait for an item, and the generator', async () => {
+  test('subscriptions: an abort signal cancels the wait for an item and closes the generator', async () => {
     await using server = await TestServer.start();
     const connection = await server.connectOpen();
     const controller = new AbortController();
@@ -178,7 +178,7 @@ describe('subscriptions: ends', () => {
     await eventually('the end', () => server.generators.ended === 1);
   });
 
-  test('subscriptions: a server that dies is CONNECTION_LOST at the consumer, after the items that came', async () => {
+  test('subscriptions: if the server dies, the consumer gets the items already received and then CONNECTION_LOST', async () => {
     await using server = await TestServer.start();
     const connection = await server.connectOpen();
     const items = itemsFrom(connection, { items: 5, bytes: 1, finish: 'wait' });
@@ -198,7 +198,7 @@ describe('subscriptions: ends', () => {
     });
   });
 
-  test('subscriptions: a consumer that dies ends the generator', async () => {
+  test('subscriptions: the generator is closed when the consumer disconnects', async () => {
     await using server = await TestServer.start();
     const connection = await server.connectOpen();
     const end = consumed(itemsFrom(connection, { items: 5, bytes: 1, finish: 'wait' }));
@@ -233,7 +233,7 @@ describe('subscriptions: ends', () => {
     },
   );
 
-  test('subscriptions: they count among the calls in flight', async () => {
+  test('subscriptions: count toward the limit of in-flight calls', async () => {
     await using server = await TestServer.start();
     const connection = await server.connectOpen();
     const wait = { items: 0, bytes: 0, finish: 'wait' } as const;

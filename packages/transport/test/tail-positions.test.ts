@@ -53,7 +53,7 @@ describe('tail positions', () => {
     },
   );
 
-  test('a replica is covered once the serving one has passed its state and that far has been delivered', () => {
+  test('a replica is covered once the serving replica has caught up with it and those records are delivered', () => {
     const comparison = new ReplicaComparison('a');
     expect(
       round(comparison, endOf('B', 5), endOf('A', 7, { passed: [5] }), { reached: 6 }).covered.size,
@@ -80,7 +80,7 @@ describe('tail positions', () => {
     expect(covered.get('b')?.head).toBe(last);
   });
 
-  test('a backlog that does not grow has one checkpoint, which holds no buffer of a response', () => {
+  test('a backlog that does not grow has one checkpoint, which retains no response buffer', () => {
     const comparison = new ReplicaComparison('a');
     const received = () => ({ ...endOf('B', 5), root: Buffer.alloc(65_536, 5).subarray(0, 1) });
     for (let i = 0; i < 10; i++) round(comparison, received(), endOf('A', 5));
@@ -90,7 +90,7 @@ describe('tail positions', () => {
     expect([b?.head, b?.root.buffer.byteLength]).toEqual([5, 1]);
   });
 
-  test('a replica is ahead after two seconds with a counter that the serving one lacks', () => {
+  test('a replica counts as ahead after holding a counter for two seconds that the serving replica lacks', () => {
     const comparison = new ReplicaComparison('a');
     const aheadAt = (nowMs: number, b: number, a: number) =>
       round(comparison, endOf('B', b), endOf('A', a), { nowMs }).ahead;
@@ -102,7 +102,7 @@ describe('tail positions', () => {
     ]);
   });
 
-  test('a replica that is cut off is left at once, and not chosen for its higher counters', () => {
+  test('an isolated replica is abandoned immediately, and is not chosen even if its counters are higher', () => {
     const isCutOff = { isCurrent: false };
     expect(round(new ReplicaComparison('a'), endOf('B', 1), endOf('A', 9, isCutOff)).ahead).toEqual(['b']);
     const comparison = new ReplicaComparison('a');
@@ -128,7 +128,7 @@ describe('tail positions', () => {
     expect(TailPlaces.fromCursor('p', cursor).cursor).toEqual(places.cursor);
   });
 
-  test('the place at a former replica is dropped once all current ones are covered', () => {
+  test('the position on a former replica is dropped once all current replicas are covered', () => {
     const places = new TailPlaces('p');
     places.reached('former', at('F', 3));
     places.reached('a', at('A', 9));
@@ -155,7 +155,7 @@ describe('tail positions', () => {
       );
   });
 
-  test('a watermark is a gap once, and only beyond what was delivered', () => {
+  test('a watermark is reported as a gap only once, and only beyond the delivered records', () => {
     const gaps = new TailGaps('p');
     expect(gaps.before({ trimmedTo: 3, purgedTo: 20 })).toEqual([]);
     for (let counter = 4; counter <= 10; counter++) gaps.delivered(counter);
@@ -173,14 +173,17 @@ describe('tail positions', () => {
   test.each([
     ['trim', { trimmedTo: 400, purgedTo: 0 }],
     ['purge', { trimmedTo: 0, purgedTo: 400 }],
-  ])('skipped counters are a gap, since their records may have been late (%s)', (cause, watermarks) => {
-    const gaps = resumed(10);
-    gaps.before(NONE);
-    gaps.delivered(500);
-    expect(gaps.before(watermarks)).toEqual([{ partition: 'p', cause, from: 11, to: 400 }]);
-  });
+  ])(
+    'skipped counters are reported as a gap, because their records may have arrived late (%s)',
+    (cause, watermarks) => {
+      const gaps = resumed(10);
+      gaps.before(NONE);
+      gaps.delivered(500);
+      expect(gaps.before(watermarks)).toEqual([{ partition: 'p', cause, from: 11, to: 400 }]);
+    },
+  );
 
-  test('skipped counters are no gap while the replica holds what a majority holds', () => {
+  test('skipped counters are not a gap while the replica has every record that a majority has', () => {
     const gaps = resumed(10);
     gaps.before(NONE);
     gaps.compared(20);
@@ -196,7 +199,7 @@ describe('tail positions', () => {
     expect(gaps.marks?.seenTo).toBe(40);
   });
 
-  test('after a restore, what was seen of the earlier counters does not hide a gap', () => {
+  test('counters seen before a restore do not hide a gap after it', () => {
     const [trimmed, untouched] = [resumed(1000), resumed(1000)];
     for (const gaps of [trimmed, untouched]) gaps.restart(true);
     expect(trimmed.before({ trimmedTo: 400, purgedTo: 0 })).toMatchObject([{ from: 1, to: 400 }]);

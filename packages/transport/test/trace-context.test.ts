@@ -9,7 +9,7 @@ test.each([
   ['too long', `a=1,b=${'x'.repeat(600)}`, `${traceparent} a=1`],
   ['not ASCII', 'a=é', traceparent],
   ['empty', '', traceparent],
-])('trace context: tracestate (%s)', (_, tracestate, expected) => {
+])('trace context: tracestate is propagated only if it is valid (%s)', (_, tracestate, expected) => {
   expect(traceContextOf({ traceparent, tracestate })).toBe(expected);
 });
 

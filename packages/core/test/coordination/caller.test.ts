@@ -52,7 +52,7 @@ describe('callers: writes', () => {
     expect(ports.questions).toEqual([]);
   });
 
-  test('callers: nothing is asked or stored where all callers of a group commit have gone', () => {
+  test('callers: nothing is sent or stored if all callers abandon a group commit', () => {
     const { ports, writes, events, submit } = setUp();
     const caller = new LeavingCaller();
     const outcomes = submit('x', caller);
@@ -63,7 +63,7 @@ describe('callers: writes', () => {
     expect(writes.isIdle).toBe(true);
   });
 
-  test('callers: a caller that goes while counters are asked for is refused, and no counter is given to its write', () => {
+  test('callers: a write abandoned during the counter round is rejected and gets no counter', () => {
     const { ports, writes, events, submit } = setUp();
     const caller = new LeavingCaller();
     const [left, stayed] = [submit('x', caller), submit('y')];
@@ -91,17 +91,20 @@ describe('callers: writes', () => {
   });
 
   test.each([
-    ['the last', [30, 20], 30],
-    ['none', [30, Number.POSITIVE_INFINITY], Number.POSITIVE_INFINITY],
-  ])('callers: heads are asked for until %s deadline of a group commit', (_, deadlines, expected) => {
-    const { ports, events, submit } = setUp();
-    for (const deadlineMs of deadlines) submit('x', new LeavingCaller(deadlineMs));
-    events.turn();
-    expect(ports.questions.map(({ deadlineMs }) => deadlineMs)).toEqual([expected]);
-  });
+    ['the latest deadline', [30, 20], 30],
+    ['none if a caller has none', [30, Number.POSITIVE_INFINITY], Number.POSITIVE_INFINITY],
+  ])(
+    'callers: the counter round of a group commit derives its deadline from its callers (%s)',
+    (_, deadlines, expected) => {
+      const { ports, events, submit } = setUp();
+      for (const deadlineMs of deadlines) submit('x', new LeavingCaller(deadlineMs));
+      events.turn();
+      expect(ports.questions.map(({ deadlineMs }) => deadlineMs)).toEqual([expected]);
+    },
+  );
 });
 
-describe('callers: reads of keys', () => {
+describe('callers: key reads', () => {
   function setUp() {
     const ports = new HeldReadPorts();
     const reads = new KeyReads(ports);
@@ -117,7 +120,7 @@ describe('callers: reads of keys', () => {
     return { ports, reads, events, submit };
   }
 
-  test('callers: a queued read whose caller has gone is not asked', () => {
+  test('callers: a queued read is not sent once it is abandoned', () => {
     const { ports, events, submit } = setUp();
     const caller = new LeavingCaller();
     const [left, stayed] = [submit(caller), submit()];
@@ -128,10 +131,10 @@ describe('callers: reads of keys', () => {
   });
 
   test.each<[when: string, ends: (events: ReadEvents) => void]>([
-    ['an answer', (events) => events.answer('a', { counter: 1 })],
+    ['a response', (events) => events.answer('a', { counter: 1 })],
     ['a failure', (events) => events.failAsk('a')],
-    ['slowness', (events) => events.isSlow()],
-  ])('callers: an abandoned round ends with %s, and queries no more replicas', (_, ends) => {
+    ['the speculation timeout', (events) => events.isSlow()],
+  ])('callers: an abandoned round ends after %s, and queries no more replicas', (_, ends) => {
     const { ports, events, submit } = setUp();
     const caller = new LeavingCaller();
     const outcomes = submit(caller);
@@ -156,7 +159,7 @@ describe('callers: reads of keys', () => {
     expect(ports.repairs).toEqual([]);
   });
 
-  test('callers: a round goes on while one of its callers waits', () => {
+  test('callers: a round continues while at least one caller is waiting', () => {
     const { events, submit } = setUp();
     const caller = new LeavingCaller(10);
     const [left, stayed] = [submit(caller), submit(new LeavingCaller(20))];
@@ -176,7 +179,7 @@ describe('callers: reads of keys', () => {
     expect(submit()).toEqual([]);
   });
 
-  test('callers: replicas are asked until the last deadline of a round', () => {
+  test('callers: replica requests use the latest deadline in the round', () => {
     const { ports, events, submit } = setUp();
     for (const deadlineMs of [20, 30]) submit(new LeavingCaller(deadlineMs));
     events.turn();

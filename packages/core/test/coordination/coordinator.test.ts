@@ -56,7 +56,7 @@ function setUp() {
 }
 
 describe('coordinator: retried appends', () => {
-  test('coordinator: a first retry completes what it finds, on as many replicas as its level (SPEC I9)', () => {
+  test('coordinator: a first retry replicates the record it finds to as many replicas as its level requires', () => {
     const { ports, reads, write, hold } = setUp();
     const outcomes = write([appendOf(1)]);
     expect(ports.writes.stores).toEqual([]);
@@ -68,7 +68,7 @@ describe('coordinator: retried appends', () => {
     expect(ports.writes.isScheduled).toBe(false);
   });
 
-  test('coordinator: what is found is completed on all replicas at ALL, and on a majority at ONE', () => {
+  test('coordinator: a record found by a retry is copied to all replicas at ALL, and to a majority at ONE', () => {
     for (const [level, asked] of [
       ['ALL', 3],
       ['ONE', 2],
@@ -100,7 +100,7 @@ describe('coordinator: retried appends', () => {
     expect(outcomes).toMatchObject([{ ok: true, firstCounter: 1 }]);
   });
 
-  test('coordinator: a look-up that fails is WRITE_TIMEOUT, since the attempt before may have been written', () => {
+  test('coordinator: a failed look-up is WRITE_TIMEOUT, because the previous attempt may have been written', () => {
     const { ports, reads, write } = setUp();
     const outcomes = write([appendOf(1)]);
     ports.reads.down.add('c');
@@ -109,7 +109,7 @@ describe('coordinator: retried appends', () => {
     expect(ports.writes.isScheduled).toBe(false);
   });
 
-  test('coordinator: a look-up that nobody can answer is WRITE_TIMEOUT too, and other groups are written', () => {
+  test('coordinator: a look-up that no replica can serve is also WRITE_TIMEOUT, and other groups are still written', () => {
     const { ports, writes, write } = setUp();
     ports.reads.down.add('b').add('c');
     const outcomes = write([appendOf(1), ...plain('y')]);
@@ -145,7 +145,7 @@ describe('coordinator: retries of trimmed appends', () => {
   const trimmedTo = 9;
 
   test.each([1, 2])(
-    'coordinator: what a majority held has the version that it had (SPEC I9; attempt=%i)',
+    'coordinator: a retry returns the original version of a trimmed append that a majority had stored (attempt=%i)',
     (attempt) => {
       const { ports, write, hold } = setUp();
       const outcomes = write([appendOf(attempt)]);
@@ -156,7 +156,7 @@ describe('coordinator: retries of trimmed appends', () => {
     },
   );
 
-  test('coordinator: a replica that has not heard of the trim counts among those that held it', () => {
+  test('coordinator: a replica that missed the trim counts as having stored the append', () => {
     const { write, hold } = setUp();
     const outcomes = write([appendOf(1)]);
     hold('a', 4, { trimmedTo });
@@ -164,7 +164,7 @@ describe('coordinator: retries of trimmed appends', () => {
     expect(outcomes).toMatchObject([{ ok: true, firstCounter: 4 }]);
   });
 
-  test('coordinator: where one of two held it the third decides', () => {
+  test('coordinator: the third replica decides if only one of the first two had stored the append', () => {
     for (const isHeld of [true, false]) {
       const { reads, writes, write, hold, acknowledge } = setUp();
       const outcomes = write([appendOf(1)]);
@@ -181,7 +181,7 @@ describe('coordinator: retries of trimmed appends', () => {
     }
   });
 
-  test('coordinator: the outcome is unknown if the third is down or has forgotten', () => {
+  test('coordinator: the outcome is unknown if the third replica is down or no longer remembers the append', () => {
     for (const isDown of [true, false]) {
       const { ports, reads, write, hold } = setUp();
       const outcomes = write([appendOf(1)]);
@@ -201,7 +201,7 @@ describe('coordinator: retries of trimmed appends', () => {
 });
 
 describe('coordinator: groups of one request', () => {
-  test('coordinator: groups keep their order, and so do their outcomes (SPEC I10)', () => {
+  test('coordinator: groups keep their order, and so do their outcomes', () => {
     const { ports, write, writes } = setUp();
     const outcomes = write(plain('1', '2', '3'));
     writes.tell('b');
@@ -229,7 +229,7 @@ describe('coordinator: groups of one request', () => {
     expect(ports.reads.isScheduled).toBe(false);
   });
 
-  test('coordinator: a request without groups, or without keys, is answered at once', () => {
+  test('coordinator: a request with no groups or no keys returns immediately', () => {
     const { write } = setUp();
     const coordinator = new Coordinator({ writes: new HeldWritePorts(), reads: new HeldReadPorts() });
     let answered = 0;

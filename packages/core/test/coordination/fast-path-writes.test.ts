@@ -21,7 +21,7 @@ function setUpAlone(primaries: Readonly<Record<string, readonly string[]>> = {})
 }
 
 describe('fast-path writes', () => {
-  test('fast-path write: a lone commit is sent at once, and stored here when a peer has accepted it', () => {
+  test('fast-path write: a single commit is sent immediately, and stored locally once a peer accepts it', () => {
     const { ports, writes, events, write, sent, asked } = setUpAlone();
     const outcomes = write([groupOf('p', 'x', 'y')]);
     const records = [
@@ -47,7 +47,7 @@ describe('fast-path writes', () => {
     expect([writes.isIdle, ports.timers.size, ports.keptHints]).toEqual([true, 0, []]);
   });
 
-  test('fast-path write: it is acknowledged by one peer and this node too', () => {
+  test('fast-path write: one peer and the local node are enough to acknowledge it', () => {
     const { events, write } = setUpAlone();
     const outcomes = write([groupOf('p', 'x')]);
     events.store('b');
@@ -55,7 +55,7 @@ describe('fast-path writes', () => {
     expect(outcomes).toMatchObject([acknowledged(1, 2)]);
   });
 
-  test('fast-path write: one after another, each above the last (commits=3)', () => {
+  test('fast-path write: sequential writes get increasing versions (commits=3)', () => {
     const { events, write, asked } = setUpAlone();
     for (let i = 1; i <= 3; i++) {
       const outcomes = write([groupOf('p', 'x')]);
@@ -65,11 +65,11 @@ describe('fast-path writes', () => {
   });
 
   test.each([
-    ['its level needs all', { level: 'ALL' }, {}],
-    ['it has two replicas', {}, { p: ['a', 'b'] }],
-    ['this node is no replica', {}, { p: ['b', 'c', 'd'] }],
-    ['it has five replicas', {}, { p: ['a', 'b', 'c', 'd', 'e'] }],
-  ] as const)('fast-path write: not used where %s', (_why, asked, primaries) => {
+    ['the level requires all replicas', { level: 'ALL' }, {}],
+    ['the partition has two replicas', {}, { p: ['a', 'b'] }],
+    ['the coordinator is not a replica', {}, { p: ['b', 'c', 'd'] }],
+    ['the partition has five replicas', {}, { p: ['a', 'b', 'c', 'd', 'e'] }],
+  ] as const)('fast-path write: not used when %s', (_why, asked, primaries) => {
     const { write, sent, ports } = setUpAlone(primaries);
     write([groupOf('p', 'x')], asked);
     expect(sent()).toEqual([]);
@@ -85,7 +85,7 @@ describe('fast-path writes', () => {
     }
   });
 
-  test('fast-path write: not used while another commit is pending, nor soon after', () => {
+  test('fast-path write: not used while another commit is pending, or shortly afterwards', () => {
     const { events, write, sent, asked } = setUpAlone();
     write([groupOf('p', 'x')], { order: 'causal' });
     write([groupOf('p', 'y')]);
@@ -103,7 +103,7 @@ describe('fast-path writes', () => {
     expect([asked(), sent().length]).toEqual([[], 2]);
   });
 
-  test('fast-path write: refused by all, it gets higher versions after a counter round', () => {
+  test('fast-path write: if all peers reject it, it is retried with higher versions after a counter round', () => {
     const { writes, ports, events, write, sent, asked } = setUpAlone();
     const outcomes = write([groupOf('p', 'x', 'y')]);
     events.refuseProposal('b');
@@ -125,7 +125,7 @@ describe('fast-path writes', () => {
     expect([writes.isIdle, ports.timers.size, ports.inDoubt]).toEqual([true, 0, []]);
   });
 
-  test('fast-path write: refused by all, it leaves out what has other replicas meanwhile', () => {
+  test('fast-path write: if all peers reject it, the retry omits partitions whose replica set has changed', () => {
     const { writes, events, submit, asked, sent } = setUpAlone();
     const outcomes = [submit([groupOf('p', 'x')]), submit([groupOf('q', 'y')])];
     events.turn();
@@ -140,7 +140,7 @@ describe('fast-path writes', () => {
     expect(writes.isIdle).toBe(true);
   });
 
-  test('fast-path write: what a peer has refused for lack of capacity may be sent again', () => {
+  test('fast-path write: a write that a peer rejected for lack of capacity may be resent', () => {
     const { events, write, asked } = setUpAlone();
     write([groupOf('p', 'x')]);
     events.failStore('b', 'OVERLOADED');
@@ -148,7 +148,7 @@ describe('fast-path writes', () => {
     expect(asked()).toEqual(['b']);
   });
 
-  test('fast-path write: a peer that refuses is given what the other has accepted, as usual', () => {
+  test('fast-path write: a peer that rejects it receives a normal write once the other peer accepts', () => {
     const { events, write, sent } = setUpAlone();
     const outcomes = write([groupOf('p', 'x')]);
     events.refuseProposal('b');
@@ -194,7 +194,7 @@ describe('fast-path writes', () => {
     ]);
   });
 
-  test('fast-path write: a peer that refuses it after another has taken it is given it as usual', () => {
+  test('fast-path write: a peer that rejects it after the other peer accepted receives a normal write', () => {
     const { events, write, sent } = setUpAlone();
     write([groupOf('p', 'x')]);
     events.store('c');
@@ -205,7 +205,7 @@ describe('fast-path writes', () => {
     ]);
   });
 
-  test('fast-path write: where nobody has it for certain and one may, its outcome is unknown and nothing is kept here', () => {
+  test('fast-path write: if no peer confirms it but one may have stored it, the outcome is unknown and nothing is stored locally', () => {
     for (const end of ['refuseProposal', 'failStore'] as const) {
       const { writes, ports, events, write, sent } = setUpAlone();
       const outcomes = write([groupOf('p', 'x'), groupOf('q', 'y')]);
@@ -218,7 +218,7 @@ describe('fast-path writes', () => {
     }
   });
 
-  test('fast-path write: commits behind it get their versions when it is decided, and above its own', () => {
+  test('fast-path write: later commits wait until it is decided, and then get higher versions', () => {
     const { events, write, sent } = setUpAlone();
     write([groupOf('p', 'x')]);
     write([groupOf('p', 'y')], { order: 'causal' });
@@ -233,7 +233,7 @@ describe('fast-path writes', () => {
     ]);
   });
 
-  test('fast-path write: writes from the same iteration that did not fit in its commit wait behind it', () => {
+  test('fast-path write: writes from the same event-loop iteration that do not fit in the commit wait for it', () => {
     const { writes, events, sent, write } = setUpAlone();
     const large = packItems('p', [encodeDraft({ value: new Uint8Array(LIMITS.batchBytesTarget) })]);
     writes.submit({ groups: [large], levelOf: () => 'QUORUM' }, () => {});
@@ -249,7 +249,7 @@ describe('fast-path writes', () => {
     expect(here.map(([, , records]) => records.map(([, counter]) => counter))).toEqual([[2], [3]]);
   });
 
-  test('fast-path write: a slow one holds others up for a moment only; refused behind their back, nothing is written', () => {
+  test('fast-path write: a slow write delays others only briefly, and stores nothing if rejected after being overtaken', () => {
     const { writes, ports, events, write, sent } = setUpAlone();
     const slow = write([groupOf('p', 'x')]);
     write([groupOf('p', 'y')], { order: 'causal' });
@@ -262,7 +262,7 @@ describe('fast-path writes', () => {
     expect([writes.isIdle, ports.timers.size]).toEqual([true, 0]);
   });
 
-  test('fast-path write: a slow one that was not overtaken restarts', () => {
+  test('fast-path write: a slow write restarts if it was not overtaken', () => {
     const { events, write, asked } = setUpAlone();
     const slow = write([groupOf('p', 'x')]);
     events.refuseProposal('b');
@@ -274,7 +274,7 @@ describe('fast-path writes', () => {
     expect(slow).toMatchObject([acknowledged(6, 2)]);
   });
 
-  test('fast-path write: refused after its timeout, it ends without restarting', () => {
+  test('fast-path write: a write rejected after its timeout is not restarted', () => {
     const { writes, events, write, asked } = setUpAlone();
     const outcomes = write([groupOf('p', 'x')]);
     for (const timer of ['slow', 'time-up'] as const) events.fire(timer);
@@ -283,7 +283,7 @@ describe('fast-path writes', () => {
     expect([asked(), writes.isIdle]).toEqual([[], true]);
   });
 
-  test('fast-path write: while one is undecided there is no other, also where its writers are answered', () => {
+  test('fast-path write: not used while an earlier one is undecided, even if that one has timed out', () => {
     const { writes, ports, events, write, sent } = setUpAlone();
     write([groupOf('p', 'x')]);
     events.fire('time-up');
@@ -298,7 +298,7 @@ describe('fast-path writes', () => {
     expect(writes.isIdle).toBe(true);
   });
 
-  test('fast-path write: accepted after its timeout, it is still stored locally', () => {
+  test('fast-path write: a write accepted after its timeout is still stored locally', () => {
     const { writes, ports, events, write, sent } = setUpAlone();
     const outcomes = write([groupOf('p', 'x')]);
     events.fire('slow');
@@ -333,7 +333,7 @@ describe('fast-path writes', () => {
     }
   });
 
-  test('fast-path write: a peer that was taken for replaced and refuses has stored nothing', () => {
+  test('fast-path write: a rejection means that nothing was stored, even from a peer whose store was reported as replaced', () => {
     const { writes, events, write, asked } = setUpAlone();
     write([groupOf('p', 'x')]);
     writes.storeReplaced('b');
@@ -342,7 +342,7 @@ describe('fast-path writes', () => {
     expect(asked()).toEqual(['b']);
   });
 
-  test('fast-path write: what one peer has fenced away it refuses alone, and this node has it (upTo=1)', () => {
+  test('fast-path write: a write fenced by one peer is still acknowledged by the other peer and the local node (upTo=1)', () => {
     const { ports, events, write } = setUpAlone();
     const outcomes = write([groupOf('p', 'x'), groupOf('q', 'y')]);
     events.store('b', { fenced: [{ partition: 'p', fencedTo: 1 }] });
@@ -351,7 +351,7 @@ describe('fast-path writes', () => {
     expect(ports.keptHints).toEqual([]);
   });
 
-  test('fast-path write: one that loses all its writes before it is sent holds nobody up', () => {
+  test('fast-path write: a commit that loses all its writes before it is sent does not block others', () => {
     const { writes, ports, events, write, sent } = setUpAlone();
     const again = groupOf('p', 'x');
     write([again]);
@@ -366,7 +366,7 @@ describe('fast-path writes', () => {
     expect(ports.questions).toEqual([]);
   });
 
-  test('fast-path write: a peer accepts it if it is in sync and knows no counter as high', () => {
+  test('fast-path write: a peer accepts it only if the peer is in sync and has seen only lower counters', () => {
     const stamped = (counter: number) => {
       const { events, write, ports } = setUpAlone();
       ports.storedHeads.set('p', counter - 1);

@@ -20,7 +20,7 @@ function message() {
   );
 }
 
-test('write coordinator: groups of one message, and one of another, get versions above their own floors', () => {
+test('write coordinator: each group gets versions above its own floor, within and across messages', () => {
   const { events, submitAlone } = setUp();
   const outcomes = submitAlone([...message(), groupOf('s', 'e', 'f')], { order: 'causal' });
   const { groups } = events.store('a');
@@ -41,7 +41,7 @@ test.each([
   ['q', 20, 21],
   ['r', 0, 1],
 ])(
-  'write coordinator: a fast-path write is compared group by group with what is known (%s)',
+  'write coordinator: each group of a fast-path write is checked against the head of its partition (%s)',
   (partition, below, same) => {
     const { events, submitAlone } = setUp();
     submitAlone(message(), { order: 'causal' });
@@ -55,7 +55,7 @@ test.each([
   },
 );
 
-test('write: drafts are checked where they lie in their message', () => {
+test('write: drafts are validated in place in their message', () => {
   const groups = message();
   const views = new BufferViews();
   for (const group of groups) checkDrafts(group, views.of(group));

@@ -51,7 +51,7 @@ const ABSENT = { ok: true, frame: undefined, repaired: false };
 const failed = (code: string) => ({ ok: false, error: { code } });
 
 describe('key reads: replica selection and results', () => {
-  test('key reads: as many replicas as the level asks, this node first and for records alone (n=3, r=2)', () => {
+  test('key reads: queries as many replicas as the level requires, local node first, and requests records only from that node (n=3, r=2)', () => {
     const { ports, events, read } = setUp(['b', 'c', 'a']);
     const outcomes = read();
     expect(ports.asks.map(({ node, withRecords }) => [node, withRecords])).toEqual([
@@ -76,7 +76,7 @@ describe('key reads: replica selection and results', () => {
     expect(ports.asks.map(({ node }) => node)).toEqual(['c', 'a']);
   });
 
-  test('key reads: one whose partition was given other replicas meanwhile asks those', () => {
+  test('key reads: a read switches to the new replicas if the replica set changes', () => {
     const { ports, events, read } = setUp(['a']);
     const outcomes = read();
     ports.replicas = ['a', 'b', 'c'];
@@ -149,7 +149,7 @@ describe('key reads: replica selection and results', () => {
     }
   });
 
-  test('key reads: a store that was replaced matters to nobody who has not asked it', () => {
+  test('key reads: a replaced store does not affect reads that did not query it', () => {
     const { ports, reads, events, read } = setUp();
     const outcomes = read();
     reads.storeReplaced('c');
@@ -158,7 +158,7 @@ describe('key reads: replica selection and results', () => {
     expect(outcomes).toEqual([found(OLD)]);
   });
 
-  test('key reads: absent is an answer', () => {
+  test('key reads: a missing key is reported as absent', () => {
     const { events, read } = setUp();
     const outcomes = read();
     for (const node of ['a', 'b']) events.answer(node, 'absent');
@@ -176,7 +176,7 @@ describe('key reads: replica selection and results', () => {
     ]);
   });
 
-  test('key reads: a record at or below the trim watermark of any asked replica is gone (SPEC I5)', () => {
+  test('key reads: a record at or below the trim watermark of any queried replica is absent', () => {
     const { events, read } = setUp();
     const outcomes = read();
     events.answer('a', NEW);
@@ -184,7 +184,7 @@ describe('key reads: replica selection and results', () => {
     expect(outcomes).toEqual([ABSENT]);
   });
 
-  test('key reads: a record that another asked replica has purged past and does not hold is gone (SPEC I3 I5)', () => {
+  test('key reads: a record is absent if another queried replica has purged past it and does not hold it', () => {
     const { events, ports, read } = setUp();
     const outcomes = read();
     // One response predates the purge and one follows it, so neither has the tombstone.
@@ -194,7 +194,7 @@ describe('key reads: replica selection and results', () => {
     expect(ports.repairs).toEqual([]);
   });
 
-  test('key reads: a record above a purge watermark is there, and one below that somebody who purged holds', () => {
+  test('key reads: a record is returned if it is above the purge watermark, or held by a replica that has purged past it', () => {
     const { events, read } = setUp();
     const above = read();
     events.answer('a', NEW);
@@ -208,7 +208,7 @@ describe('key reads: replica selection and results', () => {
       expect(outcomes).toMatchObject([{ ok: true, frame: putFrame(NEW) }]);
   });
 
-  test('key reads: UNAVAILABLE where too few are alive, TOO_FEW_NODES where there are too few', () => {
+  test('key reads: fails with UNAVAILABLE if too few replicas are up, and TOO_FEW_NODES if too few exist', () => {
     const { ports, read } = setUp();
     ports.down.add('b').add('c');
     expect(read()).toMatchObject([
@@ -218,7 +218,7 @@ describe('key reads: replica selection and results', () => {
     expect(ports.timers.size).toBe(0);
   });
 
-  test('key reads: a replica that fails, or answers too little, is replaced, and READ_TIMEOUT when none is left', () => {
+  test('key reads: a replica that fails or responds incompletely is replaced, with READ_TIMEOUT when none is left', () => {
     const { ports, events, read } = setUp();
     const outcomes = read();
     events.failAsk('b');
@@ -228,7 +228,7 @@ describe('key reads: replica selection and results', () => {
     expect(ports.timers.size).toBe(0);
   });
 
-  test('key reads: unknown does not count and is never absent (SPEC I3)', () => {
+  test('key reads: an "unknown" response neither counts toward the quorum nor means absent', () => {
     const { ports, events, read } = setUp();
     const outcomes = read();
     events.answer('a', 'unknown');
@@ -243,7 +243,7 @@ describe('key reads: replica selection and results', () => {
     expect(outcomes).toEqual([found(NEW, true)]);
   });
 
-  test('key reads: with two that do not know, a quorum of three fails', () => {
+  test('key reads: a quorum read fails if two of three replicas respond "unknown"', () => {
     const { events, read } = setUp();
     const outcomes = read();
     events.answer('a', 'unknown');
@@ -255,7 +255,7 @@ describe('key reads: replica selection and results', () => {
     expect(outcomes).toMatchObject([failed('READ_TIMEOUT')]);
   });
 
-  test('key reads: those that one replica does not know are read elsewhere, the others are answered', () => {
+  test('key reads: only the keys that a replica reports as unknown are read from another replica', () => {
     const { ports, events, submit } = setUp();
     const [first, second] = [submit(), submit()];
     events.turn();
@@ -272,8 +272,8 @@ describe('key reads: replica selection and results', () => {
   });
 });
 
-describe('key reads: the holder and repair', () => {
-  test('key reads: the record comes from its holder, and who lacks it has it before the answer (SPEC I4)', () => {
+describe('key reads: fetching and read repair', () => {
+  test('key reads: the record is fetched from a replica that holds it, and stale replicas are repaired before the response', () => {
     const { ports, events, read } = setUp();
     const outcomes = read();
     events.answer('a', OLD);
@@ -286,7 +286,7 @@ describe('key reads: the holder and repair', () => {
     expect(outcomes).toEqual([found(NEW, true)]);
   });
 
-  test('key reads: something newer that the fetch finds is given to all others that were asked (SPEC I4)', () => {
+  test('key reads: a newer record found during the fetch is sent to all other queried replicas', () => {
     const { ports, events, read } = setUp(['a', 'b', 'c', 'd', 'e']);
     const outcomes = read();
     events.answer('a', OLD);
@@ -335,7 +335,7 @@ describe('key reads: the holder and repair', () => {
     expect(outcomes).toEqual([found(NEW, true)]);
   });
 
-  test('key reads: async repair answers first, and no repair gives nothing', () => {
+  test('key reads: async repair responds before repairing, and disabled repair sends nothing', () => {
     const { ports, events, read } = setUp();
     for (const [repair, repairs] of [
       ['async', 1],
@@ -355,7 +355,7 @@ describe('key reads: the holder and repair', () => {
   });
 });
 
-describe('key reads: one replica more is asked while another is given what it lacks', () => {
+describe('key reads: querying an extra replica during read repair', () => {
   /** A read of each key that `a` holds and `b` is being given. */
   function repairing(asked: Asked = {}) {
     const set = setUp();
@@ -366,7 +366,7 @@ describe('key reads: one replica more is asked while another is given what it la
   }
 
   test.each(['stored', 'failed', 'never reported'])(
-    'key reads: where it holds the record, nobody waits for the flush (SPEC I4) (the repair is %s)',
+    'key reads: the read does not wait for the repair if the extra replica holds the record (the repair is %s)',
     (fate) => {
       const { ports, events, outcomes } = repairing();
       expect(ports.asks.map(({ node, withRecords }) => [node, withRecords])).toEqual([['c', false]]);
@@ -381,28 +381,31 @@ describe('key reads: one replica more is asked while another is given what it la
   );
 
   const lacks: readonly [string, (events: ReadEvents) => void][] = [
-    ['it lacks it', (events) => events.answer('c', 'absent')],
-    ['it holds something older', (events) => events.answer('c', OLD)],
-    ['it holds something newer', (events) => events.answer('c', { counter: 12 })],
-    ['it holds what it has trimmed', (events) => events.answer('c', NEW, { trimmedTo: 9 })],
-    ['it does not know', (events) => events.answer('c', 'unknown')],
-    ['it has no vote', (events) => events.answer('c', 'no vote')],
-    ['it fails', (events) => events.failAsk('c')],
-    ['it is silent', () => {}],
+    ['lacks the record', (events) => events.answer('c', 'absent')],
+    ['holds an older record', (events) => events.answer('c', OLD)],
+    ['holds a newer record', (events) => events.answer('c', { counter: 12 })],
+    ['has trimmed past the record', (events) => events.answer('c', NEW, { trimmedTo: 9 })],
+    ['responds "unknown"', (events) => events.answer('c', 'unknown')],
+    ['is recovering', (events) => events.answer('c', 'no vote')],
+    ['fails', (events) => events.failAsk('c')],
+    ['does not respond', () => {}],
   ];
-  test.each(lacks)('key reads: the answer waits for the flush (SPEC I4) (%s)', (_, answer) => {
-    const { ports, events, outcomes } = repairing();
-    answer(events);
-    events.turn();
-    expect(outcomes).toEqual([]);
-    events.accept('b');
-    expect(outcomes).toEqual([found(NEW, true)]);
-    expect([ports.timers.size, ports.repairs]).toEqual([0, []]);
-    if (ports.asks.length > 0) events.answer('c', OLD);
-    expect([outcomes.length, ports.isScheduled]).toEqual([1, false]);
-  });
+  test.each(lacks)(
+    'key reads: the read waits for the repair to be flushed if the extra replica %s',
+    (_, answer) => {
+      const { ports, events, outcomes } = repairing();
+      answer(events);
+      events.turn();
+      expect(outcomes).toEqual([]);
+      events.accept('b');
+      expect(outcomes).toEqual([found(NEW, true)]);
+      expect([ports.timers.size, ports.repairs]).toEqual([0, []]);
+      if (ports.asks.length > 0) events.answer('c', OLD);
+      expect([outcomes.length, ports.isScheduled]).toEqual([1, false]);
+    },
+  );
 
-  test('key reads: it answers for fewer keys than it was asked: the answer waits for the flush', () => {
+  test('key reads: the read waits for the repair if the extra replica responds for too few keys', () => {
     const { ports, reads, events, outcomes } = repairing();
     reads.answered(ports.asks[0]?.id ?? 0, { states: [], trimmedTo: [], purgedTo: [], frames: [] });
     expect(outcomes).toEqual([]);
@@ -423,7 +426,7 @@ describe('key reads: one replica more is asked while another is given what it la
     expect(ports.timers.size).toBe(0);
   });
 
-  test('key reads: it is asked of the keys alone that are lacked, and has to hold all of them (2 of 3 keys)', () => {
+  test('key reads: the extra replica is queried only for the keys under repair, and must hold all of them (2 of 3 keys)', () => {
     for (const held of [2, 1]) {
       const { ports, events, read } = setUp();
       const outcomes = read({ keys: [K, K, K] });
@@ -438,7 +441,7 @@ describe('key reads: one replica more is asked while another is given what it la
     }
   });
 
-  test('key reads: what one of two has been given by then it need not hold (each lacks one key)', () => {
+  test('key reads: the extra replica need not hold a key whose repair has already finished (two replicas each lack one key)', () => {
     const { events, read } = setUp();
     const outcomes = read({ keys: [K, K] });
     events.answer('a', (place) => (place === 0 ? NEW : OLD));
@@ -450,7 +453,7 @@ describe('key reads: one replica more is asked while another is given what it la
     expect(outcomes).toEqual([found(NEW, true), found(NEW, true)]);
   });
 
-  test('key reads: reads whose repair fails restart, and it completes the quorum for the others (each lacks one key)', () => {
+  test('key reads: reads whose repair fails restart, and the extra replica completes the quorum for the rest (two replicas each lack one key)', () => {
     const { ports, events, read, submit } = setUp();
     const [first, second] = [submit(), submit()];
     events.turn();
@@ -467,7 +470,7 @@ describe('key reads: one replica more is asked while another is given what it la
     expect(read()).toEqual([]);
   });
 
-  test('key reads: beside many repairs that nobody waits for, reads wait for theirs again (SPEC I8)', () => {
+  test('key reads: reads wait for their repairs once the limit of background repairs is reached', () => {
     const { ports, events, read } = setUp();
     const answerWith = (held: Held) => {
       const outcomes = read();
@@ -494,13 +497,13 @@ describe('key reads: one replica more is asked while another is given what it la
     expect(ports.timers.size).toBe(0);
   });
 
-  test('key reads: READ_TIMEOUT names who was given the record, and not the one more', () => {
+  test('key reads: READ_TIMEOUT names the replica being repaired, not the extra replica', () => {
     const { events, outcomes } = repairing();
     events.timeUp();
     expect(outcomes).toMatchObject([{ error: { message: 'b did not respond in time' } }]);
   });
 
-  test('key reads: how fast it answers says nothing of when an answer is late', () => {
+  test('key reads: the latency of the extra replica does not affect the speculation threshold', () => {
     const { ports, events, read } = setUp();
     for (let round = 0; round < 200; round++) {
       read();
@@ -516,7 +519,7 @@ describe('key reads: one replica more is asked while another is given what it la
     expect(ports.lateAfterMs).toBeLessThan(40);
   });
 
-  test('key reads: a read restarts if its store was replaced meanwhile', () => {
+  test('key reads: a read restarts if the store of the extra replica is replaced', () => {
     const { ports, reads, events, outcomes } = repairing();
     reads.storeReplaced('c');
     events.answer('c', NEW);
@@ -528,13 +531,13 @@ describe('key reads: one replica more is asked while another is given what it la
   });
 
   const nobody: readonly [string, () => readonly unknown[]][] = [
-    ['all were asked', () => allAsked().ports.asks],
-    ['nobody waits for the flush', () => repairing({ repair: 'async' }).ports.asks],
-    ['nothing is given', () => repairing({ repair: 'off' }).ports.asks],
-    ['two lack it', () => lackedByTwo().ports.asks],
-    ['no other is alive', () => withOneDown().ports.asks],
+    ['all replicas were already queried', () => allAsked().ports.asks],
+    ['repair is async', () => repairing({ repair: 'async' }).ports.asks],
+    ['repair is off', () => repairing({ repair: 'off' }).ports.asks],
+    ['two replicas lack the record', () => lackedByTwo().ports.asks],
+    ['no other replica is up', () => withOneDown().ports.asks],
   ];
-  test.each(nobody)('key reads: nobody else is asked (%s)', (_, asks) => {
+  test.each(nobody)('key reads: no extra replica is queried (%s)', (_, asks) => {
     expect(asks()).toEqual([]);
   });
 
@@ -569,8 +572,8 @@ describe('key reads: one replica more is asked while another is given what it la
   }
 });
 
-describe('key reads: time', () => {
-  test('key reads: slow asks one more, for records too, and the first so many answers count', () => {
+describe('key reads: slow replicas and timeouts', () => {
+  test('key reads: a slow round requests records from one more replica, and the first quorum of responses is used', () => {
     const { ports, events, read } = setUp();
     const outcomes = read();
     events.isSlow();
@@ -587,7 +590,7 @@ describe('key reads: time', () => {
     expect(ports.asks).toEqual([]);
   });
 
-  test('key reads: slow with nobody left to ask changes nothing', () => {
+  test('key reads: a slow round keeps waiting if there is no other replica to query', () => {
     const { ports, events, read } = setUp();
     const outcomes = read({ level: 'ALL' });
     events.isSlow();
@@ -597,7 +600,7 @@ describe('key reads: time', () => {
   });
 
   test.each(['asking', 'fetching', 'repairing'])(
-    'key reads: READ_TIMEOUT says who did not answer, and late answers change nothing (%s)',
+    'key reads: READ_TIMEOUT names the replicas that did not respond, and late responses are ignored (%s)',
     (phase) => {
       const { ports, events, read } = setUp();
       const outcomes = read();
@@ -623,8 +626,8 @@ describe('key reads: time', () => {
   );
 });
 
-describe('key reads: late answers', () => {
-  test('key reads: an answer is late after the 99th percentile of those before, this node apart', () => {
+describe('key reads: speculative requests', () => {
+  test('key reads: the speculation threshold is the 99th percentile of earlier remote response times', () => {
     const { ports, events, read } = setUp();
     for (let round = 0; round < 100; round++) {
       read();
@@ -637,7 +640,7 @@ describe('key reads: late answers', () => {
     expect(ports.lateAfterMs).toBeLessThan(10);
   });
 
-  test('key reads: no more than a tenth of the rounds ask one replica more, but for silent ones', () => {
+  test('key reads: at most a tenth of the rounds send a speculative request, unless a replica is unresponsive', () => {
     const { ports, reads, events, read } = setUp();
     let rounds = 0;
     for (; rounds < 200; rounds++) {
@@ -658,7 +661,7 @@ describe('key reads: late answers', () => {
 });
 
 describe('key reads: bounds', () => {
-  test('key reads: OVERLOADED at the reads that are not answered, in rounds too, until some are (SPEC I8)', () => {
+  test('key reads: fails with OVERLOADED at the limit of queued and in-flight reads, until some complete', () => {
     const { events, read } = setUp();
     const keys = new Array<RecordKey>(LIMITS.readQueueMax).fill(K);
     const outcomes = read({ keys });
@@ -668,7 +671,7 @@ describe('key reads: bounds', () => {
     expect(outcomes).toEqual([]);
   });
 
-  test('key reads: reads queue up and are batched while many rounds are in flight (SPEC I8)', () => {
+  test('key reads: reads queue up and are batched while many rounds are in flight', () => {
     const { ports, events, read } = setUp();
     const first = Array.from({ length: LIMITS.readRoundsMax }, () => read({ level: 'ONE' }));
     const more = Array.from({ length: 3 }, () => read({ level: 'ONE' }));
@@ -680,7 +683,7 @@ describe('key reads: bounds', () => {
     expect([...first, ...more]).toEqual(new Array(LIMITS.readRoundsMax + 3).fill([ABSENT]));
   });
 
-  test('key reads: a slow round makes way for another one, up to those that are unanswered (SPEC I8)', () => {
+  test('key reads: a slow round lets another round start, up to the limit of outstanding rounds', () => {
     const { ports, reads, events, read } = setUp();
     for (let round = 0; round < LIMITS.unansweredReadRoundsMax; round++) {
       read();
@@ -696,7 +699,7 @@ describe('key reads: bounds', () => {
     expect(reads.queued).toBe(0);
   });
 
-  test('key reads: OVERLOADED while the oldest has waited too long, until it is dequeued (SPEC I8)', () => {
+  test('key reads: fails with OVERLOADED while the oldest queued read has waited too long', () => {
     const { ports, reads, events, read } = setUp();
     for (let round = 0; round <= LIMITS.readRoundsMax; round++) read({ level: 'ONE' });
     ports.elapsed = LIMITS.queueWaitMsMax + 1;
@@ -709,17 +712,17 @@ describe('key reads: bounds', () => {
     expect(read()).toEqual([]);
   });
 
-  test('key reads: no request has more queries than a replica accepts (SPEC I8)', () => {
+  test('key reads: no request has more queries than a replica accepts', () => {
     const { ports, read } = setUp();
     read({ keys: new Array<RecordKey>(LIMITS.rangesMax + 1).fill(K), level: 'ONE' });
     expect(ports.asks.map(({ questions }) => questions.length)).toEqual([LIMITS.rangesMax, 1]);
   });
 
   test.each([
-    ['no bytes', 0, 0],
-    ['no text', 1, 1],
-    ['too long a text', 1, LIMITS.keyBytesMax + 2],
-    ['too short an append key', 2, 16],
+    ['empty', 0, 0],
+    ['a put key with empty text', 1, 1],
+    ['text that is too long', 1, LIMITS.keyBytesMax + 2],
+    ['an append key that is too short', 2, 16],
     ['an unknown namespace', 3, 5],
   ])(
     'key reads: an invalid key is BAD_REQUEST and does not affect other reads (%s)',
@@ -749,7 +752,7 @@ describe('key reads: bounds', () => {
     expect(ports.timers.size).toBe(0);
   });
 
-  test('key reads: beyond the bytes of its request a key is TOO_LARGE, and one is always answered (SPEC I8)', () => {
+  test('key reads: keys beyond the byte limit of a request are TOO_LARGE, but at least one is returned', () => {
     const { ports, events, read } = setUp();
     const outcomes = read({ keys: [K, K, K, K], bytesMax: 2 * putFrame(NEW).length });
     for (const node of ['a', 'b']) events.answer(node, NEW);
@@ -762,7 +765,7 @@ describe('key reads: bounds', () => {
     expect(ports.timers.size).toBe(0);
   });
 
-  test('key reads: what is left out is not read when its request has enough', () => {
+  test('key reads: omitted records are not fetched once the request has reached its byte limit', () => {
     const { ports, events, read } = setUp();
     const outcomes = read({ keys: [K, K, K], bytesMax: 1 });
     events.answer('a', NEW, { withoutFrames: (place) => place > 0 });
@@ -773,7 +776,7 @@ describe('key reads: bounds', () => {
     expect(ports.asks).toEqual([]);
   });
 
-  test('key reads: repairs go in messages that a connection takes (SPEC I8)', () => {
+  test('key reads: repairs are split to fit the message size limit', () => {
     const { ports, events, read } = setUp();
     const large = { counter: 9, value: 'x'.repeat(LIMITS.valueBytesMax) };
     const outcomes = read({ keys: new Array<RecordKey>(5).fill(K) });
@@ -794,7 +797,7 @@ describe('key reads: any order of events', () => {
   const NAMES = ['read', 'turn', 'answer', 'failAsk', 'accept', 'failRepair', 'slow', 'timeUp', 'flip'];
   const HELD: readonly Held[] = ['absent', 'unknown', OLD, NEW, { counter: 12 }];
 
-  test('key reads: each read ends once and leaves nothing behind (random events, SPEC I8)', () => {
+  test('key reads: each read completes exactly once and leaks no state (random events)', () => {
     const step = fc.tuple(fc.constantFrom(...NAMES), fc.nat(100));
     fc.assert(
       fc.property(fc.array(step, { maxLength: 80 }), (steps) => {

@@ -18,7 +18,7 @@ test.each([
   { heldAt: 29, lackedAt: 14, holder: 'a' },
   { heldAt: 29, lackedAt: 29, holder: 'a' },
 ])(
-  'key winner: who has purged further is right (SPEC I3; record=14, held at $heldAt, lacked at $lackedAt)',
+  'key winner: the replica with the higher purge watermark wins (record=14, watermark with record=$heldAt, without=$lackedAt)',
   ({ heldAt, lackedAt, holder }) => {
     const held = { version: version(14), attempt: 0, tag: new Uint8Array(16) };
     const answers = new Map([

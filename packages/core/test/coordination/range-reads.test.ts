@@ -24,8 +24,8 @@ function filled(...counters: number[]): RangeCluster {
   return cluster;
 }
 
-describe('range reads: replicas that hold the same', () => {
-  test('range reads: one page, a few bytes of each of the others, no listing (n=3, r=2 and r=3)', () => {
+describe('range reads: identical replicas', () => {
+  test('range reads: one replica sends the page and the others send only digests (n=3, r=2 and r=3)', () => {
     const cluster = filled(1, 2, 3);
     expect(shown(cluster.read())).toEqual([[1, 2, 3]]);
     expect(cluster.log).toEqual(['a pages', 'b digests']);
@@ -36,7 +36,7 @@ describe('range reads: replicas that hold the same', () => {
     expect(cluster.ports.timers.size).toBe(0);
   });
 
-  test('range reads: pages follow each other in either order', () => {
+  test('range reads: pagination works in both directions', () => {
     const cluster = filled(1, 2, 3);
     const first = only(cluster.read({ ranges: [{ ...EVERYTHING, limit: 2 }] }));
     expect(first?.next).toEqual(versionAfter(version(2)));
@@ -48,7 +48,7 @@ describe('range reads: replicas that hold the same', () => {
     expect(cluster.log.filter((line) => line.includes('listings'))).toEqual([]);
   });
 
-  test('range reads: what follows the proven page does not count, and a lagging watermark does not', () => {
+  test('range reads: differences beyond the page and a lagging watermark are not digest mismatches', () => {
     const cluster = filled(1, 2, 3);
     cluster.put(['b'], record(9));
     expect(shown(cluster.read({ ranges: [{ ...EVERYTHING, limit: 2 }] }))).toEqual([[1, 2]]);
@@ -57,7 +57,7 @@ describe('range reads: replicas that hold the same', () => {
     expect(cluster.log).toEqual(['a pages', 'b digests', 'a pages', 'b digests']);
   });
 
-  test('range reads: an unknown partition is not known, a known one without records in the range is', () => {
+  test('range reads: an unknown partition is distinguished from an empty range of a known one', () => {
     const cluster = filled();
     expect(only(cluster.read())).toMatchObject({ frames: [], next: undefined, isKnown: false });
     cluster.put(NODES, record(5));
@@ -68,7 +68,7 @@ describe('range reads: replicas that hold the same', () => {
 });
 
 describe('range reads: replicas that differ', () => {
-  test('range reads: what one replica holds is shown and given to the other before the answer (blocking)', () => {
+  test('range reads: a record on only one replica is returned, and copied to the other before the response (blocking)', () => {
     const cluster = filled(1);
     cluster.put(['b'], record(2));
     const read = cluster.submit();
@@ -84,18 +84,21 @@ describe('range reads: replicas that differ', () => {
     expect(cluster.store('a').readVersions('p', [version(2)], 1)).toHaveLength(1);
   });
 
-  test.each(['async', 'off'] as const)('range reads: the answer does not wait for repair (%s)', (repair) => {
-    const cluster = filled(1);
-    cluster.put(['b'], record(2));
-    const read = cluster.submit({ repair });
-    for (let i = 0; i < 6; i++) cluster.next();
-    expect(shown(read.result)).toEqual([[1, 2]]);
-    expect(only(read.result)?.repaired).toBe(false);
-    expect(cluster.ports.held.map(({ node }) => node)).toEqual(repair === 'async' ? ['a'] : []);
-    cluster.settle();
-  });
+  test.each(['async', 'off'] as const)(
+    'range reads: the response does not wait for repair (%s)',
+    (repair) => {
+      const cluster = filled(1);
+      cluster.put(['b'], record(2));
+      const read = cluster.submit({ repair });
+      for (let i = 0; i < 6; i++) cluster.next();
+      expect(shown(read.result)).toEqual([[1, 2]]);
+      expect(only(read.result)?.repaired).toBe(false);
+      expect(cluster.ports.held.map(({ node }) => node)).toEqual(repair === 'async' ? ['a'] : []);
+      cluster.settle();
+    },
+  );
 
-  test('range reads: what any asked replica has trimmed is not shown, also where only that is in a page', () => {
+  test('range reads: records trimmed on any queried replica are omitted, even if they fill a whole page', () => {
     const cluster = filled(1, 2, 3);
     void cluster.store('b').trim('p', 2);
     expect(shown(cluster.read({ ranges: [{ ...EVERYTHING, limit: 1 }] }))).toEqual([[3]]);
@@ -107,7 +110,7 @@ describe('range reads: replicas that differ', () => {
     expect(only(cluster.read({ ranges: [rest] }))).toMatchObject({ frames: [], next: undefined });
   });
 
-  test('range reads: a key of which somebody lacks a record is looked up, and its winner shown in its place', () => {
+  test('range reads: a key whose record is missing on a replica is looked up, and the winning record is returned instead', () => {
     const cluster = new RangeCluster();
     cluster.put(['a', 'b'], put(1), put(2, 'other'));
     cluster.put(['b', 'c'], put(7));
@@ -128,7 +131,7 @@ describe('range reads: replicas that differ', () => {
     expect(cluster.keyLevels).toEqual(['QUORUM']);
   });
 
-  test('range reads: what the look-up of a key fails with, the read fails with', () => {
+  test('range reads: an error in a key look-up fails the read with the same error', () => {
     const cluster = new RangeCluster();
     cluster.put(['b'], put(1));
     cluster.keyFailure = { ok: false, error: { code: 'OVERLOADED', message: 'too many' } };
@@ -136,7 +139,7 @@ describe('range reads: replicas that differ', () => {
     expect(cluster.ports.timers.size).toBe(0);
   });
 
-  test('range reads: several ranges are asked together, those that are equal are settled by digests', () => {
+  test('range reads: several ranges share one request, and identical ranges need only digests', () => {
     const cluster = filled(1, 2, 3);
     cluster.put(['b'], record(4));
     const ranges = [1, 2, 3, 4, 5].map((counter) => ({
@@ -160,7 +163,7 @@ describe('range reads: replicas that fail', () => {
     expect(only(cluster.read())?.frames).toHaveLength(1);
   });
 
-  test('range reads: a replica that fails with its digest, its listing, a record or a repair is replaced', () => {
+  test('range reads: a replica is replaced if its digest, listing, fetch or repair request fails', () => {
     for (const failing of ['digests', 'listings', 'frames', 'repair']) {
       const cluster = filled(1);
       cluster.put(['b'], record(2));
@@ -213,7 +216,7 @@ describe('range reads: replicas that fail', () => {
     expect(cluster.log.slice(2)).toEqual(['b pages', 'a digests', 'c digests']);
   });
 
-  test('range reads: whatever a read is at, a node whose store is replaced meanwhile counts no more', () => {
+  test('range reads: a node whose store is replaced stops counting, in any phase of the read', () => {
     for (let step = 0; ; step++) {
       const cluster = filled(1);
       cluster.put(['b'], record(2), put(3));
@@ -241,7 +244,7 @@ describe('range reads: replicas that fail', () => {
     }
   });
 
-  test('range reads: a store that was replaced matters to nobody who has not asked it', () => {
+  test('range reads: a replaced store does not affect reads that did not query it', () => {
     const cluster = filled(1);
     const read = cluster.submit();
     cluster.reads.storeReplaced('c');
@@ -250,7 +253,7 @@ describe('range reads: replicas that fail', () => {
     expect(cluster.log).toEqual(['a pages', 'b digests']);
   });
 
-  test('range reads: while one is slow another one is asked as well, and the first answers count', () => {
+  test('range reads: a slow replica triggers a speculative request, and the first responses are used', () => {
     const cluster = filled(1);
     const read = cluster.submit();
     cluster.reads.isSlow(read.id);
@@ -262,7 +265,7 @@ describe('range reads: replicas that fail', () => {
     expect(shown(read.result)).toEqual([[1]]);
   });
 
-  test('range reads: when time is up it is READ_TIMEOUT, and what comes later is nothing to it', () => {
+  test('range reads: a timeout fails with READ_TIMEOUT, and late responses are ignored', () => {
     const cluster = filled(1);
     const read = cluster.submit();
     const [page] = cluster.ports.held;
@@ -278,7 +281,7 @@ describe('range reads: replicas that fail', () => {
     cluster.reads.timeUp(read.id);
   });
 
-  test('range reads: one whose caller has gone ends as REQUEST_TIMEOUT, and its asks are dropped', () => {
+  test('range reads: an abandoned read fails with REQUEST_TIMEOUT, and its requests are dropped', () => {
     const cluster = filled(1);
     const read = cluster.submit();
     cluster.reads.cancel(read.id);
@@ -302,7 +305,7 @@ describe('range reads: replicas that fail', () => {
     expect(cluster.reads.isIdle).toBe(true);
   });
 
-  test('range reads: a damaged record is read elsewhere and given back, and is never absent', () => {
+  test('range reads: a corrupt record is read from another replica and repaired, never reported as absent', () => {
     const cluster = filled(1, 2);
     const damaged = record(2);
     cluster.damage('a', damaged);
@@ -345,7 +348,7 @@ describe('range reads: replicas that fail', () => {
 });
 
 describe('range reads: bounds', () => {
-  test(`range reads: more than are allowed are OVERLOADED (${LIMITS.rangeReadsMax})`, () => {
+  test(`range reads: reads beyond the concurrency limit fail with OVERLOADED (${LIMITS.rangeReadsMax})`, () => {
     const cluster = filled(1);
     const reads = Array.from({ length: LIMITS.rangeReadsMax }, () => cluster.submit());
     const refused = cluster.submit();
@@ -358,7 +361,7 @@ describe('range reads: bounds', () => {
     expect(shown(filled().read({ level: { r: 4, w: 1 } }))).toBe('TOO_FEW_NODES');
   });
 
-  test('range reads: a record that is gone whenever it is fetched comes with the listing', () => {
+  test('range reads: a record that is overwritten before every fetch is sent with the listing instead', () => {
     const cluster = filled();
     cluster.put(['b'], put(1));
     const read = cluster.submit();
@@ -375,7 +378,7 @@ describe('range reads: bounds', () => {
     expect(read.result && shown(read.result)).toEqual([[latest]]);
   });
 
-  test('range reads: records of many ranges that are over a message are TOO_LARGE', () => {
+  test('range reads: a multi-range result that exceeds the message size limit is TOO_LARGE', () => {
     const cluster = filled();
     const large = 'x'.repeat(LIMITS.valueBytesMax);
     const counters = Array.from({ length: 12 }, (_, i) => i + 1);
@@ -387,7 +390,7 @@ describe('range reads: bounds', () => {
     expect(shown(cluster.read({ ranges }))).toBe('TOO_LARGE');
   });
 
-  test('range reads: by chance all live replicas are compared behind the answer', () => {
+  test('range reads: probabilistic read repair compares all live replicas in the background', () => {
     const cluster = filled(1);
     cluster.put(['c'], record(2));
     cluster.ports.isDrawn = true;

@@ -29,7 +29,7 @@ function storeOf(...frames: Uint8Array[]): MemoryStore {
 const countersOf = (frames: readonly Uint8Array[]) => frames.map((frame) => frameVersion(frame).counter);
 
 describe('range responses', () => {
-  test('range responses: an id whose record cannot be read is not given that of the next one', () => {
+  test('range responses: the next record is not returned in place of an unreadable one', () => {
     const store = storeOf(record(1), record(2), record(3));
     store.readVersions = () => [record(1), record(3)];
     const ranges = [1, 2, 3].map((counter) => rangeOfCounters({ from: counter, to: counter }));
@@ -38,7 +38,7 @@ describe('range responses', () => {
   });
 
   test.each([1, 64])(
-    'range responses: ids that are read together get what ranges get one by one (limit=%i)',
+    'range responses: a batched read by id returns the same as reading each range separately (limit=%i)',
     (limit) => {
       const existing = encodeFrame({ version: version(2, 9), timeMs: 1, value: utf8('twin') });
       const store = storeOf(record(1), record(2), existing, record(4));
@@ -59,7 +59,7 @@ describe('range responses', () => {
     },
   );
 
-  test('range responses: the digest of a page is that of the range it proves, in either order', () => {
+  test('range responses: the digest of a page equals the digest of the range it covers, in both directions', () => {
     const store = storeOf(...[1, 2, 3, 4, 5].map((counter) => record(counter)));
     for (const descending of [false, true]) {
       const range = { ...EVERYTHING, limit: 2, descending };
@@ -80,7 +80,7 @@ describe('range responses', () => {
     }
   });
 
-  test('range responses: pages of so many ranges as fit, one at least (by bytes, by records)', () => {
+  test('range responses: a response holds as many pages as fit, and at least one (by bytes, by records)', () => {
     const large = 'x'.repeat(LIMITS.valueBytesMax);
     const store = storeOf(...[1, 2, 3, 4].map((counter) => record(counter, large)));
     const ranges = [1, 2, 3, 4].map((counter) => ({
@@ -98,7 +98,7 @@ describe('range responses', () => {
     expect(pages[1]?.truncated).toBe(true);
   });
 
-  test('range responses: of records asked for by version, those that are held and cannot be read are named', () => {
+  test('range responses: a fetch by version reports the records that are stored but unreadable', () => {
     const store = storeOf(record(1), record(2), record(3));
     const spoilt = {
       list: store.list.bind(store),
@@ -115,7 +115,7 @@ describe('range responses', () => {
     expect(reached).toBe(4);
   });
 
-  test('range responses: of records that do not fit one answer, it says how many it is about', () => {
+  test('range responses: a truncated response reports how many of the requested versions it covers', () => {
     const large = 'x'.repeat(PAGE_BYTES_MAX / 2);
     const store = storeOf(...[1, 2, 4, 5].map((counter) => record(counter, large)));
     const versions = [1, 2, 3, 4, 5].map((counter) => version(counter));

@@ -31,7 +31,7 @@ describe('response times', () => {
     );
   });
 
-  test('response times: what was long ago is forgotten (two generations of 1,000)', () => {
+  test('response times: old samples are discarded (two generations of 1,000)', () => {
     const times = new ResponseTimes();
     for (let i = 0; i < 1000; i++) times.record(500);
     for (let i = 0; i < 2000; i++) times.record(3);
@@ -40,7 +40,7 @@ describe('response times', () => {
     expect(times.p99Ms).toBeGreaterThanOrEqual(500);
   });
 
-  test('response times: however long, there is a last bucket (SPEC I8)', () => {
+  test('response times: very long times fall into the last bucket', () => {
     const times = new ResponseTimes();
     for (let i = 0; i < 100; i++) times.record(Number.MAX_SAFE_INTEGER);
     expect(times.p99Ms).toBeGreaterThan(3000);
@@ -50,7 +50,7 @@ describe('response times', () => {
 describe('speculation', () => {
   const ask = (node: string, sinceMs: number) => ({ node, sinceMs });
 
-  test('speculation: 50 ms are late at first, then the percentile, and never less than 2 ms', () => {
+  test('speculation: the threshold starts at 50 ms, then follows the percentile, with a minimum of 2 ms', () => {
     const speculation = new Speculation();
     expect(speculation.lateAfterMs).toBe(50);
     for (let i = 0; i < 100; i++) speculation.answered(ask('b', 0), 20);
@@ -60,14 +60,14 @@ describe('speculation', () => {
     expect(speculation.lateAfterMs).toBe(2);
   });
 
-  test('speculation: answers that are waited for no more count with the time that they took', () => {
+  test('speculation: responses that are no longer awaited still contribute their latency', () => {
     const speculation = new Speculation();
     for (let i = 0; i < 98; i++) speculation.answered(ask('b', 0), 1);
     for (let i = 0; i < 2; i++) speculation.givenUp(ask('c', 0), 30);
     expect(speculation.lateAfterMs).toBeGreaterThanOrEqual(30);
   });
 
-  test('speculation: a tenth of the rounds at most, where nodes are slow and not silent', () => {
+  test('speculation: limited to a tenth of the rounds while nodes are slow but responsive', () => {
     const speculation = new Speculation();
     let asked = 0;
     for (let round = 0; round < 1000; round++) {
@@ -81,7 +81,7 @@ describe('speculation', () => {
     expect(speculation.made).toBe(asked);
   });
 
-  test('speculation: in place of a node that has said nothing since, always, once that is 50 ms ago', () => {
+  test('speculation: always allowed if a node has been silent for 50 ms since the request', () => {
     const speculation = new Speculation();
     while (speculation.isDue([ask('b', 0)], 10));
     expect(speculation.isDue([ask('b', 1000)], 1049)).toBe(false);

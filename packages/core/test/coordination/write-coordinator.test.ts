@@ -13,7 +13,7 @@ describe('write coordinator: ANY', () => {
   const elsewhere = { p: ['b', 'c', 'd'] };
   const carriedBy = ({ payload }: HintBatch) => recordsOf(decodePacked(payload ?? new Uint8Array(0)));
 
-  test('write coordinator: with no replica up, the coordinator keeps the write as hints (ANY, SPEC I1)', () => {
+  test('write coordinator: with no replica up, the coordinator keeps the write as hints (ANY)', () => {
     const { ports, writes, events, submitAlone } = setUp(elsewhere);
     for (const node of ['b', 'c', 'd']) ports.down.add(node);
     const outcomes = submitAlone([groupOf('p', 'x', 'y')], { level: 'ANY' });
@@ -44,7 +44,7 @@ describe('write coordinator: ANY', () => {
     expect([ports.keptHints, writes.isIdle]).toEqual([[], true]);
   });
 
-  test('write coordinator: a replica that is back is written too, and the first acknowledgement counts (ANY)', () => {
+  test('write coordinator: a replica that is up again also receives the write, and the first acknowledgement is enough (ANY)', () => {
     const { ports, events, submitAlone } = setUp(elsewhere);
     for (const node of ['c', 'd']) ports.down.add(node);
     const first = submitAlone([groupOf('p', 'x')], { level: 'ANY' });
@@ -60,7 +60,7 @@ describe('write coordinator: ANY', () => {
     expect(ports.keptHints.map((hint) => [hint.target, carriedBy(hint)])).toEqual([['b', [['p', 2, 'y']]]]);
   });
 
-  test('write coordinator: what is kept for a replica that refused it may still surface: unknown (ANY)', () => {
+  test('write coordinator: the outcome is unknown if all replicas reject a write but its hints are kept (ANY)', () => {
     const { ports, writes, events, submitAlone } = setUp(elsewhere);
     const outcomes = submitAlone([groupOf('p', 'x')], { level: 'ANY' });
     for (const node of ['b', 'c', 'd']) events.failStore(node, 'DISK_FULL');
@@ -82,7 +82,7 @@ describe('write coordinator: ANY', () => {
     expect(outcomes).toMatchObject([acknowledged(1, 1), acknowledged(1, 1)]);
   });
 
-  test('write coordinator: in one commit what is held and what is carried are hints of their own (ANY)', () => {
+  test('write coordinator: one commit creates separate hints for locally stored records and for payloads (ANY)', () => {
     const { ports, events, submit } = setUp(elsewhere);
     for (const node of ['b', 'c', 'd']) ports.down.add(node);
     const outcomes = [
@@ -107,7 +107,7 @@ describe('write coordinator: ANY', () => {
 });
 
 describe('write coordinator: group commit and counter round', () => {
-  test('write coordinator: acknowledged at W, versions above what a majority has seen (n=3, w=2, SPEC I3)', () => {
+  test('write coordinator: a write is acknowledged by W replicas, with a version above any that a majority has seen (n=3, w=2)', () => {
     const { ports, writes, events, submitAlone } = setUp();
     ports.storedHeads.set('p', 3);
     const outcomes = submitAlone([groupOf('p', 'x', 'y')]);
@@ -131,7 +131,7 @@ describe('write coordinator: group commit and counter round', () => {
     expect(ports.keptHints).toEqual([]);
   });
 
-  test('write coordinator: a write joins only a round that begins after it arrived (SPEC I3)', () => {
+  test('write coordinator: a write joins only a round that begins after it arrived', () => {
     const { ports, events, submitAlone } = setUp();
     const early = submitAlone([groupOf('p', 'early')]);
     const late = submitAlone([groupOf('p', 'late')]);
@@ -143,7 +143,7 @@ describe('write coordinator: group commit and counter round', () => {
     expect([early, late]).toMatchObject([[acknowledged(6, 2)], [acknowledged(21, 2)]]);
   });
 
-  test('write coordinator: a recovering replica is queried last and does not count (n=3, SPEC I3)', () => {
+  test('write coordinator: a recovering replica is queried last and does not count (n=3)', () => {
     const { ports, events, submitAlone } = setUp();
     ports.newStores.add('b');
     const outcomes = submitAlone([groupOf('p', 'x')]);
@@ -208,7 +208,7 @@ describe('write coordinator: group commit and counter round', () => {
     expect([writes.isIdle, ports.timers.size]).toEqual([true, 0]);
   });
 
-  test('write coordinator: once a partition has other replicas, those before acknowledge nothing of it (n=3, w=2)', () => {
+  test('write coordinator: former replicas cannot acknowledge writes after the replica set changes (n=3, w=2)', () => {
     const { ports, writes, events, submit } = setUp();
     const first = [submit([groupOf('p', 'x')]), submit([groupOf('q', 'x')])];
     events.turn();
@@ -238,7 +238,7 @@ describe('write coordinator: group commit and counter round', () => {
     expect([writes.isIdle, writes.queuedBytes, ports.timers.size]).toEqual([true, 0, 0]);
   });
 
-  test('write coordinator: an acknowledged write stays so when a store is replaced, and a counter round goes on (n=3, w=2)', () => {
+  test('write coordinator: replacing a store neither undoes an acknowledged write nor stops a counter round (n=3, w=2)', () => {
     const { ports, writes, events, submitAlone } = setUp();
     const first = submitAlone([groupOf('p', 'x')]);
     events.tell('b');
@@ -251,7 +251,7 @@ describe('write coordinator: group commit and counter round', () => {
     expect([first, second]).toMatchObject([[acknowledged(1, 2)], [acknowledged(8, 2)]]);
   });
 
-  test('write coordinator: versions go by the order of groups where rounds end in another one (SPEC I10)', () => {
+  test('write coordinator: versions follow submission order even if rounds finish out of order', () => {
     const { ports, writes, events, submitAlone } = setUp();
     const [first, second] = [submitAlone([groupOf('p', '1')]), submitAlone([groupOf('p', '2')])];
     const [early, late] = ports.questions;
@@ -267,7 +267,7 @@ describe('write coordinator: group commit and counter round', () => {
     expect([first, second]).toMatchObject([[acknowledged(8, 2)], [acknowledged(9, 2)]]);
   });
 
-  test('write coordinator: bytes that are submitted twice get one version, and the second write is refused (SPEC I6)', () => {
+  test('write coordinator: bytes that are submitted twice get one version, and the second write is refused', () => {
     const { ports, writes, events, submit } = setUp();
     const group = groupOf('p', 'x');
     const [first, second] = [submit([group]), submit([group])];
@@ -281,7 +281,7 @@ describe('write coordinator: group commit and counter round', () => {
     expect(writes.isIdle).toBe(true);
   });
 
-  test('write coordinator: causal order and W below a majority ask nobody', () => {
+  test('write coordinator: the counter round is skipped for causal order and for W below a majority', () => {
     const { ports, submitAlone } = setUp();
     submitAlone([groupOf('p', 'x')], { order: 'causal' });
     submitAlone([groupOf('p', 'y')], { level: 'ONE' });
@@ -289,7 +289,7 @@ describe('write coordinator: group commit and counter round', () => {
     expect(ports.stores.map(({ commit }) => commit)).toEqual([1, 1, 1, 2, 2, 2]);
   });
 
-  test('write coordinator: a hopeless round is UNAVAILABLE with nothing written, and others go on', () => {
+  test('write coordinator: a round that cannot reach a majority is UNAVAILABLE and writes nothing, while other rounds continue', () => {
     const { ports, writes, events, submit } = setUp({ far: ['a', 'd', 'e'] });
     const near = submit([groupOf('p', 'near')]);
     const far = submit([groupOf('far', 'far')]);
@@ -307,7 +307,7 @@ describe('write coordinator: group commit and counter round', () => {
     expect(writes.isIdle).toBe(true);
   });
 
-  test('write coordinator: rounds that are all hopeless end, and the next commit begins', () => {
+  test('write coordinator: the next commit starts when no round can reach a majority', () => {
     const { ports, writes, events, submitAlone } = setUp();
     const all = Array.from({ length: 5 }, (_, i) => submitAlone([groupOf('p', `${i}`)]));
     // Those that waited behind the first two are one commit.
@@ -318,7 +318,7 @@ describe('write coordinator: group commit and counter round', () => {
     expect(ports.stores).toEqual([]);
   });
 
-  test('write coordinator: a slow round asks everybody, and any majority ends it', () => {
+  test('write coordinator: a slow round queries all replicas, and completes with any majority', () => {
     const { ports, events, submitAlone } = setUp();
     const outcomes = submitAlone([groupOf('p', 'x')]);
     events.fire('slow');
@@ -330,7 +330,7 @@ describe('write coordinator: group commit and counter round', () => {
     expect(outcomes).toMatchObject([acknowledged(5, 2)]);
   });
 
-  test('write coordinator: commits that wait for a slow replica hold up the next for a moment only', () => {
+  test('write coordinator: commits waiting for a slow replica delay the next commit only briefly', () => {
     const { ports, events, submitAlone } = setUp();
     const slow = ['1', '2'].map((text) => submitAlone([groupOf('p', text)], { level: 'ALL' }));
     const others = submitAlone([groupOf('q', 'x')]);
@@ -352,8 +352,8 @@ describe('write coordinator: group commit and counter round', () => {
   test.each([
     ['too far ahead', [LIMITS.counterJumpMax + 1]],
     ['too few of them', []],
-    ['no number', [Number.NaN]],
-  ])('write coordinator: counters that cannot be true are no answer (%s)', (_, heads) => {
+    ['not a number', [Number.NaN]],
+  ])('write coordinator: a response with invalid counters does not count (%s)', (_, heads) => {
     const { ports, writes, events, submitAlone } = setUp();
     submitAlone([groupOf('p', 'x')]);
     const held = ports.questions.shift();
@@ -366,7 +366,7 @@ describe('write coordinator: group commit and counter round', () => {
 });
 
 describe('write coordinator: outcomes', () => {
-  test('write coordinator: refused at once with UNAVAILABLE or TOO_FEW_NODES, nothing queued', () => {
+  test('write coordinator: UNAVAILABLE and TOO_FEW_NODES are returned immediately, without queueing the write', () => {
     const { ports, writes, submitAlone } = setUp();
     ports.down.add('b').add('c');
     expect(submitAlone([groupOf('p', 'x')])).toMatchObject([
@@ -387,7 +387,7 @@ describe('write coordinator: outcomes', () => {
     expect(writes.isIdle).toBe(true);
   });
 
-  test('write coordinator: too few that are alive once versions would be given is UNAVAILABLE, nothing written', () => {
+  test('write coordinator: fails with UNAVAILABLE and writes nothing if too few replicas are up when versions are assigned', () => {
     const { ports, writes, events, submitAlone } = setUp({ other: ['a', 'b', 'd'] });
     const outcomes = submitAlone([groupOf('p', 'x'), groupOf('other', 'y')], { level: 'ALL' });
     ports.down.add('c');
@@ -398,7 +398,7 @@ describe('write coordinator: outcomes', () => {
     expect(writes.isIdle).toBe(true);
   });
 
-  test('write coordinator: a timeout is unknown with the acknowledgement count, and late responses change nothing', () => {
+  test('write coordinator: a timeout reports an unknown outcome and the acknowledgement count, and late responses are ignored', () => {
     const { ports, writes, events, submitAlone } = setUp();
     const outcomes = submitAlone([groupOf('p', 'x')]);
     events.tell('b');
@@ -416,7 +416,7 @@ describe('write coordinator: outcomes', () => {
     expect(writes.isIdle).toBe(true);
   });
 
-  test('write coordinator: slow peers do not hold up the next commits, a slow disk here does', () => {
+  test('write coordinator: a slow local disk delays the next commits, but slow peers do not', () => {
     const { ports, events, submitAlone } = setUp();
     for (let i = 0; i < LIMITS.groupCommitsMax; i++) submitAlone([groupOf('p', `${i}`)], { order: 'causal' });
     submitAlone([groupOf('p', 'next')], { order: 'causal' });
@@ -428,7 +428,7 @@ describe('write coordinator: outcomes', () => {
     expect(ports.stores.some(({ commit }) => commit > LIMITS.groupCommitsMax)).toBe(true);
   });
 
-  test('write coordinator: nothing was written where every replica says so, and unknown where one may have', () => {
+  test('write coordinator: a write is reported as not stored only if every replica confirms that, and as unknown otherwise', () => {
     const { events, submitAlone } = setUp();
     const none = submitAlone([groupOf('p', 'x')], { order: 'causal' });
     for (const node of ['b', 'c', 'a']) events.failStore(node, 'DISK_FULL');
@@ -441,7 +441,7 @@ describe('write coordinator: outcomes', () => {
   });
 
   test.each(['CLOSED', 'CONNECTION_LOST', 'INTERNAL', 'MALFORMED', 'TOO_LARGE', 'WRITE_TIMEOUT'] as const)(
-    'write coordinator: a peer that answers %s may have stored it',
+    'write coordinator: a peer that responds with %s may have stored the write',
     (code) => {
       const { events, submitAlone } = setUp();
       const outcomes = submitAlone([groupOf('p', 'x')], { order: 'causal' });
@@ -455,7 +455,7 @@ describe('write coordinator: hints', () => {
   const versions = (partition: string, ...counters: number[]) =>
     counters.map((counter): [string, number, string] => [partition, counter, INCARNATION]);
 
-  test('write coordinator: a replica that is down has its hint stored with the records, uncounted (SPEC I1)', () => {
+  test('write coordinator: the hint for a down replica is stored with the records, and is not an acknowledgement', () => {
     const { ports, writes, events, submitAlone } = setUp();
     ports.down.add('c');
     const outcomes = submitAlone([groupOf('p', 'x', 'y')]);
@@ -470,7 +470,7 @@ describe('write coordinator: hints', () => {
     expect(writes.isIdle).toBe(true);
   });
 
-  test('write coordinator: one hint for each that fails, of what it was sent and no more', () => {
+  test('write coordinator: each failed replica gets one hint, covering only the records sent to it', () => {
     const { ports, events, submit } = setUp({ other: ['a', 'c', 'd'] });
     submit([groupOf('p', 'x'), groupOf('other', 'y', 'z')], { order: 'causal' });
     events.turn();
@@ -482,7 +482,7 @@ describe('write coordinator: hints', () => {
     ]);
   });
 
-  test('write coordinator: hints that were to be stored with the records are kept where that failed', () => {
+  test('write coordinator: hints are still kept if storing them together with the records fails', () => {
     const { ports, events, submitAlone } = setUp();
     ports.down.add('c');
     submitAlone([groupOf('p', 'x')], { level: 'ONE' });
@@ -491,7 +491,7 @@ describe('write coordinator: hints', () => {
     expect(ports.keptHints.map(hintOf)).toEqual([{ target: 'c', versions: versions('p', 1) }]);
   });
 
-  test('write coordinator: a coordinator that is no replica keeps the hints for those that are down', () => {
+  test('write coordinator: a non-replica coordinator keeps hints for replicas that are down', () => {
     const { ports, writes, events, submitAlone } = setUp({ far: ['b', 'c', 'd'] });
     ports.down.add('d');
     const outcomes = submitAlone([groupOf('far', 'x')]);
@@ -504,7 +504,7 @@ describe('write coordinator: hints', () => {
     expect(writes.isIdle).toBe(true);
   });
 
-  test('write coordinator: what a replica has trimmed is unacknowledged there, without a hint, and the rest counts', () => {
+  test('write coordinator: records below the trim watermark of a replica get no acknowledgement or hint there, but the rest count', () => {
     const { ports, writes, events, submit } = setUp();
     const [kept, trimmed] = [submit([groupOf('p', 'x')]), submit([groupOf('q', 'y')])];
     events.turn();
@@ -525,7 +525,7 @@ describe('write coordinator: hints', () => {
     ['TRIMMED', { trimmed: [{ partition: 'q', trimmedTo: 50 }] }],
     ['FENCED', { fenced: [{ partition: 'q', fencedTo: 50 }] }],
   ] as const)(
-    'write coordinator: what came too late for every replica is refused, without a hint, and the next lies above (%s)',
+    'write coordinator: a write below the watermark of every replica is rejected without a hint, and the next gets a higher version (%s)',
     (code, reported) => {
       const { ports, writes, events, submit } = setUp();
       const [kept, late] = [submit([groupOf('p', 'x')]), submit([groupOf('q', 'y')])];
@@ -547,7 +547,7 @@ describe('write coordinator: hints', () => {
   );
 
   test.each(['CONNECTION_LOST', 'DISK_FULL'] as const)(
-    'write coordinator: of replicas that have trimmed a write and one that fails the outcome is as certain as its answer (%s)',
+    'write coordinator: if two replicas have trimmed past a write, the error of the third decides whether the outcome is known (%s)',
     (code) => {
       const { events, submit } = setUp();
       const outcomes = submit([groupOf('q', 'x')]);
@@ -559,7 +559,7 @@ describe('write coordinator: hints', () => {
     },
   );
 
-  test('write coordinator: of three writes of one partition each has its own outcome where a trim ends amid the second', () => {
+  test('write coordinator: three writes to a partition get separate outcomes when the trim watermark splits the second', () => {
     const { ports, events, submit } = setUp();
     const outcomes = ['a', 'b', 'c'].map((value) =>
       submit([groupOf('q', value, value)], { order: 'causal' }),
@@ -570,7 +570,7 @@ describe('write coordinator: hints', () => {
     expect(ports.keptHints).toEqual([]);
   });
 
-  test('write coordinator: of a group that lies on both sides of a fence the outcome is unknown', () => {
+  test('write coordinator: a group that straddles a fence has an unknown outcome', () => {
     const { events, submit } = setUp();
     const outcomes = submit([groupOf('q', 'x', 'y')]);
     events.turn();
@@ -581,7 +581,7 @@ describe('write coordinator: hints', () => {
 });
 
 describe('write coordinator: bounds', () => {
-  test('write coordinator: OVERLOADED at the queued byte limit, until capacity is free again (SPEC I8)', () => {
+  test('write coordinator: OVERLOADED at the queued byte limit, until capacity is free again', () => {
     const { writes, events, submit } = setUp();
     const group = () => groupOf('p', 'x'.repeat(LIMITS.valueBytesMax / 2));
     const { length } = group().bytes;
@@ -593,7 +593,7 @@ describe('write coordinator: bounds', () => {
     expect(submit([group()])).toEqual([]);
   });
 
-  test('write coordinator: OVERLOADED while the oldest has waited too long, and all that was let in is written (SPEC I8)', () => {
+  test('write coordinator: fails with OVERLOADED while the oldest write has waited too long, and completes all admitted writes', () => {
     const { ports, writes, events, submit } = setUp();
     const large = () => groupOf('p', 'x'.repeat(LIMITS.batchBytesTarget));
     // One commit each; two may be in flight.
@@ -613,7 +613,7 @@ describe('write coordinator: bounds', () => {
     expect(submit([groupOf('p', 'y')])).toEqual([]);
   });
 
-  test('write coordinator: OVERLOADED at the groups that may wait, however small (SPEC I8)', () => {
+  test('write coordinator: fails with OVERLOADED at the limit of queued groups, regardless of their size', () => {
     const { submit } = setUp();
     const group = groupOf('p', '');
     const outcomes = submit(new Array(LIMITS.writeQueueGroupsMax + 1).fill(group));
@@ -621,7 +621,7 @@ describe('write coordinator: bounds', () => {
     expect(submit([group])).toMatchObject([refused('OVERLOADED')]);
   });
 
-  test('write coordinator: a commit holds what fits one batch, and one larger group alone', () => {
+  test('write coordinator: a commit is limited to one batch, and an oversized group is committed alone', () => {
     const { ports, events, submit } = setUp();
     const large = groupOf('p', 'x'.repeat(LIMITS.batchBytesTarget));
     submit([large, groupOf('p', 'y'), groupOf('p', 'z')], { order: 'causal' });
@@ -741,7 +741,7 @@ describe('write coordinator: any order of events', () => {
   ];
   const step = fc.tuple(fc.constantFrom(...names, 'close'), fc.nat(20));
 
-  test('write coordinator: each write ends once, each replica acknowledges or has one hint (random events, SPEC I1, I8)', () => {
+  test('write coordinator: each write completes exactly once, and each replica acknowledges it or gets one hint (random events)', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
         const run = new RandomRun();

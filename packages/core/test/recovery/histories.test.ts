@@ -10,7 +10,7 @@ import {
 } from '../../src/recovery/cluster-identity.js';
 import { hasPassed, RUNS_MAX } from '../../src/recovery/store-history.js';
 
-test('store history: a position counts up to the end of its own run', () => {
+test('store history: a position is valid up to the end of the run it belongs to', () => {
   const runs = [
     { id: 'a', start: 0 },
     { id: 'b', start: 5 },
@@ -31,7 +31,7 @@ test('store history: a position counts up to the end of its own run', () => {
   ]);
 });
 
-test('store history: a run that is no longer kept is no rollback', () => {
+test('store history: a run that was evicted from the history is not treated as a rollback', () => {
   const runs = Array.from({ length: RUNS_MAX }, (_, i) => ({ id: `${i}`, start: 10 + i }));
   expect([10, 11].map((number) => hasPassed(runs, 99, { run: 'old', number }))).toEqual([true, false]);
 });

@@ -30,7 +30,7 @@ function newcomer(options: ConstructorParameters<typeof HeldRecovery>[0] = {}): 
   return node;
 }
 
-test('recovery: a new store reports what it will fetch from which peer, until it has', () => {
+test('recovery: a new store reports its pending fetches from each peer until they finish', () => {
   const node = newcomer();
   const { tick } = node.votes;
   const brings = () => ['p', 'q'].map((partition) => node.votes.brings(partition, 'b'));
@@ -47,7 +47,7 @@ test('recovery: a new store reports what it will fetch from which peer, until it
 });
 
 describe('recovery: a new cluster', () => {
-  test('recovery: a single node is in sync at its first beat, and saves the marker (n=1)', () => {
+  test('recovery: a single node is in sync at its first heartbeat, and saves the marker (n=1)', () => {
     const node = new HeldRecovery({ nodes: ['a'] });
     expect(node.votes.isInSyncOn('p')).toBe(true);
     node.votes.beat();
@@ -55,7 +55,7 @@ describe('recovery: a new cluster', () => {
     expect(node.votes.isInSync).toBe(true);
   });
 
-  test('recovery: as soon as all are here, empty, and know of nothing (n=3)', () => {
+  test('recovery: a new cluster forms as soon as all nodes are connected, empty and without history (n=3)', () => {
     const node = new HeldRecovery();
     node.votes.onHandshakeResponse('b', newOne('b'));
     expect([node.ports.notes, node.votes.isInSyncOn('p')]).toEqual([[], false]);
@@ -67,7 +67,7 @@ describe('recovery: a new cluster', () => {
     expect(node.votes.isInSyncOn('p')).toBe(true);
   });
 
-  test('recovery: a majority will do when the others do not come (n=3)', () => {
+  test('recovery: a majority forms a new cluster if the other nodes do not connect (n=3)', () => {
     const node = new HeldRecovery();
     node.votes.onHandshakeResponse('b', newOne('b'));
     beats(node, BEATS_FOR_ALL - 1);
@@ -76,7 +76,7 @@ describe('recovery: a new cluster', () => {
     expect(node.ports.notes).toEqual([{ storeId: 'a1', known: { b: 'b1' } }]);
   });
 
-  test('recovery: a minority never is a new cluster, nor those that are gone (n=3, 5)', () => {
+  test('recovery: a minority never forms a new cluster, and disconnected nodes do not count (n=3, 5)', () => {
     const alone = new HeldRecovery();
     beats(alone, 20);
     const gone = new HeldRecovery();
@@ -110,7 +110,7 @@ describe('recovery: a new cluster', () => {
     }
   });
 
-  test('recovery: one that comes later catches up first, and others that hear of it wait as well (n=3)', () => {
+  test('recovery: a late joiner must catch up first, and tells other new nodes that the cluster already exists (n=3)', () => {
     const founded = new HeldRecovery({ self: 'a', note: { storeId: 'a1', known: { b: 'b1' } } });
     const late = new HeldRecovery({ self: 'c' });
     late.greets(founded);
@@ -123,7 +123,7 @@ describe('recovery: a new cluster', () => {
     expect([other.ports.notes, other.votes.isInSync]).toEqual([[], false]);
   });
 
-  test('recovery: a store with records is no new cluster, and says so (n=3, restored)', () => {
+  test('recovery: a store with records does not form a new cluster, and reports that to peers (n=3, restored)', () => {
     const restored = new HeldRecovery({ self: 'a', wasEmpty: false });
     const empty = new HeldRecovery({ self: 'b' });
     restored.greets(empty);
@@ -168,7 +168,7 @@ describe('recovery: a new store in a cluster', () => {
     expect(node.votes.isInSync).toBe(true);
   });
 
-  test('recovery: what differs takes a session with each, partition by partition', () => {
+  test('recovery: each differing partition needs a repair session with each peer', () => {
     const node = newcomer();
     node.compared('b', ['p', 'q']);
     node.compared('c', ['p'], { last: 'z' });
@@ -239,7 +239,7 @@ describe('recovery: a new store in a cluster', () => {
     expect([node.votes.isInSyncOn('p'), node.votes.waitsFor('q')]).toEqual([true, ['d', 'b']]);
   });
 
-  test('recovery: a comparison that fails is made again when the peer is heard of', () => {
+  test('recovery: a failed comparison is retried on the next contact with the peer', () => {
     const node = newcomer();
     const [{ tick } = { tick: 0 }] = node.ports.comparisons.splice(0);
     node.votes.beat();
@@ -253,7 +253,7 @@ describe('recovery: a new store in a cluster', () => {
     expect(node.ports.comparisons).toEqual([{ node: 'b', tick, after: '' }]);
   });
 
-  test('recovery: pages of partitions are compared one after another, as few as are open (bounds)', () => {
+  test('recovery: partitions are compared page by page, pausing while too many await repair (bounds)', () => {
     const node = newcomer();
     const names = Array.from({ length: COMPARED_PAGE_MAX }, (_, i) => `p${String(i).padStart(5, '0')}`);
     node.compared('c', []);
@@ -292,7 +292,7 @@ describe('recovery: a new store in a cluster', () => {
     expect([node.votes.isInSyncOn('mine'), node.ports.comparisons.length]).toEqual([true, 4]);
   });
 
-  test('recovery: what two nodes do not both hold any more is not waited for (dropped, other replicas)', () => {
+  test('recovery: does not wait for partitions that two nodes no longer share (dropped or moved)', () => {
     const primaries: Record<string, readonly string[]> = {};
     const node = newcomer({ primaries });
     node.compared('b', ['p', 'q']);
@@ -303,7 +303,7 @@ describe('recovery: a new store in a cluster', () => {
     expect(node.ports.notes).toEqual([NOTE]);
   });
 
-  test('recovery: two new stores at a time catch up with each other and the third (n=3)', () => {
+  test('recovery: two new stores recover concurrently from each other and from the third node (n=3)', () => {
     const sound = new HeldRecovery({ self: 'a', note: NOTE });
     const [b, c] = [
       new HeldRecovery({ self: 'b', storeId: 'b2' }),
@@ -320,8 +320,8 @@ describe('recovery: a new store in a cluster', () => {
   });
 });
 
-describe('recovery: what is known of others', () => {
-  test('recovery: a replaced store is reported once, and is new until it is in sync', () => {
+describe('recovery: tracking the stores of peers', () => {
+  test('recovery: a replaced store is reported once, and counts as new until it is in sync', () => {
     const node = new HeldRecovery({ note: NOTE });
     expect(node.votes.onHandshakeRequest('b', { storeId: 'b1', votes: true }).knows).toBe('you');
     expect([node.ports.replaced, node.votes.isNodeInSync('b')]).toEqual([[], true]);
@@ -346,7 +346,7 @@ describe('recovery: what is known of others', () => {
     expect(node.ports.replaced).toEqual(['c']);
   });
 
-  test('recovery: nothing is kept of nodes of another cluster', () => {
+  test('recovery: no state is kept for nodes of another cluster', () => {
     const node = new HeldRecovery({ note: NOTE });
     for (const storeId of ['x1', 'x2']) node.votes.onHandshakeRequest('x', { storeId, votes: true });
     node.votes.beat();

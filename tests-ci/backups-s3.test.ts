@@ -7,7 +7,7 @@ import { S3Store } from '../packages/transfer/src/stores/s3-store.js';
 import { runMendlog } from '../tests/support/command.js';
 import { temporaryFolder } from '../tests/support/temporary-folder.js';
 
-test('S3: backups and prunes run side by side, and a dropped partition is restored', async () => {
+test('S3: backups and prunes run concurrently, and a dropped partition is restored', async () => {
   using folder = temporaryFolder();
   await using server = await startS3(folder.path);
   await using cluster = await startCluster({ nodes: 1 });

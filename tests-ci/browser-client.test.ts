@@ -65,7 +65,7 @@ afterAll(async () => {
   folder[Symbol.dispose]();
 });
 
-test('browser client: its bundle is small', () => {
+test('browser client: the bundle stays within its size limit', () => {
   expect(gzipSync(readFileSync(join(folder.path, 'client.js'))).length).toBeLessThan(BYTES_MAX);
 });
 
@@ -159,7 +159,7 @@ test('browser client: a page searches, counts and cancels', async () => {
   await page.close();
 });
 
-test('browser client: the options of the client for Node.js are refused', async () => {
+test('browser client: options that only the Node.js client supports are rejected', async () => {
   const { createClient } = await import('@mendlog/browser');
   const options = { nodes: ['http://127.0.0.1:1'], token: 'mendlog_x' };
   expect(() => createClient(options)).toThrow(/takes url and token/);

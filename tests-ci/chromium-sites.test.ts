@@ -102,7 +102,7 @@ async function onPage<Result>(url: string, act: (page: Page) => Promise<Result>)
   }
 }
 
-test('sites: Chromium keeps to what a node refuses (a page of another site)', async () => {
+test('origins: a cross-origin page in Chromium cannot read, write or open a WebSocket', async () => {
   const kept = await fetch(`${node.url}/api/write`, {
     method: 'POST',
     body: JSON.stringify({ partitionId: 'kept', message: 'x' }),
@@ -120,7 +120,7 @@ test('sites: Chromium keeps to what a node refuses (a page of another site)', as
   expect([await recordsOf('p'), await recordsOf('kept')]).toEqual([0, 1]);
 });
 
-test('sites: Chromium keeps to what a node refuses (a name that leads to it)', async () => {
+test('origins: a page in Chromium cannot reach a node through DNS rebinding', async () => {
   const url = node.url.replace('127.0.0.1', REBOUND);
   const answers = await onPage(`${url}/api/health`, async (page) => await page.evaluate(tryEachWay, url));
   expect(answers).toMatchObject({ read: '403', 'write as JSON': '403', put: '403', drop: '403' });
@@ -128,7 +128,7 @@ test('sites: Chromium keeps to what a node refuses (a name that leads to it)', a
   expect([await recordsOf('p'), await recordsOf('kept')]).toEqual([0, 1]);
 });
 
-test('sites: a page of an allowed origin calls a node from Chromium, and reads its answers', async () => {
+test('origins: a page of an allowed origin calls a node from Chromium and reads the responses', async () => {
   expect(await onPage(allowed, async (page) => await page.evaluate(tryEachWay, node.url))).toEqual({
     read: '200',
     'write as text': 'unseen',

@@ -33,7 +33,7 @@ test('compose: servers restart on their own, and setup steps do not', () => {
   }
 });
 
-test('compose: the services find each other, serve, are healthy, and end in order', async () => {
+test('compose: the services connect, serve requests, pass their health checks and shut down gracefully', async () => {
   using folder = temporaryFolder();
   using containers = new Containers(readServices(), folder.path);
   const secretFile = join(folder.path, 'secret/cluster');

@@ -13,7 +13,7 @@ function contained(args: readonly string[]): Command {
   return startCommand('unshare', [...container, process.execPath, MAIN, ...args]);
 }
 
-test('containers: of two on one volume the second is refused until the first has ended', async () => {
+test('containers: a second container on the same volume is refused until the first has exited', async () => {
   using folder = temporaryFolder();
   const data = join(folder.path, 'data');
   const serve = ['serve', '--id', 'n1', '--data', data, '--listen', '127.0.0.1:0'];

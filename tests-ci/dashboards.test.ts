@@ -124,7 +124,7 @@ async function faultsOf(
 describe('dashboards', () => {
   const dashboards = readDashboards();
 
-  test('dashboards: the three are there, and their names and places are their own', () => {
+  test('dashboards: all three exist, with unique IDs and no overlapping panels', () => {
     expect(dashboards.map(({ title }) => title)).toEqual([
       'Anti-Entropy Overview',
       'Consistency Metrics',

@@ -34,7 +34,7 @@ async function folderOfService(): Promise<TemporaryFolder> {
 }
 
 test.each(['log/lock.mdb', 'log/journal-1'])(
-  'folder: what root has made in it is the service’s (made=%s)',
+  'data directory: files that root creates are owned by the service user (created=%s)',
   async (name) => {
     using folder = await folderOfService();
     rmSync(join(folder.path, name), { recursive: true });
@@ -48,7 +48,7 @@ test.each(['log/lock.mdb', 'log/journal-1'])(
   },
 );
 
-test('folder: a file owned by root is recreated if possible, and reported otherwise', async () => {
+test('data directory: a file owned by root is recreated if possible, and reported otherwise', async () => {
   using folder = await folderOfService();
   chownSync(join(folder.path, 'log/lock.mdb'), 0, 0);
   await asService(() => open(folder.path)).close();

@@ -21,7 +21,7 @@ const VALUE_BYTES = 16 * 1024;
 const APPENDS_MAX = 2000;
 
 describe('full disk', () => {
-  test('full disk: a node that has fallen behind on one lets a peer recover, and can be replaced', async () => {
+  test('full disk: a lagging node with a full disk does not block the recovery of a peer, and can be replaced', async () => {
     using disk = smallDisk(8 * MIB);
     await using cluster = await TestCluster.start(3, {}, (options) =>
       createNode(options.id === 'n3' ? { ...options, dataDir: join(disk.path, 'data') } : options),
@@ -44,7 +44,7 @@ describe('full disk', () => {
     expect(await cluster.recordsOn('n4')).toBe(300);
   });
 
-  test('full disk: the demo says so and leaves nothing behind (disk=3 MiB, data=kept)', async () => {
+  test('full disk: the demo reports the error and cleans up (disk=3 MiB, data=kept)', async () => {
     using folder = temporaryFolder();
     using disk = smallDisk(3 * MIB);
     const basePort = await freeBasePort();
@@ -55,7 +55,7 @@ describe('full disk', () => {
     await expectNothingRuns(basePort);
   });
 
-  test('full disk: the demo says so and leaves nothing behind (disk=3 MiB, data=temporary)', async () => {
+  test('full disk: the demo reports the error and cleans up (disk=3 MiB, data=temporary)', async () => {
     using folder = temporaryFolder();
     using disk = smallDisk(3 * MIB);
     const basePort = await freeBasePort();
@@ -67,7 +67,7 @@ describe('full disk', () => {
     expect(readdirSync(disk.path)).toEqual([]);
   });
 
-  test('full disk: a node that cannot even make its store says so (free=0)', async () => {
+  test('full disk: a node that cannot create its store reports the error (free=0)', async () => {
     using disk = smallDisk(MIB);
     disk.fill();
     const data = join(disk.path, 'data');
@@ -91,8 +91,8 @@ describe('full disk', () => {
     await orders.expectAll();
   });
 
-  test.each([{ others: 'fill the disk' }, { others: 'take nothing' }])(
-    'full disk: what a trim frees takes writes again (disk=8 MiB, others=$others)',
+  test.each([{ others: 'fill the disk' }, { others: 'use no space' }])(
+    'full disk: writes succeed again after a trim frees space (disk=8 MiB, others=$others)',
     async ({ others }) => {
       using disk = smallDisk(8 * MIB);
       await using node = await servedFrom(disk);
@@ -109,7 +109,7 @@ describe('full disk', () => {
     },
   );
 
-  test('full disk: a node that was killed there starts again, serves reads and takes a trim (free=0)', async () => {
+  test('full disk: a killed node restarts, serves reads and accepts a trim (free=0)', async () => {
     using disk = smallDisk(8 * MIB);
     const stored: Stored = new Map();
     for (let round = 0; round < 3; round++) {

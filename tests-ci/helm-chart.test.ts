@@ -52,7 +52,7 @@ test.each([
   ['minimal', MINIMAL, 5],
   ['backups to a volume', { ...MINIMAL, backup: { enabled: true, existingClaim: 'backups' } }, 7],
   ['full', FULL, 10],
-])('helm chart: passes lint and has the types of the Kubernetes API (%s)', async (_name, values, count) => {
+])('helm chart: passes lint and conforms to the Kubernetes API types (%s)', async (_name, values, count) => {
   using folder = temporaryFolder();
   const options = { cwd: folder.path };
   writeFileSync(join(folder.path, 'values.json'), JSON.stringify(values));
@@ -137,7 +137,7 @@ test.each(['StatefulSet', 'Deployment'] as const)('helm chart: the %s runs witho
   });
 });
 
-test('helm chart: settings replace the variables of the chart, and large numbers keep their digits', () => {
+test('helm chart: settings override the default environment variables, and large numbers keep their digits', () => {
   const env = ofKind(render(FULL), 'StatefulSet')[0]?.spec.template.spec.containers[0].env ?? [];
   expect(env.filter(({ name }) => name in FULL.settings)).toEqual([
     { name: 'MENDLOG_HINTS_EXPIRY_MS', value: '86400000' },
@@ -146,7 +146,7 @@ test('helm chart: settings replace the variables of the chart, and large numbers
   expect(env).toContainEqual({ name: 'MENDLOG_TOKEN_LEASE_MS', value: '10000' });
 });
 
-test('helm chart: pods avoid each other by each label separately, in addition to the given affinity', () => {
+test('helm chart: each topology key adds a pod anti-affinity term to the configured affinity', () => {
   const manifests = render(FULL);
   for (const [kind, given] of [
     ['StatefulSet', [AVOID_KAFKA]],

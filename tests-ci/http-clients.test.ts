@@ -36,7 +36,7 @@ test.each(['directly', 'through nginx'])('HTTP clients: Java and Python write an
   expect(python.output).toBe("201\n201\n['th\\xe9', 'one', 'two']\n");
 });
 
-test('nginx: the documented configuration passes the client, and a forged address evades no limit', async () => {
+test('nginx: the documented configuration forwards the client address, and a forged address cannot evade rate limits', async () => {
   await using node = await start({
     access: 'open',
     http: { trustedProxies: ['127.0.0.1'] },

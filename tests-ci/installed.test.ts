@@ -39,12 +39,12 @@ async function expectToHeal(project: Project): Promise<void> {
   expect(story).toContain(': 0 missing, 0 altered');
 }
 
-test('installed: no registry is asked for a name of ours (tarball, checkout, git)', async () => {
+test('installed: no Mendlog package is requested from a registry (tarball, checkout, git)', async () => {
   expect(await packed.run(`tar -xzOf '${tarball}' package/package.json`)).not.toContain('@mendlog/');
   expect(packed.read(`${ROOT}/package.json`)).not.toContain('@mendlog/');
 });
 
-test('installed: shares the oldest dependencies with an app (npm, tarball, node=20.19)', async () => {
+test('installed: works with the oldest supported dependencies, shared with an app (npm, tarball, node=20.19)', async () => {
   using project = new Project('20.19');
   await project.run(`npm install --prefer-offline '${tarball}' ${COMPILER} ${OLDEST.join(' ')}`);
   expect(await project.run('ls node_modules/mendlog')).not.toContain('node_modules');
@@ -52,7 +52,7 @@ test('installed: shares the oldest dependencies with an app (npm, tarball, node=
   await expectToHeal(project);
 });
 
-test('installed: with the newest dependencies (pnpm, tarball, node=22)', async () => {
+test('installed: works with the newest dependencies (pnpm, tarball, node=22)', async () => {
   using project = new Project('22');
   await project.run(`${PNPM} add '${tarball}' ${COMPILER}`);
   await expectProgramsToRun(project, '22');
@@ -62,14 +62,14 @@ test('installed: with the newest dependencies (pnpm, tarball, node=22)', async (
 test.each([
   ['npm', 'npm'],
   ['pnpm', PNPM],
-])('installed: as a link (%s, checkout, node=24)', async (_, manager) => {
+])('installed: works as a linked package (%s, checkout, node=24)', async (_, manager) => {
   using project = new Project('24');
   await project.run(`${manager} add --prefer-offline '${ROOT}' ${COMPILER}`);
   await expectProgramsToRun(project, '24');
   await project.run('npx --no -- mendlog --version');
 });
 
-test('installed: written by an app, read in a shell, followed in a browser (npm, tarball, node=24)', async () => {
+test('installed: records that an app writes can be read in a shell and followed in a browser (npm, tarball, node=24)', async () => {
   using project = new Project('24');
   await project.run(`npm install --prefer-offline '${tarball}'`);
   const basePort = await freeBasePort();
@@ -106,7 +106,7 @@ test('installed: written by an app, read in a shell, followed in a browser (npm,
   await dev.ended;
 });
 
-test('installed: the commands, a node in a server, and the cluster of a test (npm, tarball)', async () => {
+test('installed: the CLI, a node mounted in a server, and a test cluster work (npm, tarball)', async () => {
   using project = new Project();
   const printed = await project.run(`
     npm install --prefer-offline '${tarball}'

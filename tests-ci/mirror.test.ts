@@ -143,7 +143,7 @@ test.for(SCRAM_MECHANISMS)('Kafka: %s accepts only the right password', async (m
   expect(await inTopic(kafka, mechanism)).toMatchObject([{ value: 'line' }]);
 });
 
-test('Kafka: a record that is too large is reported by version, and waits unless it can be set aside', async () => {
+test('Kafka: an oversized record is reported by version, and blocks the mirror unless it can be dead-lettered', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const { client } = cluster;
   await kafka.createTopic('small', { 'max.message.bytes': '2000' });
@@ -174,7 +174,7 @@ test('Kafka: a record that is too large is reported by version, and waits unless
   });
 });
 
-test('Kafka: retries of a refused record do not repeat its neighbours', async () => {
+test('Kafka: retries of a rejected record do not duplicate adjacent records', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   await kafka.createTopic('neighbours', { 'max.message.bytes': '4000' });
   const docs = cluster.client.partition('docs');
@@ -265,7 +265,7 @@ test('S3: more partitions than slots are archived, ClickHouse queries the files,
   });
 });
 
-test('S3: partitions that take turns outlast a crashed mirror, an isolated node and a dead one', async () => {
+test('S3: partitions that share slots are archived despite a mirror crash, an isolated node and a dead node', async () => {
   await using cluster = await startCluster();
   const { client } = cluster;
   // So many that a round takes longer than a lease.
@@ -296,7 +296,7 @@ test('S3: partitions that take turns outlast a crashed mirror, an isolated node 
   expect(new Set(archived.map(({ partition, value }) => `${partition} ${value}`)).size).toBe(240);
 });
 
-test('Kafka: a partition that takes turns commits the records before one that is too large', async () => {
+test('Kafka: a partition that shares a slot commits the records that precede an oversized record', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const { client } = cluster;
   await kafka.createTopic('turns', { 'max.message.bytes': '2000' });

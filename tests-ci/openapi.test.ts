@@ -64,7 +64,7 @@ describe('openapi', () => {
   });
 
   test.each(['node', 'gateway'] as const)(
-    `openapi: every answer is a documented one (%s, seed=${seed})`,
+    `openapi: every response conforms to the document (%s, seed=${seed})`,
     async (kind) => {
       const headers = kind === 'node' ? ['--header', `Authorization: Bearer ${OWNER}`] : [];
       const args = ['--config-file', CONFIG, 'run', `${urls[kind]}/openapi.json`, '--no-color', ...headers];

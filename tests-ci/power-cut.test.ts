@@ -96,7 +96,7 @@ function isSuperseded(store: LmdbStore, { partition, version, key }: WrittenReco
   return holder !== undefined && compareVersions(frameVersion(holder), version) > 0;
 }
 
-test(`power cut: what was acknowledged is there, and no batch in part (SPEC I1, I7; cuts=${CUTS}, seed=${SEED})`, async () => {
+test(`power cut: acknowledged writes survive, and batches are atomic (cuts=${CUTS}, seed=${SEED})`, async () => {
   using folder = temporaryFolder();
   const library = join(folder.path, 'journal.so');
   run('cc', [

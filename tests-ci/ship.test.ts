@@ -45,7 +45,7 @@ async function coordinatorOf(partition: string): Promise<NodeId> {
   return (await nodes.get<{ primaries: [NodeId] }>('node1', `/api/partitions/${partition}`)).primaries[0];
 }
 
-test('ship: logrotate loses and repeats nothing, while the shipper runs or is stopped', async () => {
+test('ship: no line is lost or duplicated when logrotate runs, whether the shipper is running or stopped', async () => {
   const modes = ['create', 'nocreate', 'copytruncate'].flatMap((mode) => [
     mode,
     `${mode}-compress`,
@@ -103,7 +103,7 @@ test('ship: logrotate loses and repeats nothing, while the shipper runs or is st
   }
 });
 
-test('ship: rsyslog and Python lose and repeat nothing, over each transport and framing', async () => {
+test('ship: no message from rsyslog or Python is lost or duplicated, with any transport and framing', async () => {
   await using shipper = ship('syslog', '--syslog', 'udp://:0,tcp://:0,tls://:0', ...TLS_FLAGS);
   const [udp, tcp, tls] = await Promise.all(['udp', 'tcp', 'tls'].map((name) => portOf(shipper, name)));
   const secured = `protocol="tcp" port="${tls}" StreamDriver="ossl" StreamDriverMode="1" StreamDriverAuthMode="x509/certvalid"`;
@@ -153,7 +153,7 @@ test('ship: rsyslog and Python lose and repeat nothing, over each transport and 
   );
 });
 
-test('ship: each datagram is stored or counted as dropped, also by the kernel', async () => {
+test('ship: each datagram is stored or counted as dropped, including those that the kernel drops', async () => {
   await using shipper = ship('datagrams', '--syslog', 'udp://:0', '--json');
   const port = await portOf(shipper, 'udp');
   shipper.kill('SIGSTOP');

@@ -12,7 +12,7 @@ import { temporaryFolder } from '../tests/support/temporary-folder.js';
 
 const LINES = 400;
 
-test('syslog-ng: every line is stored once, with its bytes, singly and in batches', async () => {
+test('syslog-ng: every line is stored once and unchanged, whether sent singly or in batches', async () => {
   using folder = temporaryFolder();
   await using nodes = new Nodes(folder.path, await freeBasePort());
   await nodes.start();

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 
 const zstd = (input: string, ...args: string[]) => execFileSync('zstd', args, { input });
 
-test('zstd: all kinds of frames are read, and damage is refused', async () => {
+test('zstd: all kinds of frames are decoded, and corrupt input is rejected', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const send = async (partition: string, ...frames: Buffer[]) => {
     const body = new Uint8Array(Buffer.concat(frames));

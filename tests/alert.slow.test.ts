@@ -12,7 +12,7 @@ const TIMEOUT_MS = 120_000;
 const headingOf = (text: string) => text.split('*')[1];
 
 test(
-  'alert: one post for each change, through the loss of its node and of the majority',
+  'alert: each state change is posted once, even when a node or the majority is lost',
   async () => {
     await using cluster = await startCluster();
     using webhook = await startWebhook();
@@ -52,7 +52,7 @@ test(
 );
 
 test(
-  'alert: single checks of the threshold, a missing partition and a silent cluster',
+  'alert: --once handles the threshold, a missing partition and an unresponsive cluster',
   async () => {
     await using cluster = await startCluster({ nodes: 1 });
     using webhook = await startWebhook();
@@ -92,7 +92,7 @@ test.each([
   [['* | stats count()', '--once'], 'counts the matches itself'],
   [['error', '--once'], '--cluster is empty'],
 ])(
-  'alert: a mistake in the command ends it (%j)',
+  'alert: invalid arguments make the command exit with an error (%j)',
   async (args, message) => {
     const ending = await runMendlog(['alert', 'api', ...args, '--cluster', '']);
     expect(ending).toMatchObject({ status: 1, stderr: expect.stringContaining(message) });

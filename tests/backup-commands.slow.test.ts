@@ -84,7 +84,7 @@ async function interruptedInTime(
 
 describe('backup', () => {
   test(
-    'backup: made, verified, restored and served (command line)',
+    'backup: a backup is created, verified and restored, and a node serves the restored data (command line)',
     async () => {
       const made = await run('backup', '--data', 'data', '--to', 'backup');
       expect(made).toMatchObject({ status: 0, stderr: PROGRESS });
@@ -121,7 +121,7 @@ describe('backup', () => {
     TIMEOUT_MS,
   );
 
-  test('backup: a mistake is one sentence', async () => {
+  test('backup: a usage error is reported in one line', async () => {
     remove('none');
     expectRefusal(
       await run('backup', '--data', 'none', '--to', 'x'),
@@ -162,7 +162,7 @@ describe('backup', () => {
     expect(await run('verify-backup', 'backup')).toMatchObject({ status: 0 });
   });
 
-  test('backup: a node that runs is left alone (backup, export, import)', async () => {
+  test('backup: the data directory of a running node is not touched (backup, export, import)', async () => {
     await using node = mendlog(['serve', '--id', 'node1', '--data', at('data'), '--listen', '127.0.0.1:0']);
     await eventually(
       'the node to listen',
@@ -183,7 +183,7 @@ describe('backup', () => {
   });
 
   test.each(['log/journal-0', 'log/data.mdb', 'log/lock.mdb'])(
-    'backup: killed while it is made, it is refused, and the data is as it was (moment=%s)',
+    'backup: a backup that was killed partway is rejected, and the source data is unchanged (moment=%s)',
     async (path) => {
       const moment = { made: 'cut', path: `cut/${path}`, signal: 'SIGKILL' } as const;
       await interruptedInTime(['backup', '--data', 'data', '--to', 'cut'], moment);
@@ -221,7 +221,7 @@ describe('backup', () => {
     ['backup', ['backup', '--data', 'data', '--to', 'cut'], 'cut/log'],
     ['restore', ['restore', 'backup', '--to', 'cut'], 'cut'],
   ])(
-    'backup: Ctrl-C leaves nothing (command=%s)',
+    'backup: Ctrl-C removes the partial output (command=%s)',
     async (_, args, path) => {
       await interruptedInTime(args, { made: 'cut', path, signal: 'SIGINT' });
       expect(existsSync(at('cut'))).toBe(false);
@@ -233,7 +233,7 @@ describe('backup', () => {
 const EXPORTED = expect.stringMatching(/^( *\d+ records of events\n)*30000 records of events exported\n$/);
 
 describe('export', () => {
-  test('export: a mistake leaves no file, and names the option for a running cluster', async () => {
+  test('export: a usage error creates no file, and suggests the option for a running cluster', async () => {
     const exporting = ['export', '--partition', 'missing', '--to'];
     expectRefusal(await run(...exporting, 'none.json', '--data', 'data'), /missing/);
     expectRefusal(await run(...exporting, 'none.json'), /for a running cluster, give --cluster/);
@@ -244,7 +244,7 @@ describe('export', () => {
   });
 
   test(
-    'export: to a file and to standard output, and imported into another node',
+    'export: writes to a file or stdout, and another node can import the result',
     async () => {
       const exported = await run('export', '--data', 'data', '--partition', 'events');
       expect(exported).toMatchObject({ status: 0, stderr: EXPORTED });
@@ -279,7 +279,7 @@ describe('export', () => {
     TIMEOUT_MS,
   );
 
-  test('import: a mistake is one sentence', async () => {
+  test('import: a usage error is reported in one line', async () => {
     const bad: [name: string, text: string, sentence: string][] = [
       [
         'cut.json',
@@ -322,7 +322,7 @@ describe('export', () => {
     );
   });
 
-  test('a backup from before a rotation is verified with the previous secret', async () => {
+  test('a backup from before a secret rotation is verified with the previous secret', async () => {
     const [before, after] = ['the secret before the rotation', 'the secret after the rotation'];
     await makeEmpty('rotated', 'node1', { MENDLOG_CLUSTER_SECRET: before });
     const runWith = (env: Record<string, string>, ...args: string[]) =>
@@ -335,7 +335,7 @@ describe('export', () => {
     expectRefusal(await runWith({}, 'verify-backup', 'early'), /another cluster secret/);
   });
 
-  test('export: to standard output as -, to a pipe, and to a full disk, which is said', async () => {
+  test('export: writes to stdout (-) and to a pipe, and reports a full disk', async () => {
     const args = ['export', '--data', 'data', '--partition', 'events', '--to'];
     const lines = readFileSync(at('made.json'), 'utf8');
     expect(await run(...args, '-')).toMatchObject({ status: 0, stdout: lines, stderr: EXPORTED });
@@ -354,7 +354,7 @@ describe('export', () => {
     expectRefusal(await full.ended, 'cannot write standard output: the disk is full');
   });
 
-  test('import: of - as standard input, and a value that the export does not know of', async () => {
+  test('import: reads stdin (-), and by default keeps an existing value that conflicts with the export', async () => {
     await makeEmpty('prices', 'node8');
     const exportOf = (version: string, value: string) =>
       [
@@ -428,7 +428,7 @@ describe('export', () => {
     remove('crashed', 'of-crashed');
   });
 
-  test('export: output that nobody reads any more ends it without a word', async () => {
+  test('export: exits silently when its output pipe is closed', async () => {
     const exporting = `'${process.execPath}' '${MAIN}' export --data data --partition events`;
     await using command = startCommand('sh', ['-c', `${exporting} | head -n 1`], { cwd: folder.path });
     const { stdout, stderr } = await command.ended;

@@ -18,7 +18,7 @@ function runNode(program: string, args: readonly string[] = []) {
 
 describe('bootstrap', () => {
   test.each(['0.12.18', '18.20.8', '20.18.3'])(
-    'too old a Node.js is one sentence and status 1 (node=%s)',
+    'an unsupported Node.js version gives a one-line error and status 1 (node=%s)',
     (version) => {
       const { status, stdout, stderr } = runNode(`
       Object.defineProperty(process, 'versions', { value: { node: '${version}' } });
@@ -30,7 +30,7 @@ describe('bootstrap', () => {
     },
   );
 
-  test('an unknown command is one sentence and status 1', () => {
+  test('an unknown command gives a one-line error and status 1', () => {
     const { status, stderr } = spawnSync(process.execPath, [`${scripts}/bootstrap.cjs`, 'fly'], {
       encoding: 'utf8',
     });
@@ -64,7 +64,7 @@ describe('lock', () => {
     ).resolves.toBe('worked');
   });
 
-  test('processes that start together work one after another (processes=4)', async () => {
+  test('concurrent processes hold the lock one at a time (processes=4)', async () => {
     const { pid } = runNode('');
     await writeFile(file, String(pid));
     const events = join(folder, 'events');

@@ -51,7 +51,7 @@ describe('chaos', () => {
   );
 
   test(
-    'chaos: every check holds under one fault of each kind, and calls succeed meanwhile (seconds=8, clients=8)',
+    'chaos: all checks pass under one fault of each kind, and calls succeed during the faults (seconds=8, clients=8)',
     async () => {
       using folder = temporaryFolder();
       const history = join(folder.path, 'history.jsonl');
@@ -77,7 +77,7 @@ describe('chaos', () => {
   );
 
   test(
-    'chaos: every check holds while nodes are added and removed',
+    'chaos: all checks pass while nodes are added and removed',
     async () => {
       using folder = temporaryFolder();
       const args = [
@@ -102,7 +102,7 @@ describe('chaos', () => {
   );
 
   test.each(['SIGINT', 'SIGTERM'] as const)(
-    'chaos: it stops everything when asked to (%s)',
+    'chaos: a signal stops all of its processes (%s)',
     async (signal) => {
       using folder = temporaryFolder();
       await using command = chaos(['--seconds', '60', '--seed', '7'], folder.path);
@@ -127,7 +127,7 @@ describe('chaos', () => {
     [['--faults', 'kill,worst'], /^chaos: --faults has "worst": expected some of kill, restart, /],
     [['--clients', '65'], '--clients is "65": expected an integer from 1 to 64'],
     [['--keepers', '17'], '--keepers is "17": expected an integer from 0 to 16'],
-  ])('chaos: a wrong option is one sentence with the usage (%s)', async (args, sentence) => {
+  ])('chaos: an invalid option gives a one-line error and the usage text (%s)', async (args, sentence) => {
     using folder = temporaryFolder();
     await using command = chaos(args, folder.path);
     const { status, stdout, stderr } = await command.ended;
@@ -139,7 +139,7 @@ describe('chaos', () => {
     expect(readdirSync(folder.path)).toEqual([]);
   });
 
-  test('chaos: a history that cannot be written is one sentence, and nothing is started', async () => {
+  test('chaos: an unwritable history file gives a one-line error before anything starts', async () => {
     using folder = temporaryFolder();
     const args = ['--seconds', '5', '--history', join(folder.path, 'missing', 'history.jsonl')];
     await using command = chaos(args, folder.path);

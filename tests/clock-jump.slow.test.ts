@@ -26,7 +26,7 @@ function partitionsOf(prefix: string): string[] {
   });
 }
 
-test('clock jump: records that are seconds old stay, whichever node leads, and the node is named (2 days ahead, behind)', async () => {
+test('clock jump: retention keeps recent records with any coordinator, and the skewed node is reported (2 days ahead, behind)', async () => {
   using folder = temporaryFolder();
   const shiftFile = join(folder.path, 'shift');
   const setClock = (aheadMs: number) => writeFileSync(shiftFile, String(aheadMs));

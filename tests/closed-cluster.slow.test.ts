@@ -27,7 +27,7 @@ afterAll(async () => {
 const run = (args: readonly string[], env: NodeJS.ProcessEnv = {}) =>
   runMendlog(args, { env: { MENDLOG_CLUSTER: node.url, ...env } });
 
-test('closed cluster: a missing or unknown token gives an error with a remedy', async () => {
+test('authentication: a missing or unknown token gives an error that explains the fix', async () => {
   for (const args of [['status'], ['append', 'orders', 'tea'], ['token', 'list']])
     expectOneSentence(
       await run(args),
@@ -44,7 +44,7 @@ test('closed cluster: a missing or unknown token gives an error with a remedy', 
   );
 });
 
-test('closed cluster: an untrusted certificate is reported as such', async () => {
+test('authentication: an untrusted certificate is reported as such', async () => {
   const MENDLOG_CLUSTER = node.url.replace('http:', 'https:');
   const args = ['status', '--secret-file', secretFile];
   expectOneSentence(
@@ -56,7 +56,7 @@ test('closed cluster: an untrusted certificate is reported as such', async () =>
   expect({ status, stdout }).toEqual({ status: 0, stdout: expect.stringContaining(MENDLOG_CLUSTER) });
 });
 
-test('closed cluster: an ambiguous token name is rejected with the matching ids', async () => {
+test('authentication: an ambiguous token name is rejected with the matching ids', async () => {
   const owner = ['--secret-file', secretFile];
   for (let i = 0; i < 2; i++)
     expect(await run(['token', 'create', '--name', 'shop', '--read', '*', ...owner])).toMatchObject({
@@ -75,7 +75,7 @@ test('closed cluster: an ambiguous token name is rejected with the matching ids'
   });
 });
 
-test('closed cluster: a token in a file stays until it has ended, and no other file is overwritten', async () => {
+test('authentication: --keep reuses a saved token until it is revoked, and overwrites no other file', async () => {
   const owner = ['--secret-file', secretFile];
   const keep = (file: string) =>
     run(['token', 'create', '--name', 'kept', '--observe', '--json', '--keep', file, ...owner]);

@@ -26,7 +26,7 @@ async function resultOf(args: readonly string[], folder: string) {
 
 describe('cluster bench', () => {
   test(
-    'cluster bench: a short run ends well with figures and leaves nothing (seconds=2, outstanding=2)',
+    'cluster bench: a short run succeeds, reports its results and cleans up (seconds=2, outstanding=2)',
     async () => {
       using folder = temporaryFolder();
       const args = ['--seconds', '2', '--warm-up', '0.5', '--outstanding', '2', '--partitions', '8'];
@@ -43,7 +43,7 @@ describe('cluster bench', () => {
   );
 
   test(
-    'cluster bench: an open loop follows the closed one (rate=2x, clients=2)',
+    'cluster bench: an open-loop run follows the closed-loop run (rate=2x, clients=2)',
     async () => {
       using folder = temporaryFolder();
       const args = ['--seconds', '1', '--warm-up', '0.5', '--outstanding', '8', '--partitions', '8'];
@@ -58,7 +58,7 @@ describe('cluster bench', () => {
   );
 
   test(
-    'cluster bench: runs that take turns have their windows in them, and can be compared (turn=1/2, processes=2)',
+    'cluster bench: interleaved runs measure within their own time slots, and can be compared (turn=1/2, processes=2)',
     async () => {
       using folder = temporaryFolder();
       const args = ['--seconds', '10', '--warm-up', '0.5', '--outstanding', '2', '--partitions', '8'];
@@ -80,7 +80,7 @@ describe('cluster bench', () => {
   );
 
   test(
-    'cluster bench: every get that should repair a replica does, and none of the others (mode=repair)',
+    'cluster bench: only the gets that read a stale replica trigger read repair (mode=repair)',
     async () => {
       using folder = temporaryFolder();
       const args = ['--mode', 'repair', '--seconds', '1', '--warm-up', '0.2', '--partitions', '8'];
@@ -94,7 +94,7 @@ describe('cluster bench', () => {
   );
 
   test.each(['SIGINT', 'SIGTERM'] as const)(
-    'cluster bench: it stops everything when asked to (%s)',
+    'cluster bench: a signal stops all of its processes (%s)',
     async (signal) => {
       using folder = temporaryFolder();
       await using command = bench(['--outstanding', '2', '--partitions', '8'], folder.path);
@@ -112,7 +112,7 @@ describe('cluster bench', () => {
     TIMEOUT_MS,
   );
 
-  test('cluster bench: a wrong option is one sentence with the usage', async () => {
+  test('cluster bench: an invalid option gives a one-line error and the usage text', async () => {
     using folder = temporaryFolder();
     await using command = bench(['--outstanding', 'many'], folder.path);
     const { status, stdout, stderr } = await command.ended;
@@ -123,7 +123,7 @@ describe('cluster bench', () => {
     expect(readdirSync(folder.path)).toEqual([]);
   });
 
-  test('cluster bench: memory is held for a command, and its status is that of the command (GiB=0.2)', async () => {
+  test('cluster bench: held-memory reserves memory while a command runs, and returns its exit status (GiB=0.2)', async () => {
     const held = (...args: readonly string[]) =>
       startCommand(process.execPath, [resolve(import.meta.dirname, '../bench/dist/held-memory.js'), ...args]);
     await using ends = held('0.2', '1000', process.execPath, '-e', 'process.exit(3)');

@@ -47,7 +47,7 @@ async function valuesOf(partition: string): Promise<unknown[]> {
 }
 
 describe('shells', () => {
-  test('completion: commands, options and their values are known', async () => {
+  test('completion: commands, options and option values are completed', async () => {
     const completed = async (...typed: string[]) =>
       (await runMendlog(['complete', '--', ...typed])).stdout.split('\n').map((line) => line.split('\t')[0]);
     expect(await completed('partitions', 'dr')).toContain('drop');
@@ -56,7 +56,7 @@ describe('shells', () => {
     expect(await runScript('mendlog completion bash | bash -n')).toMatchObject({ status: 0, stderr: '' });
   });
 
-  test('settings: where a node has its peers, commands find them', async () => {
+  test('settings: commands find the cluster through the peers in the configuration file', async () => {
     const settings = join(folder.path, 'peers.json');
     writeFileSync(settings, JSON.stringify({ peers: nodes.urls }));
     expect(await runMendlog(['status', '--config', settings])).toMatchObject({
@@ -67,7 +67,7 @@ describe('shells', () => {
 });
 
 describe('append', () => {
-  test('append: lines are what an editor shows, whatever ends them', async () => {
+  test('append: input is split into the same lines regardless of line endings', async () => {
     const input = join(folder.path, 'dos.log');
     writeFileSync(input, '\ufeffone\r\n\r\ntab\there\nlast');
     const ending = await runScript(`mendlog append dos --json <'${input}'`);
@@ -79,7 +79,7 @@ describe('append', () => {
     expect(await valuesOf('dos')).toEqual(['one', '', 'tab\there', 'last']);
   });
 
-  test('append: JSON lines are stored as values, and empty ones are none', async () => {
+  test('append: JSON lines are stored as values, and empty lines are skipped', async () => {
     await runScript(`printf '{"a": 1}\\n\\n \\t\\n[2]\\n' | mendlog append values --format json`);
     expect(await valuesOf('values')).toEqual([{ a: 1 }, [2]]);
   });
@@ -95,14 +95,17 @@ describe('append', () => {
       `printf '\\xff'`,
       /^mendlog: line 3: the value is not UTF-8; use --format bytes to store binary/m,
     ],
-  ])('append: a line that cannot be a record ends it, and is named (%s)', async (what, line, sentence) => {
-    const name = what.replaceAll(' ', '-');
-    const ending = await runScript(
-      `{ printf 'one\\ntwo\\n'; ${line}; printf '\\nfour\\n'; } | mendlog append ${name}`,
-    );
-    expect(ending).toMatchObject({ status: 1, stderr: expect.stringMatching(sentence) });
-    expect(await valuesOf(name)).toEqual(['one', 'two']);
-  });
+  ])(
+    'append: an invalid line stops the command, and its line number is reported (%s)',
+    async (what, line, sentence) => {
+      const name = what.replaceAll(' ', '-');
+      const ending = await runScript(
+        `{ printf 'one\\ntwo\\n'; ${line}; printf '\\nfour\\n'; } | mendlog append ${name}`,
+      );
+      expect(ending).toMatchObject({ status: 1, stderr: expect.stringMatching(sentence) });
+      expect(await valuesOf(name)).toEqual(['one', 'two']);
+    },
+  );
 
   test('append: Ctrl-C reports how many records were written, and they are stored', async () => {
     await using command = startScript('yes "a line" | mendlog append endless --json');
@@ -133,7 +136,7 @@ describe('append', () => {
   });
 
   test(
-    'append: lines keep their order, each once, while the node that coordinates them dies and returns',
+    'append: lines are stored once and in order while their coordinator is killed and restarted',
     async () => {
       const { primaries } = await client.createPartition('steady');
       const leader = NODE_IDS.find((id) => id === primaries[0]) ?? 'node1';
@@ -155,7 +158,7 @@ describe('append', () => {
 });
 
 describe('read', () => {
-  test('read: what scripts get is one line a record, and nothing that acts on a terminal', async () => {
+  test('read: piped output has one line per record and no terminal control characters', async () => {
     await client.partition('odd').put('a\tkey', 'red \u001b[31m\u009b1m\n');
     const [version, , key, value] = (await runScript('mendlog scan odd')).stdout.trimEnd().split('\t');
     expect([key, value]).toEqual(['a\\tkey', '"red \\u001b[31m\\u009b1m\\n"']);
@@ -184,7 +187,7 @@ describe('read', () => {
     });
   });
 
-  test('tail: the last records come first, then each as it is appended, until Ctrl-C', async () => {
+  test('tail: prints the latest records, then follows new records until Ctrl-C', async () => {
     const partition = client.partition('followed');
     await partition.appendMany([1, 2, 3], { pipeline: 'ordered' });
     await using command = startScript('mendlog tail -f -n 2 followed --raw');
@@ -202,7 +205,7 @@ describe('read', () => {
   });
 });
 
-test('tail: it says that a partition does not exist yet, and ends with the shell that npx started', async () => {
+test('tail: reports that a partition does not exist yet, and exits with the shell that npx started', async () => {
   const npx = { ...env, npm_command: 'exec', npm_lifecycle_script: "'mendlog'" };
   await using shell = startCommand('sh', ['-c', `'${process.execPath}' '${MAIN}' tail -f typo; true`], {
     env: npx,
@@ -226,8 +229,8 @@ async function partitionLedBy(node: string): Promise<string> {
   }
 }
 
-describe('operating', () => {
-  test('partitions: a script needs --yes to drop one', async () => {
+describe('administration', () => {
+  test('partitions: dropping a partition from a script requires --yes', async () => {
     await client.partition('dear').append(1);
     expectOneSentence(
       await runMendlog(['partitions', 'drop', 'dear'], { env }),
@@ -247,14 +250,14 @@ describe('operating', () => {
     expect({ ...JSON.parse(stdout), stderr }).toMatchObject({ records: 5, stderr: '' });
   });
 
-  test('cluster: a variable that is not set names none', async () => {
+  test('cluster: an empty --cluster, as from an unset shell variable, is rejected', async () => {
     expectOneSentence(
       await runMendlog(['status', '--cluster', ''], { env }),
       '--cluster is empty: expected a URL such as http://127.0.0.1:8080',
     );
   });
 
-  test('exit status: it tells a script what to do', async () => {
+  test('exit status: 1 for a usage error, 2 for not found, 4 for an unreachable cluster', async () => {
     const statusOf = async (...args: string[]) => (await runMendlog(args, { env })).status;
     expect(await statusOf('get', 'settings', 'none')).toBe(2);
     expect(await statusOf('partitions', 'show', 'none')).toBe(2);

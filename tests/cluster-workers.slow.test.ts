@@ -15,7 +15,7 @@ async function startWorkers(...options: readonly object[]): Promise<string[]> {
   return JSON.parse(stdout);
 }
 
-test('node:cluster: each node has its own port and directory, or the error names the remedy', async () => {
+test('node:cluster: each node needs its own port and directory, and a conflict gives an error with the fix', async () => {
   using folder = temporaryFolder();
   const at = (name: string) => join(folder.path, name);
   const listen = `127.0.0.1:${await freeBasePort()}`;

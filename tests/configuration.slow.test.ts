@@ -32,7 +32,7 @@ async function shapeOf(url: string, args: readonly string[], options: CommandOpt
 }
 
 describe('configuration', () => {
-  test('configuration: options, environment, file, default, in this order (serve)', async () => {
+  test('configuration: the order of precedence is options, environment, file, defaults (serve)', async () => {
     using folder = temporaryFolder();
     const cwd = folder.path;
     const address = `127.0.0.1:${await freeBasePort()}`;
@@ -70,17 +70,20 @@ describe('configuration', () => {
       { MENDLOG_LISTEN: 'here' },
       'MENDLOG_LISTEN is "here": expected an address such as 127.0.0.1:8081, or a list of them',
     ],
-  ])('configuration: a mistake is one sentence in every command (%j %j)', async (args, env, sentence) => {
-    using folder = temporaryFolder();
-    const cwd = folder.path;
-    writeFileSync(join(cwd, 'mendlog.json'), '{ "merkle": { "dept": 3 } }');
-    writeFileSync(join(cwd, 'good.json'), '{ "merkle": { "depth": 3 } }');
-    const input = awkwardLog(cwd, 'made.log');
-    for (const command of [['serve'], ['gateway'], ['demo', '--exit', '--input', input]])
-      expectOneSentence(await runMendlog([...command, ...args], { cwd, env }), sentence);
-  });
+  ])(
+    'configuration: every command reports an invalid configuration in one line (%j %j)',
+    async (args, env, sentence) => {
+      using folder = temporaryFolder();
+      const cwd = folder.path;
+      writeFileSync(join(cwd, 'mendlog.json'), '{ "merkle": { "dept": 3 } }');
+      writeFileSync(join(cwd, 'good.json'), '{ "merkle": { "depth": 3 } }');
+      const input = awkwardLog(cwd, 'made.log');
+      for (const command of [['serve'], ['gateway'], ['demo', '--exit', '--input', input]])
+        expectOneSentence(await runMendlog([...command, ...args], { cwd, env }), sentence);
+    },
+  );
 
-  test('configuration: a level of the log that is none is refused (serve, gateway)', async () => {
+  test('configuration: an unknown log level is rejected (serve, gateway)', async () => {
     using folder = temporaryFolder();
     const env = { MENDLOG_LOG_LEVEL: 'loud', MENDLOG_PEERS: 'node1=http://127.0.0.1:1' };
     const args = ['--listen', '127.0.0.1:0'];
@@ -90,7 +93,7 @@ describe('configuration', () => {
   });
 
   test(
-    'configuration: the demo and the nodes that it starts take theirs from the same file',
+    'configuration: the demo and its nodes read the same configuration file',
     async () => {
       using folder = temporaryFolder();
       const cwd = folder.path;

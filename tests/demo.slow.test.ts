@@ -57,7 +57,7 @@ function writtenTwiceMax(stdout: string): number {
 
 describe('demo', () => {
   test(
-    'the account is exact and nothing is left behind (files=4, data=temporary)',
+    'reports exact record counts and cleans up (files=4, data=temporary)',
     async () => {
       using folder = temporaryFolder();
       using temporary = temporaryFolder();
@@ -77,7 +77,7 @@ describe('demo', () => {
   );
 
   test(
-    'nodes started on its data give every line back byte for byte (files=2, data=kept)',
+    'nodes started on the demo data return every line byte for byte (files=2, data=kept)',
     async () => {
       using folder = temporaryFolder();
       const basePort = await freeBasePort();

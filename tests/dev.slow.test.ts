@@ -37,7 +37,7 @@ async function startDev(cwd: string, ...options: string[]) {
   };
 }
 
-test('dev: the program that it shows runs, and data and token stay (open, closed, closed)', async () => {
+test('dev: the printed sample program runs, and data and token persist across restarts', async () => {
   using folder = temporaryFolder();
   const inData = (name: string) => join(folder.path, 'mendlog-data', name);
   const open = await startDev(folder.path, '--open');
@@ -63,7 +63,7 @@ test('dev: the program that it shows runs, and data and token stay (open, closed
   await again.stop();
 });
 
-test('dev: a secret that is given is used, and asked for when it is left out', async () => {
+test('dev: a supplied secret is used, and is required on later starts', async () => {
   using folder = temporaryFolder();
   writeFileSync(join(folder.path, 'mine'), 'a secret that the user has chosen');
   const data = join(folder.path, 'mendlog-data');

@@ -60,7 +60,7 @@ async function everyChange(url: string, name: string): Promise<void> {
 test.each([
   { nodes: 'one of three', old: ['n3'] },
   { nodes: 'two of three', old: ['n1', 'n2'] },
-])('earlier release: nodes and clients of both work together ($nodes are earlier)', async ({ old }) => {
+])('earlier release: old and new nodes and clients work together ($nodes are old)', async ({ old }) => {
   const start: Create = (options) => (old.includes(options.id) ? earlier : today).createNode(options);
   await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, start);
   for (const id of cluster.ids) {
@@ -162,7 +162,7 @@ test.each([
 });
 
 test.each(['complete', 'half-filled'])(
-  'previous release: its backups restore, and only a complete one proves a deletion (%s)',
+  'previous release: its backups can be restored, and only a complete backup counts as proof of a deletion (%s)',
   async (third) => {
     let release: Release = previous;
     await using cluster = await TestCluster.start(3, {}, (options) => release.createNode(options));
@@ -197,7 +197,7 @@ test.each(['complete', 'half-filled'])(
   },
 );
 
-test('earlier release: a folder goes back after a downgrade, also one that a crash has left', async () => {
+test('earlier release: opens a downgraded data directory, even one left by a crash', async () => {
   using closed = temporaryFolder();
   using crashed = temporaryFolder();
   /** Appends two records. Resolves to the values of all. */
@@ -238,7 +238,7 @@ test('earlier release: a downgrade is refused until the retention rules are remo
   expect(await node.service.partitions({ limit: 10 })).toEqual({ partitions: [] });
 });
 
-test('earlier release: a node that would ignore it prevents the restriction of a consumer', async () => {
+test('earlier release: consumer restrictions cannot be combined with a node that would ignore them', async () => {
   const create: Create = (options) => (options.id === 'old' ? latest : today).createNode(options);
   await using cluster = await TestCluster.start(1, {}, create);
   const client = cluster.client('n1');
@@ -262,7 +262,7 @@ test('earlier release: a node that would ignore it prevents the restriction of a
     await everyCall(release, cluster.urlOf('n1'), release === latest ? 'a' : 'b');
 });
 
-test('release 4378b67: a downgrade returns to it after a membership change, a new secret and waitFor', async () => {
+test('release 4378b67: a downgrade works after a membership change, a secret rotation and the use of waitFor', async () => {
   let release = today;
   await using cluster = await TestCluster.start(1, {}, (options) => release.createNode(options));
   const client = cluster.client('n1');
@@ -289,7 +289,7 @@ test('release 4378b67: a downgrade returns to it after a membership change, a ne
 });
 
 test.each(['newest', 'overwritten'])(
-  'previous release: a corrupt put brings no older value back (corrupt=%s)',
+  'previous release: a corrupt put does not resurrect an older value (corrupt=%s)',
   async (corrupt) => {
     using folder = temporaryFolder();
     const options = { id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0' };
@@ -335,7 +335,7 @@ test('release 4378b67: the pages of a search can come from nodes of both release
   expect(times.sort()).toEqual(events.map(({ time }) => time).sort());
 });
 
-test('release 4378b67: queries and searches are right during the upgrade, and on migrated blocks', async () => {
+test('release 4378b67: queries and searches return correct results during the upgrade and on migrated blocks', async () => {
   const upgraded = new Set<string | undefined>();
   await using cluster = await TestCluster.start(3, {}, (options) =>
     (upgraded.has(options.id) ? today : latest).createNode(options),

@@ -18,7 +18,7 @@ const MOMENTS = {
   writing: 'Input: ',
   'node3 dead': '2. node3 killed',
   healing: '4. node3 is back',
-  'serving on': 'keeps serving until Ctrl-C',
+  'still serving': 'keeps serving until Ctrl-C',
 };
 
 async function untilSaid(command: Command, text: string): Promise<void> {
@@ -29,9 +29,9 @@ async function untilSaid(command: Command, text: string): Promise<void> {
   );
 }
 
-describe('ending', () => {
+describe('shutdown', () => {
   test.each(Object.entries(MOMENTS))(
-    'ending: Ctrl-C stops everything and leaves nothing behind (moment=%s)',
+    'shutdown: Ctrl-C stops all processes and cleans up (moment=%s)',
     async (_moment, said) => {
       using folder = temporaryFolder();
       using temporary = temporaryFolder();
@@ -49,7 +49,7 @@ describe('ending', () => {
   );
 
   test(
-    'ending: Ctrl-C again and again changes nothing (signals=3)',
+    'shutdown: repeated Ctrl-C does not interrupt the cleanup (signals=3)',
     async () => {
       using folder = temporaryFolder();
       using temporary = temporaryFolder();
@@ -69,9 +69,9 @@ describe('ending', () => {
   test.each([
     ['starting', MOMENTS.starting],
     ['node3 dead', MOMENTS['node3 dead']],
-    ['serving on', MOMENTS['serving on']],
+    ['still serving', MOMENTS['still serving']],
   ])(
-    'ending: Ctrl-C under npm start (moment=%s)',
+    'shutdown: Ctrl-C stops the demo under npm start (moment=%s)',
     async (_moment, said) => {
       using folder = temporaryFolder();
       using temporary = temporaryFolder();
@@ -92,7 +92,7 @@ describe('ending', () => {
   );
 
   test.each(['SIGTERM', 'SIGHUP'] as const)(
-    'ending: a signal to the demo alone (signal=%s)',
+    'shutdown: a signal sent only to the demo also stops its child processes (signal=%s)',
     async (signal) => {
       using folder = temporaryFolder();
       using temporary = temporaryFolder();
@@ -110,7 +110,7 @@ describe('ending', () => {
   );
 
   test.each(Object.entries(MOMENTS))(
-    'ending: SIGKILL of the demo ends every process that it started (moment=%s)',
+    'shutdown: SIGKILL of the demo ends every process that it started (moment=%s)',
     async (_moment, said) => {
       using folder = temporaryFolder();
       const basePort = await freeBasePort();
@@ -134,7 +134,7 @@ describe('ending', () => {
   );
 
   test.each(['SIGINT', 'SIGTERM'] as const)(
-    'ending: a node and a gateway end in order when asked to (signal=%s)',
+    'shutdown: a node and a gateway shut down gracefully on a signal (signal=%s)',
     async (signal) => {
       using folder = temporaryFolder();
       const basePort = await freeBasePort();
@@ -155,7 +155,7 @@ describe('ending', () => {
   );
 
   test(
-    'ending: output that nobody reads any more ends the demo without a word',
+    'shutdown: the demo exits silently when its output pipe is closed',
     async () => {
       using folder = temporaryFolder();
       using temporary = temporaryFolder();

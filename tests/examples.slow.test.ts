@@ -18,11 +18,11 @@ const PRINTED: Readonly<Record<string, string>> = {
   'typed-values.ts': '1 / 200\n2 /about 200\n3 /missing 404\n',
 };
 
-test('examples: each of them is here', () => {
+test('examples: every example has a test', () => {
   expect(readdirSync(`${FOLDER}/src`).sort()).toEqual(Object.keys(PRINTED));
 });
 
-test.each(Object.entries(PRINTED))('examples: %s prints what it shows', async (name, printed) => {
+test.each(Object.entries(PRINTED))('examples: %s prints the expected output', async (name, printed) => {
   const { stdout, stderr } = await run(process.execPath, [`${FOLDER}/dist/${name.replace('.ts', '.js')}`]);
   expect({ stdout, stderr }).toEqual({ stdout: printed, stderr: '' });
 });

@@ -20,7 +20,7 @@ async function startOnce(args: readonly string[], options: CommandOptions): Prom
 }
 
 describe('settings', () => {
-  test('settings: a container of a service named mendlog starts', async () => {
+  test('settings: a node starts with the variables that container platforms set for a service named mendlog', async () => {
     using folder = temporaryFolder();
     const env = {
       MENDLOG_SERVICE_HOST: '10.0.0.11',
@@ -33,7 +33,7 @@ describe('settings', () => {
     await startOnce(['--id', 'n1', '--data', 'data'], { cwd: folder.path, env });
   });
 
-  test('settings: a file in UTF-16, and a folder in the home folder, are meant as they are written', async () => {
+  test('settings: a UTF-16 configuration file is decoded, and ~ expands to the home directory', async () => {
     using folder = temporaryFolder();
     const cwd = folder.path;
     const home = join(cwd, 'home');
@@ -60,7 +60,7 @@ describe('settings', () => {
 });
 
 describe('secrets', () => {
-  test('secrets: random bytes are the same in a file and in a variable, and others are not', async () => {
+  test('secrets: a binary secret works from a file or an environment variable, and a different secret is rejected', async () => {
     using folder = temporaryFolder();
     const cwd = folder.path;
     for (const byte of [0x80, 0x81]) writeFileSync(join(cwd, `secret-${byte}`), Buffer.alloc(32, byte));

@@ -46,7 +46,7 @@ const SETUPS = Object.entries(FRAMEWORKS).flatMap(([name, start]) => [
   [`${name}, worker`, start, true] as const,
 ]);
 
-describe.each(SETUPS)('in a server (%s)', (name, start, worker) => {
+describe.each(SETUPS)('mounted handler (%s)', (name, start, worker) => {
   const folder = temporaryFolder();
   let node: MendlogNode;
   let server: Server;
@@ -68,7 +68,7 @@ describe.each(SETUPS)('in a server (%s)', (name, start, worker) => {
     folder[Symbol.dispose]();
   });
 
-  test(`in a server: REST is below the path, and the app has the rest (${name})`, async () => {
+  test(`mounted handler: REST is served under the mount path, and the app serves all other paths (${name})`, async () => {
     const body = JSON.stringify({ partitionId: 'events', message: 'hello' });
     const written = await fetch(`${url}/logs/api/write`, { method: 'POST', body });
     expect(written.status).toBe(201);
@@ -77,7 +77,7 @@ describe.each(SETUPS)('in a server (%s)', (name, start, worker) => {
     expect((await fetch(`${url}/logs/own`)).status).toBe(404);
   });
 
-  test(`in a server: a client reaches the node through it (${name})`, async () => {
+  test(`mounted handler: a client reaches the node through the host server (${name})`, async () => {
     await using client = createClient({ nodes: [`${url}/logs`] });
     const { id } = await client.partition('orders').append('tea');
     expect(await client.partition('orders').read(id)).toMatchObject({ value: 'tea' });
@@ -85,7 +85,7 @@ describe.each(SETUPS)('in a server (%s)', (name, start, worker) => {
 });
 
 test.each([false, true])(
-  'in a server: a body that a parser has read is refused (worker=%s)',
+  'mounted handler: a request whose body a parser has already consumed is rejected (worker=%s)',
   async (worker) => {
     using folder = temporaryFolder();
     await using node = await createNode({ dataDir: folder.path, worker });
@@ -111,7 +111,7 @@ test.each([false, true])(
   },
 );
 
-test('in a server: a path that is none is BAD_CONFIG, and a path that only begins alike is the app’s', async () => {
+test('mounted handler: an invalid mount path throws BAD_CONFIG, and a path that only shares its prefix goes to the app', async () => {
   using folder = temporaryFolder();
   await using node = await createNode({ dataDir: folder.path });
   expect(() => node.handler('logs')).toThrow(/expected a path like \/mendlog/);

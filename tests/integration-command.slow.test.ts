@@ -22,7 +22,7 @@ async function untilSaid(command: Command, text: string): Promise<number> {
 
 describe('integration test', () => {
   test(
-    'integration test: every step holds, and nothing is left behind',
+    'integration test: every step passes, and the command cleans up',
     async () => {
       using temporary = temporaryFolder();
       // Settings of this machine must not matter.
@@ -43,7 +43,7 @@ describe('integration test', () => {
   );
 
   test(
-    'integration test: what goes wrong is a FAIL and status 1 (killed from outside=node1, node2)',
+    'integration test: a failed step prints FAIL and gives status 1 (killed from outside=node1, node2)',
     async () => {
       using temporary = temporaryFolder();
       await using command = mendlog(['integration-test'], { env: { TMPDIR: temporary.path } });
@@ -65,7 +65,7 @@ describe('integration test', () => {
   );
 
   test(
-    'integration test: Ctrl-C stops everything and leaves nothing behind',
+    'integration test: Ctrl-C stops all processes and cleans up',
     async () => {
       using temporary = temporaryFolder();
       await using command = mendlog(['integration-test'], { env: { TMPDIR: temporary.path } });

@@ -82,7 +82,7 @@ describe('kill during writes', () => {
   );
 
   test(
-    'every acknowledged record is there after a restart (nodes=3, killed=all at once, outstanding=256)',
+    'every acknowledged record survives a restart (nodes=3, killed=all at once, outstanding=256)',
     async () => {
       using folder = temporaryFolder();
       await using nodes = new Nodes(folder.path, await freeBasePort());

@@ -23,7 +23,7 @@ async function storedByLoad(nodes: Nodes): Promise<number> {
 }
 
 describe('load test', () => {
-  test('load test: no cluster is one sentence', async () => {
+  test('load test: an unreachable cluster gives a one-line error', async () => {
     const basePort = await freeBasePort();
     expectOneSentence(
       await runMendlog(['load-test', '--base-port', String(basePort)]),
@@ -52,12 +52,12 @@ describe('load test', () => {
     [['--value-bytes', '1048577'], /expected a number from 0 to 1048576; see mendlog --help$/],
     [['--read-share', 'half'], /expected a number from 0 to 1; see mendlog --help$/],
     [['--consistency', 'SOME'], /Allowed choices are .*QUORUM.*; see mendlog --help$/],
-  ])('load test: a wrong option is one sentence (%j)', async (args, sentence) => {
+  ])('load test: an invalid option gives a one-line error (%j)', async (args, sentence) => {
     expectOneSentence(await runMendlog(['load-test', ...args]), sentence);
   });
 
   test(
-    'load test: its result is what the nodes hold, and every record that it reads is there (reads=0.2)',
+    'load test: the reported counts match the stored records, and every read finds its record (reads=0.2)',
     async () => {
       using folder = temporaryFolder();
       const basePort = await freeBasePort();
@@ -93,7 +93,7 @@ describe('load test', () => {
   );
 
   test(
-    'load test: Ctrl-C ends it with the result so far',
+    'load test: Ctrl-C stops the run and prints the partial result',
     async () => {
       using folder = temporaryFolder();
       const basePort = await freeBasePort();
@@ -117,7 +117,7 @@ describe('load test', () => {
   );
 
   test(
-    'load test: a cluster that dies meanwhile is counted by error code (killed=all three)',
+    'load test: failures are counted by error code if the cluster dies during the run (killed=all three)',
     async () => {
       using folder = temporaryFolder();
       const basePort = await freeBasePort();

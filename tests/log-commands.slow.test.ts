@@ -75,10 +75,13 @@ describe('append', () => {
   test.each([
     ['utf16-gzip', gzipSync(Buffer.from('\ufeffstarted\r\nstopped\r\n', 'utf16le'))],
     ['copytruncate', Buffer.concat([Buffer.alloc(2_000_000), Buffer.from('started\nstopped\n')])],
-  ])('append: a log as it was saved gives the records of a clean one (%s)', async (name, bytes) => {
-    expect(await appendFile(name, bytes)).toMatchObject({ status: 0 });
-    expect(await storedIn(name)).toEqual(['"started"', '"stopped"']);
-  });
+  ])(
+    'append: an encoded or zero-padded log gives the same records as a plain log (%s)',
+    async (name, bytes) => {
+      expect(await appendFile(name, bytes)).toMatchObject({ status: 0 });
+      expect(await storedIn(name)).toEqual(['"started"', '"stopped"']);
+    },
+  );
 
   test.each([
     ['gzip', '\x1f\x8b\x08\x00'],
@@ -97,7 +100,7 @@ describe('append', () => {
     expect({ status, stored: await storedIn('cut') }).toEqual({ status: 1, stored: ['"one"', '"two"'] });
   });
 
-  test('append: --keep-going stores what it can, with all digits, and counts the rest', async () => {
+  test('append: --keep-going stores every usable line without losing digits, and counts the others', async () => {
     const controls = '\x01'.repeat(200_000);
     const lines = [
       '{"id":12345678901234567890,"x":1.10}',
@@ -123,7 +126,7 @@ describe('append', () => {
     expect(ending.status).toBe(3);
   });
 
-  test('append: --keep-going succeeds if every line is stored, and lists only some', async () => {
+  test('append: --keep-going succeeds if every line is stored, and limits its warnings', async () => {
     const { status, stderr } = await appendFile(
       'latin',
       Buffer.from('\xe4\n'.repeat(500), 'latin1'),
@@ -179,7 +182,7 @@ describe('pino', () => {
       'throws',
       "setTimeout(() => { throw new Error('crash'); }, 300); process.on('exit', () => { process.exitCode = 0; });",
     ],
-  ])('pino: every line is stored as written before the process is gone (it %s)', async (name, end) => {
+  ])('pino: every line is stored unchanged before the process terminates (it %s)', async (name, end) => {
     const program = `for (let n = 0; n < 3000; n++) logger.info({ n }); logger.info({ id: 2n ** 64n }); ${end}`;
     await using app = startApp(toMendlog({ partition: name }), program);
     const { status, stderr } = await app.ended;
@@ -198,7 +201,7 @@ describe('pino', () => {
     expect(await storedIn('flushed')).toEqual(pinoLines(3000));
   });
 
-  test('pino: it is flushed as one of several targets', async () => {
+  test('pino: the transport is flushed when it is one of several targets', async () => {
     const targets = [toMendlog({ partition: 'both' }), { target: 'pino/file' }];
     await using app = startApp({ targets }, 'logger.info({ n: 0 });');
     expect(await app.ended).toMatchObject({ status: 0, stdout: `${pinoLines(1)}\n`, stderr: '' });
@@ -275,7 +278,7 @@ describe('search', () => {
     );
   });
 
-  test('search: a mistake is not shown as an empty result', async () => {
+  test('search: an invalid search gives an error instead of an empty result', async () => {
     expectOneSentence(
       await runMendlog(['search', 'api-1', 'a AND (b'], { env }),
       /^invalid query at position \d+: /,
@@ -302,7 +305,7 @@ describe('search', () => {
     [['search', 'reqId:r42'], 1, 'the partitions come before the query'],
     [['search', 'api-1', 'timed', 'out'], 1, 'put the whole query in quotes'],
     [['append', 'named', import.meta.filename], 0, "to store the file's lines, use <"],
-  ])('a common mistake gets its remedy: %j', async (args, status, remedy) => {
+  ])('a common mistake prints a hint: %j', async (args, status, remedy) => {
     expect(await runMendlog(args, { env })).toMatchObject({
       status,
       stderr: expect.stringContaining(remedy),
@@ -316,9 +319,12 @@ describe('search', () => {
   test.for([
     [String.raw`[\n {"a": 1}\n]\n`, 'indented JSON'],
     [String.raw`a\rb\r`, 'carriage returns'],
-  ] as const)('append: warns that the lines of %s are not its events', async ([input, warning]) => {
-    expect((await runScript(`printf '${input}' | mendlog append misread`)).stderr).toContain(warning);
-  });
+  ] as const)(
+    'append: warns when the input %s does not have one event per line',
+    async ([input, warning]) => {
+      expect((await runScript(`printf '${input}' | mendlog append misread`)).stderr).toContain(warning);
+    },
+  );
 
   test('search -f: starts with at most 10,000 matches, and follows at most 256 partitions', async () => {
     await client.partition('long').appendMany(
@@ -338,7 +344,7 @@ describe('search', () => {
     });
   });
 
-  test('search -f: a pattern passes over a partition that the token may only append to', async () => {
+  test('search -f: a pattern skips a partition that the token may only append to', async () => {
     await client.partition('shop-audit').append('hidden');
     await client.partition('shop').append('before');
     const { token } = await client.createToken('shop', { read: ['shop'], append: ['shop*'] });

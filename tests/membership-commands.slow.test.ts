@@ -7,7 +7,7 @@ import { eventually } from './support/eventually.js';
 import { freeBasePort } from './support/ports.js';
 import { temporaryFolder } from './support/temporary-folder.js';
 
-test('cluster: a node is added, and the first is removed and then refused', {
+test('cluster: a node is added, and the first node is removed and cannot rejoin', {
   timeout: 180_000,
 }, async () => {
   using folder = temporaryFolder();

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { TestCluster } from '../packages/node/test/support/test-cluster.js';
 import { runMendlog } from './support/command.js';
 
-test('partitions: update changes only what is named, and configure says what it removes', async () => {
+test('partitions: update changes only the given options, and configure reports the options that it removes', async () => {
   await using cluster = await TestCluster.start(3);
   const run = (line: string) =>
     runMendlog(['partitions', ...line.split(' '), '--cluster', cluster.urlOf('n1')]);
@@ -32,7 +32,7 @@ test('partitions: update changes only what is named, and configure says what it 
   });
 });
 
-test('import: it fails if a fence leaves records out, but not for a delete that was purged', async () => {
+test('import: fails if a purge fence excludes records, but not if it excludes only a purged tombstone', async () => {
   await using cluster = await TestCluster.start(1);
   const run = (...args: string[]) => runMendlog([...args, '--cluster', cluster.urlOf('n1')]);
   const [client, file] = [cluster.client('n1'), cluster.dataDirOf('export')];
@@ -48,7 +48,7 @@ test('import: it fails if a fence leaves records out, but not for a delete that 
   });
 });
 
-test('consumers: restrict takes the name of a token, and points out what may be mistyped', async () => {
+test('consumers: restrict accepts a token name, and warns about unknown token IDs and consumers', async () => {
   await using cluster = await TestCluster.start(1);
   const restrict = (...tokens: string[]) =>
     runMendlog(['consumers', 'restrict', 'api', 'archive', ...tokens, '--cluster', cluster.urlOf('n1')]);

@@ -110,7 +110,7 @@ describe('arguments', () => {
       '--peer has a twice: as http://127.0.0.1:1 and as http://127.0.0.1:2',
     ],
     [['serve', '--id', 'n', '--data', 'd', '--listen', '0.0.0.0:0'], /needs a cluster secret/],
-  ])('arguments: a mistake is named (%j)', async (args, sentence) => {
+  ])('arguments: the error identifies the invalid argument (%j)', async (args, sentence) => {
     expectOneSentence(await run(args), sentence);
   });
 });
@@ -121,11 +121,11 @@ describe('input', () => {
     ['good.log/x', 'cannot read the input file good.log/x: no such file'],
     ['folder', 'cannot read the input file folder: it is a directory'],
     ['long.log', 'long.log has a line of 1048577 bytes, but the record size limit is 1048576'],
-  ])('input: a file that cannot be written to the log is named (%s)', async (name, sentence) => {
+  ])('input: an unusable file is reported by name (%s)', async (name, sentence) => {
     expectOneSentence(await demo('--input', 'good.log', name), sentence);
   });
 
-  test('input: a file without a line is named where there is no other', async () => {
+  test('input: an empty file is an error if it is the only input', async () => {
     expectOneSentence(await demo('--input', 'empty.log'), 'the input file empty.log is empty');
   });
 });
@@ -136,12 +136,12 @@ describe('secret', () => {
     ['folder', 'cannot read the secret file folder: it is a directory'],
     ['short-secret', 'the cluster secret has 5 bytes, and at least 16 are needed'],
     ['empty-secret', 'the cluster secret has 0 bytes, and at least 16 are needed'],
-  ])('secret: a file without a good one is refused (%s)', async (name, sentence) => {
+  ])('secret: an unreadable secret file or a short secret is rejected (%s)', async (name, sentence) => {
     expectOneSentence(await demo('--input', 'good.log', '--secret-file', name), sentence);
     expectOneSentence(await serve('--id', 'node1', '--data', 'data', '--secret-file', name), sentence);
   });
 
-  test('secret: a short one in the environment is refused', async () => {
+  test('secret: a short secret in the environment is rejected', async () => {
     const args = ['demo', '--exit', '--base-port', String(basePort), '--input', 'good.log'];
     const ending = await run(args, { MENDLOG_CLUSTER_SECRET: 'short' });
     expectOneSentence(ending, 'the cluster secret has 5 bytes, and at least 16 are needed');
@@ -150,7 +150,7 @@ describe('secret', () => {
 
 describe('ports', () => {
   test.each([0, 1, 2, 3, 4, 5, 6, 7])(
-    'ports: a taken one is named (demo, base port + %i)',
+    'ports: a port that is in use is reported (demo, base port + %i)',
     async (offset) => {
       await using _taken = await occupied(basePort + offset);
       const ending = await demo('--input', 'good.log', '--data', 'data-of-no-demo');
@@ -162,7 +162,7 @@ describe('ports', () => {
     },
   );
 
-  test('ports: a taken one is named (serve, gateway)', async () => {
+  test('ports: a port that is in use is reported (serve, gateway)', async () => {
     const sentence = `cannot listen on 127.0.0.1:${basePort + 1}: the port is in use; free it or choose another`;
     await using _taken = await occupied(basePort + 1);
     expectOneSentence(await serve('--id', 'node1', '--data', 'data-without-port'), sentence);
@@ -172,7 +172,7 @@ describe('ports', () => {
   });
 });
 
-describe('data folder', () => {
+describe('data directory', () => {
   test.each([
     ['good.log', /^cannot use the data directory .*good\.log: a file with that name exists$/],
     [
@@ -182,13 +182,13 @@ describe('data folder', () => {
     // Node's recursive mkdir never returns from there.
     ['/proc/mendlog', 'cannot use the data directory /proc/mendlog: a directory cannot be created there'],
     ['', '--data is "": expected a directory'],
-  ])('data folder: one that cannot be made is named (%j)', async (path, sentence) => {
+  ])('data directory: a path that cannot be created is reported (%j)', async (path, sentence) => {
     expectOneSentence(await demo('--input', 'good.log', '--data', path), sentence);
     expectOneSentence(await serve('--id', 'node1', '--data', path), sentence);
     await expectNothingRuns(basePort);
   });
 
-  test('data folder: in use by another process', async () => {
+  test('data directory: rejected if another process is using it', async () => {
     const args = ['--data', at('used'), '--listen', `127.0.0.1:${basePort + 1}`];
     await using first = mendlog(['serve', '--id', 'node1', ...args]);
     await eventually(
@@ -205,21 +205,21 @@ describe('data folder', () => {
 
   test.each([
     [
-      'of another node',
+      'belongs to another node',
       (meta: Meta) => ({ ...meta, nodeId: 'node2' }),
       / belongs to node node2, not to node1$/,
     ],
     [
-      'of a later format',
+      'has a newer format',
       (meta: Meta) => ({ ...meta, format: meta.format + 10 }),
       / has store format [0-9]+, but /,
     ],
     [
-      'of something else',
+      'is not a Mendlog directory',
       () => ({}),
       /meta\.json is corrupt or does not describe a Mendlog data directory: .* --recover /,
     ],
-  ])('data folder: %s', async (what, change, sentence) => {
+  ])('data directory: rejected if it %s', async (what, change, sentence) => {
     const data = at(what.replaceAll(' ', '-'));
     mkdirSync(join(data, 'node1'), { recursive: true });
     writeFileSync(
@@ -231,7 +231,7 @@ describe('data folder', () => {
     await expectNothingRuns(basePort);
   });
 
-  test('data folder: a store that is no database', async () => {
+  test('data directory: rejected if its store is not a database', async () => {
     const data = at('broken');
     mkdirSync(data);
     writeFileSync(join(data, 'meta.json'), JSON.stringify(meta));

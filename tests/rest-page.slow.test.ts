@@ -64,7 +64,7 @@ const others = (nodeId: NodeId) => NODE_IDS.filter((id) => id !== nodeId);
 
 describe('REST page', () => {
   test(
-    'every command is answered as the page shows, and every path of the OpenAPI document is on it',
+    'every command gets the documented response, and the page covers every OpenAPI path',
     async () => {
       const { text, steps } = readPage();
       using folder = temporaryFolder();
@@ -109,7 +109,7 @@ describe('REST page', () => {
   );
 
   test(
-    'every path answers on each port of the gateway and on each node',
+    'every path responds on each gateway port and on each node',
     async () => {
       using folder = temporaryFolder();
       const basePort = await freeBasePort();

@@ -42,7 +42,7 @@ async function afterPasses(client: Client) {
   }
 }
 
-test('rules: they cover existing and future partitions without retention of their own, also with a node down', async () => {
+test('retention rules: apply to existing and future partitions without their own retention, even with a node down', async () => {
   await using cluster = await startCluster(OPTIONS);
   await using client = createClient({ nodes: cluster.urls });
   await client.createPartition('app.own', { retention: YEAR });
@@ -66,7 +66,7 @@ test('rules: they cover existing and future partitions without retention of thei
   await untilLeft(client, 'app.audit', 0);
 });
 
-test('rules: a total bounds the compressed size across partitions on different nodes, oldest first (nodes=5)', async () => {
+test('retention rules: a total size limit bounds compressed bytes across partitions and nodes, deleting oldest first (nodes=5)', async () => {
   await using cluster = await startCluster({ ...OPTIONS, nodes: 5 });
   await using client = createClient({ nodes: cluster.urls });
   for (const [name, count] of [
@@ -91,7 +91,7 @@ test('rules: a total bounds the compressed size across partitions on different n
 });
 
 test.each([1, 600])(
-  'rules: live keys and consumers hold records back, which push out no others (keys=%i)',
+  'retention rules: records kept for live keys or consumers do not cause other records to be deleted (keys=%i)',
   async (keyCount) => {
     await using cluster = await startCluster(OPTIONS);
     await using client = createClient({ nodes: cluster.urls });
@@ -131,7 +131,7 @@ test.each([1, 600])(
   },
 );
 
-test('rules: a token changes only what it administers whole, within its prefix, and sees no hidden name', async () => {
+test('retention rules: a token can change only patterns that it fully administers within its prefix, and sees no hidden partition', async () => {
   const audited: string[] = [];
   const note = (message: string, fields?: object) =>
     void audited.push(`${message} ${JSON.stringify(fields)}`);
@@ -178,7 +178,7 @@ test('rules: a token changes only what it administers whole, within its prefix, 
   expect(await client.retention.list()).toHaveLength(3);
 });
 
-test('rules: the command says what it deletes, and changes nothing unless that is confirmed', async () => {
+test('retention rules: the command previews the deletions, and changes nothing without confirmation', async () => {
   await using cluster = await startCluster({ ...OPTIONS, nodes: 1 });
   const run = (line: string) => runMendlog([...line.split(' '), '--cluster', cluster.urls[0] ?? '']);
   for (const name of ['app1', 'app2']) await write(cluster.client, name, 300);

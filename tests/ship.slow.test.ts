@@ -56,19 +56,22 @@ afterAll(async () => {
 test.each([
   ['SIGTERM', 0],
   ['SIGKILL', 4000],
-] as const)('ship: after %s in a backlog, at most %i lines repeat', async (signal, repeatsMax) => {
-  const [name, lines] = [`app-${signal}`, numbered('line', 150_000)];
-  log(name, lines);
-  await using first = ship(...filesOf(name));
-  await untilStored(client, name, 10_000);
-  first.kill(signal);
-  await first.ended;
-  const { status, stdout } = await ship(...filesOf(name), '--once', '--json').ended;
-  expect([status, JSON.parse(stdout).written > 0]).toEqual([0, true]);
-  const stored = await storedLines(client, name);
-  expect([...new Set(stored)].join() === lines.join()).toBe(true);
-  expect(stored.length - lines.length).toBeLessThanOrEqual(repeatsMax);
-});
+] as const)(
+  'ship: after %s during a backlog, at most %i lines are duplicated',
+  async (signal, repeatsMax) => {
+    const [name, lines] = [`app-${signal}`, numbered('line', 150_000)];
+    log(name, lines);
+    await using first = ship(...filesOf(name));
+    await untilStored(client, name, 10_000);
+    first.kill(signal);
+    await first.ended;
+    const { status, stdout } = await ship(...filesOf(name), '--once', '--json').ended;
+    expect([status, JSON.parse(stdout).written > 0]).toEqual([0, true]);
+    const stored = await storedLines(client, name);
+    expect([...new Set(stored)].join() === lines.join()).toBe(true);
+    expect(stored.length - lines.length).toBeLessThanOrEqual(repeatsMax);
+  },
+);
 
 test('ship: lines are stored once and in order, although all nodes die during a write', async () => {
   await using nodes = new Nodes(folder.path, await freeBasePort());
@@ -97,7 +100,7 @@ test('ship: lines are stored once and in order, although all nodes die during a 
   expect([stored.length, stored.join() === `${lines},last`]).toEqual([lines.length + 1, true]);
 });
 
-test('ship: a stop during an outage reports what is unacknowledged', async () => {
+test('ship: stopping during an outage reports the unacknowledged records', async () => {
   const listen = `127.0.0.1:${await freeBasePort()}`;
   await using shipper = ship('app', '--syslog', 'tls://:0', ...TLS_FLAGS, '--json', '--cluster', listen);
   await sendOverTls(await portOf(shipper, 'tls'), 'client');
@@ -107,7 +110,7 @@ test('ship: a stop during an outage reports what is unacknowledged', async () =>
   expect(stderr).toContain('possible loss: stopped before 1 message could be acknowledged');
 });
 
-test('ship: a state directory is refused if it is in use, of another partition, or corrupt', async () => {
+test('ship: a state directory is rejected if it is in use, belongs to another partition, or is corrupt', async () => {
   log('app', ['one']);
   await using first = ship(...filesOf('app'));
   await untilStored(client, 'app', 1);
@@ -119,7 +122,7 @@ test('ship: a state directory is refused if it is in use, of another partition, 
   expectOneSentence(await ship(...filesOf('app')).ended, /ship.positions is corrupt; delete it/);
 });
 
-test('ship: a refused write ends it, and saves no position', async () => {
+test('ship: a rejected write stops the shipper without saving its position', async () => {
   log('closed', ['one']);
   expect(await ship(...filesOf('closed')).ended).toMatchObject({
     status: 1,
@@ -139,7 +142,7 @@ async function sendOverTls(port: number, name?: string): Promise<void> {
   );
 }
 
-test('ship: TLS takes messages only from senders with a certificate of the issuer', async () => {
+test('ship: the TLS listener accepts only senders with a certificate from the configured CA', async () => {
   await using shipper = ship('app-tls', '--syslog', 'tcp://:0,tls://:0', ...TLS_FLAGS);
   for (const name of [undefined, 'second', 'client']) await sendOverTls(await portOf(shipper, 'tls'), name);
   await sendOverTls(await portOf(shipper, 'tcp'), 'client');
@@ -148,7 +151,7 @@ test('ship: TLS takes messages only from senders with a certificate of the issue
   expect(shipper.stderr).toMatch(/TLS handshake failed.*needs a tls:\/\/ listener/s);
 });
 
-test('ship: mistakes in the options are named', async () => {
+test('ship: invalid options are reported', async () => {
   writeFileSync(at('empty'), '');
   const mistakes: [string[], RegExp][] = [
     [[], /expected files such as/],

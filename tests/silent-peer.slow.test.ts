@@ -16,7 +16,7 @@ function partitionOf(nodeId: string): string {
 }
 
 test(
-  'silent peer: its hints survive a node that is asked to end while it waits for the peer (SIGSTOP, SIGTERM)',
+  'unresponsive peer: its hints survive the shutdown of a node that is waiting for it (SIGSTOP, SIGTERM)',
   async () => {
     using folder = temporaryFolder();
     await using nodes = new Nodes(folder.path, await freeBasePort());
@@ -42,7 +42,7 @@ test(
 );
 
 test(
-  'silent peer: a client goes to another node, with the append that got no answer too (SIGSTOP of its coordinator)',
+  'unresponsive peer: a client fails over and retries the unanswered append (SIGSTOP of its coordinator)',
   async () => {
     using folder = temporaryFolder();
     await using nodes = new Nodes(folder.path, await freeBasePort());
@@ -63,7 +63,7 @@ test(
 );
 
 test(
-  'silent peer: a tail moves to another replica (SIGSTOP of the one that serves it)',
+  'unresponsive peer: a tail fails over to another replica (SIGSTOP of the serving replica)',
   async () => {
     using folder = temporaryFolder();
     await using nodes = new Nodes(folder.path, await freeBasePort());

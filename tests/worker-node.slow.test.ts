@@ -79,7 +79,7 @@ test('worker: a backup reports its progress, and can be cancelled', async () => 
   expect(existsSync(join(folder.path, 'two'))).toBe(false);
 });
 
-test('worker: a start that fails has its usual code, and leaves no thread', async () => {
+test('worker: a failed start rejects with the usual error code, and leaves no thread running', async () => {
   using folder = temporaryFolder();
   await using _first = await createNode({ dataDir: folder.path, worker: true });
   const exited = once(process, 'worker').then(([worker]) => once(worker, 'exit'));
@@ -166,7 +166,7 @@ test('worker: the handler passes on a chunked upload, and a 413 before the body 
   large.destroy();
 });
 
-test('worker: a program given with --eval runs it, and exits after close()', async () => {
+test('worker: a program run with --eval can start a worker node, and exits after close()', async () => {
   using folder = temporaryFolder();
   const program = `
     import { createNode } from '@mendlog/node';
@@ -179,7 +179,7 @@ test('worker: a program given with --eval runs it, and exits after close()', asy
 });
 
 test.each(['log/data.mdb', 'log/lock.mdb'])(
-  'worker: process.exit() does not abort once a backup has %s',
+  'worker: process.exit() does not abort during a backup that has created %s',
   async (file) => {
     using folder = temporaryFolder();
     const [dataDir, backup] = ['data', 'backup'].map((name) => JSON.stringify(join(folder.path, name)));

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { parseOptions } from '../src/cluster/options.js';
 
 describe('cluster bench options', () => {
-  test('cluster bench options: defaults', () => {
+  test('cluster bench options: defaults apply when no option is given', () => {
     expect(parseOptions([])).toEqual({
       seconds: 60,
       warmUpSeconds: 10,
@@ -19,7 +19,7 @@ describe('cluster bench options', () => {
     });
   });
 
-  test('cluster bench options: all of them', () => {
+  test('cluster bench options: every option is parsed', () => {
     const args = ['--seconds', '2.5', '--warm-up', '0', '--outstanding', '2,8', '--partitions', '16'];
     const more = ['--mode', 'append', '--folder', 'data', '--json', 'out.json', '--profile'];
     const load = ['--clients', '4', '--rate', '2.5x'];
@@ -39,11 +39,11 @@ describe('cluster bench options', () => {
     });
   });
 
-  test('cluster bench options: a rate of calls a second', () => {
+  test('cluster bench options: --rate accepts a number of calls per second', () => {
     expect(parseOptions(['--rate', '20000']).rate).toEqual({ callsPerSecond: 20_000 });
   });
 
-  test('cluster bench options: a turn', () => {
+  test('cluster bench options: --turn selects a time slot for interleaved runs', () => {
     expect(parseOptions(['--turn', '2/3']).turn).toEqual({ number: 1, of: 3 });
   });
 
@@ -68,7 +68,7 @@ describe('cluster bench options', () => {
     [['--processes', '4', '--rate', '2x'], /^--processes takes no --mode repair and no --rate$/],
     [['--second', '1'], /'--second'/],
     [['60'], /'60'/],
-  ])('cluster bench options: an invalid one gives a one-line error (%j)', (args, sentence) => {
+  ])('cluster bench options: an invalid option gives a one-line error (%j)', (args, sentence) => {
     const parse = () => parseOptions(args);
     expect(parse).toThrow(sentence);
     expect(parse).toThrow(expect.objectContaining({ code: 'BAD_CONFIG' }));

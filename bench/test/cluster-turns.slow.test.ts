@@ -6,7 +6,7 @@ import { untilTurnMs, untilWindowMs, windowsInTurns } from '../src/cluster/turns
 const FIRST = { number: 0, of: 2 };
 const SECOND = { number: 1, of: 2 };
 
-describe('cluster bench turns', () => {
+describe('interleaved benchmark runs', () => {
   test.each([
     [0, 0, 2500],
     [2499, 0, 1],
@@ -14,7 +14,7 @@ describe('cluster bench turns', () => {
     [4999, 1, 0],
     [5000, 0, 2500],
     [1_795_792_240_000, 0, 2500],
-  ])('cluster bench turns: always one of two has its turn (%d ms)', (nowMs, first, second) => {
+  ])('interleaved runs: exactly one of two runs is active at any time (%d ms)', (nowMs, first, second) => {
     expect([untilTurnMs(FIRST, nowMs), untilTurnMs(SECOND, nowMs)]).toEqual([first, second]);
   });
 
@@ -23,11 +23,14 @@ describe('cluster bench turns', () => {
     [300, 0, 2500],
     [301, 4999, 2499],
     [2799, 2501, 1],
-  ])('cluster bench turns: a window begins when its turn has settled (%d ms)', (nowMs, first, second) => {
-    expect([untilWindowMs(FIRST, nowMs), untilWindowMs(SECOND, nowMs)]).toEqual([first, second]);
-  });
+  ])(
+    'interleaved runs: a measurement window starts after the settling time of its slot (%d ms)',
+    (nowMs, first, second) => {
+      expect([untilWindowMs(FIRST, nowMs), untilWindowMs(SECOND, nowMs)]).toEqual([first, second]);
+    },
+  );
 
-  test('cluster bench turns: a call starts in its slot, and waiting for the slot is not latency', async () => {
+  test('interleaved runs: a call starts in its slot, and the wait for the slot does not count as latency', async () => {
     // At least one full slot of another run comes first.
     const turn = [0, 1, 2]
       .map((number) => ({ number, of: 3 }))
@@ -46,12 +49,12 @@ describe('cluster bench turns', () => {
     expect(loop.latencies.quantileMs(1)).toBeLessThan(1000);
   });
 
-  test('cluster bench turns: a run has a window in each of its turns, and ends before the next begins', () => {
+  test('interleaved runs: a run measures one window per slot, and ends before the next slot begins', () => {
     expect(windowsInTurns(FIRST, 61)).toEqual({ count: 12, seconds: 2.15 });
     expect(windowsInTurns(FIRST, 1)).toEqual({ count: 1, seconds: 2.15 });
   });
 
-  test('cluster bench turns: the ratio of pairs, whatever the minutes had in common', () => {
+  test('interleaved runs: comparing windows in pairs cancels out the noise that both runs share', () => {
     const { more, standardError, pairs } = ratioOf([100, 50, 200], [110, 55, 220, 7]);
     expect(more).toBeCloseTo(0.1, 10);
     expect([standardError < 1e-9, pairs]).toEqual([true, 3]);

@@ -11,7 +11,7 @@ describe('open loop', () => {
     vi.useRealTimers();
   });
 
-  test('open loop: calls begin at the rate though none of them ends, and all are waited for', async () => {
+  test('open loop: calls start at the given rate even if none completes, and all are awaited', async () => {
     const ends: (() => void)[] = [];
     const loop = new OpenLoop(() => new Promise<void>((resolve) => ends.push(resolve)), 5000);
     let isOver = false;
@@ -28,7 +28,7 @@ describe('open loop', () => {
     expect(loop.latencies.count).toBe(1000);
   });
 
-  test('open loop: failures are counted by code, and not as latencies', async () => {
+  test('open loop: failures are counted by error code and excluded from the latencies', async () => {
     let calls = 0;
     const call = async () => {
       if (++calls % 2 === 0) throw new MendlogError('OVERLOADED', 'a queue is full');

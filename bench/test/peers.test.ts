@@ -24,7 +24,7 @@ function row(system: string, rounds: Partial<Round>[], rest: Partial<Row> = {}):
 
 const leads = (...rows: Row[]) => leadsOfPeers(rows).map(({ figure }) => figure);
 
-test('peers: ahead by the median of each figure, and clearly where the spreads are apart', () => {
+test('comparison: the better median leads, and the lead is clear if the ranges do not overlap', () => {
   const peer = row('A', [
     { perSecond: 600, p99Ms: 7 },
     { perSecond: 700, p99Ms: 9, p50Ms: 1 },
@@ -40,24 +40,24 @@ test.each<Partial<Row>>([
   { door: 'http' },
   { load: { kind: 'rate', calls: 1 } },
   { load: { kind: 'outstanding', calls: 2 } },
-])('peers: not compared with another access path or load (%j)', (other) =>
+])('comparison: results with a different access path or load are not compared (%j)', (other) =>
   expect(leads(row('Mendlog', [{}]), row('A', [{ p50Ms: 1 }], other))).toEqual([]),
 );
 
-test('peers: at an offered rate, throughput counts only where Mendlog falls behind', () => {
+test('comparison: at a fixed request rate, throughput counts only if Mendlog falls behind', () => {
   const offered = { load: { kind: 'rate', calls: 500 } } as const;
   const peer = row('A', [{}], offered);
   expect(leads(row('Mendlog', [{ perSecond: 498 }], offered), peer)).toEqual([]);
   expect(leads(row('Mendlog', [{ perSecond: 400 }], offered), peer)).toEqual(['perSecond']);
 });
 
-test('peers: a window without an acknowledgement loses in everything, and is not plotted', () => {
+test('comparison: a window without acknowledgements ranks last on every figure, and is not plotted', () => {
   const rows = [row('Mendlog', [STALLED]), row('A', [{}])];
   expect(leads(...rows)).toEqual(['perSecond', 'p50Ms', 'p99Ms']);
   expect(plot(rows)).not.toMatch(/NaN|Infinity|Mendlog/);
 });
 
-test('peers: a table has medians, spreads, the worst disturbance and all errors', () => {
+test('comparison: a table shows medians, ranges, the worst disturbance and all errors', () => {
   const rounds = [{ perSecond: 12_345, errors: 1 }, { perSecond: 900, othersCpu: 0.5 }, { errors: 2 }];
   expect(loadTables([row('A', rounds)]).split('\n')).toEqual([
     '### 1 outstanding',
@@ -68,7 +68,7 @@ test('peers: a table has medians, spreads, the worst disturbance and all errors'
   ]);
 });
 
-test('peers: the page keeps its prose and loses its old figures', () => {
+test('comparison: updating the page replaces its figures and keeps its prose', () => {
   const results = { command: 'c', date: 'd', machine: 'm', systems: [], rows: [row('Mendlog', [{}])] };
   const old = ['run', 'tables'].map((name) => `prose <!-- ${name} -->old<!-- /${name} -->`).join('\n');
   const page = pageWith(old, results);
@@ -77,7 +77,7 @@ test('peers: the page keeps its prose and loses its old figures', () => {
   expect(() => pageWith('prose', results)).toThrow('<!-- run -->');
 });
 
-test('peers: one comparison alone has no other system, access path or load', () => {
+test('comparison: --only and --outstanding select one system and load, and invalid values are rejected', () => {
   const { systems, loads } = parseOptions(['--only', 'nats', '--outstanding', '1']);
   expect(systems.map(({ id, clients }) => `${id} ${clients.length}`)).toEqual(['mendlog 1', 'nats 2']);
   expect(loads).toEqual([{ kind: 'outstanding', calls: 1 }]);
@@ -85,7 +85,7 @@ test('peers: one comparison alone has no other system, access path or load', () 
   expect(() => parseOptions(['--rate', '0'])).toThrow('--rate has "0"');
 });
 
-test('peers: calls share a batch and its outcome, and a failure does not stop the next', async () => {
+test('comparison: coalesced calls share the outcome of their batch, and a failure does not stop the next batch', async () => {
   const write = coalesce(async (records) => (records === 1 ? Promise.reject(new Error('refused')) : records));
   await expect(write()).rejects.toThrow('refused');
   expect(await Promise.all([write(), write(), write()])).toEqual([3, 3, 3]);

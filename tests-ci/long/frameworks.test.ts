@@ -71,7 +71,7 @@ test('Next.js: one node survives hot reloads, and serves a standalone build', as
   await expect.poll(visit, PATIENTLY).toBe('second 1');
 });
 
-test('PM2: three workers form a cluster and restart, and workers that share a node get the remedy', async () => {
+test('PM2: three workers form a cluster and restart, and workers that share a node get an error with the fix', async () => {
   using project = await packedProject('pm2@7.0.4');
   const port = await freeBasePort();
   const pm2 = (args: string) => project.run(`PM2_HOME=$PWD/pm2 PM2_DISCRETE_MODE=true npx pm2 ${args}`);

@@ -17,7 +17,7 @@ function send(url: string, texts: string[], limits: { waitingMax?: number } = {}
   return warnings;
 }
 
-test('webhook: failed posts are retried in order, and no warning has the secret', async () => {
+test('webhook: failed posts are retried in order, and warnings do not reveal the secret', async () => {
   using server = await startWebhook([500, 302, 429]);
   const warnings = send(server.url.replace('//', '//ann:hidden%21@'), ['a', 'b']);
   expect(await server.until(2)).toEqual(['a', 'b']);

@@ -6,7 +6,7 @@ const NOW = Date.parse('2026-11-24T12:00:00Z');
 beforeEach(() => void vi.useFakeTimers({ now: NOW }));
 afterEach(() => void vi.useRealTimers());
 
-test('arguments: units are what they are elsewhere', () => {
+test('arguments: durations, sizes, times and lists are parsed in their conventional formats', () => {
   expect(['90s', '15m', '2h', '7d', '1y'].map(durationMs)).toEqual([
     90_000, 900_000, 7_200_000, 604_800_000, 31_536_000_000,
   ]);
@@ -21,6 +21,6 @@ test.each([
   [byteCount, ['1.5G', 'much', '', '999999999999999T']],
   // The second is ambiguous, because it has no time zone.
   [pastTimeMs, ['yesterday', '2026-11-24T12:00:00', '24.11.2026', '2026-13-24T12:00:00Z']],
-])('arguments: what is unclear is refused (%o)', (read, texts) => {
+])('arguments: malformed or ambiguous values are rejected (%o)', (read, texts) => {
   for (const text of texts) expect(() => read(text), text).toThrow(/^expected /);
 });

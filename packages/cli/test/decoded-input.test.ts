@@ -21,8 +21,8 @@ test.each([
   ['UTF-8', Buffer.from(TEXT), TEXT],
   ['UTF-16LE', utf16(TEXT), TEXT],
   ['UTF-16BE', utf16(TEXT).swap16(), TEXT],
-  ['UTF-16LE with a mark', utf16(`\ufeff${TEXT}`), `\ufeff${TEXT}`],
-  ['UTF-16BE with a mark', utf16(`\ufeff${TEXT}`).swap16(), `\ufeff${TEXT}`],
+  ['UTF-16LE with a BOM', utf16(`\ufeff${TEXT}`), `\ufeff${TEXT}`],
+  ['UTF-16BE with a BOM', utf16(`\ufeff${TEXT}`).swap16(), `\ufeff${TEXT}`],
   ['gzip of UTF-16', gzipSync(utf16(TEXT)), TEXT],
   ['two gzip members', Buffer.concat([gzipSync(TEXT), gzipSync(TEXT)]), TEXT + TEXT],
   ['text that starts like bzip2', Buffer.from('BZh9 started\n'), 'BZh9 started\n'],
@@ -52,7 +52,7 @@ test.each([
   [Buffer.from('28b52ffd0458', 'hex'), 'compressed with zstd'],
   [Buffer.from('fffe000061000000', 'hex'), 'UTF-32'],
   [utf16(TEXT).subarray(0, -1), 'ends in the middle of a UTF-16 character'],
-])('input: what cannot be decoded is named (%#)', async (bytes, message) => {
+])('input: the error says why the input cannot be decoded (%#)', async (bytes, message) => {
   await expect(decode(bytes)).rejects.toThrow(message);
 });
 

@@ -14,7 +14,7 @@ function job(id: string, status: ShownJob['status']): ShownJob {
   };
 }
 
-test('repair: a job that is forgotten once it has ended is no failure, and one that was seen to fail stays one', async () => {
+test('repair: a finished job that is no longer listed does not count as failed, unless it was seen to fail', async () => {
   const answers = [
     [job('a', 'PENDING'), job('b', 'FAILED'), job('c', 'RUNNING'), job('of somebody else', 'PENDING')],
     [job('c', 'RUNNING')],

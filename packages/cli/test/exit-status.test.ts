@@ -10,6 +10,6 @@ test.each([
   ['UNAVAILABLE', {}, 4],
   ['UNAVAILABLE', { isPartlyWritten: false }, 4],
   ['UNAVAILABLE', { isPartlyWritten: true }, 3],
-] as const)('exit status: 4 only where nothing was written (%s, %j)', (code, details, status) => {
+] as const)('exit status: the status is 4 only if nothing was written (%s, %j)', (code, details, status) => {
   expect(exitStatusOf(new MendlogError(code, 'why', { details }))).toBe(status);
 });

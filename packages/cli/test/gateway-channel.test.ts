@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 
 const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 
-test('gateway: under a process manager it has no nodes to kill, and says so at once', async () => {
+test('gateway: under a process manager, it immediately returns an empty list of node processes', async () => {
   const args = ['gateway', '--listen', '127.0.0.1:0', '--peer', 'node1=http://127.0.0.1:1'];
   const gateway = fork(MAIN, args, { silent: true });
   try {

@@ -27,7 +27,7 @@ function examplesBelow(command: Command): string[][] {
 }
 
 test(
-  'help: its examples work, one after another',
+  'help: the examples work when run in order',
   async () => {
     const program = new Command('mendlog');
     addClusterCommands(program);

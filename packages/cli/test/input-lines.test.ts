@@ -13,7 +13,7 @@ async function linesOf(chunks: readonly Uint8Array[]): Promise<string[]> {
   return lines;
 }
 
-test('lines: line ends of every kind, a mark at the beginning and none at the end, cut anywhere', async () => {
+test('lines: LF, CRLF, a byte-order mark and an unterminated last line are handled at any chunk size', async () => {
   const bytes = Buffer.from('\ufeffone\r\n\n\r\nt\rwo\nlast ü');
   const expected = ['one', '', '', 't\rwo', 'last ü'];
   for (let size = 1; size <= bytes.length; size++) {
@@ -28,7 +28,7 @@ test('lines: line ends of every kind, a mark at the beginning and none at the en
   expect(await linesOf([Buffer.from('a\n'), Buffer.from('\ufeffb\n')])).toEqual(['a', '\ufeffb']);
 });
 
-test('lines: one without an end is not gathered for ever', async () => {
+test('lines: an unterminated line is not buffered without limit', async () => {
   let taken = 0;
   async function* endless() {
     for (;;) {

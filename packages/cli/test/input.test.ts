@@ -32,7 +32,7 @@ describe('input', () => {
   it.each([
     ['gzip', gzipSync('one\ntwo\n')],
     ['UTF-16', Buffer.from('\ufeffone\ntwo\n', 'utf16le')],
-    ['UTF-16 without a mark', Buffer.from('one\ntwo\n', 'utf16le')],
+    ['UTF-16 without a BOM', Buffer.from('one\ntwo\n', 'utf16le')],
     ['UTF-16 in gzip', gzipSync(Buffer.from('\ufeffone\ntwo\n', 'utf16le'))],
     ['a byte-order mark', Buffer.from('\ufeffone\ntwo\n')],
   ])('lines: compressed and UTF-16 logs are decoded (%s)', (_, bytes) => {
@@ -42,7 +42,7 @@ describe('input', () => {
     expect(file?.lines.map((line) => Buffer.from(line).toString())).toEqual(['one', 'two']);
   });
 
-  it('lines: one empty file among others is left out', () => {
+  it('lines: an empty file is skipped if there are other files', () => {
     const [filled, empty] = [join(folder, 'filled.log'), join(folder, 'nothing.log')];
     writeFileSync(filled, 'x\n');
     writeFileSync(empty, '');
@@ -62,13 +62,13 @@ describe('input', () => {
       /log\.xz: it is compressed with xz: decompress it first$/,
     ],
     ['odd.log', Buffer.from('fffe00', 'hex'), /odd\.log: it starts like UTF-16 but is not valid UTF-16$/],
-  ])('refusals: an unreadable file is named with the cause (%s)', (name, bytes, why) => {
+  ])('errors: an unreadable file is reported with the cause (%s)', (name, bytes, why) => {
     const path = join(folder, name);
     writeFileSync(path, bytes);
     expect(() => readInputs([path])).toThrow(why);
   });
 
-  it('found logs: an unreadable log is skipped', () => {
+  it('log discovery: an unreadable log is skipped', () => {
     const logs = join(folder, '_logs');
     mkdirSync(logs);
     writeFileSync(join(logs, 'good.log'), 'one\n');
@@ -80,7 +80,7 @@ describe('input', () => {
     expect(found.map(({ path }) => path)).toEqual([join(logs, 'good.log')]);
   });
 
-  it('refusals: an empty file and a missing one are named', () => {
+  it('errors: empty and missing files are reported by name', () => {
     const empty = join(folder, 'empty.log');
     writeFileSync(empty, '');
     expect(() => readInputs([empty])).toThrow(/is empty/);
@@ -88,7 +88,7 @@ describe('input', () => {
   });
 
   // File modes cannot deny reading on Windows.
-  it.runIf(process.platform !== 'win32')('refusals: a file that this user may not read is named', () => {
+  it.runIf(process.platform !== 'win32')('errors: a file without read permission is reported by name', () => {
     const secret = join(folder, 'secret.log');
     writeFileSync(secret, 'x\n', { mode: 0o000 });
     // Root can read everything, so switch to another user temporarily.

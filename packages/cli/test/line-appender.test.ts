@@ -24,7 +24,7 @@ function appendAll(appender: LineAppender, count: number): void {
   for (let i = 1; i <= count; i++) appender.append(Buffer.from(String(i)));
 }
 
-test('lines: one that a busy cluster refuses is sent again until it is taken (refusals=20)', async () => {
+test('lines: a line that an overloaded cluster rejects is retried until it is accepted (refusals=20)', async () => {
   let refusals = 0;
   const { appender, stored } = appenderOf((text) => {
     if (text === '2' && refusals++ < 20) throw new MendlogError('OVERLOADED', 'busy');
@@ -68,7 +68,7 @@ test('lines: after a stop, missing responses are awaited only briefly', async ()
   expect(appender).toMatchObject({ written: 1, inDoubt: 1, failed: undefined });
 });
 
-test('lines: a cluster that takes nothing is given up after a while', async () => {
+test('lines: retries time out if the cluster accepts no writes', async () => {
   const { appender } = appenderOf(() => {
     throw new MendlogError('UNREACHABLE', 'gone');
   });
@@ -81,7 +81,7 @@ test('lines: a cluster that takes nothing is given up after a while', async () =
   expect(Date.now() - beganMs).toBeGreaterThan(10_000);
 });
 
-test('lines: the number in flight is bounded', async () => {
+test('lines: the number of appends in flight is bounded', async () => {
   const { appender } = appenderOf(() => {});
   let count = 0;
   for (; !appender.isFull; count++) appender.append(Buffer.from('x'));

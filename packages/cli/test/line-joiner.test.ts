@@ -36,7 +36,7 @@ async function joinedLive(pausesMs: readonly number[]): Promise<string[]> {
   return records;
 }
 
-test('multiline: a match starts a record, and lines before the first match stay apart', () => {
+test('multiline: a match starts a record, and lines before the first match stay separate records', () => {
   expect(joined(/^\d/, ['a', 'b', '1 failed', '  at f', '', '2 ok'])).toEqual([
     'a',
     'b',
@@ -56,7 +56,7 @@ test.each([
     expect(JSON.stringify(record).length).toBeLessThanOrEqual(LIMITS.valueBytesMax);
 });
 
-test('multiline: an overlong line does not take its neighbours with it', () => {
+test('multiline: an overlong line is not joined with adjacent lines', () => {
   const records = joined(/^start/, ['start', 'x'.repeat(LIMITS.valueBytesMax + 1), 'end']);
   expect(records.map(({ length }) => length)).toEqual([5, LIMITS.valueBytesMax + 1, 3]);
 });
@@ -65,10 +65,10 @@ test('multiline: a pattern that backtracks exponentially still finishes', () => 
   expect(joined(/^(a+)+$/, ['a', `${'a'.repeat(100)}b`])).toHaveLength(1);
 });
 
-test('multiline: a pause of a live input ends the record', async () => {
+test('multiline: a pause in live input ends the record', async () => {
   expect(await joinedLive([0, 900, 1100, 10])).toEqual(['0\n1', '2\n3']);
 });
 
-test('multiline: a trickle of lines does not hold a record back', async () => {
+test('multiline: slowly arriving lines do not delay a record indefinitely', async () => {
   expect(await joinedLive(Array.from({ length: 8 }, () => 900))).toEqual(['0\n1\n2\n3\n4\n5', '6\n7']);
 });

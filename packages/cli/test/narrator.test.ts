@@ -18,12 +18,12 @@ function toldOn(columns: number, tell: (narrator: Narrator) => void): string {
   return text;
 }
 
-it('narrator: a moving line is cut where the terminal ends (columns=20)', () => {
+it('message printer: the progress line is truncated to the terminal width (columns=20)', () => {
   vi.stubEnv('TERM', 'xterm');
   expect(toldOn(20, (narrator) => narrator.live('x'.repeat(50)))).toBe(`\r\x1b[K  ${'x'.repeat(17)}`);
 });
 
-it('narrator: a dumb terminal is sent lines and nothing else', () => {
+it('message printer: a dumb terminal gets plain lines without control sequences', () => {
   vi.stubEnv('TERM', 'dumb');
   const text = toldOn(20, (narrator) => {
     narrator.live('3 hints wait');

@@ -89,7 +89,7 @@ function* rotate(how: string, to: string): Generator<void> {
 describe.each(['app.log', 'app*'])('ship: pattern %s', (pattern) => {
   describe.each(['rename', 'copy', 'rename and gzip', 'copy and gzip'])('%s', (how) => {
     test.each(['running', 'between scans', 'in an outage', 'stopped'])(
-      'two rotations of growing files with one beginning (%s)',
+      'every line is shipped once across two rotations of files that start with the same lines (%s)',
       async (when) => {
         log([...BANNER, 'first']);
         start(pattern);
@@ -118,7 +118,7 @@ describe.each(['app.log', 'app*'])('ship: pattern %s', (pattern) => {
     );
 
     test.each(['app.log-20260131', 'app.1.log', 'app-2026-01-31.log'])(
-      'a file that was empty at the stop (%s)',
+      'a file that was empty at shutdown is found after its rotation (%s)',
       async (name) => {
         writeFileSync(at('app.log'), '');
         start(pattern);
@@ -134,21 +134,24 @@ describe.each(['app.log', 'app*'])('ship: pattern %s', (pattern) => {
   });
 });
 
-test.each(['truncated', 'recreated'])('ship: a file without a copy is a possible loss (%s)', async (how) => {
-  log([...BANNER, 'old']);
-  start('*.log');
-  await drain();
-  const saved = stop();
-  if (how === 'recreated') rmSync(at('app.log'));
-  writeFileSync(at('app.log'), '');
-  log([...BANNER, 'new', 'and longer']);
-  start('*.log', saved);
-  expect(await drain()).toEqual([...BANNER, 'new', 'and longer']);
-  expect(stderr).toMatch(/^possible loss: .*app.log was .* no readable copy was found[^\n]*\n$/);
-});
+test.each(['truncated', 'recreated'])(
+  'ship: possible data loss is reported if a replaced file has no rotated copy (%s)',
+  async (how) => {
+    log([...BANNER, 'old']);
+    start('*.log');
+    await drain();
+    const saved = stop();
+    if (how === 'recreated') rmSync(at('app.log'));
+    writeFileSync(at('app.log'), '');
+    log([...BANNER, 'new', 'and longer']);
+    start('*.log', saved);
+    expect(await drain()).toEqual([...BANNER, 'new', 'and longer']);
+    expect(stderr).toMatch(/^possible loss: .*app.log was .* no readable copy was found[^\n]*\n$/);
+  },
+);
 
 test.each(['app.log.N.old', 'app.log-2026010N.bak', 'app.log.old.N', 'app.log.bak-2026010N'])(
-  'ship: rotations with a number and a word are found after a stop (%s)',
+  'ship: rotated files with a number and a word in their suffix are found after a restart (%s)',
   async (name) => {
     log(['first']);
     start('*.log');
@@ -163,7 +166,7 @@ test.each(['app.log.N.old', 'app.log-2026010N.bak', 'app.log.old.N', 'app.log.ba
   },
 );
 
-test('ship: a truncation between a scan and a read does not mix two contents', async () => {
+test('ship: a truncation between a scan and a read does not mix old and new content', async () => {
   log(['old']);
   start('*.log');
   await tracker.scan();
@@ -186,7 +189,7 @@ test('ship: a file that is truncated in the middle of a scan is still followed',
   expect(tracker.files.filter(({ hasUnread }) => hasUnread)).toEqual([]);
 });
 
-test('ship: a copy that lacks the last lines is not repeated', async () => {
+test('ship: a copy that lacks the last lines is not shipped again', async () => {
   log(['copied']);
   copyFileSync(at('app.log'), at('app.log.1'));
   log(['late']);
@@ -216,7 +219,7 @@ test.each([
       renameSync(at('new'), at('app.log'));
     },
   ],
-])('ship: a file continues after a stop (%s)', async (_, change) => {
+])('ship: reading resumes at the saved position after a restart (%s)', async (_, change) => {
   log(BANNER);
   start('*.log');
   await drain();
@@ -227,7 +230,7 @@ test.each([
   expect([await drain(), stderr]).toEqual([['rest'], '']);
 });
 
-test('ship: a deleted file is read to its end and forgotten', async () => {
+test('ship: a deleted file is read to its end and then no longer tracked', async () => {
   log(['one']);
   start('*.log');
   await tracker.scan();
@@ -236,7 +239,7 @@ test('ship: a deleted file is read to its end and forgotten', async () => {
   expect([await drain(), tracker.files, stderr]).toEqual([['one', 'two'], [], '']);
 });
 
-test('ship: positions outlast a missing directory and a change of pattern', async () => {
+test('ship: saved positions survive a missing directory and a change of pattern', async () => {
   mkdirSync(at('logs'));
   log(['one'], 'logs/a.log');
   start('logs/*');
@@ -254,7 +257,7 @@ test('ship: positions outlast a missing directory and a change of pattern', asyn
   expect(await drain()).toEqual(['three']);
 });
 
-test('ship: a partial line waits for its end, or for a rotation', async () => {
+test('ship: a partial line is held until it is complete or the file is rotated', async () => {
   writeFileSync(at('app.log'), 'one\ntw');
   start('*.log');
   expect(await drain()).toEqual(['one']);
@@ -301,7 +304,7 @@ test('ship: multiline records stay whole across batches and a restart', async ()
   expect(await drain({ multiline: /^\S/ })).toEqual(['last\n  at rest']);
 });
 
-test('ship: unreadable files are named, and do not hold up others', async () => {
+test('ship: unreadable files are reported, and do not block other files', async () => {
   writeFileSync(at('a.xz'), Buffer.from('fd377a585a00', 'hex'));
   writeFileSync(at('b.gz'), gzipSync('cut off\n').subarray(0, 15));
   writeFileSync(at('c.log'), Buffer.from('fffe000041000000', 'hex'));
@@ -324,7 +327,7 @@ test('ship: a large backlog does not hold up another log', async () => {
   expect(tracker.files.map(({ offset }) => offset > 0)).toEqual([true, true]);
 });
 
-test('ship: the followed files and the open files are bounded', async () => {
+test('ship: the numbers of followed files and open files are bounded', async () => {
   for (const name of lines('file', 601)) log([name], `${name}.log`);
   const before = readdirSync('/dev/fd').length;
   start('*.log');

@@ -16,7 +16,7 @@ function framed(text: string, chunkBytes: number): string[] {
   return [...messages, framer.end()].map(String).filter((message) => message !== '');
 }
 
-test('syslog: both framings mix, wherever the chunks end', () => {
+test('syslog: a stream may mix both framing methods, at any chunk boundary', () => {
   const text = '<14>one\r\n11 <14>tw\no é404 not a length\n8 <14>end\n<14>cut';
   for (let size = 1; size <= text.length + 1; size++)
     expect(framed(text, size), `${size}`).toEqual([
@@ -52,7 +52,7 @@ test('syslog: a full queue drops and counts datagrams', () => {
   expect([queue.length, queue.dropped, queue.nextBatch().length]).toEqual([512, 488, 16]);
 });
 
-test('syslog: a stream waits for the queue, and loses nothing', async () => {
+test('syslog: a full queue applies backpressure to a stream, and no message is lost', async () => {
   const queue = new MessageQueue();
   const listener = await listen(TCP, queue);
   connect(listener.port, TCP.host).end(`${'x'.repeat(MESSAGE_BYTES_MAX)}\n`.repeat(700));
@@ -69,7 +69,7 @@ test('syslog: a stream waits for the queue, and loses nothing', async () => {
   expect([await listener.close(), longest]).toEqual([true, 256]);
 });
 
-test('syslog: connection 513 is refused', async () => {
+test('syslog: connections beyond the limit of 512 are refused', async () => {
   const queue = new MessageQueue();
   const listener = await listen(TCP, queue);
   const senders: Socket[] = [];

@@ -7,7 +7,7 @@ const ALL_LOW = String.fromCodePoint(...Array.from({ length: 0x100 }, (_, code) 
 const TURNED = 'a\u202eb\u2066c\u200f\u061c\u2028';
 const ACTING = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/u;
 
-test.each([ALL_LOW, TURNED])('terminal: no character that it acts on is left (%j)', (text) => {
+test.each([ALL_LOW, TURNED])('terminal: no control character reaches the output (%j)', (text) => {
   expect(safeText(text)).not.toMatch(ACTING);
   const json = safeJson(JSON.stringify(text));
   expect(json).not.toMatch(ACTING);
@@ -21,12 +21,12 @@ test.each([
   ['{\n  "a": 12345678901234567890\r\n}\n', { json: '{   "a": 12345678901234567890  }' }, undefined],
   ['no "JSON"\\', { json: '"no \\"JSON\\"\\\\"', text: 'no "JSON"\\' }, 'no "JSON"\\'],
   ['', { json: '""', text: '' }, ''],
-])('values: each is shown in one line, and as it was stored (%j)', (stored, shown, raw) => {
+])('values: a value is printed on one line with its content preserved (%j)', (stored, shown, raw) => {
   expect(shownValue(Buffer.from(stored))).toMatchObject(shown);
   expect(rawValue(Buffer.from(stored))).toBe(raw ?? shown.json);
 });
 
-test('values: bytes that are no text are base64, and raw as they are', () => {
+test('values: binary values are printed as base64, and unchanged in raw output', () => {
   const bytes = Buffer.of(0xff, 0x00);
   expect(shownValue(bytes)).toEqual({ base64: '/wA=' });
   expect(rawValue(bytes)).toBe(bytes);

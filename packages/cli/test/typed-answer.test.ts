@@ -15,7 +15,7 @@ function answerTo(keys: string, signal = new AbortController().signal): Promise<
   return answer;
 }
 
-test('question: a line is the answer, Ctrl-D is none, and Ctrl-C ends the command', async () => {
+test('prompt: returns the typed line, returns nothing on Ctrl-D, and aborts the command on Ctrl-C', async () => {
   expect(await answerTo('logs\r')).toBe('logs');
   expect(await answerTo('\u0004')).toBeUndefined();
   const interrupted = await answerTo('lo\u0003').catch((thrown: unknown) => thrown);

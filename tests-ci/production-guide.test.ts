@@ -1,0 +1,79 @@
+// The commands of docs/production.md and docs/replace-disk.md, with the units in ops/systemd. Needs root and `promtool`.
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { eventually } from '../tests/support/eventually.js';
+import { temporaryFolder } from '../tests/support/temporary-folder.js';
+import { docBlocks } from './support/doc-blocks.js';
+import { Network } from './support/namespaces.js';
+import { Machine } from './support/systemd-machine.js';
+
+const WEBHOOK = `node -e "http.createServer((request, response) =>
+  request.on('end', () => response.end()).pipe(process.stdout)).listen(9000, '127.0.0.1')"`;
+const ALL_UP = /(node\d\tUP\t.*\t\n){3}/;
+
+test('production guide: its commands work on three machines, and on one', async () => {
+  using folder = temporaryFolder();
+  using network = new Network();
+  await using first = new Machine(network.addHost(), folder.path);
+  await using second = new Machine(network.addHost(), folder.path);
+  await using third = new Machine(network.addHost(), folder.path);
+  const machines = [first, second, third];
+  const blocksOf = (page: string, info: string) =>
+    docBlocks(page, info).map((text) =>
+      text.replace(/10\.0\.0\.(\d)/g, (_, number) => machines[number - 1]?.host.address ?? ''),
+    );
+  const blocks = blocksOf('production.md', 'sh');
+  /** The page's next block, which must contain this text. */
+  const next = (text: string): string => {
+    const block = blocks.shift() ?? '';
+    expect(block).toContain(text);
+    return block;
+  };
+
+  await first.run(`cd /checkout\n${next('npm run pack')}${next('openssl req')}`);
+  const install = next('id=node1');
+  for (const [index, machine] of machines.entries())
+    await machine.run(install.replace(/.*/, `id=node${index + 1} address=${machine.host.address}`));
+  const status = next('mendlog status');
+  await eventually(
+    'all nodes to be up',
+    () => first.run(status),
+    (output) => ALL_UP.test(output),
+  );
+  const administer = (script: string) => first.run(status.replace('mendlog status', '') + script);
+
+  const tokensAndRetention = next('token create') + next('mendlog ship') + next('retention set');
+  expect(await administer(tokensAndRetention)).toContain('first line');
+  expect(await administer(next('mendlog-backup'))).toMatch(/^000001-\S+\tcomplete/);
+
+  await using webhook = first.start(WEBHOOK);
+  await administer("printf 'level=error msg=%s\\n' {1..11} | mendlog append app");
+  await administer(next('mendlog-alert').replace(/https:[^']+/, 'http://127.0.0.1:9000'));
+  writeFileSync(join(folder.path, 'root/prometheus.yml'), blocksOf('production.md', 'yaml').join(''));
+  await administer(`${next('prometheus')}
+    cp /etc/mendlog/cert.pem /checkout/ops/prometheus/alerts.yml .
+    promtool check config prometheus.yml`);
+  await eventually(
+    'the alert',
+    () => webhook.stdout,
+    (posted) => posted.includes('Firing'),
+  );
+
+  const get = (path: string, options = '') =>
+    first.run(`curl -sSf --cacert cert.pem https://${third.host.address}:8081${path} ${options}`);
+  expect(await get('/')).toContain('<title>Mendlog');
+  await expect(get('/api/scan/app')).rejects.toThrow('error: 401');
+
+  await third.run(blocksOf('replace-disk.md', 'sh').join('rm -r /var/lib/mendlog/*\n'));
+  expect(await get('/api/scan/app?consistency=ALL', '--oauth2-bearer $(cat reader.token)')).toContain(
+    'first line',
+  );
+  expect(await get('/metrics', '--oauth2-bearer $(cat prometheus.token)')).toMatch(
+    /^mendlog_store_votes\S* 1$/m,
+  );
+
+  const trial = await second.run(next('mendlog-trial') + tokensAndRetention + next('kill -9'));
+  expect(trial).toMatch(/first line.*backup 000001.*ok: /s);
+  expect(blocks).toEqual([]);
+});

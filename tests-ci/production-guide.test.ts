@@ -44,6 +44,8 @@ test('production guide: its commands work on three machines, and on one', async 
   const administer = (script: string) => first.run(status.replace('mendlog status', '') + script);
 
   const tokensAndRetention = next('token create') + next('mendlog ship') + next('retention set');
+  // The last two blocks are the trial on one machine. It has its own ports, so it runs meanwhile.
+  const trial = second.run(blocks.splice(-2).join(tokensAndRetention)).catch((error: unknown) => error);
   expect(await administer(tokensAndRetention)).toContain('first line');
   expect(await administer(next('mendlog-backup'))).toMatch(/^000001-\S+\tcomplete/);
 
@@ -62,7 +64,7 @@ test('production guide: its commands work on three machines, and on one', async 
 
   const get = (path: string, options = '') =>
     first.run(`curl -sSf --cacert cert.pem https://${third.host.address}:8081${path} ${options}`);
-  expect(await get('/')).toContain('<title>Mendlog');
+  expect(await get('/', '--compressed -H Accept:text/html')).toContain('<title>Mendlog');
   await expect(get('/api/scan/app')).rejects.toThrow('error: 401');
 
   await third.run(blocksOf('replace-disk.md', 'sh').join('rm -r /var/lib/mendlog/*\n'));
@@ -73,7 +75,6 @@ test('production guide: its commands work on three machines, and on one', async 
     /^mendlog_store_votes\S* 1$/m,
   );
 
-  const trial = await second.run(next('mendlog-trial') + tokensAndRetention + next('kill -9'));
-  expect(trial).toMatch(/first line.*backup 000001.*ok: /s);
+  expect(await trial).toEqual(expect.stringMatching(/first line.*backup 000001.*ok: /s));
   expect(blocks).toEqual([]);
 });

@@ -18,7 +18,7 @@ export default defineConfig({
     ...COMMON,
     include: [
       'tests/cluster-commands.slow.test.ts',
-      'tests/in-a-server.test.ts',
+      'tests/mounted-handler.test.ts',
       'packages/testing/test/cluster.test.ts',
     ],
   },

@@ -3,7 +3,7 @@ import { MendlogError, RecentVersions } from '@mendlog/core';
 import type { AppRouter, TailEvent } from '@mendlog/node';
 import { type BrowserRecord, recordOf } from './record.js';
 import { type BrowserSearch, searchOver } from './search.js';
-import { Caller } from './socket.js';
+import { SocketCaller } from './socket.js';
 
 export { type ErrorCode, MendlogError, type QueryResult } from '@mendlog/core';
 export type { BrowserRecord } from './record.js';
@@ -63,9 +63,9 @@ const REMEMBERED_MAX = 20_000;
 
 export class BrowserPartition {
   readonly name: string;
-  readonly #caller: Caller;
+  readonly #caller: SocketCaller;
 
-  constructor(name: string, caller: Caller) {
+  constructor(name: string, caller: SocketCaller) {
     this.name = name;
     this.#caller = caller;
   }
@@ -187,7 +187,7 @@ export function createClient(options: ClientOptions = {}): BrowserClient {
       "the client for browsers takes url and token, not nodes or secret: in Node.js import from 'mendlog'",
     );
   const { url, token, timeoutMs = TIMEOUT_MS } = options;
-  const caller = new Caller({ url: url ?? location.origin, token, timeoutMs });
+  const caller = new SocketCaller({ url: url ?? location.origin, token, timeoutMs });
   return {
     ...searchOver(caller),
     partition: (name) => new BrowserPartition(name, caller),

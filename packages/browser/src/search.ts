@@ -2,7 +2,7 @@
 import type { QueryPageOptions, QueryResult } from '@mendlog/core';
 import type { SearchCounts, SearchPage } from '@mendlog/node';
 import { type BrowserRecord, recordOf } from './record.js';
-import type { Caller } from './socket.js';
+import type { SocketCaller } from './socket.js';
 
 interface RangeOptions {
   /** With `toTimeMs`, filters by event time: inclusive, in ms since 1970. */
@@ -56,7 +56,7 @@ export interface BrowserSearch {
 
 const PAGE = 500;
 
-export function searchOver(caller: Caller): BrowserSearch {
+export function searchOver(caller: SocketCaller): BrowserSearch {
   return {
     async query<Row>(
       partition: string | readonly string[],

@@ -7,7 +7,7 @@ import { eventsAt, type SubscriptionEvent } from './event-stream.js';
 import { errorIn } from './server-error.js';
 import { type SocketMessage, SocketSubscriptions } from './socket-subscriptions.js';
 
-export interface CallerOptions {
+export interface SocketCallerOptions {
   /** URL of a node or gateway, or of a path proxied to one. */
   readonly url: string;
   readonly token?: string | undefined;
@@ -33,8 +33,8 @@ const OPEN_MS = 3000;
 /** How long to use HTTP after a WebSocket fails to open. */
 const HTTP_MS = 30_000;
 
-export class Caller {
-  readonly #options: CallerOptions;
+export class SocketCaller {
+  readonly #options: SocketCallerOptions;
   readonly #base: string;
   readonly #waiting = new Map<number, Waiting>();
   readonly #subscriptions = new SocketSubscriptions();
@@ -43,7 +43,7 @@ export class Caller {
   #httpUntilMs = 0;
   #nextId = 1;
 
-  constructor(options: CallerOptions) {
+  constructor(options: SocketCallerOptions) {
     this.#options = options;
     this.#base = options.url.replace(/\/+$/, '');
   }

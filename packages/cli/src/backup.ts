@@ -1,7 +1,7 @@
 /** `mendlog backup`: backs up a stopped node. For a running node, use MendlogNode.backup(). */
 import type { BackupManifest } from '@mendlog/node/backup';
 import { bytesInWords, counted, percentOf } from './format-numbers.js';
-import { Narrator } from './message-printer.js';
+import { MessagePrinter } from './message-printer.js';
 import { type FolderOptions, openInsteadOfCluster } from './stopped-node.js';
 
 export interface BackupCommandOptions extends FolderOptions {
@@ -10,13 +10,13 @@ export interface BackupCommandOptions extends FolderOptions {
 
 export async function runBackup(options: BackupCommandOptions, signal: AbortSignal): Promise<number> {
   await using node = await openInsteadOfCluster({ ...options, signal });
-  const narrator = new Narrator(process.stderr);
+  const printer = new MessagePrinter(process.stderr);
   const manifest = await node.store.backup(options.to, {
     signal,
     onProgress: ({ step, bytes, bytesInAll }) =>
-      narrator.progress(`${step} ${bytesInWords(bytesInAll)}: ${percentOf(bytes, bytesInAll)}`),
+      printer.progress(`${step} ${bytesInWords(bytesInAll)}: ${percentOf(bytes, bytesInAll)}`),
   });
-  narrator.clear();
+  printer.clear();
   process.stdout.write(`backup of ${summaryOf(manifest)} in ${options.to}\n`);
   return 0;
 }

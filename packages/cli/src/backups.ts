@@ -9,7 +9,7 @@ import {
 } from '@mendlog/transfer';
 import { answersYes } from './confirm-prompt.js';
 import { bytesInWords, counted, percentOf } from './format-numbers.js';
-import { Narrator } from './message-printer.js';
+import { MessagePrinter } from './message-printer.js';
 import { type Columns, printRows } from './table.js';
 
 const COLUMNS: Columns<ListedBackup> = {
@@ -28,9 +28,9 @@ export async function runListBackups(
   const backups = await listBackups({ from, signal });
   if (backups.length === 0) throw new MendlogError('NOT_FOUND', `${from} has no backup of a cluster`);
   printRows(backups, COLUMNS, { json });
-  const narrator = new Narrator(process.stderr);
+  const printer = new MessagePrinter(process.stderr);
   for (const { state, warnings } of backups)
-    if (state === 'unreadable') narrator.say(`warning: ${warnings.join()}`);
+    if (state === 'unreadable') printer.say(`warning: ${warnings.join()}`);
   return 0;
 }
 
@@ -48,21 +48,21 @@ export async function runPruneBackups(
       'BAD_REQUEST',
       'nothing was pruned: pass --yes to confirm, or --dry-run to see what would be deleted',
     );
-  const narrator = new Narrator(output);
+  const printer = new MessagePrinter(output);
   const summary = await pruneBackups({
     ...options,
     signal,
     onProgress: ({ records, recordsInAll }) =>
-      narrator.progress(`verifying the newest backup: ${percentOf(records, recordsInAll)}`),
+      printer.progress(`verifying the newest backup: ${percentOf(records, recordsInAll)}`),
     async onPlan(plan) {
-      narrator.clear();
-      for (const warning of plan.warnings) narrator.say(`warning: ${warning}`);
+      printer.clear();
+      for (const warning of plan.warnings) printer.say(`warning: ${warning}`);
       if (!asks || plan.deleted.length + plan.deletedChunks + plan.warnings.length === 0) return;
       output.write(preview(plan));
       const agrees = await answersYes('Go ahead? [y/N] ', { input, output, signal });
       if (!agrees) throw new MendlogError('BAD_REQUEST', 'nothing was pruned');
     },
-  }).finally(() => narrator.clear());
+  }).finally(() => printer.clear());
   stdout.write(options.dryRun ? preview(summary) : `deleted ${totals(summary)}\n`);
   return 0;
 }

@@ -2,7 +2,7 @@
 import { formatVersion } from '@mendlog/core';
 import type { IntegrityFinding } from '@mendlog/node/storage';
 import { bytesInWords, counted } from './format-numbers.js';
-import { Narrator } from './message-printer.js';
+import { MessagePrinter } from './message-printer.js';
 import { type FolderOptions, openStoppedNode } from './stopped-node.js';
 
 /** Maximum number of findings to print. */
@@ -21,12 +21,12 @@ export async function runCheck(
       if (records > 0) process.stdout.write(`${partition}\n`);
     return 0;
   }
-  const narrator = new Narrator(process.stderr);
+  const printer = new MessagePrinter(process.stderr);
   const { isSound, records, bytes, findings, counts } = await node.store.verify({
     signal,
-    onProgress: (count) => narrator.progress(`${counted(count, 'record')} checked`),
+    onProgress: (count) => printer.progress(`${counted(count, 'record')} checked`),
   });
-  narrator.clear();
+  printer.clear();
   // Scripts parse these lines: keep their wording.
   const checked = `${counted(records, 'record')} of ${node.nodeId}, ${bytesInWords(bytes)}`;
   if (isSound && atOpening.length === 0) {

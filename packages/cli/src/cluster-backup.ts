@@ -8,9 +8,9 @@ import {
   type TransferProgress,
   verifyClusterBackup,
 } from '@mendlog/transfer';
-import { type ClusterOptions, runningCluster } from './connect-cluster.js';
+import { type ClusterOptions, connectCluster } from './connect-cluster.js';
 import { bytesInWords, counted, percentOf } from './format-numbers.js';
-import { Narrator } from './message-printer.js';
+import { MessagePrinter } from './message-printer.js';
 
 interface BackupChoice {
   readonly backup?: string;
@@ -23,7 +23,7 @@ export async function runClusterBackup(
   options: ClusterOptions & Pick<ClusterBackupOptions, 'to' | 'allowIncomplete' | 'newCluster'>,
   signal: AbortSignal,
 ): Promise<number> {
-  await using cluster = await runningCluster(options, signal, TRANSFER_CLIENT);
+  await using cluster = await connectCluster(options, signal, TRANSFER_CLIENT);
   const { to, allowIncomplete, newCluster } = options;
   const backup = await shown((onProgress) =>
     backupCluster(cluster.client, { to, allowIncomplete, newCluster, signal, onProgress }),
@@ -38,7 +38,7 @@ export async function runClusterRestore(
     BackupChoice & { readonly retention?: boolean; readonly partition?: string; readonly into?: string },
   signal: AbortSignal,
 ): Promise<number> {
-  await using cluster = await runningCluster(options, signal, TRANSFER_CLIENT);
+  await using cluster = await connectCluster(options, signal, TRANSFER_CLIENT);
   const { backup: id, retention, partition, into = partition } = options;
   const common = { from, id, retention, signal };
   const backup = await shown((onProgress) =>
@@ -67,7 +67,7 @@ export async function runVerifyClusterBackup(
 /** A catch handler that rethrows. After Ctrl-C, which prints no error, it says what is left behind. */
 export function ifInterrupted(signal: AbortSignal, warning: string): (thrown: unknown) => never {
   return (thrown) => {
-    if (signal.aborted) new Narrator(process.stderr).say(`warning: ${warning}`);
+    if (signal.aborted) new MessagePrinter(process.stderr).say(`warning: ${warning}`);
     throw thrown;
   };
 }
@@ -76,11 +76,11 @@ export function ifInterrupted(signal: AbortSignal, warning: string): (thrown: un
 async function shown<Summary extends BackupSummary>(
   work: (onProgress: (progress: TransferProgress) => void) => Promise<Summary>,
 ): Promise<Summary> {
-  const narrator = new Narrator(process.stderr);
+  const printer = new MessagePrinter(process.stderr);
   const summary = await work(({ records, recordsInAll }) =>
-    narrator.progress(`${counted(records, 'record')}: ${percentOf(records, recordsInAll)}`),
-  ).finally(() => narrator.clear());
-  for (const warning of summary.warnings) narrator.say(`warning: ${warning}`);
+    printer.progress(`${counted(records, 'record')}: ${percentOf(records, recordsInAll)}`),
+  ).finally(() => printer.clear());
+  for (const warning of summary.warnings) printer.say(`warning: ${warning}`);
   return summary;
 }
 

@@ -12,7 +12,7 @@ import {
   settingsOfFile,
   settingsOfOptions,
 } from '@mendlog/node/config';
-import { pathAsMeant } from './expand-path.js';
+import { expandPath } from './expand-path.js';
 import { whyUnreadable } from './file-errors.js';
 
 const DEFAULT_FILE = 'mendlog.json';
@@ -24,9 +24,9 @@ export type GivenSettings = Readonly<Partial<Record<SettingKey, unknown>>>;
 /** Throws BAD_CONFIG with one sentence that says what is wrong and where. */
 export function readConfig(given: GivenSettings, configFile: string | undefined): Config {
   const sources = [settingsOfOptions(given), settingsOfEnvironment(process.env)].map((source) =>
-    withPaths(source, (name) => pathAsMeant(name)),
+    withPaths(source, (name) => expandPath(name)),
   );
-  const file = configFile === undefined ? DEFAULT_FILE : pathAsMeant(configFile);
+  const file = configFile === undefined ? DEFAULT_FILE : expandPath(configFile);
   if (configFile !== undefined || existsSync(file)) sources.push(readFile(file));
   return mergeSettings(sources);
 }
@@ -49,7 +49,7 @@ function readFile(file: string): Source {
   if (text === undefined)
     throw unreadable(file, `${lineWithoutText(bytes)} is not UTF-8: save it with that encoding`);
   const folder = dirname(resolve(file));
-  return withPaths(settingsOfFile(text, file), (name) => resolve(folder, pathAsMeant(name, folder)));
+  return withPaths(settingsOfFile(text, file), (name) => resolve(folder, expandPath(name, folder)));
 }
 
 /** Names the first line that is not UTF-8, typically because of an accent in a legacy encoding. */

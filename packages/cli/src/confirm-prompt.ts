@@ -9,7 +9,7 @@ export interface Dialogue {
 }
 
 /** Returns undefined on Ctrl-D. Rejects with Interrupted on Ctrl-C, which raises no signal at a prompt. */
-export async function typedAnswer(
+export async function promptForLine(
   question: string,
   { input, output, signal }: Dialogue,
 ): Promise<string | undefined> {
@@ -30,7 +30,7 @@ export async function typedAnswer(
   }
 }
 
-/** Anything but y or yes declines. Rejects like typedAnswer(). */
+/** Anything but y or yes declines. Rejects like promptForLine(). */
 export async function answersYes(question: string, dialogue: Dialogue): Promise<boolean> {
-  return /^y(es)?$/i.test((await typedAnswer(question, dialogue))?.trim() ?? '');
+  return /^y(es)?$/i.test((await promptForLine(question, dialogue))?.trim() ?? '');
 }

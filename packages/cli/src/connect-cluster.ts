@@ -35,7 +35,7 @@ const HINTS: Partial<Record<ErrorCode, string>> = {
 };
 
 /** Rejects with UNREACHABLE if no address responds. */
-export async function runningCluster(
+export async function connectCluster(
   options: ClusterOptions,
   signal: AbortSignal,
   { timeoutMs }: Pick<ClientOptions, 'timeoutMs'> = {},

@@ -1,5 +1,5 @@
 /** Credentials for a cluster: MENDLOG_TOKEN, or else a proof of the secret (only over TLS or loopback). */
-import { MendlogError, secretReadings } from '@mendlog/core';
+import { decodeSecret, MendlogError } from '@mendlog/core';
 import { isLoopback, ownerProof } from '@mendlog/node/config';
 import { environmentToken, TOKEN_VARIABLE } from './token-variable.js';
 
@@ -27,7 +27,7 @@ export function authorizationFor(url: string, { token, secret, isNamed }: Creden
 
 /** The bearer token that stands for a secret. */
 export function proofOf(secret: string | Uint8Array): string {
-  return ownerProof(secretReadings(secret).meant);
+  return ownerProof(decodeSecret(secret).meant);
 }
 
 /** The error for a command without credentials on a cluster that requires a token. */

@@ -7,9 +7,9 @@ import { MendlogError } from '@mendlog/core';
 import type { ClusterProcesses } from './cluster-processes.js';
 import { writePrivateFile } from './private-file.js';
 import { restCall, useCredentials } from './rest-call.js';
-import { keptToken } from './saved-token.js';
+import { ensureSavedToken } from './saved-token.js';
 import { readSecret } from './secret.js';
-import { whileStarting } from './startup-retry.js';
+import { retryDuringStartup } from './startup-retry.js';
 
 const SECRET_BYTES = 32;
 const ALL = ['*'];
@@ -48,10 +48,14 @@ export async function devToken(
 ): Promise<string> {
   const nodes = Object.values(nodeUrls);
   await using owner = createClient({ nodes, secret: readSecret(secretFile) });
-  const { token } = await keptToken(owner, join(dataDir, 'token'), { name: 'dev', ...EVERYTHING, signal });
+  const { token } = await ensureSavedToken(owner, join(dataDir, 'token'), {
+    name: 'dev',
+    ...EVERYTHING,
+    signal,
+  });
   useCredentials({ token });
   for (const url of [...nodes, gatewayUrl])
-    await whileStarting(['UNAUTHORIZED', 'UNAVAILABLE'], signal, () =>
+    await retryDuringStartup(['UNAUTHORIZED', 'UNAVAILABLE'], signal, () =>
       restCall(`${url}/api/tokens`, { signal }),
     );
   return token;

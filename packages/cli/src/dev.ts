@@ -7,7 +7,7 @@ import { type ClusterProcesses, NODE_IDS } from './cluster-processes.js';
 import { runDemo } from './demo/demo.js';
 import { devSecretFile, devToken, keepOutOfGit } from './dev-access.js';
 import { type LocalClusterOptions, localCluster } from './local-cluster-settings.js';
-import { Narrator } from './message-printer.js';
+import { MessagePrinter } from './message-printer.js';
 import { readSecret } from './secret.js';
 import { unlessAborted, untilStopped } from './signals.js';
 
@@ -60,7 +60,7 @@ function printInstructions(
   cluster: ClusterProcesses,
   { dataDir, isNew, token }: { dataDir: string; isNew: boolean; token: string | undefined },
 ): void {
-  const narrator = new Narrator();
+  const printer = new MessagePrinter();
   const folder = relative('', dataDir) || dataDir;
   const data = isNew ? 'is in' : 'was loaded from';
   const access =
@@ -77,7 +77,7 @@ function printInstructions(
           variable: ` MENDLOG_TOKEN=${token}`,
           header: ' -H "Authorization: Bearer $MENDLOG_TOKEN"',
         };
-  narrator.say(`Open ${cluster.gatewayUrl} to watch the cluster, and to kill a node.
+  printer.say(`Open ${cluster.gatewayUrl} to watch the cluster, and to kill a node.
 ${access.line}
 
 Three nodes are up. Their data ${data} ${folder}, and persists across restarts.

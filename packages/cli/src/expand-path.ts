@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { withoutWrapping } from '@mendlog/node/config';
 
 /** Relative paths are resolved against `folder`. */
-export function pathAsMeant(name: string, folder = '.'): string {
+export function expandPath(name: string, folder = '.'): string {
   // Earlier versions used the name literally, so keep using that path if it exists.
   if (existsSync(resolve(folder, name))) return name;
   const path = withoutWrapping(name);

@@ -2,9 +2,9 @@
 import { exportPartition } from '@mendlog/node/backup';
 import { exportFromCluster } from '@mendlog/transfer';
 import { ifInterrupted, TRANSFER_CLIENT } from './cluster-backup.js';
-import { type ClusterOptions, runningCluster } from './connect-cluster.js';
+import { type ClusterOptions, connectCluster } from './connect-cluster.js';
 import { counted } from './format-numbers.js';
-import { Narrator } from './message-printer.js';
+import { MessagePrinter } from './message-printer.js';
 import { writingTo } from './output.js';
 import { type FolderOptions, openInsteadOfCluster } from './stopped-node.js';
 
@@ -21,7 +21,7 @@ type Lines = (
 export async function runExport(options: ExportCommandOptions, signal: AbortSignal): Promise<number> {
   const { partition, to = '-' } = options;
   if (options.cluster !== undefined) {
-    await using cluster = await runningCluster(options, signal, TRANSFER_CLIENT);
+    await using cluster = await connectCluster(options, signal, TRANSFER_CLIENT);
     const writing = writeAll(
       (onProgress, onWarning) =>
         exportFromCluster(cluster.client, partition, { signal, onProgress, onWarning }),
@@ -44,14 +44,14 @@ async function writeAll(
   { partition, to }: ExportCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  const narrator = new Narrator(process.stderr);
+  const printer = new MessagePrinter(process.stderr);
   let records = 0;
   const lines = linesOf(
     (count) => {
       records = count;
-      narrator.progress(`${counted(count, 'record')} of ${partition}`);
+      printer.progress(`${counted(count, 'record')} of ${partition}`);
     },
-    (warning) => narrator.say(`warning: ${warning}`),
+    (warning) => printer.say(`warning: ${warning}`),
   );
   await writingTo(to, signal, async (write) => {
     for await (const chunk of lines) {
@@ -59,6 +59,6 @@ async function writeAll(
       await write(chunk);
     }
   });
-  narrator.say(`${counted(records, 'record')} of ${partition} exported`);
+  printer.say(`${counted(records, 'record')} of ${partition} exported`);
   return 0;
 }

@@ -16,7 +16,7 @@ export interface RunningCluster {
 }
 
 /** Rejects with UNREACHABLE, UNAUTHORIZED, or UNAVAILABLE (no quorum). The caller must close the client. */
-export async function findCluster(
+export async function findLocalCluster(
   basePort: number,
   { signal, secret, consistency }: Pick<ClientOptions, 'consistency' | 'secret'> & { signal: AbortSignal },
 ): Promise<RunningCluster> {

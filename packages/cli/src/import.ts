@@ -6,10 +6,10 @@ import { MendlogError } from '@mendlog/core';
 import { type ImportResult, importPartition } from '@mendlog/node/backup';
 import { importArchive, importIntoCluster } from '@mendlog/transfer';
 import { ifInterrupted, TRANSFER_CLIENT } from './cluster-backup.js';
-import { type ClusterOptions, runningCluster } from './connect-cluster.js';
+import { type ClusterOptions, connectCluster } from './connect-cluster.js';
 import { whyUnreadable } from './file-errors.js';
 import { counted } from './format-numbers.js';
-import { Narrator } from './message-printer.js';
+import { MessagePrinter } from './message-printer.js';
 import { type FolderOptions, openInsteadOfCluster } from './stopped-node.js';
 
 export interface ImportCommandOptions extends FolderOptions, Pick<ClusterOptions, 'cluster'> {
@@ -23,13 +23,13 @@ export async function runImport(
   options: ImportCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  const narrator = new Narrator(process.stderr);
+  const printer = new MessagePrinter(process.stderr);
   const { partition, into, overwrite } = options;
   const how = {
     partition,
     into,
     overwrite,
-    onProgress: (count: number) => narrator.progress(`${counted(count, 'record')} read`),
+    onProgress: (count: number) => printer.progress(`${counted(count, 'record')} read`),
   };
   const input = async () =>
     addAbortSignal(signal, path === undefined || path === '-' ? process.stdin : await opened(path));
@@ -39,13 +39,13 @@ export async function runImport(
     await using node = await openInsteadOfCluster({ ...options, signal });
     result = await importPartition(node.store, chunks, how);
   } else {
-    await using cluster = await runningCluster(options, signal, TRANSFER_CLIENT);
+    await using cluster = await connectCluster(options, signal, TRANSFER_CLIENT);
     result = await (path !== undefined && isArchive(path)
       ? importArchive(cluster.client, { ...how, from: path, signal })
       : importIntoCluster(cluster.client, await input(), { ...how, signal })
     ).catch(ifInterrupted(signal, 'the import is incomplete: run it again to resume'));
   }
-  narrator.clear();
+  printer.clear();
   process.stdout.write(`${inWords(result)}\n`);
   // An archive is imported for the sake of records that have been trimmed.
   if (result.fencedTo > 0 || (result.trimmedTo > 0 && path !== undefined && isArchive(path)))

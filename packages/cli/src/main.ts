@@ -4,7 +4,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { integerFrom, listed, numberFrom } from './arguments.js';
 import { addClusterCommands } from './cluster-commands.js';
 import { addCompletion } from './completion.js';
-import { keptByNpm } from './npm-flags.js';
+import { npmFlagsError } from './npm-flags.js';
 import { run } from './run-command.js';
 import { addShipCommand } from './ship-command.js';
 import { addTransferCommands } from './transfer-commands.js';
@@ -156,7 +156,7 @@ addClusterCommands(program);
 addShipCommand(program);
 addCompletion(program);
 
-const kept = keptByNpm(program, process.env);
+const kept = npmFlagsError(program, process.env);
 if (kept !== undefined) program.error(kept);
 const [word] = process.argv.slice(2);
 if (word !== undefined && !word.startsWith('-') && !isCommand(word))

@@ -1,6 +1,6 @@
 /** Prints messages, to stdout by default, with an in-place progress line on a terminal. */
 
-export class Narrator {
+export class MessagePrinter {
   readonly #out: NodeJS.WriteStream;
   readonly #isTerminal: boolean;
   #lastShownMs = 0;

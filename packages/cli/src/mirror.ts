@@ -4,9 +4,9 @@ import type { Client } from '@mendlog/client';
 import { allowsPartition, MendlogError } from '@mendlog/core';
 import { type KafkaOptions, mirror } from '@mendlog/transfer';
 import { listed } from './arguments.js';
-import { type ClusterOptions, runningCluster } from './connect-cluster.js';
+import { type ClusterOptions, connectCluster } from './connect-cluster.js';
 import { counted } from './format-numbers.js';
-import { Narrator } from './message-printer.js';
+import { MessagePrinter } from './message-printer.js';
 import { safeText } from './terminal-text.js';
 
 export interface MirrorCommandOptions extends ClusterOptions {
@@ -37,19 +37,19 @@ export async function runMirror(
   // The archive's batches are larger. The Kafka client makes so many short-lived buffers that this would halve its rate.
   if (to.startsWith('s3://')) setFlagsFromString('--optimize-for-size');
   const kafka = { tls: options.tls, sasl: saslOf(options) };
-  await using cluster = await runningCluster(options, signal);
-  const narrator = new Narrator(process.stderr);
+  await using cluster = await connectCluster(options, signal);
+  const printer = new MessagePrinter(process.stderr);
   let last = { text: '', atMs: 0 };
   const warn = (text: string): void => {
     if (text === last.text && performance.now() - last.atMs < REPEAT_MS) return;
     last = { text, atMs: performance.now() };
-    narrator.say(`warning: ${safeText(text)}`);
+    printer.say(`warning: ${safeText(text)}`);
   };
   let total = 0;
   await mirror(cluster.client, listed(patterns), {
     ...{ to, name, batchWaitMs, deadLetter, kafka, signal },
     onStart(started) {
-      narrator.say(`mirroring ${patterns} to ${safeText(to)}, as the consumer ${started.name}`);
+      printer.say(`mirroring ${patterns} to ${safeText(to)}, as the consumer ${started.name}`);
       // The mirror itself reports a cluster that does not respond.
       unmatched(cluster.client, listed(patterns), signal).then(
         (missing) => missing.length > 0 && warn(`no partition matches ${missing.join(', ')} yet`),
@@ -65,10 +65,10 @@ export async function runMirror(
       warn(`record ${version} of ${partition} is corrupt on all replicas, and was not mirrored`),
     onWritten({ records }) {
       total += records;
-      narrator.progress(`${counted(total, 'record')} mirrored`);
+      printer.progress(`${counted(total, 'record')} mirrored`);
     },
   });
-  narrator.say(`${counted(total, 'record')} mirrored`);
+  printer.say(`${counted(total, 'record')} mirrored`);
   return 0;
 }
 

@@ -5,7 +5,7 @@ import type { Command } from 'commander';
 const NPM_OPTIONS: readonly string[] = ['--json', '--version', '--help', '--yes', '--prefix'];
 
 /** Returns an error message with the correct command, or undefined if npm consumed no option. */
-export function keptByNpm(
+export function npmFlagsError(
   program: Command,
   env: Readonly<Record<string, string | undefined>>,
 ): string | undefined {

@@ -1,36 +1,34 @@
 /** A progress bar on stderr, with count, rate and estimated time remaining. */
-import { Narrator } from './message-printer.js';
+import { MessagePrinter } from './message-printer.js';
 
 const BAR_CHARACTERS = 20;
 
 export class Progress implements Disposable {
   readonly #what: string;
-  readonly #narrator: Narrator | undefined;
+  readonly #printer: MessagePrinter | undefined;
   readonly #beganMs = performance.now();
 
   /** `what` names the unit, such as records. Nothing is shown unless stderr is a terminal. */
   constructor(what: string) {
     this.#what = what;
     const isShown = process.stderr.isTTY && process.env.TERM !== 'dumb';
-    this.#narrator = isShown ? new Narrator(process.stderr) : undefined;
+    this.#printer = isShown ? new MessagePrinter(process.stderr) : undefined;
   }
 
   get isShown(): boolean {
-    return this.#narrator !== undefined;
+    return this.#printer !== undefined;
   }
 
   /** `share` is the completed fraction, from 0 to 1, if known. */
   show(count: number, share?: number): void {
-    if (this.#narrator === undefined) return;
+    if (this.#printer === undefined) return;
     const seconds = (performance.now() - this.#beganMs) / 1000;
     const text = `${count.toLocaleString('en')} ${this.#what}, ${Math.round(count / seconds).toLocaleString('en')}/s`;
-    this.#narrator.progress(
-      share === undefined ? text : `${barOf(share)} ${text}${timeLeft(share, seconds)}`,
-    );
+    this.#printer.progress(share === undefined ? text : `${barOf(share)} ${text}${timeLeft(share, seconds)}`);
   }
 
   clear(): void {
-    this.#narrator?.clear();
+    this.#printer?.clear();
   }
 
   [Symbol.dispose](): void {

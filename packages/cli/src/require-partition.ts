@@ -2,7 +2,7 @@ import type { Partition, PartitionDetails } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 
 /** Returns the details of a partition. Rejects with NOT_FOUND if it does not exist. */
-export async function foundPartition(
+export async function requirePartition(
   partition: Pick<Partition<unknown>, 'details' | 'name'>,
   signal: AbortSignal,
 ): Promise<PartitionDetails> {

@@ -2,7 +2,7 @@
 import { restoreBackup } from '@mendlog/node/backup';
 import { summaryOf } from './backup.js';
 import { bytesInWords, percentOf } from './format-numbers.js';
-import { Narrator } from './message-printer.js';
+import { MessagePrinter } from './message-printer.js';
 
 export interface RestoreCommandOptions {
   readonly to: string;
@@ -14,16 +14,16 @@ export async function runRestore(
   { to, id }: RestoreCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  const narrator = new Narrator(process.stderr);
+  const printer = new MessagePrinter(process.stderr);
   const { nodeId, manifest, warnings } = await restoreBackup({
     from,
     to,
     nodeId: id,
     signal,
     onProgress: ({ bytes, bytesInAll }) =>
-      narrator.progress(`hashing ${bytesInWords(bytesInAll)}: ${percentOf(bytes, bytesInAll)}`),
+      printer.progress(`hashing ${bytesInWords(bytesInAll)}: ${percentOf(bytes, bytesInAll)}`),
   });
-  narrator.clear();
+  printer.clear();
   process.stdout.write(`${to} is a data folder of ${nodeId}, from the backup of ${summaryOf(manifest)}\n`);
   for (const warning of warnings) process.stderr.write(`warning: ${warning}\n`);
   return 0;

@@ -2,10 +2,10 @@
 import type { Client, CreateTokenOptions, Token } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import { readPrivateFile, writePrivateFile } from './private-file.js';
-import { whileStarting } from './startup-retry.js';
+import { retryDuringStartup } from './startup-retry.js';
 
 /** Keeps a valid token, whatever its permissions. Rejects with BAD_CONFIG if the file is not a token. */
-export async function keptToken(
+export async function ensureSavedToken(
   client: Client,
   file: string,
   { name, ...options }: CreateTokenOptions & { readonly name: string; readonly signal: AbortSignal },
@@ -19,7 +19,7 @@ export async function keptToken(
   if (kept?.state === 'valid') return { ...kept, token };
   // Check that the file is writable first, to avoid creating a token that cannot be saved.
   writePrivateFile(file, token);
-  const created = await whileStarting(['UNAVAILABLE'], signal, () => client.createToken(name, options));
+  const created = await retryDuringStartup(['UNAVAILABLE'], signal, () => client.createToken(name, options));
   writePrivateFile(file, created.token);
   return created;
 }

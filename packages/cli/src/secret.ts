@@ -1,6 +1,6 @@
 /** Reads the cluster secret from a file or the environment. Without one, the development key is used. */
 import { readFileSync } from 'node:fs';
-import { MendlogError, type SecretReadings } from '@mendlog/core';
+import { type DecodedSecret, MendlogError } from '@mendlog/core';
 import { clusterSecrets } from '@mendlog/node/config';
 import { whyUnreadable } from './file-errors.js';
 
@@ -33,7 +33,7 @@ export function readPreviousSecret(secretFile: string | undefined): string | Uin
 }
 
 /** Returns all interpretations of the secret, for offline commands. Throws BAD_CONFIG if it is invalid. */
-export function readSecrets(secretFile: string | undefined): SecretReadings {
+export function readSecrets(secretFile: string | undefined): DecodedSecret {
   return clusterSecrets(readSecret(secretFile), '127.0.0.1');
 }
 
@@ -41,7 +41,7 @@ export function readSecrets(secretFile: string | undefined): SecretReadings {
 export function readSecretsOfData(config: {
   readonly secretFile?: string | undefined;
   readonly previousSecretFile?: string | undefined;
-}): SecretReadings {
+}): DecodedSecret {
   const { meant, earlier } = readSecrets(config.secretFile);
   const previous = readPreviousSecret(config.previousSecretFile);
   if (previous === undefined) return { meant, earlier };

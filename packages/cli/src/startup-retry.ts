@@ -6,7 +6,7 @@ const PAUSE_MS = 50;
 const WAIT_MS_MAX = 10_000;
 
 /** Retries a call for up to ten seconds while it fails with one of the given codes. */
-export async function whileStarting<Result>(
+export async function retryDuringStartup<Result>(
   refusals: readonly ErrorCode[],
   signal: AbortSignal,
   call: () => Promise<Result>,

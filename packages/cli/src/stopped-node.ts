@@ -11,7 +11,7 @@ import {
   secretOfFolder,
 } from '@mendlog/node/storage';
 import { readConfig } from './config.js';
-import { Narrator } from './message-printer.js';
+import { MessagePrinter } from './message-printer.js';
 import { readSecretsOfData } from './secret.js';
 
 export interface FolderOptions {
@@ -56,7 +56,7 @@ export function storeOptionsOf(options: FolderOptions, onDamage = warn): Migrati
   const { nodeId } = readMeta(dataDir);
   const kernel = loadKernel();
   const secret = secretOfFolder(dataDir, { kernel, secrets }) ?? secrets.meant;
-  const narrator = new Narrator(process.stderr);
+  const printer = new MessagePrinter(process.stderr);
   return {
     dataDir,
     nodeId,
@@ -66,8 +66,8 @@ export function storeOptionsOf(options: FolderOptions, onDamage = warn): Migrati
     onDamage,
     signal: options.signal,
     onFailure: (cause) => warn(`storage maintenance failed: ${messageOf(cause)}`),
-    onMigration: async () => ({ [Symbol.asyncDispose]: async () => narrator.clear() }),
-    onProgress: ({ step, share }) => narrator.progress(`migrating: ${step}, ${Math.floor(100 * share)}%`),
+    onMigration: async () => ({ [Symbol.asyncDispose]: async () => printer.clear() }),
+    onProgress: ({ step, share }) => printer.progress(`migrating: ${step}, ${Math.floor(100 * share)}%`),
   };
 }
 

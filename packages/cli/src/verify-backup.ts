@@ -5,7 +5,7 @@ import { secretOfFolder } from '@mendlog/node/storage';
 import { summaryOf } from './backup.js';
 import { readConfig } from './config.js';
 import { bytesInWords, percentOf } from './format-numbers.js';
-import { Narrator } from './message-printer.js';
+import { MessagePrinter } from './message-printer.js';
 import { readSecretsOfData } from './secret.js';
 
 export interface VerifyBackupOptions {
@@ -21,14 +21,14 @@ export async function runVerifyBackup(
   const config = readConfig({ secretFile: options.secretFile }, options.config);
   const secrets = readSecretsOfData(config);
   const kernel = loadKernel();
-  const narrator = new Narrator(process.stderr);
+  const printer = new MessagePrinter(process.stderr);
   const manifest = await verifyBackup(folder, {
     kernel,
     secret: secretOfFolder(folder, { kernel, secrets }) ?? secrets.meant,
     signal,
-    onProgress: (progress) => narrator.progress(progressInWords(progress)),
+    onProgress: (progress) => printer.progress(progressInWords(progress)),
   });
-  narrator.clear();
+  printer.clear();
   // Scripts parse this line: keep its wording.
   process.stdout.write(`the backup of ${summaryOf(manifest)} is sound, made ${manifest.madeAt}\n`);
   return 0;

@@ -22,7 +22,7 @@ export interface Comparison {
   readonly unexpected: number;
 }
 
-export class Written {
+export class WriteTracker {
   /** Per partition, acknowledged lines by version. */
   readonly #acknowledged = new Map<string, Map<string, Uint8Array>>();
   /** Per partition, lines of attempts with an unknown outcome. Each may be stored as a duplicate. */

@@ -1,12 +1,6 @@
 /** The cluster client. It keeps one connection to each node. */
 
-import {
-  checkPartitionName,
-  type Level,
-  MendlogError,
-  type QueryResult,
-  secretReadings,
-} from '@mendlog/core';
+import { checkPartitionName, decodeSecret, type Level, MendlogError, type QueryResult } from '@mendlog/core';
 import type { ConnectionKey } from '@mendlog/transport/connection';
 import { ownerProof, pskOf } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
@@ -15,15 +9,15 @@ import { appendRetrier } from './append-retry.js';
 import type { CircuitEvent } from './circuit-breaker.js';
 import { ClusterAdmin } from './cluster-admin.js';
 import { type Codec, jsonCodec, type Schema } from './codec.js';
-import { type LocalNode, NodePool } from './connection-pool.js';
 import { ConsumerAdmin } from './consumers/consumer-admin.js';
-import { snapshot } from './copy-options.js';
-import { ReadBatcher } from './id-read-batcher.js';
-import { GetBatcher } from './key-read-batcher.js';
+import { copyOptions } from './copy-options.js';
+import { IdReadBatcher } from './id-read-batcher.js';
+import { KeyReadBatcher } from './key-read-batcher.js';
+import { type LocalNode, NodePool } from './node-pool.js';
 import { checkNames, namesOf } from './option-names.js';
 import { OrderedAppends } from './ordered-appends.js';
 import { Partition } from './partition.js';
-import { PartitionChanges } from './partition-admin.js';
+import { PartitionAdmin } from './partition-admin.js';
 import {
   CHANGE_OPTION_NAMES,
   type ChangeOptions,
@@ -48,7 +42,7 @@ import {
   type RevokedToken,
   TOKEN_OPTION_NAMES,
   type Token,
-  TokenChanges,
+  TokenAdmin,
 } from './token-admin.js';
 import { WriteBatcher } from './write-batcher.js';
 
@@ -156,13 +150,13 @@ export function createClientOn(network: NetworkPorts, options: ClientOptions): C
     keys: keysOf(options),
     onCircuit: options.onCircuit,
   });
-  const consistency = snapshot(options.consistency);
+  const consistency = copyOptions(options.consistency);
   const seen = new SeenCounters();
   const batcher = new WriteBatcher(pool, seen, timeoutMs);
-  const gets = new GetBatcher(pool, timeoutMs);
-  const reads = new ReadBatcher(pool);
+  const gets = new KeyReadBatcher(pool, timeoutMs);
+  const reads = new IdReadBatcher(pool);
   const ordered = new OrderedAppends(network.runtime, batcher, () => pool.ready());
-  const changes = new PartitionChanges(pool);
+  const changes = new PartitionAdmin(pool);
   const pending = new PendingWrites(network.runtime, batcher);
   const retrier = appendRetrier({ runtime: network.runtime, batcher, budget: newRetryBudget(), pending });
   const shared = { consistency, pool, batcher, ordered, pending, gets, reads, seen, retrier, changes };
@@ -186,15 +180,15 @@ export function createClientOn(network: NetworkPorts, options: ClientOptions): C
   ): Promise<PartitionDetails> {
     checkPartitionName(name);
     checkNames('createPartition', options, CHANGE_OPTION_NAMES.create);
-    return await changes.create(name, snapshot(options));
+    return await changes.create(name, copyOptions(options));
   }
 
   const searches = new Searches(pool, consistency);
-  const tokenChanges = new TokenChanges(pool);
+  const tokenChanges = new TokenAdmin(pool);
 
   async function createToken(name: string, options: CreateTokenOptions) {
     checkNames('createToken', options, TOKEN_OPTION_NAMES);
-    return await tokenChanges.create(name, snapshot(options));
+    return await tokenChanges.create(name, copyOptions(options));
   }
 
   const tokens = (options: ChangeOptions = {}) => tokenChanges.list(options);
@@ -240,7 +234,7 @@ function keysOf({ secret, token: given }: ClientOptions): ConnectionKey[] {
       'token is not a Mendlog token: expected the form mendlog_3f9a0c12de5b_...',
     );
   if (secret === undefined) return [{ token }];
-  const { meant, earlier } = secretReadings(secret);
+  const { meant, earlier } = decodeSecret(secret);
   const psks = [meant, ...earlier].map((reading) => ({ psk: pskOf(reading), proof: ownerProof(reading) }));
   if (token !== undefined) return psks.map(({ psk }) => ({ psk, token }));
   return [...psks.map(({ psk, proof }) => ({ psk, token: proof })), ...psks.map(({ psk }) => ({ psk }))];

@@ -2,7 +2,7 @@
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { MembershipPlan, MembershipRequest, MembershipStatus } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodePool } from './connection-pool.js';
+import type { NodePool } from './node-pool.js';
 import { checkNames, namesOf } from './option-names.js';
 import type { ChangeOptions } from './partition-options.js';
 

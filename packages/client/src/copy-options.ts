@@ -4,9 +4,9 @@ import { types } from 'node:util';
 /** The deepest option is a cursor's list of positions. The limit also ends cycles. */
 const DEPTH_MAX = 4;
 
-export function snapshot<T>(options: T, depth = DEPTH_MAX): T {
+export function copyOptions<T>(options: T, depth = DEPTH_MAX): T {
   if (typeof options !== 'object' || options === null || types.isDate(options) || depth === 0) return options;
   const copy: T & object = Object.assign(Array.isArray(options) ? [] : {}, options);
-  for (const name in copy) if (name !== 'signal') copy[name] = snapshot(copy[name], depth - 1);
+  for (const name in copy) if (name !== 'signal') copy[name] = copyOptions(copy[name], depth - 1);
   return copy;
 }

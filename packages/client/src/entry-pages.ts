@@ -2,7 +2,7 @@
 import { decodeItems, LIMITS } from '@mendlog/core';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { EntriesOptions } from './call-options.js';
-import type { NodeConnection, NodePool } from './connection-pool.js';
+import type { NodeConnection, NodePool } from './node-pool.js';
 
 export async function* entryPages(
   pool: NodePool,

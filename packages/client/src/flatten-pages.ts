@@ -2,7 +2,7 @@
  * Flattens pages into their values. Equivalent to an async generator with two nested loops, but a buffered
  * value costs one promise instead of three microtasks.
  */
-export function flattened<Value>(
+export function flattenPages<Value>(
   pages: AsyncIterable<Generator<Value, void, undefined>>,
 ): AsyncGenerator<Value, void, undefined> {
   let current: Generator<Value, void, undefined> | undefined;

@@ -1,7 +1,7 @@
 /** Batches reads by ID: those for one partition and level in one event-loop iteration share a request. */
 import { type Level, LIMITS, type MendlogError, toMendlogError } from '@mendlog/core';
 import type { Span } from '@mendlog/transport/tracing';
-import type { NodePool } from './connection-pool.js';
+import type { NodePool } from './node-pool.js';
 import { traced, traceOf } from './tracing.js';
 
 interface PendingRead {
@@ -30,7 +30,7 @@ const SINGLE_READS = LIMITS.largeQueriesMax;
 /** Retries end when none has succeeded for this long. */
 const PATIENCE_MS = 4000;
 
-export class ReadBatcher {
+export class IdReadBatcher {
   readonly #pool: NodePool;
   readonly #lanes = new Map<string, Lane>();
 

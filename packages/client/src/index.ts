@@ -23,10 +23,10 @@ export type { CircuitEvent, CircuitState } from './circuit-breaker.js';
 export { type Client, type ClientOptions, createClient, type ValueOptions } from './client.js';
 export type { ClusterAdmin, MembershipOptions } from './cluster-admin.js';
 export { bytesCodec, type Codec, jsonCodec, type Schema, textCodec } from './codec.js';
-export type { LocalNode } from './connection-pool.js';
 export type { ConsumeHandler } from './consumers/batch-delivery.js';
 export type { ConsumeOptions } from './consumers/consume-options.js';
 export type { Consumer, ConsumerAdmin } from './consumers/consumer-admin.js';
+export type { LocalNode } from './node-pool.js';
 export type { ConsumedRecord, Entry, Partition, TailedRecord, WriteSettled } from './partition.js';
 export type {
   ChangeOptions,

@@ -16,7 +16,7 @@ import {
 } from '@mendlog/core';
 import type { Span } from '@mendlog/transport/tracing';
 import { queueBounds, queueTimeout, timeLeftMs } from './backpressure.js';
-import type { NodeConnection, NodePool } from './connection-pool.js';
+import type { NodeConnection, NodePool } from './node-pool.js';
 import { RequestPacer } from './request-pacer.js';
 import { traced, traceOf } from './tracing.js';
 
@@ -43,7 +43,7 @@ interface Lane {
   readonly pacer: RequestPacer;
 }
 
-export class GetBatcher {
+export class KeyReadBatcher {
   readonly #pool: NodePool;
   readonly #lanes = new Map<NodeConnection, Map<string, Lane>>();
   readonly #timeoutMs: number;

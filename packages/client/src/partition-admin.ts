@@ -6,7 +6,7 @@
 import { isDraining, MendlogError, mergePartitions, unlessUnreachable } from '@mendlog/core';
 import type { Partitions } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodeConnection, NodePool } from './connection-pool.js';
+import type { NodeConnection, NodePool } from './node-pool.js';
 import type {
   ChangeOptions,
   ConfigureOptions,
@@ -21,7 +21,7 @@ const PAGE_PARTITIONS = 1000;
 type Calls = NodeConnection['call']['partitions'];
 type Named = Omit<PartitionDetails, 'name'> & { readonly partitionId: string };
 
-export class PartitionChanges {
+export class PartitionAdmin {
   readonly #pool: NodePool;
 
   constructor(pool: NodePool) {

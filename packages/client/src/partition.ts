@@ -36,18 +36,18 @@ import {
   type WriteOptions,
 } from './call-options.js';
 import { bytesCodec, type Codec, encodeBorrowed } from './codec.js';
-import type { NodeConnection, NodePool } from './connection-pool.js';
 import type { ConsumeHandler } from './consumers/batch-delivery.js';
 import { consume } from './consumers/consume.js';
 import { type ConsumeOptions, consumeSettings } from './consumers/consume-options.js';
-import { snapshot } from './copy-options.js';
+import { copyOptions } from './copy-options.js';
 import { entryPages } from './entry-pages.js';
-import { flattened } from './flatten-pages.js';
-import type { ReadBatcher } from './id-read-batcher.js';
-import type { GetBatcher } from './key-read-batcher.js';
+import { flattenPages } from './flatten-pages.js';
+import type { IdReadBatcher } from './id-read-batcher.js';
+import type { KeyReadBatcher } from './key-read-batcher.js';
+import type { NodeConnection, NodePool } from './node-pool.js';
 import { checkNames } from './option-names.js';
 import type { OrderedAppends } from './ordered-appends.js';
-import type { PartitionChanges } from './partition-admin.js';
+import type { PartitionAdmin } from './partition-admin.js';
 import type { UpdateOptions } from './partition-options.js';
 import {
   CHANGE_OPTION_NAMES,
@@ -56,7 +56,7 @@ import {
   type PartitionDetails,
 } from './partition-options.js';
 import type { PendingWrites } from './pending-writes.js';
-import { type ReadRecord, RecordReader } from './record-decoder.js';
+import { type ReadRecord, RecordDecoder } from './record-decoder.js';
 import { scanPages } from './scan-pages.js';
 import type { SeenCounters } from './seen-counters.js';
 import { TAIL_OPTION_NAMES, type TailOptions, tailPages } from './tail-options.js';
@@ -94,11 +94,11 @@ export interface PartitionOptions<T> {
   readonly batcher: WriteBatcher;
   readonly ordered: OrderedAppends;
   readonly pending: PendingWrites;
-  readonly gets: GetBatcher;
-  readonly reads: ReadBatcher;
+  readonly gets: KeyReadBatcher;
+  readonly reads: IdReadBatcher;
   readonly seen: SeenCounters;
   readonly retrier: Retrier;
-  readonly changes: PartitionChanges;
+  readonly changes: PartitionAdmin;
 }
 
 export class Partition<T> {
@@ -106,7 +106,7 @@ export class Partition<T> {
   readonly #options: PartitionOptions<T>;
   readonly #defaultHow: WriteHow;
   readonly #retriedHow: WriteHow;
-  readonly #reader: RecordReader<T>;
+  readonly #reader: RecordDecoder<T>;
 
   /** @internal */
   constructor(name: string, options: PartitionOptions<T>) {
@@ -120,7 +120,7 @@ export class Partition<T> {
       retrier: undefined,
     };
     this.#retriedHow = { ...this.#defaultHow, retrier: options.retrier };
-    this.#reader = new RecordReader({ partition: name, codec: options.codec, seen: options.seen });
+    this.#reader = new RecordDecoder({ partition: name, codec: options.codec, seen: options.seen });
   }
 
   /**
@@ -204,7 +204,7 @@ export class Partition<T> {
     const recordKey = putKey(key);
     const { gets, pool } = this.#options;
     const { consistency = this.#options.consistency, signal } = options;
-    const level = snapshot(consistency);
+    const level = copyOptions(consistency);
     const send = () => gets.get(this.name, recordKey, level);
     const frame = await (signal === undefined && pool.isReady
       ? send()
@@ -226,7 +226,7 @@ export class Partition<T> {
     const text = recordIdText(id);
     const { consistency = this.#options.consistency, signal } = options;
     const frames = await untilAborted(signal, () =>
-      this.#options.reads.read(this.name, text, snapshot(consistency)),
+      this.#options.reads.read(this.name, text, copyOptions(consistency)),
     );
     const found = frames.map((frame) => this.#reader.read(frame));
     if (found.length <= 1) return found[0];
@@ -241,7 +241,7 @@ export class Partition<T> {
 
   /** Iterates over a range of records in order of version, or in reverse. Fetches one page at a time. */
   scan(options: ScanOptions = {}): AsyncGenerator<ReadRecord<T>, void, undefined> {
-    return flattened(this.#scanned(snapshot(options)));
+    return flattenPages(this.#scanned(copyOptions(options)));
   }
 
   async *#scanned(options: ScanOptions): AsyncGenerator<Generator<ReadRecord<T>, void, undefined>> {
@@ -271,7 +271,7 @@ export class Partition<T> {
    * throughout appears exactly once, even if it is rewritten meanwhile. Throws like `get()`.
    */
   entries(options: EntriesOptions = {}): AsyncGenerator<Entry<T>, void, undefined> {
-    return flattened(this.#listed(snapshot(options)));
+    return flattenPages(this.#listed(copyOptions(options)));
   }
 
   async *#listed(options: EntriesOptions): AsyncGenerator<Generator<Entry<T>, void, undefined>> {
@@ -303,8 +303,8 @@ export class Partition<T> {
    */
   tail(options: TailOptions = {}): AsyncGenerator<TailedRecord<T>, void, undefined> {
     checkNames('tail', options, TAIL_OPTION_NAMES);
-    const given = snapshot(options);
-    return abortableIterator(options.signal, (signal) => flattened(this.#tailed({ ...given, signal })));
+    const given = copyOptions(options);
+    return abortableIterator(options.signal, (signal) => flattenPages(this.#tailed({ ...given, signal })));
   }
 
   async *#tailed(options: TailOptions): AsyncGenerator<Generator<TailedRecord<T>, void, undefined>> {
@@ -361,13 +361,13 @@ export class Partition<T> {
    */
   async configure(options: ConfigureOptions): Promise<PartitionDetails> {
     checkNames('configure', options, CHANGE_OPTION_NAMES.configure);
-    return await this.#options.changes.configure(this.name, snapshot(options));
+    return await this.#options.changes.configure(this.name, copyOptions(options));
   }
 
   /** Changes only the options and retention limits that are named; null removes one. Rejects like `configure()`. */
   async update(options: UpdateOptions): Promise<PartitionDetails> {
     checkNames('update', options, CHANGE_OPTION_NAMES.update);
-    return await this.#options.changes.update(this.name, snapshot(options));
+    return await this.#options.changes.update(this.name, copyOptions(options));
   }
 
   /** Removes all records up to and including this version or counter. Rejects like `configure()`. */
@@ -399,7 +399,7 @@ export class Partition<T> {
   #how({ consistency, order, signal }: WriteOptions, defaults = this.#defaultHow): WriteHow {
     // Calls without options share one object, so the batcher can compare them by identity.
     if (consistency === undefined && order === undefined && signal === undefined) return defaults;
-    return { level: snapshot(consistency) ?? defaults.level, order, signal, retrier: defaults.retrier };
+    return { level: copyOptions(consistency) ?? defaults.level, order, signal, retrier: defaults.retrier };
   }
 }
 

@@ -21,16 +21,16 @@ export interface ReadRecord<T> {
   readonly value: T;
 }
 
-export interface RecordReaderOptions<T> {
+export interface RecordDecoderOptions<T> {
   readonly partition: string;
   readonly codec: Codec<T>;
   readonly seen: SeenCounters;
 }
 
-export class RecordReader<T> {
-  readonly #options: RecordReaderOptions<T>;
+export class RecordDecoder<T> {
+  readonly #options: RecordDecoderOptions<T>;
 
-  constructor(options: RecordReaderOptions<T>) {
+  constructor(options: RecordDecoderOptions<T>) {
     this.#options = options;
   }
 

@@ -17,7 +17,7 @@ import type { CallOptions as RpcOptions } from '@mendlog/transport/calls';
 import { abortableIterator } from './abortable-iterator.js';
 import { type CallOptions, checkScan } from './call-options.js';
 import type { Codec } from './codec.js';
-import type { NodeConnection, NodePool } from './connection-pool.js';
+import type { NodeConnection, NodePool } from './node-pool.js';
 import { checkNames, namesOf } from './option-names.js';
 import type { ReadRecord } from './record-decoder.js';
 

@@ -14,7 +14,7 @@ import {
   type TailSettings,
   tailCallsOf,
 } from '@mendlog/transport/tail';
-import type { NodePool } from './connection-pool.js';
+import type { NodePool } from './node-pool.js';
 import { namesOf } from './option-names.js';
 
 export interface TailOptions {

@@ -1,7 +1,7 @@
 /** Creates, lists and revokes access tokens through any node. */
 import type { NewTokenInput, TokenFacts } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodeConnection, NodePool } from './connection-pool.js';
+import type { NodeConnection, NodePool } from './node-pool.js';
 import { namesOf } from './option-names.js';
 import type { ChangeOptions } from './partition-options.js';
 
@@ -34,7 +34,7 @@ export const TOKEN_OPTION_NAMES = namesOf<CreateTokenOptions>({
   signal: true,
 });
 
-export class TokenChanges {
+export class TokenAdmin {
   readonly #pool: NodePool;
 
   constructor(pool: NodePool) {

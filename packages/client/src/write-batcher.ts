@@ -24,12 +24,12 @@ import {
 import { isTracing, type Span } from '@mendlog/transport/tracing';
 import { queueBounds, timeLeftMs } from './backpressure.js';
 import { acquireBuffer, releaseBuffer } from './buffer-pool.js';
-import type { NodeConnection, NodePool } from './connection-pool.js';
+import type { NodeConnection, NodePool } from './node-pool.js';
+import { RejectedWrites } from './rejected-writes.js';
 import { RequestPacer } from './request-pacer.js';
 import { RunQueue } from './run-queue.js';
 import type { SeenCounters } from './seen-counters.js';
 import { traced, traceOf } from './tracing.js';
-import { RejectedWrites } from './write-failover.js';
 import { type WriteHow, type WriteResult, WriteRun } from './write-run.js';
 
 interface Lane {

@@ -15,8 +15,8 @@ import {
 } from '@mendlog/core';
 import type { Span } from '@mendlog/transport/tracing';
 import { acquireBuffer, releaseBuffer } from './buffer-pool.js';
-import type { NodeConnection } from './connection-pool.js';
-import type { ReroutedWrite } from './write-failover.js';
+import type { NodeConnection } from './node-pool.js';
+import type { ReroutedWrite } from './rejected-writes.js';
 
 export interface WriteResult {
   /** The record's permanent, unique identifier, such as `1042-0k3v9x2m7q1ab`. */

@@ -4,7 +4,7 @@ import { decodeItems, MendlogError, newAppendDraft } from '@mendlog/core';
 import { systemRuntime as runtime } from '@mendlog/transport/system-runtime';
 import { expect, test, vi } from 'vitest';
 import { appendRetrier } from '../src/append-retry.js';
-import type { NodePool } from '../src/connection-pool.js';
+import type { NodePool } from '../src/node-pool.js';
 import { newRetryBudget } from '../src/retry-budget.js';
 import { SeenCounters } from '../src/seen-counters.js';
 import { WriteBatcher } from '../src/write-batcher.js';

@@ -14,7 +14,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { fakeTimersOf } from '../../transport/test/fake-timers.js';
 import { appendRetrier } from '../src/append-retry.js';
-import type { NodePool } from '../src/connection-pool.js';
+import type { NodePool } from '../src/node-pool.js';
 import { newRetryBudget } from '../src/retry-budget.js';
 import { BATCH_BYTES_TARGET } from '../src/run-queue.js';
 import { SeenCounters } from '../src/seen-counters.js';

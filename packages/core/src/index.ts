@@ -84,7 +84,7 @@ export {
   type PurgeState,
   type PurgeStep,
   TombstonePurge,
-} from './anti-entropy/tombstone-purge-proof.js';
+} from './anti-entropy/tombstone-purge.js';
 export {
   type ReplicaVerdict,
   UnverifiedPartitions,
@@ -94,6 +94,12 @@ export { AppendKeys, newAppendDraft, newAppendDrafts, newAppendKey } from './app
 export { type Backoff, backoffMs } from './backoff.js';
 export { BoundedQueue, type QueueBounds, tooMany } from './bounded-queue.js';
 export {
+  CatalogChange,
+  type ChangeOutcome,
+  type ChangeStep,
+  type EntryContent,
+} from './catalog/catalog-change.js';
+export {
   type CatalogEntry,
   type CatalogSlot,
   catalogEntryText,
@@ -102,12 +108,6 @@ export {
   type PartitionOptions,
   type ProposedEntry,
 } from './catalog/catalog-entry.js';
-export {
-  CatalogChange,
-  type ChangeOutcome,
-  type ChangeStep,
-  type EntryContent,
-} from './catalog/catalog-paxos.js';
 export type { CatalogBallots } from './catalog/catalog-state.js';
 export {
   type CatalogAcceptance,
@@ -171,7 +171,7 @@ export type {
   RangeRequest,
   RangeResponse,
 } from './coordination/range-messages.js';
-export { type RangeReadRequest, RangeReads } from './coordination/range-read-coordinator.js';
+export { RangeReadCoordinator, type RangeReadRequest } from './coordination/range-read-coordinator.js';
 export type { RangeQuery, RangeReadPorts } from './coordination/range-read-ports.js';
 export type { RangeReadResult } from './coordination/range-read-state.js';
 export type { RangeOutcome } from './coordination/range-task.js';
@@ -263,6 +263,15 @@ export { planReplay } from './hints/replay-plan.js';
 export { expectSameRecord, ImportConflicts } from './import-conflict.js';
 export { type KeyPage, type KeyRange, keyRangeOf, mergeKeyPages } from './key-pages.js';
 export { LatencyHistogram, type LatencySummary } from './latency-histogram.js';
+export {
+  type ClusterLayout,
+  canForgetLayout,
+  type KnownLayout,
+  type LayoutFacts,
+  layoutAfter,
+  layoutChange,
+  layoutText,
+} from './layout-change.js';
 export { LIMITS } from './limits.js';
 export { LruCache } from './lru-cache.js';
 export { afterBallot, type EpochBallots, highestBallots } from './membership/epoch-register.js';
@@ -294,15 +303,6 @@ export {
 } from './membership/plan-move.js';
 export { replacementOf } from './membership/replaced-cluster.js';
 export { nearestName } from './nearest-name.js';
-export {
-  type ClusterLayout,
-  canForgetLayout,
-  type KnownLayout,
-  type LayoutFacts,
-  layoutAfter,
-  layoutChange,
-  layoutText,
-} from './node-list-changes.js';
 export { checkPartitionName, PARTITION_NAME_PATTERN } from './partition-name.js';
 export { type PreferenceList, preferenceList, rankedMembers } from './placement.js';
 export { checkCursor } from './ports/arrival-cursor.js';
@@ -571,7 +571,7 @@ export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.js';
 export { type TimeZone, timeZoneNamed } from './search/time-zone.js';
 export { firstPositionOf, TopHits } from './search/top-hits.js';
 export { zoneWarning } from './search/zone-warning.js';
-export { type SecretReadings, secretReadings } from './secret-decoding.js';
+export { type DecodedSecret, decodeSecret } from './secret-decoding.js';
 export { MemoryDisk, MemoryStore, type MemoryStoreOptions } from './storage/memory-store.js';
 export { codeOf, messageOf } from './thrown.js';
 export {

@@ -18,13 +18,13 @@ declare const TextDecoder: new (
 
 const LINE_ENDS: readonly (number | undefined)[] = [0x0a, 0x0d];
 
-export interface SecretReadings {
+export interface DecodedSecret {
   readonly meant: Uint8Array;
   /** The interpretations of earlier releases, if they differ. */
   readonly earlier: readonly Uint8Array[];
 }
 
-export function secretReadings(given: string | Uint8Array): SecretReadings {
+export function decodeSecret(given: string | Uint8Array): DecodedSecret {
   const encode = (text: string) => new TextEncoder().encode(text);
   if (!ArrayBuffer.isView(given)) {
     // Untyped callers may pass a promise, which would stringify to a publicly known secret.
@@ -39,7 +39,7 @@ export function secretReadings(given: string | Uint8Array): SecretReadings {
   return readings(meant, encode(before.trim()), encode(before));
 }
 
-function readings(meant: Uint8Array, ...others: readonly Uint8Array[]): SecretReadings {
+function readings(meant: Uint8Array, ...others: readonly Uint8Array[]): DecodedSecret {
   const [, ...earlier] = new Map([meant, ...others].map((bytes) => [bytes.join(), bytes])).values();
   return { meant, earlier };
 }

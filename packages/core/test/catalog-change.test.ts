@@ -1,7 +1,7 @@
 // Catalog changes when some nodes do not respond, or stop partway.
 import { describe, expect, test } from 'vitest';
+import { CatalogChange, type ChangeOutcome, type ChangeStep } from '../src/catalog/catalog-change.js';
 import type { CatalogEntry, PartitionOptions } from '../src/catalog/catalog-entry.js';
-import { CatalogChange, type ChangeOutcome, type ChangeStep } from '../src/catalog/catalog-paxos.js';
 import { type CatalogAcceptance, type CatalogPromise, CatalogState } from '../src/catalog/catalog-state.js';
 import { version } from './bytes.js';
 import { oracleKernel } from './oracle-kernel.js';

@@ -1,7 +1,7 @@
 // A range whose only record is overwritten between any two requests.
 import { expect, test } from 'vitest';
 import type { RangeRequest } from '../src/coordination/range-messages.js';
-import { RangeReads } from '../src/coordination/range-read-coordinator.js';
+import { RangeReadCoordinator } from '../src/coordination/range-read-coordinator.js';
 import type { RangeReadResult } from '../src/coordination/range-read-state.js';
 import { serveRangeRequest } from '../src/coordination/serve-range-request.js';
 import { packItems } from '../src/protocol/packed.js';
@@ -20,7 +20,7 @@ async function readHotKey(asReceived: (request: RangeRequest) => RangeRequest) {
   };
   await overwrite();
   const nothing = () => {};
-  const reads: RangeReads = new RangeReads(
+  const reads: RangeReadCoordinator = new RangeReadCoordinator(
     {
       self: 'a',
       replicaSet: () => ['a', 'b'],

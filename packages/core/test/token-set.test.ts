@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { cursorAfter } from '../src/access/grants.js';
 import { tokensSyncedMs } from '../src/access/token-quorum.js';
 import { type TokenEntry, TokenSet } from '../src/access/token-set.js';
-import { FloorBudget } from '../src/coordination/counter-advance-limit.js';
+import { CounterAdvanceLimit } from '../src/coordination/counter-advance-limit.js';
 import { LIMITS } from '../src/limits.js';
 
 const DAY_MS = 86_400_000;
@@ -95,7 +95,7 @@ test('list cursor: a hidden name is replaced by a position before the next patte
 });
 
 test('floor budget: the floor of each partition may jump once, and then rise at a fixed rate', () => {
-  const budget = new FloorBudget();
+  const budget = new CounterAdvanceLimit();
   const { tokenFloorJumpMax: burst, tokenFloorJumpPerSecondMax: rate } = LIMITS;
   expect(budget.spend('a', 2 * burst, 0)).toBe(false);
   expect(budget.spend('a', burst, 0)).toBe(true);

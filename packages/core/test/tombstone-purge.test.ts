@@ -1,10 +1,6 @@
 // The machine that purges tombstones: what it asks for, and that without the whole proof nothing is purged.
 import { describe, expect, test } from 'vitest';
-import {
-  type PurgeDigest,
-  type PurgeStep,
-  TombstonePurge,
-} from '../src/anti-entropy/tombstone-purge-proof.js';
+import { type PurgeDigest, type PurgeStep, TombstonePurge } from '../src/anti-entropy/tombstone-purge.js';
 import { frame, groupOf, keyedFrame, version } from '../src/conformance/test-records.js';
 import { prefixDigest } from '../src/digest/prefix-digest.js';
 import { putKey } from '../src/record-key.js';

@@ -3,7 +3,7 @@
 import { type DigestKernel, type Matcher, RELEASE_VERSION } from '@mendlog/core';
 import { isLoopback } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
-import { Access, accessMode } from './access/authentication.js';
+import { Authenticator, accessMode } from './access/authentication.js';
 import { credentialsOf } from './access/credentials.js';
 import { drainServer } from './api/graceful-shutdown.js';
 import { type ProcessPhase, readinessOf } from './api/livez-readyz.js';
@@ -19,10 +19,10 @@ import { logOf } from './common/log.js';
 import { parseListen } from './common/parse-listen.js';
 import type { NodeOptions } from './config/node-options.js';
 import { replicationConfigOf } from './config/replication-config.js';
-import { Metrics } from './metrics/counters.js';
 import { DiskForecast, diskSpaceOf } from './metrics/disk-forecast.js';
 import { machineLoad } from './metrics/machine-load.js';
 import { metricSourcesOf } from './metrics/metric-sources.js';
+import { Metrics } from './metrics/metrics.js';
 import type { NodeStore, StorageContext } from './node-store.js';
 import { AdmissionControl } from './overload/admission-control.js';
 import type { ReplicationObserver } from './replication/ports/observer.js';
@@ -138,7 +138,7 @@ export async function startNode<Server extends NodeServer>(
     expectServed: ({ servedBy }) => expectServed(view, servedBy),
   });
   let phase: ProcessPhase = 'starting';
-  const access = new Access({
+  const access = new Authenticator({
     mode,
     tokens,
     tokenSync,

@@ -4,7 +4,7 @@
  * Replication uses only core's Store port. A custom engine need not provide the disk features in StoreDisk.
  */
 
-import { type DigestKernel, MendlogError, type SecretReadings, type Store } from '@mendlog/core';
+import { type DecodedSecret, type DigestKernel, MendlogError, type Store } from '@mendlog/core';
 import { credentialsOf } from './access/credentials.js';
 import { connectionKey, longEnough } from './common/cluster-secret.js';
 import type { DiskTrouble } from './common/disk-trouble.js';
@@ -43,8 +43,8 @@ export interface NodeStore extends StoragePorts {
 
 export interface StorageContext {
   readonly kernel: DigestKernel;
-  readonly secrets: SecretReadings;
-  readonly previous: SecretReadings | undefined;
+  readonly secrets: DecodedSecret;
+  readonly previous: DecodedSecret | undefined;
   readonly peerUrls: readonly string[];
   /** The URLs of the `join` option, if the node needs it. */
   readonly seeds: readonly string[];

@@ -1,7 +1,7 @@
 // The positions from which a tail can resume without skipping a record.
 import { describe, expect, test } from 'vitest';
-import { CHECKPOINTS_MAX, ReplicaComparison } from '../src/tail/tail-comparison.js';
-import { lowWaterOf, TailPlaces } from '../src/tail/tail-cursor.js';
+import { CHECKPOINTS_MAX, ReplicaComparison } from '../src/tail/replica-comparison.js';
+import { lowWaterOf, TailCursorTracker } from '../src/tail/tail-cursor.js';
 import { TailGaps } from '../src/tail/tail-gaps.js';
 import type { TailEnd } from '../src/tail/tail-messages.js';
 
@@ -111,7 +111,7 @@ describe('tail positions', () => {
   });
 
   test('the low-water mark advances only as far as all replicas are covered', () => {
-    const places = new TailPlaces('p');
+    const places = new TailCursorTracker('p');
     places.serve('a');
     places.reached('a', at('A', 9));
     places.covered(
@@ -125,11 +125,11 @@ describe('tail positions', () => {
     places.covered(new Map([['c', endOf('C', 7)]]), ALL);
     const cursor = JSON.parse(JSON.stringify(places.cursor));
     expect(cursor).toMatchObject({ partition: 'p', lowWater: 7, lowWaterMs: 3007 });
-    expect(TailPlaces.fromCursor('p', cursor).cursor).toEqual(places.cursor);
+    expect(TailCursorTracker.fromCursor('p', cursor).cursor).toEqual(places.cursor);
   });
 
   test('the position on a former replica is dropped once all current replicas are covered', () => {
-    const places = new TailPlaces('p');
+    const places = new TailCursorTracker('p');
     places.reached('former', at('F', 3));
     places.reached('a', at('A', 9));
     places.serve('a');
@@ -141,7 +141,7 @@ describe('tail positions', () => {
 
   test('an invalid cursor, or that of another partition, is BAD_REQUEST', () => {
     const valid = { node: 'a', ...at('A', 1), lowWater: 0, others: [] };
-    expect(TailPlaces.fromCursor('p', valid).serving).toBe('a');
+    expect(TailCursorTracker.fromCursor('p', valid).serving).toBe('a');
     const changes = [
       { lowWater: -0.5 },
       { arrival: Number.NaN },
@@ -150,7 +150,7 @@ describe('tail positions', () => {
       { partition: 'q' },
     ];
     for (const wrong of [null, '{}', ...changes.map((change) => ({ ...valid, ...change }))])
-      expect(() => TailPlaces.fromCursor('p', wrong as never)).toThrow(
+      expect(() => TailCursorTracker.fromCursor('p', wrong as never)).toThrow(
         expect.objectContaining({ code: 'BAD_REQUEST' }),
       );
   });

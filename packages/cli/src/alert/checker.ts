@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client, QueryOptions } from '@mendlog/client';
 import { type ConsistencyLevel, MendlogError, toMendlogError } from '@mendlog/core';
-import { type ClusterOptions, type RunningCluster, runningCluster } from '../connect-cluster.js';
+import { type ClusterOptions, connectCluster, type RunningCluster } from '../connect-cluster.js';
 import { warn } from '../search/partition-argument.js';
 import type { AlertRule, Finding } from './rule.js';
 
@@ -93,7 +93,7 @@ export class Checker implements AsyncDisposable {
     const timer = setTimeout(abort, timeout);
     this.#signal.addEventListener('abort', abort);
     try {
-      this.#cluster ??= await runningCluster(this.#options, signal);
+      this.#cluster ??= await connectCluster(this.#options, signal);
       const fromTimeMs = Math.max(0, toTimeMs - this.#rule.overMs);
       return await send(this.#cluster.client, { fromTimeMs, toTimeMs, consistency, signal });
     } catch (thrown) {

@@ -7,7 +7,7 @@ import { createClient } from '@mendlog/client';
 import { makeDataDir } from '@mendlog/node/config';
 import type { ClusterProcesses } from '../cluster-processes.js';
 import { type LocalClusterOptions, localCluster } from '../local-cluster-settings.js';
-import { Narrator } from '../message-printer.js';
+import { MessagePrinter } from '../message-printer.js';
 import { unlessAborted, untilStopped } from '../signals.js';
 import { findInputs, readInputs } from './input.js';
 import { runScenario, type StoryResult } from './scenario.js';
@@ -21,8 +21,8 @@ export interface DemoOptions extends LocalClusterOptions {
 
 /** Returns 0 only if the replicas are equal and no acknowledged record is missing or altered. */
 export async function runDemo(options: DemoOptions, signal: AbortSignal): Promise<number> {
-  const narrator = new Narrator();
-  narrator.say('Mendlog: three nodes, one of them about to die.');
+  const printer = new MessagePrinter();
+  printer.say('Mendlog: three nodes, one of them about to die.');
   const files = options.input === undefined ? findInputs() : readInputs(options.input);
   const { dataDir: given, clusterIn } = await localCluster(options, signal);
   if (given !== undefined) makeDataDir(given);
@@ -31,17 +31,17 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
   const cluster = clusterIn(dataDir);
   try {
     await unlessAborted(signal, cluster.start());
-    narrator.say(`Open ${cluster.gatewayUrl} to watch it.`);
+    printer.say(`Open ${cluster.gatewayUrl} to watch it.`);
     const client = createClient({ nodes: Object.values(cluster.nodeUrls) });
     let result: StoryResult;
     try {
       // A signal during the scenario closes the client, which aborts its pending requests.
-      result = await unlessAborted(signal, runScenario({ cluster, client, files, narrator, signal }));
-      await showPatterns(client, narrator, signal);
+      result = await unlessAborted(signal, runScenario({ cluster, client, files, printer, signal }));
+      await showPatterns(client, printer, signal);
     } finally {
       await client.close();
     }
-    if (!options.exit) printExamples(narrator, cluster, files[0]?.partition ?? 'events');
+    if (!options.exit) printExamples(printer, cluster, files[0]?.partition ?? 'events');
     if (options.json) process.stdout.write(`${JSON.stringify(result)}\n`);
     if (!options.exit) {
       cluster.isControlled = true;
@@ -55,15 +55,15 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
   }
 }
 
-function printExamples(narrator: Narrator, cluster: ClusterProcesses, partition: string): void {
+function printExamples(printer: MessagePrinter, cluster: ClusterProcesses, partition: string): void {
   const url = cluster.gatewayUrl;
-  narrator.say('');
-  narrator.say(`The cluster keeps serving until Ctrl-C. Kill a node yourself at ${url}, or try:`);
-  narrator.say(`  curl ${url}/api/health`);
-  narrator.say(`  curl -X POST ${url}/api/write -d '{"partitionId":"notes","message":"hello"}'`);
-  narrator.say(`  curl ${url}/api/read/notes/1`);
-  narrator.say(`  curl '${url}/api/scan/${partition}?limit=3'`);
-  narrator.say(`  curl '${url}/api/query?partition=*&q=_level:error&limit=3'`);
-  narrator.say(`  curl ${url}/api/hints/stats`);
-  narrator.say(`  curl '${url}/api/coordinator/jobs?limit=3'`);
+  printer.say('');
+  printer.say(`The cluster keeps serving until Ctrl-C. Kill a node yourself at ${url}, or try:`);
+  printer.say(`  curl ${url}/api/health`);
+  printer.say(`  curl -X POST ${url}/api/write -d '{"partitionId":"notes","message":"hello"}'`);
+  printer.say(`  curl ${url}/api/read/notes/1`);
+  printer.say(`  curl '${url}/api/scan/${partition}?limit=3'`);
+  printer.say(`  curl '${url}/api/query?partition=*&q=_level:error&limit=3'`);
+  printer.say(`  curl ${url}/api/hints/stats`);
+  printer.say(`  curl '${url}/api/coordinator/jobs?limit=3'`);
 }

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import { LIMITS, MendlogError } from '@mendlog/core';
-import { pathAsMeant } from '../expand-path.js';
+import { expandPath } from '../expand-path.js';
 import { whyUnreadable } from '../file-errors.js';
 import type { Lines } from '../write-tracker.js';
 import { logText } from './log-text.js';
@@ -26,7 +26,7 @@ const LF = 10;
 /** Reads the given files, skipping empty ones. Throws BAD_REQUEST if one is unreadable or all are empty. */
 export function readInputs(paths: readonly string[]): InputFile[] {
   const names = new Map<string, number>();
-  const files = paths.map((path) => ({ path, lines: readLines(pathAsMeant(path)) }));
+  const files = paths.map((path) => ({ path, lines: readLines(expandPath(path)) }));
   const filled = files.filter(({ lines }) => lines.length > 0);
   if (filled.length === 0) {
     const what = paths.length === 1 ? `the input file ${paths[0]} is` : 'all input files are';

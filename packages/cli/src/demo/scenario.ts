@@ -4,8 +4,8 @@ import { type Client, MendlogError } from '@mendlog/client';
 import type { ClusterProcesses } from '../cluster-processes.js';
 import { counted } from '../format-numbers.js';
 import { GatewayApi } from '../gateway-api.js';
-import type { Narrator } from '../message-printer.js';
-import { Written } from '../write-tracker.js';
+import type { MessagePrinter } from '../message-printer.js';
+import { WriteTracker } from '../write-tracker.js';
 import type { InputFile } from './input.js';
 import { sampleQuery, searchAnswer } from './sample-search.js';
 
@@ -28,7 +28,7 @@ export interface Stage {
   readonly cluster: ClusterProcesses;
   readonly client: Client;
   readonly files: readonly InputFile[];
-  readonly narrator: Narrator;
+  readonly printer: MessagePrinter;
   readonly signal: AbortSignal;
 }
 
@@ -36,11 +36,11 @@ const VICTIM = 'node3';
 const SHARE_BEFORE_KILL = 0.6;
 const SHARE_OF_HINTS_DROPPED = 0.5;
 
-export async function runScenario({ cluster, client, files, narrator, signal }: Stage): Promise<StoryResult> {
+export async function runScenario({ cluster, client, files, printer, signal }: Stage): Promise<StoryResult> {
   const startedMs = performance.now();
   const lines = files.reduce((sum, file) => sum + file.lines.length, 0);
   const api = new GatewayApi(cluster.gatewayUrl, signal);
-  const written = new Written(client);
+  const written = new WriteTracker(client);
 
   await api.waitForHealth('UP');
   const existing = await api.partitionNames();
@@ -51,69 +51,69 @@ export async function runScenario({ cluster, client, files, narrator, signal }: 
       `the data directory already contains ${duplicate.partition} from an earlier run: choose another with --data`,
     );
   }
-  narrator.say(
+  printer.say(
     `Nodes: ${Object.entries(cluster.nodeUrls)
       .map(([id, url]) => `${id} ${url}`)
       .join(', ')}; gateway ${cluster.gatewayUrl}`,
   );
-  narrator.say(`Input: ${counted(lines, 'line')} from ${files.map(({ path }) => path).join(', ')}`);
+  printer.say(`Input: ${counted(lines, 'line')} from ${files.map(({ path }) => path).join(', ')}`);
 
   const write = async (from: number, to: number) => {
     const beganMs = performance.now();
-    const done = await written.write(files, from, to, (n) => narrator.progress(`${n} lines acknowledged`));
+    const done = await written.write(files, from, to, (n) => printer.progress(`${n} lines acknowledged`));
     const seconds = (performance.now() - beganMs) / 1000;
     return `${counted(done, 'line')} acknowledged at QUORUM in ${seconds.toFixed(2)} s (${Math.round(done / seconds)} lines/s, each flushed on at least two nodes)`;
   };
 
   // Otherwise the cluster would repair itself before the demo could show what is missing.
   await api.pauseAntiEntropy();
-  narrator.say(`1. ${await write(0, SHARE_BEFORE_KILL)}`);
+  printer.say(`1. ${await write(0, SHARE_BEFORE_KILL)}`);
   const query = sampleQuery(files, SHARE_BEFORE_KILL);
   const before = await searchAnswer(client, query, signal);
-  narrator.say(`   search for "${query}": ${counted(before.total, 'record')}`);
+  printer.say(`   search for "${query}": ${counted(before.total, 'record')}`);
   await cluster.kill(VICTIM);
-  narrator.say(`2. ${VICTIM} killed with SIGKILL; writes continue`);
+  printer.say(`2. ${VICTIM} killed with SIGKILL; writes continue`);
   const after = await searchAnswer(client, query, signal);
   if (!isDeepStrictEqual(before, after))
     throw new MendlogError('INTERNAL', `the search for ${query} gave a different answer without ${VICTIM}`);
-  narrator.say(`   search for "${query}" without ${VICTIM}: the same ${counted(after.total, 'record')}`);
-  narrator.say(`   ${await write(SHARE_BEFORE_KILL, 1)}`);
+  printer.say(`   search for "${query}" without ${VICTIM}: the same ${counted(after.total, 'record')}`);
+  printer.say(`   ${await write(SHARE_BEFORE_KILL, 1)}`);
   const { unknownOutcomes } = written;
   if (unknownOutcomes > 0)
-    narrator.say(
+    printer.say(
       `   ${counted(unknownOutcomes, 'line')} retried after an unknown outcome; duplicates are possible`,
     );
 
   const pending = await api.waitForStableHints();
   const dropped = await api.dropHints(VICTIM, SHARE_OF_HINTS_DROPPED);
-  narrator.say(
+  printer.say(
     `3. ${counted(pending, 'hint')} kept for ${VICTIM}; ${dropped} of them thrown away, so that hints alone cannot heal`,
   );
 
   await cluster.startNode(VICTIM);
   await api.waitForHealth('UP');
   await api.pauseAntiEntropy();
-  const hints = await api.waitUntilHintsAreReplayed((left) => narrator.progress(`${left} hints pending`));
-  narrator.say(`4. ${VICTIM} is back: ${counted(hints.replayed, 'hint')} replayed`);
+  const hints = await api.waitUntilHintsAreReplayed((left) => printer.progress(`${left} hints pending`));
+  printer.say(`4. ${VICTIM} is back: ${counted(hints.replayed, 'hint')} replayed`);
 
   const missing = await api.missingOn(VICTIM);
-  narrator.say(`5. digests compared: ${VICTIM} lacks exactly ${counted(missing, 'record')}`);
+  printer.say(`5. digests compared: ${VICTIM} lacks exactly ${counted(missing, 'record')}`);
   const repairedBefore = performance.now();
-  const jobs = await api.reconcile((left) => narrator.progress(`${left} jobs pending`));
+  const jobs = await api.reconcile((left) => printer.progress(`${left} jobs pending`));
   const repaired = jobs.reduce((sum, job) => sum + job.recordsRepaired, 0);
   const bytes = jobs.reduce((sum, job) => sum + job.bytesSent + job.bytesReceived, 0);
-  narrator.say(
+  printer.say(
     `6. anti-entropy: ${counted(repaired, 'record')} streamed by ${counted(jobs.length, 'job')}, ${bytes} bytes in all, ${((performance.now() - repairedBefore) / 1000).toFixed(2)} s`,
   );
 
   const roots = await api.roots();
   const equal = Object.keys(roots).length === 3 && new Set(Object.values(roots)).size === 1;
-  for (const [nodeId, root] of Object.entries(roots)) narrator.say(`   ${nodeId} root ${root}`);
-  narrator.say(equal ? '7. the roots of the three nodes are equal' : '7. the roots DIFFER');
+  for (const [nodeId, root] of Object.entries(roots)) printer.say(`   ${nodeId} root ${root}`);
+  printer.say(equal ? '7. the roots of the three nodes are equal' : '7. the roots DIFFER');
 
-  const comparison = await written.compare((n) => narrator.progress(`${n} records read back`));
+  const comparison = await written.compare((n) => printer.progress(`${n} records read back`));
   const missingAfterHeal = comparison.missing + comparison.altered + comparison.unexpected;
-  narrator.say(
+  printer.say(
     `8. ${counted(comparison.read, 'record')} read back at QUORUM: ${comparison.missing} missing, ${comparison.altered} altered, ${comparison.unexpected} never written`,
   );
 

@@ -1,25 +1,29 @@
 /** The demo's last step: what went wrong most often in the logs that it stored. */
 
 import type { Client } from '@mendlog/client';
-import type { Narrator } from '../message-printer.js';
+import type { MessagePrinter } from '../message-printer.js';
 import { safeText } from '../terminal-text.js';
 
 const PROBLEMS = '_level:>=warn | patterns 8 by (_level, _partition)';
 const ANY = '* | patterns 8 by (_partition)';
 const LINE_LENGTH_MAX = 120;
 
-export async function showPatterns(client: Client, narrator: Narrator, signal: AbortSignal): Promise<void> {
+export async function showPatterns(
+  client: Client,
+  printer: MessagePrinter,
+  signal: AbortSignal,
+): Promise<void> {
   let { rows } = await client.query('*', PROBLEMS, { signal });
   if (rows.length > 0)
-    narrator.say(`9. the most frequent warnings and errors, from mendlog query '*' '${PROBLEMS}':`);
+    printer.say(`9. the most frequent warnings and errors, from mendlog query '*' '${PROBLEMS}':`);
   else {
     ({ rows } = await client.query('*', ANY, { signal }));
-    narrator.say(`9. no warnings or errors; the most frequent messages, from mendlog query '*' '${ANY}':`);
+    printer.say(`9. no warnings or errors; the most frequent messages, from mendlog query '*' '${ANY}':`);
   }
   for (const { count, _level = '', _partition, pattern = '' } of rows) {
     const line = safeText(
       `${String(count).padStart(8)}  ${String(_level).padEnd(5)}  ${_partition}: ${pattern}`,
     );
-    narrator.say(line.length > LINE_LENGTH_MAX ? `${line.slice(0, LINE_LENGTH_MAX - 1)}…` : line);
+    printer.say(line.length > LINE_LENGTH_MAX ? `${line.slice(0, LINE_LENGTH_MAX - 1)}…` : line);
   }
 }

@@ -5,16 +5,16 @@ import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { ClusterProcesses, findFreeBasePort } from '../cluster-processes.js';
 import { GatewayApi } from '../gateway-api.js';
-import { Narrator } from '../message-printer.js';
+import { MessagePrinter } from '../message-printer.js';
 import { unlessAborted } from '../signals.js';
 import { playScenario } from './scenario.js';
 import { StepFailed, Steps } from './steps.js';
 
 /** Returns 0 if every step passes. */
 export async function runIntegrationTest(signal: AbortSignal): Promise<number> {
-  const narrator = new Narrator();
-  narrator.say('Mendlog: an integration test on a temporary cluster.');
-  const steps = new Steps(narrator);
+  const printer = new MessagePrinter();
+  printer.say('Mendlog: an integration test on a temporary cluster.');
+  const steps = new Steps(printer);
   const startedMs = performance.now();
   const basePort = await unlessAborted(signal, findFreeBasePort());
   const dataDir = mkdtempSync(join(tmpdir(), 'mendlog-'));
@@ -29,12 +29,12 @@ export async function runIntegrationTest(signal: AbortSignal): Promise<number> {
   const api = new GatewayApi(cluster.gatewayUrl, signal);
   try {
     await unlessAborted(signal, playScenario({ cluster, dataDir, api, client, steps }));
-    narrator.say(`${steps.passed} steps, all ok, ${((performance.now() - startedMs) / 1000).toFixed(1)} s`);
+    printer.say(`${steps.passed} steps, all ok, ${((performance.now() - startedMs) / 1000).toFixed(1)} s`);
     return 0;
   } catch (thrown) {
     signal.throwIfAborted();
     if (!(thrown instanceof StepFailed)) throw thrown;
-    narrator.say(`${steps.passed} steps ok, then ${thrown.message}`);
+    printer.say(`${steps.passed} steps ok, then ${thrown.message}`);
     return 1;
   } finally {
     await client.close();

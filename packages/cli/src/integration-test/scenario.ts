@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
 import { type ClusterProcesses, NODE_IDS } from '../cluster-processes.js';
 import type { GatewayApi } from '../gateway-api.js';
-import { Written } from '../write-tracker.js';
+import { WriteTracker } from '../write-tracker.js';
 import { generateLines } from './generated-lines.js';
 import { differences, digestOf, type ReplicaRecords, readReplica, recordName } from './replica-records.js';
 import { must, type Steps } from './steps.js';
@@ -29,7 +29,7 @@ const READS_AT_ONCE = 16;
 
 export async function playScenario({ cluster, dataDir, api, client, steps }: Stage): Promise<void> {
   const lines = generateLines(PARTITIONS, LINES_EACH);
-  const written = new Written(client);
+  const written = new WriteTracker(client);
   const write = async (from: number, to: number) => {
     const startedMs = performance.now();
     const done = await written.write(lines, from, to, () => {});
@@ -136,7 +136,7 @@ async function equalRoot(api: GatewayApi): Promise<string> {
   return [...distinct].join();
 }
 
-async function readBack(written: Written, client: Client): Promise<string> {
+async function readBack(written: WriteTracker, client: Client): Promise<string> {
   const { read, missing, altered, unexpected } = await written.compare(() => {}, client);
   const summary = `${read} read, ${missing} missing, ${altered} altered, ${unexpected} never written`;
   must(missing + altered + unexpected === 0, summary);
@@ -144,7 +144,7 @@ async function readBack(written: Written, client: Client): Promise<string> {
 }
 
 /** Compares each replica with the first, and the first with the acknowledged writes. */
-async function compareReplicas(dataDir: string, written: Written): Promise<string> {
+async function compareReplicas(dataDir: string, written: WriteTracker): Promise<string> {
   const replicas: ReplicaRecords[] = [];
   for (const nodeId of NODE_IDS) replicas.push(await readReplica(join(dataDir, nodeId), PARTITIONS));
   const [first, ...others] = replicas;

@@ -1,6 +1,6 @@
 /** Runs test steps, printing ok or FAIL and a measurement for each. The first failure ends the test. */
 import { toMendlogError } from '@mendlog/core';
-import type { Narrator } from '../message-printer.js';
+import type { MessagePrinter } from '../message-printer.js';
 
 export class StepFailed extends Error {}
 
@@ -10,11 +10,11 @@ export function must(holds: boolean, wrong: string): void {
 }
 
 export class Steps {
-  readonly #narrator: Narrator;
+  readonly #printer: MessagePrinter;
   #passed = 0;
 
-  constructor(narrator: Narrator) {
-    this.#narrator = narrator;
+  constructor(printer: MessagePrinter) {
+    this.#printer = printer;
   }
 
   get passed(): number {
@@ -29,10 +29,10 @@ export class Steps {
     try {
       const measured = await action();
       this.#passed++;
-      this.#narrator.say(`ok    ${number}. ${name}: ${measured} (${took()})`);
+      this.#printer.say(`ok    ${number}. ${name}: ${measured} (${took()})`);
     } catch (thrown) {
       const failure = thrown instanceof StepFailed ? thrown : toMendlogError(thrown);
-      this.#narrator.say(`FAIL  ${number}. ${name}: ${failure.message} (${took()})`);
+      this.#printer.say(`FAIL  ${number}. ${name}: ${failure.message} (${took()})`);
       throw new StepFailed(`step ${number} failed: ${failure.message}`, { cause: thrown });
     }
   }

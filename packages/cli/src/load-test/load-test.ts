@@ -1,8 +1,8 @@
 /** `mendlog load-test`: puts load on a running cluster and reports throughput, latency and errors. */
 import type { ConsistencyLevel, LatencyHistogram, LatencySummary } from '@mendlog/core';
 import { readConfig } from '../config.js';
-import { findCluster } from '../find-local-cluster.js';
-import { Narrator } from '../message-printer.js';
+import { findLocalCluster } from '../find-local-cluster.js';
+import { MessagePrinter } from '../message-printer.js';
 import { readSecret } from '../secret.js';
 import { Load, type LoadOptions } from './load.js';
 
@@ -25,20 +25,20 @@ const LIVE_INTERVAL_MS = 1000;
 
 /** Returns 0 if any write was acknowledged and no read found a record missing or altered. */
 export async function runLoadTest(options: LoadTestOptions, signal: AbortSignal): Promise<number> {
-  const narrator = new Narrator();
+  const printer = new MessagePrinter();
   const { basePort, secretFile } = options;
   const config = readConfig({ 'ports.base': basePort, secretFile }, options.config);
   const secret = readSecret(config.secretFile);
   const { seconds, writers, valueBytes, partitions, consistency, readShare } = options;
-  const { url, client } = await findCluster(config['ports.base'], { consistency, secret, signal });
-  narrator.say(
+  const { url, client } = await findLocalCluster(config['ports.base'], { consistency, secret, signal });
+  printer.say(
     `${writers} concurrent writers for ${seconds} s: values of ${valueBytes} bytes, ${partitions} partitions, ${consistency}, ${Math.round(readShare * 100)} % reads, against ${url}`,
   );
   const load = new Load(client, options);
   const startedMs = performance.now();
   const elapsedSeconds = () => (performance.now() - startedMs) / 1000;
   const live = setInterval(() => {
-    narrator.live(liveLine(elapsedSeconds(), load));
+    printer.live(liveLine(elapsedSeconds(), load));
     load.latest.clear();
   }, LIVE_INTERVAL_MS);
   const end = setTimeout(() => load.stop(), seconds * 1000);
@@ -56,11 +56,11 @@ export async function runLoadTest(options: LoadTestOptions, signal: AbortSignal)
   const writes = callResult(load.writes, ranSeconds);
   const reads = callResult(load.reads, ranSeconds);
   const errors = Object.fromEntries(load.errors);
-  narrator.say(`${writes.count} writes acknowledged at ${consistency} in ${ranSeconds.toFixed(2)} s:`);
-  narrator.say(callLine('writes', writes));
-  if (readShare > 0) narrator.say(callLine('reads', reads));
+  printer.say(`${writes.count} writes acknowledged at ${consistency} in ${ranSeconds.toFixed(2)} s:`);
+  printer.say(callLine('writes', writes));
+  if (readShare > 0) printer.say(callLine('reads', reads));
   const errorCounts = Object.entries(errors).map(([code, count]) => `${code} ${count}`);
-  narrator.say(`  errors: ${errorCounts.length === 0 ? 'none' : errorCounts.join(', ')}`);
+  printer.say(`  errors: ${errorCounts.length === 0 ? 'none' : errorCounts.join(', ')}`);
   if (options.json) {
     const parameters = { writers, valueBytes, partitions, consistency, readShare };
     process.stdout.write(

@@ -1,8 +1,8 @@
 /** `mendlog consumers`: lists, resets and removes consumers. */
 import type { Client, Consumer } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
-import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
-import { foundPartition } from '../require-partition.js';
+import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
+import { requirePartition } from '../require-partition.js';
 import { printRows } from '../table.js';
 
 type Named = readonly [partition: string, name: string];
@@ -20,10 +20,10 @@ export async function runList(
   options: ClusterOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const consumers = await cluster.client.consumers.list({ partition, signal });
   if (partition !== undefined && consumers.length === 0)
-    await foundPartition(cluster.client.partition(partition), signal);
+    await requirePartition(cluster.client.partition(partition), signal);
   printRows(consumers, COLUMNS, options);
   return 0;
 }
@@ -33,7 +33,7 @@ export async function runReset(
   options: ClusterOptions & { readonly to: 'start' | 'end' },
   signal: AbortSignal,
 ): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   printRows(
     [await cluster.client.consumers.reset(partition, name, { to: options.to, signal })],
     COLUMNS,
@@ -47,7 +47,7 @@ export async function runRestrict(
   { tokens, ...options }: ClusterOptions & { readonly tokens: readonly string[] | null },
   signal: AbortSignal,
 ): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const { client } = cluster;
   const ids = tokens && (await tokenIds(client, tokens, signal));
   await client.consumers.restrict(partition, name, { tokens: ids, signal });
@@ -86,7 +86,7 @@ export async function runRemove(
   options: ClusterOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   await cluster.client.consumers.remove(partition, name, { signal });
   process.stderr.write(`consumer ${name} of ${partition} removed\n`);
   return 0;

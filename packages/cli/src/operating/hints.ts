@@ -1,11 +1,11 @@
 /** `mendlog hints`: counts the pending hints for each target node. */
 import type { HintStats } from '@mendlog/node';
-import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
+import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
 import { printRows } from '../table.js';
 import { EveryNode } from './every-node.js';
 
 export async function runHints(options: ClusterOptions, signal: AbortSignal): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const nodes = await EveryNode.of(cluster, signal);
   const pending = new Map(cluster.health.nodes.map(({ id }) => [id, 0]));
   for (const { byTarget } of await nodes.request<HintStats>('/api/hints/stats'))

@@ -1,7 +1,7 @@
 /** `mendlog jobs`: lists repair jobs, newest first. */
 import type { JobStatus } from '@mendlog/core';
 import type { Jobs } from '@mendlog/node';
-import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
+import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
 import { printRows } from '../table.js';
 import { EveryNode } from './every-node.js';
 
@@ -14,7 +14,7 @@ export type ShownJob = Jobs['jobs'][number];
 
 export async function runJobs(options: JobsCommandOptions, signal: AbortSignal): Promise<number> {
   const { limit, status } = options;
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const nodes = await EveryNode.of(cluster, signal);
   const query = `limit=${limit}${status === undefined ? '' : `&status=${status}`}`;
   const pages = await nodes.request<Jobs>(`/api/coordinator/jobs?${query}`);

@@ -4,7 +4,7 @@ import { MendlogError } from '@mendlog/core';
 import type { MembershipPlan, MembershipStatus } from '@mendlog/node';
 import { readConfig } from '../config.js';
 import { answersYes } from '../confirm-prompt.js';
-import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
+import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
 import { proofOf } from '../credentials.js';
 import { bytesInWords, counted } from '../format-numbers.js';
 import { Progress } from '../progress.js';
@@ -34,13 +34,13 @@ const COLUMNS = {
 };
 
 export async function runMembers(options: ClusterOptions, signal: AbortSignal): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   printStatus(await cluster.client.cluster.status({ signal }), options);
   return 0;
 }
 
 export async function runAbort(options: ClusterOptions, signal: AbortSignal): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const status = await cluster.client.cluster.abort({ signal });
   printStatus(status, options);
   if (status.lastChange?.outcome === 'aborted') return 0;
@@ -64,7 +64,7 @@ export async function runChange(
   options: ChangeCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const { client } = cluster;
   const request = { ...change, bytesPerSecond: options.rate, signal };
   const plan = await client.cluster.plan(request);

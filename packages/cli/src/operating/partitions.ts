@@ -3,10 +3,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Partition, PartitionDetails, PartitionTotals } from '@mendlog/client';
 import { type ConsistencyLevel, MendlogError } from '@mendlog/core';
-import { typedAnswer } from '../confirm-prompt.js';
-import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
+import { promptForLine } from '../confirm-prompt.js';
+import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
 import { counted } from '../format-numbers.js';
-import { foundPartition } from '../require-partition.js';
+import { requirePartition } from '../require-partition.js';
 import { printRows } from '../table.js';
 import { warnIfUnknown } from './consumers.js';
 
@@ -35,7 +35,7 @@ const REMOVAL_POLL_MS = 100;
 const REMOVAL_POLLS_MAX = 30;
 
 export async function runList(options: ClusterOptions, signal: AbortSignal): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const partitions: PartitionTotals[] = [];
   for await (const partition of cluster.client.partitions({ signal })) partitions.push(partition);
   printRows(partitions, TOTALS, options);
@@ -43,8 +43,8 @@ export async function runList(options: ClusterOptions, signal: AbortSignal): Pro
 }
 
 export async function runShow(name: string, options: ClusterOptions, signal: AbortSignal): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
-  printDetails(await foundPartition(cluster.client.partition(name), signal), options);
+  await using cluster = await connectCluster(options, signal);
+  printDetails(await requirePartition(cluster.client.partition(name), signal), options);
   return 0;
 }
 
@@ -53,7 +53,7 @@ export async function runCreate(
   options: SettingsCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const settings = { ...settingsOf(options), replicationFactor: options.replicas, signal };
   printDetails(await cluster.client.createPartition(name, settings), options);
   return 0;
@@ -64,7 +64,7 @@ export async function runConfigure(
   options: SettingsCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const partition = cluster.client.partition(name);
   const before = await partition.details({ signal });
   const after = await partition.configure({ ...settingsOf(options), signal });
@@ -93,7 +93,7 @@ export async function runUpdate(
   if ((consistency ?? waitFor ?? timeZone ?? maxAge ?? maxRecords ?? maxBytes) === undefined)
     throw new MendlogError('BAD_REQUEST', 'name an option to change, such as --max-age 3d or --no-wait-for');
   const patched = <Value>(value: Value | false): Value | null => (value === false ? null : value);
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const details = await cluster.client.partition(name).update({
     consistency: patched(consistency),
     waitFor: patched(waitFor),
@@ -112,7 +112,7 @@ export async function runTrim(
   options: ClusterOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const partition = cluster.client.partition(name);
   printDetails(await afterRemoval(partition, await partition.trim(to, { signal }), signal), options);
   return 0;
@@ -143,9 +143,9 @@ export async function runDrop(
   options: DropCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const partition = cluster.client.partition(name);
-  const { records } = await foundPartition(partition, signal);
+  const { records } = await requirePartition(partition, signal);
   if (options.yes !== true)
     await confirm(name, `${counted(records, 'record')} of ${name} will be permanently deleted`, signal);
   await partition.drop({ signal });
@@ -177,7 +177,7 @@ async function confirm(name: string, what: string, signal: AbortSignal): Promise
   if (!stdin.isTTY || !stderr.isTTY)
     throw new MendlogError('BAD_REQUEST', `${what} from all nodes: pass --yes to confirm`);
   const prompt = `${what} from all nodes. Type the partition name to confirm: `;
-  const typed = await typedAnswer(prompt, { input: stdin, output: stderr, signal });
+  const typed = await promptForLine(prompt, { input: stdin, output: stderr, signal });
   if (typed?.trim() !== name)
     throw new MendlogError('BAD_REQUEST', 'the name did not match: nothing was dropped');
 }

@@ -1,14 +1,14 @@
 /** `mendlog repair`: runs anti-entropy and waits for it, or with --preview only reports missing records. */
 import { MendlogError } from '@mendlog/core';
 import type { Jobs, Preview } from '@mendlog/node';
-import { type ClusterOptions, type RunningCluster, runningCluster } from '../connect-cluster.js';
+import { type ClusterOptions, connectCluster, type RunningCluster } from '../connect-cluster.js';
 import { counted } from '../format-numbers.js';
-import { foundPartition } from '../require-partition.js';
+import { requirePartition } from '../require-partition.js';
 import { restCall } from '../rest-call.js';
 import { printRows } from '../table.js';
 import { EveryNode } from './every-node.js';
 import type { ShownJob } from './jobs.js';
-import { endedJobs } from './wait-for-jobs.js';
+import { waitForJobs } from './wait-for-jobs.js';
 
 export interface RepairCommandOptions extends ClusterOptions {
   readonly preview?: boolean;
@@ -23,8 +23,8 @@ export async function runRepair(
   options: RepairCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
-  if (partition !== undefined) await foundPartition(cluster.client.partition(partition), signal);
+  await using cluster = await connectCluster(options, signal);
+  if (partition !== undefined) await requirePartition(cluster.client.partition(partition), signal);
   const nodes = await EveryNode.of(cluster, signal);
   if (options.preview) await preview(nodes, partition, options);
   else await repair(cluster, { nodes, partition, options, signal });
@@ -74,7 +74,7 @@ async function repair({ url }: RunningCluster, { nodes, partition, options, sign
       : [await restCall<{ jobIds: string[] }>(`${url}${path}`, { ...call, signal })];
   const jobIds = new Set(triggered.flatMap((response) => response.jobIds));
   const missingBefore = nodes.missing.length;
-  const { ended, unseen } = await endedJobs(jobIds, { allJobs: () => allJobs(nodes), signal });
+  const { ended, unseen } = await waitForJobs(jobIds, { allJobs: () => allJobs(nodes), signal });
   // Jobs on a node that has since become unreachable may not have finished.
   const lost = nodes.missing.length > missingBefore ? unseen : 0;
   const records = ended.reduce((sum, { recordsRepaired }) => sum + recordsRepaired, 0);

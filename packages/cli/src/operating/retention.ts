@@ -4,7 +4,7 @@ import { hasLimits, MendlogError, type RetentionRule, ruleFor } from '@mendlog/c
 import type { RetentionPreview } from '@mendlog/node';
 import { durationText } from '../arguments.js';
 import { answersYes } from '../confirm-prompt.js';
-import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
+import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
 import { bytesInWords, counted } from '../format-numbers.js';
 import { type Columns, printRows, sizeCell } from '../table.js';
 
@@ -38,7 +38,7 @@ const PREVIEW_COLUMNS: Columns<RetentionPreview['partitions'][number]> = {
 };
 
 export async function runList(options: ClusterOptions, signal: AbortSignal): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const rules = await cluster.client.retention.list({ signal });
   if (rules.length === 0) say('there are no retention rules');
   else printRows(rules, RULE_COLUMNS, options);
@@ -53,7 +53,7 @@ export async function runSet(
   const limits = { maxAgeMs: options.maxAge, maxTotalBytes: options.maxTotal };
   if (!hasLimits(limits))
     throw new MendlogError('BAD_REQUEST', 'specify a limit, such as --max-age 14d or --max-total 50G');
-  await using cluster = await runningCluster(options, signal, { timeoutMs: TIMEOUT_MS });
+  await using cluster = await connectCluster(options, signal, { timeoutMs: TIMEOUT_MS });
   const { retention } = cluster.client;
   printPreview(await retention.preview(pattern, { ...limits, signal }), options);
   say(`From then on, the rule for ${pattern} deletes ${limitsInWords(limits)}.`);
@@ -77,7 +77,7 @@ export async function runRemove(
   options: RuleCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  await using cluster = await runningCluster(options, signal, { timeoutMs: TIMEOUT_MS });
+  await using cluster = await connectCluster(options, signal, { timeoutMs: TIMEOUT_MS });
   const { retention } = cluster.client;
   const preview = await retention.preview(pattern, { signal });
   const isTakenOver = preview.total.partitions > 0;

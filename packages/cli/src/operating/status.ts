@@ -2,7 +2,7 @@
 
 import { messageOf } from '@mendlog/core';
 import type { Health } from '@mendlog/node';
-import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
+import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
 import { TRY_AGAIN } from '../exit-status.js';
 import { counted, shownUrl } from '../format-numbers.js';
 import { printRows } from '../table.js';
@@ -16,7 +16,7 @@ export async function runStatus(
   options: ClusterOptions & { readonly disk?: boolean },
   signal: AbortSignal,
 ): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const { health, url } = cluster;
   if (options.disk) await printDisks(url, options, signal);
   else if (options.json) process.stdout.write(`${JSON.stringify(health)}\n`);

@@ -1,8 +1,8 @@
 /** `mendlog token`: creates, lists and revokes access tokens. */
 import type { RevokedToken, Token } from '@mendlog/client';
 import { CLUSTER_OPERATIONS, MendlogError, PARTITION_OPERATIONS } from '@mendlog/core';
-import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
-import { keptToken } from '../saved-token.js';
+import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
+import { ensureSavedToken } from '../saved-token.js';
 import { printRows } from '../table.js';
 import { safeJson } from '../terminal-text.js';
 
@@ -23,7 +23,7 @@ export interface CreateCommandOptions extends ClusterOptions {
 
 /** The token is the last line, so that a script can take it with `tail -n 1`. */
 export async function runCreate(options: CreateCommandOptions, signal: AbortSignal): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const { name = 'unnamed', read, append, put, administer, observe, operate } = options;
   const request = {
     read,
@@ -38,7 +38,7 @@ export async function runCreate(options: CreateCommandOptions, signal: AbortSign
     signal,
   };
   if (options.keep !== undefined) {
-    const { token: _, ...info } = await keptToken(cluster.client, options.keep, { name, ...request });
+    const { token: _, ...info } = await ensureSavedToken(cluster.client, options.keep, { name, ...request });
     printRows([info], COLUMNS, options);
     return 0;
   }
@@ -53,7 +53,7 @@ export async function runCreate(options: CreateCommandOptions, signal: AbortSign
 }
 
 export async function runList(options: ClusterOptions, signal: AbortSignal): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   printRows(await cluster.client.tokens({ signal }), COLUMNS, options);
   return 0;
 }
@@ -63,7 +63,7 @@ export async function runRevoke(
   options: ClusterOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const named = (await cluster.client.tokens({ signal })).filter(
     ({ id, name }) => id === idOrName || name === idOrName,
   );

@@ -15,7 +15,7 @@ export interface EndedJobs {
   readonly unseen: number;
 }
 
-export async function endedJobs(
+export async function waitForJobs(
   jobIds: ReadonlySet<string>,
   { allJobs, signal }: { allJobs: () => Promise<readonly ShownJob[]>; signal: AbortSignal },
 ): Promise<EndedJobs> {

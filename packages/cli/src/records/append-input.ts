@@ -6,12 +6,12 @@ import { MendlogError, messageOf, type WriteLevel } from '@mendlog/core';
 import { PARTLY_WRITTEN } from '../exit-status.js';
 import { counted } from '../format-numbers.js';
 import { Progress } from '../progress.js';
+import { BadLines } from './bad-lines.js';
 import { decodedInput } from './decoded-input.js';
 import { inputLines } from './input-lines.js';
-import { BadLines } from './keep-going.js';
 import { LineAppender } from './line-appender.js';
+import { LineJoiner } from './line-joiner.js';
 import { warnAboutLines } from './line-warnings.js';
-import { LineJoiner } from './multiline.js';
 import type { ValueFormat } from './value-format.js';
 
 export interface InputOptions {

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { bytesCodec } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
-import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
+import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
 import { isOutcomeUnknown } from '../exit-status.js';
 import { appendInput, type InputOptions } from './append-input.js';
 import { printWritten } from './put-delete.js';
@@ -25,7 +25,7 @@ export async function runAppend(
       '--keep-going and --multiline apply to stdin, not to value arguments',
     );
   const given = values.map((value) => storedValue(Buffer.from(value), options.format));
-  await using cluster = await runningCluster(options, signal, { timeoutMs: TIMEOUT_MS });
+  await using cluster = await connectCluster(options, signal, { timeoutMs: TIMEOUT_MS });
   const partition = cluster.client.partition(name, { codec: bytesCodec });
   if (given.length === 0) return await appendInput(partition, options, signal);
   const path = values.find((value) => /\w\.\w+$/.test(value) && existsSync(value));

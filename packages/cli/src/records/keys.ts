@@ -1,9 +1,9 @@
 /** `mendlog keys`: prints the live keys of a partition with their values. */
 import { bytesCodec } from '@mendlog/client';
 import type { ConsistencyLevel } from '@mendlog/core';
-import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
-import { foundPartition } from '../require-partition.js';
-import { type RecordFormat, RecordLines } from './print-records.js';
+import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
+import { requirePartition } from '../require-partition.js';
+import { type RecordFormat, RecordPrinter } from './print-records.js';
 
 export interface KeysCommandOptions extends ClusterOptions, RecordFormat {
   readonly prefix?: string;
@@ -18,8 +18,8 @@ export async function runKeys(
   signal: AbortSignal,
 ): Promise<number> {
   const { prefix, after, limit, consistency } = options;
-  await using cluster = await runningCluster(options, signal);
-  const lines = new RecordLines(options, signal);
+  await using cluster = await connectCluster(options, signal);
+  const lines = new RecordPrinter(options, signal);
   const partition = cluster.client.partition(name, { codec: bytesCodec });
   let isEmpty = true;
   for await (const record of partition.entries({ prefix, after, limit, consistency, signal })) {
@@ -27,6 +27,6 @@ export async function runKeys(
     isEmpty = false;
   }
   await lines.end();
-  if (isEmpty) await foundPartition(partition, signal);
+  if (isEmpty) await requirePartition(partition, signal);
   return 0;
 }

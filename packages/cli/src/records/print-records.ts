@@ -30,7 +30,7 @@ export interface RecordFormat {
   readonly format?: 'bytes';
 }
 
-export class RecordLines {
+export class RecordPrinter {
   readonly #lines: OutputLines;
   readonly #lineOf: (record: PrintedRecord) => string | Uint8Array;
 

@@ -2,7 +2,7 @@
 import { addAbortSignal } from 'node:stream';
 import { bytesCodec, type WriteResult } from '@mendlog/client';
 import { LIMITS, type WriteLevel } from '@mendlog/core';
-import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
+import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
 import { storedValue, type ValueFormat } from './value-format.js';
 
 export interface WriteCommandOptions extends ClusterOptions {
@@ -21,7 +21,7 @@ export async function runPut(
 ): Promise<number> {
   const given = value === undefined ? await standardInput(signal) : Buffer.from(value);
   const stored = storedValue(given, options.format);
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const partition = cluster.client.partition(name, { codec: bytesCodec });
   printWritten(await partition.put(key, stored, { consistency: options.consistency, signal }), options);
   return 0;
@@ -46,7 +46,7 @@ export async function runDelete(
   options: WriteCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const { consistency } = options;
   printWritten(await cluster.client.partition(name).delete(key, { consistency, signal }), options);
   if (/^\d+-[0-9a-z]{13}$/.test(key))

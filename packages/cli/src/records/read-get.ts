@@ -1,8 +1,8 @@
 /** `mendlog read` and `mendlog get`: one record, by its id or its key. */
 import { bytesCodec, type Partition, type ReadRecord } from '@mendlog/client';
 import { type ConsistencyLevel, MendlogError } from '@mendlog/core';
-import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
-import { type RecordFormat, RecordLines } from './print-records.js';
+import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
+import { type RecordFormat, RecordPrinter } from './print-records.js';
 import { rawValue } from './shown-value.js';
 
 export interface ReadCommandOptions extends ClusterOptions, RecordFormat {
@@ -42,7 +42,7 @@ async function print(
   options: ReadCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const record = await read(cluster.client.partition(name, { codec: bytesCodec }));
   if (record === undefined) throw new MendlogError('NOT_FOUND', `partition ${name} has no ${what}`);
   // Omit the trailing newline, so that a stored file is returned byte for byte.
@@ -50,7 +50,7 @@ async function print(
   if (isPiped && options.format === 'bytes') process.stdout.write(record.value);
   else if (isPiped && options.raw && !options.json) process.stdout.write(rawValue(record.value));
   else {
-    const lines = new RecordLines(options, signal);
+    const lines = new RecordPrinter(options, signal);
     await lines.print(record);
     await lines.end();
   }

@@ -2,10 +2,10 @@
 import { fstatSync } from 'node:fs';
 import { bytesCodec, type Partition } from '@mendlog/client';
 import type { ConsistencyLevel } from '@mendlog/core';
-import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
+import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
 import { Progress } from '../progress.js';
-import { foundPartition } from '../require-partition.js';
-import { type RecordFormat, RecordLines } from './print-records.js';
+import { requirePartition } from '../require-partition.js';
+import { type RecordFormat, RecordPrinter } from './print-records.js';
 
 export interface ScanCommandOptions extends ClusterOptions, RecordFormat {
   readonly from?: string;
@@ -23,8 +23,8 @@ export async function runScan(
   signal: AbortSignal,
 ): Promise<number> {
   const { from, to, fromTime: fromTimeMs, toTime: toTimeMs, limit, reverse, consistency } = options;
-  await using cluster = await runningCluster(options, signal);
-  const lines = new RecordLines(options, signal);
+  await using cluster = await connectCluster(options, signal);
+  const lines = new RecordPrinter(options, signal);
   const partition = cluster.client.partition(name, { codec: bytesCodec });
   const range = { from, to, fromTimeMs, toTimeMs, limit, reverse, consistency, signal };
   // Output redirected to a file would otherwise show no sign of progress.
@@ -37,7 +37,7 @@ export async function runScan(
     progress?.show(count, total === undefined ? undefined : count / total);
   }
   await lines.end();
-  if (count === 0) await foundPartition(partition, signal);
+  if (count === 0) await requirePartition(partition, signal);
   return 0;
 }
 

@@ -1,9 +1,9 @@
 /** `mendlog tail`: prints the last records of a partition and, with -f, follows new ones. */
 import { bytesCodec, type Partition } from '@mendlog/client';
 import { RecentVersions } from '@mendlog/core';
-import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
-import { foundPartition } from '../require-partition.js';
-import { type PrintedRecord, type RecordFormat, RecordLines } from './print-records.js';
+import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
+import { requirePartition } from '../require-partition.js';
+import { type PrintedRecord, type RecordFormat, RecordPrinter } from './print-records.js';
 
 export interface TailCommandOptions extends ClusterOptions, RecordFormat {
   readonly lines: number;
@@ -18,12 +18,12 @@ export async function runTail(
   options: TailCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  await using cluster = await runningCluster(options, signal);
-  const lines = new RecordLines(options, signal);
+  await using cluster = await connectCluster(options, signal);
+  const lines = new RecordPrinter(options, signal);
   const partition = cluster.client.partition(name, { codec: bytesCodec });
   if (options.follow !== true) {
     const last = await lastOf(partition, options.lines, signal);
-    if (last.length === 0) await foundPartition(partition, signal);
+    if (last.length === 0) await requirePartition(partition, signal);
     for (const record of last) await lines.print(record);
     await lines.end();
     return 0;

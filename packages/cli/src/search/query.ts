@@ -11,7 +11,7 @@ import {
   planQuery,
   type QueryRow,
 } from '@mendlog/core';
-import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
+import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
 import { followRows } from './follow-rows.js';
 import { expectPartitions, patternsOf, warn } from './partition-argument.js';
 import { type RowFormat, RowLines } from './row-lines.js';
@@ -47,7 +47,7 @@ export async function runQuery(
       '--follow takes a filter, and no other pipes than filter and extract',
     );
   const patterns = patternsOf(names, query);
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
 
   async function* pages(client: Client, total: number | undefined): AsyncGenerator<readonly QueryRow[]> {
     let cursor: string | undefined;

@@ -3,8 +3,8 @@
 import { bytesCodec, type Client, type SearchOptions } from '@mendlog/client';
 import { type ConsistencyLevel, MendlogError, noMatchHint, parseQuery, queryWarnings } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
-import { type ClusterOptions, runningCluster } from '../connect-cluster.js';
-import { type PrintedRecord, type RecordFormat, RecordLines } from '../records/print-records.js';
+import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
+import { type PrintedRecord, type RecordFormat, RecordPrinter } from '../records/print-records.js';
 import { printCounts } from './count-lines.js';
 import { type FollowOptions, follow } from './follow.js';
 import { expectPartitions, patternsOf, warn } from './partition-argument.js';
@@ -37,7 +37,7 @@ export async function runSearch(
       '--count cannot be used with --limit, unless it groups with --by or --every',
     );
   const patterns = patternsOf(names, query);
-  await using cluster = await runningCluster(options, signal);
+  await using cluster = await connectCluster(options, signal);
   const { client } = cluster;
   const range = { fromTimeMs, toTimeMs, consistency, signal };
   const onPartitions = (found: readonly string[]) => expectPartitions(patterns, found);
@@ -52,7 +52,7 @@ export async function runSearch(
     if (counts.total === 0 && hint !== undefined) warn(`no matches: ${hint}`);
     return 0;
   }
-  const lines = new RecordLines(options, signal);
+  const lines = new RecordPrinter(options, signal);
   const hits = options.follow
     ? followMatches(client, { patterns, query, fromTimeMs, limit, signal }, range)
     : client.search(patterns, query, { ...range, limit, codec: bytesCodec, onPartitions });

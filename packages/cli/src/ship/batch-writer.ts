@@ -16,7 +16,7 @@ import {
   toMendlogError,
   type WriteLevel,
 } from '@mendlog/core';
-import { type ClusterOptions, type RunningCluster, runningCluster } from '../connect-cluster.js';
+import { type ClusterOptions, connectCluster, type RunningCluster } from '../connect-cluster.js';
 import { isOutcomeUnknown } from '../exit-status.js';
 import { unlessAborted } from '../signals.js';
 import { warn } from './messages.js';
@@ -100,7 +100,7 @@ export class BatchWriter implements AsyncDisposable {
   async #connect(): Promise<NodePool> {
     const { signal } = this.#ended;
     signal.throwIfAborted();
-    this.#cluster ??= await runningCluster(this.#options, signal, { timeoutMs: TIMEOUT_MS });
+    this.#cluster ??= await connectCluster(this.#options, signal, { timeoutMs: TIMEOUT_MS });
     const { client } = this.#cluster;
     try {
       await poolOf(client).ready();

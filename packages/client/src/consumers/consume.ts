@@ -8,7 +8,7 @@
  */
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
 import type { TailCursor } from '@mendlog/transport/tail';
-import type { NodePool } from '../connection-pool.js';
+import type { NodePool } from '../node-pool.js';
 import { openTail } from '../tail-options.js';
 import { BatchDelivery, type DeliveryParts } from './batch-delivery.js';
 import { BatchReader } from './batch-reader.js';

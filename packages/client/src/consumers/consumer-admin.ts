@@ -2,7 +2,7 @@
 import { CONSUMERS_PARTITION, isDraining, MendlogError, toMendlogError } from '@mendlog/core';
 import type { ConsumerState } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodePool } from '../connection-pool.js';
+import type { NodePool } from '../node-pool.js';
 import type { ChangeOptions } from '../partition-options.js';
 
 export interface Consumer {

@@ -2,7 +2,7 @@
 import { type Backoff, backoffMs, CONSUMERS_PARTITION, type ErrorCode, toMendlogError } from '@mendlog/core';
 import { untilSilent } from '@mendlog/transport/abort-signals';
 import type { TailCursor } from '@mendlog/transport/tail';
-import type { NodePool } from '../connection-pool.js';
+import type { NodePool } from '../node-pool.js';
 import type { ConsumeSettings } from './consume-options.js';
 
 export interface Progress {

@@ -1,7 +1,7 @@
 /**
  * The catalog holds per-partition settings and is replicated to every node.
  *
- * An entry is committed once a majority of the nodes has accepted it (catalog-paxos.ts). Nodes exchange
+ * An entry is committed once a majority of the nodes has accepted it (catalog-change.ts). Nodes exchange
  * committed entries and keep the highest version and the highest floor, so catalogs converge in any order. A
  * partition without an entry uses the cluster defaults and exists while it has records.
  *

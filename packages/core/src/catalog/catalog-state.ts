@@ -1,7 +1,7 @@
 /**
  * One node's copy of the catalog: the committed entries, and its Paxos acceptor state for later ones.
  *
- *   promise --> accept --> learn        per partition, driven by catalog-paxos.ts
+ *   promise --> accept --> learn        per partition, driven by catalog-change.ts
  *
  * The caller must flush the slots that a method returns and pass them to `keep`, one call at a time, so that
  * a crash cannot undo a response.

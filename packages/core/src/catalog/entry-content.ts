@@ -2,8 +2,8 @@
 
 import type { Store } from '../ports/store.js';
 import { ORIGIN_LOWEST, VERSION_HIGHEST } from '../version.js';
+import type { EntryContent } from './catalog-change.js';
 import type { CatalogEntry, PartitionOptions } from './catalog-entry.js';
-import type { EntryContent } from './catalog-paxos.js';
 import type { Retention } from './retention-policy.js';
 
 /** The options that can change after a partition is created. */

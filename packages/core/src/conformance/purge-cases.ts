@@ -1,5 +1,5 @@
 /**
- * Fences and purges (SPEC I5). No write is accepted at or below a fence. Purged tombstones are removed, and
+ * Fences and purges. No write is accepted at or below a fence. Purged tombstones are removed, and
  * the records they deleted are not resurrected from any source.
  */
 import { MendlogError } from '../error-codes.js';

@@ -30,7 +30,7 @@ export function framesOf(store: Store, partition: string): Uint8Array[] {
   return frames;
 }
 
-/** SPEC I7: throws unless the root and the rows of every level match these frames. */
+/** Throws unless the root and the rows of every level match these frames. */
 export function expectDigests(
   store: Store,
   partition: string,

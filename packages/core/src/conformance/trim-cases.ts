@@ -1,4 +1,4 @@
-/** Trims (SPEC I5): trimmed records vanish immediately and for good. Their space is freed later. */
+/** Trims: trimmed records vanish immediately and for good. Their space is freed later. */
 import { LIMITS } from '../limits.js';
 import { expectEqual, expectFields, expectRejects } from './expect.js';
 import { storeCase } from './opened-store.js';

@@ -1,4 +1,4 @@
-/** Retries of trimmed appends (SPEC I9): the store remembers the claims on their keys. */
+/** Retries of trimmed appends: the store remembers the claims on their keys. */
 import { TAG_BYTES } from '../digest/kernel.js';
 import { type AppendClaim, packAppendClaims } from '../protocol/append-claims.js';
 import type { KeyState } from '../protocol/key-claims.js';

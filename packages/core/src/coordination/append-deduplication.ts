@@ -20,7 +20,7 @@ import { acknowledgementsNeeded, type Level, majorityOf } from '../quorum/consis
 import type { ReplicaSet } from '../quorum/replica-set.js';
 import { frameHasKey, frameKey, frameKeyAt, frameVersion } from '../record.js';
 import type { Version } from '../version.js';
-import type { KeyReads } from './key-read-coordinator.js';
+import type { KeyReadCoordinator } from './key-read-coordinator.js';
 import type { KeyQuery } from './key-read-ports.js';
 import type { KeyOutcome, ReadRepairMode } from './key-read-request.js';
 import type { WriteRequest } from './write-queue.js';
@@ -53,13 +53,13 @@ export function retriedGroup(group: PackedGroup, place: number): RetriedGroup | 
 /** The result of looking up earlier attempts: the existing version, or what to do instead. */
 type Found = { readonly version: Version } | 'rewrite' | 'unclear' | MendlogError;
 
-export class EarlierAttempts {
-  readonly #reads: Pick<KeyReads, 'submit'>;
+export class AppendDeduplication {
+  readonly #reads: Pick<KeyReadCoordinator, 'submit'>;
   readonly #replicaSet: (partition: string) => ReplicaSet;
   /** Lookups in arrival order, each with a callback to run once all earlier ones have finished. */
   readonly #lookups: { end?: () => void }[] = [];
 
-  constructor(reads: Pick<KeyReads, 'submit'>, replicaSet: (partition: string) => ReplicaSet) {
+  constructor(reads: Pick<KeyReadCoordinator, 'submit'>, replicaSet: (partition: string) => ReplicaSet) {
     this.#reads = reads;
     this.#replicaSet = replicaSet;
   }

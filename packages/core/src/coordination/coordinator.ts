@@ -2,8 +2,8 @@
 import { toMendlogError } from '../error-codes.js';
 import { BufferViews } from '../protocol/buffer-views.js';
 import type { PackedGroup } from '../protocol/packed.js';
-import { EarlierAttempts, type RetriedGroup, retriedGroup } from './append-deduplication.js';
-import { KeyReads } from './key-read-coordinator.js';
+import { AppendDeduplication, type RetriedGroup, retriedGroup } from './append-deduplication.js';
+import { KeyReadCoordinator } from './key-read-coordinator.js';
 import type { KeyReadPorts } from './key-read-ports.js';
 import type { KeyOutcome, KeyReadRequest } from './key-read-request.js';
 import { WriteCoordinator } from './write-coordinator.js';
@@ -13,13 +13,13 @@ import { checkDrafts, refusedWrite, type WriteOutcome } from './write-request.js
 
 export class Coordinator {
   readonly writes: WriteCoordinator;
-  readonly reads: KeyReads;
-  readonly #earlier: EarlierAttempts;
+  readonly reads: KeyReadCoordinator;
+  readonly #earlier: AppendDeduplication;
 
   constructor(ports: { readonly writes: WritePorts; readonly reads: KeyReadPorts }) {
     this.writes = new WriteCoordinator(ports.writes);
-    this.reads = new KeyReads(ports.reads);
-    this.#earlier = new EarlierAttempts(this.reads, (partition) => ports.writes.replicaSet(partition));
+    this.reads = new KeyReadCoordinator(ports.reads);
+    this.#earlier = new AppendDeduplication(this.reads, (partition) => ports.writes.replicaSet(partition));
   }
 
   /** Calls back once, with an outcome for each key in order. */

@@ -6,7 +6,7 @@ import { LIMITS } from '../limits.js';
 
 const PARTITIONS_MAX = 65_536;
 
-export class FloorBudget {
+export class CounterAdvanceLimit {
   /** When each partition's budget is full again, least recently used first. */
   readonly #fullAtMs = new Map<string, number>();
 

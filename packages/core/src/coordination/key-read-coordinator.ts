@@ -23,12 +23,12 @@ import type { KeyOutcome, KeyReadRequest } from './key-read-request.js';
 import { KeyReadRound, type PendingRead, type RoundRequest } from './key-read-round.js';
 import { isHeldBy, trimmedAppend, winnerOf } from './key-winner.js';
 import type { Exclusion } from './replica-selection.js';
-import { Speculation } from './speculative-reads.js';
+import { SpeculativeReads } from './speculative-reads.js';
 
-export class KeyReads {
+export class KeyReadCoordinator {
   readonly #ports: KeyReadPorts;
   readonly #queue: KeyReadQueue;
-  readonly #speculation = new Speculation();
+  readonly #speculation = new SpeculativeReads();
   readonly #rounds = new Map<number, KeyReadRound>();
   readonly #requests = new Map<number, RoundRequest>();
   /** In-flight repairs whose reads did not have to wait for them. */

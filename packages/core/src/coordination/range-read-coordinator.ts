@@ -18,7 +18,7 @@ import type { VersionRange } from '../protocol/listing.js';
 import { type Level, responsesNeeded } from '../quorum/consistency-levels.js';
 import { type Caller, NO_DEADLINE, requestAbandoned } from './caller.js';
 import { checkRangeResponse } from './check-range-response.js';
-import type { KeyReads } from './key-read-coordinator.js';
+import type { KeyReadCoordinator } from './key-read-coordinator.js';
 import type { KeyOutcome, ReadRepairMode } from './key-read-request.js';
 import { type Lacking, ListedRanges } from './listed-ranges.js';
 import type { RangePage, RangeRequest, RangeResponse } from './range-messages.js';
@@ -43,15 +43,15 @@ interface Ask {
   readonly question: RangeRequest | undefined;
 }
 
-export class RangeReads {
+export class RangeReadCoordinator {
   readonly #ports: RangeReadPorts;
-  readonly #keys: Pick<KeyReads, 'submit'>;
+  readonly #keys: Pick<KeyReadCoordinator, 'submit'>;
   readonly #reads = new Map<number, RangeRead>();
   readonly #requests = new Map<number, Ask>();
   #nextRead = 1;
   #nextRequest = 1;
 
-  constructor(ports: RangeReadPorts, keys: Pick<KeyReads, 'submit'>) {
+  constructor(ports: RangeReadPorts, keys: Pick<KeyReadCoordinator, 'submit'>) {
     this.#ports = ports;
     this.#keys = keys;
   }

@@ -21,7 +21,7 @@ export interface PendingRequest {
   readonly sinceMs: number;
 }
 
-export class Speculation {
+export class SpeculativeReads {
   readonly #times = new ResponseTimes();
   /** When each node last responded. */
   readonly #heardMs = new Map<string, number>();

@@ -12,7 +12,7 @@ import type { WriteLevel } from '../quorum/consistency-levels.js';
 import { draftFloor } from '../record.js';
 import type { AssignedHeads } from './assigned-heads.js';
 import { type Caller, NO_DEADLINE, requestAbandoned } from './caller.js';
-import { FloorBudget } from './counter-advance-limit.js';
+import { CounterAdvanceLimit } from './counter-advance-limit.js';
 import { type PendingWrite, refuseWrite } from './group-commit.js';
 import { placeAgain, placementOf } from './write-placement.js';
 import type { WritePorts } from './write-ports.js';
@@ -45,7 +45,7 @@ export class WriteQueue {
     waitMsMax: LIMITS.queueWaitMsMax,
     refusal: tooMany('writes'),
   });
-  readonly #floorBudget = new FloorBudget();
+  readonly #floorBudget = new CounterAdvanceLimit();
   #isClosed = false;
 
   constructor(ports: WritePorts, heads: AssignedHeads) {

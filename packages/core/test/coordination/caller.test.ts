@@ -1,7 +1,7 @@
 // Abandoned requests are not started, but requests already sent run to completion.
 import { describe, expect, test } from 'vitest';
 import type { Caller } from '../../src/coordination/caller.js';
-import { KeyReads } from '../../src/coordination/key-read-coordinator.js';
+import { KeyReadCoordinator } from '../../src/coordination/key-read-coordinator.js';
 import { WriteCoordinator } from '../../src/coordination/write-coordinator.js';
 import { LIMITS } from '../../src/limits.js';
 import { packItems } from '../../src/protocol/packed.js';
@@ -107,7 +107,7 @@ describe('callers: writes', () => {
 describe('callers: key reads', () => {
   function setUp() {
     const ports = new HeldReadPorts();
-    const reads = new KeyReads(ports);
+    const reads = new KeyReadCoordinator(ports);
     const events = new ReadEvents(ports, reads);
     const submit = (caller?: Caller) => {
       const outcomes: unknown[] = [];

@@ -2,7 +2,10 @@
 
 import type { KeyOutcome, KeyReadRequest } from '../../src/coordination/key-read-request.js';
 import type { RangeRequest, RangeResponse } from '../../src/coordination/range-messages.js';
-import { type RangeReadRequest, RangeReads } from '../../src/coordination/range-read-coordinator.js';
+import {
+  RangeReadCoordinator,
+  type RangeReadRequest,
+} from '../../src/coordination/range-read-coordinator.js';
 import type { RangeQuery, RangeReadPorts } from '../../src/coordination/range-read-ports.js';
 import type { RangeReadResult } from '../../src/coordination/range-read-state.js';
 import { type RangeStore, serveRangeRequest } from '../../src/coordination/serve-range-request.js';
@@ -80,7 +83,7 @@ class HeldRangePorts implements RangeReadPorts {
 /** Three replicas, and the machine on one of them. */
 export class RangeCluster {
   readonly ports = new HeldRangePorts();
-  readonly reads: RangeReads;
+  readonly reads: RangeReadCoordinator;
   readonly stores = new Map(
     NODES.map((node) => [
       node as string,
@@ -96,7 +99,9 @@ export class RangeCluster {
   keyFailure: KeyOutcome | undefined;
 
   constructor() {
-    this.reads = new RangeReads(this.ports, { submit: (request, answer) => this.#lookUp(request, answer) });
+    this.reads = new RangeReadCoordinator(this.ports, {
+      submit: (request, answer) => this.#lookUp(request, answer),
+    });
   }
 
   store(node: string): MemoryStore {

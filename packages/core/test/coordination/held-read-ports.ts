@@ -1,6 +1,6 @@
 // Fake key read ports. Requests are held until a test responds, in any order.
 
-import type { KeyReads } from '../../src/coordination/key-read-coordinator.js';
+import type { KeyReadCoordinator } from '../../src/coordination/key-read-coordinator.js';
 import type {
   KeyReadPorts,
   KeyRequest,
@@ -102,9 +102,9 @@ export interface AnswerOptions {
 /** Responds to held requests, once each. */
 export class ReadEvents {
   readonly #ports: HeldReadPorts;
-  readonly #reads: KeyReads;
+  readonly #reads: KeyReadCoordinator;
 
-  constructor(ports: HeldReadPorts, reads: KeyReads) {
+  constructor(ports: HeldReadPorts, reads: KeyReadCoordinator) {
     this.#ports = ports;
     this.#reads = reads;
   }

@@ -1,7 +1,7 @@
 // The key read state machine. Each test drives the events by hand.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { KeyReads } from '../../src/coordination/key-read-coordinator.js';
+import { KeyReadCoordinator } from '../../src/coordination/key-read-coordinator.js';
 import type { KeyOutcome, ReadRepairMode } from '../../src/coordination/key-read-request.js';
 import { LIMITS } from '../../src/limits.js';
 import { itemsOf } from '../../src/protocol/packed.js';
@@ -22,7 +22,7 @@ const NEW: Held = { counter: 9 };
 
 function setUp(primaries?: readonly string[]) {
   const ports = new HeldReadPorts(primaries);
-  const reads = new KeyReads(ports);
+  const reads = new KeyReadCoordinator(ports);
   const events = new ReadEvents(ports, reads);
   /** Outcomes come into the array when the request is answered. */
   const submit = ({ keys = [K], level = 'QUORUM', repair = 'blocking', bytesMax }: Asked = {}) => {

@@ -17,7 +17,7 @@ import { notSynced } from './token-lease.js';
 /** `open`: requests without a token have full access. `tokens`: they are rejected. */
 export type AccessMode = 'open' | 'tokens';
 
-export interface AccessOptions {
+export interface AuthenticatorOptions {
   readonly mode: AccessMode;
   readonly tokens: Pick<TokenStore, 'find' | 'recognize' | 'stateOf'>;
   readonly tokenSync: Pick<TokenSync, 'hasSynced' | 'ageMs' | 'refresh'>;
@@ -42,15 +42,15 @@ export function accessMode(mode: AccessMode = 'open', secret: unknown): AccessMo
 const MENDLOG_BEARER = /^Bearer mendlog_/;
 const SCHEME = 'Bearer ';
 
-export class Access {
+export class Authenticator {
   readonly mode: AccessMode;
-  readonly #options: AccessOptions;
+  readonly #options: AuthenticatorOptions;
   readonly #ownerProofs: readonly string[];
   readonly #peerTokens: readonly string[];
   /** One identity per token, so that its handlers are built only once. */
   readonly #identities = new WeakMap<object, Identity>();
 
-  constructor(options: AccessOptions) {
+  constructor(options: AuthenticatorOptions) {
     this.mode = options.mode;
     this.#options = options;
     const { secret, peerToken, previous } = options;

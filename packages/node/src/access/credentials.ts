@@ -2,11 +2,11 @@
 import type { DigestKernel } from '@mendlog/core';
 import type { ServerPsk } from '@mendlog/transport/psk';
 import { connectionKey, type PeerKey } from '../common/cluster-secret.js';
-import type { AccessOptions } from './authentication.js';
+import type { AuthenticatorOptions } from './authentication.js';
 
 interface Credentials {
   readonly keys: readonly [PeerKey, ...PeerKey[]];
-  readonly access: Pick<AccessOptions, 'secret' | 'peerToken' | 'previous'>;
+  readonly access: Pick<AuthenticatorOptions, 'secret' | 'peerToken' | 'previous'>;
   readonly server: { readonly token: string; readonly psk: ServerPsk };
 }
 

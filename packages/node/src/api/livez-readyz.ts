@@ -6,9 +6,9 @@
  * /readyz?synced=true, which tells a rolling update whether it may stop the next node.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Access } from '../access/authentication.js';
-import type { Peers } from '../replication/membership/failure-detector.js';
+import type { Authenticator } from '../access/authentication.js';
 import { isMajorityAlive } from '../replication/membership/live-majority.js';
+import type { Peers } from '../replication/membership/peers.js';
 
 export type Readiness =
   | 'ready'
@@ -35,7 +35,7 @@ interface ProcessState {
 export function readinessOf(
   { phase, isAwaitingPeers = false, isInSync = true }: ProcessState,
   peers: Pick<Peers, 'voters' | 'isAlive' | 'view'>,
-  access: Pick<Access, 'mode' | 'servesTokens'>,
+  access: Pick<Authenticator, 'mode' | 'servesTokens'>,
 ): Readiness {
   if (phase !== 'running') return phase;
   if (peers.view.standing === 'waiting') return 'waiting to be added';

@@ -5,12 +5,12 @@ import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { Refusal } from '@mendlog/transport/connection-faults';
 import { isLoopback } from '@mendlog/transport/psk';
 import type { Clock } from '@mendlog/transport/runtime';
-import type { Access } from '../access/authentication.js';
+import type { Authenticator } from '../access/authentication.js';
 import type { CallContext, HandlerTable } from '../calls/call-pipeline.js';
 import { type GatewayHandlers, handlerTableOf, type NodeHandlers } from '../calls/handler-table.js';
 import type { PlaintextFrom } from '../common/cluster-secret.js';
 import { carriesToken } from '../common/cluster-secret.js';
-import { countedAddress } from '../overload/rate-limit-address.js';
+import { rateLimitAddress } from '../overload/rate-limit-address.js';
 import { RateLimiter } from '../overload/rate-limiter.js';
 import { ANYONE, type Identity, NOBODY, PEER } from '../replication/protocol/identity.js';
 import type { LimitOptions } from '../settings/server-settings.js';
@@ -22,7 +22,7 @@ export interface RequestGuardOptions {
   readonly token: string;
   readonly plaintext?: PlaintextFrom | undefined;
   /** Access control. If omitted, every caller has full access. */
-  readonly access?: Access | undefined;
+  readonly access?: Authenticator | undefined;
   /** Returns the handlers restricted to an identity's permissions. */
   readonly answersFor?: ((identity: Identity) => NodeHandlers | GatewayHandlers) | undefined;
   readonly limits?: LimitOptions | undefined;
@@ -154,7 +154,7 @@ export class RequestGuard {
   admitConnection(request: GuardedRequest): boolean {
     const limit = this.#options.limits?.connectionsPerAddress || Number.POSITIVE_INFINITY;
     const { socket } = request;
-    const address = countedAddress(this.#addressOf(request));
+    const address = rateLimitAddress(this.#addressOf(request));
     const open = this.#connections.get(address) ?? 0;
     if (this.isPeer(request)) return true;
     if (open >= limit) return false;
@@ -230,7 +230,7 @@ function withCanonicalScheme(authorization: string | undefined): string | undefi
 }
 
 function rateLimitKey({ token }: Identity, address: string | undefined): string {
-  return token?.id ?? countedAddress(address);
+  return token?.id ?? rateLimitAddress(address);
 }
 
 function isPlain(socket: GuardedRequest['socket']): boolean {

@@ -14,7 +14,7 @@ import {
   type Version,
 } from '@mendlog/core';
 
-export interface PresentValuesOptions {
+export interface ImportConflictResolverOptions {
   /** Exported values replace all current ones. */
   readonly overwrite: boolean;
   /** The partition's head when the export started. */
@@ -23,16 +23,16 @@ export interface PresentValuesOptions {
   readonly nodes: readonly string[];
 }
 
-export class PresentValues {
+export class ImportConflictResolver {
   readonly #store: Store;
   readonly #partition: string;
-  readonly #options: PresentValuesOptions;
+  readonly #options: ImportConflictResolverOptions;
   readonly conflicts: ImportConflicts;
   /** A fresh origin for rewritten values, so that no version is issued twice. */
   readonly #origin = originFromBits(randomBytes(8).readBigUInt64BE());
   #head: number;
 
-  constructor(store: Store, partition: string, options: PresentValuesOptions) {
+  constructor(store: Store, partition: string, options: ImportConflictResolverOptions) {
     this.#store = store;
     this.#partition = partition;
     this.#options = options;

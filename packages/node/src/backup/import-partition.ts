@@ -1,7 +1,7 @@
 /** Imports an exported partition into a store. */
 import { type KnownLayout, packItems, type Store } from '@mendlog/core';
 import type { Chunks } from './decode-export.js';
-import { PresentValues } from './import-conflicts.js';
+import { ImportConflictResolver } from './import-conflicts.js';
 import { type ImportOptions, type ImportResult, type ImportTarget, importLines } from './import-lines.js';
 
 /** If the store has a layout, the import checks for other nodes, which may hold newer key values. */
@@ -23,7 +23,7 @@ export function importPartition(
 ): Promise<ImportResult> {
   const open = (partition: string, head: number): ImportTarget => {
     const nodes = store.layout?.()?.nodes ?? [];
-    const values = new PresentValues(store, partition, {
+    const values = new ImportConflictResolver(store, partition, {
       overwrite: options.overwrite ?? false,
       head,
       nodes,

@@ -2,8 +2,8 @@
 
 import { MendlogError, unlessUnreachable } from '@mendlog/core';
 import { rerouted, reroutedRead } from '../replication/coordinator/reroute.js';
-import type { Peers } from '../replication/membership/failure-detector.js';
-import type { Placement } from '../replication/membership/placement-cache.js';
+import type { Peers } from '../replication/membership/peers.js';
+import type { Placement } from '../replication/membership/placement.js';
 import type { NodeCalls } from './all-calls.js';
 
 export interface AllResponses<Result> {

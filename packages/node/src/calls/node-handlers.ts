@@ -1,9 +1,9 @@
 /** The handlers of all calls that a node serves. */
 
-import type { Metrics } from '../metrics/counters.js';
+import type { Metrics } from '../metrics/metrics.js';
 import { peerHandlers } from '../replication/peer-handlers.js';
 import type { NodeHistory, NodeTotals } from '../replication/protocol/node-status.js';
-import { heldChanges } from '../replication/replica/partition-updates.js';
+import { partitionUpdates } from '../replication/replica/partition-updates.js';
 import type { Replica } from '../replication/replica-lifecycle.js';
 import type { NodeCalls } from './all-calls.js';
 import { batchHandlers } from './batches/handlers.js';
@@ -48,7 +48,7 @@ export function nodeHandlers(
       metrics,
       ownTotals: totals,
       ownHistory: history,
-      ownChanges: (after) => heldChanges(replica, after),
+      ownChanges: (after) => partitionUpdates(replica, after),
     }),
     membership: membershipHandlers({ ...replica, hasSecret }),
     merkle: merkleOnNode(replica),

@@ -3,7 +3,7 @@
  * one, a node uses a publicly known development key and listens on loopback only.
  */
 import { timingSafeEqual } from 'node:crypto';
-import { type DigestKernel, MendlogError, type SecretReadings, secretReadings } from '@mendlog/core';
+import { type DecodedSecret, type DigestKernel, decodeSecret, MendlogError } from '@mendlog/core';
 import { isLoopback, pskOf } from '@mendlog/transport/psk';
 
 /** The addresses from which the binary endpoint accepts connections without TLS. */
@@ -25,7 +25,7 @@ export function clusterSecret(secret: GivenSecret, listenHost: string): Uint8Arr
  * Like `clusterSecret`, but also returns the secret as earlier releases parsed it. Throws BAD_CONFIG if it is
  * missing on a non-loopback address, or too short under every interpretation.
  */
-export function clusterSecrets(secret: GivenSecret, listenHost: string): SecretReadings {
+export function clusterSecrets(secret: GivenSecret, listenHost: string): DecodedSecret {
   if (secret === undefined && !isLoopback(listenHost)) {
     throw new MendlogError(
       'BAD_CONFIG',
@@ -33,7 +33,7 @@ export function clusterSecrets(secret: GivenSecret, listenHost: string): SecretR
         'the development key is for loopback only',
     );
   }
-  const { meant, earlier } = secretReadings(secret ?? DEVELOPMENT_SECRET);
+  const { meant, earlier } = decodeSecret(secret ?? DEVELOPMENT_SECRET);
   const usable = earlier.filter(isLongEnough);
   return { meant: usable.length > 0 ? meant : longEnough(meant), earlier: usable };
 }
@@ -45,7 +45,7 @@ export function previousSecrets({
 }: {
   secret?: GivenSecret;
   previousSecret?: GivenSecret;
-}): SecretReadings | undefined {
+}): DecodedSecret | undefined {
   if (previousSecret === undefined) return undefined;
   if (secret === undefined)
     throw new MendlogError('BAD_CONFIG', 'a previous secret needs a new one beside it');

@@ -4,7 +4,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import type { Nodes } from '../calls/cluster-nodes.js';
 import { readKeysByNode } from '../replication/coordinator/route-key-reads.js';
 import { routeWrites } from '../replication/coordinator/route-writes.js';
-import type { Placement } from '../replication/membership/placement-cache.js';
+import type { Placement } from '../replication/membership/placement.js';
 import { unpackKeyOutcomes, unpackOutcomes } from '../replication/protocol/packed-outcomes.js';
 import type { RecordService } from '../replication/protocol/record-service.js';
 import { forwardedFor, LOCAL_CALLER } from '../replication/protocol/request-caller.js';

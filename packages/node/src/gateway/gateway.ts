@@ -3,7 +3,7 @@
 import { type ClusterLayout, layoutChange, layoutText } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { systemNetwork } from '@mendlog/transport/websocket';
-import { Access, accessMode } from '../access/authentication.js';
+import { Authenticator, accessMode } from '../access/authentication.js';
 import { credentialsOf } from '../access/credentials.js';
 import { drainServer } from '../api/graceful-shutdown.js';
 import { readinessOf } from '../api/livez-readyz.js';
@@ -32,10 +32,10 @@ import { parseListen } from '../common/parse-listen.js';
 import { checkPeers } from '../common/peer-list.js';
 import { unsealSecret } from '../common/sealed-secret.js';
 import { AdmissionControl } from '../overload/admission-control.js';
-import { Clocks } from '../replication/membership/clock-skew.js';
-import { Peers } from '../replication/membership/failure-detector.js';
+import { Clocks } from '../replication/membership/clocks.js';
 import { MembershipView } from '../replication/membership/membership-view.js';
-import { Placement } from '../replication/membership/placement-cache.js';
+import { Peers } from '../replication/membership/peers.js';
+import { Placement } from '../replication/membership/placement.js';
 import { AppendKeyBinding } from '../replication/tokens/append-key-binding.js';
 import { TokenStore } from '../replication/tokens/token-store.js';
 import { TokenSync } from '../replication/tokens/token-sync.js';
@@ -133,7 +133,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     processes: processHandlers(options.supervisor),
   });
   let closing: Promise<void> | undefined;
-  const access = new Access({ mode, tokens, tokenSync, tokenLeaseMs, ...credentials.access });
+  const access = new Authenticator({ mode, tokens, tokenSync, tokenLeaseMs, ...credentials.access });
   const server = createApiServer({
     readiness: () =>
       readinessOf({ phase: closing === undefined ? 'running' : 'shutting down' }, peers, access),

@@ -6,7 +6,7 @@ const NETWORK_GROUPS = 4;
 const MAPPED = /^::ffff:(?=\d+\.)/;
 
 /** Takes an address as a socket reports it: in lower case, without leading zeros. */
-export function countedAddress(remoteAddress = ''): string {
+export function rateLimitAddress(remoteAddress = ''): string {
   const address = remoteAddress.replace(MAPPED, '');
   if (!address.includes(':')) return address;
   const [bare = '', zone] = address.split('%');

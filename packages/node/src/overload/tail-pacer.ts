@@ -11,7 +11,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import type { TailItem, TailQuery } from '@mendlog/transport/tail';
 import type { OpenPages, TailPacing } from '../replication/protocol/request-caller.js';
 import type { ResponseAccount, ResponseSink } from './response-budget.js';
-import { SendQueue } from './tail-turns.js';
+import { SendQueue } from './send-queue.js';
 
 export interface Subscriber {
   readonly account: ResponseAccount;

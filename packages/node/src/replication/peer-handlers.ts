@@ -38,7 +38,7 @@ import { packPages } from './protocol/packed-pages.js';
 import { packSnapshots, storeSnapshots, unpackSnapshots } from './protocol/packed-snapshots.js';
 import type { peer } from './protocol/peer-procedures.js';
 import { serveRanges } from './protocol/range-server.js';
-import { heldChanges } from './replica/partition-updates.js';
+import { partitionUpdates } from './replica/partition-updates.js';
 import { RootPages } from './replica/root-pages.js';
 import type { Replica } from './replica-lifecycle.js';
 
@@ -276,7 +276,7 @@ export function peerHandlers(options: ReplicaOptions): Handlers<typeof peer> {
     placeholders: ({ partition, versions }) => ({
       placeholders: integrity.placeholders(partition, versions),
     }),
-    held: ({ after }) => heldChanges(options, after),
+    held: ({ after }) => partitionUpdates(options, after),
     tree: ({ partition, reach }) => treeView(trees, { store }, partition, reach),
     compare: ({ partition, other }) => merkle.compare(partition, other),
     repair: async ({ partition, reason, nodes, priority }) => ({

@@ -7,8 +7,8 @@ import { type MoveParts, startMoveParts } from './assembly/move-parts.js';
 import { type RepairParts, startRepairParts } from './assembly/repair-parts.js';
 import { type ServingParts, startServingParts } from './assembly/serving-parts.js';
 import { awaitAdmission, removedError } from './membership/await-admission.js';
-import type { PeerCalls } from './membership/failure-detector.js';
-import { checkLayout } from './membership/stored-node-list.js';
+import { checkLayout } from './membership/layout-recorder.js';
+import type { PeerCalls } from './membership/peers.js';
 
 export type Replica<Calls extends PeerCalls = PeerCalls> = ReplicationContext &
   ClusterParts<Calls> &

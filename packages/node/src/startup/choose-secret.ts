@@ -2,7 +2,7 @@
  * Chooses the secrets of a starting process. The hash secret must be the same on all nodes, so an empty directory
  * takes it from a peer. If an earlier release interpreted the secret differently, that interpretation is followed.
  */
-import { type DigestKernel, MendlogError, type SecretReadings } from '@mendlog/core';
+import { type DecodedSecret, type DigestKernel, MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { clusterSecret, connectionKey, isLongEnough, longEnough } from '../common/cluster-secret.js';
 import { sealSecret, unsealSecret } from '../common/sealed-secret.js';
@@ -11,9 +11,9 @@ import { probeNode } from './probe-node.js';
 
 interface Readings {
   readonly kernel: DigestKernel;
-  readonly secrets: SecretReadings;
+  readonly secrets: DecodedSecret;
   /** The secret that is being rotated out. */
-  readonly previous?: SecretReadings | undefined;
+  readonly previous?: DecodedSecret | undefined;
 }
 
 export interface ChosenSecrets {
@@ -96,12 +96,12 @@ function acceptedOf(
   { secrets, previous }: Readings,
   found: Uint8Array | undefined,
 ): ChosenSecrets['accepted'] {
-  const chosen = (readings: SecretReadings) =>
+  const chosen = (readings: DecodedSecret) =>
     longEnough(allOf(readings).find((one) => one === found) ?? readings.meant);
   return previous === undefined ? [chosen(secrets)] : [chosen(secrets), chosen(previous)];
 }
 
-function allOf(readings: SecretReadings | undefined): Uint8Array[] {
+function allOf(readings: DecodedSecret | undefined): Uint8Array[] {
   return readings === undefined ? [] : [readings.meant, ...readings.earlier];
 }
 

@@ -16,9 +16,9 @@ import { BlockVolume } from '../storage/block-volume.js';
 import type { Network } from '../world/network.js';
 import { type ClockError, SimProcess } from '../world/process.js';
 import type { World } from '../world/world.js';
-import { openMirrored } from './block-store.js';
 import { Disk, kernel } from './disk.js';
 import { notesOf, SimLineage } from './metadata.js';
+import { openMirrored } from './mirrored-store.js';
 import { createServer } from './server.js';
 import { SimStore, type StoreObserver } from './store.js';
 

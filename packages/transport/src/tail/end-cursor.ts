@@ -3,8 +3,8 @@
  * records that it lacks arrive after it.
  */
 import { MendlogError } from '@mendlog/core';
-import { contains, hasCurrentMajority } from './tail-comparison.js';
-import { type TailCursor, TailPlaces } from './tail-cursor.js';
+import { contains, hasCurrentMajority } from './replica-comparison.js';
+import { type TailCursor, TailCursorTracker } from './tail-cursor.js';
 import type { TailEnd } from './tail-messages.js';
 import type { TailNodes } from './tail-nodes.js';
 import { TailReplicas } from './tail-replicas.js';
@@ -29,7 +29,7 @@ export async function endCursor(
     signal?.throwIfAborted();
     const fingerprints = [...before.values()].flatMap(({ status }) => status?.fingerprint ?? []);
     const ends = await replicas.ends({ fingerprints });
-    const places = TailPlaces.fromEnds(partition, ends, replicas.known.length);
+    const places = TailCursorTracker.fromEnds(partition, ends, replicas.known.length);
     for (const [node, end] of ends) if (isBehind(node, end, before)) places.forget(node);
     places.serve(undefined);
     if (places.cursor !== undefined && hasCurrentMajority(before.values(), replicas.known.length))

@@ -35,7 +35,7 @@ interface LowWater {
 
 const START: LowWater = { counter: 0, timeMs: undefined };
 
-export class TailPlaces {
+export class TailCursorTracker {
   readonly gaps: TailGaps;
   readonly #partition: string;
   readonly #places = new Map<string, TailPlace>();
@@ -52,10 +52,17 @@ export class TailPlaces {
   }
 
   /** Positions the tail after the given ends, for a tail from 'now'. */
-  static fromEnds(partition: string, ends: ReadonlyMap<string, TailEnd>, replicas: number): TailPlaces {
+  static fromEnds(
+    partition: string,
+    ends: ReadonlyMap<string, TailEnd>,
+    replicas: number,
+  ): TailCursorTracker {
     const all = [...ends.values()];
     const seenTo = Math.max(...all.map(({ head }) => head));
-    const places = new TailPlaces(partition, new TailGaps(partition, { seenTo, trimmedTo: 0, purgedTo: 0 }));
+    const places = new TailCursorTracker(
+      partition,
+      new TailGaps(partition, { seenTo, trimmedTo: 0, purgedTo: 0 }),
+    );
     for (const [node, { end }] of ends) places.reached(node, end);
     places.serve(undefined);
     const timeMs = earliest(all.map(({ status }) => status?.timeMs));
@@ -64,11 +71,11 @@ export class TailPlaces {
   }
 
   /** Throws like checkCursor(). */
-  static fromCursor(partition: string, cursor: TailCursor): TailPlaces {
+  static fromCursor(partition: string, cursor: TailCursor): TailCursorTracker {
     checkCursor(partition, cursor);
     const { seenTo, trimmedTo = 0, purgedTo = 0 } = cursor;
     const gaps = new TailGaps(partition, seenTo === undefined ? undefined : { seenTo, trimmedTo, purgedTo });
-    const places = new TailPlaces(partition, gaps);
+    const places = new TailCursorTracker(partition, gaps);
     for (const place of [cursor, ...cursor.others]) places.reached(place.node, place);
     places.#lowWater = { counter: cursor.lowWater, timeMs: cursor.lowWaterMs };
     places.serve(cursor.node);

@@ -15,7 +15,7 @@ import {
   toMendlogError,
 } from '@mendlog/core';
 import { LinkedAbort, untilAborted } from '../abort-signals.js';
-import { type TailCursor, TailPlaces } from './tail-cursor.js';
+import { type TailCursor, TailCursorTracker } from './tail-cursor.js';
 import type { LostRecord } from './tail-gaps.js';
 import { type TailGap, TailGaps } from './tail-gaps.js';
 import type { TailItem, TailQuery } from './tail-messages.js';
@@ -67,7 +67,7 @@ export class Tail {
   #hasLostPlace = false;
   #hasUsedLowWater = false;
   #isBlocked = false;
-  #places: TailPlaces;
+  #places: TailCursorTracker;
   #outageSinceMs: number | undefined;
   #failures = 0;
 
@@ -80,8 +80,8 @@ export class Tail {
     this.#replicas = new TailReplicas(nodes, partition);
     this.#places =
       from === 'now' || from === 'start'
-        ? new TailPlaces(partition, new TailGaps(partition, undefined, options.startsAfter))
-        : TailPlaces.fromCursor(partition, from);
+        ? new TailCursorTracker(partition, new TailGaps(partition, undefined, options.startsAfter))
+        : TailCursorTracker.fromCursor(partition, from);
   }
 
   /** Between two pages, the cursor that resumes after the first. */
@@ -115,7 +115,7 @@ export class Tail {
       const askedMs = this.#nodes.runtime.now();
       const ends = await untilAborted(this.#options.signal, () => this.#replicas.ends());
       if (ends.size > 0) {
-        this.#places = TailPlaces.fromEnds(this.#partition, ends, this.#replicas.known.length);
+        this.#places = TailCursorTracker.fromEnds(this.#partition, ends, this.#replicas.known.length);
         this.#working();
         this.#options.onBegin?.();
         return;

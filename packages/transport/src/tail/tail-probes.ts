@@ -1,15 +1,15 @@
 /** Polls all replicas while one of them serves a tail, and acts on what their comparison finds. */
 import { type MendlogError, majorityOf, toMendlogError } from '@mendlog/core';
 import type { Runtime, Timer } from '../runtime.js';
-import { hasCurrentMajority, ReplicaComparison } from './tail-comparison.js';
-import { lowWaterOf, type TailPlaces } from './tail-cursor.js';
+import { hasCurrentMajority, ReplicaComparison } from './replica-comparison.js';
+import { lowWaterOf, type TailCursorTracker } from './tail-cursor.js';
 import type { TailNode } from './tail-nodes.js';
 import type { TailReplicas } from './tail-replicas.js';
 
 export interface TailProbesOptions {
   readonly runtime: Runtime;
   readonly replicas: TailReplicas;
-  readonly places: TailPlaces;
+  readonly places: TailCursorTracker;
   readonly serving: TailNode;
   readonly onResponse: () => void;
   readonly onFailure: (error: MendlogError) => void;

@@ -3,7 +3,7 @@
  * offset is all that has to be saved.
  */
 import { isUtf16Log, LIMITS } from '@mendlog/core';
-import { LineJoiner } from '../../records/multiline.js';
+import { LineJoiner } from '../../records/line-joiner.js';
 import { characterStart } from '../character-start.js';
 
 const NEWLINES = { utf8: Buffer.of(10), utf16le: Buffer.of(10, 0), utf16be: Buffer.of(0, 10) } as const;

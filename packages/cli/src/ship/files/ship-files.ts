@@ -4,7 +4,7 @@
  */
 import { setTimeout as delay, setImmediate as nextIteration } from 'node:timers/promises';
 import { MendlogError } from '@mendlog/core';
-import { pathAsMeant } from '../../expand-path.js';
+import { expandPath } from '../../expand-path.js';
 import { counted } from '../../format-numbers.js';
 import type { BatchWriter } from '../batch-writer.js';
 import { warn } from '../messages.js';
@@ -39,8 +39,8 @@ export async function shipFiles(
       'BAD_CONFIG',
       '--state is missing: give a directory in which to save the positions',
     );
-  const patterns = options.patterns.map((pattern) => pathAsMeant(pattern));
-  using directory = new StateDirectory(pathAsMeant(options.state), options.partition);
+  const patterns = options.patterns.map((pattern) => expandPath(pattern));
+  using directory = new StateDirectory(expandPath(options.state), options.partition);
   using tracker = new FileTracker(patterns, directory.load(), signal);
   for (const pattern of patterns)
     if (matchingPaths([pattern]).size === 0) warn(`no file matches ${pattern} yet`);

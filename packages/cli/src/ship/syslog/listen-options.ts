@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type TlsOptions } from 'node:tls';
 import { MendlogError, messageOf, textOf } from '@mendlog/core';
-import { pathAsMeant } from '../../expand-path.js';
+import { expandPath } from '../../expand-path.js';
 import { whyUnreadable } from '../../file-errors.js';
 
 export interface SyslogOptions {
@@ -70,7 +70,7 @@ function readCertificate(path: string): string {
 
 function readPem(path: string): string {
   try {
-    const text = textOf(readFileSync(pathAsMeant(path)));
+    const text = textOf(readFileSync(expandPath(path)));
     if (!text) throw new Error('it is not in PEM format');
     return text;
   } catch (cause) {

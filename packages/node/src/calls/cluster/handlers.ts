@@ -10,10 +10,10 @@ import {
 } from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Metrics } from '../../metrics/counters.js';
 import { mergeMetricsTexts } from '../../metrics/merge-text.js';
-import type { Peers } from '../../replication/membership/failure-detector.js';
-import type { Placement } from '../../replication/membership/placement-cache.js';
+import type { Metrics } from '../../metrics/metrics.js';
+import type { Peers } from '../../replication/membership/peers.js';
+import type { Placement } from '../../replication/membership/placement.js';
 import type { Handlers, LocalHandlers } from '../../replication/protocol/handler-types.js';
 import type { NodeHistory } from '../../replication/protocol/node-status.js';
 import type { UsageSurvey } from '../../replication/retention/usage-survey.js';

@@ -1,8 +1,8 @@
 /** The state of the cluster as one process sees it. */
 import { majorityOf } from '@mendlog/core';
-import type { Clocks } from '../../replication/membership/clock-skew.js';
-import type { Peers } from '../../replication/membership/failure-detector.js';
-import type { Placement } from '../../replication/membership/placement-cache.js';
+import type { Clocks } from '../../replication/membership/clocks.js';
+import type { Peers } from '../../replication/membership/peers.js';
+import type { Placement } from '../../replication/membership/placement.js';
 import type { NodeTotals } from '../../replication/protocol/node-status.js';
 
 interface NodeHealth extends Partial<NodeTotals> {

@@ -2,8 +2,8 @@
 
 import { toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Peers } from '../../replication/membership/failure-detector.js';
-import type { Placement } from '../../replication/membership/placement-cache.js';
+import type { Peers } from '../../replication/membership/peers.js';
+import type { Placement } from '../../replication/membership/placement.js';
 import type { HeldChanges, HeldCursor } from '../../replication/protocol/node-status.js';
 import type { NodeCalls } from '../all-calls.js';
 import { type ComparedReplicas, ReplicaTable } from './replica-table.js';

@@ -8,7 +8,7 @@ import {
   unlessUnreachable,
 } from '@mendlog/core';
 import type { HintedHandoff } from '../../replication/hints/hinted-handoff.js';
-import type { Peers } from '../../replication/membership/failure-detector.js';
+import type { Peers } from '../../replication/membership/peers.js';
 import type { Handlers, LocalHandlers } from '../../replication/protocol/handler-types.js';
 import type { NodeCalls } from '../all-calls.js';
 import type { Nodes } from '../cluster-nodes.js';

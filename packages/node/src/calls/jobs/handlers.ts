@@ -1,6 +1,6 @@
 /** Handlers for anti-entropy calls. */
 import { type Job, MendlogError } from '@mendlog/core';
-import type { AntiEntropy } from '../../replication/anti-entropy/job-coordinator.js';
+import type { AntiEntropy } from '../../replication/anti-entropy/anti-entropy.js';
 import type { Handlers, LocalHandlers } from '../../replication/protocol/handler-types.js';
 import type { Nodes } from '../cluster-nodes.js';
 import type { antiEntropy as declared, Jobs } from './procedures.js';

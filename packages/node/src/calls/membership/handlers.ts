@@ -1,7 +1,7 @@
 /** Handlers for membership calls. Changes run on a member of the old roster, to which other processes forward. */
 import { ALL_GRANTS, idsOf, type Membership, MendlogError, membersOf, requiredFor } from '@mendlog/core';
 import { rerouted } from '../../replication/coordinator/reroute.js';
-import type { Peers } from '../../replication/membership/failure-detector.js';
+import type { Peers } from '../../replication/membership/peers.js';
 import { type MembershipAdmin, waitingIn } from '../../replication/moves/membership-admin.js';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import { OWNER } from '../../replication/protocol/identity.js';

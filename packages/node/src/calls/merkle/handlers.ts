@@ -1,7 +1,7 @@
 /** Handlers for Merkle tree calls. Each call is forwarded to the node that it names. */
 
 import { MendlogError, type Store, type VersionRange } from '@mendlog/core';
-import type { Peers } from '../../replication/membership/failure-detector.js';
+import type { Peers } from '../../replication/membership/peers.js';
 import { differingRecords } from '../../replication/merkle/differing-records.js';
 import type { MerkleService } from '../../replication/merkle/merkle-service.js';
 import type { Handlers, LocalHandlers } from '../../replication/protocol/handler-types.js';

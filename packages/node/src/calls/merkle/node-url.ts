@@ -1,7 +1,7 @@
 /** Resolves a node from its ID, its address or a URL whose host is its ID. */
 import { MendlogError } from '@mendlog/core';
 import { addressOf } from '../../common/peer-list.js';
-import type { Peers } from '../../replication/membership/failure-detector.js';
+import type { Peers } from '../../replication/membership/peers.js';
 
 /** An ID takes precedence over an address. Throws NOT_FOUND. */
 export function nodeIdOf(peers: Pick<Peers, 'nodeIds' | 'urlOf'>, nodeUrl: string): string {

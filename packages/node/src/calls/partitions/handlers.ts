@@ -6,8 +6,8 @@ import type { PartitionChanges } from '../../replication/catalog/partition-chang
 import { partitionTotals } from '../../replication/catalog/partition-totals.js';
 import { coordinatorOf } from '../../replication/coordinator/choose-coordinator.js';
 import { rerouted } from '../../replication/coordinator/reroute.js';
-import type { Peers } from '../../replication/membership/failure-detector.js';
-import type { Placement } from '../../replication/membership/placement-cache.js';
+import type { Peers } from '../../replication/membership/peers.js';
+import type { Placement } from '../../replication/membership/placement.js';
 import type { Handlers, LocalHandlers } from '../../replication/protocol/handler-types.js';
 import type { PartitionChange, PartitionDetails } from '../../replication/protocol/partition-details.js';
 import { heldPartitions } from '../../storage/held-partitions.js';

@@ -11,8 +11,8 @@ import {
   MendlogError,
   responsesNeeded,
 } from '@mendlog/core';
-import type { Peers } from '../../replication/membership/failure-detector.js';
-import type { Placement } from '../../replication/membership/placement-cache.js';
+import type { Peers } from '../../replication/membership/peers.js';
+import type { Placement } from '../../replication/membership/placement.js';
 import type { Handlers } from '../../replication/protocol/handler-types.js';
 import type { RequestedLevel } from '../../replication/protocol/record-service.js';
 import { forwardedFor, type RequestCaller } from '../../replication/protocol/request-caller.js';

@@ -21,7 +21,7 @@ interface Compared {
 export const VISITS_MAX = 3;
 
 /** Returns the results by partition. No two jobs may have the same partition. */
-export async function compareTogether(
+export async function compareBatch(
   jobs: readonly Job[],
   {
     nodes,

@@ -19,10 +19,10 @@ import {
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
-import type { PeerConnection, Peers } from '../membership/failure-detector.js';
-import type { Placement } from '../membership/placement-cache.js';
+import type { PeerConnection, Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
-import type { CorruptRecords } from './corruption-repair.js';
+import type { CorruptionRepair } from './corruption-repair.js';
 import { copyByListing } from './listing-copy.js';
 import type { PurgeAdoption } from './purge-adoption.js';
 import { streamRanges } from './range-streaming.js';
@@ -37,7 +37,7 @@ export interface ComparisonsOptions {
   readonly peers: Pick<Peers, 'self' | 'onHeartbeat' | 'connectionTo'>;
   readonly placement: Placement;
   readonly purges: PurgeAdoption;
-  readonly corruptRecords: CorruptRecords;
+  readonly corruptRecords: CorruptionRepair;
   readonly metrics: ReplicationMetrics;
   readonly log: Log;
   /** Called when a session begins. The returned function is called if it succeeds. */

@@ -14,12 +14,12 @@ import {
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import { PeriodicTask } from '../../common/periodic-task.js';
-import type { PeerConnection, Peers } from '../membership/failure-detector.js';
-import type { Placement } from '../membership/placement-cache.js';
+import type { PeerConnection, Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
 import type { LostRecords } from '../protocol/node-status.js';
 import { framePages } from './frame-pages.js';
 
-interface CorruptRecordsOptions {
+interface CorruptionRepairOptions {
   readonly runtime: Runtime;
   readonly store: Store;
   readonly integrity: StoreIntegrity;
@@ -41,15 +41,15 @@ interface FailedRepair {
   readonly state: 'peer unreached' | 'missing' | 'lost';
 }
 
-export class CorruptRecords {
-  readonly #options: CorruptRecordsOptions;
+export class CorruptionRepair {
+  readonly #options: CorruptionRepairOptions;
   readonly #passes: PeriodicTask;
   /** The last failed repair of each record that the store lists as corrupt. */
   #failed = new Map<string, FailedRepair>();
   #peerReturnedMs = 0;
   #repairing: Promise<void> | undefined;
 
-  constructor(options: CorruptRecordsOptions) {
+  constructor(options: CorruptionRepairOptions) {
     this.#options = options;
     this.#passes = new PeriodicTask(options.runtime, PASS_MS, () => this.repair());
     options.peers.onAlive(() => {

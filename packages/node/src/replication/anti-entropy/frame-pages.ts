@@ -7,7 +7,7 @@ import {
   MendlogError,
   type Version,
 } from '@mendlog/core';
-import type { PeerConnection } from '../membership/failure-detector.js';
+import type { PeerConnection } from '../membership/peers.js';
 
 /** `unread` lists the versions that the peer holds but cannot read. */
 export async function* framePages(

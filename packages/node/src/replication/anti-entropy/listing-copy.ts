@@ -16,9 +16,9 @@ import {
   type VersionRange,
   versionAfter,
 } from '@mendlog/core';
-import type { PeerConnection } from '../membership/failure-detector.js';
+import type { PeerConnection } from '../membership/peers.js';
 import { adoptTrim } from './adopt-trim.js';
-import type { CorruptRecords } from './corruption-repair.js';
+import type { CorruptionRepair } from './corruption-repair.js';
 import { framePages } from './frame-pages.js';
 
 export interface CopySource {
@@ -27,7 +27,7 @@ export interface CopySource {
   readonly peer: PeerConnection;
   /** The peer's purge watermark. If it falls, the peer has lost its disk, and its listings prove nothing. */
   readonly purgedTo: number;
-  readonly corruptRecords: Pick<CorruptRecords, 'salvage'>;
+  readonly corruptRecords: Pick<CorruptionRepair, 'salvage'>;
   /** Called before each page; throws to stop. */
   readonly checkOpen: () => void;
 }

@@ -8,16 +8,16 @@
  */
 
 import { APPEND_NAMESPACE, frameKey, MendlogError, type Store, type Version } from '@mendlog/core';
-import type { Peers } from '../membership/failure-detector.js';
-import type { Placement } from '../membership/placement-cache.js';
-import type { CorruptRecords } from './corruption-repair.js';
+import type { Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
+import type { CorruptionRepair } from './corruption-repair.js';
 import { type CopySource, copyByListing } from './listing-copy.js';
 
 export interface PurgeAdoptionOptions {
   readonly store: Store;
   readonly peers: Peers;
   readonly placement: Pick<Placement, 'replicaSet'>;
-  readonly corruptRecords: CorruptRecords;
+  readonly corruptRecords: CorruptionRepair;
   /** Writes coordinated here during recovery may have low counters, but are newer than the purge. */
   readonly recoveryOrigins: () => readonly string[];
 }

@@ -27,7 +27,7 @@ import {
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { runCooperatively } from '../../common/run-cooperatively.js';
-import type { PeerConnection } from '../membership/failure-detector.js';
+import type { PeerConnection } from '../membership/peers.js';
 import { adoptTrim } from './adopt-trim.js';
 import type { PurgeAdoption } from './purge-adoption.js';
 

@@ -13,7 +13,7 @@ import {
   toMendlogError,
 } from '@mendlog/core';
 import type { Log } from '../../common/log.js';
-import type { Peers } from '../membership/failure-detector.js';
+import type { Peers } from '../membership/peers.js';
 import { adoptTrim } from './adopt-trim.js';
 
 const PAGE = 10_000;

@@ -5,13 +5,13 @@ import { Catalog } from '../catalog/catalog.js';
 import { CatalogSync } from '../catalog/catalog-sync.js';
 import { ForegroundLoad } from '../coordinator/foreground-load.js';
 import { PartitionSurvey } from '../coordinator/partition-survey.js';
-import { Clocks } from '../membership/clock-skew.js';
-import { type PeerCalls, Peers } from '../membership/failure-detector.js';
+import { Clocks } from '../membership/clocks.js';
+import { LayoutRecorder } from '../membership/layout-recorder.js';
 import { MembershipView } from '../membership/membership-view.js';
 import { newestRecordMs } from '../membership/newest-record.js';
-import { Admission } from '../membership/peer-admission.js';
-import { Placement } from '../membership/placement-cache.js';
-import { LayoutRecorder } from '../membership/stored-node-list.js';
+import { PeerAdmission } from '../membership/peer-admission.js';
+import { type PeerCalls, Peers } from '../membership/peers.js';
+import { Placement } from '../membership/placement.js';
 import { MembershipLedger } from '../moves/membership-ledger.js';
 import { HistoryChecks } from '../recovery/history-checks.js';
 import { RejoinGuard } from '../recovery/rejoin-guard.js';
@@ -27,7 +27,7 @@ export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
   readonly view: MembershipView;
   readonly membershipLedger: MembershipLedger;
   readonly peers: Peers<Calls>;
-  readonly admission: Admission;
+  readonly admission: PeerAdmission;
   readonly placement: Placement;
   readonly catalog: Catalog;
   readonly catalogSync: CatalogSync;
@@ -112,7 +112,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
         tokenSync.restart();
       },
     });
-  const admission = new Admission({ ...shared, process: incarnation });
+  const admission = new PeerAdmission({ ...shared, process: incarnation });
   const clocks = new Clocks({ ...shared, sureMs, keep: (timeMs) => notes.putSureMs(timeMs) });
   const catalogSync = new CatalogSync(shared);
   const tokens = new TokenStore({ clocks, disk: tokenDisk });

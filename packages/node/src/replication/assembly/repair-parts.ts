@@ -1,13 +1,13 @@
 /** The second stage of a replica: everything that finds and repairs differences in the background. */
 
 import type { FingerprintSource, StoreIntegrity } from '@mendlog/core';
+import { AntiEntropy } from '../anti-entropy/anti-entropy.js';
 import { ChangedPartitions } from '../anti-entropy/changed-partitions.js';
-import { CorruptRecords } from '../anti-entropy/corruption-repair.js';
+import { CorruptionRepair } from '../anti-entropy/corruption-repair.js';
 import { DivergenceDetector } from '../anti-entropy/divergence-detector.js';
-import { AntiEntropy } from '../anti-entropy/job-coordinator.js';
 import { PurgeAdoption } from '../anti-entropy/purge-adoption.js';
 import { SummaryFingerprints } from '../anti-entropy/summary-fingerprints.js';
-import { TombstonePurger } from '../anti-entropy/tombstone-purge-schedule.js';
+import { TombstonePurger } from '../anti-entropy/tombstone-purger.js';
 import { WatermarkSync } from '../anti-entropy/watermark-sync.js';
 import { HintRedirect } from '../hints/hint-redirect.js';
 import { HintedHandoff } from '../hints/hinted-handoff.js';
@@ -24,7 +24,7 @@ export interface RepairParts {
   readonly detector: DivergenceDetector | undefined;
   readonly ledger: ChangedPartitions;
   readonly watermarkSync: WatermarkSync;
-  readonly corruptRecords: CorruptRecords;
+  readonly corruptRecords: CorruptionRepair;
   readonly purges: PurgeAdoption;
   readonly purger: TombstonePurger;
   readonly antiEntropy: AntiEntropy;
@@ -49,7 +49,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
   const { isBusy } = parts.load;
   const watermarkSync = new WatermarkSync(parts);
   const ledger = new ChangedPartitions(store, changeTracking && (() => changeTracking.takeChanged()));
-  const corruptRecords = new CorruptRecords({ ...parts, integrity });
+  const corruptRecords = new CorruptionRepair({ ...parts, integrity });
   const purges = new PurgeAdoption({
     ...parts,
     corruptRecords,

@@ -11,7 +11,7 @@ import { toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import { PeriodicTask } from '../../common/periodic-task.js';
-import type { Peers } from '../membership/failure-detector.js';
+import type { Peers } from '../membership/peers.js';
 import type { Catalog } from './catalog.js';
 
 const INTERVAL_MS = 2_000;

@@ -19,8 +19,8 @@ import {
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
-import type { Peers } from '../membership/failure-detector.js';
-import type { Placement } from '../membership/placement-cache.js';
+import type { Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
 import type { CatalogChangeObserver, ReplicationObserver } from '../ports/observer.js';
 import type { CatalogRequest, CatalogResponse } from '../protocol/catalog-messages.js';
 import type { Catalog } from './catalog.js';

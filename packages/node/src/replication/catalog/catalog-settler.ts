@@ -7,7 +7,7 @@ import { toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import { PeriodicTask } from '../../common/periodic-task.js';
-import type { Peers } from '../membership/failure-detector.js';
+import type { Peers } from '../membership/peers.js';
 import type { Catalog } from './catalog.js';
 import type { PartitionChanges } from './partition-changes.js';
 

@@ -5,7 +5,7 @@
  */
 import { type EpochBallots, LIMITS, toMendlogError } from '@mendlog/core';
 import type { Log } from '../../common/log.js';
-import type { Peers } from '../membership/failure-detector.js';
+import type { Peers } from '../membership/peers.js';
 import type { Catalog } from './catalog.js';
 
 const PAGE_ENTRIES = 4096;

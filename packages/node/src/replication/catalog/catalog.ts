@@ -28,7 +28,7 @@ import {
 import { partitionKey } from '@mendlog/merkle';
 import { adoptTrim } from '../anti-entropy/adopt-trim.js';
 import type { MembershipView } from '../membership/membership-view.js';
-import type { Placement } from '../membership/placement-cache.js';
+import type { Placement } from '../membership/placement.js';
 import type { CatalogRequest, CatalogResponse } from '../protocol/catalog-messages.js';
 import { PlacedWrites } from './placed-writes.js';
 

@@ -3,7 +3,7 @@
  * time per partition; other nodes forward to it.
  *
  * Options and floors are catalog entries, committed once a majority has accepted them
- * (core/catalog/catalog-paxos.ts). A trim goes to every live replica and must be flushed on a majority: every
+ * (core/catalog/catalog-change.ts). A trim goes to every live replica and must be flushed on a majority: every
  * quorum then knows the watermark, and each later version is above it. A drop is an entry whose floor is the
  * head: the next write recreates the partition above the used counters, on the replicas it then has.
  */
@@ -31,9 +31,9 @@ import {
 } from '@mendlog/core';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
 import type { PartitionSurvey } from '../coordinator/partition-survey.js';
-import type { Peers } from '../membership/failure-detector.js';
 import type { PeerFeatures } from '../membership/peer-features.js';
-import type { Placement } from '../membership/placement-cache.js';
+import type { Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
 import type { PartitionChange, PartitionDetails } from '../protocol/partition-details.js';
 import type { Catalog } from './catalog.js';
 import type { CatalogProposer } from './catalog-proposer.js';

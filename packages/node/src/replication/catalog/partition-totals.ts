@@ -1,6 +1,6 @@
 /** The local totals of a partition, for lists and details. They are zero if this node does not hold it. */
 import type { Store } from '@mendlog/core';
-import type { Placement } from '../membership/placement-cache.js';
+import type { Placement } from '../membership/placement.js';
 import type { PartitionTotals } from '../protocol/partition-details.js';
 
 export function partitionTotals(

@@ -8,10 +8,10 @@
 import { handledRecords, type Store } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { runCooperatively } from '../../common/run-cooperatively.js';
-import type { TombstonePurger } from '../anti-entropy/tombstone-purge-schedule.js';
+import type { TombstonePurger } from '../anti-entropy/tombstone-purger.js';
 import type { Catalog } from '../catalog/catalog.js';
-import type { Peers } from '../membership/failure-detector.js';
-import type { Placement } from '../membership/placement-cache.js';
+import type { Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
 import type { ReplicaRecovery } from '../recovery/replica-recovery.js';
 import { type ConsumerStore, consumerId } from './consumer-store.js';
 

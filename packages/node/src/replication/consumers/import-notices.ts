@@ -2,7 +2,7 @@
 import { type Backoff, backoffMs, toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
-import type { Clocks } from '../membership/clock-skew.js';
+import type { Clocks } from '../membership/clocks.js';
 import type { Lineage } from '../ports/lineage.js';
 import type { ConsumerStore } from './consumer-store.js';
 

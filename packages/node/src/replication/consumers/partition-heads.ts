@@ -1,7 +1,7 @@
 /** Asks one live replica of each partition how far the partition reaches. */
 import { type Store, VERSION_HIGHEST } from '@mendlog/core';
-import type { Peers } from '../membership/failure-detector.js';
-import type { Placement } from '../membership/placement-cache.js';
+import type { Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
 import { forwardedFor, type RequestCaller } from '../protocol/request-caller.js';
 
 export interface HeadSources {

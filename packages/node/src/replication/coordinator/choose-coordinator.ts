@@ -1,6 +1,6 @@
 import { MendlogError } from '@mendlog/core';
-import type { Peers } from '../membership/failure-detector.js';
-import type { Placement } from '../membership/placement-cache.js';
+import type { Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
 
 /** Returns the first live replica, which may be this node. Throws UNAVAILABLE if there is none. */
 export function coordinatorOf(

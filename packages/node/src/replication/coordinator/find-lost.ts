@@ -15,8 +15,8 @@ import {
   type Version,
   type VersionRange,
 } from '@mendlog/core';
-import type { Peers } from '../membership/failure-detector.js';
-import type { Placement } from '../membership/placement-cache.js';
+import type { Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
 
 interface LostParts {
   readonly store: Store;

@@ -11,8 +11,8 @@ import {
 } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
-import type { Peers } from '../membership/failure-detector.js';
-import type { Placement } from '../membership/placement-cache.js';
+import type { Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
 import { lookUpKeys, unpackKeyResponses } from '../protocol/key-lookup.js';
 import { timeLeftMs } from '../protocol/request-caller.js';

@@ -11,8 +11,8 @@ import {
   packItems,
   type Store,
 } from '@mendlog/core';
-import type { Peers } from '../membership/failure-detector.js';
-import type { Placement } from '../membership/placement-cache.js';
+import type { Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
 
 interface LoadParts {
   readonly store: Store;

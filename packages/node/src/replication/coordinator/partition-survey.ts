@@ -25,8 +25,8 @@ import {
   type VersionRange,
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { PeerConnection, Peers } from '../membership/failure-detector.js';
-import type { Placement } from '../membership/placement-cache.js';
+import type { PeerConnection, Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
 import { keysIn } from '../protocol/key-lookup.js';
 import type { RequestedLevel } from '../protocol/record-service.js';
 import { LOCAL_CALLER, type RequestCaller, timeLeftMs } from '../protocol/request-caller.js';

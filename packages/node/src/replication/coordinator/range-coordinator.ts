@@ -4,8 +4,8 @@ import {
   type Level,
   levelText,
   MendlogError,
+  RangeReadCoordinator,
   type RangeReadResult,
-  RangeReads,
   type ReadRepairMode,
   type VersionRange,
 } from '@mendlog/core';
@@ -16,7 +16,7 @@ import { type RangeReadAdapterOptions, rangeReadPorts } from './range-read-adapt
 
 export interface RangeCoordinatorOptions extends RangeReadAdapterOptions {
   /** The key read coordinator. */
-  readonly keys: ConstructorParameters<typeof RangeReads>[1];
+  readonly keys: ConstructorParameters<typeof RangeReadCoordinator>[1];
   readonly metrics: Pick<ReplicationMetrics, 'read' | 'readRepair'>;
   readonly levelOf: (partition: string, level: RequestedLevel) => Level;
   readonly readRepair: ReadRepairMode;
@@ -24,11 +24,11 @@ export interface RangeCoordinatorOptions extends RangeReadAdapterOptions {
 
 export class RangeCoordinator {
   readonly #options: RangeCoordinatorOptions;
-  readonly #core: RangeReads;
+  readonly #core: RangeReadCoordinator;
 
   constructor(options: RangeCoordinatorOptions) {
     this.#options = options;
-    this.#core = new RangeReads(
+    this.#core = new RangeReadCoordinator(
       rangeReadPorts(options, () => this.#core),
       options.keys,
     );
@@ -68,7 +68,10 @@ export class RangeCoordinator {
     return [...result.outcomes];
   }
 
-  #result(request: Parameters<RangeReads['submit']>[0], caller: RequestCaller): Promise<RangeReadResult> {
+  #result(
+    request: Parameters<RangeReadCoordinator['submit']>[0],
+    caller: RequestCaller,
+  ): Promise<RangeReadResult> {
     return new Promise((resolve) => {
       let signal: AbortSignal | undefined;
       const cancel = () => this.#core.cancel(read);

@@ -4,8 +4,8 @@ import {
   type DigestKernel,
   decodeItems,
   type RangeQuery,
+  type RangeReadCoordinator,
   type RangeReadPorts,
-  type RangeReads,
   type RangeResponse,
   type Store,
   toMendlogError,
@@ -13,8 +13,8 @@ import {
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import type { RequestSettings } from '../../settings/node-settings.js';
-import type { Peers } from '../membership/failure-detector.js';
-import type { Placement } from '../membership/placement-cache.js';
+import type { Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
 import { unpackPages } from '../protocol/packed-pages.js';
 import { serveRanges } from '../protocol/range-server.js';
@@ -39,7 +39,10 @@ export interface RangeReadAdapterOptions extends Pick<RequestSettings, 'readTime
 const SLOW_MS = 50;
 
 /** `reads` is a getter, because the state machine is created after its ports. */
-export function rangeReadPorts(options: RangeReadAdapterOptions, reads: () => RangeReads): RangeReadPorts {
+export function rangeReadPorts(
+  options: RangeReadAdapterOptions,
+  reads: () => RangeReadCoordinator,
+): RangeReadPorts {
   const { runtime, peers, placement, recovery, metrics, log, readTimeoutMs, readRepairChance, isBusy } =
     options;
   const running = new Map<number, { readonly slow: Timer; readonly end: Timer }>();

@@ -1,6 +1,6 @@
 /** Read repair for keys and ranges: stores missing records on a replica, which may be this node. */
 import { encodePacked, type PackedGroup, type Store } from '@mendlog/core';
-import type { Peers } from '../membership/failure-detector.js';
+import type { Peers } from '../membership/peers.js';
 
 interface ReadRepairParts {
   readonly store: Store;

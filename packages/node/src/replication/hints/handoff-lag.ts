@@ -3,7 +3,7 @@
  * of it.
  */
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Peers } from '../membership/failure-detector.js';
+import type { Peers } from '../membership/peers.js';
 import type { HintedHandoff } from './hinted-handoff.js';
 
 export interface HandoffLagOptions {

@@ -1,7 +1,7 @@
 /** Finds a new way for hints whose target is no longer a replica, or will not be one if a move ends either way. */
 import { encodePacked, type PackedGroup, type Store, type StoredHintBatch } from '@mendlog/core';
-import type { Peers } from '../membership/failure-detector.js';
-import type { Placement } from '../membership/placement-cache.js';
+import type { Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
 
 interface HintRedirectOptions {
   readonly store: Store;

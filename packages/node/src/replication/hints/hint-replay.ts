@@ -24,7 +24,7 @@ import {
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
-import type { Peers } from '../membership/failure-detector.js';
+import type { Peers } from '../membership/peers.js';
 import type { HintCounts, HintEnding } from './hint-counts.js';
 import type { HintRedirect } from './hint-redirect.js';
 

@@ -14,7 +14,7 @@ import {
 } from '@mendlog/core';
 import type { Timer } from '@mendlog/transport/runtime';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
-import type { Peers } from '../membership/failure-detector.js';
+import type { Peers } from '../membership/peers.js';
 import { HintCounts, type HintSummary } from './hint-counts.js';
 import { type HintPlace, hintPages, hintsOf, pendingHints } from './hint-pages.js';
 import { HintReplay, type HintReplayOptions } from './hint-replay.js';

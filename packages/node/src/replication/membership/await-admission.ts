@@ -2,7 +2,7 @@
 
 import { MendlogError, majorityOf, type Store } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Peers } from './failure-detector.js';
+import type { Peers } from './peers.js';
 
 /** A process that is shutting down may still respond when its successor with the same ID starts. */
 const DUPLICATE_GRACE_MS = 1500;

@@ -9,9 +9,9 @@
 import { type ClusterLayout, layoutChange, layoutText, MendlogError } from '@mendlog/core';
 import type { Log } from '../../common/log.js';
 import type { HeartbeatRequest } from '../protocol/heartbeat.js';
-import type { Peers } from './failure-detector.js';
+import type { Peers } from './peers.js';
 
-export interface AdmissionOptions {
+export interface PeerAdmissionOptions {
   readonly peers: Peers;
   /** The process ID that this node reports in heartbeats. */
   readonly process: string;
@@ -24,14 +24,14 @@ export interface AdmissionOptions {
 const PROBE_TIMEOUT_MS = 250;
 const LINES_MAX = 100;
 
-export class Admission {
-  readonly #options: AdmissionOptions;
+export class PeerAdmission {
+  readonly #options: PeerAdmissionOptions;
   /** The process that last responded at each peer's address. */
   readonly #processes = new Map<string, string | undefined>();
   /** Warnings already logged, to avoid repeating them. */
   readonly #logged = new Set<string>();
 
-  constructor(options: AdmissionOptions) {
+  constructor(options: PeerAdmissionOptions) {
     this.#options = options;
     options.peers.onHeartbeat((nodeId, { process }) => this.#processes.set(nodeId, process));
   }

@@ -1,7 +1,7 @@
 /** Knows what the release of each peer supports, for features that a single older node would defeat. */
 import { MendlogError } from '@mendlog/core';
 import type { Heartbeat } from '../protocol/heartbeat.js';
-import type { Peers } from './failure-detector.js';
+import type { Peers } from './peers.js';
 
 const FEATURES = [
   'hasConsumers',

@@ -3,7 +3,7 @@
 import type { DigestKernel, Store } from '@mendlog/core';
 import { MendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Peers } from '../membership/failure-detector.js';
+import type { Peers } from '../membership/peers.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
 import type { MerkleBuild, MerkleComparison } from '../protocol/merkle-messages.js';
 import { compareWithPeer } from './compare.js';

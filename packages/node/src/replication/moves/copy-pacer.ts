@@ -6,8 +6,8 @@
 import { MendlogError, type Move } from '@mendlog/core';
 import type { CallOptions } from '@mendlog/transport/calls';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { PeerConnection, Peers } from '../membership/failure-detector.js';
 import type { MembershipView } from '../membership/membership-view.js';
+import type { PeerConnection, Peers } from '../membership/peers.js';
 import type { PackedRange } from '../protocol/packed-snapshots.js';
 
 interface CopyPacerOptions {

@@ -1,7 +1,7 @@
 /** Runs one round of Paxos for the next epoch, among the members of the old roster. */
 import { highestBallots, type Membership, MendlogError, majorityOf, type Version } from '@mendlog/core';
-import type { Peers } from '../membership/failure-detector.js';
 import type { MembershipView } from '../membership/membership-view.js';
+import type { Peers } from '../membership/peers.js';
 import type { BallotResponse } from '../protocol/membership-messages.js';
 import type { MembershipLedger } from './membership-ledger.js';
 

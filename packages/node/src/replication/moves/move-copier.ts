@@ -18,8 +18,8 @@ import { Comparisons, type ComparisonsOptions, needsListing } from '../anti-entr
 import { streamRanges } from '../anti-entropy/range-streaming.js';
 import { summariesOf } from '../anti-entropy/watermark-sync.js';
 import type { CatalogSync } from '../catalog/catalog-sync.js';
-import type { Peers } from '../membership/failure-detector.js';
 import type { MembershipView } from '../membership/membership-view.js';
+import type { Peers } from '../membership/peers.js';
 import type { TokenSync } from '../tokens/token-sync.js';
 import { CopyPacer } from './copy-pacer.js';
 

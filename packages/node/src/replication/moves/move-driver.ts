@@ -6,9 +6,9 @@
 import { advanced, type Membership, type Move, requiredFor, reverted } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
-import type { Clocks } from '../membership/clock-skew.js';
-import type { Peers } from '../membership/failure-detector.js';
+import type { Clocks } from '../membership/clocks.js';
 import type { MembershipView } from '../membership/membership-view.js';
+import type { Peers } from '../membership/peers.js';
 import type { MemberReport } from '../protocol/membership-messages.js';
 import type { EpochProposer } from './epoch-proposer.js';
 import type { MembershipLedger } from './membership-ledger.js';

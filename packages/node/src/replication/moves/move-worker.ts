@@ -8,7 +8,7 @@
  */
 import { blockingPartition, idsOf, type Membership, requiredFor, toMendlogError } from '@mendlog/core';
 import { adoptTrim } from '../anti-entropy/adopt-trim.js';
-import type { AntiEntropy } from '../anti-entropy/job-coordinator.js';
+import type { AntiEntropy } from '../anti-entropy/anti-entropy.js';
 import type { Catalog } from '../catalog/catalog.js';
 import type { HintedHandoff } from '../hints/hinted-handoff.js';
 import type { MemberReport } from '../protocol/membership-messages.js';

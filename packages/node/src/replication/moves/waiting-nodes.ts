@@ -4,7 +4,7 @@ import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
 import type { Clock } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import type { Log } from '../../common/log.js';
-import type { PeerCalls } from '../membership/failure-detector.js';
+import type { PeerCalls } from '../membership/peers.js';
 
 const REMEMBERED_MS = 2000;
 const CONNECT_MS = 1000;

@@ -15,8 +15,8 @@ import {
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
-import type { Peers } from '../membership/failure-detector.js';
 import { newestRecordMs } from '../membership/newest-record.js';
+import type { Peers } from '../membership/peers.js';
 import type { Lineage } from '../ports/lineage.js';
 import type { HeartbeatRequest } from '../protocol/heartbeat.js';
 

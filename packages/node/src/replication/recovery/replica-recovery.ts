@@ -21,9 +21,9 @@ import {
 } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
-import type { Peers } from '../membership/failure-detector.js';
 import type { MembershipView } from '../membership/membership-view.js';
-import type { Placement } from '../membership/placement-cache.js';
+import type { Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
 import type { Lineage } from '../ports/lineage.js';
 import type { RecoveryStatus } from '../protocol/node-status.js';
 import type { ClusterGuard } from './cluster-guard.js';

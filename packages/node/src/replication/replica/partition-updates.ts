@@ -4,7 +4,7 @@ import type { Store } from '@mendlog/core';
 import type { ChangedPartitions } from '../anti-entropy/changed-partitions.js';
 import type { HeldChanges, HeldCursor } from '../protocol/node-status.js';
 
-export function heldChanges(
+export function partitionUpdates(
   { store, ledger, incarnation: process }: { store: Store; ledger: ChangedPartitions; incarnation: string },
   after: HeldCursor | undefined,
 ): HeldChanges {

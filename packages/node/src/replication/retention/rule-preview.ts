@@ -1,9 +1,9 @@
 /** Tells what a change of a retention rule would delete now. */
 import { changedRules, covers, MendlogError, majorityOf, type RetentionRule, ruleFor } from '@mendlog/core';
 import type { Catalog } from '../catalog/catalog.js';
-import type { Clocks } from '../membership/clock-skew.js';
-import type { Peers } from '../membership/failure-detector.js';
-import type { Placement } from '../membership/placement-cache.js';
+import type { Clocks } from '../membership/clocks.js';
+import type { Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
 import { type Deletion, SURVEYED_MAX } from '../protocol/retention-messages.js';
 import type { ReplicaUsage } from './replica-usage.js';
 import { groupByRule, type PlannedExpiry, type PlanParts, planRule } from './rule-planner.js';

@@ -1,7 +1,7 @@
 /** Asks all nodes for the sizes of their partitions. A node that does not respond counts as holding nothing. */
 import { majorityOf, reachedBy, type Slice, type SlicedPartition } from '@mendlog/core';
-import type { Peers } from '../membership/failure-detector.js';
-import type { Placement } from '../membership/placement-cache.js';
+import type { Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
 import {
   type ReplicaSize,
   SIZES_PAGE_MAX,

@@ -49,7 +49,7 @@ import type { Log } from '../../common/log.js';
 import type { Catalog } from '../catalog/catalog.js';
 import type { PartitionSurvey } from '../coordinator/partition-survey.js';
 import type { RangeCoordinator } from '../coordinator/range-coordinator.js';
-import type { Peers } from '../membership/failure-detector.js';
+import type { Peers } from '../membership/peers.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
 import type { ReadOutcome } from '../protocol/record-service.js';
 import { forwardedFor } from '../protocol/request-caller.js';

@@ -8,8 +8,8 @@ import {
   type TailQuery,
   tailCallsOf,
 } from '@mendlog/transport/tail';
-import type { Peers } from '../membership/failure-detector.js';
-import type { Placement } from '../membership/placement-cache.js';
+import type { Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
 import type { RecordService } from '../protocol/record-service.js';
 
 type LocalTails = Pick<RecordService, 'tail' | 'tailEnd'>;

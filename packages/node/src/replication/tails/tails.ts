@@ -10,10 +10,10 @@ import {
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { HandoffLag, type HandoffLagOptions } from '../hints/handoff-lag.js';
-import type { Clocks } from '../membership/clock-skew.js';
-import type { Peers } from '../membership/failure-detector.js';
+import type { Clocks } from '../membership/clocks.js';
 import { isMajorityAlive } from '../membership/live-majority.js';
-import type { Placement } from '../membership/placement-cache.js';
+import type { Peers } from '../membership/peers.js';
+import type { Placement } from '../membership/placement.js';
 import type { RecordService } from '../protocol/record-service.js';
 import { tailNodesOf } from './tail-nodes.js';
 import { type TailSource, tailPages } from './tail-pages.js';

@@ -17,7 +17,7 @@ import {
   unstampDraft,
 } from '@mendlog/core';
 import type { Clock } from '@mendlog/transport/runtime';
-import type { Peers } from '../membership/failure-detector.js';
+import type { Peers } from '../membership/peers.js';
 
 export interface AppendKeyBindingOptions {
   readonly runtime: Clock;

@@ -4,7 +4,7 @@
  */
 import { decidingRosters, idsOf, MendlogError, majorityOf, type TokenEntry } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
-import type { Peers } from '../membership/failure-detector.js';
+import type { Peers } from '../membership/peers.js';
 import type { TokenStore } from './token-store.js';
 
 export interface TokenChangesOptions {

@@ -1,7 +1,7 @@
 /** The tokens that this process knows: in memory and, on a node, on disk. */
 import { createHash } from 'node:crypto';
 import { type TokenEntry, TokenSet, type TokenState, type TokenStatus } from '@mendlog/core';
-import type { Clocks } from '../membership/clock-skew.js';
+import type { Clocks } from '../membership/clocks.js';
 import type { NodeNotes } from '../ports/node-metadata.js';
 import { isSameHash, readToken } from './token-format.js';
 

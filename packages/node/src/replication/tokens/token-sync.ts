@@ -18,8 +18,8 @@ import {
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
-import type { Peers } from '../membership/failure-detector.js';
 import { isMajorityAlive } from '../membership/live-majority.js';
+import type { Peers } from '../membership/peers.js';
 import type { Heartbeat } from '../protocol/heartbeat.js';
 import type { TokenStore } from './token-store.js';
 

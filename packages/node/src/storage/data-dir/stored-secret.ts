@@ -2,7 +2,7 @@
 
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type DigestKernel, MendlogError, type SecretReadings } from '@mendlog/core';
+import { type DecodedSecret, type DigestKernel, MendlogError } from '@mendlog/core';
 import { z } from 'zod';
 import { secretCheckText } from '../../common/cluster-secret.js';
 import { unsealSecret } from '../../common/sealed-secret.js';
@@ -40,7 +40,7 @@ export function openSecret(
 /** Like openSecret(), for the interpretations of one secret. */
 export function secretOfFolder(
   folder: string,
-  { kernel, secrets: { meant, earlier } }: { kernel: DigestKernel; secrets: SecretReadings },
+  { kernel, secrets: { meant, earlier } }: { kernel: DigestKernel; secrets: DecodedSecret },
 ): Uint8Array | undefined {
   return openSecret(folder, kernel, [meant, ...earlier])?.hashSecret;
 }

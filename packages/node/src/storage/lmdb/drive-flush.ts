@@ -7,14 +7,14 @@
  */
 import { flushToDisk } from '../data-dir/durable-file.js';
 import { unknownOutcome } from '../system/store-error.js';
-import { Attempts } from './retry-loop.js';
+import { RetryLoop } from './retry-loop.js';
 
 export class DriveFlush {
   readonly #path: string;
   readonly #onFailure: (cause: unknown) => void;
   #last: Promise<void> = Promise.resolve();
   #isQueued = false;
-  #attempts: Attempts | undefined;
+  #attempts: RetryLoop | undefined;
   #failure: unknown;
   #isStopped = false;
 
@@ -52,7 +52,7 @@ export class DriveFlush {
 
   async #run(): Promise<void> {
     this.#isQueued = false;
-    this.#attempts = new Attempts(() => this.#tryFlush());
+    this.#attempts = new RetryLoop(() => this.#tryFlush());
     if (this.#isStopped) this.#attempts.stop();
     // A caller is waiting, so the first retry comes soon.
     void this.#attempts.next();

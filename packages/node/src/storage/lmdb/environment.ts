@@ -25,7 +25,7 @@ import { DriveFlush } from './drive-flush.js';
 import { openLmdb } from './open-lmdb.js';
 import { CommitFailure, OpenedEnvironment } from './opened-environment.js';
 import { bytesInUse } from './pages-in-use.js';
-import { Attempts } from './retry-loop.js';
+import { RetryLoop } from './retry-loop.js';
 import { Table, type TableOptions } from './table.js';
 import { undoTransaction } from './validate-file.js';
 
@@ -46,7 +46,7 @@ interface Trouble {
   /** The error that commits get meanwhile. */
   refusal: MendlogError;
   /** Retries a write until the disk accepts it. */
-  readonly attempts: Attempts;
+  readonly attempts: RetryLoop;
 }
 
 export class Environment {
@@ -182,7 +182,7 @@ export class Environment {
   #beginRecovery(cause: unknown): Trouble {
     this.#tryReopen();
     const refusal = this.#refuseWith(diskError(cause, this.path));
-    return { refusal, attempts: new Attempts(() => this.#tryAgain()) };
+    return { refusal, attempts: new RetryLoop(() => this.#tryAgain()) };
   }
 
   /** Returns true if the disk accepts a commit again. */

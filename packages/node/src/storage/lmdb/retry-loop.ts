@@ -6,7 +6,7 @@ const PAUSE_MS = 100;
 /** Additional delay while no caller is waiting. */
 const IDLE_PAUSE_MS = 2000;
 
-export class Attempts {
+export class RetryLoop {
   /** Resolves when an attempt has succeeded, or after stop(). */
   readonly over: Promise<void>;
   readonly #waiting: (() => void)[] = [];

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { ChangedPartitions } from '../../../src/replication/anti-entropy/changed-partitions.js';
 import type { HeldCursor } from '../../../src/replication/protocol/node-status.js';
-import { heldChanges } from '../../../src/replication/replica/partition-updates.js';
+import { partitionUpdates } from '../../../src/replication/replica/partition-updates.js';
 import type { LmdbStore } from '../../../src/storage/store/lmdb-store.js';
 import { frame, groupOf } from '../../support/records.js';
 import { TestStore } from '../../support/test-store.js';
@@ -13,7 +13,7 @@ test('ledger: returns only changes, and everything for a cursor from an earlier 
   const store = opened.store as LmdbStore;
   const ledger = new ChangedPartitions(store, () => store.changeTracking.takeChanged());
   const changesSince = (after: HeldCursor | undefined, process = 'first') =>
-    heldChanges({ store, ledger, incarnation: process }, after);
+    partitionUpdates({ store, ledger, incarnation: process }, after);
   await store.apply([groupOf('p', [frame(1), frame(2)]), groupOf('q', [frame(1)])], []);
   await store.cleaned();
   const { cursor } = changesSince(undefined);

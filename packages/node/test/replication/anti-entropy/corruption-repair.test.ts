@@ -1,6 +1,6 @@
 // When a corrupt record counts as lost. recovery.slow.test.ts covers the repair on real nodes.
 import { expect, test } from 'vitest';
-import { CorruptRecords } from '../../../src/replication/anti-entropy/corruption-repair.js';
+import { CorruptionRepair } from '../../../src/replication/anti-entropy/corruption-repair.js';
 import { version } from '../../support/records.js';
 
 test.each([
@@ -12,7 +12,7 @@ test.each([
   async (expected) => {
     const state = { nowMs: 1, trimmedTo: 0 };
     const warnings: number[] = [];
-    const records = new CorruptRecords({
+    const records = new CorruptionRepair({
       runtime: { now: () => state.nowMs, setInterval() {} },
       store: { trimmedTo: () => state.trimmedTo },
       integrity: {
@@ -22,7 +22,7 @@ test.each([
       peers: { self: 'a', onAlive() {} },
       placement: { replicaSet: () => ['a'] },
       log: { warn: (_: string, { records }: { records: number }) => warnings.push(records) },
-    } as unknown as ConstructorParameters<typeof CorruptRecords>[0]);
+    } as unknown as ConstructorParameters<typeof CorruptionRepair>[0]);
     await records.repair();
     await records.repair();
     expect(records.lost).toBeUndefined();

@@ -7,7 +7,7 @@ import { Connection } from '@mendlog/transport/connection';
 import { pskOf } from '@mendlog/transport/psk';
 import { systemNetwork } from '@mendlog/transport/websocket';
 import { expect, test } from 'vitest';
-import { Peers } from '../../../src/replication/membership/failure-detector.js';
+import { Peers } from '../../../src/replication/membership/peers.js';
 import { eventually } from '../../support/eventually.js';
 import { TestCluster } from '../../support/test-cluster.js';
 

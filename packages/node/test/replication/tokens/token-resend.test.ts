@@ -3,8 +3,8 @@ import { MendlogError, type TokenEntry } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { silentLog } from '../../../src/common/log.js';
-import type { Peers } from '../../../src/replication/membership/failure-detector.js';
 import { MembershipView } from '../../../src/replication/membership/membership-view.js';
+import type { Peers } from '../../../src/replication/membership/peers.js';
 import { TokenStore } from '../../../src/replication/tokens/token-store.js';
 import { TokenSync } from '../../../src/replication/tokens/token-sync.js';
 

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { flattened } from '../src/flatten-pages.js';
+import { flattenPages } from '../src/flatten-pages.js';
 
 /** An error among the values is thrown. */
 function reading(...lists: (number | Error)[][]) {
@@ -17,7 +17,7 @@ function reading(...lists: (number | Error)[][]) {
       ended();
     }
   }
-  return { values: flattened(pages()), ended };
+  return { values: flattenPages(pages()), ended };
 }
 
 test('flattened: concurrent calls resolve in order', async () => {

@@ -2,8 +2,8 @@
 import { MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import type { NodePool } from '../src/connection-pool.js';
-import { ReadBatcher } from '../src/id-read-batcher.js';
+import { IdReadBatcher } from '../src/id-read-batcher.js';
+import type { NodePool } from '../src/node-pool.js';
 
 /** A node that can read all records but one. */
 function poolWithout(lost: string): { readonly pool: NodePool; readonly requests: string[][] } {
@@ -20,7 +20,7 @@ function poolWithout(lost: string): { readonly pool: NodePool; readonly requests
 
 test('read batcher: an unreadable record does not fail the others', async () => {
   const { pool, requests } = poolWithout('2');
-  const batcher = new ReadBatcher(pool);
+  const batcher = new IdReadBatcher(pool);
   const outcomes = await Promise.allSettled(
     ['1', '2', '3'].map((id) => batcher.read('orders', id, undefined)),
   );
@@ -34,7 +34,7 @@ test('read batcher: an unreadable record does not fail the others', async () => 
 
 test('read batcher: sends one request per partition and consistency level', async () => {
   const { pool, requests } = poolWithout('none');
-  const batcher = new ReadBatcher(pool);
+  const batcher = new IdReadBatcher(pool);
   await Promise.all([
     batcher.read('orders', '1', undefined),
     batcher.read('orders', '2', 'ALL'),
@@ -59,7 +59,7 @@ async function readFromSlowNode(idsMax: number) {
   };
   const read = (_: string, send: (connection: object) => Promise<unknown>) =>
     send({ call: { batches: { read: { query } } } });
-  const batcher = new ReadBatcher({
+  const batcher = new IdReadBatcher({
     runtime: { ...systemRuntime, now: () => nowMs },
     read,
   } as unknown as NodePool);

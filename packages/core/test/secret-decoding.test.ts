@@ -2,13 +2,13 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { textOf } from '../src/read-text.js';
-import { secretReadings } from '../src/secret-decoding.js';
+import { decodeSecret } from '../src/secret-decoding.js';
 
 const SECRET = 'café, blanks and all';
 const MARK = '\ufeff';
 
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
-const meantBy = (given: string | Uint8Array) => hex(secretReadings(given).meant);
+const meantBy = (given: string | Uint8Array) => hex(decodeSecret(given).meant);
 
 function bigEndian(text: string): Buffer {
   return Buffer.from(text, 'utf16le').swap16();
@@ -35,9 +35,7 @@ describe('secret decoding', () => {
   });
 
   test('secret decoding: two binary secrets that earlier releases confused are now distinct', () => {
-    const [one, other] = [Buffer.alloc(32, 0x80), Buffer.alloc(32, 0x81)].map((bytes) =>
-      secretReadings(bytes),
-    );
+    const [one, other] = [Buffer.alloc(32, 0x80), Buffer.alloc(32, 0x81)].map((bytes) => decodeSecret(bytes));
     expect(one?.meant).not.toEqual(other?.meant);
     expect(one?.earlier).toEqual(other?.earlier);
   });
@@ -45,7 +43,7 @@ describe('secret decoding', () => {
   test('secret decoding: the legacy form is a file as decoded by Node.js, or a variable unchanged (random content)', () => {
     const asBefore = (text: string) => hex(new TextEncoder().encode(text));
     const readingsOf = (given: string | Uint8Array) => {
-      const { meant, earlier } = secretReadings(given);
+      const { meant, earlier } = decodeSecret(given);
       return [meant, ...earlier].map(hex);
     };
     fc.assert(
@@ -61,8 +59,8 @@ describe('secret decoding', () => {
   });
 
   test('secret decoding: an ordinary secret has no separate legacy form', () => {
-    expect(secretReadings(SECRET).earlier).toEqual([]);
-    expect(secretReadings(Buffer.from(SECRET)).earlier).toEqual([]);
+    expect(decodeSecret(SECRET).earlier).toEqual([]);
+    expect(decodeSecret(Buffer.from(SECRET)).earlier).toEqual([]);
   });
 });
 

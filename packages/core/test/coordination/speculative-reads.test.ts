@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ResponseTimes } from '../../src/coordination/response-times.js';
-import { Speculation } from '../../src/coordination/speculative-reads.js';
+import { SpeculativeReads } from '../../src/coordination/speculative-reads.js';
 
 describe('response times', () => {
   test('response times: there is no estimate below a hundred samples', () => {
@@ -51,7 +51,7 @@ describe('speculation', () => {
   const ask = (node: string, sinceMs: number) => ({ node, sinceMs });
 
   test('speculation: the threshold starts at 50 ms, then follows the percentile, with a minimum of 2 ms', () => {
-    const speculation = new Speculation();
+    const speculation = new SpeculativeReads();
     expect(speculation.lateAfterMs).toBe(50);
     for (let i = 0; i < 100; i++) speculation.answered(ask('b', 0), 20);
     expect(speculation.lateAfterMs).toBeGreaterThanOrEqual(20);
@@ -61,14 +61,14 @@ describe('speculation', () => {
   });
 
   test('speculation: responses that are no longer awaited still contribute their latency', () => {
-    const speculation = new Speculation();
+    const speculation = new SpeculativeReads();
     for (let i = 0; i < 98; i++) speculation.answered(ask('b', 0), 1);
     for (let i = 0; i < 2; i++) speculation.givenUp(ask('c', 0), 30);
     expect(speculation.lateAfterMs).toBeGreaterThanOrEqual(30);
   });
 
   test('speculation: limited to a tenth of the rounds while nodes are slow but responsive', () => {
-    const speculation = new Speculation();
+    const speculation = new SpeculativeReads();
     let asked = 0;
     for (let round = 0; round < 1000; round++) {
       speculation.begun();
@@ -82,7 +82,7 @@ describe('speculation', () => {
   });
 
   test('speculation: always allowed if a node has been silent for 50 ms since the request', () => {
-    const speculation = new Speculation();
+    const speculation = new SpeculativeReads();
     while (speculation.isDue([ask('b', 0)], 10));
     expect(speculation.isDue([ask('b', 1000)], 1049)).toBe(false);
     expect(speculation.isDue([ask('b', 1000)], 1050)).toBe(true);

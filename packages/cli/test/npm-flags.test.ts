@@ -1,7 +1,7 @@
 // Detection of options that npm consumed.
 import { Command } from 'commander';
 import { expect, it } from 'vitest';
-import { keptByNpm } from '../src/npm-flags.js';
+import { npmFlagsError } from '../src/npm-flags.js';
 
 const program = new Command();
 program.command('demo').option('--base-port <port>').option('--json').option('--prefix <prefix>');
@@ -11,14 +11,14 @@ it.each([
   ['mendlog', /as in npm run mendlog -- --base-port$/],
 ])('npm: a consumed option is reported (npm run %s)', (script, sentence) => {
   const env = { npm_package_name: 'mendlog', npm_lifecycle_event: script, npm_config_base_port: '9000' };
-  const message = keptByNpm(program, env);
+  const message = npmFlagsError(program, env);
   expect(message).toEqual(typeof sentence === 'string' ? sentence : expect.stringMatching(sentence));
 });
 
 it('npm: its own options and default variables are ignored', () => {
   const env = { npm_package_name: 'mendlog', npm_config_prefix: '/usr', npm_config_json: 'true' };
-  expect(keptByNpm(program, { ...env, npm_lifecycle_event: 'start' })).toBeUndefined();
-  expect(keptByNpm(program, { npm_config_base_port: '9000' })).toBeUndefined();
+  expect(npmFlagsError(program, { ...env, npm_lifecycle_event: 'start' })).toBeUndefined();
+  expect(npmFlagsError(program, { npm_config_base_port: '9000' })).toBeUndefined();
   const ofApp = { npm_package_name: 'app', npm_lifecycle_event: 'dev', npm_config_base_port: '9000' };
-  expect(keptByNpm(program, ofApp)).toBeUndefined();
+  expect(npmFlagsError(program, ofApp)).toBeUndefined();
 });

@@ -20,7 +20,7 @@ import {
 import type { Log } from '../../common/log.js';
 import type { NodeNotes } from '../ports/node-metadata.js';
 import type { StoragePorts } from '../ports/ports.js';
-import type { Peers } from './failure-detector.js';
+import type { Peers } from './peers.js';
 
 /** Rejects with BAD_CONFIG if acknowledged records would not be found. */
 export async function checkLayout(

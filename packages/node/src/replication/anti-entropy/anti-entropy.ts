@@ -29,8 +29,8 @@ import {
   toMendlogError,
 } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
-import type { Peers } from '../membership/failure-detector.js';
-import { compareTogether, VISITS_MAX } from './batch-comparison.js';
+import type { Peers } from '../membership/peers.js';
+import { compareBatch, VISITS_MAX } from './batch-comparison.js';
 import { Comparisons, type ComparisonsOptions } from './comparisons.js';
 import type { JobOptions } from './job-options.js';
 import { RepairScheduler } from './repair-scheduler.js';
@@ -391,7 +391,7 @@ export class AntiEntropy {
     for (const job of jobs) this.#jobs.put(job);
     const nodes = new Set(jobs.flatMap(({ left }) => left).filter((nodeId) => peers.isAlive(nodeId)));
     const isStillPlaced = this.#placementCheck();
-    const compared = await compareTogether(jobs, {
+    const compared = await compareBatch(jobs, {
       nodes,
       exchange: (nodeId, partitions) =>
         jobs.every((job) => isStillPlaced(job, nodeId))

@@ -5,7 +5,7 @@ import {
   type KnownLayout,
   type LayoutFacts,
   layoutChange,
-} from '../src/node-list-changes.js';
+} from '../src/layout-change.js';
 import { preferenceList } from '../src/placement.js';
 import { majorityOf } from '../src/quorum/consistency-levels.js';
 

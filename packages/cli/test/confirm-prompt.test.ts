@@ -1,12 +1,12 @@
 // Key handling at an interactive prompt.
 import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
-import { typedAnswer } from '../src/confirm-prompt.js';
+import { promptForLine } from '../src/confirm-prompt.js';
 import { Interrupted } from '../src/signals.js';
 
 function answerTo(keys: string, signal = new AbortController().signal): Promise<string | undefined> {
   const input = new PassThrough();
-  const answer = typedAnswer('Sure? ', {
+  const answer = promptForLine('Sure? ', {
     input,
     output: Object.assign(new PassThrough(), { isTTY: true }),
     signal,

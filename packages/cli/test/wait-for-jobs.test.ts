@@ -1,7 +1,7 @@
 // Waiting for repair jobs while they run, finish and are evicted from the nodes' lists.
 import { expect, test } from 'vitest';
 import type { ShownJob } from '../src/operating/jobs.js';
-import { endedJobs } from '../src/operating/wait-for-jobs.js';
+import { waitForJobs } from '../src/operating/wait-for-jobs.js';
 
 function job(id: string, status: ShownJob['status']): ShownJob {
   const isOpen = status === 'PENDING' || status === 'RUNNING';
@@ -20,7 +20,7 @@ test('repair: a finished job that is no longer listed does not count as failed, 
     [job('c', 'RUNNING')],
     [job('c', 'COMPLETED'), job('of somebody else', 'PENDING')],
   ];
-  const { ended, unseen } = await endedJobs(new Set(['a', 'b', 'c']), {
+  const { ended, unseen } = await waitForJobs(new Set(['a', 'b', 'c']), {
     allJobs: async () => answers.shift() ?? [],
     signal: new AbortController().signal,
   });

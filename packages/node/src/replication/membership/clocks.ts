@@ -12,8 +12,8 @@ import {
 } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
-import type { Peers } from './failure-detector.js';
 import type { MembershipView } from './membership-view.js';
+import type { Peers } from './peers.js';
 
 export interface ClocksOptions {
   readonly runtime: Runtime;

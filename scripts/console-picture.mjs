@@ -1,4 +1,4 @@
-// Generates docs/console.png for the README: the console of a real cluster in which a restarted node is
+// Generates docs/console.png : the console of a real cluster in which a restarted node is
 // missing records. Needs Chromium at /usr/bin/chromium.
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';

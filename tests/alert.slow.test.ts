@@ -33,7 +33,9 @@ test(
     const [firing = ''] = await webhook.until(2);
     expect(firing).toContain('7 matches in 4s (threshold 1)');
     expect(firing.match(/(?<=declined )\d/g)?.join('')).toBe('65432');
-    expect(firing).toMatch(/<http:\S+\/#\/search\?partition=api&amp;from=[^&]+&amp;to=[^&]+\|/);
+    expect(firing).toMatch(
+      /<http:\S+\/#\/search\?partition=api&amp;from=[^&]+&amp;to=[^&]+&amp;query=_level\S+\|/,
+    );
 
     await cluster.kill('node2');
     await webhook.until(3);
@@ -76,7 +78,7 @@ test(
     await cluster.pause('node1');
     expect(await once('api', '--timeout', '200ms')).toMatchObject({ status: 4 });
     expect(await webhook.until(3)).toEqual([
-      expect.stringMatching(/Firing.*<https:\/\/logs.example.com\/m\/#\/search\?\S+q=failed\|/s),
+      expect.stringMatching(/Firing.*<https:\/\/logs.example.com\/m\/#\/search\?\S+query=failed\|/s),
       expect.stringMatching(/Cannot check.*there is no partition apj/s),
       expect.stringMatching(/Cannot check.*did not respond within 0.2 s/s),
     ]);

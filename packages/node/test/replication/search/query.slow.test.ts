@@ -64,6 +64,21 @@ async function bytesFiltered(): Promise<number> {
   );
 }
 
+test('query: the result says how many replicas confirmed it, for the partition with the fewest', async () => {
+  for (const [consistency, confirmed] of [
+    ['ONE', 1],
+    ['QUORUM', 2],
+    ['ALL', 3],
+  ] as const)
+    expect((await get({ partition: 'app', limit: '1', consistency })).replicas).toEqual({
+      confirmed,
+      total: 3,
+    });
+  await client.createPartition('single', { replicas: 1 });
+  expect((await client.query(['app', 'single'], '* | limit 1')).replicas).toEqual({ confirmed: 1, total: 1 });
+  expect(await client.query('nothing*', '*')).not.toHaveProperty('replicas');
+});
+
 test('query: pages end at the limit of the query, at the last match, and by size', async () => {
   const pages = await pagesOf('app', '* | limit 2500 | fields n');
   expect(pages.flat()).toEqual(

@@ -1,4 +1,4 @@
-/** Defines the commands that operate on a running cluster. main.ts defines the others. */
+/** Defines the commands that operate on a running cluster. program.ts defines the others. */
 
 import { CONSISTENCY_LEVELS, JOB_STATUSES, LIMITS } from '@mendlog/core';
 import { type Command, Option } from 'commander';
@@ -25,7 +25,9 @@ export function addClusterCommands(program: Command): void {
 }
 
 function addWrites(program: Command): void {
-  clusterCommand(program, 'append <partition> [value...]')
+  clusterCommand(program, 'append')
+    .argument('<partition>', 'name of the partition')
+    .argument('[value...]', 'one value per record (default: read stdin)')
     .description('append the given values, or one record per line of stdin (UTF-8, UTF-16 or gzip)')
     .addOption(formatOption())
     .option(
@@ -50,7 +52,10 @@ function addWrites(program: Command): void {
       exec(async (signal) => (await import('./records/append.js')).runAppend(name, values, options, signal)),
     );
 
-  clusterCommand(program, 'put <partition> <key> [value]')
+  clusterCommand(program, 'put')
+    .argument('<partition>', 'name of the partition')
+    .argument('<key>', 'key of the record')
+    .argument('[value]', 'value to store (default: read stdin)')
     .description('set a key to the given value, or to the contents of stdin')
     .addOption(formatOption())
     .addOption(writeLevel())
@@ -64,7 +69,9 @@ function addWrites(program: Command): void {
       ),
     );
 
-  clusterCommand(program, 'delete <partition> <key>')
+  clusterCommand(program, 'delete')
+    .argument('<partition>', 'name of the partition')
+    .argument('<key>', 'key of the record')
     .description('delete a key')
     .addOption(writeLevel())
     .addHelpText('after', examples('mendlog delete settings size'))
@@ -74,7 +81,9 @@ function addWrites(program: Command): void {
 }
 
 function addReads(program: Command): void {
-  clusterCommand(program, 'get <partition> <key>')
+  clusterCommand(program, 'get')
+    .argument('<partition>', 'name of the partition')
+    .argument('<key>', 'key of the record')
     .description('print the current record for a key')
     .option('--raw', 'print only the value, unquoted')
     .addOption(outputFormat())
@@ -84,7 +93,8 @@ function addReads(program: Command): void {
       exec(async (signal) => (await import('./records/read-get.js')).runGet(name, key, options, signal)),
     );
 
-  clusterCommand(program, 'keys <partition>')
+  clusterCommand(program, 'keys')
+    .argument('<partition>', 'name of the partition')
     .description('print the live keys with their values, in key order')
     .option('--prefix <text>', 'only keys that begin with this text')
     .option('--after <key>', 'begin after this key')
@@ -97,7 +107,9 @@ function addReads(program: Command): void {
       exec(async (signal) => (await import('./records/keys.js')).runKeys(name, options, signal)),
     );
 
-  clusterCommand(program, 'read <partition> <id>')
+  clusterCommand(program, 'read')
+    .argument('<partition>', 'name of the partition')
+    .argument('<id>', 'id or version of the record')
     .description('print one record, by its id or version')
     .option('--raw', 'print only the value, unquoted')
     .addOption(outputFormat())
@@ -107,7 +119,8 @@ function addReads(program: Command): void {
       exec(async (signal) => (await import('./records/read-get.js')).runRead(name, id, options, signal)),
     );
 
-  clusterCommand(program, 'scan <partition>')
+  clusterCommand(program, 'scan')
+    .argument('<partition>', 'name of the partition')
     .description('print a range of records in version order')
     .option('--from <id>', 'first record: id or version')
     .option('--to <id>', 'last record: id or version')
@@ -130,7 +143,8 @@ function addReads(program: Command): void {
       exec(async (signal) => (await import('./records/scan.js')).runScan(name, options, signal)),
     );
 
-  clusterCommand(program, 'tail <partition>')
+  clusterCommand(program, 'tail')
+    .argument('<partition>', 'name of the partition')
     .description('print the last records')
     .option('-n, --lines <n>', 'number of records', integerFrom(0, 1_000_000), 10)
     .option('-f, --follow', 'keep printing new records until Ctrl-C')
@@ -151,18 +165,21 @@ function addPartitions(program: Command): void {
     .addHelpText('after', examples('mendlog partitions'))
     .action((options) => exec(async (signal) => (await commands()).runList(options, signal)));
 
-  clusterCommand(partitions, 'show <partition>')
+  clusterCommand(partitions, 'show')
+    .argument('<partition>', 'name of the partition')
     .description('show a partition and its options')
     .addHelpText('after', examples('mendlog partitions show logs --json'))
     .action((name, options) => exec(async (signal) => (await commands()).runShow(name, options, signal)));
 
-  withSettings(clusterCommand(partitions, 'create <partition>'))
+  withSettings(clusterCommand(partitions, 'create'))
+    .argument('<partition>', 'name of the partition')
     .description('create a partition with options (otherwise the first write creates it)')
     .option('--replicas <n>', 'replication factor (cannot be changed later)', integerFrom(1, 100))
     .addHelpText('after', examples('mendlog partitions create audit --max-age 90d'))
     .action((name, options) => exec(async (signal) => (await commands()).runCreate(name, options, signal)));
 
-  withSettings(clusterCommand(partitions, 'update <partition>'))
+  withSettings(clusterCommand(partitions, 'update'))
+    .argument('<partition>', 'name of the partition')
     .description('change some options of a partition, and keep the others')
     .option('--no-consistency', "use the cluster's default level")
     .option('--no-max-age', 'remove the age limit')
@@ -173,21 +190,25 @@ function addPartitions(program: Command): void {
     .addHelpText('after', examples('mendlog partitions update audit --max-bytes 10G --no-max-age'))
     .action((name, options) => exec(async (signal) => (await commands()).runUpdate(name, options, signal)));
 
-  withSettings(clusterCommand(partitions, 'configure <partition>'))
+  withSettings(clusterCommand(partitions, 'configure'))
+    .argument('<partition>', 'name of the partition')
     .description('replace the options of a partition; omitted options revert to their defaults')
     .addHelpText('after', examples('mendlog partitions configure audit --max-bytes 10G --consistency ALL'))
     .action((name, options) =>
       exec(async (signal) => (await commands()).runConfigure(name, options, signal)),
     );
 
-  clusterCommand(partitions, 'trim <partition> <id>')
+  clusterCommand(partitions, 'trim')
+    .argument('<partition>', 'name of the partition')
+    .argument('<id>', 'id or version of the last record to delete')
     .description('delete records up to and including <id> on all nodes')
     .addHelpText('after', examples('mendlog partitions trim logs 1'))
     .action((name, id, options) =>
       exec(async (signal) => (await commands()).runTrim(name, id, options, signal)),
     );
 
-  clusterCommand(partitions, 'drop <partition>')
+  clusterCommand(partitions, 'drop')
+    .argument('<partition>', 'name of the partition')
     .description('delete a partition, with its records and options, on all nodes')
     .option('--yes', 'skip the confirmation prompt')
     .addHelpText('after', examples('mendlog partitions drop audit --yes'))
@@ -198,12 +219,15 @@ function addConsumers(program: Command): void {
   const consumers = program.command('consumers').description('list, reset, restrict and remove consumers');
   const commands = async () => await import('./operating/consumers.js');
 
-  clusterCommand(consumers, 'list [partition]', { isDefault: true })
+  clusterCommand(consumers, 'list', { isDefault: true })
+    .argument('[partition]', 'name of a partition (default: all partitions)')
     .description('list all consumers, or those of a partition, with their lag (default)')
     .addHelpText('after', examples('mendlog consumers'))
     .action((name, options) => exec(async (signal) => (await commands()).runList(name, options, signal)));
 
-  clusterCommand(consumers, 'reset <partition> <consumer>')
+  clusterCommand(consumers, 'reset')
+    .argument('<partition>', 'name of the partition')
+    .argument('<consumer>', 'name of the consumer')
     .description('move a consumer to the start or the end of its partition, or create it there')
     .addOption(
       new Option('--to <place>', 'where it continues').choices(['start', 'end']).makeOptionMandatory(),
@@ -213,7 +237,10 @@ function addConsumers(program: Command): void {
       exec(async (signal) => (await commands()).runReset([partition, name], options, signal)),
     );
 
-  clusterCommand(consumers, 'restrict <partition> <consumer> <tokens...>')
+  clusterCommand(consumers, 'restrict')
+    .argument('<partition>', 'name of the partition')
+    .argument('<consumer>', 'name of the consumer')
+    .argument('<tokens...>', 'ids or names of the tokens')
     .description('let only these tokens (IDs or names), and the cluster secret, run a consumer')
     .addHelpText('after', examples('mendlog consumers restrict logs billing 3f9a1c0b7d2e'))
     .action((partition, name, tokens, options) =>
@@ -222,7 +249,9 @@ function addConsumers(program: Command): void {
       ),
     );
 
-  clusterCommand(consumers, 'unrestrict <partition> <consumer>')
+  clusterCommand(consumers, 'unrestrict')
+    .argument('<partition>', 'name of the partition')
+    .argument('<consumer>', 'name of the consumer')
     .description('let any token that can read the partition run a consumer')
     .addHelpText('after', examples('mendlog consumers unrestrict logs billing'))
     .action((partition, name, options) =>
@@ -231,7 +260,9 @@ function addConsumers(program: Command): void {
       ),
     );
 
-  clusterCommand(consumers, 'remove <partition> <consumer>')
+  clusterCommand(consumers, 'remove')
+    .argument('<partition>', 'name of the partition')
+    .argument('<consumer>', 'name of the consumer')
     .description('forget a consumer that is not active')
     .addHelpText('after', examples('mendlog consumers remove logs billing'))
     .action((partition, name, options) =>
@@ -242,15 +273,15 @@ function addConsumers(program: Command): void {
 function addTokens(program: Command): void {
   const tokens = program.command('token').description('create, list and revoke tokens');
   const commands = async () => await import('./operating/tokens.js');
-  const onPartitions = 'partition name or pattern, such as orders* (repeatable)';
+  const allow = (what: string) => `allow ${what} (partition name or pattern, such as orders*; repeatable)`;
 
   clusterCommand(tokens, 'create')
     .description('create a token and print it on the last line')
     .option('--name <name>', 'human-readable name')
-    .option('--read <partition>', onPartitions, listed)
-    .option('--append <partition>', onPartitions, listed)
-    .option('--put <partition>', onPartitions, listed)
-    .option('--delete <partition>', onPartitions, listed)
+    .option('--read <partition>', allow('reads'), listed)
+    .option('--append <partition>', allow('appends'), listed)
+    .option('--put <partition>', allow('puts'), listed)
+    .option('--delete <partition>', allow('deletes'), listed)
     .option(
       '--administer <partition>',
       'allow create, configure, trim and drop (name or pattern, repeatable)',
@@ -275,7 +306,8 @@ function addTokens(program: Command): void {
     .addHelpText('after', examples('mendlog token'))
     .action((options) => exec(async (signal) => (await commands()).runList(options, signal)));
 
-  clusterCommand(tokens, 'revoke <token>')
+  clusterCommand(tokens, 'revoke')
+    .argument('<token>', 'id or name of the token')
     .description('revoke a token by id or name, and all tokens created with it')
     .addHelpText('after', examples('mendlog token revoke shipper'))
     .action((id, options) => exec(async (signal) => (await commands()).runRevoke(id, options, signal)));
@@ -299,7 +331,8 @@ function addOperations(program: Command): void {
       exec(async (signal) => (await import('./operating/jobs.js')).runJobs(options, signal)),
     );
 
-  clusterCommand(program, 'repair [partition]')
+  clusterCommand(program, 'repair')
+    .argument('[partition]', 'name of a partition (default: all partitions)')
     .description('compare the replicas of one or all partitions and copy missing records')
     .option('--preview', 'report missing records without repairing them')
     .addHelpText('after', examples('mendlog repair --preview', 'mendlog repair logs'))

@@ -6,15 +6,8 @@ import { exitStatusOf } from './exit-status.js';
 import { type CommandRun, run } from './run-command.js';
 import { namingTokenSource } from './token-variable.js';
 
-export function clusterCommand(
-  program: Command,
-  nameAndArguments: string,
-  how: { isDefault?: boolean } = {},
-): Command {
-  return withCluster(program.command(nameAndArguments, how)).option(
-    '--json',
-    'print one JSON object per line',
-  );
+export function clusterCommand(program: Command, name: string, how: { isDefault?: boolean } = {}): Command {
+  return withCluster(program.command(name, how)).option('--json', 'print one JSON object per line');
 }
 
 /** Adds the options that find a running cluster. */

@@ -8,8 +8,8 @@ const commands = async () => await import('./operating/membership.js');
 export function addMembershipCommands(program: Command): void {
   const cluster = program.command('cluster').description('list, add and remove nodes');
   const factor = integerFrom(1, 100);
-  const change = (nameAndArguments: string, description: string): Command =>
-    clusterCommand(cluster, nameAndArguments)
+  const change = (name: string, description: string): Command =>
+    clusterCommand(cluster, name)
       .description(description)
       .option('--dry-run', 'only check the change, and print what it would copy')
       .option(
@@ -24,7 +24,8 @@ export function addMembershipCommands(program: Command): void {
     .addHelpText('after', examples('mendlog cluster status'))
     .action((options) => exec(async (signal) => (await commands()).runMembers(options, signal)));
 
-  change('add <node...>', 'add nodes that were started with serve --join')
+  change('add', 'add nodes that were started with serve --join')
+    .argument('<node...>', 'ids of the nodes')
     .option('--factor <n>', 'also set the replication factor', factor)
     .addHelpText(
       'after',
@@ -36,7 +37,8 @@ export function addMembershipCommands(program: Command): void {
       ),
     );
 
-  change('remove <node...>', 'move the data off nodes, and remove them')
+  change('remove', 'move the data off nodes, and remove them')
+    .argument('<node...>', 'ids of the nodes')
     .option('--gone', 'do not wait for the nodes, which are down for good')
     .option('--factor <n>', 'also set the replication factor', factor)
     .addHelpText('after', examples('mendlog cluster remove node4 --yes'))
@@ -45,7 +47,9 @@ export function addMembershipCommands(program: Command): void {
       return exec(async (signal) => (await commands()).runChange(request, options, signal));
     });
 
-  change('replace <old> <new>', 'replace a node that is down for good by one started with serve --join')
+  change('replace', 'replace a node that is down for good by one started with serve --join')
+    .argument('<old>', 'id of the node that is down')
+    .argument('<new>', 'id of the node that takes its place')
     .addHelpText('after', examples('mendlog cluster replace node3 node5 --dry-run'))
     .action((old, fresh, options) =>
       exec(async (signal) => (await commands()).runChange({ gone: [old], add: [fresh] }, options, signal)),

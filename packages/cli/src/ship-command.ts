@@ -4,7 +4,9 @@ import { listed, regularExpression } from './arguments.js';
 import { clusterCommand, examples, exec, writeLevel } from './command-parts.js';
 
 export function addShipCommand(program: Command): void {
-  clusterCommand(program, 'ship <partition> [pattern...]')
+  clusterCommand(program, 'ship')
+    .argument('<partition>', 'name of the partition')
+    .argument('[pattern...]', "log files, or patterns in quotes, such as '*.log'")
     .helpGroup('Read and write a running cluster:')
     .description('follow log files through rotations and restarts, or receive syslog')
     .option('--state <dir>', 'directory for the positions in the files (created if missing)')

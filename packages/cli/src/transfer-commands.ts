@@ -54,7 +54,7 @@ export function addTransferCommands(program: Command): void {
   const backups = program.command('backups').description('list and prune the backups of a cluster');
   backups
     .command('list', { isDefault: true })
-    .description('list the backups in a location, oldest first')
+    .description('list the backups in a location, oldest first (default)')
     .requiredOption(...FROM)
     .option('--json', 'print one JSON object per line')
     .action((options) =>
@@ -76,7 +76,8 @@ export function addTransferCommands(program: Command): void {
     );
 
   program
-    .command('verify-backup <dir>')
+    .command('verify-backup')
+    .argument('<dir>', 'backup directory, or s3://bucket/prefix')
     .description('read a whole backup, in a directory or S3, and verify it against its manifest')
     .option(...BACKUP)
     .option(...SECRET_FILE)
@@ -90,7 +91,8 @@ export function addTransferCommands(program: Command): void {
     );
 
   program
-    .command('restore <dir>')
+    .command('restore')
+    .argument('<dir>', 'backup directory, or s3://bucket/prefix')
     .description(
       'restore a backup into an empty cluster (--cluster) or a new data directory, or one partition of it',
     )
@@ -142,7 +144,8 @@ export function addTransferCommands(program: Command): void {
     });
 
   program
-    .command('import [file]')
+    .command('import')
+    .argument('[file]', 'file written by mendlog export, or - for stdin')
     .description(
       'import a partition into a running cluster (--cluster) or a stopped node from a file or stdin (-)',
     )

@@ -1,0 +1,196 @@
+/** The tree of all commands. main.ts runs it, and the command-line reference is generated from it. */
+import { CONSISTENCY_LEVELS, LIMITS, RELEASE_VERSION } from '@mendlog/core';
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { integerFrom, listed, numberFrom } from './arguments.js';
+import { addClusterCommands } from './cluster-commands.js';
+import { addCompletion } from './completion.js';
+import { run } from './run-command.js';
+import { addShipCommand } from './ship-command.js';
+import { addTransferCommands } from './transfer-commands.js';
+
+export const program = new Command('mendlog')
+  .description('a self-healing replicated log')
+  .version(RELEASE_VERSION);
+
+// Subcommands inherit this, so it must be set before they are added.
+program.configureOutput({ outputError: (text, write) => write(usageSentence(text)) });
+program.allowExcessArguments().hook('preAction', (_, command) => {
+  // Commander's own error only counts the extra arguments, and may name a command the user never typed.
+  const isAny = command.registeredArguments.at(-1)?.variadic === true;
+  const extra = isAny ? undefined : command.args[command.registeredArguments.length];
+  const remedy = command.name() === 'search' ? ': put the whole query in quotes' : '';
+  if (extra !== undefined) command.error(`unexpected argument '${extra}'${remedy}`);
+});
+
+program.commandsGroup('Run and maintain a node:');
+program
+  .command('serve')
+  .description('run one node')
+  .option('--id <node>', 'id of this node')
+  .option('--data <dir>', 'data directory (created if missing)')
+  .option('--listen <host:port>', 'address to listen on')
+  .option(
+    '--advertise <url>',
+    'where other nodes and clients reach this one (default: its --peer entry, then --listen)',
+  )
+  .option('--zone <name>', 'rack or availability zone, over which replicas are spread')
+  .option(
+    '--join <url>',
+    'member of a running cluster; the node waits for mendlog cluster add (repeatable)',
+    listed,
+  )
+  .option(
+    '--recover',
+    'recover from the other replicas first, as after a rolled-back snapshot or a lost meta.json',
+  )
+  .option('--peer <id=url>', 'cluster member (repeat for each node)', collectPeer)
+  .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
+  .option(
+    '--previous-secret-file <file>',
+    'secret that is being rotated out (default: read MENDLOG_PREVIOUS_SECRET)',
+  )
+  .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
+  .option('--stop-with-stdin', 'exit when stdin closes, for example when the parent process dies')
+  .action((options) => run(async (signal) => await (await import('./serve.js')).runServe(options, signal)));
+
+program
+  .command('gateway')
+  .description('run a gateway, which serves the cluster API but stores no data')
+  .option('--listen <host:port...>', 'one or more addresses to listen on')
+  .option('--peer <id=url>', 'cluster member (repeat for each node)', collectPeer)
+  .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
+  .option(
+    '--previous-secret-file <file>',
+    'secret that is being rotated out (default: read MENDLOG_PREVIOUS_SECRET)',
+  )
+  .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
+  .option('--stop-with-stdin', 'exit when stdin closes, for example when the parent process dies')
+  .action((options) =>
+    run(async (signal) => await (await import('./run-gateway.js')).runGateway(options, signal)),
+  );
+
+program
+  .command('check')
+  .description('check the data of a stopped node for corruption')
+  .option('--data <dir>', 'data directory of the node')
+  .option('--partitions', 'list the partitions that have records, instead of checking')
+  .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
+  .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
+  .action((options) => run(async (signal) => await (await import('./check.js')).runCheck(options, signal)));
+
+program
+  .command('migrate')
+  .description('convert the data of a stopped node to the current store format, as its start would')
+  .option('--data <dir>', 'data directory of the node')
+  .option('--to <dir>', 'write to this empty directory, and leave the original as it is')
+  .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
+  .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
+  .action((options) =>
+    run(async (signal) => await (await import('./migrate.js')).runMigrate(options, signal)),
+  );
+
+program
+  .command('downgrade')
+  .description('convert the data of a stopped node for the previous release')
+  .addOption(
+    new Option('--format <number>', 'store format (default: the oldest possible)').choices(['8', '10']),
+  )
+  .option('--data <dir>', 'data directory of the node')
+  .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
+  .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
+  .action((options) => run(async () => await (await import('./downgrade.js')).runDowngrade(options)));
+
+program.commandsGroup('Back up and copy data:');
+addTransferCommands(program);
+
+program.commandsGroup('Try and test:');
+withLocalCluster(
+  program
+    .command('demo', { isDefault: true })
+    .description('run three nodes, break one, and watch the cluster heal')
+    .option('--input <file...>', 'log files to write (default: logs found on this machine)')
+    .option('--data <dir>', 'data directory (default: a temporary directory, removed on exit)'),
+)
+  .option('--exit', 'exit after the demo instead of continuing to serve')
+  .option('--json', 'print the result as one JSON object on the last line')
+  .action((options) =>
+    run(async (signal) => await (await import('./demo/demo.js')).runDemo(options, signal)),
+  );
+
+withLocalCluster(
+  program
+    .command('dev')
+    .description('run a three-node development cluster with persistent data')
+    .option('--data <dir>', 'data directory (default: mendlog-data)'),
+)
+  .option('--open', 'allow access without a token')
+  .option('--exit', 'run the demo on temporary data instead, then exit')
+  .action((options) => run(async (signal) => await (await import('./dev.js')).runDev(options, signal)));
+
+program
+  .command('load-test')
+  .description('measure the throughput and latency of a running cluster')
+  .option('--seconds <n>', 'duration in seconds', numberFrom(0.1, 86_400), 20)
+  .option('--writers <n>', 'concurrent writers, one request in flight each', integerFrom(1, 100_000), 256)
+  .option('--value-bytes <n>', 'value size in bytes', integerFrom(0, LIMITS.valueBytesMax), 256)
+  .option('--partitions <n>', 'number of partitions to write to', integerFrom(1, 100_000), 16)
+  .addOption(
+    new Option('--consistency <level>', 'consistency level').choices(CONSISTENCY_LEVELS).default('QUORUM'),
+  )
+  .option('--read-share <share>', 'fraction of requests that are reads, 0 to 1', numberFrom(0, 1), 0)
+  .option('--base-port <port>', 'first port of the cluster, used by its gateway (default: 8080)', portNumber)
+  .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
+  .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
+  .option('--json', 'print the result as one JSON object on the last line')
+  .action((options) =>
+    run(async (signal) => await (await import('./load-test/load-test.js')).runLoadTest(options, signal)),
+  );
+
+program
+  .command('integration-test')
+  .description('start a temporary cluster, inject failures, and check that it heals')
+  .action(() =>
+    run(
+      async (signal) =>
+        await (await import('./integration-test/integration-test.js')).runIntegrationTest(signal),
+    ),
+  );
+
+addClusterCommands(program);
+addShipCommand(program);
+program.helpCommand(true);
+addCompletion(program);
+
+/** Formats a usage error as one line, like every other error. */
+function usageSentence(text: string): string {
+  const sentence = text
+    .replace(/^error: /, '')
+    .replace(/\.?\s*$/, '')
+    .replaceAll('\n', ' ');
+  return `mendlog: ${sentence}; see mendlog --help\n`;
+}
+
+/** Adds the options shared by the commands that start a local cluster. */
+function withLocalCluster(command: Command): Command {
+  return command
+    .option(
+      '--base-port <port>',
+      'first of eight ports: gateway, three nodes, gateway (default: 8080)',
+      portNumber,
+    )
+    .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
+    .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)');
+}
+
+/** Only collects: peers are parsed and validated together with the other settings. */
+function collectPeer(text: string, peers: readonly string[] = []): readonly string[] {
+  return [...peers, text];
+}
+
+function portNumber(text: string): number {
+  const port = Number(text);
+  // Seven more ports follow the first.
+  if (!Number.isInteger(port) || port < 1 || port > 65_535 - 7)
+    throw new InvalidArgumentError('expected a port from 1 to 65528');
+  return port;
+}

@@ -9,24 +9,32 @@ export { type ErrorCode, MendlogError, type QueryResult } from '@mendlog/core';
 export type { BrowserRecord } from './record.js';
 export type { CountOptions, CountResult, QueryOptions, SearchHit, SearchOptions } from './search.js';
 
+/** The options of `createClient()`. */
 export interface ClientOptions {
   /** URL of a node or gateway, or of a path proxied to one. Defaults to the page's origin. */
   readonly url?: string | undefined;
   /** Access token, if required. Anyone who loads the page can read it, so grant only what the page needs. */
   readonly token?: string | undefined;
+  /** How long a read or write waits for its response. Defaults to 10,000. */
   readonly timeoutMs?: number | undefined;
 }
 
+/** The acknowledgement of a write. */
 export interface WriteResult {
+  /** The record's permanent, unique identifier. */
   readonly version: string;
+  /** The counter part of the version. Two records can share it. */
   readonly id: number;
+  /** Number of replicas that had flushed the record when the node responded. */
   readonly acks: number;
 }
 
 export interface ScanOptions {
-  /** Inclusive bounds of the range, each a version or a counter. */
+  /** The lower bound of the range: a version or a counter, inclusive. */
   readonly from?: string | undefined;
+  /** The upper bound of the range: a version or a counter, inclusive. */
   readonly to?: string | undefined;
+  /** The maximum number of records. By default, there is no limit. */
   readonly limit?: number | undefined;
   /** Returns the newest record first. */
   readonly reverse?: boolean | undefined;
@@ -61,6 +69,7 @@ const EVERY_MS = 1000;
 const PATIENCE_MS = 60_000;
 const REMEMBERED_MAX = 20_000;
 
+/** A handle to one partition, returned by `client.partition()`. Values are stored as JSON. */
 export class BrowserPartition {
   readonly name: string;
   readonly #caller: SocketCaller;
@@ -70,14 +79,17 @@ export class BrowserPartition {
     this.#caller = caller;
   }
 
+  /** Appends a record. */
   append(value: unknown): Promise<WriteResult> {
     return this.#write('append', { message: textOf(value) });
   }
 
+  /** Stores a value under a key, replacing the previous record. */
   put(key: string, value: unknown): Promise<WriteResult> {
     return this.#write('put', { key, message: textOf(value) });
   }
 
+  /** Deletes a key. Succeeds even if the key does not exist. */
   delete(key: string): Promise<WriteResult> {
     return this.#write('delete', { key });
   }
@@ -92,6 +104,7 @@ export class BrowserPartition {
     return this.#find('read', { id: String(id) });
   }
 
+  /** Iterates over a range of records in order of version, or in reverse. */
   async *scan({
     from,
     to,
@@ -174,8 +187,11 @@ export class BrowserPartition {
   }
 }
 
+/** A client that talks to one node or gateway, over a WebSocket or else HTTP. */
 export interface BrowserClient extends BrowserSearch {
+  /** Returns a handle to the partition with this name. */
   partition(name: string): BrowserPartition;
+  /** Closes the connection. */
   close(): void;
 }
 

@@ -1,11 +1,15 @@
 /** Records as the application sees them. */
 import type { SearchPage } from '@mendlog/node';
 
+/** A stored record with its decoded value. */
 export interface BrowserRecord {
+  /** The record's permanent, unique identifier. */
   readonly version: string;
+  /** The counter part of the version. Two records can share it. */
   readonly id: number;
-  /** Milliseconds since 1970. */
+  /** When the record was written, in milliseconds since 1970. */
   readonly timeMs: number;
+  /** Present if the record was written with `put()`. */
   readonly key?: string;
   readonly value: unknown;
 }

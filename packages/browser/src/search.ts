@@ -5,8 +5,9 @@ import { type BrowserRecord, recordOf } from './record.js';
 import type { SocketCaller } from './socket.js';
 
 interface RangeOptions {
-  /** With `toTimeMs`, filters by event time: inclusive, in ms since 1970. */
+  /** The earliest event time: inclusive, in milliseconds since 1970. */
   readonly fromTimeMs?: number | undefined;
+  /** The latest event time, inclusive. */
   readonly toTimeMs?: number | undefined;
   /** Cancels the call, which has no time limit. It then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
@@ -15,7 +16,7 @@ interface RangeOptions {
 export interface QueryOptions extends RangeOptions, QueryPageOptions {}
 
 export interface SearchOptions extends RangeOptions {
-  /** Defaults to all matches. */
+  /** The maximum number of records. By default, there is no limit. */
   readonly limit?: number | undefined;
 }
 
@@ -51,6 +52,7 @@ export interface BrowserSearch {
     query: string,
     options?: SearchOptions,
   ): AsyncGenerator<SearchHit, void, undefined>;
+  /** Counts the records that match a query. */
   count(partitions: string | readonly string[], query: string, options?: CountOptions): Promise<CountResult>;
 }
 

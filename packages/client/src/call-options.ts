@@ -2,6 +2,7 @@
 import { type Level, MendlogError, type WriteLevel, type WriteOrder } from '@mendlog/core';
 import { namesOf } from './option-names.js';
 
+/** The options of a read. */
 export interface CallOptions {
   /** Consistency level: a name such as `QUORUM`, or the replica counts for reads and writes, `{ r, w }`. */
   readonly consistency?: Level | undefined;
@@ -9,12 +10,14 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** The options of `put()`, `putMany()` and `delete()`. */
 export interface WriteOptions {
   /** Consistency level. With `ANY`, another node stores the write as a hint if no replica is reachable. */
   readonly consistency?: WriteLevel | undefined;
   /**
-   * - `real-time` (default): the version is higher than that of every write acknowledged before this call.
-   * - `causal`: it is higher than any this client or the coordinator has seen. Saves a round trip.
+   * With `real-time`, the default, the record's version is higher than that of every write acknowledged
+   * before this call. With `causal`, it is only higher than any that this client or the coordinator has seen,
+   * which saves a round trip.
    */
   readonly order?: WriteOrder | undefined;
   /**
@@ -24,6 +27,7 @@ export interface WriteOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** The options of `append()` and `appendMany()`. */
 export interface AppendOptions extends WriteOptions {
   /** Defaults to true. If false, the record has no idempotency key and is not retried. For bulk loads. */
   readonly idempotent?: boolean | undefined;
@@ -34,13 +38,17 @@ export interface AppendOptions extends WriteOptions {
   readonly pipeline?: 'ordered' | undefined;
 }
 
+/** The options of `partition.scan()`. */
 export interface ScanOptions extends CallOptions {
-  /** Lower bound of the range (`to` is the upper bound): a version or a counter, inclusive. */
+  /** The lower bound of the range: a version or a counter, inclusive. */
   readonly from?: string | number | undefined;
+  /** The upper bound of the range: a version or a counter, inclusive. */
   readonly to?: string | number | undefined;
-  /** With `toTimeMs`, filters by write time: inclusive, in ms since 1970, by the coordinator's clock. */
+  /** The earliest write time: inclusive, in milliseconds since 1970, by the coordinator's clock. */
   readonly fromTimeMs?: number | undefined;
+  /** The latest write time, inclusive. */
   readonly toTimeMs?: number | undefined;
+  /** The maximum number of records. By default, there is no limit. */
   readonly limit?: number | undefined;
   /** Returns the records in descending order of version. */
   readonly reverse?: boolean | undefined;
@@ -51,11 +59,13 @@ export interface ScanOptions extends CallOptions {
   readonly onUnreadable?: ((error: MendlogError) => void) | undefined;
 }
 
+/** The options of `partition.entries()`. */
 export interface EntriesOptions extends CallOptions {
   /** Lists only the keys that begin with this text. */
   readonly prefix?: string | undefined;
   /** Begins after this key. */
   readonly after?: string | undefined;
+  /** The maximum number of records. By default, there is no limit. */
   readonly limit?: number | undefined;
   /** Called for each record that the codec cannot decode, which is skipped. By default, throws MALFORMED. */
   readonly onUnreadable?: ((error: MendlogError) => void) | undefined;

@@ -9,11 +9,14 @@
 import { type Backoff, backoffMs, type ErrorCode, type MendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 
+/** `closed`: the node gets requests. `open`: the client avoids it. `half-open`: one request probes it. */
 export type CircuitState = 'closed' | 'open' | 'half-open';
 
+/** A change in the state of a node's circuit breaker, passed to `onCircuit`. */
 export interface CircuitEvent {
   /** URL of the node. */
   readonly url: string;
+  /** The new state. */
   readonly state: CircuitState;
   /** The failure that opened the circuit, if `state` is `open`. */
   readonly error?: MendlogError | undefined;

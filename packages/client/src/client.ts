@@ -46,6 +46,7 @@ import {
 } from './token-admin.js';
 import { WriteBatcher } from './write-batcher.js';
 
+/** The options of `createClient()`. */
 export interface ClientOptions {
   /** One or more seed nodes: URLs, or in-process nodes from `createNode`. The others are discovered. */
   readonly nodes: readonly (string | LocalNode)[];
@@ -64,17 +65,25 @@ export interface ClientOptions {
   readonly onCircuit?: ((event: CircuitEvent) => void) | undefined;
 }
 
+/** How a partition's values are stored: with a `codec`, or as JSON that a `schema` validates. */
 export type ValueOptions<T> =
   | { readonly codec: Codec<T>; readonly schema?: never }
   | { readonly schema: Schema<T>; readonly codec?: never };
 
+/**
+ * A client of a cluster. It connects to every node and batches concurrent calls, so create one and reuse it.
+ */
 export interface Client extends AsyncDisposable {
   /** Returns a partition handle. Values are JSON by default; pass a `codec`, or a `schema` to validate. */
   partition(name: string): Partition<unknown>;
   partition<T>(name: string, options: ValueOptions<T>): Partition<T>;
   /** Lists all partitions by name. Throws UNAVAILABLE if unreachable nodes could make the list incomplete. */
   partitions(options?: ChangeOptions): AsyncGenerator<PartitionTotals, void, undefined>;
-  /** Runs a filter and its pipes on the detected fields of logs. Returns a page of the newest rows, or a whole aggregate. */
+  /**
+   * Runs a query, which is a filter followed by optional pipes, on the fields detected in log lines.
+   * Partitions are names or `prefix*` patterns. Returns a page of the newest rows, or all rows of an
+   * aggregate.
+   */
   query<Row = Record<string, unknown>>(
     partitions: string | readonly string[],
     query: string,

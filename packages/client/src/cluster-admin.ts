@@ -11,6 +11,7 @@ export interface WaitOptions extends ChangeOptions {
   readonly onProgress?: ((status: MembershipStatus) => void) | undefined;
 }
 
+/** A change to the members of the cluster, or to its replication factor. */
 export interface MembershipOptions extends Omit<MembershipRequest, 'dryRun'>, WaitOptions {}
 
 const OPTION_NAMES = namesOf<MembershipOptions>({
@@ -26,6 +27,7 @@ const POLL_MS = 200;
 /** How long a wait outlasts a cluster that cannot be reached. */
 const PATIENCE_MS = 60_000;
 
+/** Shows and changes the members of the cluster. Available as `client.cluster`. */
 export class ClusterAdmin {
   readonly #pool: NodePool;
 
@@ -34,7 +36,7 @@ export class ClusterAdmin {
     this.#pool = pool;
   }
 
-  /** The members, the nodes that wait to be added, and the change in progress. */
+  /** Returns the members, the nodes that wait to be added, and the change in progress. */
   status({ signal }: ChangeOptions = {}): Promise<MembershipStatus> {
     return untilAborted(signal, () =>
       this.#pool.read('', ({ call }) => call.membership.status.query(undefined, { signal }), signal),
@@ -55,7 +57,9 @@ export class ClusterAdmin {
     return await this.#wait(id, options);
   }
 
-  /** Returns to the old members. Rejects with NOT_FOUND if no change is in progress. */
+  /**
+   * Aborts the change in progress and returns to the old members. Rejects with NOT_FOUND if there is none.
+   */
   abort({ signal }: ChangeOptions = {}): Promise<MembershipStatus> {
     return untilAborted(signal, () =>
       this.#pool.request('', ({ call }) => call.membership.abort.mutate(undefined, { signal })),

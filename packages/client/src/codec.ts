@@ -1,14 +1,17 @@
 /** Converts values to and from bytes. The default is JSON; see also `textCodec` and `bytesCodec`. */
 import { isDeepStrictEqual, types } from 'node:util';
 
+/** Converts a partition's values to and from the bytes that are stored. */
 export interface Codec<T> {
-  /** The client copies the result, so the codec may reuse its buffer. */
+  /** Returns the bytes to store. The client copies the result, so the codec may reuse its buffer. */
   encode(value: T): Uint8Array;
+  /** Returns the value of stored bytes. Throws if they are invalid. */
   decode(bytes: Uint8Array): T;
 }
 
 /** Validates a value and returns it typed. A zod schema fits this interface. */
 export interface Schema<T> {
+  /** Returns the value if it is valid, and throws otherwise. */
   parse(value: unknown): T;
 }
 

@@ -33,6 +33,7 @@ interface PoolNode {
 export interface LocalNode {
   readonly id: string;
   readonly url: string;
+  /** Opens an in-process connection. Returns undefined once the node is closed. */
   connect(): Duplex | undefined;
 }
 

@@ -2,21 +2,26 @@
 import type { PartitionOptions, PartitionSettings, SettingsPatch } from '@mendlog/core';
 import { namesOf } from './option-names.js';
 
+/** The options that every administrative call takes. */
 export interface ChangeOptions {
   /** Aborts the call, which rejects with the signal's reason. A change may still take effect. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Omitted settings use the cluster defaults. */
+/** The options of `partition.configure()`. Omitted settings use the cluster defaults. */
 export interface ConfigureOptions extends PartitionSettings, ChangeOptions {}
 
-/** Omitted settings and limits stay as they are, and null removes one. */
+/**
+ * The options of `partition.update()`. Omitted settings and limits stay as they are, and null removes one.
+ */
 export interface UpdateOptions extends SettingsPatch, ChangeOptions {}
 
-/** `replicationFactor`, the number of nodes that store the partition, cannot be changed later. */
+/** The options of `client.createPartition()`. */
 export interface CreatePartitionOptions extends PartitionOptions, ChangeOptions {}
 
+/** The size and replicas of a partition, as listed by `client.partitions()`. */
 export interface PartitionTotals {
+  /** The name of the partition. */
   readonly name: string;
   /** Number of stored records, counting only the latest record of each key. */
   readonly records: number;
@@ -30,7 +35,9 @@ export interface PartitionTotals {
   readonly primaries: readonly string[];
 }
 
+/** The size, replicas and options of a partition. */
 export interface PartitionDetails extends PartitionTotals, PartitionSettings {
+  /** The number of nodes that store the partition. */
   readonly replicationFactor: number;
 }
 

@@ -69,7 +69,10 @@ export type Entry<T> = ReadRecord<T> & { readonly key: string };
 /** A record delivered by `consume()`. If `deleted` is true, it is the deletion of a key and has no value. */
 export type ConsumedRecord<T> = (ReadRecord<T> & { readonly deleted?: never }) | DeletedKey;
 
-/** A record delivered by `tail()`. If `deleted` is true, it is the deletion of a key and has no value. */
+/**
+ * A record delivered by `tail()`. If `deleted` is true, it is the deletion of a key and has no value. Pass
+ * its `cursor` to `tail({ from })` to resume after it.
+ */
 export type TailedRecord<T> = ConsumedRecord<T> & {
   /** Pass it to `tail({ from: cursor })` to resume after this record. Serializable as JSON. */
   readonly cursor: TailCursor;
@@ -77,7 +80,9 @@ export type TailedRecord<T> = ConsumedRecord<T> & {
 
 /** The tombstone written by `delete()`. It has a version like any record, but no value. */
 interface DeletedKey extends Omit<ReadRecord<never>, 'value'> {
+  /** Always absent. */
   readonly value?: never;
+  /** Distinguishes a deletion from a record with a value. */
   readonly deleted: true;
 }
 
@@ -101,7 +106,12 @@ export interface PartitionOptions<T> {
   readonly changes: PartitionAdmin;
 }
 
+/**
+ * A handle to one partition, returned by `client.partition()`. `T` is the type of its values. The first write
+ * creates the partition.
+ */
 export class Partition<T> {
+  /** The name of the partition. */
   readonly name: string;
   readonly #options: PartitionOptions<T>;
   readonly #defaultHow: WriteHow;

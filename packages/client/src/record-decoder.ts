@@ -11,13 +11,17 @@ import {
 import type { Codec } from './codec.js';
 import type { SeenCounters } from './seen-counters.js';
 
+/** A stored record with its decoded value. */
 export interface ReadRecord<T> {
+  /** The record's permanent, unique identifier, such as `1042-0k3v9x2m7q1ab`. */
   readonly version: string;
+  /** The counter part of the version. Two records can share it. */
   readonly id: number;
-  /** Wall clock of the coordinator, milliseconds since 1970. */
+  /** When the record was written, in milliseconds since 1970 by the coordinator's clock. */
   readonly timeMs: number;
   /** Present if the record was written with `put()`. */
   readonly key?: string;
+  /** The decoded value. */
   readonly value: T;
 }
 

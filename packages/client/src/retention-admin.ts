@@ -6,10 +6,12 @@ import type { NodePool } from './node-pool.js';
 import { checkNames, namesOf } from './option-names.js';
 import type { ChangeOptions } from './partition-options.js';
 
+/** The limits of a retention rule. */
 export interface RuleOptions extends RuleLimits, ChangeOptions {}
 
 const OPTION_NAMES = namesOf<RuleOptions>({ maxAgeMs: true, maxTotalBytes: true, signal: true });
 
+/** Manages the rules that limit the age and size of partitions. Available as `client.retention`. */
 export class RetentionAdmin {
   readonly #pool: NodePool;
 
@@ -18,7 +20,7 @@ export class RetentionAdmin {
     this.#pool = pool;
   }
 
-  /** The rules that this client may see, by pattern. */
+  /** Lists the rules that this client may see, ordered by pattern. */
   async list({ signal }: ChangeOptions = {}): Promise<RetentionRule[]> {
     const { rules } = await untilAborted(signal, () =>
       this.#pool.read('', ({ call }) => call.retention.list.query(undefined, { signal }), signal),
@@ -26,7 +28,10 @@ export class RetentionAdmin {
     return rules;
   }
 
-  /** What `set` would delete now. Without limits, what `remove` would: a broader rule may take over. */
+  /**
+   * Reports what `set()` would delete now, and changes nothing. Without limits, it reports what would be
+   * deleted after `remove()`, when a broader rule may take over.
+   */
   async preview(pattern: string, options: RuleOptions = {}): Promise<RetentionPreview> {
     checkNames('retention.preview', options, OPTION_NAMES);
     const { signal, ...limits } = options;
@@ -51,7 +56,7 @@ export class RetentionAdmin {
     );
   }
 
-  /** Rejects like `set`, or with NOT_FOUND. */
+  /** Removes the rule with this pattern. Rejects like `set()`, or with NOT_FOUND. */
   async remove(pattern: string, options: ChangeOptions = {}): Promise<void> {
     checkNames('retention.remove', options, namesOf<ChangeOptions>({ signal: true }));
     const { signal } = options;

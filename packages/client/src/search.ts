@@ -22,15 +22,18 @@ import { checkNames, namesOf } from './option-names.js';
 import type { ReadRecord } from './record-decoder.js';
 
 interface RangeOptions extends CallOptions {
-  /** With `toTimeMs`, filters by event time: inclusive, in ms since 1970. */
+  /** The earliest event time: inclusive, in milliseconds since 1970. */
   readonly fromTimeMs?: number | undefined;
+  /** The latest event time, inclusive. */
   readonly toTimeMs?: number | undefined;
 }
 
+/** The options of `client.query()`. */
 export interface QueryOptions extends RangeOptions, QueryPageOptions {}
 
+/** The options of `client.search()`. */
 export interface SearchOptions<T = unknown> extends RangeOptions {
-  /** Defaults to all matches. */
+  /** The maximum number of records. By default, there is no limit. */
   readonly limit?: number | undefined;
   /** The `cursor` of a hit. The search resumes after it. */
   readonly after?: string | undefined;
@@ -40,13 +43,17 @@ export interface SearchOptions<T = unknown> extends RangeOptions {
   readonly onPartitions?: ((names: readonly string[]) => void) | undefined;
 }
 
+/** A record that matches a search. */
 export interface SearchHit<T = unknown> extends ReadRecord<T> {
+  /** The partition that holds the record. */
   readonly partition: string;
   /** The time that the value states, or else `timeMs`. */
   readonly eventTimeMs: number;
+  /** Pass it as `after` to resume the search after this record. */
   readonly cursor: string;
 }
 
+/** The options of `client.count()`. */
 export interface CountOptions extends RangeOptions {
   /** Groups by the value of a field, such as `req.method`. */
   readonly by?: string | undefined;
@@ -56,18 +63,21 @@ export interface CountOptions extends RangeOptions {
   readonly limit?: number | undefined;
 }
 
+/** The result of `client.count()`. */
 export interface CountResult {
   /** The partitions that match and exist. */
   readonly partitions: readonly string[];
+  /** The number of matching records. */
   readonly total: number;
   /** Set if there were too many groups to keep: each count may be too low by this much. */
   readonly undercountMax?: number | undefined;
   /** Parts of the query that probably do not mean what was intended. */
   readonly warnings?: readonly string[] | undefined;
-  /** The event times of the earliest and the latest match, if there is any. */
+  /** The event time of the earliest match, if there is one. */
   readonly firstTimeMs?: number | undefined;
+  /** The event time of the latest match, if there is one. */
   readonly lastTimeMs?: number | undefined;
-  /** By time, then by descending count. Empty without `by` and `everyMs`. */
+  /** The groups, ordered by time and then by descending count. Empty without `by` and `everyMs`. */
   readonly groups: readonly CountGroup[];
 }
 

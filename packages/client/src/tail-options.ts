@@ -17,6 +17,7 @@ import {
 import type { NodePool } from './node-pool.js';
 import { namesOf } from './option-names.js';
 
+/** The options of `partition.tail()`. */
 export interface TailOptions {
   /**
    * Where to start. `now` (default): records whose append starts after the first `next()` has reached the

@@ -11,11 +11,15 @@ export interface CreateTokenOptions extends Omit<NewTokenInput, 'name' | 'expire
   readonly expiresAt?: Date | undefined;
 }
 
+/** The permissions and lifetime of an access token, without its secret value. */
 export interface Token extends Omit<TokenFacts, 'createdAt' | 'expiresAt'> {
+  /** When the token was created. */
   readonly createdAt: Date;
+  /** When the token stops being accepted. */
   readonly expiresAt: Date;
 }
 
+/** The result of `client.revokeToken()`. */
 export interface RevokedToken extends Token {
   /** The nodes that have not confirmed the revocation, and may still accept the token. Absent if all have. */
   readonly unconfirmed?: readonly string[] | undefined;

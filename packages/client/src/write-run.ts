@@ -18,6 +18,7 @@ import { acquireBuffer, releaseBuffer } from './buffer-pool.js';
 import type { NodeConnection } from './node-pool.js';
 import type { ReroutedWrite } from './rejected-writes.js';
 
+/** The acknowledgement of a write. */
 export interface WriteResult {
   /** The record's permanent, unique identifier, such as `1042-0k3v9x2m7q1ab`. */
   readonly version: string;

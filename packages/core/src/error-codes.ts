@@ -82,6 +82,7 @@ export const ERROR_CODES = {
   INTERNAL: { httpStatus: 500, retryable: false },
 } as const satisfies Record<string, { httpStatus: number; retryable: boolean }>;
 
+/** The stable code of a `MendlogError`. */
 export type ErrorCode = keyof typeof ERROR_CODES;
 
 /** JSON-safe context for an error, such as the missing replicas or the limit that was exceeded. */
@@ -94,9 +95,12 @@ export interface ErrorShape {
   readonly details?: ErrorDetails;
 }
 
+/** The `Error` with which Mendlog's calls fail. */
 export class MendlogError extends Error {
   override readonly name = 'MendlogError';
+  /** Identifies the kind of failure. Codes are stable, so programs can branch on them. */
   readonly code: ErrorCode;
+  /** Context, such as the missing replicas or the limit that was exceeded. */
   readonly details: ErrorDetails;
 
   constructor(code: ErrorCode, message: string, options: { details?: ErrorDetails; cause?: unknown } = {}) {
@@ -105,19 +109,22 @@ export class MendlogError extends Error {
     this.details = options.details ?? {};
   }
 
+  /** The status with which the REST API reports this code. */
   get httpStatus(): number {
     return ERROR_CODES[this.code].httpStatus;
   }
 
+  /** Whether the same call may succeed later. */
   get retryable(): boolean {
     return ERROR_CODES[this.code].retryable;
   }
 
+  /** Returns the code, message and details as a plain object. */
   toShape(): ErrorShape {
     return { code: this.code, message: this.message, details: this.details };
   }
 
-  /** Includes the message, which JSON.stringify omits for a plain Error. */
+  /** Returns the error for `JSON.stringify()`, including the message that a plain Error would omit. */
   toJSON(): ErrorShape & { readonly name: string } {
     return { name: this.name, ...this.toShape() };
   }

@@ -7,6 +7,7 @@ import {
   type NodeOptions,
 } from '@mendlog/node';
 
+/** A running node, returned by `createNode()`. */
 export interface MendlogNode extends BareNode {
   /**
    * Creates a new in-process client that is closed with this node; reuse it. It has full access through the

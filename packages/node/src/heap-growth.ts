@@ -6,7 +6,10 @@
  */
 import { setFlagsFromString } from 'node:v8';
 
-/** Trades memory for fewer collections. Process-wide, so createNode() does not call it. Safe at any time. */
+/**
+ * Makes garbage collections less frequent, at the cost of more memory. It affects the whole process, so
+ * `createNode()` does not call it. You can call it at any time.
+ */
 export function letHeapGrow(): void {
   setFlagsFromString('--heap-growing-percent=300');
 }

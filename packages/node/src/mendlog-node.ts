@@ -6,8 +6,11 @@ import type { BackupOptions } from './storage/backup/create-backup.js';
 import type { BackupManifest } from './storage/backup/manifest.js';
 
 export interface MendlogNode extends AsyncDisposable {
+  /** The ID of this node, which is unique in its cluster. */
   readonly id: string;
+  /** The URL of this node, for clients and REST calls. */
   readonly url: string;
+  /** The low-level operations behind the node's routes. Applications use a client instead. */
   readonly service: Service;
   /**
    * Returns a handler that mounts REST, tRPC and WebSockets under `path` on an existing HTTP server. The node

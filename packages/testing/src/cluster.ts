@@ -6,6 +6,7 @@ import { ClusterNode, type TestNode, type TestNodeOptions } from './cluster-node
 import { differences, notNoticed, untilNothingIsMissing } from './healing.js';
 import { Network, type NodeState } from './network.js';
 
+/** The options of `startCluster()`. The node options apply to every node. */
 export interface ClusterOptions extends TestNodeOptions {
   /** Number of nodes, from 1 to 9. Defaults to 3. Their ids are node1, node2 and so on. */
   readonly nodes?: number | undefined;
@@ -23,6 +24,7 @@ export function startCluster(options: ClusterOptions = {}): Promise<TestCluster>
   return TestCluster.start(options);
 }
 
+/** A running test cluster, returned by `startCluster()`. */
 export class TestCluster implements AsyncDisposable {
   readonly #folder = ClusterFolder.make();
   readonly #network = new Network();
@@ -60,6 +62,7 @@ export class TestCluster implements AsyncDisposable {
     return this.#client;
   }
 
+  /** The nodes with their current states. */
   get nodes(): readonly TestNode[] {
     return this.#nodes;
   }
@@ -131,6 +134,7 @@ export class TestCluster implements AsyncDisposable {
     this.#network.setState(id, 'paused');
   }
 
+  /** Lets a paused node continue. */
   async resume(id: string): Promise<void> {
     await this.#change(id, 'paused', 'running');
   }

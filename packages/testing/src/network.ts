@@ -10,7 +10,9 @@
 import { Link } from './link.js';
 import { LinkGate, type LinkMode } from './link-gate.js';
 
-/** isolated: cut off from its peers but reachable by clients. paused: responds to no one. */
+/**
+ * An `isolated` node is cut off from its peers, but reachable by clients. A `paused` one responds to no one.
+ */
 export type NodeState = 'running' | 'isolated' | 'paused' | 'killed';
 
 interface OpenLink {

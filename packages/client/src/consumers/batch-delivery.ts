@@ -4,7 +4,10 @@ import type { NodePool } from '../node-pool.js';
 import type { ConsumeSettings } from './consume-options.js';
 import { expectTransient } from './consumer-lease.js';
 
-/** `signal` aborts when the consumer stops or another process has taken over. */
+/**
+ * Handles one batch of records, and may return a promise. `signal` aborts when the consumer stops or another
+ * process has taken over.
+ */
 export type ConsumeHandler<Item> = (records: Item[], context: { readonly signal: AbortSignal }) => unknown;
 
 export interface DeliveryParts<Item> {

@@ -5,6 +5,7 @@ import { checkSignal } from '@mendlog/transport/abort-signals';
 import type { LostRecord, TailGap } from '@mendlog/transport/tail';
 import { checkNames, namesOf } from '../option-names.js';
 
+/** The options of `partition.consume()`. */
 export interface ConsumeOptions {
   /** Stops the consumer: it waits for the handler, commits, and lets another process take over. */
   readonly signal?: AbortSignal | undefined;

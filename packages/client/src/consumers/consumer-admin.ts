@@ -5,19 +5,23 @@ import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../node-pool.js';
 import type { ChangeOptions } from '../partition-options.js';
 
+/** The state of a named consumer of a partition. */
 export interface Consumer {
+  /** The partition that it reads. */
   readonly partition: string;
+  /** The name that was passed to `consume()`. */
   readonly name: string;
-  /** A process is consuming. */
+  /** Whether a process is running the consumer now. */
   readonly isActive: boolean;
   /** The highest counter that it has handled. */
   readonly position: number;
-  /** An upper bound of the records above that. Absent while no replica responds. */
+  /** An upper bound on the number of records after `position`. Absent while no replica responds. */
   readonly lag?: number | undefined;
   /** The IDs of the only tokens that may run it. Absent if any reader may. */
   readonly tokens?: readonly string[] | undefined;
 }
 
+/** Manages the consumers that `partition.consume()` runs. Available as `client.consumers`. */
 export class ConsumerAdmin {
   readonly #pool: NodePool;
 
@@ -26,7 +30,7 @@ export class ConsumerAdmin {
     this.#pool = pool;
   }
 
-  /** All consumers, or those of one partition. */
+  /** Lists all consumers, or those of one partition. */
   async list({
     partition,
     signal,

@@ -12,12 +12,13 @@ import { bytesCodec } from '../codec.js';
 import { checkNames, namesOf } from '../option-names.js';
 import { LineShipper } from './line-shipper.js';
 
+/** The `options` of the transport. */
 export interface PinoTransportOptions extends Pick<ClientOptions, 'secret' | 'consistency'> {
   /** URLs of nodes or gateways. Defaults to the comma-separated list in MENDLOG_CLUSTER. */
   readonly nodes?: readonly string[] | undefined;
-  /** Defaults to `logs`. */
+  /** The partition that receives the lines. Defaults to `logs`. */
   readonly partition?: string | undefined;
-  /** Defaults to MENDLOG_TOKEN. */
+  /** The access token. Defaults to MENDLOG_TOKEN. */
   readonly token?: string | undefined;
   /** Memory for lines that are not yet acknowledged. Further lines are dropped. Defaults to 64 MiB. */
   readonly bufferBytesMax?: number | undefined;
@@ -42,7 +43,10 @@ const OPTION_NAMES = new Set([
 const FLUSH_TIMEOUT_MS_MAX = 8000;
 const UNPARSED = {};
 
-/** Throws BAD_CONFIG or BAD_REQUEST for invalid options. Later failures are reported on stderr. */
+/**
+ * The default export, which pino calls when you pass it `{ transport: { target: 'mendlog/pino', options } }`.
+ * Throws BAD_CONFIG or BAD_REQUEST for invalid options. Later failures are reported on stderr.
+ */
 export default function pinoTransport(options: PinoTransportOptions = {}): Writable {
   checkNames('mendlog/pino', options, OPTION_NAMES);
   const {

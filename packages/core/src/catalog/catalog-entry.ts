@@ -18,9 +18,11 @@ import { compareVersions, formatVersion, VERSION_LOWEST, type Version } from '..
 import type { Retention } from './retention-policy.js';
 
 export interface PartitionOptions {
+  /** The number of nodes that store the partition. It cannot be changed later. */
   readonly replicationFactor?: number | undefined;
   /** The default for calls that specify no level. */
   readonly consistency?: ConsistencyLevel | undefined;
+  /** Limits beyond which the oldest records are permanently removed. */
   readonly retention?: Retention | undefined;
   /** The name of a consumer. Retention and tombstone purges remove only what it has handled. */
   readonly waitFor?: string | undefined;

@@ -13,6 +13,7 @@ export type PartitionSettings = Omit<PartitionOptions, 'replicationFactor'>;
 type Patch<Fields> = { readonly [Name in keyof Fields]?: Fields[Name] | null | undefined };
 
 export interface SettingsPatch extends Patch<Omit<PartitionSettings, 'retention'>> {
+  /** Limits beyond which the oldest records are permanently removed. */
   readonly retention?: Patch<Retention> | null | undefined;
 }
 

@@ -5,12 +5,13 @@
 
 import type { SegmentTotals } from '../ports/store-extensions.js';
 
+/** The limits of one partition. The oldest records beyond any of them are permanently removed. */
 export interface Retention {
-  /** Measured from each record's timestamp. */
+  /** The maximum age of a record, measured from its timestamp. */
   readonly maxAgeMs?: number | undefined;
-  /** Tombstones do not count. */
+  /** The maximum number of records. Tombstones do not count. */
   readonly maxRecords?: number | undefined;
-  /** Total frame size, including values. Tombstones do not count. */
+  /** The maximum size of all records, including their values and overhead. Tombstones do not count. */
   readonly maxBytes?: number | undefined;
 }
 

@@ -2,7 +2,9 @@
 import type { DigestKernel } from '../digest/kernel.js';
 import type { Store } from '../ports/store.js';
 
+/** The storage engine that `storeConformance()` tests. */
 export interface StoreEngine {
+  /** The result of `loadKernel()`. */
   readonly kernel: DigestKernel;
   /** Returns the key that the engine's stores use for a partition's record hashes. */
   readonly tagKeyOf: (partition: string) => Uint8Array;
@@ -18,8 +20,9 @@ export interface StoreDisk {
   remove(): void | Promise<void>;
 }
 
+/** One test of the conformance suite. */
 export interface ConformanceCase {
-  /** *subsystem: condition (parameters)*, unique in its suite. */
+  /** A title of the form `subsystem: condition (parameters)`, unique in its suite. */
   readonly name: string;
   /** Rejects with an Error that shows the expected and actual values. */
   run(): Promise<void>;

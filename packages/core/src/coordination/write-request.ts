@@ -12,6 +12,7 @@ import { checkDraft } from '../record.js';
 
 /** `causal` skips the counter round: a record is ordered only after those its coordinator has seen. */
 export const WRITE_ORDERS = ['real-time', 'causal'] as const;
+/** Which earlier writes a record's version is guaranteed to exceed. See the `order` option of a write. */
 export type WriteOrder = (typeof WRITE_ORDERS)[number];
 
 export interface WriteOptions {

@@ -225,6 +225,7 @@ export interface TailPage {
 /** Removes records that a peer has proved to be deleted. */
 export type DiscardRecords = (versions: readonly Version[]) => Promise<void>;
 
+/** The interface through which a node stores its records, hints, repair jobs and catalog. */
 export interface Store {
   /** Random. Changes only if the store may have lost acknowledged data. */
   readonly storeId: string;
@@ -307,8 +308,11 @@ export interface Store {
     reconcile: (discard: DiscardRecords) => Promise<void>,
   ): Promise<void>;
 
+  /** The partition's highest counter. */
   head(partition: string): number;
+  /** The partition's trim watermark; see `trim`. */
   trimmedTo(partition: string): number;
+  /** The partition's purge watermark; see `purge`. */
   purgedTo(partition: string): number;
   partitions(): PartitionSummary[];
   summary(partition: string): PartitionSummary | undefined;

@@ -8,11 +8,13 @@ import { MendlogError } from '../error-codes.js';
 import { quorumOf, type ReplicaSet } from './replica-set.js';
 
 export const CONSISTENCY_LEVELS = ['ONE', 'TWO', 'THREE', 'QUORUM', 'ALL'] as const;
+/** How many replicas must respond to a call. `QUORUM` is a majority of them. */
 export type ConsistencyLevel = (typeof CONSISTENCY_LEVELS)[number];
 /** A named level, or the number of replicas needed for reads (`r`) and writes (`w`). */
 export type Level = ConsistencyLevel | { readonly r: number; readonly w: number };
 
 export const WRITE_LEVELS = ['ANY', ...CONSISTENCY_LEVELS] as const;
+/** The consistency level of a write. `ANY` also accepts a hint that another node stores for the replicas. */
 export type WriteLevel = 'ANY' | Level;
 
 export function majorityOf(replicas: number | ReplicaSet): number {

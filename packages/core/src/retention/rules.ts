@@ -8,12 +8,13 @@ export const RULES_ENTRY = '__mendlog.retention';
 const INTERNAL_PREFIX = '__mendlog.';
 
 export interface RuleLimits {
-  /** Measured from the time at which each record was written. */
+  /** The maximum age of a record, measured from the time at which it was written. */
   readonly maxAgeMs?: number | undefined;
-  /** The compressed size of one copy of all the rule's partitions together. */
+  /** The maximum compressed size of one copy of all the rule's partitions together. */
   readonly maxTotalBytes?: number | undefined;
 }
 
+/** Limits for all existing and future partitions whose names match a pattern. */
 export interface RetentionRule extends RuleLimits {
   /** A partition name, or a prefix followed by `*`. */
   readonly pattern: string;

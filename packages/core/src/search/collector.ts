@@ -60,6 +60,7 @@ export interface Hit extends HitPosition {
   readonly frame: Uint8Array;
 }
 
+/** The number of matches in one time bucket, with one value of a field, or both. */
 export interface CountGroup {
   /** The start of the time bucket. */
   readonly timeMs?: number | undefined;

@@ -47,6 +47,7 @@ import { TrimmedAppends } from './trimmed-appends.js';
 
 export interface MemoryStoreOptions {
   readonly storeId: string;
+  /** The result of `loadKernel()`. */
   readonly kernel: DigestKernel;
   /** Returns the key for a partition's record hashes. */
   readonly tagKeyOf: (partition: string) => Uint8Array;
@@ -103,6 +104,7 @@ export class MemoryDisk {
   }
 }
 
+/** A complete store that keeps its data in memory. */
 export class MemoryStore implements Store {
   readonly #options: MemoryStoreOptions;
   readonly #disk: MemoryDisk;

@@ -5,6 +5,10 @@ import { MendlogError } from '@mendlog/core';
 import type { RequestRouter } from './request-router.js';
 import { asksForWebSocket, replayWithoutOffer } from './upgrade-offers.js';
 
+/**
+ * A request handler for your own HTTP server, returned by `node.handler()`. It passes requests outside its
+ * path to `next`, or answers them with 404 if there is no `next`.
+ */
 export interface NodeHandler {
   /** Handles requests under the prefix. Others go to `next`, or get a 404 if there is no `next`. */
   (request: IncomingMessage, response: ServerResponse, next?: (error?: unknown) => void): void;

@@ -29,9 +29,9 @@ export interface ApiServerOptions extends RouterOptions {
 
 /** Limits for receiving a request. A slower request gets REQUEST_TIMEOUT and is disconnected. */
 export interface HttpTimeouts {
-  /** Time to receive the headers. */
+  /** Time to receive the headers. Defaults to 10,000. */
   readonly headersMs: number;
-  /** Time to receive the whole request. */
+  /** Time to receive the whole request. Defaults to 30,000. */
   readonly requestMs: number;
 }
 

@@ -12,6 +12,7 @@ import type { Log } from '../common/log.js';
 export interface CertificateFiles {
   /** The PEM certificate, followed by its chain. */
   readonly certFile: string;
+  /** The PEM private key of the certificate. */
   readonly keyFile: string;
   /** Requires a client certificate issued by one of these CAs, unless the client has the cluster secret. */
   readonly clientCaFile?: string | undefined;

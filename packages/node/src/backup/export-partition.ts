@@ -6,15 +6,14 @@ import { endLine, headerLine, recordLine } from './export-format.js';
 import { recordPages } from './record-pages.js';
 
 export interface ExportOptions {
+  /** Called repeatedly with the number of records so far. */
   readonly onProgress?: ((records: number) => void) | undefined;
 }
 
 /**
- * Yields chunks of complete lines, in the format of export-format.ts. The export is not a snapshot: a
- * partition that is being written to is read page by page.
- *
- * Throws NOT_FOUND. If records are corrupt, it yields all the others and then throws MALFORMED instead of
- * yielding the end marker.
+ * Exports a partition of a store as JSON Lines, in chunks of complete lines. The export is not a snapshot: a
+ * partition that is being written to is read page by page. Throws NOT_FOUND. If records are corrupt, it
+ * yields all the others and then throws MALFORMED instead of yielding the end marker.
  */
 export async function* exportPartition(
   store: Store,

@@ -7,10 +7,11 @@ import { malformed, type NumberedLine, numberedLines } from './line-splitter.js'
 export interface ImportOptions {
   /** The partition that the export must contain. */
   readonly partition?: string | undefined;
-  /** The partition to store them in. Defaults to the one that was exported. */
+  /** The partition to store the records in. Defaults to the one that was exported. */
   readonly into?: string | undefined;
   /** Overwrites keys with their exported values. By default, values unknown to the export are kept. */
   readonly overwrite?: boolean | undefined;
+  /** Called repeatedly with the number of records so far. */
   readonly onProgress?: ((records: number) => void) | undefined;
 }
 

@@ -11,10 +11,10 @@ export interface ImportingStore extends Store {
 }
 
 /**
- * Applies the export in batches, flushing each before reading more. Rejects with MALFORMED and a line number
- * for an invalid line, with BAD_REQUEST if the export contains a different partition or another node may have
- * newer values, and with the errors of Store.apply(). Batches applied before an error stay, as the message
- * reports; importing them again adds nothing.
+ * Imports an exported partition into a store. Applies the export in batches, flushing each before reading
+ * more. Rejects with MALFORMED and a line number for an invalid line, with BAD_REQUEST if the export contains
+ * a different partition or another node may have newer values, and with the errors of Store.apply(). Batches
+ * applied before an error stay, as the message reports; importing them again adds nothing.
  */
 export function importPartition(
   store: ImportingStore,

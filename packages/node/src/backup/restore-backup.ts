@@ -29,8 +29,9 @@ export interface Restored {
 }
 
 /**
- * Rejects with BACKUP_INVALID, FORMAT_UNKNOWN, BAD_CONFIG or DISK_FULL, leaving no files behind. A crash
- * during the restore leaves a directory that no node will open.
+ * Restores the backup of a node into a new data directory. Rejects with BACKUP_INVALID, FORMAT_UNKNOWN,
+ * BAD_CONFIG or DISK_FULL, leaving no files behind. A crash during the restore leaves a directory that no
+ * node will open.
  */
 export async function restoreBackup(options: RestoreOptions): Promise<Restored> {
   const { from, to, signal } = options;

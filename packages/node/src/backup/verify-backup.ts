@@ -23,10 +23,13 @@ import { recordPages } from './record-pages.js';
 const FAULTS_MAX = 100;
 
 export interface VerifyOptions {
+  /** The result of `loadKernel()` from `mendlog/engine`. */
   readonly kernel: DigestKernel;
   /** The cluster secret, needed to recompute digests. */
   readonly secret: Uint8Array;
+  /** Aborts the operation. */
   readonly signal?: AbortSignal | undefined;
+  /** Called repeatedly with the progress so far. */
   readonly onProgress?: ((progress: VerifyProgress) => void) | undefined;
 }
 
@@ -36,10 +39,10 @@ export type VerifyProgress =
   | { readonly step: 'reading'; readonly records: number; readonly recordsInAll: number };
 
 /**
- * Resolves to the manifest if the backup is intact. Rejects with BACKUP_INVALID (the details list the
- * faults), FORMAT_UNKNOWN, or BAD_CONFIG for the wrong cluster secret. Needs free disk space equal to the
- * backup's size, next to the backup or else in the system's temporary directory; less if the file system
- * supports copy-on-write clones.
+ * Reads the whole backup of a node and checks it. Resolves to the manifest if the backup is intact. Rejects
+ * with BACKUP_INVALID (the details list the faults), FORMAT_UNKNOWN, or BAD_CONFIG for the wrong cluster
+ * secret. Needs free disk space equal to the backup's size, next to the backup or else in the system's
+ * temporary directory; less if the file system supports copy-on-write clones.
  */
 export async function verifyBackup(folder: string, options: VerifyOptions): Promise<BackupManifest> {
   const { kernel, signal, onProgress } = options;

@@ -1,5 +1,6 @@
 /** The logger that a node writes to. An embedding application supplies its own; pino works as is. */
 
+/** A logger with three levels, such as pino or `console`. */
 export interface Log {
   debug(message: string, fields?: Readonly<Record<string, unknown>>): void;
   info(message: string, fields?: Readonly<Record<string, unknown>>): void;
@@ -29,4 +30,5 @@ export function logOf(given: Log | undefined): Log {
   };
 }
 
+/** A logger that discards everything. */
 export const silentLog: Log = { debug() {}, info() {}, warn() {} };

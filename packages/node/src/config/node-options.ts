@@ -8,7 +8,9 @@ import type { NodeNotes } from '../replication/ports/node-metadata.js';
 import type { NODE_SETTINGS } from '../settings/node-settings.js';
 import type { OptionsOf } from '../settings/setting.js';
 
+/** The options of `createNode()` for a member of a cluster. */
 export interface NodeOptions extends OptionsOf<typeof NODE_SETTINGS> {
+  /** The ID of this node, which is unique in its cluster. */
   readonly id: string;
   /** The data directory, created if missing and locked to one process. Required unless `store` is set. */
   readonly dataDir?: string | undefined;
@@ -21,7 +23,7 @@ export interface NodeOptions extends OptionsOf<typeof NODE_SETTINGS> {
   readonly store?: Store | undefined;
   /** Persists node metadata for a custom `store`. Without it, the metadata is lost when the node stops. */
   readonly notes?: NodeNotes | undefined;
-  /** `host:port`. Port 0 selects a free port. */
+  /** The address to listen on, as `host:port`. Port 0 selects a free port. */
   readonly listen: string;
   /** Node URLs by node ID. This node's own entry is optional. */
   readonly peers?: Readonly<Record<string, string>> | undefined;
@@ -34,7 +36,9 @@ export interface NodeOptions extends OptionsOf<typeof NODE_SETTINGS> {
   readonly previousSecret?: string | Uint8Array | undefined;
   /** Certificate files for HTTPS, on the same port. */
   readonly tls?: CertificateFiles | undefined;
+  /** How long a caller may take to send a request. */
   readonly httpTimeouts?: Partial<HttpTimeouts> | undefined;
+  /** A logger, such as pino or `console`. By default, nothing is logged. */
   readonly log?: Log;
   /** Runs the node in a worker thread, so that replication and storage leave this thread's event loop free. */
   readonly worker?: boolean | undefined;
@@ -44,5 +48,6 @@ export interface NodeOptions extends OptionsOf<typeof NODE_SETTINGS> {
 export interface LoneNodeOptions
   extends Omit<NodeOptions, 'id' | 'listen' | 'peers'>,
     Partial<Pick<NodeOptions, 'id' | 'listen'>> {
+  /** Must be omitted. */
   readonly peers?: undefined;
 }

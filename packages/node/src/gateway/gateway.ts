@@ -45,6 +45,7 @@ import { chooseGatewaySecrets } from '../startup/choose-secret.js';
 import { followReplacement } from './follow-replacement.js';
 import { gatewayRecords } from './gateway-records.js';
 
+/** The options of `createGateway()`. */
 export interface GatewayOptions extends ServerOptions {
   /** One or more `host:port` addresses, each of which serves the full API. */
   readonly listen: readonly string[];
@@ -56,13 +57,17 @@ export interface GatewayOptions extends ServerOptions {
   readonly previousSecret?: string | Uint8Array | undefined;
   /** Certificate files for HTTPS, on the same port. */
   readonly tls?: CertificateFiles | undefined;
+  /** How long a caller may take to send a request. */
   readonly httpTimeouts?: Partial<HttpTimeouts>;
+  /** A logger, such as pino or `console`. By default, nothing is logged. */
   readonly log?: Log;
   /** Lets callers kill and restart nodes, to demonstrate recovery. */
   readonly supervisor?: Supervisor | undefined;
 }
 
+/** A running gateway, returned by `createGateway()`. */
 export interface Gateway extends AsyncDisposable {
+  /** The URLs of the addresses in `listen`. */
   readonly urls: readonly string[];
   /** Rejects new calls, answers those in flight and releases the ports. */
   close(): Promise<void>;
@@ -71,7 +76,10 @@ export interface Gateway extends AsyncDisposable {
 /** A gateway is not a cluster member, so its ID matches no node. */
 const NO_NODE = '';
 
-/** Resolves once the gateway is listening. Rejects with BAD_CONFIG, leaving nothing running. */
+/**
+ * Starts a gateway, which serves the cluster's API but stores no data. Resolves once the gateway is
+ * listening. Rejects with BAD_CONFIG, leaving nothing running.
+ */
 export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   checkPeers(options.nodes, 'nodes');
   const addresses = options.listen.map(parseListen);

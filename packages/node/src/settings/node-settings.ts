@@ -68,6 +68,7 @@ const REPLICA_SETTINGS = {
     expected: 'a name such as eu-west-1a',
     meaning: 'rack or availability zone of this node (`serve`)',
   }),
+  /** The shape of the Merkle trees with which replicas are compared. */
   merkle: {
     depth: integer([0, MERKLE_DEPTH_MAX], MERKLE_DEFAULT.depth, {
       meaning: 'depth of the Merkle trees: 2^depth leaves',
@@ -78,6 +79,7 @@ const REPLICA_SETTINGS = {
       meaning: 'records per Merkle segment',
     }),
   },
+  /** The replay of hints, which are writes that are kept for an unreachable replica. */
   hints: {
     expiryMs: integer([1, Number.MAX_SAFE_INTEGER], HINT_POLICY_DEFAULT.expiryMs, {
       meaning: 'age at which a hint expires',
@@ -92,11 +94,13 @@ const REPLICA_SETTINGS = {
       meaning: 'maximum delay between replays',
     }),
   },
+  /** The background comparison and repair of replicas. */
   reconciliation: {
     intervalMs: integer([0, TIMER_MS_MAX], 60_000, {
       meaning: 'interval between comparisons of all partitions; 0 disables them and heartbeat comparisons',
     }),
   },
+  /** The background removal of records that exceed a retention limit. */
   retention: {
     intervalMs: integer([1, TIMER_MS_MAX], 10_000, { meaning: 'interval between retention passes' }),
   },

@@ -73,11 +73,15 @@ export const SERVER_SETTINGS = {
       expected: 'a list of addresses or networks such as 10.0.0.0/8',
       meaning: 'proxies whose `X-Forwarded-For` header is believed',
     }),
-    /** Defaults to 65 s, because load balancers commonly reuse an idle connection for 60 s. */
+    /**
+     * How long an idle connection stays open. The default of 65 s exceeds the 60 s for which load balancers
+     * commonly reuse one.
+     */
     keepAliveMs: integer([1000, 86_400_000], 65_000, {
       meaning: 'how long an idle HTTP connection stays open',
     }),
   },
+  /** The timing of a graceful shutdown. */
   shutdown: {
     /** How long to keep serving after /readyz has begun to fail. Defaults to 0. */
     delayMs: integer([0, TIMER_MS_MAX], 0, {
@@ -93,5 +97,6 @@ export const SERVER_DEFAULTS: ValuesOf<typeof SERVER_SETTINGS> = valuesOf(SERVER
 
 export type ServerOptions = OptionsOf<typeof SERVER_SETTINGS>;
 export type HttpOptions = OptionsOf<typeof SERVER_SETTINGS.http>;
+/** The rate and connection limits of a node or gateway. */
 export type LimitOptions = OptionsOf<typeof SERVER_SETTINGS.limits>;
 export type ShutdownOptions = OptionsOf<typeof SERVER_SETTINGS.shutdown>;

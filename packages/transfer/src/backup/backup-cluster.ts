@@ -45,9 +45,9 @@ export interface ClusterBackup extends BackupSummary {
 const PARALLEL_PARTITIONS = 3;
 
 /**
- * The backup holds everything that was acknowledged before the call. It needs a majority of each partition's replicas,
- * and the cluster secret if tokens are required. Rejects with UNAVAILABLE, FORBIDDEN, BAD_CONFIG or DISK_FULL; calling it
- * again resumes.
+ * Backs up a running cluster to a directory or S3. The backup holds everything that was acknowledged before
+ * the call. It needs a majority of each partition's replicas, and the cluster secret if tokens are required.
+ * Rejects with UNAVAILABLE, FORBIDDEN, BAD_CONFIG or DISK_FULL; calling it again resumes.
  */
 export async function backupCluster(client: Client, options: ClusterBackupOptions): Promise<ClusterBackup> {
   const { to, s3, signal } = options;

@@ -25,7 +25,10 @@ export interface ListedBackup extends Partial<BackupSummary> {
   readonly warnings: readonly string[];
 }
 
-/** Oldest first. It reads no chunk: `verifyClusterBackup` finds corrupt ones. */
+/**
+ * Lists the backups in a location, oldest first. It does not read their data: use `verifyClusterBackup()` to
+ * find corruption.
+ */
 export async function listBackups({ from, s3, signal }: BackupListOptions): Promise<ListedBackup[]> {
   using store = await openStore(from, s3);
   return await backupsIn(store, signal);

@@ -15,8 +15,11 @@ export interface ClusterBackupLocation {
   readonly from: string;
   /** Which of its backups to use: an ID, or the number that it begins with. Defaults to the latest complete one. */
   readonly id?: string | undefined;
+  /** How to connect to S3. */
   readonly s3?: S3Options | undefined;
+  /** Aborts the operation. */
   readonly signal?: AbortSignal | undefined;
+  /** Called repeatedly with the progress so far. */
   readonly onProgress?: ((progress: TransferProgress) => void) | undefined;
 }
 

@@ -36,8 +36,9 @@ const NAMED_MAX = 10;
 const PARALLEL_DELETES = 16;
 
 /**
- * Safe to interrupt, and beside backups and other prunes. Rejects with BACKUP_INVALID or FORMAT_UNKNOWN, and deletes
- * nothing, if a manifest is unreadable or the newest complete backup is not intact.
+ * Deletes old backups, and the chunks of data that no remaining backup uses. It is safe to interrupt, and to
+ * run during backups and other prunes. Rejects with BACKUP_INVALID or FORMAT_UNKNOWN, and deletes nothing, if
+ * a manifest is unreadable or the newest complete backup is not intact.
  */
 export async function pruneBackups(options: PruneOptions): Promise<PruneSummary> {
   if (!Number.isInteger(options.keep) || options.keep < 1)

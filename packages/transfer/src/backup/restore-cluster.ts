@@ -41,8 +41,9 @@ const PARALLEL_PARTITIONS = 3;
 const QUORUM = { consistency: 'QUORUM' } as const;
 
 /**
- * Records keep their versions and times. Needs the cluster secret if tokens are required. Rejects with PARTITION_EXISTS if the
- * cluster has data, and with BACKUP_INVALID. After any other error, calling it again resumes.
+ * Restores a backup into an empty, running cluster. Records keep their versions and times. Needs the cluster
+ * secret if tokens are required. Rejects with PARTITION_EXISTS if the cluster has data, and with
+ * BACKUP_INVALID. After any other error, calling it again resumes.
  */
 export async function restoreCluster(client: Client, options: ClusterRestoreOptions): Promise<BackupSummary> {
   using store = await openStore(options.from, options.s3);

@@ -39,7 +39,7 @@ import { backupBeingRestored, partitionMarker } from './restore-markers.js';
 import { rulesOf } from './retention-rules.js';
 
 export interface PartitionRestoreOptions extends ClusterRestoreOptions {
-  /** Its name in the backup. */
+  /** The name of the partition in the backup. */
   readonly partition: string;
   /** A name that the cluster has never used. Defaults to `partition`. */
   readonly into?: string | undefined;
@@ -51,9 +51,10 @@ const SEARCHED_BACKUPS_MAX = 100;
 const ANOTHER_NAME = 'restore under another name with --into (into)';
 
 /**
- * Loads the partition's records, options and consumers. Needs the cluster secret if tokens are required. Rejects with
- * PARTITION_EXISTS if the name is or was in use, with NOT_FOUND if the backup lacks the partition, and with
- * BACKUP_INVALID. After any other error, calling it again resumes, from the same backup.
+ * Restores one partition of a backup into a cluster that may be in use. Loads the partition's records,
+ * options and consumers. Needs the cluster secret if tokens are required. Rejects with PARTITION_EXISTS if
+ * the name is or was in use, with NOT_FOUND if the backup lacks the partition, and with BACKUP_INVALID. After
+ * any other error, calling it again resumes, from the same backup.
  */
 export async function restorePartition(
   client: Client,

@@ -14,7 +14,7 @@ import {
 
 const PARALLEL_CHUNKS = 3;
 
-/** Reads and decodes every chunk. Rejects with BACKUP_INVALID. */
+/** Checks the backup of a cluster by reading and decoding all its data. Rejects with BACKUP_INVALID. */
 export async function verifyClusterBackup(options: ClusterBackupLocation): Promise<BackupSummary> {
   using store = await openStore(options.from, options.s3);
   return await verifyChunks(store, await readManifest(store, options), options);

@@ -15,6 +15,7 @@ import { ClusterTarget } from './cluster-target.js';
 import { PartitionSource } from './partition-source.js';
 
 interface Cancellable {
+  /** Aborts the operation. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -24,9 +25,10 @@ export interface ClusterExportOptions extends Cancellable, Pick<ImportOptions, '
 }
 
 /**
- * Yields chunks of complete lines, with everything that was acknowledged before the call. A key that is written
- * meanwhile may appear twice; its higher version is the current one. Throws NOT_FOUND. If records have no intact copy,
- * it yields all the others, and then throws READ_TIMEOUT instead of yielding the end marker.
+ * Exports a partition of a running cluster as JSON Lines. Yields chunks of complete lines, with everything
+ * that was acknowledged before the call. A key that is written meanwhile may appear twice; its higher version
+ * is the current one. Throws NOT_FOUND. If records have no intact copy, it yields all the others, and then
+ * throws READ_TIMEOUT instead of yielding the end marker.
  */
 export async function* exportFromCluster(
   client: Client,
@@ -61,7 +63,10 @@ export async function* exportFromCluster(
   yield endLine(records);
 }
 
-/** Records keep their versions, so it is safe to repeat. A token is refused. Rejects like `importPartition()`. */
+/**
+ * Imports an exported partition into a running cluster. Records keep their versions, so it is safe to repeat.
+ * A token is refused. Rejects like `importPartition()`.
+ */
 export function importIntoCluster(
   client: Client,
   chunks: Chunks,

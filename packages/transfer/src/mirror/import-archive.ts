@@ -13,13 +13,16 @@ import { ArchivedKeys } from './archived-keys.js';
 export interface ArchiveImportOptions extends ImportOptions {
   /** One partition or one day of it, such as `s3://bucket/prefix/partition=api/date=2026-11-24`, or a copy on disk. */
   readonly from: string;
+  /** How to connect to S3. */
   readonly s3?: S3Options | undefined;
+  /** Aborts the operation. */
   readonly signal?: AbortSignal | undefined;
 }
 
 /**
- * Records keep their versions and times, so repeats in the archive are stored once, and the import is safe to repeat.
- * Rejects with NOT_FOUND, MALFORMED, or BAD_REQUEST if the files belong to several partitions.
+ * Imports the files that a mirror has written to S3. Records keep their versions and times, so repeats in the
+ * archive are stored once, and the import is safe to repeat. Rejects with NOT_FOUND, MALFORMED, or
+ * BAD_REQUEST if the files belong to several partitions.
  */
 export async function importArchive(client: Client, options: ArchiveImportOptions): Promise<ImportResult> {
   const { from, into, s3, signal, onProgress } = options;

@@ -28,7 +28,9 @@ export interface MirrorOptions {
   readonly batchWaitMs?: number | undefined;
   /** The partition for records that the target can never accept. Without it, their partition waits. */
   readonly deadLetter?: string | undefined;
+  /** How to connect to Kafka. */
   readonly kafka?: KafkaOptions | undefined;
+  /** How to connect to S3. */
   readonly s3?: S3Options | undefined;
   /** Stops the mirror, which then resolves. */
   readonly signal?: AbortSignal | undefined;
@@ -68,9 +70,10 @@ const SILENCE_MS = 15_000;
 const SHARED_WAIT_MS_MAX = 3000;
 
 /**
- * Copies every record of the matching partitions, including later ones, at least once. `partitions` are names or
- * `prefix*` patterns. It waits out outages of the cluster and the target, and rejects only with BAD_CONFIG,
- * BAD_REQUEST, UNAUTHORIZED, FORBIDDEN, TOO_LARGE or CLOSED, or if it cannot commit when it stops.
+ * Mirrors partitions to Kafka or S3. Copies every record of the matching partitions, including later ones, at
+ * least once. `partitions` are names or `prefix*` patterns. It waits out outages of the cluster and the
+ * target, and rejects only with BAD_CONFIG, BAD_REQUEST, UNAUTHORIZED, FORBIDDEN, TOO_LARGE or CLOSED, or if
+ * it cannot commit when it stops.
  */
 export async function mirror(
   client: Client,

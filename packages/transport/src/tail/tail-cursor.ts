@@ -10,6 +10,7 @@ import { type ArrivalCursor, MendlogError, majorityOf } from '@mendlog/core';
 import { TailGaps } from './tail-gaps.js';
 import type { TailEnd } from './tail-messages.js';
 
+/** The part of a cursor that holds its position in one node's store. */
 export interface TailPlace extends ArrivalCursor {
   readonly node: string;
 }
@@ -19,7 +20,7 @@ export interface TailCursor extends TailPlace {
   /** In a store without a place, the tail resumes with the records above this counter or `lowWaterMs`. */
   readonly lowWater: number;
   readonly others: readonly TailPlace[];
-  /** Cursors of earlier releases lack this field and those below. */
+  /** Cursors of earlier releases lack this and the other optional fields. */
   readonly partition?: string | undefined;
   readonly lowWaterMs?: number | undefined;
   /** The counter up to which nothing is missing, and the watermarks at that time. They reveal gaps. */

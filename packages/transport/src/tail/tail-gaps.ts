@@ -10,8 +10,9 @@ export interface TailGap {
   readonly partition: string;
   /** `trim`: retention, a trim or a drop removed records. `purge`: deletions of keys were removed. */
   readonly cause: 'trim' | 'purge';
-  /** Both are inclusive. */
+  /** The first counter of the gap. */
   readonly from: number;
+  /** The last counter of the gap, inclusive. */
   readonly to: number;
 }
 

@@ -1,7 +1,7 @@
 /** The options and the result of `query`, which both clients share. */
 
 export interface QueryPageOptions {
-  /** Rows of a page, which has 1,000 at most and 100 by default, or of an aggregate. */
+  /** The maximum number of rows. A page of records has 100 by default, and at most 1,000. */
   readonly limit?: number | undefined;
   /** The `next` of the previous page. */
   readonly cursor?: string | undefined;
@@ -16,10 +16,11 @@ export interface Confirmations {
   readonly total: number;
 }
 
+/** The result of `client.query()`. */
 export interface QueryResult<Row = Record<string, unknown>> {
-  /** Integers beyond 2^53 are strings, so that they keep their digits. */
+  /** The rows of this page. Integers beyond 2^53 are strings, so that they keep their digits. */
   readonly rows: Row[];
-  /** Absent on the last page. */
+  /** Pass it as `cursor` to get the next page. Absent on the last page. */
   readonly next?: string | undefined;
   /** Approximations in the result, and likely mistakes in the query. */
   readonly warnings?: readonly string[] | undefined;

@@ -9,11 +9,13 @@ import { mutation, query } from '../json-call.js';
 const NodeIds = z.array(NodeId).max(MEMBERS_MAX).readonly().optional();
 
 const Change = z.strictObject({
-  /** Nodes that were started with `join`. */
+  /** The IDs of nodes to add, which were started with `join`. */
   add: NodeIds,
+  /** The IDs of nodes to remove, once their data has been moved. */
   remove: NodeIds,
   /** Nodes to remove that may be down for good. */
   gone: NodeIds,
+  /** The new replication factor of the partitions that have none of their own. */
   replicationFactor: ReplicationFactor.optional(),
   /** Limits the rate at which each node copies. */
   bytesPerSecond: z.int().min(1000).optional(),
@@ -30,13 +32,16 @@ export function validChange(change: MembershipRequest): MembershipRequest {
 const Plan = z.object({
   /** Identifies the change in the status. */
   id: z.int(),
-  /** The members and the replication factor afterwards. */
+  /** The members after the change. */
   nodes: z.array(NodeId),
+  /** The replication factor after the change. */
   replicationFactor: z.int(),
-  /** Uncompressed record bytes to copy, in all and to each node. */
+  /** The uncompressed size of all records to copy. */
   bytes: z.int(),
+  /** What is copied to each node. */
   transfers: z.array(z.object({ node: NodeId, partitions: z.int(), bytes: z.int() })).readonly(),
 });
+/** What a change of the members would copy, as estimated by `client.cluster.plan()`. */
 export type MembershipPlan = z.infer<typeof Plan>;
 
 const Status = z.object({
@@ -69,6 +74,7 @@ const Status = z.object({
     .optional(),
   lastChange: z.object({ id: z.int(), outcome: z.enum(['committed', 'aborted']) }).optional(),
 });
+/** The members of the cluster, and the change in progress. */
 export type MembershipStatus = z.infer<typeof Status>;
 
 export const membership = {

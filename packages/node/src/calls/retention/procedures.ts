@@ -20,11 +20,17 @@ const Amounts = z.object({
 });
 
 const RetentionPreview = z.object({
+  /** The sums over all affected partitions. */
   total: Amounts.extend({ partitions: z.int() }),
-  /** The 1,000 that lose the most. With `waitFor`, records are deleted only once that consumer has handled them. */
+  /**
+   * The 1,000 partitions that lose the most. With `waitFor`, records are deleted only once that consumer has
+   * handled them.
+   */
   partitions: z.array(Amounts.extend({ partitionId: PartitionId, waitFor: ConsumerName.optional() })),
+  /** The nodes that could not be reached, whose data is missing from the preview. */
   unreachable: Unreachable,
 });
+/** What a retention rule would delete, as reported by `client.retention.preview()`. */
 export type RetentionPreview = z.infer<typeof RetentionPreview>;
 
 export const retention = {

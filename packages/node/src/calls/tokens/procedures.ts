@@ -7,6 +7,7 @@ import { mutation, query } from '../json-call.js';
 import { Time } from '../time-input.js';
 
 const TokenFacts = z.object({
+  /** Identifies the token, for example to revoke it. */
   id: TokenId,
   name: TokenName,
   ...grantShape,
@@ -28,6 +29,7 @@ const Revocation = TokenFacts.extend({
 const NewToken = z.strictObject({
   name: TokenName.meta({ examples: ['orders service'] }),
   ...grantShape,
+  /** Confines the token to partitions with this prefix, which is prepended to every name that it uses. */
   prefix: NamePrefix.optional().meta({ examples: ['tenant7.'] }),
   /** Defaults to one year from now, or the expiry of the issuing token if that is earlier. */
   expiresAt: Time,

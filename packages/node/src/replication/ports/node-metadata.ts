@@ -16,6 +16,7 @@ export interface MembershipNote extends EpochBallots {
   }[];
 }
 
+/** Persists the metadata of a node that has a custom store. */
 export interface NodeNotes {
   /** The layout under which the records were placed; undefined if none was recorded. */
   layout(): KnownLayout | undefined;
@@ -29,7 +30,7 @@ export interface NodeNotes {
   areTokensPartial?(): boolean;
   /** Returns when the tokens are flushed. */
   putTokens?(tokens: readonly TokenEntry[], isPartial?: boolean): void;
-  /** Without these two, the members of the cluster cannot be changed online. */
+  /** Without this method and `putMembership`, the members of the cluster cannot be changed online. */
   membership?(): MembershipNote | undefined;
   putMembership?(note: MembershipNote): Promise<void>;
 }

@@ -19,15 +19,19 @@ const Patterns = z
 
 /** Partition operations list names or prefix patterns. Cluster operations are booleans. */
 export const grantShape = {
+  /** The partitions that the token may read. */
   read: Patterns,
+  /** The partitions to which it may append. */
   append: Patterns,
+  /** The partitions in which it may set keys. */
   put: Patterns,
+  /** The partitions in which it may delete keys. */
   delete: Patterns,
-  /** Create, configure, trim and drop. */
+  /** The partitions that it may create, configure, trim and drop. */
   administer: Patterns,
-  /** Health, metrics, hints and jobs. */
+  /** Allows reading health, metrics, hints and jobs. */
   observe: z.boolean().optional(),
-  /** Start and stop repairs, drop hints, and all that `observe` allows. */
+  /** Allows starting and stopping repairs, dropping hints, and all that `observe` allows. */
   operate: z.boolean().optional(),
 };
 

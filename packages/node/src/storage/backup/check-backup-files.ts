@@ -15,7 +15,9 @@ export interface BytesDone {
 }
 
 export interface FileWork {
+  /** Aborts the operation. */
   readonly signal?: AbortSignal | undefined;
+  /** Called repeatedly with the progress so far. */
   readonly onProgress?: ((done: BytesDone) => void) | undefined;
 }
 

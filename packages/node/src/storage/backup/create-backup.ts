@@ -44,8 +44,11 @@ export interface BackupProgress extends BytesDone {
   readonly step: 'copying' | 'hashing';
 }
 
+/** The options of `node.backup()`. */
 export interface BackupOptions {
+  /** Aborts the operation. */
   readonly signal?: AbortSignal | undefined;
+  /** Called repeatedly with the progress so far. */
   readonly onProgress?: ((progress: BackupProgress) => void) | undefined;
 }
 

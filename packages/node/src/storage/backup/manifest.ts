@@ -54,6 +54,7 @@ const Manifest = z.strictObject({
   partitions: z.array(Partition),
 });
 
+/** Describes the backup of a node: its origin, files and partitions. */
 export type BackupManifest = Readonly<z.infer<typeof Manifest>>;
 export type BackedUpFile = Readonly<z.infer<typeof File>>;
 export type BackedUpPartition = Readonly<z.infer<typeof Partition>>;

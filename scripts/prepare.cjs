@@ -267,6 +267,7 @@ const commands = {
   test: (args) => foreground([path.join(__dirname, 'test.mjs'), ...args]),
   check: (args) => foreground([path.join(__dirname, 'test.mjs'), '--static', ...args]),
   build: () => {},
+  docs: (args) => foreground([path.join(__dirname, 'write-reference.mjs'), ...args]),
   pack: (args) => inProcess('scripts/pack.mjs', args),
   'release:pack': (args) => inProcess('scripts/pack-release.mjs', args),
   prepare: () => {},

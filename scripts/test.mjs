@@ -18,6 +18,7 @@ const staticSteps = [
   },
   { name: 'rules about sources', args: [script('check-source.mjs')] },
   { name: 'links and files that pages name', args: [script('check-links.mjs')] },
+  { name: 'generated reference pages', args: [script('write-reference.mjs'), '--check'] },
   {
     name: 'types of the tests',
     args: [tool('@typescript/native/bin/tsc'), '-p', 'tests/tsconfig.test.json'],

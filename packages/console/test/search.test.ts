@@ -139,7 +139,7 @@ test.each([
 
 test('rows: a sort of more than 1,000 rows is reported as truncated', async () => {
   const list = await firstPage(searchFor('* | sort by (a)'), async ({ limit }) =>
-    resultOf(Array(limit).fill({})),
+    resultOf(Array(Number(limit)).fill({})),
   );
   expect([list.rows.length, list.isTruncated]).toEqual([1000, true]);
 });

@@ -3,7 +3,8 @@ import { useMemo, useState } from 'preact/hooks';
 import { counted, instant, number } from '../../words.ts';
 import { levelTerm } from '../fields.ts';
 import type { Buckets } from './buckets.ts';
-import { type Drawing, PLOT_INSET, TimeChart } from './time-chart.tsx';
+import type { Drawing } from './series.ts';
+import { PLOT_INSET, TimeChart } from './time-chart.tsx';
 
 interface HistogramProps {
   /** Undefined while counting. The element stays, so that it keeps the keyboard focus. */

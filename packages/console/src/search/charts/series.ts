@@ -2,7 +2,19 @@
 import type { QueryRow } from '@mendlog/core';
 import { excerpt } from '../../records/highlight.ts';
 import { cellOf, LEVELS, textOf } from '../cells.ts';
-import type { Drawing } from './time-chart.tsx';
+
+export interface Drawing {
+  /** Lines have a cursor and a legend. */
+  readonly kind: 'bars' | 'lines';
+  readonly timesMs: number[];
+  readonly rangeMs: [number, number];
+  /** `colour` names a CSS variable. */
+  readonly series: readonly {
+    readonly label: string;
+    readonly colour: string;
+    readonly values: (number | null)[];
+  }[];
+}
 
 const LINES_MAX = 6;
 

@@ -2,21 +2,9 @@
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
+import type { Drawing } from './series.ts';
 import 'uplot/dist/uPlot.min.css';
 import { instant, short } from '../../words.ts';
-
-export interface Drawing {
-  /** Lines have a cursor and a legend. */
-  readonly kind: 'bars' | 'lines';
-  readonly timesMs: number[];
-  readonly rangeMs: [number, number];
-  /** `colour` names a CSS variable. */
-  readonly series: readonly {
-    readonly label: string;
-    readonly colour: string;
-    readonly values: (number | null)[];
-  }[];
-}
 
 const [TOP, RIGHT, BOTTOM, LEFT] = [8, 30, 42, 50];
 /** The area inside the axes, for an element that covers it. */

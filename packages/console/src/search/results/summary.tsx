@@ -11,11 +11,9 @@ export function Summary({ result, note = '' }: { result: Result | undefined; not
   return (
     <div role="status">
       <p class="hint">{result ? `Took ${number(Math.ceil(tookMs))} ms${confirmed}. ${note}` : 'Loading…'}</p>
-      <Warnings warnings={warnings} />
+      {warnings?.map((warning) => (
+        <p class="note">{visible(warning)}</p>
+      ))}
     </div>
   );
-}
-
-export function Warnings({ warnings = [] }: { warnings: Result['warnings'] }) {
-  return warnings.map((warning) => <p class="note">{visible(warning)}</p>);
 }

@@ -74,7 +74,7 @@ test('query: the result says how many replicas confirmed it, for the partition w
       confirmed,
       total: 3,
     });
-  await client.createPartition('single', { replicas: 1 });
+  await client.createPartition('single', { replicationFactor: 1 });
   expect((await client.query(['app', 'single'], '* | limit 1')).replicas).toEqual({ confirmed: 1, total: 1 });
   expect(await client.query('nothing*', '*')).not.toHaveProperty('replicas');
 });

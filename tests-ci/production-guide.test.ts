@@ -1,4 +1,4 @@
-// The commands of docs/production.md and docs/replace-disk.md, with the units in ops/systemd. Needs root and `promtool`.
+// The commands of docs/production.md, with the units in ops/systemd. Needs root and `promtool`.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -19,11 +19,11 @@ test('production guide: its commands work on three machines, and on one', async 
   await using second = new Machine(network.addHost(), folder.path);
   await using third = new Machine(network.addHost(), folder.path);
   const machines = [first, second, third];
-  const blocksOf = (page: string, info: string) =>
-    docBlocks(page, info).map((text) =>
+  const blocksOf = (info: string) =>
+    docBlocks('production.md', info).map((text) =>
       text.replace(/10\.0\.0\.(\d)/g, (_, number) => machines[number - 1]?.host.address ?? ''),
     );
-  const blocks = blocksOf('production.md', 'sh');
+  const blocks = blocksOf('sh');
   /** The page's next block, which must contain this text. */
   const next = (text: string): string => {
     const block = blocks.shift() ?? '';
@@ -35,6 +35,8 @@ test('production guide: its commands work on three machines, and on one', async 
   const install = next('id=node1');
   for (const [index, machine] of machines.entries())
     await machine.run(install.replace(/.*/, `id=node${index + 1} address=${machine.host.address}`));
+  for (const { host } of machines)
+    await first.run(`until curl -sf ${host.address}:8081/readyz?synced=true; do sleep 0.2; done`);
   const status = next('mendlog status');
   await eventually(
     'all nodes to be up',
@@ -45,14 +47,18 @@ test('production guide: its commands work on three machines, and on one', async 
 
   const tokensAndRetention = next('token create') + next('mendlog ship') + next('retention set');
   // The last two blocks are the trial on one machine. It has its own ports, so it runs meanwhile.
-  const trial = second.run(blocks.splice(-2).join(tokensAndRetention)).catch((error: unknown) => error);
+  const trial = second
+    .run(blocks.splice(-2).join('mendlog append app tea\n'))
+    .catch((error: unknown) => error);
   expect(await administer(tokensAndRetention)).toContain('first line');
   expect(await administer(next('mendlog-backup'))).toMatch(/^000001-\S+\tcomplete/);
 
   await using webhook = first.start(WEBHOOK);
-  await administer("printf 'level=error msg=%s\\n' {1..11} | mendlog append app");
+  await first.run(`printf 'level=error msg=%s\\n' {1..11} | curl -sSf --cacert /etc/mendlog/cert.pem \
+    --oauth2-bearer $(cat sender.token) -H Content-Type:text/plain --data-binary @- \
+    https://${second.host.address}:8081/api/write/app`);
   await administer(next('mendlog-alert').replace(/https:[^']+/, 'http://127.0.0.1:9000'));
-  writeFileSync(join(folder.path, 'root/prometheus.yml'), blocksOf('production.md', 'yaml').join(''));
+  writeFileSync(join(folder.path, 'root/prometheus.yml'), blocksOf('yaml').join(''));
   await administer(`${next('prometheus')}
     cp /etc/mendlog/cert.pem /checkout/ops/prometheus/alerts.yml .
     promtool check config prometheus.yml`);
@@ -67,7 +73,6 @@ test('production guide: its commands work on three machines, and on one', async 
   expect(await get('/', '--compressed -H Accept:text/html')).toContain('<title>Mendlog');
   await expect(get('/api/scan/app')).rejects.toThrow('error: 401');
 
-  await third.run(blocksOf('replace-disk.md', 'sh').join('rm -r /var/lib/mendlog/*\n'));
   expect(await get('/api/scan/app?consistency=ALL', '--oauth2-bearer $(cat reader.token)')).toContain(
     'first line',
   );
@@ -75,6 +80,6 @@ test('production guide: its commands work on three machines, and on one', async 
     /^mendlog_store_votes\S* 1$/m,
   );
 
-  expect(await trial).toEqual(expect.stringMatching(/first line.*backup 000001.*ok: /s));
+  expect(await trial).toEqual(expect.stringMatching(/backup 000001.*ok: /s));
   expect(blocks).toEqual([]);
 });

@@ -52,6 +52,7 @@ test('production guide: its commands work on three machines, and on one', async 
     .catch((error: unknown) => error);
   expect(await administer(tokensAndRetention)).toContain('first line');
   expect(await administer(next('mendlog-backup'))).toMatch(/^000001-\S+\tcomplete/);
+  expect(await administer('mendlog repair app 2>&1')).not.toContain('cannot be reached');
 
   await using webhook = first.start(WEBHOOK);
   await first.run(`printf 'level=error msg=%s\\n' {1..11} | curl -sSf --cacert /etc/mendlog/cert.pem \

@@ -1,6 +1,7 @@
 /** Sends a per-node request, such as for jobs, to all nodes: through a gateway, or to each directly. */
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { Health } from '@mendlog/node';
+import { shownUrl } from '../format-numbers.js';
 import { type RestCall, restCall } from '../rest-call.js';
 
 interface Kernels {
@@ -29,7 +30,15 @@ export class EveryNode {
     const { nodes, unreachable = [] } = await restCall<Kernels>(`${url}/api/merkle/health`, { signal });
     const coversAllNodes = nodes.length + unreachable.length >= health.nodes.length;
     const alive = health.nodes.filter(({ id }) => !down.includes(id));
-    return new EveryNode(coversAllNodes ? [url] : alive.map((node) => node.url), down, signal);
+    // Nodes are listed with http:// even if they serve HTTPS. On another port, the HTTPS is that of a proxy.
+    const { protocol, port } = new URL(url);
+    const isSecured =
+      protocol === 'https:' && alive.some((node) => new URL(shownUrl(node.url, true)).port === port);
+    return new EveryNode(
+      coversAllNodes ? [url] : alive.map((node) => shownUrl(node.url, isSecured)),
+      down,
+      signal,
+    );
   }
 
   /** The nodes that no response covers, including those that a response lists as unreachable. */

@@ -168,7 +168,7 @@ function checkCopies(what: string, replicas: number, gone: readonly string[]): v
   throw new MendlogError(
     'UNAVAILABLE',
     `${gone.join(', ')} may hold the only copies of acknowledged records, since ${what} has ${replicas} replicas: ` +
-      'start or restore them first (docs/recovery.md)',
+      'start or restore them first (docs/replace-disk.md)',
     { details: { missing: gone } },
   );
 }

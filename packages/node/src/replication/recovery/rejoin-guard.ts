@@ -28,7 +28,8 @@ interface RejoinGuardOptions {
 
 type Sender = Pick<HeartbeatRequest, 'node' | 'votes'>;
 
-const SAME_SIDE = 'restore all nodes from the same side of the change (docs/backup.md)';
+const RESTORE_ADVICE =
+  'restore all nodes from backups taken before the change, or all from backups taken after it (docs/backup.md)';
 
 export class RejoinGuard {
   readonly #options: RejoinGuardOptions;
@@ -71,7 +72,7 @@ export class RejoinGuard {
     if (lineage?.backupMs === undefined || votes || view.standing !== 'member') return undefined;
     return (
       `the backup of ${self} is older than a membership change that ${node} knows of, so it may lack partitions. ` +
-      `Unless a member that was not restored can be started, ${SAME_SIDE}`
+      `Unless a member that was not restored can be started, ${RESTORE_ADVICE}`
     );
   }
 
@@ -96,7 +97,7 @@ export class RejoinGuard {
     if (this.#witnesses.length >= needed) return undefined;
     return (
       `the data directory of ${this.#options.self} is older than a membership change, so it may lack partitions. It rejoins once ` +
-      `${needed} members from after the change are up. If there are fewer, ${SAME_SIDE}`
+      `${needed} members from after the change are up. If there are fewer, ${RESTORE_ADVICE}`
     );
   }
 }

@@ -74,8 +74,11 @@ test('query: the result says how many replicas confirmed it, for the partition w
       confirmed,
       total: 3,
     });
-  await client.createPartition('single', { replicationFactor: 1 });
-  expect((await client.query(['app', 'single'], '* | limit 1')).replicas).toEqual({ confirmed: 1, total: 1 });
+  await client.createPartition('unreplicated', { replicationFactor: 1 });
+  expect((await client.query(['app', 'unreplicated'], '* | limit 1')).replicas).toEqual({
+    confirmed: 1,
+    total: 1,
+  });
   expect(await client.query('nothing*', '*')).not.toHaveProperty('replicas');
 });
 
@@ -124,7 +127,11 @@ test('query: a constant time offset is reported until the time zone is set, and 
     await expect(west.update({ timeZone })).rejects.toThrow('unknown time zone');
   await west.configure({ timeZone: 'America/Phoenix' });
   expect(await west.configure({ consistency: 'QUORUM' })).toMatchObject({ timeZone: 'America/Phoenix' });
-  expect(await recent()).toEqual({ rows: [{ _message: 'late' }], partitions: ['west'] });
+  expect(await recent()).toEqual({
+    rows: [{ _message: 'late' }],
+    partitions: ['west'],
+    replicas: { confirmed: 2, total: 3 },
+  });
 });
 
 test.each([

@@ -271,6 +271,25 @@ test('search: patterns that the preceding period lacks are marked, and lead to t
   await texts(page, '.line .level').toEqual(['error']);
 });
 
+test('search: a new cause behind an old message is marked, and values with ids can be grouped', async () => {
+  const failure = (i: number) =>
+    JSON.stringify({
+      time: START_MS + i * 1000,
+      url: `/orders/${i}`,
+      err: { message: i < 0 ? 'reset' : 'expired' },
+      msg: 'refused',
+    });
+  await write('causes', range(-3, 20).map(failure));
+  await using page = await search({ partition: 'causes', from: '2026-01-05T12:00:00Z' });
+  await texts(page, '[data-index="0"] .preview').toEqual(['err.message=expired url=/orders/20']);
+  await button(page, 'Skip to the results').press('Enter');
+  for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
+  await texts(page, 'tr:has(.new) a').toEqual(['expired']);
+  await button(page, 'url').click();
+  await link(page, 'Group similar ones').click();
+  await texts(page, '.result a').toEqual(['/orders/<*>']);
+});
+
 test('search: a request id shows its lines from all partitions, oldest first, also within one millisecond', async () => {
   await using page = await search({ partition: 'shop-app', query: 'two' });
   await link(page, 'ab12cd34').click();

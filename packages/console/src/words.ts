@@ -7,6 +7,7 @@ const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
 export const number = (value: number) => NUMBER.format(value);
 export const short = (value: number) => SHORT.format(value);
 export const time = (at: number | string) => TIME.format(new Date(at));
+export const timeZone = () => TIME.resolvedOptions().timeZone;
 
 /** `2026-11-24 12:00:00.000` in the viewer's time zone. */
 export function instant(ms: number): string {

@@ -168,11 +168,11 @@ test('chart: a count falls to zero in a gap, and only the six highest groups are
 test('patterns: none is marked as new if the preceding period has too many to list', async () => {
   const { rows, note } = await comparePatterns(
     searchFor('', NOW_MS),
-    { field: 'msg', nowMs: NOW_MS },
+    { fields: ['msg'], nowMs: NOW_MS },
     async ({ fromTime }) =>
       resultOf(fromTime === NOW_MS ? [{ pattern: 'a' }] : Array(10_000).fill({ pattern: 'b' })),
   );
-  expect([rows, note]).toEqual([[{ pattern: 'a' }], expect.stringContaining('too many')]);
+  expect([rows, note]).toEqual([[{ pattern: 'a', field: 'msg' }], expect.stringContaining('too many')]);
 });
 
 test('fields: the sample of a large result includes the fields of a rare level', async () => {

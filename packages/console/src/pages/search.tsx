@@ -89,7 +89,17 @@ export function SearchPage({ parameters }: { parameters: string }) {
       {rows.value?.partitions.length === 0 && <FirstLog onArrival={reload} />}
       {search && (failure === undefined || rows.value) && (
         <div class="results">
-          <Sidebar {...{ search, fields, columns, everyMs, onFilter, onColumn }} />
+          <button
+            type="button"
+            class="skip"
+            onClick={() => document.querySelector<HTMLElement>('.tabs [aria-current]')?.focus()}
+          >
+            Skip to the results
+          </button>
+          <Sidebar
+            {...{ search, address, fields, everyMs, onFilter, onColumn }}
+            total={buckets.value?.total ?? 0}
+          />
           <Card
             title={title}
             aside={
@@ -107,12 +117,16 @@ export function SearchPage({ parameters }: { parameters: string }) {
             }
           >
             <FailureNote failure={failure ? undefined : buckets.failure} />
-            {buckets.value?.total !== 0 && !buckets.failure && (
+            {view !== 'chart' && buckets.value?.total !== 0 && !buckets.failure && (
               <Histogram buckets={buckets.value} onZoom={zoom} onFilter={onFilter} />
             )}
             <nav class="tabs" aria-label="Views">
               {[...views].map(([id, label]) => (
-                <a key={id} href={hashOf({ ...address, view: id })} aria-current={id === view || undefined}>
+                <a
+                  key={id}
+                  href={hashOf({ ...address, view: id, of: '' })}
+                  aria-current={id === view || undefined}
+                >
                   {label}
                 </a>
               ))}
@@ -120,7 +134,7 @@ export function SearchPage({ parameters }: { parameters: string }) {
             {view === 'patterns' ? (
               <PatternsView
                 {...{ search, address, everyMs }}
-                fieldNames={names}
+                fieldNames={(fields.value ?? fields.failure) && names}
                 onField={(of) => go({ of })}
               />
             ) : (

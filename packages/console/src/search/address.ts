@@ -12,7 +12,7 @@ export interface Address {
   readonly follow: string;
   /** `patterns`, `chart`, or empty for the rows. */
   readonly view: string;
-  /** The field whose patterns are listed. */
+  /** The field whose patterns are listed, or empty for messages and error texts. */
   readonly of: string;
   /** `ONE`, or empty for each partition's own level. */
   readonly consistency: string;
@@ -34,7 +34,7 @@ const DEFAULTS: Omit<Address, 'columns'> = {
   to: '',
   follow: '',
   view: '',
-  of: '_message',
+  of: '',
   consistency: '',
 };
 const UNITS_MS: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };

@@ -4,6 +4,11 @@ import { stringify } from 'csv-stringify/browser/esm/sync';
 
 export const LEVELS: readonly string[] = ['fatal', 'error', 'warn', 'info', 'debug', 'trace'];
 
+/** Structured logs often have a fixed message, and the cause in such a field. */
+export function isErrorText(field: string): boolean {
+  return /(?:^|\.)(?:err|error|exception)(?:[._]?(?:message|msg))?$/i.test(field);
+}
+
 /** A field may be named like a property of every object, such as `constructor`. */
 export function cellOf(row: QueryRow, name: string): unknown {
   return Object.hasOwn(row, name) ? row[name] : undefined;

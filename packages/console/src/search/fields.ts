@@ -12,6 +12,7 @@ export interface FieldNames {
 
 interface TopValues {
   readonly values: readonly { readonly value: unknown; readonly count: number }[];
+  readonly hasMore: boolean;
   readonly isApproximate: boolean;
 }
 
@@ -66,15 +67,19 @@ export async function topValues(
   run: RunQuery,
 ): Promise<TopValues> {
   const count = field === 'hits' ? 'count' : 'hits';
-  // One group may be the records without the field.
+  // One group may be the records without the field, and another tells that there are more.
   const result = await run({
     ...scope,
-    q: `${selection} | top ${VALUES_MAX + 1} by (${quote(field)}) hits as ${count}`,
+    q: `${selection} | top ${VALUES_MAX + 2} by (${quote(field)}) hits as ${count}`,
   });
   const values = result.rows
     .map((row) => ({ value: cellOf(row, field), count: Number(row[count]) }))
     .filter(({ value }) => value !== undefined);
-  return { values: values.slice(0, VALUES_MAX), isApproximate: hasDroppedGroups(result) };
+  return {
+    values: values.slice(0, VALUES_MAX),
+    hasMore: values.length > VALUES_MAX,
+    isApproximate: hasDroppedGroups(result),
+  };
 }
 
 /** Whether `top` or `patterns` met too many groups to keep them all. */

@@ -4,7 +4,7 @@ import { FailureNote } from '../parts/basics.tsx';
 import { Filters } from '../records/details.tsx';
 import { excerpt } from '../records/highlight.ts';
 import { number, short } from '../words.ts';
-import { toggled } from './address.ts';
+import { type Address, hashOf, toggled } from './address.ts';
 import { textOf } from './cells.ts';
 import { type FieldNames, topValues } from './fields.ts';
 import type { Search } from './query.ts';
@@ -20,13 +20,16 @@ const FIXED = ['_partition', '_level'];
 interface SidebarProps {
   readonly search: Search;
   readonly fields: Outcome<FieldNames>;
-  readonly columns: readonly string[];
+  readonly address: Address;
+  /** All matching records. */
+  readonly total: number;
   readonly everyMs: number | undefined;
   readonly onFilter: (term: string) => void;
   readonly onColumn: (name: string) => void;
 }
 
-export function Sidebar({ search, fields, columns, everyMs, onFilter, onColumn }: SidebarProps) {
+export function Sidebar({ fields, onColumn, ...shared }: SidebarProps) {
+  const { columns } = shared.address;
   const [isOpen, setIsOpen] = useState(() => matchMedia('(width >= 900px)').matches);
   const [opened, setOpened] = useState<readonly string[]>(FIXED);
   const [typed, setTyped] = useState('');
@@ -57,9 +60,7 @@ export function Sidebar({ search, fields, columns, everyMs, onFilter, onColumn }
             onChange={() => onColumn(name)}
           />
         </div>
-        {opened.includes(name) && (
-          <Values search={search} name={name} everyMs={everyMs} onFilter={onFilter} />
-        )}
+        {opened.includes(name) && <Values name={name} {...shared} />}
       </li>
     );
   };
@@ -91,17 +92,19 @@ export function Sidebar({ search, fields, columns, everyMs, onFilter, onColumn }
 
 function Values({
   search,
+  address,
+  total,
   name,
   everyMs,
   onFilter,
-}: Pick<SidebarProps, 'search' | 'everyMs' | 'onFilter'> & { name: string }) {
+}: Omit<SidebarProps, 'fields' | 'onColumn'> & { name: string }) {
   const { value: top, failure } = useQuery((run) => topValues(search, name, run), [search], everyMs);
   if (top === undefined) return failure ? <FailureNote failure={failure} /> : <p class="hint">Counting…</p>;
   return (
     <>
       <ul class="top-values" aria-label={`Values of ${name}`}>
         {top.values.map(({ value, count }) => (
-          <li key={textOf(value)} style={{ '--share': `${(100 * count) / (top.values[0]?.count ?? 1)}%` }}>
+          <li key={textOf(value)} style={{ '--share': `${(100 * count) / Math.max(count, total)}%` }}>
             <span title={excerpt(textOf(value))}>
               <Cell name={name} value={value} />
             </span>
@@ -115,6 +118,12 @@ function Values({
           </li>
         ))}
       </ul>
+      {top.hasMore && (
+        <p class="hint">
+          There are more values.{' '}
+          <a href={hashOf({ ...address, view: 'patterns', of: name })}>Group similar ones</a>
+        </p>
+      )}
       {top.isApproximate && <p class="hint">There are so many values that these counts may be too low.</p>}
     </>
   );

@@ -114,7 +114,8 @@ async function saveCluster(
   const degraded = sources.filter((source) => source !== internal && source.isDegraded).length;
   if (degraded > 0)
     warnings.push(
-      `a replica of ${degraded} partitions was unavailable: writes at ONE that only it holds are not included`,
+      `a replica of ${degraded} ${degraded === 1 ? 'partition' : 'partitions'} was unavailable or too slow: writes at ONE that only it holds are not included. ` +
+        'Writes at QUORUM, the default, are not affected',
     );
 
   await markers.expectNoRestore();

@@ -6,6 +6,9 @@ import type { Buckets } from './buckets.ts';
 import type { Drawing } from './series.ts';
 import { PLOT_INSET, TimeChart } from './time-chart.tsx';
 
+/** Even a single record gets this share of the height. */
+const VISIBLE_SHARE = 0.015;
+
 interface HistogramProps {
   /** Undefined while counting. The element stays, so that it keeps the keyboard focus. */
   readonly buckets: Buckets | undefined;
@@ -28,7 +31,7 @@ export function Histogram({ buckets, onZoom, onFilter }: HistogramProps) {
   const label = (bar: number) =>
     instant(timeOf(bar)).slice(0, stepMs < 1000 ? undefined : stepMs < 60_000 ? -4 : -7);
   const zoom = () => {
-    if (bars > 0) onZoom(timeOf(first), timeOf(last + 1) - 1);
+    if (sum > 0) onZoom(timeOf(first), timeOf(last + 1) - 1);
     setSelection(undefined);
   };
   const point = (event: PointerEvent & { currentTarget: HTMLElement }) => {
@@ -100,10 +103,13 @@ export function Histogram({ buckets, onZoom, onFilter }: HistogramProps) {
 
 /** Each level is drawn up to the sum of itself and the more severe ones, which are drawn over it. */
 function stacked({ levels, startMs, stepMs }: Buckets): Drawing {
-  let tops: number[] = [];
+  const sumAt = (bar: number, count: number) =>
+    levels.slice(0, count).reduce((sum, { counts }) => sum + (counts[bar] ?? 0), 0);
+  let tops = levels[0]?.counts.map(() => 0) ?? [];
+  const least = Math.floor(VISIBLE_SHARE * Math.max(...tops.map((_, bar) => sumAt(bar, levels.length))));
   const layers = levels
-    .map(({ level, counts }) => {
-      tops = counts.map((count, bar) => count + (tops[bar] ?? 0));
+    .map(({ level, counts }, i) => {
+      tops = tops.map((below, bar) => (counts[bar] ? Math.max(below + least, sumAt(bar, i + 1)) : below));
       return { level, tops };
     })
     .reverse();

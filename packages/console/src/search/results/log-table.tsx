@@ -8,9 +8,9 @@ import { excerpt, type Highlighter, highlighterOf } from '../../records/highligh
 import type { Entry } from '../../records/list.ts';
 import { Surroundings } from '../../records/rows.tsx';
 import { fieldsOf } from '../../records/value.ts';
-import { instant } from '../../words.ts';
+import { instant, timeZone } from '../../words.ts';
 import { type Scope, toggled } from '../address.ts';
-import { cellOf, textOf } from '../cells.ts';
+import { cellOf, isErrorText, textOf } from '../cells.ts';
 import type { Search } from '../query.ts';
 import { traceLink } from '../trace.ts';
 import { useQuery } from '../use-query.ts';
@@ -46,7 +46,7 @@ export function LogTable({ search, rows, columns, onFilter, onColumn, onOpen }: 
     onOpen();
   };
   const head = [
-    ...['Time', 'Level', 'Partition'].map((title) => <th>{title}</th>),
+    ...[`Time (${timeZone()})`, 'Level', 'Partition'].map((title) => <th>{title}</th>),
     ...columns.map((name) => (
       <th>
         {excerpt(name)}{' '}
@@ -118,6 +118,7 @@ function Message({ row, columns, highlighter }: MessageProps) {
   const message = textOf(row._message);
   const fields = ownFields(row)
     .filter(([name]) => !columns.includes(name) && !ROUTINE_FIELD.test(name))
+    .sort(([a], [b]) => Number(isErrorText(b)) - Number(isErrorText(a)))
     .map(([name, value]) => ({ name, text: textOf(value), link: traceLink(name, textOf(value)) }));
   const ids = fields.filter(({ link }) => link).slice(0, IDS_MAX);
   const others = fields.slice(0, PREVIEW_FIELDS).filter(({ link, text }) => !link && !message.includes(text));

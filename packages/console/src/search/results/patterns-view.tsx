@@ -3,37 +3,49 @@ import type { QueryRow } from '@mendlog/core';
 import { FailureNote } from '../../parts/basics.tsx';
 import { excerpt } from '../../records/highlight.ts';
 import { type Address, hashOf } from '../address.ts';
-import { textOf } from '../cells.ts';
+import { isErrorText, textOf } from '../cells.ts';
 import { narrowed, parse, type Search } from '../query.ts';
 import { useQuery } from '../use-query.ts';
 import { comparePatterns, patternFilter } from './patterns.ts';
 import { ResultTable } from './result-table.tsx';
 import { Summary } from './summary.tsx';
 
-const COLUMNS = ['new', 'count', '_level', 'pattern', 'example'];
+const ERROR_FIELDS_MAX = 3;
 
 interface PatternsViewProps {
   readonly search: Search;
   readonly address: Address;
-  readonly fieldNames: readonly string[];
+  /** Undefined until they are known. */
+  readonly fieldNames: readonly string[] | undefined;
   readonly everyMs: number | undefined;
   readonly onField: (name: string) => void;
 }
 
 export function PatternsView({ search, address, fieldNames, everyMs, onField }: PatternsViewProps) {
-  const field = address.of;
+  const chosen = address.of;
+  const fields = chosen
+    ? [chosen]
+    : fieldNames && ['_message', ...fieldNames.filter(isErrorText).slice(0, ERROR_FIELDS_MAX)];
   const { value, failure } = useQuery(
-    (run) => comparePatterns(search, { field, nowMs: Date.now() }, run),
-    [search, field],
+    fields && ((run) => comparePatterns(search, { fields, nowMs: Date.now() }, run)),
+    [search, String(fields)],
     everyMs,
   );
+  const columns = [
+    'new',
+    'count',
+    '_level',
+    ...(fields?.length === 1 ? [] : ['field']),
+    'pattern',
+    'example',
+  ];
   const selection = parse(search.selection);
   const renderCell = (row: QueryRow, column: string) => {
     if (column === 'new' && row.new) return <span class="level new">new</span>;
     if (column !== 'pattern') return undefined;
-    const query = narrowed(selection, patternFilter(field, textOf(row.pattern)));
+    const query = narrowed(selection, patternFilter(textOf(row.field), textOf(row.pattern)));
     return (
-      <a class="value" href={hashOf({ ...address, view: '', query })}>
+      <a class="value" href={hashOf({ ...address, view: '', of: '', query })}>
         {excerpt(textOf(row.pattern))}
       </a>
     );
@@ -43,13 +55,13 @@ export function PatternsView({ search, address, fieldNames, everyMs, onField }: 
       {failure ? <FailureNote failure={failure} /> : <Summary result={value} note={value?.note ?? ''} />}
       <label class="hint option">
         Patterns of{' '}
-        <select value={field} onChange={({ currentTarget }) => onField(currentTarget.value)}>
-          {[...new Set(['_message', ...fieldNames, field])].map((name) => (
-            <option value={name}>{excerpt(name)}</option>
+        <select value={chosen} onChange={({ currentTarget }) => onField(currentTarget.value)}>
+          {[...new Set(['', '_message', ...(fieldNames ?? []), chosen])].map((name) => (
+            <option value={name}>{excerpt(name) || 'messages and errors'}</option>
           ))}
         </select>
       </label>
-      {value && <ResultTable rows={value.rows} columns={COLUMNS} renderCell={renderCell} />}
+      {value && <ResultTable rows={value.rows} columns={columns} renderCell={renderCell} />}
     </>
   );
 }

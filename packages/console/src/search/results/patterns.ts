@@ -1,6 +1,7 @@
 /** Finds the patterns of a search, and which of them the preceding period lacks. */
-import { quote, quotedName } from '@mendlog/core';
-import { counted, instant, number } from '../../words.ts';
+import { type QueryRow, quote, quotedName } from '@mendlog/core';
+import { counted, instant } from '../../words.ts';
+import type { Scope } from '../address.ts';
 import { hasDroppedGroups } from '../fields.ts';
 import type { Search } from '../query.ts';
 import type { Result, RunQuery } from '../use-query.ts';
@@ -8,49 +9,53 @@ import type { Result, RunQuery } from '../use-query.ts';
 const PATTERNS_MAX = 10_000;
 const FILTER_PARTS_MAX = 200;
 
-/** Rows have `new`, `count`, `_level`, `pattern` and `example`. New ones come first. */
+type Listed = Result & { readonly isComplete: boolean };
+
+/** Rows have `new`, `count`, `_level`, `field`, `pattern` and `example`. New ones come first. */
 export async function comparePatterns(
   { scope, selection }: Search,
-  { field, nowMs }: { field: string; nowMs: number },
+  { fields, nowMs }: { fields: readonly string[]; nowMs: number },
   run: RunQuery,
 ): Promise<Result & { readonly note: string }> {
+  const list = async (period: Partial<Scope>): Promise<Listed> => {
+    let all: Listed = { rows: [], partitions: [], tookMs: 0, isComplete: true };
+    for (const field of fields) {
+      const q = `${selection} | patterns ${PATTERNS_MAX} by (_level) from ${quote(field)}`;
+      const result = await run({ ...scope, ...period, q });
+      all = {
+        ...result,
+        rows: [...all.rows, ...result.rows.flatMap((row) => (row.pattern ? { ...row, field } : []))],
+        warnings: [...new Set([all, result].flatMap(({ warnings = [] }) => warnings))],
+        tookMs: all.tookMs + result.tookMs,
+        isComplete: all.isComplete && result.rows.length < PATTERNS_MAX && !hasDroppedGroups(result),
+      };
+    }
+    return all;
+  };
   const { fromTime = 0, toTime = Math.max(fromTime, nowMs) } = scope;
-  const from = `from ${quote(field)}`;
-  const current = await run({ ...scope, q: `${selection} | patterns ${PATTERNS_MAX} by (_level) ${from}` });
-  const rows = current.rows.filter(({ pattern }) => pattern !== undefined);
-  const cut =
-    current.rows.length < PATTERNS_MAX ? '' : `These are the ${number(PATTERNS_MAX)} most frequent. `;
+  const current = await list({});
+  const withNote = (note: string) => ({
+    ...current,
+    note: current.isComplete ? note : `Only the most frequent patterns are listed. ${note}`,
+  });
   if (fromTime === 0)
-    return {
-      ...current,
-      rows,
-      note: `${cut}To see which patterns are new, choose a time range or drag across the histogram.`,
-    };
+    return withNote('To see which patterns are new, choose a time range or drag across the histogram.');
 
   const period = { fromTime: Math.max(0, fromTime - (toTime + 1 - fromTime)), toTime: fromTime - 1 };
-  const earlier = await run({
-    ...scope,
-    ...period,
-    q: `${selection} | patterns ${PATTERNS_MAX} ${from} | fields pattern`,
-  });
-  const tookMs = current.tookMs + earlier.tookMs;
+  const earlier = await list(period);
   // Only a complete list proves that a pattern was absent.
-  if (earlier.rows.length === PATTERNS_MAX || hasDroppedGroups(earlier))
-    return {
-      ...current,
-      rows,
-      tookMs,
-      note: `${cut}The preceding period has too many patterns to tell which are new. Narrow the query.`,
-    };
+  if (!earlier.isComplete)
+    return withNote('The preceding period has too many patterns to tell which are new. Narrow the query.');
 
-  const known = new Set(earlier.rows.map(({ pattern }) => pattern));
-  const added = rows.filter(({ pattern }) => !known.has(pattern)).map((row) => ({ ...row, new: 'new' }));
+  const keyOf = ({ field, pattern }: QueryRow) => JSON.stringify([field, pattern]);
+  const known = new Set(earlier.rows.map(keyOf));
+  const added = current.rows.filter((row) => !known.has(keyOf(row))).map((row) => ({ ...row, new: 'new' }));
   const [start, end] = [period.fromTime, fromTime].map((ms) => instant(ms).slice(0, -4));
+  const emptiness = known.size === 0 ? ', which has no matching records' : '';
   return {
-    ...current,
-    tookMs,
-    rows: [...added, ...rows.filter(({ pattern }) => known.has(pattern))],
-    note: `${cut}${counted(added.length, 'new pattern')}, compared with ${start} to ${end}${known.size === 0 ? ', which has no matching records' : ''}.`,
+    ...withNote(`${counted(added.length, 'new pattern')}, compared with ${start} to ${end}${emptiness}.`),
+    tookMs: current.tookMs + earlier.tookMs,
+    rows: [...added, ...current.rows.filter((row) => known.has(keyOf(row)))],
   };
 }
 

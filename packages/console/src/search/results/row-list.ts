@@ -1,5 +1,6 @@
 /** The rows on screen: consecutive pages of one result. */
 import type { QueryRow } from '@mendlog/core';
+import { timeZone } from '../../words.ts';
 import { sorted } from '../cells.ts';
 import type { Search } from '../query.ts';
 import type { Result, RunQuery } from '../use-query.ts';
@@ -18,9 +19,8 @@ const CHARS_MAX = 32_000_000;
 
 export async function firstPage(search: Search, run: RunQuery): Promise<RowList> {
   const { scope, text: q, isPaged, pipes, columns } = search;
-  const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
   if (isPaged) return await run({ ...scope, q, limit: FIRST_PAGE_ROWS });
-  if (pipes.some(({ kind }) => kind === 'stats')) return await run({ ...scope, q, timeZone });
+  if (pipes.some(({ kind }) => kind === 'stats')) return await run({ ...scope, q, timeZone: timeZone() });
   const result = await run({ ...scope, q, limit: PAGE_ROWS + 1 });
   const rows = result.rows.slice(0, PAGE_ROWS);
   const [key, ...others] = pipes.flatMap((pipe) => (pipe.kind === 'sort' ? pipe.keys : []));

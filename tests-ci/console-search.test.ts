@@ -334,6 +334,20 @@ test('search: in the q parameter of earlier links, a pipe is text', async () => 
   await texts(page, MESSAGES).toEqual(['a | limit 1 more', 'a | limit 1']);
 });
 
+test('search: an earlier link still shows the text lines that arrived in its time range', async () => {
+  await using page = await search({ partition: 'shop-db', q: 'slow', from: '1h' });
+  await heading(page, "This link's original result: 2 records");
+  await expectIds(page, [2, 1]);
+  await page.getByText('No records match.').waitFor();
+});
+
+test('console: it starts in a browser whose language Intl refuses', async () => {
+  await using page = await search({ partition: 'api' });
+  await page.addInitScript("Object.defineProperty(navigator, 'language', { value: 'en-US@posix' })");
+  await page.reload();
+  await heading(page, '1,200 records');
+});
+
 test('search: following keeps up with a burst, and older rows load without a gap', async () => {
   await write('burst', entries(1, 300));
   await using page = await open('search?partition=burst&q=entry&follow=1');

@@ -6,6 +6,13 @@ export default defineConfig({
   // Relative URLs let the console be served under any path.
   base: './',
   publicDir: 'public',
+  plugins: [
+    {
+      // uPlot throws on import if the browser's language is one that Intl refuses, such as en-US@posix.
+      name: 'uplot-in-english',
+      transform: (code, id) => (id.endsWith('uPlot.esm.js') ? code.replace('nav.language', "'en'") : null),
+    },
+  ],
   build: {
     outDir: '../node/page',
     emptyOutDir: true,

@@ -1,7 +1,7 @@
 // The logic of the search page: its URL, query editing, completion, buckets, pages and patterns.
 import { parsePipeline, parseQuery } from '@mendlog/core';
 import { afterEach, expect, test, vi } from 'vitest';
-import { addressIn, hashOf, rangeFailure, scopeOf } from '../src/search/address.ts';
+import { addressIn, earlierFilterIn, hashOf, rangeFailure, scopeOf } from '../src/search/address.ts';
 import { sorted } from '../src/search/cells.ts';
 import { countBuckets } from '../src/search/charts/buckets.ts';
 import { linesOf } from '../src/search/charts/series.ts';
@@ -39,6 +39,7 @@ test('address: any query survives the URL, and defaults are left out', () => {
 
 test.each([
   ['from=1h&to=2026-11-24T12:00:00Z', undefined],
+  ['from=2026-11-24T12:00:00+02:00', undefined],
   ['from=1h&to=2h', 'ends before it starts'],
   ['from=5', 'is invalid'],
   ['to=2026-13-45', 'is invalid'],
@@ -135,6 +136,16 @@ test.each([
   const rows = (length: number) => resultOf(Array(length).fill({ _raw: 'x'.repeat(chars) }));
   const list = await withNextPage(rows(20_000), searchFor(''), async () => rows(1000));
   expect([list.rows.length, list.hasNewer]).toEqual([kept, true]);
+});
+
+test("address: only links without a query parameter count as an earlier release's", () => {
+  const own = hashOf({ from: '1h' }).replace('#/search?', '');
+  expect(['q=a', 'from=1h', 'partition=a', own].map(earlierFilterIn)).toEqual([
+    'a',
+    '',
+    undefined,
+    undefined,
+  ]);
 });
 
 test('rows: a sort of more than 1,000 rows is reported as truncated', async () => {

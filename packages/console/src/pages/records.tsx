@@ -36,7 +36,7 @@ export function Records({ partition, shownErrorCode }: RecordsProps) {
   const { terms, hint, failure: invalid } = useMemo(() => checkFilter(q), [q]);
   const source = useMemo(() => {
     if (q === '') return scanSource(partition, until);
-    return invalid ? undefined : searchSource(partition, q, until);
+    return invalid ? undefined : searchSource({ partition, toTime: until }, q);
   }, [partition, q, until, epoch]);
   const isFollowing = until === undefined && !isPaused;
   const feed = useFeed(source, isFollowing);

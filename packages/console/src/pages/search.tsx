@@ -4,7 +4,15 @@ import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Failure } from '../failure.ts';
 import { Card, FailureNote } from '../parts/basics.tsx';
 import { FirstLog } from '../parts/first-log.tsx';
-import { type Address, addressIn, hashOf, rangeFailure, scopeOf, toggled } from '../search/address.ts';
+import {
+  type Address,
+  addressIn,
+  earlierFilterIn,
+  hashOf,
+  rangeFailure,
+  scopeOf,
+  toggled,
+} from '../search/address.ts';
 import { countBuckets } from '../search/charts/buckets.ts';
 import { Histogram } from '../search/charts/histogram.tsx';
 import { fieldNames } from '../search/fields.ts';
@@ -14,6 +22,7 @@ import { SearchForm } from '../search/form/search-form.tsx';
 import { narrowed, parse, type Search } from '../search/query.ts';
 import { QueryFailure } from '../search/query-failure.tsx';
 import { Download } from '../search/results/download.tsx';
+import { EarlierLink } from '../search/results/earlier-link.tsx';
 import { PatternsView } from '../search/results/patterns-view.tsx';
 import { RowsView } from '../search/results/rows-view.tsx';
 import { useRows } from '../search/results/use-rows.ts';
@@ -72,6 +81,7 @@ export function SearchPage({ parameters }: { parameters: string }) {
   const onFilter = (term: string) => search && go({ query: narrowed(search, term) });
   const onColumn = (name: string) => go({ columns: toggled(columns, name) });
 
+  const earlierFilter = earlierFilterIn(parameters);
   const views = viewsOf(search);
   const view = views.has(address.view) ? address.view : '';
   const title =
@@ -87,6 +97,9 @@ export function SearchPage({ parameters }: { parameters: string }) {
         <Help address={address} />
       </section>
       {rows.value?.partitions.length === 0 && <FirstLog onArrival={reload} />}
+      {search && isCounted && earlierFilter !== undefined && (
+        <EarlierLink search={search} filter={earlierFilter} />
+      )}
       {search && (failure === undefined || rows.value) && (
         <div class="results">
           <button

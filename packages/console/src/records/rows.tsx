@@ -103,8 +103,10 @@ function Row({ record, highlighter, isCentre, onFilter, onSurround }: RowProps) 
 export function Surroundings({
   centre,
   terms,
+  consistency,
   onClose,
 }: {
+  consistency?: 'ONE' | undefined;
   centre: Entry;
   terms: RowOptions['terms'];
   onClose: () => void;
@@ -116,8 +118,8 @@ export function Surroundings({
       const { scan } = api().records;
       const limit = count + 1;
       const [newer, older] = await Promise.all([
-        scan.query({ partitionId, limit, from: version }),
-        scan.query({ partitionId, limit, to: version, reverse: true }),
+        scan.query({ partitionId, consistency, limit, from: version }),
+        scan.query({ partitionId, consistency, limit, to: version, reverse: true }),
       ]);
       const records = [...newer.records.reverse().filter((one) => one.version !== version), ...older.records];
       return { records: records.map((one) => ({ ...one, partitionId })), hasMore: newer.next ?? older.next };

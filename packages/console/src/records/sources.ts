@@ -1,7 +1,8 @@
-/** Where a feed's records come from: a scan or a search of one partition. */
+/** Where a feed's records come from: a scan of one partition, or a search. */
 import { formatSearchCursor } from '@mendlog/core';
 import { api, searchApi } from '../api.ts';
 import { failureOf } from '../failure.ts';
+import type { Scope } from '../search/address.ts';
 import type { Source } from './feed.ts';
 import { positionOf } from './list.ts';
 
@@ -24,13 +25,14 @@ export function scanSource(partitionId: string, toTime: number | undefined): Sou
   };
 }
 
-export function searchSource(partition: string, q: string, toTime: number | undefined): Source {
+/** Only the search of a single partition can be followed. */
+export function searchSource(scope: Scope, q: string): Source {
   return {
-    partitionId: partition,
+    partitionId: scope.partition,
     query: q,
     page({ next, last }, signal) {
       const cursor = next ?? (last && formatSearchCursor(positionOf(last)));
-      return searchApi.records.query({ partition, q, toTime, limit: PAGE, cursor }, { signal });
+      return searchApi.records.query({ ...scope, q, limit: PAGE, cursor }, { signal });
     },
   };
 }

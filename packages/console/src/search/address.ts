@@ -52,11 +52,20 @@ export function addressIn(text: string): Address {
   };
 }
 
+/** The filter of a link that was made for `search`, by an earlier release. */
+export function earlierFilterIn(text: string): string | undefined {
+  const parameters = new URLSearchParams(text);
+  const isEarlier = !parameters.has('query') && ['q', 'from', 'to'].some((name) => parameters.get(name));
+  return isEarlier ? (parameters.get('q') ?? '') : undefined;
+}
+
 export function hashOf({ columns = [], ...address }: Partial<Address>): string {
   const given = Object.entries(address).filter(
     ([name, value]) => value && value !== Reflect.get(DEFAULTS, name),
   );
   const parameters = new URLSearchParams([...given, ...columns.map((name) => ['column', name])]);
+  // This tells the link from one of an earlier release.
+  if (!address.query && (address.from || address.to)) parameters.set('query', '');
   // Colons are legal here, and frequent in queries and times.
   return `#/search?${parameters}`.replaceAll('%3A', ':').replace(/\?$/, '');
 }
@@ -70,13 +79,16 @@ export function toggled(names: readonly string[], name: string): string[] {
 export function timeOf(text: string, nowMs: number): number | undefined {
   if (text === '') return undefined;
   const [, count, unit = ''] = /^(\d+)([smhd])$/.exec(text) ?? [];
-  const isoMs = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : Number.NaN;
+  // In a URL, the plus sign of a zone stands for a space.
+  const isoMs = /^\d{4}-\d\d-\d\d/.test(text)
+    ? Date.parse(text.replace(/(T[\d:.]+) (?=\d)/, '$1+'))
+    : Number.NaN;
   return Math.max(0, count === undefined ? isoMs : nowMs - Number(count) * (UNITS_MS[unit] ?? 0));
 }
 
 export function scopeOf({ partition, from, to, consistency }: Address, nowMs: number): Scope {
   return {
-    partition,
+    partition: partition.replace(/\s/g, ''),
     fromTime: timeOf(from, nowMs),
     toTime: timeOf(to, nowMs),
     consistency: consistency === 'ONE' ? consistency : undefined,

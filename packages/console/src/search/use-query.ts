@@ -28,7 +28,7 @@ export function queriesUntil(signal: AbortSignal): RunQuery {
 
 /** Calls `load` whenever `inputs` change, and with `everyMs` repeatedly while the page is visible. */
 export function useQuery<Value>(
-  load: ((run: RunQuery) => Promise<Value>) | undefined,
+  load: ((run: RunQuery, signal: AbortSignal) => Promise<Value>) | undefined,
   inputs: readonly unknown[],
   everyMs?: number,
 ): Outcome<Value> {
@@ -42,7 +42,7 @@ export function useQuery<Value>(
     void (async () => {
       while (!signal.aborted) {
         const startMs = performance.now();
-        const outcome: Outcome<Value> = await load(queriesUntil(signal)).then(
+        const outcome: Outcome<Value> = await load(queriesUntil(signal), signal).then(
           (value) => ({ value }),
           (thrown) => ({ failure: failureOf(thrown) }),
         );

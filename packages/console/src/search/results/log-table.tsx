@@ -101,7 +101,12 @@ export function LogTable({ search, rows, columns, onFilter, onColumn, onOpen }: 
         {rowsOf}
       </VirtualTable>
       {surrounded && (
-        <Surroundings centre={surrounded} terms={terms} onClose={() => setSurrounded(undefined)} />
+        <Surroundings
+          consistency={scope.consistency}
+          centre={surrounded}
+          terms={terms}
+          onClose={() => setSurrounded(undefined)}
+        />
       )}
     </>
   );

@@ -1,6 +1,6 @@
 /** The query field. It completes pipes, and the fields and values in the chosen partitions and time range. */
 import { BUILT_IN_FIELDS, QUERY_LIMITS, quote, quotedName } from '@mendlog/core';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Failure } from '../../failure.ts';
 import { pause } from '../../live.ts';
 import { Combobox } from '../../parts/combobox.tsx';
@@ -25,7 +25,7 @@ interface QueryBoxProps {
 export function QueryBox({ draft, shownFields, failure, onInput }: QueryBoxProps) {
   const { query } = draft;
   const input = useRef<HTMLInputElement>(null);
-  useEffect(() => input.current?.focus(), []);
+  useLayoutEffect(() => input.current?.focus(), []);
   /** Undefined while the list is closed. */
   const [caret, setCaret] = useState<number>();
   const place =

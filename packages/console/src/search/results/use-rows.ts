@@ -1,5 +1,5 @@
 /** Loads the rows of a search. Following loads its first page again and again, so that late records take their place. */
-import { useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import type { Search } from '../query.ts';
 import { type Outcome, useQuery } from '../use-query.ts';
 import { firstPage, type RowList, withNextPage } from './row-list.ts';
@@ -8,7 +8,7 @@ const FOLLOW_MS = 1000;
 
 export interface Rows extends Outcome<RowList> {
   readonly isLoading: boolean;
-  /** The caller has to stop following, or the next first page would replace the older rows. */
+  /** The caller has to stop following, since new records no longer appear. */
   readonly loadOlder: () => void;
 }
 
@@ -18,14 +18,17 @@ export function useRows(search: Search | undefined, isFollowing: boolean): Rows 
     [search],
     isFollowing ? FOLLOW_MS : undefined,
   );
-  const [request, setRequest] = useState<{ readonly first: RowList | undefined; readonly shown: RowList }>();
-  const shown = request?.first === first.value ? request?.shown : undefined;
+  const [request, setRequest] = useState<{ readonly search: Search | undefined; readonly shown: RowList }>();
+  useLayoutEffect(() => {
+    if (isFollowing) setRequest(undefined);
+  }, [isFollowing]);
+  const shown = request?.search === search ? request?.shown : undefined;
   const longer = useQuery(search && shown && ((run) => withNextPage(shown, search, run)), [request]);
   const latest = shown ? longer : first;
   const value = latest.value ?? shown;
   const isLoading = !latest.value && !latest.failure;
   const loadOlder = () => {
-    if (value && !isLoading) setRequest({ first: first.value, shown: value });
+    if (value && !isLoading) setRequest({ search, shown: value });
   };
   return { ...latest, ...(value && { value }), isLoading, loadOlder };
 }

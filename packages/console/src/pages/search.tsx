@@ -65,7 +65,7 @@ export function SearchPage({ parameters }: { parameters: string }) {
     if (hash === hashOf(address)) reload();
     else location.hash = hash;
   };
-  // Whoever types a pipe wants to see its result.
+  // A new query with pipes leaves the Patterns tab, which would hide its result.
   const submit = (draft: Address) =>
     go(
       draft.view === 'patterns' && draft.query !== query && searchAt(draft).search?.pipes.length

@@ -15,6 +15,8 @@ import { runTool } from './support/tool.js';
 const CONFIG = resolve(import.meta.dirname, 'schemathesis.toml');
 const FORMATS = resolve(import.meta.dirname, 'schemathesis_formats.py');
 
+/** Schemathesis generates about 3,600 requests, and has a timeout of its own for each. */
+const FUZZ_TIMEOUT_MS = 600_000;
 const SECRET = 'a secret for the tests of the document';
 const OWNER = ownerProof(Buffer.from(SECRET));
 const seed = Number(process.env.MENDLOG_FUZZ_SEED ?? Math.floor(Math.random() * 2 ** 31));
@@ -79,5 +81,6 @@ describe('openapi', () => {
       for (const id of NODE_IDS)
         expect(await nodes.get<Health>(id, '/api/health')).toMatchObject({ status: 'UP' });
     },
+    FUZZ_TIMEOUT_MS,
   );
 });

@@ -1,6 +1,7 @@
 /** REST requests to a node or gateway, for operations that the client library does not cover. */
 import { isErrorCode, MendlogError, messageOf } from '@mendlog/core';
 import { authorizationFor, type Credentials } from './credentials.js';
+import { requestText } from './http-text.js';
 
 export interface RestCall {
   readonly method?: string;
@@ -27,16 +28,15 @@ export async function restCall<Body extends object>(
   const authorization = authorizationFor(url, currentCredentials);
   // Node.js 20 collects a timeout signal that only AbortSignal.any() refers to, and then it never fires.
   const timeout = AbortSignal.timeout(timeoutMs);
-  let response: Response;
+
   let text: string;
   try {
-    response = await fetch(url, {
+    text = await requestText(url, {
       method,
-      ...(authorization === undefined ? {} : { headers: { authorization } }),
+      headers: authorization === undefined ? {} : { authorization },
       signal: AbortSignal.any([signal, timeout]),
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     });
-    text = await response.text();
   } catch (cause) {
     signal.throwIfAborted();
     const { origin } = new URL(url);

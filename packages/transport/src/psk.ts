@@ -20,7 +20,9 @@ const SUITE = {
   minVersion: 'TLSv1.2',
   maxVersion: 'TLSv1.2',
   ciphers: 'ECDHE-PSK-CHACHA20-POLY1305',
-} as const;
+  // Otherwise Node.js parses all its root certificates, which a key does not need.
+  ca: [],
+} satisfies TlsOptions;
 
 /** Derives the cluster's TLS key. Other uses of the secret derive different keys. */
 export function pskOf(secret: Uint8Array): Uint8Array {

@@ -29,6 +29,8 @@ export interface SpanOptions {
 
 const TRACEPARENT = /^00-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})(?: ([ -~]{1,512}))?$/;
 const TRACESTATE_CHARS_MAX = 512;
+/** Where every copy of version 1 of the API keeps what was registered. */
+const REGISTRY = Symbol.for('opentelemetry.js.api.1');
 
 let api: Api | undefined;
 let isLoadAttempted = false;
@@ -122,6 +124,7 @@ function contextOf(otel: Api, traceparent: string): OpenTelemetry.Context {
 
 /** Checked on every call: an SDK can be registered at any time, and until then the provider is a no-op. */
 function listeningApi(): Api | undefined {
+  if (!(REGISTRY in globalThis)) return undefined;
   if (!isLoadAttempted) {
     isLoadAttempted = true;
     try {

@@ -9,11 +9,7 @@ const MULTIPLIER = 0xda942042e4dd58b5n;
 const MIX = 0xd6e8feb86659fd93n;
 const COUNTER_MIX = 0x9e3779b97f4a7c15n;
 
-/** FACTORS[k] = floor(2^24 * (1 / sqrt((k + 1/2) / 4096) - 1)). */
-const FACTORS: readonly bigint[] = Array.from(
-  { length: 4096 },
-  (_, k) => squareRoot(2n ** 61n / BigInt(2 * k + 1)) - 2n ** 24n,
-);
+const factors: bigint[] = [];
 
 /** The hash of an item: it seeds the mapping, and its high half is the check. */
 export function itemHash(counter: bigint, tagPrefix: bigint): bigint {
@@ -33,10 +29,16 @@ export function indexesOf(hash: bigint, end: number): number[] {
   while (index < end) {
     indexes.push(Number(index));
     state = (state * MULTIPLIER) & MASK_64;
-    const factor = FACTORS[Number(state >> 52n)] ?? 0n;
+    const factor = factorAt(Number(state >> 52n));
     index += (((2n * index + 3n) * factor) >> 25n) + 1n;
   }
   return indexes;
+}
+
+/** floor(2^24 * (1 / sqrt((k + 1/2) / 4096) - 1)), computed on first use so that importing stays fast. */
+function factorAt(k: number): bigint {
+  factors[k] ??= squareRoot(2n ** 61n / BigInt(2 * k + 1)) - 2n ** 24n;
+  return factors[k];
 }
 
 /** Rounded down, by Newton's method. */

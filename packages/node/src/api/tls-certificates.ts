@@ -40,6 +40,8 @@ export function tlsOptions(psk: ServerPsk, files: CertificateFiles | undefined):
     maxVersion: DEFAULT_MAX_VERSION,
     cert,
     key,
+    // The default CAs can complete the certificate's chain.
+    ca: undefined,
     minVersion: 'TLSv1.2',
     ciphers: [...suites, pskOptions.ciphers].join(':'),
     ...(clientCaFile === undefined

@@ -1,0 +1,34 @@
+/**
+ * An HTTP request whose response is text. It avoids fetch(), whose first call compiles an HTTP parser and costs a third
+ * of a short command's CPU time.
+ */
+import http from 'node:http';
+import https from 'node:https';
+import { text } from 'node:stream/consumers';
+
+export interface TextRequest {
+  readonly method: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body?: string;
+  readonly signal: AbortSignal;
+}
+
+const REDIRECTS: readonly unknown[] = [301, 302, 303, 307, 308];
+
+/** Resolves to the body, whatever the status. */
+export async function requestText(url: string, request: TextRequest): Promise<string> {
+  const { body, ...options } = request;
+  const target = new URL(url);
+  // Without a length, Node.js would not announce the body of a DELETE.
+  const headers = { ...options.headers, ...(body && { 'content-length': Buffer.byteLength(body) }) };
+  const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
+    (target.protocol === 'https:' ? https : http)
+      .request(target, { ...options, headers }, resolve)
+      .on('error', reject)
+      .end(body);
+  });
+  if (!REDIRECTS.includes(response.statusCode)) return await text(response);
+  // Only a proxy redirects, so no node has seen the request. fetch() knows which headers may follow it.
+  response.destroy();
+  return await (await fetch(url, request)).text();
+}

@@ -1,0 +1,43 @@
+import { once } from 'node:events';
+import { createServer, type RequestListener } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { expect, onTestFinished, test } from 'vitest';
+import { requestText } from '../src/http-text.js';
+
+const REQUEST = {
+  method: 'DELETE',
+  headers: { authorization: 'key' },
+  body: 'née',
+  signal: new AbortController().signal,
+};
+
+async function serve(listener: RequestListener) {
+  const server = createServer(listener).listen(0, '127.0.0.1');
+  onTestFinished(() => server.close().closeAllConnections());
+  await once(server, 'listening');
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+const echo: RequestListener = async (request, response) =>
+  response.writeHead(503).end(`${request.method} ${request.headers.authorization} ${await text(request)}`);
+
+test('requestText: sends the body and headers, and returns the response of any status', async () => {
+  expect(await requestText(await serve(echo), REQUEST)).toBe('DELETE key née');
+});
+
+test('requestText: follows a redirect, and keeps the credentials from another origin', async () => {
+  const location = await serve(echo);
+  const proxy = await serve((_, response) => response.writeHead(308, { location }).end());
+  expect(await requestText(proxy, REQUEST)).toBe('DELETE undefined née');
+});
+
+test('requestText: rejects if the response is cut off', async () => {
+  const url = await serve((_, response) => response.write('{', () => response.destroy()));
+  await expect(requestText(url, REQUEST)).rejects.toMatchObject({ code: 'ECONNRESET' });
+});
+
+test('requestText: the signal ends a response that stalls', async () => {
+  const url = await serve((_, response) => response.write('{'));
+  await expect(requestText(url, { ...REQUEST, signal: AbortSignal.timeout(100) })).rejects.toThrow('aborted');
+});

@@ -15,7 +15,7 @@ import {
 
 const root = import.meta.dirname;
 const NEEDS_OWN_PROCESS =
-  /vi\.(mock|doMock|resetModules)\(|setGlobal|setFlagsFromString|runSeeds|syncBuiltinESMExports|memoryUsage|getActiveResourcesInfo/;
+  /vi\.(mock|doMock|resetModules)\(|setGlobal|setFlagsFromString|runSeed|syncBuiltinESMExports|memoryUsage|getActiveResourcesInfo/;
 
 export const COMMON: TestUserConfig = {
   pool: 'forks',
@@ -53,9 +53,14 @@ const compiledSources: Plugin = {
 function projectsOf(name: string, files: string[]): TestProjectInlineConfiguration[] {
   const isolated = files.filter((file) => NEEDS_OWN_PROCESS.test(readFileSync(join(root, file), 'utf8')));
   const shared = files.filter((file) => !isolated.includes(file));
+  // Projects run in the order of their names. The longest files are isolated, and would leave a core idle if they came last.
   return [
-    { extends: true, plugins: [compiledSources], test: { name, include: shared, isolate: false } },
     { extends: true, test: { name: `${name}-isolated`, include: isolated } },
+    {
+      extends: true,
+      plugins: [compiledSources],
+      test: { name: `${name}-shared`, include: shared, isolate: false },
+    },
   ];
 }
 

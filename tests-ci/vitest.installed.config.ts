@@ -18,7 +18,7 @@ export default defineConfig({
     ...COMMON,
     include: [
       'tests/cluster-commands.slow.test.ts',
-      'tests/mounted-handler.test.ts',
+      'tests/mounted-handler.slow.test.ts',
       'packages/testing/test/cluster.test.ts',
     ],
   },

@@ -1,4 +1,4 @@
-// A node in a worker thread has the interface of any other. mounted-handler.test.ts covers its handler in frameworks.
+// A node in a worker thread has the interface of any other. mounted-handler.slow.test.ts covers its handler in frameworks.
 import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
 import { createServer, request, type Server } from 'node:http';

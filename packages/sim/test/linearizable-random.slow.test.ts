@@ -13,7 +13,7 @@ import { searchOrder } from './just-in-time-search.js';
 import { seedOf } from './seed-of.js';
 import { simulatedHistory } from './simulated-register.js';
 
-const { seed, replay } = seedOf('linearizable-random.test.ts');
+const { seed, replay } = seedOf('linearizable-random.slow.test.ts');
 const SMALL_HISTORIES = Number(process.env.MENDLOG_SIM_HISTORIES ?? 4000);
 const LONGER_HISTORIES = Math.ceil(SMALL_HISTORIES / 40);
 const STEPS_MAX = 20_000;

@@ -20,6 +20,12 @@ const FULL_IN_FLIGHT_MAX = 4;
  * thus gets fewer and larger batches, and a stall of two seconds does not use up all requests.
  */
 const PAUSE_MS = 20;
+/**
+ * A request costs every replica some work for each of its partitions, and a second one would repeat that work. So the
+ * pause after a request for many partitions is longer.
+ */
+const PARTITION_PAUSE_MS = 1;
+const PARTITIONS_PAUSE_MS_MAX = 80;
 /** Fraction of the round trip. Rounded to whole milliseconds, so short round trips add no delay. */
 const GATHER_SHARE = 1 / 8;
 const GATHER_MS_MAX = 2;
@@ -30,6 +36,7 @@ export class RequestPacer {
   readonly #moreMayCome: () => boolean;
   #inFlight = 0;
   #lastSentMs = Number.NEGATIVE_INFINITY;
+  #pauseMs = PAUSE_MS;
   /** Calls issued before this time join the next request. */
   #gatherUntilMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
@@ -62,10 +69,11 @@ export class RequestPacer {
 
   /** Whether a recently sent request is still in flight. */
   get expectsResponse(): boolean {
-    return this.#inFlight > 0 && this.#runtime.now() < this.#lastSentMs + PAUSE_MS;
+    return this.#inFlight > 0 && this.#runtime.now() < this.#lastSentMs + this.#pauseMs;
   }
 
-  sent(): void {
+  sent(partitions = 1): void {
+    this.#pauseMs = Math.max(PAUSE_MS, Math.min(PARTITIONS_PAUSE_MS_MAX, partitions * PARTITION_PAUSE_MS));
     this.#inFlight++;
     this.#lastSentMs = this.#runtime.now();
   }
@@ -83,7 +91,7 @@ export class RequestPacer {
   }
 
   #nextSendMs(): number {
-    if (this.#inFlight > 0) return this.#lastSentMs + PAUSE_MS * this.#inFlight;
+    if (this.#inFlight > 0) return this.#lastSentMs + Math.max(this.#pauseMs, PAUSE_MS * this.#inFlight);
     return this.#moreMayCome() ? this.#gatherUntilMs : Number.NEGATIVE_INFINITY;
   }
 }

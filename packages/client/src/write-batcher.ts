@@ -224,9 +224,10 @@ export class WriteBatcher {
       const batch = queue.takeBatch(this.#pool.runtime.now());
       this.#waitingBytes -= queuedBytes - queue.bytes;
       if (batch.length === 0) continue;
-      pacer.sent();
+      const byPartition = grouped(batch);
+      pacer.sent(byPartition.length);
       this.#inFlight.add(batch);
-      void this.#send(connection, batch).finally(() => {
+      void this.#send(connection, batch, byPartition).finally(() => {
         this.#inFlight.delete(batch);
         pacer.ended();
       });
@@ -234,10 +235,14 @@ export class WriteBatcher {
     queue.turned(this.#pool.runtime.now());
   }
 
-  async #send(connection: NodeConnection, batch: readonly WriteRun[]): Promise<void> {
+  async #send(
+    connection: NodeConnection,
+    batch: readonly WriteRun[],
+    byPartition: readonly WriteRun[][],
+  ): Promise<void> {
     const { level, order } = (batch[0] as WriteRun).how;
     try {
-      const groups = grouped(batch).map((runs) => {
+      const groups = byPartition.map((runs) => {
         const { partition } = runs[0] as WriteRun;
         // Always sent: only the node knows whether the level is below a majority.
         return { partition, runs, floor: this.#seen.of(partition) };

@@ -51,6 +51,18 @@ describe('request pacer', () => {
     expect(waitOf(pacer, mayProceed)).toBe(20);
   });
 
+  test('request pacer: a request for many partitions delays the next by a millisecond each, up to 80', () => {
+    const mayProceed = vi.fn();
+    const pacer = new RequestPacer(systemRuntime, mayProceed);
+    const waitsMs = [50, 5000, 3].map((partitions) => {
+      pacer.sent(partitions);
+      const waitMs = waitOf(pacer, mayProceed);
+      pacer.ended();
+      return waitMs;
+    });
+    expect(waitsMs).toEqual([50, 80, 20]);
+  });
+
   test('request pacer: the pause grows with the requests in flight, and shrinks when one ends', () => {
     const mayProceed = vi.fn();
     const pacer = new RequestPacer(systemRuntime, mayProceed);

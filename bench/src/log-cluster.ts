@@ -67,6 +67,8 @@ async function measure(folder: string, checkout: string | undefined): Promise<vo
   await timed('ingest', () => ingest(urls, half));
   for (const name of PARTITIONS)
     await client.partition(name).configure({ retention: { maxRecords: (2 * half) / PARTITIONS.length } });
+  // As for ingest, the code is compiled before it is measured.
+  await ingest(urls, half);
   await timed('with retention', () => ingest(urls, half));
   const [first = '', , last = ''] = urls;
   await untilGauge(first, { name: 'mendlog_records', is: (held) => held < 2.1 * half, signal });

@@ -100,11 +100,21 @@ export function addRun(block: Block, run: Run, frameBytes: number): void {
   else block.runs.push(run);
 }
 
-export function markDead(block: Block, place: number, frameBytes: number): void {
-  if (place >> 3 >= block.dead.length) block.dead = Buffer.concat([block.dead], Math.ceil(block.records / 8));
-  block.dead[place >> 3] = (block.dead[place >> 3] as number) | (1 << (place & 7));
-  block.deadRecords++;
-  block.deadBytes += frameBytes;
+/** `places` are the starts and ends of live records. */
+export function markDead(block: Block, places: readonly number[], meanBytes: number): void {
+  if (places.some((place) => place > 8 * block.dead.length))
+    block.dead = Buffer.concat([block.dead], Math.ceil(block.records / 8));
+  const { dead } = block;
+  for (let i = 0; i < places.length; i += 2)
+    for (let place = places[i] as number; place < (places[i + 1] as number); place++)
+      dead[place >> 3] = (dead[place >> 3] as number) | (1 << (place & 7));
+  const records = countPlaces(places);
+  block.deadRecords += records;
+  block.deadBytes += records * meanBytes;
+}
+
+export function countPlaces(places: readonly number[]): number {
+  return places.reduce((count, place, i) => (i % 2 === 0 ? count - place : count + place), 0);
 }
 
 export function isMostlyDead({ records, frameBytes, deadRecords, deadBytes }: Readonly<Block>): boolean {

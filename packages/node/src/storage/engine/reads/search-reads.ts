@@ -18,7 +18,7 @@ import {
   segmentCounters,
   type TimeWindow,
 } from '@mendlog/core';
-import { type Block, countersOf, livePlaces } from '../blocks/block.js';
+import { type Block, countersOf, countPlaces, livePlaces } from '../blocks/block.js';
 import { joinFrames } from '../encoding/frames.js';
 import { mayHaveToken, SUMMARY_RULES } from '../encoding/token-filter.js';
 import { SUM_RECORDS } from '../index/digest-sum.js';
@@ -135,10 +135,7 @@ function wholeStretch(
       if (reader.formatOf(block)?.summary?.rules !== SUMMARY_RULES) return undefined;
       const own = overlapOf(counters, countersOf(block));
       stretch.blocks.set(id, own);
-      stretch.records += livePlaces(block, own).reduce(
-        (sum, place, i) => (i % 2 === 0 ? sum - place : sum + place),
-        0,
-      );
+      stretch.records += countPlaces(livePlaces(block, own));
       next = segmentOf(own.to + 1);
     }
   return stretch.records === records ? stretch : undefined;

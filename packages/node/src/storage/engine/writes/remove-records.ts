@@ -1,7 +1,7 @@
 /** Takes records out of the indexes, and marks them as dead in their blocks. */
 
-import { compareVersions, rowIndexOf } from '@mendlog/core';
-import { type Block, hasPutKey, isMostlyDead, type Located, markDead } from '../blocks/block.js';
+import { compareVersions, rowIndexOf, segmentCounters } from '@mendlog/core';
+import { type Block, hasPutKey, isMostlyDead, type Located, livePlaces, markDead } from '../blocks/block.js';
 import { SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.js';
 import { segmentOf } from '../index/digest-tree.js';
 import type { Partition } from '../index/partition.js';
@@ -41,7 +41,7 @@ export function removePutKeys(partition: Partition, records: readonly Located[])
 
 /** Removes records of one segment, except for their keys. If they are all that it has, it reads no block. */
 export function markRemoved(partition: Partition, records: readonly Located[], known?: RecordHashes): void {
-  const { digests, blocks, storage } = partition;
+  const { digests } = partition;
   if (records[0] === undefined) return;
   const segment = segmentOf(records[0].counter);
   const row = digests.segments.edit(segment);
@@ -54,16 +54,36 @@ export function markRemoved(partition: Partition, records: readonly Located[], k
   }
   const meanBytes = Math.max(0, Math.floor(sum[SUM_BYTES] / records.length));
   digests.subtract(segment, sum);
-  let block: Block | undefined;
+  const places: number[] = [];
   for (const [i, record] of records.entries()) {
-    if (block?.id !== record.block.id) block = blocks.edit(record.block.id);
-    markDead(block, record.place, meanBytes);
+    const { block, place } = record;
+    places.push(place, place + 1);
     partition.corrupt.delete(record);
-    if (records[i + 1]?.block.id === block.id) continue;
-    outdateListings(partition, block);
-    if (block.deadRecords === block.records) removeBlock(partition, block);
-    else if (isMostlyDead(block)) storage.toRewrite.set(block.id, partition);
+    if (records[i + 1]?.block.id !== block.id) removePlaces(partition, block.id, places.splice(0), meanBytes);
   }
+}
+
+/**
+ * Removes all records of a segment by their runs, except for their append keys. Returns false and changes nothing if
+ * they have to be visited one by one, because some may be puts or corrupt.
+ */
+export function removeSegment(partition: Partition, segment: number): boolean {
+  const { digests, blocks, corrupt } = partition;
+  const { sum, blocks: ids } = digests.segments.expect(segment);
+  if (corrupt.size > 0 || ids.some((id) => blocks.expect(id).runs.some(hasPutKey))) return false;
+  const live = ids.map((id) => ({ id, places: livePlaces(blocks.expect(id), segmentCounters(segment)) }));
+  const meanBytes = Math.max(0, Math.floor(sum[SUM_BYTES] / sum[SUM_RECORDS]));
+  digests.subtract(segment, sum);
+  for (const { id, places } of live) if (places.length > 0) removePlaces(partition, id, places, meanBytes);
+  return true;
+}
+
+function removePlaces(partition: Partition, id: number, places: readonly number[], meanBytes: number): void {
+  const block = partition.blocks.edit(id);
+  markDead(block, places, meanBytes);
+  outdateListings(partition, block);
+  if (block.deadRecords === block.records) removeBlock(partition, block);
+  else if (isMostlyDead(block)) partition.storage.toRewrite.set(id, partition);
 }
 
 export function removeBlock(partition: Partition, block: Readonly<Block>): void {

@@ -16,7 +16,7 @@ import type { Partition } from '../index/partition.js';
 import { findRecord, recordsOfSegment } from '../index/records.js';
 import type { StoreState } from '../index/store-state.js';
 import { recountStale } from './recount.js';
-import { markRemoved, removePutKeys, removeRecords } from './remove-records.js';
+import { markRemoved, removePutKeys, removeRecords, removeSegment } from './remove-records.js';
 
 export function trimPartition(state: StoreState, partition: Partition, counter: number): void {
   const { row } = partition;
@@ -55,7 +55,8 @@ export function cleanStep(state: StoreState, partition: Partition): void {
   row.cleanedTo = row.trimmedTo;
   for (const [segment, { buckets, sum }] of digests.within(uncleaned)) {
     const { from, to } = overlapOf(uncleaned, segmentCounters(segment));
-    const all = recordsOfSegment(partition, segment, { from, to });
+    const isRemoved = to === segmentCounters(segment).to && removeSegment(partition, segment);
+    const all = isRemoved ? [] : recordsOfSegment(partition, segment, { from, to });
     // Puts are read for their keys, so large ones take several steps.
     const putBytes = all.some(({ run }) => hasPutKey(run))
       ? Math.max(1, sum[SUM_BYTES] / sum[SUM_RECORDS])

@@ -33,10 +33,10 @@ const UNCHECKED_SCHEMA: LmdbSchema = new Map(
   [...COMMON_TABLES, 'appends', 'trimmed appends'].map((name) => [name, { isOrdered: true }]),
 );
 const CHECKED_SCHEMA: LmdbSchema = new Map(
-  [...COMMON_TABLES, 'ranges', 'append runs', 'trimmed append runs'].map((name): [string, TableChecks] => {
-    const checksum = new RowChecksum(name);
-    return [name, { isOrdered: true, isIntact: (key, value) => checksum.verify(key, value) !== undefined }];
-  }),
+  [...COMMON_TABLES, 'ranges', 'append runs', 'trimmed append runs'].map((name): [string, TableChecks] => [
+    name,
+    { isOrdered: true, checksum: new RowChecksum(name) },
+  ]),
 );
 
 export class LegacyIndex {

@@ -2,6 +2,9 @@
 import { crc32 } from 'node:zlib';
 
 const CHECKSUM_BYTES = 4;
+/** Up to this size, a loop takes less time than a call to zlib. Most rows are that short. */
+const SHORT_BYTES_MAX = 128;
+const CRC_TABLE = Int32Array.from({ length: 256 }, (_, byte) => ~crc32(Uint8Array.of(byte), 0xffff_ffff));
 
 export class RowChecksum {
   readonly #seed: number;
@@ -26,13 +29,33 @@ export class RowChecksum {
     return stored.readUInt32BE(length) === this.#of(key, value) ? value : undefined;
   }
 
+  /** Verifies a row in its page, where the value follows the key. */
+  isIntactAt(page: Buffer, keyAt: number, valueAt: number, end: number): boolean {
+    const checksumAt = end - CHECKSUM_BYTES;
+    if (checksumAt < valueAt) return false;
+    return (
+      page.readUInt32BE(checksumAt) ===
+      crc32Within(page, valueAt, checksumAt, this.#ofKey(page, keyAt, valueAt))
+    );
+  }
+
   #of(key: string | Uint8Array, value: Uint8Array): number {
     const bytes = typeof key === 'string' ? Buffer.from(key) : key;
-    // FNV-1a: for a short key, cheaper than a second call to zlib. It detects any single changed byte.
-    let hash = this.#seed | 0;
-    for (let i = 0; i < bytes.length; i++) hash = Math.imul(hash ^ (bytes[i] as number), 0x01000193);
-    const ofKey = hash >>> 0;
-    // zlib resets the sum when it is given an empty buffer that has no memory.
-    return value.length === 0 ? ofKey : crc32(value, ofKey);
+    return crc32Within(value, 0, value.length, this.#ofKey(bytes, 0, bytes.length));
   }
+
+  /** FNV-1a, which detects any single changed byte. */
+  #ofKey(bytes: Uint8Array, start: number, end: number): number {
+    let hash = this.#seed | 0;
+    for (let i = start; i < end; i++) hash = Math.imul(hash ^ (bytes[i] as number), 0x01000193);
+    return hash >>> 0;
+  }
+}
+
+function crc32Within(bytes: Uint8Array, start: number, end: number, seed: number): number {
+  if (end - start > SHORT_BYTES_MAX) return crc32(bytes.subarray(start, end), seed);
+  let sum = ~seed;
+  for (let i = start; i < end; i++)
+    sum = (CRC_TABLE[(sum ^ (bytes[i] as number)) & 0xff] as number) ^ (sum >>> 8);
+  return ~sum >>> 0;
 }

@@ -18,6 +18,7 @@
 
 import { readSync, writeSync } from 'node:fs';
 import { codeOf, MendlogError } from '@mendlog/core';
+import type { RowChecksum } from './row-checksum.js';
 
 const PAGE_HEADER_BYTES = 24;
 const NODE_HEADER_BYTES = 8;
@@ -37,6 +38,8 @@ const DEPTH_MAX = 32;
 export interface TableChecks {
   /** Keys ascend bytewise. A key that is out of order, in a leaf or a branch, hides rows from lookups. */
   readonly isOrdered?: boolean;
+  /** Every row ends with it. */
+  readonly checksum?: RowChecksum | undefined;
   readonly isIntact?: (key: Buffer, value: Buffer) => boolean;
   /** Receives the number of rows that the table should have. */
   readonly onCount?: (rows: number) => void;
@@ -45,11 +48,18 @@ export interface TableChecks {
 /** The tables that a file may have. LMDB would replace one whose name is corrupt with an empty table. */
 export type LmdbSchema = ReadonlyMap<string, TableChecks>;
 
+/** Offsets, because a large store has a million nodes, and views of their keys would take most of its start. */
+interface PageNode {
+  readonly page: Buffer;
+  readonly at: number;
+  readonly keyAt: number;
+  readonly valueAt: number;
+  readonly isBranch: boolean;
+}
+
 interface TableWalk extends TableChecks {
-  /** The last key that was visited. */
-  previous?: Buffer;
-  /** The last key was a branch key, which the next key may equal. */
-  isAfterBranch?: boolean;
+  /** The last node whose key was visited. The next key may equal that of a branch. */
+  previous?: PageNode;
 }
 
 export interface LmdbFile {
@@ -140,50 +150,64 @@ class PageWalk {
     table: TableWalk,
   ): number {
     if (at + NODE_HEADER_BYTES > page.length) this.#fail('a node beyond its page');
-    const keyEnd = at + NODE_HEADER_BYTES + page.readUInt16LE(at + 6);
-    if (keyEnd > page.length) this.#fail('a key beyond its page');
-    const key = page.subarray(at + NODE_HEADER_BYTES, keyEnd);
+    const keyAt = at + NODE_HEADER_BYTES;
+    const node = { page, at, keyAt, valueAt: keyAt + page.readUInt16LE(at + 6), isBranch: level > 0 };
+    if (node.valueAt > page.length) this.#fail('a key beyond its page');
     // LMDB ignores the first key of a branch.
-    if (table.isOrdered === true && (level === 0 || !isFirst)) this.#checkOrder(table, key, level > 0);
+    if (table.isOrdered === true && (level === 0 || !isFirst)) this.#checkOrder(table, node);
     if (level > 0)
       return this.#nodesBelow(page.readUInt32LE(at) + page.readUInt16LE(at + 4) * 2 ** 32, level - 1, table);
-    this.#checkValue({ page, at, key }, table);
+    this.#checkValue(node, table);
     return 1;
   }
 
-  #checkOrder(table: TableWalk, key: Buffer, isOfBranch: boolean): void {
-    const order = table.previous === undefined ? -1 : Buffer.compare(table.previous, key);
-    if (order > 0 || (order === 0 && table.isAfterBranch !== true)) this.#fail('keys out of order');
-    table.previous = key;
-    table.isAfterBranch = isOfBranch;
+  #checkOrder(table: TableWalk, node: PageNode): void {
+    const { previous } = table;
+    const order = previous === undefined ? -1 : compareKeys(previous, node);
+    if (order > 0 || (order === 0 && !previous?.isBranch)) this.#fail('keys out of order');
+    table.previous = node;
   }
 
-  #checkValue({ page, at, key }: { page: Buffer; at: number; key: Buffer }, { isIntact }: TableChecks): void {
+  #checkValue(node: PageNode, table: TableChecks): void {
+    const { page, at, keyAt, valueAt } = node;
     const bytes = page.readUInt32LE(at);
     const kind = page.readUInt16LE(at + 4);
-    const valueAt = at + NODE_HEADER_BYTES + page.readUInt16LE(at + 6);
     const end = valueAt + (kind === IN_OWN_PAGES ? OWN_PAGES_BYTES : bytes);
     if (end > page.length) this.#fail('a value beyond its page');
-    if (kind === IN_OWN_PAGES) {
-      const [first, count] = [u64(page, valueAt), u64(page, valueAt + 16)];
-      this.#visit(first, count);
-      if (u64(page, valueAt + 8) > this.#lmdb.transaction) this.#fail('a value of a later transaction');
-      this.#checkOverflowHeader(page.subarray(valueAt, end));
-      if (PAGE_HEADER_BYTES + bytes > count * page.length) this.#fail('a value beyond its pages');
-      if (isIntact?.(key, this.#bytes(first * page.length + PAGE_HEADER_BYTES, bytes)) === false)
-        this.#fail('a corrupt row');
-    } else if (kind === IS_TABLE) {
-      const checks = this.#lmdb.schema.get(key.toString('latin1').replace(/\0$/, ''));
-      if (checks === undefined && this.#lmdb.isPartial) return;
-      // Mendlog's tables have no flags.
-      const isTable = bytes === TABLE_BYTES && page.readUInt16LE(valueAt + 4) === 0;
-      if (!isTable) this.#fail('a table of another kind');
-      this.table(page, valueAt, checks ?? this.#fail('a table with an unknown name'));
-    } else if (kind === 0) {
-      if (isIntact?.(key, page.subarray(valueAt, end)) === false) this.#fail('a corrupt row');
-    } else {
-      this.#fail(`a value of kind ${kind}`);
-    }
+    if (kind === IN_OWN_PAGES) this.#checkOverflow(node, bytes, table);
+    else if (kind === IS_TABLE) this.#checkTable(node, bytes);
+    else if (kind !== 0) this.#fail(`a value of kind ${kind}`);
+    else if (
+      table.checksum?.isIntactAt(page, keyAt, valueAt, end) === false ||
+      table.isIntact?.(keyOf(node), page.subarray(valueAt, end)) === false
+    )
+      this.#fail('a corrupt row');
+  }
+
+  #checkTable(node: PageNode, bytes: number): void {
+    const { page, valueAt } = node;
+    const checks = this.#lmdb.schema.get(keyOf(node).toString('latin1').replace(/\0$/, ''));
+    if (checks === undefined && this.#lmdb.isPartial) return;
+    // Mendlog's tables have no flags.
+    const isTable = bytes === TABLE_BYTES && page.readUInt16LE(valueAt + 4) === 0;
+    if (!isTable) this.#fail('a table of another kind');
+    this.table(page, valueAt, checks ?? this.#fail('a table with an unknown name'));
+  }
+
+  #checkOverflow(node: PageNode, bytes: number, { checksum, isIntact }: TableChecks): void {
+    const { page, valueAt } = node;
+    const [first, count] = [u64(page, valueAt), u64(page, valueAt + 16)];
+    this.#visit(first, count);
+    if (u64(page, valueAt + 8) > this.#lmdb.transaction) this.#fail('a value of a later transaction');
+    this.#checkOverflowHeader(page.subarray(valueAt, valueAt + OWN_PAGES_BYTES));
+    if (PAGE_HEADER_BYTES + bytes > count * page.length) this.#fail('a value beyond its pages');
+    if (checksum === undefined && isIntact === undefined) return;
+    const [key, value] = [keyOf(node), this.#bytes(first * page.length + PAGE_HEADER_BYTES, bytes)];
+    if (
+      (checksum !== undefined && checksum.verify(key, value) === undefined) ||
+      isIntact?.(key, value) === false
+    )
+      this.#fail('a corrupt row');
   }
 
   /** LMDB frees as many pages as this header says. The leaf's reference has the data to repair it. */
@@ -235,6 +259,16 @@ class PageWalk {
   #fail(what: string): never {
     throw new MendlogError('MALFORMED', `${this.#lmdb.path} is damaged: it has ${what}`);
   }
+}
+
+function keyOf({ page, keyAt, valueAt }: PageNode): Buffer {
+  return page.subarray(keyAt, valueAt);
+}
+
+function compareKeys(a: PageNode, b: PageNode): number {
+  for (let i = a.keyAt, j = b.keyAt; i < a.valueAt && j < b.valueAt; i++, j++)
+    if (a.page[i] !== b.page[j]) return (a.page[i] as number) - (b.page[j] as number);
+  return a.valueAt - a.keyAt - (b.valueAt - b.keyAt);
 }
 
 /** Values too large to be exact also exceed any file size. */

@@ -129,16 +129,18 @@ function verifyRows(folder: string): { isVerified: boolean; sample: StoredRow | 
   const tables: readonly TableSchema[] = Object.values(TABLES);
   const counts = new Map<string, number>();
   const schema = new Map<string, TableChecks>([[PROBE_TABLE, { isOrdered: true }]]);
+  const rowChecks = (table: TableSchema): TableChecks => {
+    if (table.checksum !== undefined && table !== TABLES.metadata) return { checksum: table.checksum };
+    return {
+      isIntact(key, value) {
+        if (table === TABLES.metadata) sample ??= { key, value };
+        return isIntactRow(table, { key, value });
+      },
+    };
+  };
   for (const table of tables)
     for (const name of table.copies)
-      schema.set(name, {
-        isOrdered: true,
-        isIntact(key, value) {
-          if (table === TABLES.metadata) sample ??= { key, value };
-          return isIntactRow(table, { key, value });
-        },
-        onCount: (rows) => counts.set(name, rows),
-      });
+      schema.set(name, { isOrdered: true, onCount: (rows) => counts.set(name, rows), ...rowChecks(table) });
   const isVerified =
     corruptionIn(folder, schema) === undefined &&
     tables.every(({ copies }) => copies.every((name) => counts.get(name) === counts.get(copies[0])));

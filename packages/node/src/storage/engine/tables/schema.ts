@@ -13,6 +13,8 @@ import { NUMBER_KEY_BYTES } from './row-format.js';
 export interface TableSchema {
   /** The names of its copies in the database. */
   readonly copies: readonly [string, ...string[]];
+  /** Set if it covers the whole of each row. */
+  readonly checksum?: RowChecksum;
   seal(key: Buffer, value: Uint8Array): Buffer;
   /** Returns a view of the value, or undefined if the row is corrupt. */
   unseal(key: Buffer, stored: Buffer): Buffer | undefined;
@@ -22,6 +24,7 @@ function checked(...copies: [string, ...string[]]): TableSchema {
   const checksum = new RowChecksum(copies[0]);
   return {
     copies,
+    checksum,
     seal: (key, value) => checksum.append(key, value),
     unseal: (key, stored) => checksum.verify(key, stored),
   };

@@ -19,8 +19,13 @@ const REDIRECTS: readonly unknown[] = [301, 302, 303, 307, 308];
 export async function requestText(url: string, request: TextRequest): Promise<string> {
   const { body, ...options } = request;
   const target = new URL(url);
-  // Without a length, Node.js would not announce the body of a DELETE.
-  const headers = { ...options.headers, ...(body && { 'content-length': Buffer.byteLength(body) }) };
+  const headers = {
+    // As fetch() sends it. Some proxies refuse a request without one.
+    'user-agent': 'node',
+    ...options.headers,
+    // Without a length, Node.js would not announce the body of a DELETE.
+    ...(body && { 'content-length': Buffer.byteLength(body) }),
+  };
   const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
     (target.protocol === 'https:' ? https : http)
       .request(target, { ...options, headers }, resolve)

@@ -28,7 +28,6 @@ export async function restCall<Body extends object>(
   const authorization = authorizationFor(url, currentCredentials);
   // Node.js 20 collects a timeout signal that only AbortSignal.any() refers to, and then it never fires.
   const timeout = AbortSignal.timeout(timeoutMs);
-
   let text: string;
   try {
     text = await requestText(url, {

@@ -79,12 +79,15 @@ async function breakAndMend(nodes: Nodes, prometheus: Prometheus): Promise<void>
   await seen('lost hints', 'mendlog_hints_total{state="dropped"}', (dropped) => dropped >= MISSED_COUNT);
   await seen('a waiting job', 'mendlog_reconciliation_oldest_pending_seconds', (age) => age > 0);
   await nodes.start(['node3']);
-  for (let id = 1; id <= MISSED_COUNT; id++)
-    await eventually(
-      `the restarted node to take part in the read of record ${id}`,
-      async () => (await fetch(`${url}/api/read/${MISSED}/${id}?consistency=ALL`)).status,
-      (status) => status === 200,
+  for (let id = 1; id <= MISSED_COUNT; id++) {
+    const status = await eventually(
+      `the read of record ${id} not to time out`,
+      () =>
+        fetch(`${url}/api/read/${MISSED}/${id}?consistency=ALL`).then((response) => response.status, String),
+      (outcome) => outcome !== 504,
     );
+    expect(status).toBe(200);
+  }
   await seen('read repairs', 'read_repairs_triggered_total', (repairs) => repairs > 0);
   await Promise.all([url, nodes.urls.node2].map((node) => post(node, '/api/coordinator/resume', {})));
   await seen('repaired records', 'mendlog_records_repaired_total', (records) => records > 0);

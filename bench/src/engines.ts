@@ -1,11 +1,14 @@
 /**
  * Measures the CPU time and disk space of one store. --baseline names another built checkout, for interleaved rounds:
  * `npm run build && node bench/dist/engines.js --log FILE [--baseline DIR] [--records 200000] [--rounds 3] [--only PATTERN]`
+ *
+ * With --idle SECONDS, it measures the disk space again after that pause.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { loadKernel } from '@mendlog/merkle';
@@ -19,6 +22,7 @@ const { values } = parseArgs({
     log: { type: 'string' },
     records: { type: 'string', default: '200000' },
     rounds: { type: 'string', default: '3' },
+    idle: { type: 'string' },
     only: { type: 'string', default: '' },
   },
 });
@@ -70,6 +74,10 @@ async function runTrial(checkout: string, workload: string): Promise<Record<stri
         found[`${name}, CPU µs`] = (user + system) / units;
       },
     });
+    if (values.idle !== undefined) {
+      await delay(1000 * Number(values.idle));
+      found['disk when idle, MB'] = megabytesOf(dataDir);
+    }
     await store.close();
     return { ...found, 'disk after closing, MB': megabytesOf(dataDir) };
   } finally {

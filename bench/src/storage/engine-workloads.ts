@@ -157,6 +157,16 @@ export const WORKLOADS: Readonly<Record<string, Workload>> = {
     );
   },
 
+  'trimmed keys': ({ records }) =>
+    writing(
+      records,
+      { key: (i) => `session-${NOISE.toString('hex', i % 1e7, (i % 1e7) + 16)}` },
+      async ({ store, cost, settle, disk }) => {
+        await cost('trim', 0.9 * records, () => store.trim('p0', Math.floor(0.9 * records)).then(settle));
+        disk('disk after trimming 90%');
+      },
+    ),
+
   logs({ records, lines }) {
     const all = lines();
     return writing(records, { value: (i) => all[i % all.length] as Uint8Array }, async (trial) => {

@@ -57,6 +57,11 @@ export class DiskSpace {
       throw new MendlogError('DISK_FULL', 'the disk is full: nothing was written');
   }
 
+  /** Call when the file is replaced. */
+  forgetAllocation(): void {
+    this.#allocatedTo = 0;
+  }
+
   /**
    * Probes the disk after a failed commit: rejects if a file of COMMIT_BYTES cannot be written. Probing
    * through LMDB would print a line per attempt. A full disk is not probed if LMDB's file still has free

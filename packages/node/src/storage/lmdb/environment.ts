@@ -16,9 +16,9 @@ import { MendlogError } from '@mendlog/core';
 import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { Key } from 'lmdb';
-import { flushFile } from '../data-dir/durable-file.js';
+import { flushFile, flushFolder, renamePatiently } from '../data-dir/durable-file.js';
 import { DiskWatch } from '../system/disk-watch.js';
-import { diskError, unknownOutcome } from '../system/store-error.js';
+import { diskError, freeBytes, unknownOutcome } from '../system/store-error.js';
 import { copyEnvironment } from './copy-environment.js';
 import { DiskSpace } from './disk-space.js';
 import { DriveFlush } from './drive-flush.js';
@@ -65,6 +65,8 @@ export class Environment {
   #isClosed = false;
   /** Whether commit() has been called. */
   #hasCommitted = false;
+  /** Until then, a power cut could bring back the file that this or an earlier process has replaced. */
+  #isNameFlushed = false;
 
   constructor(path: string, options: EnvironmentOptions) {
     this.path = path;
@@ -105,7 +107,7 @@ export class Environment {
   async #commit(write: () => void): Promise<void> {
     if (this.#trouble !== undefined) await isInTime(this.#trouble.attempts.next(), OUTCOME_TIMEOUT_MS);
     if (this.#trouble !== undefined || this.#isClosed) throw this.#refusal();
-    this.#room.check();
+    this.#prepareCommit();
     try {
       await this.#opened.write(write);
     } catch (cause) {
@@ -121,7 +123,7 @@ export class Environment {
 
   /** A synchronous commit. Throws LMDB's errors unchanged. */
   commitSync(write: () => void): void {
-    this.#room.check();
+    this.#prepareCommit();
     this.#opened.root.transactionSync(write);
     if (this.#drive !== undefined) flushFile(join(this.path, 'data.mdb'));
   }
@@ -132,6 +134,47 @@ export class Environment {
     const copy = copyEnvironment(this.#opened, { from: this.path, to: folder, signal });
     this.#copies.add(copy);
     await copy.finally(() => this.#copies.delete(copy));
+  }
+
+  /** Whether it is healthy, and no snapshot is being copied. */
+  get isReplaceable(): boolean {
+    return !this.#isClosed && this.#trouble === undefined && this.#copies.size === 0;
+  }
+
+  space(): Record<'pageBytes' | 'usedBytes' | 'unusedBytes' | 'diskFreeBytes', number> {
+    const { end, pageBytes } = this.#opened;
+    const usedBytes = this.#usedBytes();
+    return { pageBytes, usedBytes, unusedBytes: end - usedBytes, diskFreeBytes: freeBytes(this.path) };
+  }
+
+  /** Takes over the files of a closed environment, if it is replaceable. The caller must not commit meanwhile. */
+  async replaceWith(folder: string, signal: AbortSignal): Promise<void> {
+    await this.#opened.idle();
+    signal.throwIfAborted();
+    if (!this.isReplaceable) return;
+    this.#opened.retire();
+    this.#isNameFlushed = false;
+    this.#room.forgetAllocation();
+    try {
+      for (const name of ['lock.mdb', 'data.mdb']) renamePatiently(join(folder, name), join(this.path, name));
+    } finally {
+      try {
+        this.#reopen();
+      } catch (cause) {
+        this.#trouble = this.#beginRecovery(cause);
+      }
+    }
+    this.#prepareCommit();
+  }
+
+  #prepareCommit(): void {
+    this.#room.check();
+    try {
+      if (!this.#isNameFlushed) flushFolder(this.path);
+    } catch (cause) {
+      throw diskError(cause, this.path);
+    }
+    this.#isNameFlushed = true;
   }
 
   /**
@@ -157,8 +200,12 @@ export class Environment {
   /** Free pages, plus the space preallocated past the last page. */
   #freeBytesInFile(): number {
     const { blocks } = statSync(join(this.path, 'data.mdb'));
+    return blocks * BLOCK_BYTES - this.#usedBytes();
+  }
+
+  #usedBytes(): number {
     const tables = new Map(this.#tables.map((table) => [table.name, table]));
-    return blocks * BLOCK_BYTES - bytesInUse([...tables.values()]);
+    return bytesInUse([...tables.values()]);
   }
 
   /** Reports the failure once, rather than for each rejected commit. */
@@ -219,7 +266,7 @@ export class Environment {
     for (const table of this.#tables) table.openIn(undefined);
     if (this.#copies.size > 0) return;
     failed.close();
-    const opened = this.#openAfter(failed.lastBefore);
+    const opened = failed.lastBefore === undefined ? this.#openNow() : this.#openAfter(failed.lastBefore);
     try {
       for (const table of this.#tables) table.openIn(opened.root);
     } catch (cause) {

@@ -43,9 +43,9 @@ export class OpenedEnvironment {
   readonly #untilIdle: (() => void)[] = [];
   #isWriting = false;
   #isClosed = false;
-  #failure: CommitFailure | undefined;
+  #failure: Error | undefined;
   /** The ID of the transaction before the most recently started one. */
-  #before = 0;
+  #before: number | undefined;
 
   constructor(root: RootDatabase) {
     this.root = root;
@@ -66,7 +66,7 @@ export class OpenedEnvironment {
   }
 
   /** The failure that made this instance unusable. */
-  get failure(): CommitFailure | undefined {
+  get failure(): Error | undefined {
     return this.#failure;
   }
 
@@ -84,8 +84,8 @@ export class OpenedEnvironment {
     return this.#native.stat().pageSize;
   }
 
-  /** The ID of the last transaction before the failed one. */
-  get lastBefore(): number {
+  /** The ID of the last transaction before the failed one. Undefined if there is none to undo. */
+  get lastBefore(): number | undefined {
     return this.#before;
   }
 
@@ -137,6 +137,13 @@ export class OpenedEnvironment {
     this.root.resetReadTxn();
     Reflect.set(this.#native, 'address', 0);
     this.#native.close();
+  }
+
+  /** Closes an idle instance, which then has to be reopened like a failed one. */
+  retire(): void {
+    this.close();
+    this.#before = undefined;
+    this.#failure = new Error('the file is being replaced');
   }
 
   #ended(status: number, onStatus: StatusCallback): unknown {

@@ -6,17 +6,20 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { compressionThread } from '../compression/compression-thread.js';
 import { settingsForDisk } from '../engine/ports/engine-settings.js';
 import type { BlockStoreOptions } from '../engine/store-options.js';
-import { LmdbDatabase } from '../engine/system/lmdb-database.js';
+import { ShrinkingDatabase } from '../engine/system/shrinking-database.js';
 import { SystemFiles } from '../engine/system/system-files.js';
 import type { DiskWatch } from '../system/disk-watch.js';
 import type { LmdbStoreOptions } from './store-options.js';
 
 export interface SystemPorts
   extends Pick<BlockStoreOptions, 'runtime' | 'files' | 'settings' | 'compress' | 'kernel' | 'tagKeyOf'> {
-  readonly database: LmdbDatabase;
+  readonly database: ShrinkingDatabase;
 }
 
-type PortOptions = Pick<LmdbStoreOptions, 'kernel' | 'secret' | 'compresses' | 'settings' | 'onDamage'> & {
+type PortOptions = Pick<
+  LmdbStoreOptions,
+  'kernel' | 'secret' | 'compresses' | 'settings' | 'onDamage' | 'onFailure'
+> & {
   readonly watch?: DiskWatch;
 };
 
@@ -26,13 +29,13 @@ export function withSystemPorts<Result>(
   options: PortOptions,
   create: (ports: SystemPorts) => Result,
 ): Result {
-  const { kernel, secret, compresses = true, watch, onDamage } = options;
+  const { kernel, secret, compresses = true, watch, onDamage, onFailure } = options;
   mkdirSync(folder, { recursive: true });
   const disk = statfsSync(folder);
   const settings = { ...settingsForDisk(disk.blocks * disk.bsize), ...options.settings };
   const [files, database] = [
     new SystemFiles(folder),
-    new LmdbDatabase(folder, { watch, onRepair: onDamage }),
+    new ShrinkingDatabase(folder, { settings, watch, onRepair: onDamage, onFailure }),
   ];
   try {
     return create({

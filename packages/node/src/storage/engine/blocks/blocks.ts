@@ -87,7 +87,7 @@ export class Blocks<Owner extends BlockOwner> {
     }
   }
 
-  /** The database never shrinks, so its blocks move to a file once they would fill one. */
+  /** Blocks in the database are not compressed, so they move to a file once they would fill one. */
   limitDatabase(): void {
     if (this.#databaseBytes >= this.#settings.checkpointBytes / 4) this.emptyDatabase();
   }

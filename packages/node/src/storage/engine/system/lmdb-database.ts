@@ -16,7 +16,7 @@ const PROBE_TABLE = 'probe';
 const SECOND_COPIES = new Set(Object.values(TABLES).flatMap(({ copies }) => copies.slice(1)));
 const PROBE = Buffer.from('probe');
 
-interface DatabaseOptions {
+export interface DatabaseOptions {
   readonly watch?: DiskWatch | undefined;
   readonly onRepair?: ((what: string) => void) | undefined;
 }
@@ -24,7 +24,7 @@ interface DatabaseOptions {
 export class LmdbDatabase implements Database {
   readonly isVerified: boolean;
   readonly mayHideRows: boolean;
-  readonly #environment: Environment;
+  protected readonly environment: Environment;
   readonly #tables = new Map<string, Table<Buffer, Buffer>>();
 
   /** Throws LOG_DAMAGED if the file has pages that LMDB would crash on, and the other tables cannot replace them. */
@@ -43,9 +43,9 @@ export class LmdbDatabase implements Database {
         });
       onRepair?.(`${messageOf(cause)}; its tables were copied to a new file`);
     }
-    this.#environment = new Environment(folder, { watch, touch: () => this.#touch() });
+    this.environment = new Environment(folder, { watch, touch: () => this.#touch() });
     for (const name of names)
-      this.#tables.set(name, this.#environment.table({ name, keyEncoding: 'binary', encoding: 'binary' }));
+      this.#tables.set(name, this.environment.table({ name, keyEncoding: 'binary', encoding: 'binary' }));
     if (sample === undefined || this.#reads(sample)) return;
     void this.close();
     throw new MendlogError(
@@ -72,34 +72,38 @@ export class LmdbDatabase implements Database {
     return this.#table(table).getKeys({ start, reverse: direction < 0 });
   }
 
-  rows(table: string): Iterable<StoredRow> {
-    return this.#table(table).getRange({ start: Buffer.alloc(1) });
+  rows(table: string, start: Buffer = Buffer.alloc(1)): Iterable<StoredRow> {
+    return this.#table(table).getRange({ start });
+  }
+
+  rowCount(table: string): number {
+    return (this.#table(table).getStats() as { entryCount: number }).entryCount;
   }
 
   async commit(changes: readonly RowChange[]): Promise<void> {
-    await this.#environment.commit(() => this.#apply(changes));
+    await this.environment.commit(() => this.#apply(changes));
     // With a corrupt meta page, LMDB opens the previous transaction, whose files are about to be deleted.
-    await this.#environment.commit(() => this.#touch()).catch(() => {});
+    await this.environment.commit(() => this.#touch()).catch(() => {});
   }
 
   commitSync(changes: readonly RowChange[], cleared: readonly string[] = []): void {
     try {
-      this.#environment.commitSync(() => {
+      this.environment.commitSync(() => {
         for (const table of cleared) this.#table(table).clearSync();
         this.#apply(changes);
       });
     } catch (cause) {
-      throw diskError(cause, this.#environment.path);
+      throw diskError(cause, this.environment.path);
     }
   }
 
   /** Copies a snapshot into an existing directory. */
   copyTo(folder: string, signal?: AbortSignal): Promise<void> {
-    return this.#environment.copyTo(folder, signal);
+    return this.environment.copyTo(folder, signal);
   }
 
   close(): Promise<void> {
-    return this.#environment.close();
+    return this.environment.close();
   }
 
   #touch(): void {

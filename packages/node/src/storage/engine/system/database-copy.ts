@@ -1,0 +1,78 @@
+/** Copies a database in steps and in key order, which fills the pages. The source may commit between steps. */
+
+import { MendlogError } from '@mendlog/core';
+import type { RowChange } from '../ports/database.js';
+import { isIntactRow, TABLE_NAMES, TABLES, type TableSchema } from '../tables/schema.js';
+import type { LmdbDatabase } from './lmdb-database.js';
+
+/** Work per turn of the event loop. */
+const STEP_ROWS = 2048;
+const STEP_BYTES = 1024 * 1024;
+
+interface TableCursor {
+  readonly schema: TableSchema;
+  /** The rows before this key have been copied. */
+  from: Buffer;
+}
+
+export class DatabaseCopy {
+  readonly #source: LmdbDatabase;
+  readonly #target: LmdbDatabase;
+  /** The tables that are not complete yet. Second copies come last, away from the first. */
+  readonly #remaining = new Map<string, TableCursor>();
+
+  constructor(source: LmdbDatabase, target: LmdbDatabase) {
+    this.#source = source;
+    this.#target = target;
+    for (const copy of [0, 1])
+      for (const schema of Object.values<TableSchema>(TABLES)) {
+        const table = schema.copies[copy];
+        if (table !== undefined) this.#remaining.set(table, { schema, from: Buffer.alloc(1) });
+      }
+  }
+
+  get isComplete(): boolean {
+    return this.#remaining.size === 0;
+  }
+
+  async step(): Promise<void> {
+    await this.#target.commit(this.#nextRows());
+  }
+
+  /** Repeats a commit of the source, except for the rows that later steps will read. */
+  async follow(changes: readonly RowChange[]): Promise<void> {
+    await this.#target.commit(
+      changes.filter(({ table, key }) => {
+        const cursor = this.#remaining.get(table);
+        return cursor === undefined || key.compare(cursor.from) < 0;
+      }),
+    );
+  }
+
+  /** A corrupt branch page can hide intact rows from a step. */
+  checkRowCounts(): void {
+    for (const table of TABLE_NAMES)
+      if (this.#source.rowCount(table) !== this.#target.rowCount(table)) throw corruption(table);
+  }
+
+  #nextRows(): RowChange[] {
+    const rows: RowChange[] = [];
+    let bytes = 0;
+    for (const [table, cursor] of this.#remaining) {
+      for (const { key, value } of this.#source.rows(table, cursor.from)) {
+        if (key.compare(cursor.from) < 0 || !isIntactRow(cursor.schema, { key, value }))
+          throw corruption(table);
+        cursor.from = key;
+        if (rows.length === STEP_ROWS || bytes >= STEP_BYTES) return rows;
+        rows.push({ table, key, value });
+        bytes += key.length + value.length;
+      }
+      this.#remaining.delete(table);
+    }
+    return rows;
+  }
+}
+
+function corruption(table: string): MendlogError {
+  return new MendlogError('LOG_DAMAGED', `a row of the table "${table}" is corrupt`);
+}

@@ -1,5 +1,5 @@
 /** File ownership in a data directory. Users are numeric IDs: Node.js cannot look up their names. */
-import { lchownSync, lstatSync, readdirSync, statSync } from 'node:fs';
+import { chmodSync, lchownSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /**
@@ -15,11 +15,22 @@ export function chownToDirOwner(dataDir: string): void {
       const path = join(dataDir, name);
       const stat = lstatSync(path);
       // A file with other hard links may belong to anyone.
-      const isDirectoryError = stat.isDirectory() || stat.nlink === 1;
-      if (stat.uid === 0 && isDirectoryError) lchownSync(path, uid, gid);
+      const isOurs = stat.isDirectory() || stat.nlink === 1;
+      if (stat.uid === 0 && isOurs) lchownSync(path, uid, gid);
     }
   } catch {
     // Not every file system supports chown. A later permission error names the owner.
+  }
+}
+
+/** Gives a new file the mode and owner of the one that it will replace. */
+export function copyPermissions(from: string, to: string): void {
+  try {
+    const { mode, uid, gid } = statSync(from);
+    chmodSync(to, mode);
+    lchownSync(to, uid, gid);
+  } catch {
+    // Only root can give a file away, and not every file system has permissions.
   }
 }
 

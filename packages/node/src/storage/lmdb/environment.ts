@@ -16,6 +16,7 @@ import { MendlogError } from '@mendlog/core';
 import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { Key } from 'lmdb';
+import { copyPermissions } from '../data-dir/dir-owner.js';
 import { flushFile, flushFolder, renamePatiently } from '../data-dir/durable-file.js';
 import { DiskWatch } from '../system/disk-watch.js';
 import { diskError, freeBytes, unknownOutcome } from '../system/store-error.js';
@@ -36,6 +37,7 @@ interface EnvironmentOptions {
   readonly touch: () => void;
 }
 
+const FILES = ['lock.mdb', 'data.mdb'];
 /** The unit of `blocks` in stat(2). */
 const BLOCK_BYTES = 512;
 /** How long callers wait for the outcome of a failure. */
@@ -152,11 +154,12 @@ export class Environment {
     await this.#opened.idle();
     signal.throwIfAborted();
     if (!this.isReplaceable) return;
+    for (const name of FILES) copyPermissions(join(this.path, name), join(folder, name));
     this.#opened.retire();
     this.#isNameFlushed = false;
     this.#room.forgetAllocation();
     try {
-      for (const name of ['lock.mdb', 'data.mdb']) renamePatiently(join(folder, name), join(this.path, name));
+      for (const name of FILES) renamePatiently(join(folder, name), join(this.path, name));
     } finally {
       try {
         this.#reopen();

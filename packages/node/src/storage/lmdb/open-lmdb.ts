@@ -8,11 +8,14 @@ import { open, type RootDatabase, type RootDatabaseOptions } from 'lmdb';
  * Two defaults of lmdb-js are turned off. With overlapping sync, a commit resolves before it is flushed. With event
  * turn batching, a failed commit also rejects an unreachable promise, which kills the process.
  */
-const LMDB_OPTIONS: RootDatabaseOptions = {
+const LMDB_OPTIONS: RootDatabaseOptions & { txnStartThreshold: number } = {
   maxDbs: 32,
   noSubdir: false,
   overlappingSync: false,
   eventTurnBatching: false,
+  // A transaction that starts before all its writes are queued waits for the rest for ever if the worker thread ends.
+  // From 300,000 queued writes, lmdb-js sleeps after each one.
+  txnStartThreshold: 250_000,
 };
 
 /** Enough for LMDB's default number of readers. */

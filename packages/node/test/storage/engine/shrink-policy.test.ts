@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ShrinkPolicy } from '../../../src/storage/engine/maintenance/shrink-policy.js';
+import { missingBytes, ShrinkPolicy } from '../../../src/storage/engine/maintenance/shrink-policy.js';
 import { settingsForDisk } from '../../../src/storage/engine/ports/engine-settings.js';
 
 const SPACE = { pageBytes: 4096, usedBytes: 100e6, unusedBytes: 100e6, diskFreeBytes: 1e9 };
@@ -9,7 +9,10 @@ test('shrink policy: needs enough free pages, and room for the copy', () => {
   const policy = newPolicy();
   expect(policy.isDue(SPACE, 40_000)).toBe(true);
   expect(policy.isDue({ ...SPACE, unusedBytes: 14e6 }, 40_000)).toBe(false);
-  expect(policy.isDue({ ...SPACE, diskFreeBytes: 150e6 }, 40_000)).toBe(false);
+  expect([102e6, 100e6].map((diskFreeBytes) => missingBytes({ ...SPACE, diskFreeBytes }))).toEqual([
+    0,
+    2 ** 20,
+  ]);
 });
 
 test('shrink policy: keeps the pages that recent commits needed', () => {

@@ -1,5 +1,5 @@
 // Replacing LMDB's file with a smaller copy, while it is in use.
-import { cpSync, mkdirSync, readdirSync, renameSync, statSync } from 'node:fs';
+import { chmodSync, cpSync, mkdirSync, readdirSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf, putKey } from '@mendlog/core';
 import { afterEach, expect, test, vi } from 'vitest';
@@ -11,6 +11,7 @@ import { ShrinkingDatabase } from '../../../src/storage/engine/system/shrinking-
 import { NUMBER_KEYS } from '../../../src/storage/engine/tables/row-format.js';
 import { TABLE_NAMES, TABLES } from '../../../src/storage/engine/tables/schema.js';
 import { openLmdb } from '../../../src/storage/lmdb/open-lmdb.js';
+import { freeBytes } from '../../../src/storage/system/store-error.js';
 import { BlockDisk } from '../../support/block-store.js';
 import { eventually } from '../../support/eventually.js';
 import { counters, frameOf, groupOf } from '../../support/records.js';
@@ -18,6 +19,7 @@ import { seededNumbers } from '../../support/seeded-bytes.js';
 
 vi.mock('../../../src/storage/data-dir/durable-file.js', { spy: true });
 vi.mock('../../../src/storage/lmdb/open-lmdb.js', { spy: true });
+vi.mock('../../../src/storage/system/store-error.js', { spy: true });
 afterEach(() => void vi.resetAllMocks());
 
 const KEYS = counters(1, 1000);
@@ -151,6 +153,23 @@ test('shrinking: a corrupt row is reported, and the file is kept', async () => {
   expect(setup.failures).toEqual(['could not shrink data.mdb: a row of the table "puts" is corrupt']);
   expect(fileOf(setup.path).ino).toBe(setup.before.ino);
   expect(readdirSync(setup.path)).not.toContain('shrinking');
+});
+
+test('shrinking: says how much disk space it lacks', async () => {
+  await using setup = await setUp();
+  vi.mocked(freeBytes).mockReturnValue(2 ** 20);
+  await setup.database.shrink();
+  expect(setup.failures).toEqual([expect.stringMatching(/needs \d MB more of free disk space/)]);
+  expect(fileOf(setup.path).ino).toBe(setup.before.ino);
+});
+
+test('shrinking: the new file has the mode of the old one', async () => {
+  await using setup = await setUp();
+  chmodSync(join(setup.path, 'data.mdb'), 0o600);
+  const { mode, ino } = fileOf(setup.path);
+  await setup.database.shrink();
+  expect(fileOf(setup.path).ino).not.toBe(ino);
+  expect(fileOf(setup.path).mode).toBe(mode);
 });
 
 test('shrinking: gives way to a synchronous commit', async () => {

@@ -1,4 +1,6 @@
 // An LMDB environment that is closed while it commits.
+
+import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import { Environment } from '../../../src/storage/lmdb/environment.js';
@@ -25,4 +27,22 @@ test('environment: a commit in progress during close is persisted', async () => 
   const again = opened();
   expect([...again.table.getRange()].map(({ key }) => key)).toEqual(['blue', 'green', 'red']);
   await again.environment.close();
+});
+
+test('environment: a worker thread can end in the middle of a commit', () => {
+  using folder = temporaryFolder();
+  const module = new URL('../../../dist/storage/lmdb/environment.js', import.meta.url);
+  const worker = `import(${JSON.stringify(module)}).then(({ Environment }) => {
+    const environment = new Environment(${JSON.stringify(folder.path)}, { touch() {} });
+    const table = environment.table({ name: 'numbers' });
+    return environment.commit(() => {
+      for (let i = 0; i < 10_000; i++) table.put(i, i);
+      require('node:worker_threads').parentPort.postMessage('writing');
+      for (;;);
+    });
+  })`;
+  const main = `const worker = new worker_threads.Worker(process.argv[1], { eval: true });
+    worker.once('message', () => worker.terminate().then(() => console.log('ended')));`;
+  const result = spawnSync(process.execPath, ['-e', main, worker], { encoding: 'utf8', timeout: 30_000 });
+  expect([result.status, result.stdout]).toEqual([0, 'ended\n']);
 });

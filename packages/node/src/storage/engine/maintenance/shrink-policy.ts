@@ -19,6 +19,11 @@ const SLACK_BYTES = 1024 * 1024;
 /** Copying takes at most a tenth of the time. */
 const PAUSE_FACTOR = 9;
 
+/** How much more free disk space a copy needs. It fills its pages, so it is no larger than the used ones. */
+export function missingBytes({ usedBytes, diskFreeBytes }: DatabaseSpace): number {
+  return Math.max(0, usedBytes + SLACK_BYTES - diskFreeBytes);
+}
+
 export class ShrinkPolicy {
   readonly #settings: Settings;
   /** Long enough to include a checkpoint if anything is being written. */
@@ -53,10 +58,10 @@ export class ShrinkPolicy {
     return space.usedBytes <= 2 * this.#settings.checkpointBytes && this.#isWorthwhile(space, 0);
   }
 
-  #isWorthwhile({ usedBytes, unusedBytes, diskFreeBytes }: DatabaseSpace, workingBytes: number): boolean {
+  #isWorthwhile({ usedBytes, unusedBytes }: DatabaseSpace, workingBytes: number): boolean {
     const toleratedBytes =
       UNUSED_SHARE_MAX * usedBytes + Math.max(SLACK_BYTES, this.#settings.checkpointBytes / 2);
-    return unusedBytes > toleratedBytes + workingBytes && diskFreeBytes >= 2 * (usedBytes + SLACK_BYTES);
+    return unusedBytes > toleratedBytes + workingBytes;
   }
 
   #recentCommits(nowMs: number) {

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { messageOf } from '@mendlog/core';
 import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { type DatabaseSpace, ShrinkPolicy } from '../maintenance/shrink-policy.js';
+import { type DatabaseSpace, missingBytes, ShrinkPolicy } from '../maintenance/shrink-policy.js';
 import type { RowChange } from '../ports/database.js';
 import type { EngineSettings } from '../ports/engine-settings.js';
 import { DatabaseCopy } from './database-copy.js';
@@ -110,6 +110,8 @@ export class ShrinkingDatabase extends LmdbDatabase {
     const { signal } = this.#abort;
     // The last attempt may have failed to remove its rows.
     rmSync(this.#copyFolder, { recursive: true, force: true });
+    const missing = missingBytes(this.environment.space());
+    if (missing > 0) throw new Error(`the copy needs ${Math.ceil(missing / 1e6)} MB more of free disk space`);
     const target = new LmdbDatabase(this.#copyFolder);
     const copy = new DatabaseCopy(this, target);
     this.#copy = copy;

@@ -47,7 +47,7 @@ export class LmdbDatabase implements Database {
     for (const name of names)
       this.#tables.set(name, this.environment.table({ name, keyEncoding: 'binary', encoding: 'binary' }));
     if (sample === undefined || this.#reads(sample)) return;
-    void this.close();
+    void this.environment.close();
     throw new MendlogError(
       'BAD_CONFIG',
       `${folder} is intact, but LMDB misreads it: is a second copy of the package lmdb loaded in this process?`,

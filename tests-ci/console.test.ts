@@ -92,7 +92,9 @@ test(
     await page.getByText('fresh').waitFor();
     await page.getByRole('button', { name: 'Pause' }).click();
     await page.getByLabel('Search').fill('tea');
-    await expect.poll(() => page.locator('.records li').count()).toBe(1);
+    await page.locator('.records li mark', { hasText: 'tea' }).first().waitFor();
+    await page.getByText('fresh').waitFor({ state: 'detached' });
+    expect(await page.locator('.records li').count()).toBe(1);
     expect(await page.title()).toBe('orders - Mendlog');
 
     await page.getByRole('button', { name: 'Drop' }).click();

@@ -1,8 +1,8 @@
 /** Copies a database in steps and in key order, which fills the pages. The source may commit between steps. */
 
-import { MendlogError } from '@mendlog/core';
 import type { RowChange } from '../ports/database.js';
 import { isIntactRow, TABLE_NAMES, TABLES, type TableSchema } from '../tables/schema.js';
+import { corruptRowError } from '../tables/tables.js';
 import type { LmdbDatabase } from './lmdb-database.js';
 
 /** Work per turn of the event loop. */
@@ -52,7 +52,7 @@ export class DatabaseCopy {
   /** A corrupt branch page can hide intact rows from a step. */
   checkRowCounts(): void {
     for (const table of TABLE_NAMES)
-      if (this.#source.rowCount(table) !== this.#target.rowCount(table)) throw corruption(table);
+      if (this.#source.rowCount(table) !== this.#target.rowCount(table)) throw corruptRowError(table);
   }
 
   #nextRows(): RowChange[] {
@@ -61,7 +61,7 @@ export class DatabaseCopy {
     for (const [table, cursor] of this.#remaining) {
       for (const { key, value } of this.#source.rows(table, cursor.from)) {
         if (key.compare(cursor.from) < 0 || !isIntactRow(cursor.schema, { key, value }))
-          throw corruption(table);
+          throw corruptRowError(table);
         cursor.from = key;
         if (rows.length === STEP_ROWS || bytes >= STEP_BYTES) return rows;
         rows.push({ table, key, value });
@@ -71,8 +71,4 @@ export class DatabaseCopy {
     }
     return rows;
   }
-}
-
-function corruption(table: string): MendlogError {
-  return new MendlogError('LOG_DAMAGED', `a row of the table "${table}" is corrupt`);
 }

@@ -68,8 +68,12 @@ export class Tables {
 
   /** Reports a row that is corrupt or missing, and returns the error to throw. */
   corruption(table: string): MendlogError {
-    const error = new MendlogError('LOG_DAMAGED', `a row of the table "${table}" is corrupt`);
+    const error = corruptRowError(table);
     this.#options.onCorrupt(error);
     return error;
   }
+}
+
+export function corruptRowError(table: string): MendlogError {
+  return new MendlogError('LOG_DAMAGED', `a row of the table "${table}" is corrupt`);
 }

@@ -26,7 +26,7 @@ export class BlockDisk implements AsyncDisposable {
   open(): BlockStore {
     this.#store = withSystemPorts(
       this.folder.path,
-      { kernel, secret, ...this.#options },
+      { kernel, secret, onFailure: (cause) => this.failures.push(cause), ...this.#options },
       (ports) =>
         new BlockStore({
           hasPeers: false,

@@ -119,6 +119,9 @@ importers:
       '@mendlog/node':
         specifier: workspace:*
         version: link:../packages/node
+      '@mendlog/query':
+        specifier: workspace:*
+        version: link:../packages/query
       '@mendlog/testing':
         specifier: workspace:*
         version: link:../packages/testing
@@ -208,6 +211,9 @@ importers:
       '@mendlog/core':
         specifier: workspace:*
         version: link:../core
+      '@mendlog/query':
+        specifier: workspace:*
+        version: link:../query
     devDependencies:
       '@mendlog/node':
         specifier: workspace:*
@@ -258,6 +264,12 @@ importers:
       '@mendlog/node':
         specifier: workspace:*
         version: link:../node
+      '@mendlog/query':
+        specifier: workspace:*
+        version: link:../query
+      '@mendlog/storage':
+        specifier: workspace:*
+        version: link:../storage
       '@mendlog/transfer':
         specifier: workspace:*
         version: link:../transfer
@@ -283,6 +295,9 @@ importers:
       '@mendlog/core':
         specifier: workspace:*
         version: link:../core
+      '@mendlog/query':
+        specifier: workspace:*
+        version: link:../query
       '@mendlog/transport':
         specifier: workspace:*
         version: link:../transport
@@ -305,6 +320,9 @@ importers:
       '@mendlog/node':
         specifier: workspace:*
         version: link:../node
+      '@mendlog/query':
+        specifier: workspace:*
+        version: link:../query
       '@tanstack/virtual-core':
         specifier: 3.22.3
         version: 3.22.3
@@ -364,6 +382,9 @@ importers:
       '@mendlog/core':
         specifier: workspace:*
         version: link:../core
+      '@mendlog/query':
+        specifier: workspace:*
+        version: link:../query
     devDependencies:
       blake3-wasm:
         specifier: 'catalog:'
@@ -383,6 +404,12 @@ importers:
       '@mendlog/merkle':
         specifier: workspace:*
         version: link:../merkle
+      '@mendlog/query':
+        specifier: workspace:*
+        version: link:../query
+      '@mendlog/storage':
+        specifier: workspace:*
+        version: link:../storage
       '@mendlog/transport':
         specifier: workspace:*
         version: link:../transport
@@ -395,12 +422,6 @@ importers:
       jsonc-parser:
         specifier: ^3.3.1
         version: 3.3.1
-      koffi:
-        specifier: ^3.3.4
-        version: 3.3.4
-      lmdb:
-        specifier: 3.5.9
-        version: 3.5.9
       msgpackr:
         specifier: ^2.1.3
         version: 2.1.3
@@ -441,12 +462,31 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      koffi:
+        specifier: 3.3.4
+        version: 3.3.4
+      lmdb:
+        specifier: 3.5.9
+        version: 3.5.9
       pino:
         specifier: 10.3.1
         version: 10.3.1
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+
+  packages/query:
+    dependencies:
+      '@mendlog/core':
+        specifier: workspace:*
+        version: link:../core
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
 
   packages/sim:
     dependencies:
@@ -462,6 +502,9 @@ importers:
       '@mendlog/node':
         specifier: workspace:*
         version: link:../node
+      '@mendlog/storage':
+        specifier: workspace:*
+        version: link:../storage
       '@mendlog/transport':
         specifier: workspace:*
         version: link:../transport
@@ -472,6 +515,40 @@ importers:
         specifier: 8.3.4
         version: 8.3.4
     devDependencies:
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+
+  packages/storage:
+    dependencies:
+      '@mendlog/core':
+        specifier: workspace:*
+        version: link:../core
+      '@mendlog/merkle':
+        specifier: workspace:*
+        version: link:../merkle
+      '@mendlog/query':
+        specifier: workspace:*
+        version: link:../query
+      '@mendlog/transport':
+        specifier: workspace:*
+        version: link:../transport
+      koffi:
+        specifier: ^3.3.4
+        version: 3.3.4
+      lmdb:
+        specifier: 3.5.9
+        version: 3.5.9
+      msgpackr:
+        specifier: ^2.1.3
+        version: 2.1.3
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
@@ -487,6 +564,9 @@ importers:
       '@mendlog/node':
         specifier: workspace:*
         version: link:../node
+      '@mendlog/storage':
+        specifier: workspace:*
+        version: link:../storage
       '@mendlog/transport':
         specifier: workspace:*
         version: link:../transport
@@ -510,6 +590,9 @@ importers:
       '@aws-sdk/client-s3':
         specifier: 3.1194.0
         version: 3.1194.0
+      '@mendlog/storage':
+        specifier: workspace:*
+        version: link:../storage
       '@mendlog/testing':
         specifier: workspace:*
         version: link:../testing
@@ -580,63 +663,12 @@ importers:
 
   tests:
     devDependencies:
-      '@hono/node-server':
-        specifier: 2.1.13
-        version: 2.1.13(hono@4.13.28)
-      '@mendlog/client':
-        specifier: workspace:*
-        version: link:../packages/client
-      '@mendlog/core':
-        specifier: workspace:*
-        version: link:../packages/core
-      '@mendlog/node':
-        specifier: workspace:*
-        version: link:../packages/node
-      '@opentelemetry/api':
-        specifier: 1.9.0
-        version: 1.9.0
-      '@opentelemetry/exporter-logs-otlp-http':
-        specifier: 0.223.3
-        version: 0.223.3(@opentelemetry/api@1.9.0)
-      '@opentelemetry/exporter-logs-otlp-proto':
-        specifier: 0.223.3
-        version: 0.223.3(@opentelemetry/api@1.9.0)
-      '@opentelemetry/resources':
-        specifier: 2.12.2
-        version: 2.12.2(@opentelemetry/api@1.9.0)
-      '@opentelemetry/sdk-logs':
-        specifier: 0.223.3
-        version: 0.223.3(@opentelemetry/api@1.9.0)
-      '@types/express':
-        specifier: 5.0.6
-        version: 5.0.6
-      express:
-        specifier: 5.3.0
-        version: 5.3.0
-      fastify:
-        specifier: 5.12.10
-        version: 5.12.10
-      hono:
-        specifier: 4.13.28
-        version: 4.13.28
-      pino:
-        specifier: 10.3.1
-        version: 10.3.1
-      pino-loki:
-        specifier: 3.0.0
-        version: 3.0.0
-      vitest:
-        specifier: 'catalog:'
-        version: 4.1.12(@opentelemetry/api@1.9.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
-      winston:
-        specifier: 3.19.0
-        version: 3.19.0
-
-  tests-ci:
-    devDependencies:
       '@aws-sdk/client-s3':
         specifier: 3.1194.0
         version: 3.1194.0
+      '@hono/node-server':
+        specifier: 2.1.13
+        version: 2.1.13(hono@4.13.28)
       '@mendlog/browser':
         specifier: workspace:*
         version: link:../packages/browser
@@ -652,24 +684,57 @@ importers:
       '@mendlog/node':
         specifier: workspace:*
         version: link:../packages/node
+      '@mendlog/storage':
+        specifier: workspace:*
+        version: link:../packages/storage
       '@mendlog/testing':
         specifier: workspace:*
         version: link:../packages/testing
       '@mendlog/transfer':
         specifier: workspace:*
         version: link:../packages/transfer
+      '@opentelemetry/api':
+        specifier: 1.9.0
+        version: 1.9.0
+      '@opentelemetry/exporter-logs-otlp-http':
+        specifier: 0.223.3
+        version: 0.223.3(@opentelemetry/api@1.9.0)
+      '@opentelemetry/exporter-logs-otlp-proto':
+        specifier: 0.223.3
+        version: 0.223.3(@opentelemetry/api@1.9.0)
+      '@opentelemetry/resources':
+        specifier: 2.12.2
+        version: 2.12.2(@opentelemetry/api@1.9.0)
+      '@opentelemetry/sdk-logs':
+        specifier: 0.223.3
+        version: 0.223.3(@opentelemetry/api@1.9.0)
       '@platformatic/kafka':
         specifier: 1.35.0
         version: 1.35.0
+      '@types/express':
+        specifier: 5.0.6
+        version: 5.0.6
       axe-core:
         specifier: 4.14.1
         version: 4.14.1
+      express:
+        specifier: 5.3.0
+        version: 5.3.0
+      fastify:
+        specifier: 5.12.10
+        version: 5.12.10
+      hono:
+        specifier: 4.13.28
+        version: 4.13.28
       pino:
         specifier: 10.3.1
         version: 10.3.1
       pino-elasticsearch:
         specifier: 9.0.0
         version: 9.0.0
+      pino-loki:
+        specifier: 3.0.0
+        version: 3.0.0
       playwright-core:
         specifier: 1.65.1
         version: 1.65.1
@@ -681,7 +746,10 @@ importers:
         version: 8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1)
       vitest:
         specifier: 'catalog:'
-        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+        version: 4.1.12(@opentelemetry/api@1.9.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+      winston:
+        specifier: 3.19.0
+        version: 3.19.0
 
 packages:
 

@@ -6,7 +6,6 @@ packages:
   - examples
   - scripts
   - tests
-  - tests-ci
 
 # What the tests of several packages use.
 catalog:

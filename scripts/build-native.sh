@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Builds the native addon from crates/merkle into packages/merkle/native, for this platform.
+# Builds the native addon from crates/napi into packages/merkle/native, for this platform.
 #
 # The addon is optional: without it, the checked-in WASM kernel is used. Requires the Rust version in
-# crates/merkle/Cargo.toml and a C compiler for linking. To cross-compile, pass a Rust target.
+# crates/Cargo.toml and a C compiler for linking. To cross-compile, pass a Rust target.
 # packages/merkle/package.json lists the platforms for prebuilt addons.
 #
 #   scripts/build-native.sh [--target TRIPLE]
@@ -24,7 +24,7 @@ mkdir -p "$outdir"
 rm -f "$outdir/SOURCES.sha256"
 cd "$root/packages/merkle"
 npx --yes --package "@napi-rs/cli@$NAPI_CLI_VERSION" napi build --platform --release --no-js \
-  --manifest-path "$root/crates/merkle/napi/Cargo.toml" --package-json-path package.json \
+  --manifest-path "$root/crates/napi/Cargo.toml" --package-json-path package.json \
   --output-dir "$outdir" "$@" -- --locked
 node "$root/scripts/crate-sources.mjs" napi >"$outdir/SOURCES.sha256"
 ls -l "$outdir"

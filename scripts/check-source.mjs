@@ -27,14 +27,15 @@ const rules = [
     instead: 'take randomness as an argument: the core must replay from a seed',
   },
   {
-    files: /^packages\/(client|node|transport)\/src\//,
+    files: /^packages\/(client|node|storage|transport)\/src\//,
     except: /\/(system-)?runtime\.ts$/,
     forbidden:
       /(?<![.\w#])((set|clear)(Timeout|Interval|Immediate)|queueMicrotask)\(|(?<!`)performance\.now\(|node:timers/,
     instead: 'use a Runtime: the simulator supplies its own, and the tests of an app may fake the globals',
   },
   {
-    files: /^packages\/(client\/src|transport\/src|node\/src\/(replication|calls|common|node-lifecycle))/,
+    files:
+      /^packages\/(client\/src|transport\/src|storage\/src\/formats|node\/src\/(common|protocol|ports|peers|repair|quorum|cluster|logs|replica|api\/calls|process\/lifecycle\/node-lifecycle))/,
     except: /\/(system-)?runtime\.ts$/,
     forbidden:
       /^(?!\s*(\/?\*|\/\/))[^']*?(Date\.now\(|new Date\(\)|Math\.random|AbortSignal\.timeout|process\.(hrtime|nextTick)|(?<![.\w])random(Bytes|UUID|Int|FillSync)\()/,

@@ -8,7 +8,7 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
 const root = path.resolve(import.meta.dirname, '..');
-const { chromium } = createRequire(path.join(root, 'tests-ci/package.json'))('playwright-core');
+const { chromium } = createRequire(path.join(root, 'tests/system/package.json'))('playwright-core');
 const basePort = 18_400;
 const url = `http://127.0.0.1:${basePort}`;
 const partitions = { orders: 4200, payments: 2600, audit: 1900, sessions: 700 };

@@ -9,23 +9,28 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-const crate = new URL('../crates/merkle/', import.meta.url);
+const crates = new URL('../crates/', import.meta.url);
 
 const [binding] = process.argv.slice(2);
 if (binding !== 'wasm' && binding !== 'napi') throw new Error('specify a binding: wasm or napi');
 
 const rustFilesIn = (folder) =>
-  readdirSync(fileURLToPath(new URL(folder, crate)), { recursive: true })
+  readdirSync(fileURLToPath(new URL(folder, crates)), { recursive: true })
     .map((name) => folder + name.replaceAll('\\', '/'))
     .filter((path) => path.endsWith('.rs'));
 
-const members = ['', 'search/', ...(binding === 'wasm' ? ['wasm/', 'search-wasm/'] : ['napi/'])];
+const members = [
+  'merkle/',
+  'search/',
+  ...(binding === 'wasm' ? ['merkle/wasm/', 'search/wasm/'] : ['napi/']),
+];
 const paths = [
   'Cargo.lock',
+  'Cargo.toml',
   ...members.flatMap((member) => [`${member}Cargo.toml`, ...rustFilesIn(`${member}src/`)]),
 ].sort();
 
 for (const path of paths) {
-  const text = readFileSync(fileURLToPath(new URL(path, crate)), 'utf8').replaceAll('\r\n', '\n');
+  const text = readFileSync(fileURLToPath(new URL(path, crates)), 'utf8').replaceAll('\r\n', '\n');
   console.log(`${createHash('sha256').update(text).digest('hex')}  ${path}`);
 }

@@ -1,13 +1,4 @@
-// Imports run one way, and never in a cycle:
-//
-//   core <- merkle, transport <- node <- cli
-//   core <- transport <- client <- cli         (client -> node: types only)
-//   core <- console, browser                   (both -> node: types only)
-//   merkle, node, client <- embedded
-//   core, node, client <- transfer <- cli
-//   core, merkle, transport, node, client <- sim
-//   core, transport, node, client <- testing
-//   core, node, client, sim, testing, transfer <- chaos
+// Imports run one way, and never in a cycle. ARCHITECTURE.md has the same rules as a table.
 //
 // Each package lists what it may import; everything else is forbidden. A package's dist counts as the package.
 'use strict';
@@ -43,70 +34,56 @@ function layers(parent, folders) {
   return [...rules, unlisted];
 }
 
-const NODE_LAYERS = [
-  'common',
-  'settings',
-  'replication',
-  'threads',
-  'storage',
-  'backup',
-  'access',
-  'overload',
-  'metrics',
-  'ingest',
-  'calls',
-  'startup',
-  'api',
-  'gateway',
-  'config',
-  'worker',
-];
-const REPLICATION_LAYERS = [
-  'protocol',
-  'ports',
-  'membership',
-  'scrub',
-  'hints',
-  'tails',
-  'tokens',
-  'anti-entropy',
-  'recovery',
-  'merkle',
-  'coordinator',
-  'catalog',
-  'consumers',
-  'retention',
-  'search',
-  'replica',
-  'moves',
-  'assembly',
-];
+/** The folders of each parent, in import order. */
+const LAYERS = {
+  'node/src': [
+    'common',
+    'settings',
+    'protocol',
+    'ports',
+    'peers',
+    'repair',
+    'quorum',
+    'cluster',
+    'logs',
+    'replica',
+    'storage',
+    'backup',
+    'api',
+    'process',
+  ],
+  'node/src/repair': ['hints', 'anti-entropy', 'recovery', 'merkle-view'],
+  'node/src/api': ['access', 'overload', 'metrics', 'ingest', 'calls', 'http'],
+  'storage/src': [
+    'bytes',
+    'formats',
+    'system',
+    'data-dir',
+    'lmdb',
+    'engine',
+    'compression',
+    'backup',
+    'store',
+    'legacy',
+    'conversion',
+  ],
+  'storage/src/engine': [
+    'settings',
+    'ports',
+    'tables',
+    'encoding',
+    'journal',
+    'blocks',
+    'index',
+    'writes',
+    'reads',
+    'maintenance',
+    'system',
+  ],
+};
 
-const STORAGE_LAYERS = [
-  'bytes',
-  'system',
-  'data-dir',
-  'lmdb',
-  'engine',
-  'compression',
-  'backup',
-  'store',
-  'legacy',
-  'conversion',
-];
-
-const ENGINE_LAYERS = [
-  'ports',
-  'tables',
-  'encoding',
-  'journal',
-  'blocks',
-  'index',
-  'writes',
-  'reads',
-  'maintenance',
-  'system',
-];
+/** The production side of a port, which the simulator does not run. */
+const SCAN_THREAD = '^packages/node/src/logs/search/scan-thread';
 
 const words = { npm, 'node:*': '^node:|^[a-z0-9_/]+$' };
 
@@ -115,18 +92,29 @@ module.exports = {
     { name: 'no-cycle', severity: 'error', from: {}, to: { circular: true } },
     { name: 'resolvable', severity: 'error', from: {}, to: { couldNotResolve: true } },
     mayImport('core', []),
-    mayImport('merkle', ['core', 'node:*']),
+    mayImport('query', ['core', 'node:*']),
+    mayImport('merkle', ['core', 'query', 'node:*']),
     mayImport('transport', ['core', 'npm', 'node:*']),
-    mayImport('sim', ['core', 'merkle', 'transport', 'node', 'client', 'npm', 'node:*']),
-    mayImport('node', ['core', 'merkle', 'transport', 'npm', 'node:*']),
-    mayImport('client', ['core', 'transport', 'node', 'npm', 'node:*']),
+    mayImport('storage', ['core', 'query', 'merkle', 'transport', 'npm', 'node:*']),
+    mayImport('node', ['core', 'query', 'merkle', 'transport', 'storage', 'npm', 'node:*']),
+    mayImport('client', ['core', 'query', 'transport', 'node', 'npm', 'node:*']),
+    mayImport('sim', ['core', 'merkle', 'transport', 'storage', 'node', 'client', 'npm', 'node:*']),
     mayImport('transfer', ['core', 'node', 'client', 'npm', 'node:*']),
-    mayImport('cli', ['core', 'merkle', 'node', 'client', 'transfer', 'npm', 'node:*']),
+    mayImport('cli', ['core', 'query', 'merkle', 'storage', 'node', 'client', 'transfer', 'npm', 'node:*']),
     mayImport('embedded', ['merkle', 'node', 'client']),
-    mayImport('browser', ['core', 'node']),
-    mayImport('console', ['core', 'node', 'npm']),
-    mayImport('testing', ['core', 'transport', 'node', 'client', 'node:*']),
+    mayImport('browser', ['core', 'query', 'node']),
+    mayImport('console', ['core', 'query', 'node', 'npm']),
+    mayImport('testing', ['core', 'transport', 'storage', 'node', 'client', 'node:*']),
     mayImport('chaos', ['core', 'node', 'client', 'sim', 'testing', 'transfer', 'node:*']),
+    {
+      name: 'queries-are-parsed-in-browsers',
+      comment: 'Only the matcher of the query package needs Node.js.',
+      severity: 'error',
+      from: { path: '^packages/query/src/(index\\.ts|filters/|pipes/|search/)' },
+      to: {
+        path: '^(node:)?[a-z0-9_/]+$|^packages/query/(wasm/|src/(wasm-matcher|matcher/(index|matcher)\\.))',
+      },
+    },
     {
       name: 'clients-take-only-types-from-node',
       comment: 'An app that imports the client, and a page, must not load the server.',
@@ -134,33 +122,37 @@ module.exports = {
       from: { path: '^packages/(client|console|browser)/src/' },
       to: { path: own('node'), dependencyTypesNot: ['type-only'] },
     },
-    ...layers('packages/node/src', NODE_LAYERS),
-    ...layers('packages/node/src/replication', REPLICATION_LAYERS),
-    ...layers('packages/node/src/storage', STORAGE_LAYERS),
-    ...layers('packages/node/src/storage/engine', ENGINE_LAYERS),
+    ...Object.entries(LAYERS).flatMap(([parent, folders]) => layers(`packages/${parent}`, folders)),
     {
       name: 'engine-uses-only-ports',
       comment: 'The simulator runs this code, so only engine/system reaches files, LMDB and the clock.',
       severity: 'error',
-      from: { path: '^packages/node/src/storage/engine/(?!system/)' },
+      from: { path: '^packages/storage/src/engine/(?!system/)' },
       to: {
         path: '^(fs|worker_threads|timers)(/|$)|node_modules/lmdb/|/engine/system/|/(system-runtime|environment)\\.',
       },
     },
     {
       name: 'replication-uses-only-ports',
-      comment:
-        'The simulator runs this code, so it reaches the outside world only through replication/ports.',
+      comment: 'The simulator runs this code, so it reaches the outside world only through its ports.',
       severity: 'error',
-      from: { path: '^packages/node/src/replication/' },
+      from: {
+        path: '^packages/node/src/(protocol|ports|peers|repair|quorum|cluster|logs|replica)/',
+        pathNot: SCAN_THREAD,
+      },
       to: {
-        path: '^(fs|net|tls|http|https|os|child_process|worker_threads|timers)(/|$)|/(lmdb|ws)/|/(system-runtime|websocket|adapter)\\.',
+        path: [
+          '^(fs|net|tls|http|https|os|child_process|worker_threads|timers)(/|$)',
+          '/(lmdb|ws|threads)/|/(system-runtime|websocket|adapter)\\.',
+          '^packages/storage/(?!dist/formats/)',
+          SCAN_THREAD,
+        ],
       },
     },
     {
       name: 'zod-and-trpc-stop-at-the-shell',
       severity: 'error',
-      from: { path: '^(packages|bench)/', pathNot: '^packages/(node|client|transport|console)/' },
+      from: { path: '^(packages|bench)/', pathNot: '^packages/(node|storage|client|transport|console)/' },
       to: { path: 'node_modules/(zod|@trpc)/' },
     },
     {

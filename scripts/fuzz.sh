@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs each fuzz target of crates/merkle for SECONDS (default 20).
+# Runs each fuzz target in crates/fuzz for SECONDS (default 20).
 #
 #   scripts/fuzz.sh [SECONDS]
 #
@@ -13,7 +13,7 @@ INPUT_BYTES_MAX=4096
 INPUT_SECONDS_MAX=5
 
 seconds=${1:-20}
-fuzz=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)/crates/merkle/fuzz
+fuzz=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)/crates/fuzz
 export PATH="$PATH:${CARGO_HOME:-$HOME/.cargo}/bin" RUSTC_BOOTSTRAP=1
 
 if [[ $(cargo fuzz --version 2>/dev/null || true) != "cargo-fuzz $CARGO_FUZZ_VERSION" ]]; then
@@ -24,7 +24,7 @@ fi
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-cd "$fuzz/.."
+cd "$fuzz/../merkle"
 # Pass the host target: cargo-fuzz defaults to its own, whose standard library may not be installed.
 options=(--fuzz-dir "$fuzz" --target "$(rustc -vV | sed -n 's/^host: //p')")
 cargo fuzz build "${options[@]}"

@@ -29,15 +29,15 @@ const SEPARATE = { 'embedded/index': 'embedded/dist/index', 'merkle/locate': 'me
 // scripts/packed-app/files.js uses them in an installed package.
 const PROGRAMS = {
   'cli/main': 'cli/dist/main',
-  'node/chunks/worker-main': 'node/dist/worker-main',
-  'threads/scan/thread-main': 'node/dist/threads/scan/thread-main',
-  'storage/compression/thread-main': 'node/dist/storage/compression/thread-main',
+  'node/chunks/worker-main': 'node/dist/process/worker/worker-main',
+  'logs/search/scan-thread-main': 'node/dist/logs/search/scan-thread-main',
+  'compression/thread-main': 'storage/dist/compression/thread-main',
 };
 const ASSETS = {
   page: 'node/page',
   'wasm/kernel_simd.wasm': 'merkle/wasm/kernel_simd.wasm',
-  'wasm/NOTICE': 'merkle/wasm/NOTICE',
-  'wasm/search.wasm': 'merkle/wasm/search.wasm',
+  'wasm/NOTICE': 'query/wasm/NOTICE',
+  'wasm/search.wasm': 'query/wasm/search.wasm',
 };
 
 function inputs(modules, extension) {

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 const root = path.resolve(import.meta.dirname, '..');
-const { chromium } = createRequire(path.join(root, 'tests-ci/package.json'))('playwright-core');
+const { chromium } = createRequire(path.join(root, 'tests/system/package.json'))('playwright-core');
 const { startCluster } = await import(pathToFileURL(path.join(root, 'packages/testing/dist/index.js')).href);
 
 const START_MS = Date.UTC(2026, 10, 24, 12);

@@ -17,6 +17,6 @@ if (JSON.parse(read('package-lock.json')).version === version) {
 } else {
   const today = new Date().toISOString().slice(0, 10);
   replace('CHANGELOG.md', /^## Unreleased$/m, `## Unreleased\n\n## ${version} - ${today}`);
-  replace('packages/core/src/release-version.ts', /(?<=VERSION = ')[^']+/, version);
+  replace('packages/core/src/common/release-version.ts', /(?<=VERSION = ')[^']+/, version);
   replace('package-lock.json', /(?<="name": "mendlog",\s+"version": ")[^"]+/g, version);
 }

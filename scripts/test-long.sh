@@ -11,10 +11,10 @@ cd "$root"
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/mendlog
 export PATH="$PATH:$cache/conda/bin:$cache/rsyslog/bin"
 node scripts/bootstrap.cjs build
-MENDLOG_CRASH_ROUNDS=${MENDLOG_CRASH_ROUNDS:-200} node node_modules/vitest/vitest.mjs run packages/node/test/storage/store-crash.slow.test.ts
-MENDLOG_MODEL_RUNS=${MENDLOG_MODEL_RUNS:-2000} node node_modules/vitest/vitest.mjs run packages/node/test/storage/store-model.slow.test.ts --testTimeout=600000
+MENDLOG_CRASH_ROUNDS=${MENDLOG_CRASH_ROUNDS:-200} node node_modules/vitest/vitest.mjs run packages/storage/test/store-crash.slow.test.ts
+MENDLOG_MODEL_RUNS=${MENDLOG_MODEL_RUNS:-2000} node node_modules/vitest/vitest.mjs run packages/storage/test/store-model.slow.test.ts --testTimeout=600000
 MENDLOG_COMPRESSION_RUNS=${MENDLOG_COMPRESSION_RUNS:-40} node node_modules/vitest/vitest.mjs run compression-model
-MENDLOG_POWER_CUTS=${MENDLOG_POWER_CUTS:-500} node node_modules/vitest/vitest.mjs run --config tests-ci/vitest.config.ts tests-ci/power-cut.test.ts
+MENDLOG_POWER_CUTS=${MENDLOG_POWER_CUTS:-500} node node_modules/vitest/vitest.mjs run --config tests/system/vitest.config.ts tests/system/power-cut.test.ts
 MENDLOG_SWEEP_SEED=$RANDOM MENDLOG_SWEEP_ROUNDS=${MENDLOG_DAMAGED_STARTS:-500} node node_modules/vitest/vitest.mjs run corruption-sweep
 MENDLOG_SWEEP_SEED=$RANDOM MENDLOG_SWEEP_ROUNDS=${MENDLOG_RESTORE_ROUNDS:-20} node node_modules/vitest/vitest.mjs run restore-sweep
 MENDLOG_PRUNE_SEEDS=${MENDLOG_PRUNE_SEEDS:-1000} node node_modules/vitest/vitest.mjs run prune-interleavings
@@ -27,6 +27,6 @@ done
 # Uses a new seed each time, and prints it with the command to replay it.
 node scripts/bootstrap.cjs chaos --seconds "${MENDLOG_CHAOS_SECONDS:-300}"
 node scripts/bootstrap.cjs chaos --combined --clients 2 --seconds "${MENDLOG_CHAOS_SECONDS:-300}"
-MENDLOG_MIRROR_KILLS=${MENDLOG_MIRROR_KILLS:-100} MENDLOG_MIRROR_SEED=$((RANDOM + 1)) node node_modules/vitest/vitest.mjs run --config tests-ci/vitest.config.ts tests-ci/mirror.test.ts -t kills
-node node_modules/vitest/vitest.mjs run --config tests-ci/vitest.long.config.ts
+MENDLOG_MIRROR_KILLS=${MENDLOG_MIRROR_KILLS:-100} MENDLOG_MIRROR_SEED=$((RANDOM + 1)) node node_modules/vitest/vitest.mjs run --config tests/system/vitest.config.ts tests/system/mirror.test.ts -t kills
+node node_modules/vitest/vitest.mjs run --config tests/system/vitest.long.config.ts
 scripts/fuzz.sh 60

@@ -30,8 +30,8 @@ const staticSteps = [
     args: [
       tool('dependency-cruiser/bin/dependency-cruise.mjs'),
       ...['--config', script('dependency-cruiser.cjs')],
-      ...['packages', 'bench', 'examples', 'tests', 'tests-ci', 'scripts'],
-      ...['crates/merkle/vectors', 'crates/merkle/fuzz/make-corpus.mjs'],
+      ...['packages', 'bench', 'examples', 'tests', 'scripts'],
+      ...['crates/merkle/vectors', 'crates/fuzz/make-corpus.mjs'],
     ],
   },
   {
@@ -152,7 +152,7 @@ switch (process.argv[2]) {
     await runSteps([samples, packedAndBuilt]);
     break;
   case '--ci':
-    runVitest('tests-ci/vitest.config.ts');
+    runVitest('tests/system/vitest.config.ts');
     break;
   default:
     runVitest('vitest.config.ts', '--project=quick*');

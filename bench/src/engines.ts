@@ -48,7 +48,7 @@ function megabytesOf(folder: string): number {
 /** Runs in a process of its own, because two copies of lmdb-js cannot share one. */
 async function runTrial(checkout: string, workload: string): Promise<Record<string, number>> {
   const storage: { LmdbStore: typeof LmdbStore } = await import(
-    pathToFileURL(join(checkout, 'packages/node/dist/storage/index.js')).href
+    pathToFileURL(join(checkout, 'packages/storage/dist/index.js')).href
   );
   const run = WORKLOADS[workload]?.({ records: Number(values.records), lines });
   const dataDir = mkdtempSync(join(tmpdir(), 'mendlog-engines-'));

@@ -5,8 +5,9 @@
  */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { encodeFrame, type MatchOptions, type PackedGroup, packItems, parseQuery } from '@mendlog/core';
+import { encodeFrame, type PackedGroup, packItems } from '@mendlog/core';
 import { loadKernel, loadMatcher } from '@mendlog/merkle';
+import { type MatchOptions, parseQuery } from '@mendlog/query';
 
 interface Search {
   readonly query: string;

@@ -5,18 +5,14 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { encodeFrame, originFromBits, packItems, ROW_BYTES, type Store } from '@mendlog/core';
 import {
   AntiEntropySession,
-  encodeFrame,
   heldRecords,
-  originFromBits,
-  packItems,
-  ROW_BYTES,
   type SessionOutcome,
   type SessionStep,
-  type Store,
   serveSymbols,
-} from '@mendlog/core';
+} from '@mendlog/core/repair';
 import { loadKernel } from '@mendlog/merkle';
 import { LmdbStore } from '@mendlog/node/storage';
 import { Packr } from 'msgpackr';

@@ -6,7 +6,7 @@ import { gunzipSync } from 'node:zlib';
 import type { createClient } from '@mendlog/client';
 import type { createNode } from '@mendlog/node';
 import { afterAll } from 'vitest';
-import type { LmdbStore } from '../../packages/node/src/storage/index.js';
+import type { LmdbStore } from '../../packages/storage/src/index.js';
 import { temporaryFolder } from './temporary-folder.js';
 
 export interface Release {

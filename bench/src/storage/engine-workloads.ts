@@ -8,7 +8,6 @@ import {
   originFromBits,
   type PackedGroup,
   packItems,
-  parseQuery,
   putKey,
   rangeOfCounters,
   type Store,
@@ -16,6 +15,7 @@ import {
 } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
 import type { LmdbStore } from '@mendlog/node/storage';
+import { parseQuery } from '@mendlog/query';
 
 interface Trial {
   readonly store: LmdbStore;

@@ -5,7 +5,8 @@ import { type BrowserRecord, recordOf } from './record.js';
 import { type BrowserSearch, searchOver } from './search.js';
 import { SocketCaller } from './socket.js';
 
-export { type ErrorCode, MendlogError, type QueryResult } from '@mendlog/core';
+export { type ErrorCode, MendlogError } from '@mendlog/core';
+export type { QueryResult } from '@mendlog/query';
 export type { BrowserRecord } from './record.js';
 export type { CountOptions, CountResult, QueryOptions, SearchHit, SearchOptions } from './search.js';
 

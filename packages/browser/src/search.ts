@@ -1,6 +1,7 @@
 /** Searches and counts across partitions. */
-import type { QueryPageOptions, QueryResult } from '@mendlog/core';
+
 import type { SearchCounts, SearchPage } from '@mendlog/node';
+import type { QueryPageOptions, QueryResult } from '@mendlog/query';
 import { type BrowserRecord, recordOf } from './record.js';
 import type { SocketCaller } from './socket.js';
 

@@ -1,5 +1,6 @@
 /** Partition administration over the REST API. */
-import { isErrorCode, MendlogError, type PartitionOptions } from '@mendlog/core';
+import { isErrorCode, MendlogError } from '@mendlog/core';
+import type { PartitionOptions } from '@mendlog/core/cluster';
 import type { Partitions } from '@mendlog/node';
 
 export type PartitionState = Partitions['partitions'][number];

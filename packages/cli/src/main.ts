@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { npmFlagsError } from './npm-flags.js';
+import { npmFlagsError } from './common/npm-flags.js';
 import { program } from './program.js';
 
 const kept = npmFlagsError(program, process.env);

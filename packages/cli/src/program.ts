@@ -1,12 +1,14 @@
 /** The tree of all commands. main.ts runs it, and the command-line reference is generated from it. */
-import { CONSISTENCY_LEVELS, LIMITS, RELEASE_VERSION } from '@mendlog/core';
+
+import { LIMITS, RELEASE_VERSION } from '@mendlog/core';
+import { CONSISTENCY_LEVELS } from '@mendlog/core/quorum';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { integerFrom, listed, numberFrom } from './arguments.js';
-import { addClusterCommands } from './cluster-commands.js';
+import { run } from './common/run-command.js';
 import { addCompletion } from './completion.js';
-import { run } from './run-command.js';
-import { addShipCommand } from './ship-command.js';
-import { addTransferCommands } from './transfer-commands.js';
+import { addClusterCommands } from './flags/cluster-commands.js';
+import { addShipCommand } from './flags/ship-flags.js';
+import { addTransferCommands } from './flags/transfer-flags.js';
+import { integerFrom, listed, numberFrom } from './flags/value-parsers.js';
 
 export const program = new Command('mendlog')
   .description('a self-healing replicated log')
@@ -51,7 +53,9 @@ program
   )
   .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
   .option('--stop-with-stdin', 'exit when stdin closes, for example when the parent process dies')
-  .action((options) => run(async (signal) => await (await import('./serve.js')).runServe(options, signal)));
+  .action((options) =>
+    run(async (signal) => await (await import('./server/serve.js')).runServe(options, signal)),
+  );
 
 program
   .command('gateway')
@@ -66,7 +70,7 @@ program
   .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
   .option('--stop-with-stdin', 'exit when stdin closes, for example when the parent process dies')
   .action((options) =>
-    run(async (signal) => await (await import('./run-gateway.js')).runGateway(options, signal)),
+    run(async (signal) => await (await import('./server/run-gateway.js')).runGateway(options, signal)),
   );
 
 program
@@ -76,7 +80,9 @@ program
   .option('--partitions', 'list the partitions that have records, instead of checking')
   .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
   .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
-  .action((options) => run(async (signal) => await (await import('./check.js')).runCheck(options, signal)));
+  .action((options) =>
+    run(async (signal) => await (await import('./offline/check.js')).runCheck(options, signal)),
+  );
 
 program
   .command('migrate')
@@ -86,7 +92,7 @@ program
   .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
   .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
   .action((options) =>
-    run(async (signal) => await (await import('./migrate.js')).runMigrate(options, signal)),
+    run(async (signal) => await (await import('./offline/migrate.js')).runMigrate(options, signal)),
   );
 
 program
@@ -98,7 +104,7 @@ program
   .option('--data <dir>', 'data directory of the node')
   .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
   .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
-  .action((options) => run(async () => await (await import('./downgrade.js')).runDowngrade(options)));
+  .action((options) => run(async () => await (await import('./offline/downgrade.js')).runDowngrade(options)));
 
 program.commandsGroup('Back up and copy data:');
 addTransferCommands(program);
@@ -125,7 +131,9 @@ withLocalCluster(
 )
   .option('--open', 'allow access without a token')
   .option('--exit', 'run the demo on temporary data instead, then exit')
-  .action((options) => run(async (signal) => await (await import('./dev.js')).runDev(options, signal)));
+  .action((options) =>
+    run(async (signal) => await (await import('./local-cluster/dev.js')).runDev(options, signal)),
+  );
 
 program
   .command('load-test')

@@ -1,8 +1,8 @@
 // Key handling at an interactive prompt.
 import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
-import { promptForLine } from '../src/confirm-prompt.js';
-import { Interrupted } from '../src/signals.js';
+import { Interrupted } from '../src/common/signals.js';
+import { promptForLine } from '../src/terminal/confirm-prompt.js';
 
 function answerTo(keys: string, signal = new AbortController().signal): Promise<string | undefined> {
   const input = new PassThrough();

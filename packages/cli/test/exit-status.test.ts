@@ -1,7 +1,7 @@
 // What a script may conclude from how a command ends.
 import { MendlogError } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import { exitStatusOf } from '../src/exit-status.js';
+import { exitStatusOf } from '../src/common/exit-status.js';
 
 test.each([
   ['NOT_FOUND', {}, 2],

@@ -8,8 +8,8 @@ import { MAIN, startCommand } from '../../../tests/support/command.js';
 import { Nodes } from '../../../tests/support/nodes.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
-import { addClusterCommands } from '../src/cluster-commands.js';
-import { addShipCommand } from '../src/ship-command.js';
+import { addClusterCommands } from '../src/flags/cluster-commands.js';
+import { addShipCommand } from '../src/flags/ship-flags.js';
 
 const TIMEOUT_MS = 240_000;
 

@@ -3,7 +3,7 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
-import { requestText } from '../src/http-text.js';
+import { requestText } from '../src/connection/http-text.js';
 
 const REQUEST = {
   method: 'DELETE',

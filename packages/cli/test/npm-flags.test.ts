@@ -1,7 +1,7 @@
 // Detection of options that npm consumed.
 import { Command } from 'commander';
 import { expect, it } from 'vitest';
-import { npmFlagsError } from '../src/npm-flags.js';
+import { npmFlagsError } from '../src/common/npm-flags.js';
 
 const program = new Command();
 program.command('demo').option('--base-port <port>').option('--json').option('--prefix <prefix>');

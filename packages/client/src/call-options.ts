@@ -1,5 +1,7 @@
 /** Options of the calls on a partition. */
-import { type Level, MendlogError, type WriteLevel, type WriteOrder } from '@mendlog/core';
+
+import { MendlogError } from '@mendlog/core';
+import type { Level, WriteLevel, WriteOrder } from '@mendlog/core/quorum';
 import { namesOf } from './option-names.js';
 
 /** The options of a read. */

@@ -1,33 +1,39 @@
 /** The cluster client. It keeps one connection to each node. */
 
-import { checkPartitionName, decodeSecret, type Level, MendlogError, type QueryResult } from '@mendlog/core';
+import { checkPartitionName, decodeSecret, MendlogError } from '@mendlog/core';
+import type { Level } from '@mendlog/core/quorum';
+import type { QueryResult } from '@mendlog/query';
 import type { ConnectionKey } from '@mendlog/transport/connection';
 import { ownerProof, pskOf } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import { systemNetwork } from '@mendlog/transport/websocket';
-import { appendRetrier } from './append-retry.js';
-import type { CircuitEvent } from './circuit-breaker.js';
-import { ClusterAdmin } from './cluster-admin.js';
-import { type Codec, jsonCodec, type Schema } from './codec.js';
-import { ConsumerAdmin } from './consumers/consumer-admin.js';
-import { copyOptions } from './copy-options.js';
-import { IdReadBatcher } from './id-read-batcher.js';
-import { KeyReadBatcher } from './key-read-batcher.js';
-import { type LocalNode, NodePool } from './node-pool.js';
-import { checkNames, namesOf } from './option-names.js';
-import { OrderedAppends } from './ordered-appends.js';
-import { Partition } from './partition.js';
-import { PartitionAdmin } from './partition-admin.js';
+import { ClusterAdmin } from './admin/cluster-admin.js';
+import { PartitionAdmin } from './admin/partition-admin.js';
 import {
   CHANGE_OPTION_NAMES,
   type ChangeOptions,
   type CreatePartitionOptions,
   type PartitionDetails,
   type PartitionTotals,
-} from './partition-options.js';
-import { PendingWrites } from './pending-writes.js';
-import { RetentionAdmin } from './retention-admin.js';
-import { newRetryBudget } from './retry-budget.js';
+} from './admin/partition-options.js';
+import { RetentionAdmin } from './admin/retention-admin.js';
+import {
+  type CreateTokenOptions,
+  type RevokedToken,
+  TOKEN_OPTION_NAMES,
+  type Token,
+  TokenAdmin,
+} from './admin/token-admin.js';
+import { type Codec, jsonCodec, type Schema } from './codec.js';
+import type { CircuitEvent } from './connections/circuit-breaker.js';
+import { type LocalNode, NodePool } from './connections/node-pool.js';
+import { newRetryBudget } from './connections/retry-budget.js';
+import { ConsumerAdmin } from './consumers/consumer-admin.js';
+import { copyOptions } from './copy-options.js';
+import { checkNames, namesOf } from './option-names.js';
+import { Partition } from './partition.js';
+import { IdReadBatcher } from './reads/id-read-batcher.js';
+import { KeyReadBatcher } from './reads/key-read-batcher.js';
 import {
   type CountOptions,
   type CountResult,
@@ -35,16 +41,12 @@ import {
   Searches,
   type SearchHit,
   type SearchOptions,
-} from './search.js';
-import { SeenCounters } from './seen-counters.js';
-import {
-  type CreateTokenOptions,
-  type RevokedToken,
-  TOKEN_OPTION_NAMES,
-  type Token,
-  TokenAdmin,
-} from './token-admin.js';
-import { WriteBatcher } from './write-batcher.js';
+} from './reads/search.js';
+import { appendRetrier } from './writes/append-retry.js';
+import { OrderedAppends } from './writes/ordered-appends.js';
+import { PendingWrites } from './writes/pending-writes.js';
+import { SeenCounters } from './writes/seen-counters.js';
+import { WriteBatcher } from './writes/write-batcher.js';
 
 /** The options of `createClient()`. */
 export interface ClientOptions {

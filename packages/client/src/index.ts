@@ -1,33 +1,10 @@
-export {
-  type ConsistencyLevel,
-  type CountGroup,
-  type ErrorCode,
-  type Level,
-  MendlogError,
-  type PartitionSettings,
-  type QueryResult,
-  type Retention,
-  type RetentionRule,
-  type WriteLevel,
-  type WriteOrder,
-} from '@mendlog/core';
+export { type ErrorCode, MendlogError } from '@mendlog/core';
+export type { PartitionSettings } from '@mendlog/core/cluster';
+export type { Retention, RetentionRule } from '@mendlog/core/logs';
+export type { ConsistencyLevel, Level, WriteLevel, WriteOrder } from '@mendlog/core/quorum';
+export type { CountGroup, QueryResult } from '@mendlog/query';
 export type { LostRecord, TailCursor, TailGap, TailPlace } from '@mendlog/transport/tail';
-export type {
-  AppendOptions,
-  CallOptions,
-  EntriesOptions,
-  ScanOptions,
-  WriteOptions,
-} from './call-options.js';
-export type { CircuitEvent, CircuitState } from './circuit-breaker.js';
-export { type Client, type ClientOptions, createClient, type ValueOptions } from './client.js';
-export type { ClusterAdmin, MembershipOptions } from './cluster-admin.js';
-export { bytesCodec, type Codec, jsonCodec, type Schema, textCodec } from './codec.js';
-export type { ConsumeHandler } from './consumers/batch-delivery.js';
-export type { ConsumeOptions } from './consumers/consume-options.js';
-export type { Consumer, ConsumerAdmin } from './consumers/consumer-admin.js';
-export type { LocalNode } from './node-pool.js';
-export type { ConsumedRecord, Entry, Partition, TailedRecord, WriteSettled } from './partition.js';
+export type { ClusterAdmin, MembershipOptions } from './admin/cluster-admin.js';
 export type {
   ChangeOptions,
   ConfigureOptions,
@@ -35,10 +12,25 @@ export type {
   PartitionDetails,
   PartitionTotals,
   UpdateOptions,
-} from './partition-options.js';
-export type { ReadRecord } from './record-decoder.js';
-export type { RetentionAdmin, RuleOptions } from './retention-admin.js';
-export type { CountOptions, CountResult, QueryOptions, SearchHit, SearchOptions } from './search.js';
-export type { TailOptions } from './tail-options.js';
-export type { CreateTokenOptions, RevokedToken, Token } from './token-admin.js';
-export type { WriteResult } from './write-run.js';
+} from './admin/partition-options.js';
+export type { RetentionAdmin, RuleOptions } from './admin/retention-admin.js';
+export type { CreateTokenOptions, RevokedToken, Token } from './admin/token-admin.js';
+export type {
+  AppendOptions,
+  CallOptions,
+  EntriesOptions,
+  ScanOptions,
+  WriteOptions,
+} from './call-options.js';
+export { type Client, type ClientOptions, createClient, type ValueOptions } from './client.js';
+export { bytesCodec, type Codec, jsonCodec, type Schema, textCodec } from './codec.js';
+export type { CircuitEvent, CircuitState } from './connections/circuit-breaker.js';
+export type { LocalNode } from './connections/node-pool.js';
+export type { ConsumeHandler } from './consumers/batch-delivery.js';
+export type { ConsumeOptions } from './consumers/consume-options.js';
+export type { Consumer, ConsumerAdmin } from './consumers/consumer-admin.js';
+export type { ConsumedRecord, Entry, Partition, TailedRecord, WriteSettled } from './partition.js';
+export type { ReadRecord } from './reads/record-decoder.js';
+export type { CountOptions, CountResult, QueryOptions, SearchHit, SearchOptions } from './reads/search.js';
+export type { TailOptions } from './reads/tail-options.js';
+export type { WriteResult } from './writes/write-run.js';

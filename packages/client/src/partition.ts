@@ -1,7 +1,6 @@
 /** The client's handle to a partition: append, put, get, delete, read, scan and tail, with typed values. */
 
 import {
-  checkConsumerName,
   checkPartitionName,
   type Draft,
   decodeFrame,
@@ -10,7 +9,6 @@ import {
   formatVersion,
   frameIsTombstone,
   frameVersion,
-  type Level,
   MendlogError,
   messageOf,
   newAppendDraft,
@@ -23,9 +21,18 @@ import {
   VERSION_HIGHEST,
   VERSION_LOWEST,
 } from '@mendlog/core';
+import { checkConsumerName } from '@mendlog/core/logs';
+import type { Level } from '@mendlog/core/quorum';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { TailCursor, TailedFrame } from '@mendlog/transport/tail';
-import { abortableIterator } from './abortable-iterator.js';
+import type { PartitionAdmin } from './admin/partition-admin.js';
+import type { UpdateOptions } from './admin/partition-options.js';
+import {
+  CHANGE_OPTION_NAMES,
+  type ChangeOptions,
+  type ConfigureOptions,
+  type PartitionDetails,
+} from './admin/partition-options.js';
 import {
   type AppendOptions,
   type CallOptions,
@@ -36,32 +43,25 @@ import {
   type WriteOptions,
 } from './call-options.js';
 import { bytesCodec, type Codec, encodeBorrowed } from './codec.js';
+import type { NodeConnection, NodePool } from './connections/node-pool.js';
 import type { ConsumeHandler } from './consumers/batch-delivery.js';
 import { consume } from './consumers/consume.js';
 import { type ConsumeOptions, consumeSettings } from './consumers/consume-options.js';
 import { copyOptions } from './copy-options.js';
-import { entryPages } from './entry-pages.js';
-import { flattenPages } from './flatten-pages.js';
-import type { IdReadBatcher } from './id-read-batcher.js';
-import type { KeyReadBatcher } from './key-read-batcher.js';
-import type { NodeConnection, NodePool } from './node-pool.js';
 import { checkNames } from './option-names.js';
-import type { OrderedAppends } from './ordered-appends.js';
-import type { PartitionAdmin } from './partition-admin.js';
-import type { UpdateOptions } from './partition-options.js';
-import {
-  CHANGE_OPTION_NAMES,
-  type ChangeOptions,
-  type ConfigureOptions,
-  type PartitionDetails,
-} from './partition-options.js';
-import type { PendingWrites } from './pending-writes.js';
-import { type ReadRecord, RecordDecoder } from './record-decoder.js';
-import { scanPages } from './scan-pages.js';
-import type { SeenCounters } from './seen-counters.js';
-import { TAIL_OPTION_NAMES, type TailOptions, tailPages } from './tail-options.js';
-import type { WriteBatcher } from './write-batcher.js';
-import type { Retrier, WriteHow, WriteResult } from './write-run.js';
+import { abortableIterator } from './reads/abortable-iterator.js';
+import { entryPages } from './reads/entry-pages.js';
+import { flattenPages } from './reads/flatten-pages.js';
+import type { IdReadBatcher } from './reads/id-read-batcher.js';
+import type { KeyReadBatcher } from './reads/key-read-batcher.js';
+import { type ReadRecord, RecordDecoder } from './reads/record-decoder.js';
+import { scanPages } from './reads/scan-pages.js';
+import { TAIL_OPTION_NAMES, type TailOptions, tailPages } from './reads/tail-options.js';
+import type { OrderedAppends } from './writes/ordered-appends.js';
+import type { PendingWrites } from './writes/pending-writes.js';
+import type { SeenCounters } from './writes/seen-counters.js';
+import type { WriteBatcher } from './writes/write-batcher.js';
+import type { Retrier, WriteHow, WriteResult } from './writes/write-run.js';
 
 /** A live key with its record. */
 export type Entry<T> = ReadRecord<T> & { readonly key: string };

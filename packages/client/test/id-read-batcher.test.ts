@@ -2,8 +2,8 @@
 import { MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { IdReadBatcher } from '../src/id-read-batcher.js';
-import type { NodePool } from '../src/node-pool.js';
+import type { NodePool } from '../src/connections/node-pool.js';
+import { IdReadBatcher } from '../src/reads/id-read-batcher.js';
 
 /** A node that can read all records but one. */
 function poolWithout(lost: string): { readonly pool: NodePool; readonly requests: string[][] } {

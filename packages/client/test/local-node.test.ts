@@ -5,7 +5,7 @@ import { createClient } from '@mendlog/client';
 import { createNode, type MendlogNode } from '@mendlog/node';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
-import { eventually } from '../../node/test/support/eventually.js';
+import { eventually } from '../../storage/test/support/eventually.js';
 
 const TLS_HANDSHAKE = 22;
 

@@ -4,9 +4,9 @@ import { type Draft, LIMITS, MendlogError } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { OrderedAppends } from '../src/ordered-appends.js';
-import type { WriteBatcher } from '../src/write-batcher.js';
-import type { WriteHow, WriteResult } from '../src/write-run.js';
+import { OrderedAppends } from '../src/writes/ordered-appends.js';
+import type { WriteBatcher } from '../src/writes/write-batcher.js';
+import type { WriteHow, WriteResult } from '../src/writes/write-run.js';
 
 const HOW: WriteHow = { level: 'QUORUM', order: undefined };
 const ready = async () => {};

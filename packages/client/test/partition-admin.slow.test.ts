@@ -2,8 +2,8 @@
 import { connect, createServer } from 'node:net';
 import { createGateway } from '@mendlog/node';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../node/test/support/eventually.js';
 import { TestCluster } from '../../node/test/support/test-cluster.js';
+import { eventually } from '../../storage/test/support/eventually.js';
 import { type Client, createClient } from '../src/index.js';
 
 let cluster: TestCluster;

@@ -1,8 +1,8 @@
 import { MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import type { NodeConnection } from '../src/node-pool.js';
-import { RejectedWrites, type ReroutedWrite } from '../src/rejected-writes.js';
+import type { NodeConnection } from '../src/connections/node-pool.js';
+import { RejectedWrites, type ReroutedWrite } from '../src/writes/rejected-writes.js';
 
 const NODE = {} as NodeConnection;
 

@@ -1,7 +1,7 @@
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { fakeTimersOf } from '../../transport/test/fake-timers.js';
-import { RequestPacer } from '../src/request-pacer.js';
+import { RequestPacer } from '../src/connections/request-pacer.js';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 

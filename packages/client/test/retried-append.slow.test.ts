@@ -3,10 +3,10 @@
 import { appendKeyOf, type Draft, type ErrorCode, MendlogError, newAppendDraft } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { describe, expect, test } from 'vitest';
-import { appendRetrier } from '../src/append-retry.js';
-import { newRetryBudget } from '../src/retry-budget.js';
-import type { WriteBatcher } from '../src/write-batcher.js';
-import { type WriteHow, type WriteResult, WriteRun } from '../src/write-run.js';
+import { newRetryBudget } from '../src/connections/retry-budget.js';
+import { appendRetrier } from '../src/writes/append-retry.js';
+import type { WriteBatcher } from '../src/writes/write-batcher.js';
+import { type WriteHow, type WriteResult, WriteRun } from '../src/writes/write-run.js';
 
 const RESULT: WriteResult = { version: '7-0000000000001', id: 7, acks: 2 };
 const HOW: WriteHow = { level: 'QUORUM', order: undefined };

@@ -1,8 +1,8 @@
 import { draftOf } from '@mendlog/core';
 import { expect, test } from 'vitest';
-import { queueBounds } from '../src/backpressure.js';
-import { RunQueue } from '../src/run-queue.js';
-import { WriteRun } from '../src/write-run.js';
+import { queueBounds } from '../src/connections/backpressure.js';
+import { RunQueue } from '../src/writes/run-queue.js';
+import { WriteRun } from '../src/writes/write-run.js';
 
 /** A queue with one run, added at time 0. */
 function queueWith(records: number): RunQueue {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SeenCounters } from '../src/seen-counters.js';
+import { SeenCounters } from '../src/writes/seen-counters.js';
 
 test('seen counters: keeps the highest counter of the latest 65,536 partitions', () => {
   const seen = new SeenCounters();

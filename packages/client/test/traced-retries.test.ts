@@ -3,11 +3,11 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { decodeItems, MendlogError, newAppendDraft } from '@mendlog/core';
 import { systemRuntime as runtime } from '@mendlog/transport/system-runtime';
 import { expect, test, vi } from 'vitest';
-import { appendRetrier } from '../src/append-retry.js';
-import type { NodePool } from '../src/node-pool.js';
-import { newRetryBudget } from '../src/retry-budget.js';
-import { SeenCounters } from '../src/seen-counters.js';
-import { WriteBatcher } from '../src/write-batcher.js';
+import type { NodePool } from '../src/connections/node-pool.js';
+import { newRetryBudget } from '../src/connections/retry-budget.js';
+import { appendRetrier } from '../src/writes/append-retry.js';
+import { SeenCounters } from '../src/writes/seen-counters.js';
+import { WriteBatcher } from '../src/writes/write-batcher.js';
 
 const caller = new AsyncLocalStorage<string>();
 const ended: string[] = [];

@@ -2,9 +2,9 @@ import { draftOf } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { fakeTimersOf } from '../../transport/test/fake-timers.js';
-import type { NodePool } from '../src/node-pool.js';
-import { SeenCounters } from '../src/seen-counters.js';
-import { WriteBatcher } from '../src/write-batcher.js';
+import type { NodePool } from '../src/connections/node-pool.js';
+import { SeenCounters } from '../src/writes/seen-counters.js';
+import { WriteBatcher } from '../src/writes/write-batcher.js';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 

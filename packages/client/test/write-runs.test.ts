@@ -13,13 +13,13 @@ import {
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { fakeTimersOf } from '../../transport/test/fake-timers.js';
-import { appendRetrier } from '../src/append-retry.js';
-import type { NodePool } from '../src/node-pool.js';
-import { newRetryBudget } from '../src/retry-budget.js';
-import { BATCH_BYTES_TARGET } from '../src/run-queue.js';
-import { SeenCounters } from '../src/seen-counters.js';
-import { WriteBatcher } from '../src/write-batcher.js';
-import type { WriteHow } from '../src/write-run.js';
+import type { NodePool } from '../src/connections/node-pool.js';
+import { newRetryBudget } from '../src/connections/retry-budget.js';
+import { appendRetrier } from '../src/writes/append-retry.js';
+import { BATCH_BYTES_TARGET } from '../src/writes/run-queue.js';
+import { SeenCounters } from '../src/writes/seen-counters.js';
+import { WriteBatcher } from '../src/writes/write-batcher.js';
+import type { WriteHow } from '../src/writes/write-run.js';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 beforeEach(() => {

@@ -6,7 +6,7 @@ import {
   type ClusterOperation,
   type Grants,
   type PartitionOperation,
-} from '@mendlog/core';
+} from '@mendlog/core/cluster';
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
 import { api, token } from './api.ts';

@@ -1,5 +1,5 @@
 // What the console shows of records, without a browser. tests-ci/console-*.test.ts drive the pages.
-import { highlightTerms, parseQuery } from '@mendlog/core';
+import { highlightTerms, parseQuery } from '@mendlog/query';
 import { expect, test } from 'vitest';
 import { highlighterOf, lineOf, visible } from '../src/records/highlight.ts';
 import { type Entry, NO_RECORDS, type RecordList, withArrivals, withOlder } from '../src/records/list.ts';

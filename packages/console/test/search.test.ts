@@ -1,5 +1,5 @@
 // The logic of the search page: its URL, query editing, completion, buckets, pages and patterns.
-import { parsePipeline, parseQuery } from '@mendlog/core';
+import { parsePipeline, parseQuery } from '@mendlog/query';
 import { afterEach, expect, test, vi } from 'vitest';
 import { addressIn, earlierFilterIn, hashOf, rangeFailure, scopeOf } from '../src/search/address.ts';
 import { sorted } from '../src/search/cells.ts';

@@ -2,7 +2,7 @@
 import { bytesCodec, type Codec, createClient } from '@mendlog/client';
 import { describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
-import { draftsOf } from '../../node/test/support/records.js';
+import { draftsOf } from '../../storage/test/support/records.js';
 import { createNode } from '../src/index.js';
 
 async function valuesOf<T>(records: AsyncIterable<{ readonly value: T }>): Promise<T[]> {

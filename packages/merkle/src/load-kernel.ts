@@ -4,10 +4,11 @@
  * Loading is synchronous: the module is 100 KB and compiles in milliseconds, and no caller has to await it.
  */
 
-import { type DigestKernel, type Matcher, MendlogError } from '@mendlog/core';
-import { matcherOf } from './matcher.js';
+import { type DigestKernel, MendlogError } from '@mendlog/core';
+import type { Matcher } from '@mendlog/query';
+import { matcherOf } from '@mendlog/query/matcher';
 import { loadNativeKernel, loadNativeSearch } from './native-kernel.js';
-import { loadWasmKernel, loadWasmSearch } from './wasm-kernel.js';
+import { loadWasmKernel, loadWasmMatcher } from './wasm-kernel.js';
 
 export interface LoadKernelOptions {
   /** Forces a kernel. Defaults to the MENDLOG_KERNEL environment variable, then to the fastest available. */
@@ -36,7 +37,7 @@ export function loadKernel(options: LoadKernelOptions = {}): DigestKernel {
  * which then throws like loadKernel().
  */
 export function loadMatcher(options: LoadKernelOptions = {}): Matcher {
-  return matcherOf(() => (loadKernel(options).kind === 'native' ? loadNativeSearch() : loadWasmSearch()));
+  return matcherOf(() => (loadKernel(options).kind === 'native' ? loadNativeSearch() : loadWasmMatcher()));
 }
 
 function kindOfEnvironment(): 'wasm' | 'native' | undefined {

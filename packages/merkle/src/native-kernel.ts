@@ -1,5 +1,5 @@
 /**
- * The digest kernel as a native addon: crates/merkle, built by scripts/build-native.sh.
+ * The digest kernel as a native addon: crates/napi, built by scripts/build-native.sh.
  *
  * The addon is optional. It is loaded from the build output, or else from a platform package, following
  * the layout of @napi-rs/cli:
@@ -9,8 +9,8 @@
 
 import { createRequire } from 'node:module';
 import { type DigestKernel, MendlogError } from '@mendlog/core';
+import type { Search } from '@mendlog/query/matcher';
 import { type KernelModule, kernelOf } from './kernel-module.js';
-import type { Search } from './matcher.js';
 
 type Addon = KernelModule & Search;
 

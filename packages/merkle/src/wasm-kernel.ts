@@ -1,15 +1,14 @@
 /**
- * The digest kernel and the matcher in WebAssembly, for Node.js: crates/merkle, built by scripts/build-wasm.sh.
+ * The digest kernel and the matcher in WebAssembly, for Node.js: built by scripts/build-wasm.sh.
  *
  * Each module is read and compiled on first use, not on import.
  */
 
 import { readFileSync } from 'node:fs';
 import { type DigestKernel, MendlogError } from '@mendlog/core';
+import { loadWasmSearch, type Search } from '@mendlog/query/matcher';
 import * as glue from '../wasm/kernel.js';
-import * as searchGlue from '../wasm/search.js';
 import { kernelOf } from './kernel-module.js';
-import type { Search } from './matcher.js';
 import { BUNDLE_REMEDY, WASM_FILE } from './wasm-file.js';
 
 let loaded: DigestKernel | undefined;
@@ -17,16 +16,15 @@ let loaded: DigestKernel | undefined;
 /** Throws a MendlogError `KERNEL_UNAVAILABLE` if the module cannot be loaded. */
 export function loadWasmKernel(): DigestKernel {
   if (loaded === undefined) {
-    instantiate('digest kernel', glue, WASM_FILE);
+    instantiate('digest kernel', () => glue.initSync({ module: readFileSync(WASM_FILE) }));
     loaded = kernelOf('wasm', glue);
   }
   return loaded;
 }
 
 /** Throws like loadWasmKernel(). */
-export function loadWasmSearch(): Search {
-  instantiate('matcher', searchGlue, new URL('../wasm/search.wasm', import.meta.url));
-  return searchGlue;
+export function loadWasmMatcher(): Search {
+  return instantiate('matcher', loadWasmSearch);
 }
 
 /** Bytes of the module's linear memory, which grows to its largest batch and never shrinks. */
@@ -35,14 +33,14 @@ export function wasmMemoryBytes(): number {
   return glue.memoryBytes();
 }
 
-function instantiate(name: string, bindings: typeof glue | typeof searchGlue, file: URL): void {
+function instantiate<Module>(name: string, load: () => Module): Module {
   try {
-    bindings.initSync({ module: readFileSync(file) });
+    return load();
   } catch (cause) {
     throw new MendlogError(
       'KERNEL_UNAVAILABLE',
-      `the WASM ${name} failed to load: it needs WebAssembly with SIMD and the wasm folder of ` +
-        `@mendlog/merkle beside its code. If you use a bundler, ${BUNDLE_REMEDY}`,
+      `the WASM ${name} failed to load: it needs WebAssembly with SIMD and its wasm folder ` +
+        `beside its code. If you use a bundler, ${BUNDLE_REMEDY}`,
       { cause },
     );
   }

@@ -1,8 +1,8 @@
 // Random records and queries. Both are drawn from one small vocabulary, so that matches and near misses are common.
 // SEARCH_SEED and SEARCH_RUNS explore further.
-import type { Query } from '@mendlog/core';
+import type { Query } from '@mendlog/query';
 import fc from 'fast-check';
-import { ARRIVAL_MS } from './matchers.js';
+import { ARRIVAL_MS } from '../../query/test/matchers.js';
 
 export const RUNS = {
   seed: Number(process.env.SEARCH_SEED ?? 1),

@@ -1,6 +1,7 @@
 // The vectors of crates/merkle/vectors, and the kernels of this process that must pass them.
 import { readFileSync } from 'node:fs';
-import { createOracleKernel, type DigestKernel } from '@mendlog/core';
+import type { DigestKernel } from '@mendlog/core';
+import { createOracleKernel } from '@mendlog/core/digest-oracle';
 import blake3 from 'blake3-wasm';
 import { loadKernel } from '../src/index.js';
 import { allCases } from './all-cases.js';

@@ -1,28 +1,37 @@
-export type { NodeHandler } from './api/mounted-handler.js';
-export { type ApiServer, type ApiServerOptions, createApiServer, type HttpTimeouts } from './api/server.js';
-export type { AppRouter, NodeCalls } from './calls/all-calls.js';
-export type { Disks, Health, Layout, Summary } from './calls/cluster/procedures.js';
-export type { HintStats } from './calls/hints/procedures.js';
-export type { Jobs, JobsQuery, Preview, Trigger } from './calls/jobs/procedures.js';
-export type { MembershipPlan, MembershipRequest, MembershipStatus } from './calls/membership/procedures.js';
-export type { Partitions } from './calls/partitions/procedures.js';
-export type { Supervisor } from './calls/processes/handlers.js';
-export type { Processes } from './calls/processes/procedures.js';
-export type { TailEvent } from './calls/records/tail-events.js';
-export type { RetentionPreview } from './calls/retention/procedures.js';
-export type { SearchCounts, SearchPage } from './calls/search/procedures.js';
-export type { NewTokenInput, TokenFacts } from './calls/tokens/procedures.js';
-export type { Described, Loaded, Segment, Segments } from './calls/transfer/procedures.js';
+export type { MembershipNote, NodeNotes } from '@mendlog/core';
+export type { AppRouter, NodeCalls } from './api/calls/all-calls.js';
+export type { Disks, Health, Layout, Summary } from './api/calls/cluster/procedures.js';
+export type { HintStats } from './api/calls/hints/procedures.js';
+export type { Jobs, JobsQuery, Preview, Trigger } from './api/calls/jobs/procedures.js';
+export type {
+  MembershipPlan,
+  MembershipRequest,
+  MembershipStatus,
+} from './api/calls/membership/procedures.js';
+export type { Partitions } from './api/calls/partitions/procedures.js';
+export type { Supervisor } from './api/calls/processes/handlers.js';
+export type { Processes } from './api/calls/processes/procedures.js';
+export type { TailEvent } from './api/calls/records/tail-events.js';
+export type { RetentionPreview } from './api/calls/retention/procedures.js';
+export type { SearchCounts, SearchPage } from './api/calls/search/procedures.js';
+export type { NewTokenInput, TokenFacts } from './api/calls/tokens/procedures.js';
+export type { Described, Loaded, Segment, Segments } from './api/calls/transfer/procedures.js';
+export type { NodeHandler } from './api/http/mounted-handler.js';
+export {
+  type ApiServer,
+  type ApiServerOptions,
+  createApiServer,
+  type HttpTimeouts,
+} from './api/http/server.js';
+export type { PeerService, Service } from './api/service.js';
 export { clusterSecret, DEVELOPMENT_SECRET, peerToken } from './common/cluster-secret.js';
 export { type Log, silentLog } from './common/log.js';
 export { parseListen } from './common/parse-listen.js';
-export type { LoneNodeOptions, NodeOptions } from './config/node-options.js';
-export { createGateway, type Gateway, type GatewayOptions } from './gateway/gateway.js';
-export { letHeapGrow } from './heap-growth.js';
-export type { MendlogNode } from './mendlog-node.js';
-export { createNode } from './node.js';
-export type { MembershipNote, NodeNotes } from './replication/ports/node-metadata.js';
-export type { ConsumerState } from './replication/protocol/consumer-messages.js';
-export type { ReadOutcome } from './replication/protocol/record-service.js';
-export type { PeerService, Service } from './service.js';
+export type { LoneNodeOptions, NodeOptions } from './process/config/node-options.js';
+export { createNode } from './process/create-node.js';
+export { createGateway, type Gateway, type GatewayOptions } from './process/gateway/gateway.js';
+export { letHeapGrow } from './process/lifecycle/heap-growth.js';
+export type { MendlogNode } from './process/lifecycle/mendlog-node.js';
+export type { ConsumerState } from './protocol/consumer-messages.js';
+export type { ReadOutcome } from './protocol/record-service.js';
 export type { LimitOptions } from './settings/server-settings.js';

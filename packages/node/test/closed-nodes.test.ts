@@ -4,7 +4,7 @@ import { runInNewContext } from 'node:vm';
 import { createNode } from '@mendlog/node';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
-import { eventually } from './support/eventually.js';
+import { eventually } from '../../storage/test/support/eventually.js';
 
 async function closedNode(): Promise<WeakRef<object>> {
   using folder = temporaryFolder();

@@ -1,6 +1,6 @@
 // Three nodes in one process: writes, reads, failures and repairs as a user of the service sees them.
+
 import {
-  type ConsistencyLevel,
   decodeFrame,
   FRAME_HEADER_BYTES,
   formatVersion,
@@ -11,13 +11,13 @@ import {
   type RecordId,
   VERSION_HIGHEST,
   VERSION_LOWEST,
-  type WriteOutcome,
 } from '@mendlog/core';
+import type { ConsistencyLevel, WriteOutcome } from '@mendlog/core/quorum';
 import type { Jobs, NodeCalls, Service } from '@mendlog/node';
 import { Connection } from '@mendlog/transport/connection';
 import { expect, test } from 'vitest';
-import { eventually } from './support/eventually.js';
-import { counters, draftsOf, frame, groupOf } from './support/records.js';
+import { eventually } from '../../storage/test/support/eventually.js';
+import { counters, draftsOf, frame, groupOf } from '../../storage/test/support/records.js';
 import { TestCluster } from './support/test-cluster.js';
 
 type Acknowledged = Extract<WriteOutcome, { ok: true }>;

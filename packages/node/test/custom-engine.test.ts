@@ -2,13 +2,14 @@
 
 import { randomUUID } from 'node:crypto';
 import { readdirSync } from 'node:fs';
-import { type KnownLayout, MemoryStore } from '@mendlog/core';
+import { MemoryStore } from '@mendlog/core';
+import type { KnownLayout } from '@mendlog/core/cluster';
 import { loadKernel, partitionKey } from '@mendlog/merkle';
 import { clusterSecret, createNode, type NodeNotes } from '@mendlog/node';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
-import { eventually } from './support/eventually.js';
-import { draftsOf, frame, groupOf } from './support/records.js';
+import { eventually } from '../../storage/test/support/eventually.js';
+import { draftsOf, frame, groupOf } from '../../storage/test/support/records.js';
 import { TestCluster } from './support/test-cluster.js';
 
 const kernel = loadKernel();

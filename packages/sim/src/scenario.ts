@@ -1,5 +1,6 @@
 /** What a seed decides before anything runs: the cluster, its clients, and what may go wrong. */
-import { type DigestLayout, type HintPolicy, type LIMITS, preferenceList } from '@mendlog/core';
+import { type DigestLayout, type LIMITS, preferenceList } from '@mendlog/core';
+import type { HintPolicy } from '@mendlog/core/repair';
 import type { NodeOptions } from '@mendlog/node';
 import {
   DATA_LOSS_FAULTS,

@@ -6,7 +6,7 @@ import { accessSync, constants, mkdtempSync, readdirSync, rmSync, statfsSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { toMendlogError } from '@mendlog/core';
-import { type DataDirLock, lockDataDir } from '@mendlog/node/storage';
+import { type DataDirLock, lockDataDir } from '@mendlog/storage';
 
 const PREFIX = 'mendlog-cluster-';
 const IN_MEMORY = '/dev/shm';

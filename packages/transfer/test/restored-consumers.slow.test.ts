@@ -6,7 +6,7 @@ import { type Client, createClient } from '@mendlog/client';
 import { encodeFrame, originFromBits } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
 import { endLine, headerLine, recordLine } from '@mendlog/node/formats';
-import { readMeta } from '@mendlog/node/storage';
+import { readMeta } from '@mendlog/storage';
 import { startCluster, type TestNode } from '@mendlog/testing';
 import { expect, test } from 'vitest';
 import { MAIN } from '../../../tests/support/command.js';

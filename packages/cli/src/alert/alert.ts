@@ -1,7 +1,7 @@
 /** `mendlog alert`: counts the matches of a filter at intervals, and posts each change of state to a webhook. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { patternsOf, warn } from '../search/partition-argument.js';
-import { safeJson, safeText } from '../terminal-text.js';
+import { safeJson, safeText } from '../terminal/terminal-text.js';
 import { Checker } from './checker.js';
 import { summaryOf, webhookBody } from './message.js';
 import { type AlertOptions, consoleUrlOf, intervalMsOf, webhookUrlOf } from './options.js';

@@ -1,8 +1,9 @@
 /** Runs the queries of an alert. It keeps its client, which knows the other nodes when the first one fails. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client, QueryOptions } from '@mendlog/client';
-import { type ConsistencyLevel, MendlogError, toMendlogError } from '@mendlog/core';
-import { type ClusterOptions, connectCluster, type RunningCluster } from '../connect-cluster.js';
+import { MendlogError, toMendlogError } from '@mendlog/core';
+import type { ConsistencyLevel } from '@mendlog/core/quorum';
+import { type ClusterOptions, connectCluster, type RunningCluster } from '../connection/connect-cluster.js';
 import { warn } from '../search/partition-argument.js';
 import type { AlertRule, Finding } from './rule.js';
 

@@ -1,5 +1,5 @@
 /** Words an alert, for a terminal and for Slack. Text from logs, queries and errors cannot become markup. */
-import { safeText } from '../terminal-text.js';
+import { safeText } from '../terminal/terminal-text.js';
 import type { AlertRule, Finding } from './rule.js';
 
 /** With five samples, these keep a message below the 4,000 characters at which Slack may split it. */

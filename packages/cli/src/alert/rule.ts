@@ -1,5 +1,6 @@
 /** What an alert watches, and what one check of it finds. */
-import { MendlogError, parsePipeline } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
+import { parsePipeline } from '@mendlog/query';
 
 export interface AlertRule {
   readonly patterns: readonly string[];

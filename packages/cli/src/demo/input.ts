@@ -6,9 +6,9 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import { LIMITS, MendlogError } from '@mendlog/core';
-import { expandPath } from '../expand-path.js';
-import { whyUnreadable } from '../file-errors.js';
-import type { Lines } from '../write-tracker.js';
+import { expandPath } from '../common/expand-path.js';
+import { whyUnreadable } from '../common/file-errors.js';
+import type { Lines } from '../local-cluster/write-tracker.js';
 import { logText } from './log-text.js';
 
 /** The partition is named after the file, sanitised and made unique among the inputs. */

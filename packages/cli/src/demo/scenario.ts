@@ -1,11 +1,11 @@
 /** The demo scenario: write, search, kill a node, search again, keep writing, drop hints, restart, replay, repair and verify. */
 import { isDeepStrictEqual } from 'node:util';
 import { type Client, MendlogError } from '@mendlog/client';
-import type { ClusterProcesses } from '../cluster-processes.js';
-import { counted } from '../format-numbers.js';
-import { GatewayApi } from '../gateway-api.js';
-import type { MessagePrinter } from '../message-printer.js';
-import { WriteTracker } from '../write-tracker.js';
+import type { ClusterProcesses } from '../local-cluster/cluster-processes.js';
+import { GatewayApi } from '../local-cluster/gateway-api.js';
+import { WriteTracker } from '../local-cluster/write-tracker.js';
+import { counted } from '../terminal/format-numbers.js';
+import type { MessagePrinter } from '../terminal/message-printer.js';
 import type { InputFile } from './input.js';
 import { sampleQuery, searchAnswer } from './sample-search.js';
 

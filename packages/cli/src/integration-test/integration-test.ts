@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
-import { ClusterProcesses, findFreeBasePort } from '../cluster-processes.js';
-import { GatewayApi } from '../gateway-api.js';
-import { MessagePrinter } from '../message-printer.js';
-import { unlessAborted } from '../signals.js';
+import { unlessAborted } from '../common/signals.js';
+import { ClusterProcesses, findFreeBasePort } from '../local-cluster/cluster-processes.js';
+import { GatewayApi } from '../local-cluster/gateway-api.js';
+import { MessagePrinter } from '../terminal/message-printer.js';
 import { playScenario } from './scenario.js';
 import { StepFailed, Steps } from './steps.js';
 

@@ -9,7 +9,7 @@ import {
   VERSION_LOWEST,
   versionAfter,
 } from '@mendlog/core';
-import { openStoppedNode } from '../stopped-node.js';
+import { openStoppedNode } from '../offline/stopped-node.js';
 
 /** Per partition and version, a digest of the value's bytes. */
 export type ReplicaRecords = ReadonlyMap<string, string>;

@@ -5,9 +5,9 @@
  */
 import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
-import { type ClusterProcesses, NODE_IDS } from '../cluster-processes.js';
-import type { GatewayApi } from '../gateway-api.js';
-import { WriteTracker } from '../write-tracker.js';
+import { type ClusterProcesses, NODE_IDS } from '../local-cluster/cluster-processes.js';
+import type { GatewayApi } from '../local-cluster/gateway-api.js';
+import { WriteTracker } from '../local-cluster/write-tracker.js';
 import { generateLines } from './generated-lines.js';
 import { differences, digestOf, type ReplicaRecords, readReplica, recordName } from './replica-records.js';
 import { must, type Steps } from './steps.js';

@@ -1,9 +1,11 @@
 /** `mendlog load-test`: puts load on a running cluster and reports throughput, latency and errors. */
-import type { ConsistencyLevel, LatencyHistogram, LatencySummary } from '@mendlog/core';
-import { readConfig } from '../config.js';
-import { findLocalCluster } from '../find-local-cluster.js';
-import { MessagePrinter } from '../message-printer.js';
-import { readSecret } from '../secret.js';
+
+import type { LatencyHistogram, LatencySummary } from '@mendlog/core';
+import type { ConsistencyLevel } from '@mendlog/core/quorum';
+import { readConfig } from '../common/config.js';
+import { readSecret } from '../common/secret.js';
+import { findLocalCluster } from '../connection/find-local-cluster.js';
+import { MessagePrinter } from '../terminal/message-printer.js';
 import { Load, type LoadOptions } from './load.js';
 
 export interface LoadTestOptions extends LoadOptions {

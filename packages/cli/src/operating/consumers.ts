@@ -1,9 +1,9 @@
 /** `mendlog consumers`: lists, resets and removes consumers. */
 import type { Client, Consumer } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
-import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
-import { requirePartition } from '../require-partition.js';
-import { printRows } from '../table.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { requirePartition } from '../connection/require-partition.js';
+import { printRows } from '../terminal/table.js';
 
 type Named = readonly [partition: string, name: string];
 

@@ -1,8 +1,8 @@
 /** Sends a per-node request, such as for jobs, to all nodes: through a gateway, or to each directly. */
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { Health } from '@mendlog/node';
-import { shownUrl } from '../format-numbers.js';
-import { type RestCall, restCall } from '../rest-call.js';
+import { type RestCall, restCall } from '../connection/rest-call.js';
+import { shownUrl } from '../terminal/format-numbers.js';
 
 interface Kernels {
   readonly nodes: readonly object[];

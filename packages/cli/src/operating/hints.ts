@@ -1,7 +1,7 @@
 /** `mendlog hints`: counts the pending hints for each target node. */
 import type { HintStats } from '@mendlog/node';
-import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
-import { printRows } from '../table.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { printRows } from '../terminal/table.js';
 import { EveryNode } from './every-node.js';
 
 export async function runHints(options: ClusterOptions, signal: AbortSignal): Promise<number> {

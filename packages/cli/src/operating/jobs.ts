@@ -1,8 +1,8 @@
 /** `mendlog jobs`: lists repair jobs, newest first. */
-import type { JobStatus } from '@mendlog/core';
+import type { JobStatus } from '@mendlog/core/repair';
 import type { Jobs } from '@mendlog/node';
-import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
-import { printRows } from '../table.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { printRows } from '../terminal/table.js';
 import { EveryNode } from './every-node.js';
 
 export interface JobsCommandOptions extends ClusterOptions {

@@ -2,14 +2,14 @@
 import type { Client, MembershipOptions } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import type { MembershipPlan, MembershipStatus } from '@mendlog/node';
-import { readConfig } from '../config.js';
-import { answersYes } from '../confirm-prompt.js';
-import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
-import { proofOf } from '../credentials.js';
-import { bytesInWords, counted } from '../format-numbers.js';
-import { Progress } from '../progress.js';
-import { readSecret } from '../secret.js';
-import { printRows } from '../table.js';
+import { readConfig } from '../common/config.js';
+import { readSecret } from '../common/secret.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { proofOf } from '../connection/credentials.js';
+import { answersYes } from '../terminal/confirm-prompt.js';
+import { bytesInWords, counted } from '../terminal/format-numbers.js';
+import { Progress } from '../terminal/progress.js';
+import { printRows } from '../terminal/table.js';
 
 export interface ChangeCommandOptions extends ClusterOptions {
   readonly dryRun?: boolean;

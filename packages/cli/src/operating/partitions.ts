@@ -2,12 +2,13 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Partition, PartitionDetails, PartitionTotals } from '@mendlog/client';
-import { type ConsistencyLevel, MendlogError } from '@mendlog/core';
-import { promptForLine } from '../confirm-prompt.js';
-import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
-import { counted } from '../format-numbers.js';
-import { requirePartition } from '../require-partition.js';
-import { printRows } from '../table.js';
+import { MendlogError } from '@mendlog/core';
+import type { ConsistencyLevel } from '@mendlog/core/quorum';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { requirePartition } from '../connection/require-partition.js';
+import { promptForLine } from '../terminal/confirm-prompt.js';
+import { counted } from '../terminal/format-numbers.js';
+import { printRows } from '../terminal/table.js';
 import { warnIfUnknown } from './consumers.js';
 
 export interface SettingsCommandOptions extends ClusterOptions {

@@ -1,11 +1,11 @@
 /** `mendlog repair`: runs anti-entropy and waits for it, or with --preview only reports missing records. */
 import { MendlogError } from '@mendlog/core';
 import type { Jobs, Preview } from '@mendlog/node';
-import { type ClusterOptions, connectCluster, type RunningCluster } from '../connect-cluster.js';
-import { counted } from '../format-numbers.js';
-import { requirePartition } from '../require-partition.js';
-import { restCall } from '../rest-call.js';
-import { printRows } from '../table.js';
+import { type ClusterOptions, connectCluster, type RunningCluster } from '../connection/connect-cluster.js';
+import { requirePartition } from '../connection/require-partition.js';
+import { restCall } from '../connection/rest-call.js';
+import { counted } from '../terminal/format-numbers.js';
+import { printRows } from '../terminal/table.js';
 import { EveryNode } from './every-node.js';
 import type { ShownJob } from './jobs.js';
 import { waitForJobs } from './wait-for-jobs.js';

@@ -1,12 +1,13 @@
 /** `mendlog retention`: lists retention rules, and changes one after showing what that deletes. */
 
-import { hasLimits, MendlogError, type RetentionRule, ruleFor } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
+import { hasLimits, type RetentionRule, ruleFor } from '@mendlog/core/logs';
 import type { RetentionPreview } from '@mendlog/node';
-import { durationText } from '../arguments.js';
-import { answersYes } from '../confirm-prompt.js';
-import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
-import { bytesInWords, counted } from '../format-numbers.js';
-import { type Columns, printRows, sizeCell } from '../table.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { durationText } from '../flags/value-parsers.js';
+import { answersYes } from '../terminal/confirm-prompt.js';
+import { bytesInWords, counted } from '../terminal/format-numbers.js';
+import { type Columns, printRows, sizeCell } from '../terminal/table.js';
 
 export interface RuleCommandOptions extends ClusterOptions {
   readonly maxAge?: number;

@@ -2,10 +2,10 @@
 
 import { messageOf } from '@mendlog/core';
 import type { Health } from '@mendlog/node';
-import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
-import { TRY_AGAIN } from '../exit-status.js';
-import { counted, shownUrl } from '../format-numbers.js';
-import { printRows } from '../table.js';
+import { TRY_AGAIN } from '../common/exit-status.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { counted, shownUrl } from '../terminal/format-numbers.js';
+import { printRows } from '../terminal/table.js';
 import { printDisks } from './disk-status.js';
 
 type NodeHealth = Health['nodes'][number];

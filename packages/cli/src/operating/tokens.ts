@@ -1,10 +1,11 @@
 /** `mendlog token`: creates, lists and revokes access tokens. */
 import type { RevokedToken, Token } from '@mendlog/client';
-import { CLUSTER_OPERATIONS, MendlogError, PARTITION_OPERATIONS } from '@mendlog/core';
-import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
-import { ensureSavedToken } from '../saved-token.js';
-import { printRows } from '../table.js';
-import { safeJson } from '../terminal-text.js';
+import { MendlogError } from '@mendlog/core';
+import { CLUSTER_OPERATIONS, PARTITION_OPERATIONS } from '@mendlog/core/cluster';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { ensureSavedToken } from '../connection/saved-token.js';
+import { printRows } from '../terminal/table.js';
+import { safeJson } from '../terminal/terminal-text.js';
 
 export interface CreateCommandOptions extends ClusterOptions {
   readonly name?: string;

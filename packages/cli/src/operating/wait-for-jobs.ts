@@ -1,6 +1,6 @@
 /** Waits for repair jobs to finish. There is no timeout: it takes as long as the repair does. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { Progress } from '../progress.js';
+import { Progress } from '../terminal/progress.js';
 import type { ShownJob } from './jobs.js';
 
 const POLL_MS = 200;

@@ -2,10 +2,11 @@
 
 import { fstatSync } from 'node:fs';
 import type { Partition } from '@mendlog/client';
-import { MendlogError, messageOf, type WriteLevel } from '@mendlog/core';
-import { PARTLY_WRITTEN } from '../exit-status.js';
-import { counted } from '../format-numbers.js';
-import { Progress } from '../progress.js';
+import { MendlogError, messageOf } from '@mendlog/core';
+import type { WriteLevel } from '@mendlog/core/quorum';
+import { PARTLY_WRITTEN } from '../common/exit-status.js';
+import { counted } from '../terminal/format-numbers.js';
+import { Progress } from '../terminal/progress.js';
 import { BadLines } from './bad-lines.js';
 import { decodedInput } from './decoded-input.js';
 import { inputLines } from './input-lines.js';

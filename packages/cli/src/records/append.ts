@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { bytesCodec } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
-import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
-import { isOutcomeUnknown } from '../exit-status.js';
+import { isOutcomeUnknown } from '../common/exit-status.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { appendInput, type InputOptions } from './append-input.js';
 import { printWritten } from './put-delete.js';
 import { storedValue } from './value-format.js';

@@ -1,7 +1,7 @@
 /** `--keep-going`: stores an invalid line in the nearest format that can hold it, and counts the rest. */
 import { isUtf8 } from 'node:buffer';
 import { LIMITS } from '@mendlog/core';
-import { counted } from '../format-numbers.js';
+import { counted } from '../terminal/format-numbers.js';
 
 const OUTCOMES = {
   storedAsText: 'stored as text',

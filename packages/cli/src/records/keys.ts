@@ -1,8 +1,8 @@
 /** `mendlog keys`: prints the live keys of a partition with their values. */
 import { bytesCodec } from '@mendlog/client';
-import type { ConsistencyLevel } from '@mendlog/core';
-import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
-import { requirePartition } from '../require-partition.js';
+import type { ConsistencyLevel } from '@mendlog/core/quorum';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { requirePartition } from '../connection/require-partition.js';
 import { type RecordFormat, RecordPrinter } from './print-records.js';
 
 export interface KeysCommandOptions extends ClusterOptions, RecordFormat {

@@ -7,8 +7,9 @@
  * report of what was written is accurate.
  */
 import type { AppendOptions, Partition } from '@mendlog/client';
-import { type MendlogError, toMendlogError, type WriteLevel } from '@mendlog/core';
-import { isOutcomeUnknown } from '../exit-status.js';
+import { type MendlogError, toMendlogError } from '@mendlog/core';
+import type { WriteLevel } from '@mendlog/core/quorum';
+import { isOutcomeUnknown } from '../common/exit-status.js';
 import { storedValue, type ValueFormat } from './value-format.js';
 
 interface Line {

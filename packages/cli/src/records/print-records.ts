@@ -9,8 +9,8 @@
  *
  * A search hit also has its partition and event time: last in a pipe, first on a terminal.
  */
-import { OutputLines } from '../output-lines.js';
-import { safeJson, safeText } from '../terminal-text.js';
+import { OutputLines } from '../terminal/output-lines.js';
+import { safeJson, safeText } from '../terminal/terminal-text.js';
 import { rawValue, shownValue, storedForPerson, valueForPerson } from './shown-value.js';
 
 export interface PrintedRecord {

@@ -1,8 +1,9 @@
 /** `mendlog put` and `mendlog delete`: one write of a key. */
 import { addAbortSignal } from 'node:stream';
 import { bytesCodec, type WriteResult } from '@mendlog/client';
-import { LIMITS, type WriteLevel } from '@mendlog/core';
-import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
+import { LIMITS } from '@mendlog/core';
+import type { WriteLevel } from '@mendlog/core/quorum';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { storedValue, type ValueFormat } from './value-format.js';
 
 export interface WriteCommandOptions extends ClusterOptions {

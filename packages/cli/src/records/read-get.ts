@@ -1,7 +1,8 @@
 /** `mendlog read` and `mendlog get`: one record, by its id or its key. */
 import { bytesCodec, type Partition, type ReadRecord } from '@mendlog/client';
-import { type ConsistencyLevel, MendlogError } from '@mendlog/core';
-import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
+import { MendlogError } from '@mendlog/core';
+import type { ConsistencyLevel } from '@mendlog/core/quorum';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { type RecordFormat, RecordPrinter } from './print-records.js';
 import { rawValue } from './shown-value.js';
 

@@ -1,10 +1,10 @@
 /** `mendlog scan`: prints a range of records. */
 import { fstatSync } from 'node:fs';
 import { bytesCodec, type Partition } from '@mendlog/client';
-import type { ConsistencyLevel } from '@mendlog/core';
-import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
-import { Progress } from '../progress.js';
-import { requirePartition } from '../require-partition.js';
+import type { ConsistencyLevel } from '@mendlog/core/quorum';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { requirePartition } from '../connection/require-partition.js';
+import { Progress } from '../terminal/progress.js';
 import { type RecordFormat, RecordPrinter } from './print-records.js';
 
 export interface ScanCommandOptions extends ClusterOptions, RecordFormat {

@@ -1,6 +1,6 @@
 /** Formats stored values for display. */
 import { isUtf8 } from 'node:buffer';
-import { safeJson, safeText } from '../terminal-text.js';
+import { safeJson, safeText } from '../terminal/terminal-text.js';
 
 export type ShownValue =
   /** The value as single-line JSON. Text that is not JSON becomes a JSON string. */

@@ -1,8 +1,8 @@
 /** `mendlog tail`: prints the last records of a partition and, with -f, follows new ones. */
 import { bytesCodec, type Partition } from '@mendlog/client';
 import { RecentVersions } from '@mendlog/core';
-import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
-import { requirePartition } from '../require-partition.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { requirePartition } from '../connection/require-partition.js';
 import { type PrintedRecord, type RecordFormat, RecordPrinter } from './print-records.js';
 
 export interface TailCommandOptions extends ClusterOptions, RecordFormat {

@@ -1,7 +1,7 @@
 /** Prints the result of `mendlog search --count`: the total, or one row per group. */
 import type { CountGroup, CountResult } from '@mendlog/client';
 import { shownValue, valueForPerson } from '../records/shown-value.js';
-import { printRows } from '../table.js';
+import { printRows } from '../terminal/table.js';
 
 interface CountFormat {
   readonly by?: string;

@@ -1,8 +1,8 @@
 /** `mendlog query -f`: evaluates new records here, as a replica would. */
 
 import type { Client } from '@mendlog/client';
-import { planQuery, type QueryRow, timeZoneNamed } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
+import { planQuery, type QueryRow, timeZoneNamed } from '@mendlog/query';
 import { type FollowOptions, follow } from './follow.js';
 
 /** A change of a partition's `timeZone` shows within this time. */

@@ -1,8 +1,8 @@
 /** The partitions that `search` and `query` are given. */
 
 import { MendlogError } from '@mendlog/core';
-import { listed } from '../arguments.js';
-import { safeText } from '../terminal-text.js';
+import { listed } from '../flags/value-parsers.js';
+import { safeText } from '../terminal/terminal-text.js';
 
 export function patternsOf(names: string, query: string): readonly string[] {
   const patterns = listed(names);

@@ -1,17 +1,10 @@
 /** `mendlog query`: prints the rows of a query, or follows a filter. */
 
 import type { Client } from '@mendlog/client';
-import {
-  type ConsistencyLevel,
-  fieldUse,
-  hasField,
-  LIMITS,
-  MendlogError,
-  parsePipeline,
-  planQuery,
-  type QueryRow,
-} from '@mendlog/core';
-import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
+import { LIMITS, MendlogError } from '@mendlog/core';
+import type { ConsistencyLevel } from '@mendlog/core/quorum';
+import { fieldUse, hasField, parsePipeline, planQuery, type QueryRow } from '@mendlog/query';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { followRows } from './follow-rows.js';
 import { expectPartitions, patternsOf, warn } from './partition-argument.js';
 import { type RowFormat, RowLines } from './row-lines.js';

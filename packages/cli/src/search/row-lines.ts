@@ -1,9 +1,9 @@
 /** Prints the rows of a query: as a table on a terminal, tab-separated in a pipe, or as JSON, CSV or the records' text. */
 
-import { coversField, type QueryRow, SPREADSHEET_CSV } from '@mendlog/core';
+import { coversField, type QueryRow, SPREADSHEET_CSV } from '@mendlog/query';
 import { stringify } from 'csv-stringify/sync';
-import { OutputLines } from '../output-lines.js';
-import { safeJson, safeText } from '../terminal-text.js';
+import { OutputLines } from '../terminal/output-lines.js';
+import { safeJson, safeText } from '../terminal/terminal-text.js';
 import { warn } from './partition-argument.js';
 import { RowTable, textOf } from './row-table.js';
 

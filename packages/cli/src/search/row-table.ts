@@ -1,6 +1,6 @@
 /** Aligns rows that arrive in batches. Columns only widen, and the last one is never cut. */
 
-import { safeText } from '../terminal-text.js';
+import { safeText } from '../terminal/terminal-text.js';
 
 const WIDTH_MIN = 40;
 

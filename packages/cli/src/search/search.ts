@@ -1,9 +1,11 @@
 /** `mendlog search`: prints the records that match a query, counts them, or follows them. */
 
 import { bytesCodec, type Client, type SearchOptions } from '@mendlog/client';
-import { type ConsistencyLevel, MendlogError, noMatchHint, parseQuery, queryWarnings } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
+import type { ConsistencyLevel } from '@mendlog/core/quorum';
 import { loadMatcher } from '@mendlog/merkle';
-import { type ClusterOptions, connectCluster } from '../connect-cluster.js';
+import { noMatchHint, parseQuery, queryWarnings } from '@mendlog/query';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { type PrintedRecord, type RecordFormat, RecordPrinter } from '../records/print-records.js';
 import { printCounts } from './count-lines.js';
 import { type FollowOptions, follow } from './follow.js';

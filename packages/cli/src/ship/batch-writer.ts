@@ -14,11 +14,11 @@ import {
   MendlogError,
   newAppendDrafts,
   toMendlogError,
-  type WriteLevel,
 } from '@mendlog/core';
-import { type ClusterOptions, connectCluster, type RunningCluster } from '../connect-cluster.js';
-import { isOutcomeUnknown } from '../exit-status.js';
-import { unlessAborted } from '../signals.js';
+import type { WriteLevel } from '@mendlog/core/quorum';
+import { isOutcomeUnknown } from '../common/exit-status.js';
+import { unlessAborted } from '../common/signals.js';
+import { type ClusterOptions, connectCluster, type RunningCluster } from '../connection/connect-cluster.js';
 import { warn } from './messages.js';
 
 export interface WriterOptions extends ClusterOptions {

@@ -1,7 +1,7 @@
 /** `mendlog ship`: checks the options, runs the file or syslog shipper until it is stopped, and reports. */
 import { checkPartitionName, MendlogError } from '@mendlog/core';
-import { PARTLY_WRITTEN } from '../exit-status.js';
-import { counted } from '../format-numbers.js';
+import { PARTLY_WRITTEN } from '../common/exit-status.js';
+import { counted } from '../terminal/format-numbers.js';
 import { BatchWriter, type WriterOptions } from './batch-writer.js';
 import { type FileOptions, shipFiles } from './files/ship-files.js';
 import { warn } from './messages.js';

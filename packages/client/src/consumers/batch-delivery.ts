@@ -1,6 +1,7 @@
 /** Hands batches to the application's handler: decodes them, retries, and sets aside what keeps failing. */
-import { type Backoff, backoffMs, deadLetterKey, formatVersion, readFrame } from '@mendlog/core';
-import type { NodePool } from '../node-pool.js';
+import { type Backoff, backoffMs, formatVersion, readFrame } from '@mendlog/core';
+import { deadLetterKey } from '@mendlog/core/logs';
+import type { NodePool } from '../connections/node-pool.js';
 import type { ConsumeSettings } from './consume-options.js';
 import { expectTransient } from './consumer-lease.js';
 

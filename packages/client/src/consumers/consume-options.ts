@@ -1,6 +1,7 @@
 /** The options of `partition.consume()`. */
 
-import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, checkDeadLetter, MendlogError } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
+import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, checkDeadLetter } from '@mendlog/core/logs';
 import { checkSignal } from '@mendlog/transport/abort-signals';
 import type { LostRecord, TailGap } from '@mendlog/transport/tail';
 import { checkNames, namesOf } from '../option-names.js';

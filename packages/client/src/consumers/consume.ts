@@ -8,8 +8,8 @@
  */
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
 import type { TailCursor } from '@mendlog/transport/tail';
-import type { NodePool } from '../node-pool.js';
-import { openTail } from '../tail-options.js';
+import type { NodePool } from '../connections/node-pool.js';
+import { openTail } from '../reads/tail-options.js';
 import { BatchDelivery, type DeliveryParts } from './batch-delivery.js';
 import { BatchReader } from './batch-reader.js';
 import type { ConsumeSettings } from './consume-options.js';

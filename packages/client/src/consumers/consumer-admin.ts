@@ -1,9 +1,11 @@
 /** Lists, resets, restricts and removes consumers. */
-import { CONSUMERS_PARTITION, isDraining, MendlogError, toMendlogError } from '@mendlog/core';
+
+import { isDraining, MendlogError, toMendlogError } from '@mendlog/core';
+import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
 import type { ConsumerState } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodePool } from '../node-pool.js';
-import type { ChangeOptions } from '../partition-options.js';
+import type { ChangeOptions } from '../admin/partition-options.js';
+import type { NodePool } from '../connections/node-pool.js';
 
 /** The state of a named consumer of a partition. */
 export interface Consumer {

@@ -1,8 +1,9 @@
 /** A process's claim to a consumer: acquires and renews the lease, and commits cursors under it. */
-import { type Backoff, backoffMs, CONSUMERS_PARTITION, type ErrorCode, toMendlogError } from '@mendlog/core';
+import { type Backoff, backoffMs, type ErrorCode, toMendlogError } from '@mendlog/core';
+import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
 import { untilSilent } from '@mendlog/transport/abort-signals';
 import type { TailCursor } from '@mendlog/transport/tail';
-import type { NodePool } from '../node-pool.js';
+import type { NodePool } from '../connections/node-pool.js';
 import type { ConsumeSettings } from './consume-options.js';
 
 export interface Progress {

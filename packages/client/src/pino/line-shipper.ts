@@ -7,8 +7,8 @@
  */
 import { type Backoff, backoffMs, LIMITS, type MendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { isUnknown } from '../append-retry.js';
 import type { Partition } from '../partition.js';
+import { isUnknown } from '../writes/append-retry.js';
 
 export interface LineShipperOptions {
   readonly runtime: Runtime;

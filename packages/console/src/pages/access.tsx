@@ -1,5 +1,5 @@
 /** The Access page: lists, creates and revokes tokens. */
-import { CLUSTER_OPERATIONS, PARTITION_OPERATIONS } from '@mendlog/core';
+import { CLUSTER_OPERATIONS, PARTITION_OPERATIONS } from '@mendlog/core/cluster';
 import { useState } from 'preact/hooks';
 import { api, type Responses } from '../api.ts';
 import { useLive } from '../live.ts';

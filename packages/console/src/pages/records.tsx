@@ -1,6 +1,6 @@
 /** The records of a partition: followed as they come, searched, found by key or by time. */
 
-import { escapePipes } from '@mendlog/core';
+import { escapePipes } from '@mendlog/query';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { api } from '../api.ts';
 import { useLive } from '../live.ts';

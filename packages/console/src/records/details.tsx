@@ -1,5 +1,5 @@
 /** The parts of an opened record: its fields, and its stored text. */
-import { fieldEquals } from '@mendlog/core';
+import { fieldEquals } from '@mendlog/query';
 import { traceLink } from '../search/trace.ts';
 import { type Highlighter, type Piece, piecesOf, visible } from './highlight.ts';
 import type { Entry } from './list.ts';

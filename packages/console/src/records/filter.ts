@@ -1,5 +1,7 @@
 /** Checks and extends a filter: a query without pipes. */
-import { highlightTerms, noMatchHint, parseQuery, type TextTerm, toMendlogError } from '@mendlog/core';
+
+import { toMendlogError } from '@mendlog/core';
+import { highlightTerms, noMatchHint, parseQuery, type TextTerm } from '@mendlog/query';
 import type { Failure } from '../failure.ts';
 
 export function checkFilter(text: string): {

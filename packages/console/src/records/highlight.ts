@@ -1,5 +1,5 @@
 /** Splits a value into the pieces that are styled differently. */
-import { highlightPattern, type TextTerm } from '@mendlog/core';
+import { highlightPattern, type TextTerm } from '@mendlog/query';
 import ansiRegex from 'ansi-regex';
 import type { Field } from './value.ts';
 

@@ -2,7 +2,7 @@
  * The records on screen, newest first. The list is always one unbroken run: no record between its first and its
  * last is left out. When it grows too large, it is cut at one end and says so.
  */
-import { compareHits } from '@mendlog/core';
+import { compareHits } from '@mendlog/query';
 import type { Responses } from '../api.ts';
 
 export type Entry = Responses['records']['scan']['records'][number] & {

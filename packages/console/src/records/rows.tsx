@@ -1,5 +1,5 @@
 /** Shows records. A row opens to its fields, its stored text and the records around it. */
-import type { TextTerm } from '@mendlog/core';
+import type { TextTerm } from '@mendlog/query';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { api } from '../api.ts';
 import { useLive } from '../live.ts';

@@ -1,5 +1,5 @@
 /** Where a feed's records come from: a scan of one partition, or a search. */
-import { formatSearchCursor } from '@mendlog/core';
+import { formatSearchCursor } from '@mendlog/query';
 import { api, searchApi } from '../api.ts';
 import { failureOf } from '../failure.ts';
 import type { Scope } from '../search/address.ts';

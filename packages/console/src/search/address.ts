@@ -1,5 +1,5 @@
 /** The search page's state, which is kept in its URL: `#/search?partition=api*&query=error&from=1h&follow=1`. */
-import { escapePipes, QUERY_LIMITS } from '@mendlog/core';
+import { escapePipes, QUERY_LIMITS } from '@mendlog/query';
 import type { Failure } from '../failure.ts';
 
 export interface Address {

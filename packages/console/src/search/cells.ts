@@ -1,5 +1,5 @@
 /** Reads, orders and exports the values of a query's rows. */
-import { coversField, type QueryRow, SPREADSHEET_CSV } from '@mendlog/core';
+import { coversField, type QueryRow, SPREADSHEET_CSV } from '@mendlog/query';
 import { stringify } from 'csv-stringify/browser/esm/sync';
 
 export const LEVELS: readonly string[] = ['fatal', 'error', 'warn', 'info', 'debug', 'trace'];

@@ -1,5 +1,5 @@
 /** Queries for the names and values of fields. */
-import { quote } from '@mendlog/core';
+import { quote } from '@mendlog/query';
 import { cellOf, LEVELS, textOf } from './cells.ts';
 import type { Search } from './query.ts';
 import type { Result, RunQuery } from './use-query.ts';

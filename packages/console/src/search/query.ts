@@ -7,7 +7,7 @@ import {
   planQuery,
   splitPipeline,
   type TextTerm,
-} from '@mendlog/core';
+} from '@mendlog/query';
 import { withTerm } from '../records/filter.ts';
 import type { Scope } from './address.ts';
 

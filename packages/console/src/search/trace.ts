@@ -1,5 +1,5 @@
 /** Links from a trace or request id to all of its lines. */
-import { fieldEquals, quote } from '@mendlog/core';
+import { fieldEquals, quote } from '@mendlog/query';
 import { hashOf } from './address.ts';
 
 const ID_FIELD = /(?:trace|req(?:uest)?|correlation)[._-]?id$|(?:^|[._])(?:rid|traceparent|@tr)$/i;

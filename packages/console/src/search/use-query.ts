@@ -1,6 +1,6 @@
 /** Runs queries for components, and cancels those whose result is no longer wanted. */
 
-import type { QueryResult } from '@mendlog/core';
+import type { QueryResult } from '@mendlog/query';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { searchApi } from '../api.ts';
 import { type Failure, failureOf } from '../failure.ts';

@@ -1,7 +1,7 @@
 /** Hints are kept per target, in write order. */
 import type { HintBatch, StoredHintBatch } from '../ports/store.js';
 import { encodePacked } from '../protocol/packed.js';
-import { VERSION_BYTES, writeVersion } from '../version.js';
+import { VERSION_BYTES, writeVersion } from '../record/version.js';
 import { expectEqual, expectTrue } from './expect.js';
 import { type OpenedStore, storeCase } from './opened-store.js';
 import type { StoreCase } from './store-engine.js';

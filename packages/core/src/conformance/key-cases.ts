@@ -1,10 +1,10 @@
 /** Keyed records: the highest claim on a key wins, regardless of arrival order. */
-import { LIMITS } from '../limits.js';
+import { LIMITS } from '../common/limits.js';
 import { packKeyStates } from '../protocol/key-claims.js';
 import { packListingEntries } from '../protocol/listing.js';
 import { itemsOf, packItems } from '../protocol/packed.js';
-import { frameKey, frameVersion } from '../record.js';
-import { appendKey, putKey, type RecordKey } from '../record-key.js';
+import { frameKey, frameVersion } from '../record/record.js';
+import { appendKey, putKey, type RecordKey } from '../record/record-key.js';
 import { expectEqual, expectFields } from './expect.js';
 import { type OpenedStore, storeCase } from './opened-store.js';
 import { EVERYTHING, UNBOUNDED } from './store-digests.js';

@@ -1,6 +1,7 @@
 /** A store's metadata: jobs, the catalog and the recovery marker. */
-import { type Job, jobStarted, newJob } from '../anti-entropy/job-states.js';
-import type { CatalogEntry } from '../catalog/catalog-entry.js';
+
+import type { CatalogEntry } from '../cluster/catalog/catalog-entry.js';
+import { type Job, jobStarted, newJob } from '../repair/anti-entropy/job-states.js';
 import { expectEqual } from './expect.js';
 import { storeCase } from './opened-store.js';
 import type { StoreCase } from './store-engine.js';

@@ -2,11 +2,12 @@
  * Fences and purges. No write is accepted at or below a fence. Purged tombstones are removed, and
  * the records they deleted are not resurrected from any source.
  */
-import { MendlogError } from '../error-codes.js';
-import { LIMITS } from '../limits.js';
-import { frameVersion } from '../record.js';
-import { putKey } from '../record-key.js';
-import { VERSION_HIGHEST, VERSION_LOWEST } from '../version.js';
+
+import { LIMITS } from '../common/limits.js';
+import { MendlogError } from '../errors/mendlog-error.js';
+import { frameVersion } from '../record/record.js';
+import { putKey } from '../record/record-key.js';
+import { VERSION_HIGHEST, VERSION_LOWEST } from '../record/version.js';
 import { expectEqual, expectFields, expectRejects, show } from './expect.js';
 import { type OpenedStore, storeCase } from './opened-store.js';
 import { framesOf, UNBOUNDED } from './store-digests.js';

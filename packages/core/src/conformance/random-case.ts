@@ -4,12 +4,12 @@
  */
 
 import { DIGEST_LAYOUT } from '../digest/layout.js';
+import { messageOf } from '../errors/thrown.js';
 import type { RecordSource } from '../ports/record-source.js';
 import { packListingEntries } from '../protocol/listing.js';
 import { itemsOf } from '../protocol/packed.js';
-import { appendKey, putKey } from '../record-key.js';
-import { messageOf } from '../thrown.js';
-import { VERSION_HIGHEST, VERSION_LOWEST } from '../version.js';
+import { appendKey, putKey } from '../record/record-key.js';
+import { VERSION_HIGHEST, VERSION_LOWEST } from '../record/version.js';
 import { expectEqual, expectFields, show, within } from './expect.js';
 import { type OpenedStore, withStore } from './opened-store.js';
 import { Seeded } from './seeded.js';

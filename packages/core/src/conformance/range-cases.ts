@@ -1,9 +1,10 @@
 /** Ranges and pages, in both directions and up to their limits, over records from several batches. */
+
+import { LIMITS } from '../common/limits.js';
 import { INDEXED_ROW_BYTES } from '../digest/kernel.js';
 import { allRows, DIGEST_LAYOUT, rowSpan } from '../digest/layout.js';
-import { LIMITS } from '../limits.js';
 import { packListingEntries, type VersionRange } from '../protocol/listing.js';
-import { frameVersion } from '../record.js';
+import { frameVersion } from '../record/record.js';
 import {
   compareVersions,
   formatVersion,
@@ -12,7 +13,7 @@ import {
   type Version,
   versionAfter,
   versionBefore,
-} from '../version.js';
+} from '../record/version.js';
 import { expectEqual, expectThrows, within } from './expect.js';
 import { type OpenedStore, storeCase } from './opened-store.js';
 import { EVERYTHING, UNBOUNDED } from './store-digests.js';

@@ -1,5 +1,5 @@
 /** A rejected call stores nothing. */
-import { LIMITS } from '../limits.js';
+import { LIMITS } from '../common/limits.js';
 import { expectEqual, expectRejects } from './expect.js';
 import { hintOf } from './hint-cases.js';
 import { storeCase } from './opened-store.js';

@@ -1,12 +1,13 @@
 /** What anti-entropy sessions need from a store: sketch symbols and item lookups. */
-import { serveItems } from '../anti-entropy/serve-items.js';
-import { type HeldRecords, heldRecords, serveSymbols } from '../anti-entropy/serve-symbols.js';
+
+import { LIMITS } from '../common/limits.js';
 import { CELL_BYTES } from '../digest/kernel.js';
 import { DIGEST_LAYOUT, rowIndexOf } from '../digest/layout.js';
 import { SketchDecoder } from '../digest/sketch-decoder.js';
-import { LIMITS } from '../limits.js';
 import type { RecordItem } from '../protocol/record-items.js';
-import { frameVersion } from '../record.js';
+import { frameVersion } from '../record/record.js';
+import { serveItems } from '../repair/anti-entropy/serve-items.js';
+import { type HeldRecords, heldRecords, serveSymbols } from '../repair/anti-entropy/serve-symbols.js';
 import { expectEqual } from './expect.js';
 import { type OpenedStore, storeCase } from './opened-store.js';
 import type { StoreCase } from './store-engine.js';

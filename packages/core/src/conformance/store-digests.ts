@@ -1,11 +1,12 @@
 /** Reads a partition's records and checks its digests against a simple reference computation. */
+
+import { LIMITS } from '../common/limits.js';
 import { INDEXED_ROW_BYTES, ROW_BYTES } from '../digest/kernel.js';
 import { allRows, DIGEST_LAYOUT, rowIndexOf } from '../digest/layout.js';
-import { LIMITS } from '../limits.js';
 import type { Store } from '../ports/store.js';
 import type { VersionRange } from '../protocol/listing.js';
-import { frameVersion } from '../record.js';
-import { VERSION_HIGHEST, VERSION_LOWEST, type Version, versionAfter } from '../version.js';
+import { frameVersion } from '../record/record.js';
+import { VERSION_HIGHEST, VERSION_LOWEST, type Version, versionAfter } from '../record/version.js';
 import { expectEqual } from './expect.js';
 import { type TagKeys, tagOfFrame } from './test-records.js';
 

@@ -1,7 +1,7 @@
 /** Reading in arrival order misses nothing across pages, restarts and the engine's background work. */
-import { LIMITS } from '../limits.js';
+import { LIMITS } from '../common/limits.js';
 import type { TailPage, TailRange } from '../ports/store.js';
-import { frameVersion } from '../record.js';
+import { frameVersion } from '../record/record.js';
 import { expectEqual, expectThrows, expectTrue } from './expect.js';
 import { storeCase } from './opened-store.js';
 import type { StoreCase } from './store-engine.js';

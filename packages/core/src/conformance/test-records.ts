@@ -2,8 +2,8 @@
 import { TAG_BYTES } from '../digest/kernel.js';
 import type { ListingEntry } from '../protocol/listing.js';
 import { type PackedGroup, packItems } from '../protocol/packed.js';
-import { encodeFrame, frameVersion, type LogRecord } from '../record.js';
-import { compareVersions, originFromBits, type Version } from '../version.js';
+import { encodeFrame, frameVersion, type LogRecord } from '../record/record.js';
+import { compareVersions, originFromBits, type Version } from '../record/version.js';
 import type { StoreEngine } from './store-engine.js';
 
 export type TagKeys = Pick<StoreEngine, 'kernel' | 'tagKeyOf'>;

@@ -1,5 +1,5 @@
 /** Trims: trimmed records vanish immediately and for good. Their space is freed later. */
-import { LIMITS } from '../limits.js';
+import { LIMITS } from '../common/limits.js';
 import { expectEqual, expectFields, expectRejects } from './expect.js';
 import { storeCase } from './opened-store.js';
 import { EVERYTHING, framesOf, UNBOUNDED } from './store-digests.js';

@@ -2,7 +2,7 @@
 import { TAG_BYTES } from '../digest/kernel.js';
 import { type AppendClaim, packAppendClaims } from '../protocol/append-claims.js';
 import type { KeyState } from '../protocol/key-claims.js';
-import { appendKey } from '../record-key.js';
+import { appendKey } from '../record/record-key.js';
 import { expectEqual, expectFields, expectRejects } from './expect.js';
 import { type OpenedStore, storeCase } from './opened-store.js';
 import { UNBOUNDED } from './store-digests.js';

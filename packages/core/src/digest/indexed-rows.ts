@@ -1,6 +1,7 @@
 /** The wire format of digest rows. */
-import { MendlogError } from '../error-codes.js';
-import { LIMITS } from '../limits.js';
+
+import { LIMITS } from '../common/limits.js';
+import { MendlogError } from '../errors/mendlog-error.js';
 import { INDEXED_ROW_BYTES, ROW_BYTES } from './kernel.js';
 
 /** Encodes ascending rows, each after its little-endian u64 index. Throws TOO_LARGE above LIMITS.rowsMax. */

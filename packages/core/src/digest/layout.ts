@@ -7,7 +7,7 @@
  * An insert touches one row a level. A range's digest is the sum of the rows that cover it. Two
  * replicas compare rows only under one layout.
  */
-import { MendlogError } from '../error-codes.js';
+import { MendlogError } from '../errors/mendlog-error.js';
 
 export interface DigestLayout {
   /** Counters per segment. */

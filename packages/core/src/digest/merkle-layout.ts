@@ -6,7 +6,7 @@
  * Merkle segments, the smallest with which the leaves reach the partition's head. Two trees are
  * comparable when they were built to reach the same counter.
  */
-import { MendlogError } from '../error-codes.js';
+import { MendlogError } from '../errors/mendlog-error.js';
 import { DIGEST_LAYOUT, type IndexRange, joinedRanges } from './layout.js';
 
 export interface MerkleOptions {

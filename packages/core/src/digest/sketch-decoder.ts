@@ -7,9 +7,9 @@
  * The kernel does the work, on buffers kept here. `symbolsMax` bounds memory and time, even against a peer
  * that never lets the decoding complete.
  */
-import { MendlogError } from '../error-codes.js';
+import { MendlogError } from '../errors/mendlog-error.js';
+import { messageOf, nameOf } from '../errors/thrown.js';
 import { type RecordItem, TAG_PREFIX_BYTES } from '../protocol/record-items.js';
-import { messageOf, nameOf } from '../thrown.js';
 import { CELL_BYTES, type DigestKernel, PROGRESS_LENGTH } from './kernel.js';
 
 /** A record that only one side has. */

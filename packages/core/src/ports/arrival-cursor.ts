@@ -1,4 +1,4 @@
-import { MendlogError } from '../error-codes.js';
+import { MendlogError } from '../errors/mendlog-error.js';
 import type { ArrivalCursor } from './store.js';
 
 /** Throws BAD_REQUEST for another store's cursor: each store numbers its own arrivals. */

@@ -1,6 +1,7 @@
 /** A bounded set of listeners, notified of each commit that adds records to a store. */
-import { MendlogError } from '../error-codes.js';
-import { LIMITS } from '../limits.js';
+
+import { LIMITS } from '../common/limits.js';
+import { MendlogError } from '../errors/mendlog-error.js';
 import type { Arrived } from './store.js';
 
 export class ArrivalListeners {

@@ -2,8 +2,8 @@
 
 import type { IndexRange } from '../digest/layout.js';
 import type { PackedGroup } from '../protocol/packed.js';
-import type { RecordKey } from '../record-key.js';
-import type { Version } from '../version.js';
+import type { RecordKey } from '../record/record-key.js';
+import type { Version } from '../record/version.js';
 import type { RecordSource } from './record-source.js';
 
 /**

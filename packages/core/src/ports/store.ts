@@ -5,19 +5,19 @@
  * survives a power failure. Every engine must pass the suite in `@mendlog/core/conformance`.
  */
 
-import type { Job } from '../anti-entropy/job-states.js';
-import type { CatalogSlot } from '../catalog/catalog-entry.js';
+import type { CatalogSlot } from '../cluster/catalog/catalog-entry.js';
 import type { IndexRange } from '../digest/layout.js';
-import type { HintState } from '../hints/hint-policy.js';
-import type { KeyRange } from '../key-pages.js';
 import type { KeyState } from '../protocol/key-claims.js';
 import type { Listing, VersionRange } from '../protocol/listing.js';
 import type { PackedGroup } from '../protocol/packed.js';
-import type { RecordKey } from '../record-key.js';
-import type { VoteNote } from '../recovery/recovery-marker.js';
-import type { RequiredTokens } from '../search/query/required-tokens.js';
-import type { RecordId, Version } from '../version.js';
+import type { KeyRange } from '../record/key-pages.js';
+import type { RecordKey } from '../record/record-key.js';
+import type { RecordId, Version } from '../record/version.js';
+import type { Job } from '../repair/anti-entropy/job-states.js';
+import type { HintState } from '../repair/hints/hint-policy.js';
+import type { VoteNote } from '../repair/recovery/recovery-marker.js';
 import type { RecordSource } from './record-source.js';
+import type { RequiredTokens } from './required-tokens.js';
 import type {
   BlockShipping,
   ChangeTracking,

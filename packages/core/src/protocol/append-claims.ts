@@ -4,10 +4,11 @@
  *
  *   per claim 33 bytes, ascending by key, each key once: append key 16 | attempt u8 | version 16
  */
-import { MendlogError } from '../error-codes.js';
-import { LIMITS } from '../limits.js';
-import { APPEND_KEY_BYTES, compareClaims, type KeyClaim } from '../record-key.js';
-import { readVersion, VERSION_BYTES, writeVersion } from '../version.js';
+
+import { LIMITS } from '../common/limits.js';
+import { MendlogError } from '../errors/mendlog-error.js';
+import { APPEND_KEY_BYTES, compareClaims, type KeyClaim } from '../record/record-key.js';
+import { readVersion, VERSION_BYTES, writeVersion } from '../record/version.js';
 
 export interface AppendClaim extends KeyClaim {
   /** The append key, without its namespace. */

@@ -7,9 +7,9 @@
  * recovering and may lack acknowledged writes) do not.
  */
 import { TAG_BYTES } from '../digest/kernel.js';
-import { MendlogError } from '../error-codes.js';
-import { compareClaims, type KeyClaim } from '../record-key.js';
-import { readVersion, VERSION_BYTES, writeVersion } from '../version.js';
+import { MendlogError } from '../errors/mendlog-error.js';
+import { compareClaims, type KeyClaim } from '../record/record-key.js';
+import { readVersion, VERSION_BYTES, writeVersion } from '../record/version.js';
 import { compareTags } from './listing.js';
 
 /** Offsets of the version and the record hash in an encoded key state. */

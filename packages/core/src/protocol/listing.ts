@@ -7,10 +7,11 @@
  * listing that reaches its limit is marked as truncated and proves nothing beyond its last version. It
  * includes the trim watermark, because records at or below that were discarded rather than missed.
  */
+
+import { LIMITS } from '../common/limits.js';
 import { type DigestKernel, ROW_BYTES, TAG_BYTES } from '../digest/kernel.js';
 import type { IndexRange } from '../digest/layout.js';
-import { MendlogError } from '../error-codes.js';
-import { LIMITS } from '../limits.js';
+import { MendlogError } from '../errors/mendlog-error.js';
 import {
   compareVersions,
   ORIGIN_HIGHEST,
@@ -20,7 +21,7 @@ import {
   type Version,
   versionAfter,
   writeVersion,
-} from '../version.js';
+} from '../record/version.js';
 import { packItems } from './packed.js';
 
 export const LISTING_ENTRY_BYTES = VERSION_BYTES + TAG_BYTES;

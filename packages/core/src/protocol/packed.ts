@@ -6,9 +6,10 @@
  * Numbers are big-endian. A group belongs to one partition. Its items are contiguous, so decoding returns
  * views without copying. Appends, replication, fetches and pages all use this format.
  */
-import { MendlogError } from '../error-codes.js';
-import { LIMITS } from '../limits.js';
-import { type Draft, draftBytes, writeDraft, writeDraftFloor } from '../record.js';
+
+import { LIMITS } from '../common/limits.js';
+import { MendlogError } from '../errors/mendlog-error.js';
+import { type Draft, draftBytes, writeDraft, writeDraftFloor } from '../record/record.js';
 import { NameTable } from './name-table.js';
 
 /** The items of one partition: item i ends at `ends[i]` of `bytes`. */

@@ -4,9 +4,10 @@
  *
  *   per item 16 bytes: counter (8, big-endian) | tag prefix (8)
  */
-import { MendlogError } from '../error-codes.js';
-import { LIMITS } from '../limits.js';
-import { readCounter } from '../version.js';
+
+import { LIMITS } from '../common/limits.js';
+import { MendlogError } from '../errors/mendlog-error.js';
+import { readCounter } from '../record/version.js';
 
 export interface RecordItem {
   readonly counter: number;

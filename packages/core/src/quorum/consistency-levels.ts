@@ -4,7 +4,7 @@
  *
  * ANY is for writes only. It needs one replica or, if none is reachable, a hint on the coordinator.
  */
-import { MendlogError } from '../error-codes.js';
+import { MendlogError } from '../errors/mendlog-error.js';
 import { quorumOf, type ReplicaSet } from './replica-set.js';
 
 export const CONSISTENCY_LEVELS = ['ONE', 'TWO', 'THREE', 'QUORUM', 'ALL'] as const;

@@ -3,9 +3,9 @@
 import { chmodSync, constants, mkdirSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import type { BackupManifest } from '../storage/backup/manifest.js';
-import { flushToDisk } from '../storage/data-dir/durable-file.js';
-import { peekMeta, type StoreMeta, writeMeta } from '../storage/data-dir/meta-file.js';
+import type { BackupManifest } from '@mendlog/storage/backup';
+import { peekMeta, type StoreMeta, writeMeta } from '@mendlog/storage/data-dir';
+import { flushToDisk } from '@mendlog/storage/files';
 
 export interface CopyOptions {
   readonly from: string;

@@ -19,8 +19,8 @@ import {
   MendlogError,
   parseRecordId,
 } from '@mendlog/core';
+import { asBuffer } from '@mendlog/transport/as-buffer';
 import { z } from 'zod';
-import { asBuffer } from '../common/as-buffer.js';
 
 const FORMAT = 1;
 const Count = z.int().min(0);

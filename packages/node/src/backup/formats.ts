@@ -1,5 +1,5 @@
 /** What the backups, exports and imports of a running cluster share with those of a node. Not a public API. */
-export { flushToDisk } from '../storage/data-dir/durable-file.js';
+export { flushToDisk } from '@mendlog/storage/files';
 export { type Chunks, exportedText } from './decode-export.js';
 export { endLine, headerLine, recordLine } from './export-format.js';
 export { type ImportOptions, type ImportResult, type ImportTarget, importLines } from './import-lines.js';

@@ -1,5 +1,7 @@
 /** Imports an exported partition into a store. */
-import { type KnownLayout, packItems, type Store } from '@mendlog/core';
+
+import { packItems, type Store } from '@mendlog/core';
+import type { KnownLayout } from '@mendlog/core/cluster';
 import type { Chunks } from './decode-export.js';
 import { ImportConflictResolver } from './import-conflicts.js';
 import { type ImportOptions, type ImportResult, type ImportTarget, importLines } from './import-lines.js';

@@ -1,5 +1,10 @@
-export type { BackupOptions, BackupProgress } from '../storage/backup/create-backup.js';
-export type { BackedUpFile, BackedUpPartition, BackupManifest } from '../storage/backup/manifest.js';
+export type {
+  BackedUpFile,
+  BackedUpPartition,
+  BackupManifest,
+  BackupOptions,
+  BackupProgress,
+} from '@mendlog/storage/backup';
 export { type ExportOptions, exportPartition } from './export-partition.js';
 export type { ImportOptions, ImportResult } from './import-lines.js';
 export { importPartition } from './import-partition.js';

@@ -1,13 +1,11 @@
 /** Restores a backup into a data directory on which a node can start. */
 import { randomUUID } from 'node:crypto';
 import { MendlogError } from '@mendlog/core';
+import type { BackupManifest } from '@mendlog/storage/backup';
+import { checkFiles, type FileWork, TargetDirectory } from '@mendlog/storage/backup';
+import { lockDataDir, peekTokens } from '@mendlog/storage/data-dir';
+import { dataDirError } from '@mendlog/storage/files';
 import { checkNodeId } from '../common/peer-list.js';
-import { checkFiles, type FileWork } from '../storage/backup/check-backup-files.js';
-import type { BackupManifest } from '../storage/backup/manifest.js';
-import { TargetDirectory } from '../storage/backup/target-directory.js';
-import { lockDataDir } from '../storage/data-dir/data-dir-lock.js';
-import { dataDirError } from '../storage/data-dir/make-data-dir.js';
-import { peekTokens } from '../storage/data-dir/tokens-file.js';
 import { copyBackup } from './copy-backup.js';
 
 export interface RestoreOptions extends FileWork {

@@ -1,6 +1,6 @@
 /** Runs a long task written as a generator, and returns to the event loop at each `yield`. */
 
-import { type Caller, NO_DEADLINE, requestAbandoned } from '@mendlog/core';
+import { type Caller, NO_DEADLINE, requestAbandoned } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 
 /** Throws REQUEST_TIMEOUT if the caller has cancelled before the task is finished. */

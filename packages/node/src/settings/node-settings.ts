@@ -1,11 +1,8 @@
 /** The settings of a node. */
-import {
-  CONSISTENCY_LEVELS,
-  DIGEST_LAYOUT,
-  HINT_POLICY_DEFAULT,
-  MERKLE_DEFAULT,
-  MERKLE_DEPTH_MAX,
-} from '@mendlog/core';
+
+import { DIGEST_LAYOUT, MERKLE_DEFAULT, MERKLE_DEPTH_MAX } from '@mendlog/core';
+import { CONSISTENCY_LEVELS } from '@mendlog/core/quorum';
+import { HINT_POLICY_DEFAULT } from '@mendlog/core/repair';
 import { z } from 'zod';
 import { SERVER_SETTINGS } from './server-settings.js';
 import { integer, oneOf, setting, TIMER_MS_MAX, type ValuesOf } from './setting.js';

@@ -1,10 +1,17 @@
+/** `@mendlog/node/storage`, the entry point under which the store was released. The code is in packages/storage. */
 export type { IntegrityFinding } from '@mendlog/core';
-export { downgradeStore } from './conversion/downgrade-store.js';
-export { type MigrationOptions, migrateStore, needsMigration } from './conversion/migrate-store.js';
-export { type DataDirLock, lockDataDir } from './data-dir/data-dir-lock.js';
-export { readMeta, type StoreMeta } from './data-dir/meta-file.js';
-export { secretOfFolder } from './data-dir/stored-secret.js';
-export { openMigrated } from './open-store.js';
-export type { IntegrityReport } from './store/integrity-report.js';
-export { LmdbStore } from './store/lmdb-store.js';
-export type { LmdbStoreOptions } from './store/store-options.js';
+export {
+  type DataDirLock,
+  downgradeStore,
+  type IntegrityReport,
+  LmdbStore,
+  type LmdbStoreOptions,
+  lockDataDir,
+  type MigrationOptions,
+  migrateStore,
+  needsMigration,
+  openMigrated,
+  readMeta,
+  type StoreMeta,
+  secretOfFolder,
+} from '@mendlog/storage';

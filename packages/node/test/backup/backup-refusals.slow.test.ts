@@ -15,11 +15,11 @@ import {
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
+import { frame } from '../../../storage/test/support/records.js';
+import { spoilFrame, spoilIndex } from '../../../storage/test/support/spoil-frame.js';
+import { kernel, openStore, secret } from '../../../storage/test/support/test-store.js';
 import { restoreBackup, verifyBackup } from '../../src/backup/index.js';
 import { BackedUp, valueAt } from '../support/backed-up.js';
-import { frame } from '../support/records.js';
-import { spoilFrame, spoilIndex } from '../support/spoil-frame.js';
-import { kernel, openStore, secret } from '../support/test-store.js';
 
 const FILES = ['log/data.mdb', 'log/journal-0', 'meta.json'] as const;
 

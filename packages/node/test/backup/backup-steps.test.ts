@@ -4,11 +4,11 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
+import { LmdbDatabase } from '../../../storage/src/engine/system/lmdb-database.js';
+import { writeLines } from '../../../storage/test/support/log-lines.js';
+import { segmentPaths } from '../../../storage/test/support/spoil-frame.js';
+import { kernel, openStore, secret, TestStore } from '../../../storage/test/support/test-store.js';
 import { verifyBackup } from '../../src/backup/verify-backup.js';
-import { LmdbDatabase } from '../../src/storage/engine/system/lmdb-database.js';
-import { writeLines } from '../support/log-lines.js';
-import { segmentPaths } from '../support/spoil-frame.js';
-import { kernel, openStore, secret, TestStore } from '../support/test-store.js';
 
 afterEach(() => vi.restoreAllMocks());
 

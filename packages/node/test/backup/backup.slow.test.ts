@@ -6,13 +6,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { frameVersion, putKey, type Store } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
+import { readMeta, writeMeta } from '../../../storage/src/data-dir/meta-file.js';
+import { counters, frame, groupOf } from '../../../storage/test/support/records.js';
+import { expectDigestsOf, framesOf, hex, UNBOUNDED } from '../../../storage/test/support/store-digests.js';
+import { kernel, openStore, secret } from '../../../storage/test/support/test-store.js';
 import { restoreBackup, verifyBackup } from '../../src/backup/index.js';
-import { createNode } from '../../src/node.js';
-import { readMeta, writeMeta } from '../../src/storage/data-dir/meta-file.js';
+import { createNode } from '../../src/process/create-node.js';
 import { BackedUp, held, keyed, summariesOf } from '../support/backed-up.js';
-import { counters, frame, groupOf } from '../support/records.js';
-import { expectDigestsOf, framesOf, hex, UNBOUNDED } from '../support/store-digests.js';
-import { kernel, openStore, secret } from '../support/test-store.js';
 
 const BAD_CONFIG = expect.objectContaining({ code: 'BAD_CONFIG' });
 const HOT_SECONDS = Number(process.env.MENDLOG_BACKUP_SECONDS ?? 1);

@@ -13,12 +13,12 @@ import {
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
+import { counters, frame, groupOf, version } from '../../../storage/test/support/records.js';
+import { spoilFrames } from '../../../storage/test/support/spoil-frame.js';
+import { hex } from '../../../storage/test/support/store-digests.js';
+import { kernel, openStore, TestStore, tagKeyOf } from '../../../storage/test/support/test-store.js';
 import { exportPartition, importPartition } from '../../src/backup/index.js';
 import { held } from '../support/backed-up.js';
-import { counters, frame, groupOf, version } from '../support/records.js';
-import { spoilFrames } from '../support/spoil-frame.js';
-import { hex } from '../support/store-digests.js';
-import { kernel, openStore, TestStore, tagKeyOf } from '../support/test-store.js';
 
 /** The engines that stand behind the storage port. */
 const ENGINES = ['LMDB', 'memory'] as const;

@@ -3,8 +3,8 @@
 import { gzipSync } from 'node:zlib';
 import { MemoryStore } from '@mendlog/core';
 import { describe, expect, test } from 'vitest';
+import { kernel, tagKeyOf } from '../../../storage/test/support/test-store.js';
 import { importPartition } from '../../src/backup/index.js';
-import { kernel, tagKeyOf } from '../support/test-store.js';
 
 const LINES = [
   '{"mendlog":"partition","format":1,"partition":"colours","head":2,"trimmedTo":0}',

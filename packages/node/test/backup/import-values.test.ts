@@ -2,9 +2,9 @@
 import { decodeFrame, encodeFrame, type LogRecord, putKey } from '@mendlog/core';
 import { describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
+import { groupOf, version } from '../../../storage/test/support/records.js';
+import { openStore } from '../../../storage/test/support/test-store.js';
 import { exportPartition, importPartition } from '../../src/backup/index.js';
-import { groupOf, version } from '../support/records.js';
-import { openStore } from '../support/test-store.js';
 
 /** A value of a key by its writer; none where it was deleted. */
 interface Written {

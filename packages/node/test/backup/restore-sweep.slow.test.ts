@@ -2,7 +2,7 @@
 
 import { Seeded } from '@mendlog/core/conformance';
 import { expect, test, vi } from 'vitest';
-import { counters } from '../support/records.js';
+import { counters } from '../../../storage/test/support/records.js';
 import { TestCluster } from '../support/test-cluster.js';
 
 const SEED = Number(process.env.MENDLOG_SWEEP_SEED ?? 1);

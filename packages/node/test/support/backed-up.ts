@@ -4,11 +4,11 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeFrame, type Store } from '@mendlog/core';
 import { type TemporaryFolder, temporaryFolder } from '../../../../tests/support/temporary-folder.js';
+import type { LmdbStore } from '../../../storage/src/store/lmdb-store.js';
+import { counters, frame, groupOf, version } from '../../../storage/test/support/records.js';
+import { framesOf, hex } from '../../../storage/test/support/store-digests.js';
+import { openStore } from '../../../storage/test/support/test-store.js';
 import type { BackupManifest } from '../../src/backup/index.js';
-import type { LmdbStore } from '../../src/storage/store/lmdb-store.js';
-import { counters, frame, groupOf, version } from './records.js';
-import { framesOf, hex } from './store-digests.js';
-import { openStore } from './test-store.js';
 
 export class BackedUp implements AsyncDisposable {
   readonly store: LmdbStore;

@@ -1,7 +1,7 @@
 // Somebody who uses a node as it is meant to be used, over REST and over a binary connection, all the time.
 import type { NodeCalls } from '@mendlog/node';
 import { Connection } from '@mendlog/transport/connection';
-import { eventually } from './eventually.js';
+import { eventually } from '../../../storage/test/support/eventually.js';
 
 const TIMEOUT_MS = 15_000;
 

@@ -1,6 +1,6 @@
 // Bytes to a port, as nobody's HTTP client would send them, and what comes back until the end.
 import { connect } from 'node:net';
-import { eventually } from './eventually.js';
+import { eventually } from '../../../storage/test/support/eventually.js';
 
 export interface RawAnswer {
   /** Undefined where the connection was closed without an answer. */

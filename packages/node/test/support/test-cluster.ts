@@ -17,8 +17,8 @@ import {
 import { freePort, freePorts } from '@mendlog/node/free-ports';
 import { Connection } from '@mendlog/transport/connection';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
+import { eventually } from '../../../storage/test/support/eventually.js';
 import { restoreBackup } from '../../src/backup/restore-backup.js';
-import { eventually } from './eventually.js';
 
 const HOST = '127.0.0.1';
 const START_ATTEMPTS_MAX = 5;

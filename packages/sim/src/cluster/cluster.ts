@@ -1,7 +1,8 @@
 /** The machines of a run, their network, and production clients that connect to them. */
 import type { Client, ClientOptions } from '@mendlog/client';
 import { createClientOn } from '@mendlog/client/internal';
-import { type Membership, membersOf, rankedMembers } from '@mendlog/core';
+import { rankedMembers } from '@mendlog/core';
+import { type Membership, membersOf } from '@mendlog/core/cluster';
 import type { NodeCalls } from '@mendlog/node';
 import { Connection } from '@mendlog/transport/connection';
 import type { Scenario } from '../scenario.js';

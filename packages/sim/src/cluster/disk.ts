@@ -4,18 +4,15 @@
  */
 
 import {
-  type ClusterIdentity,
   formatVersion,
-  type KnownLayout,
   MemoryDisk,
   MemoryStore,
   type MemoryStoreOptions,
   MendlogError,
-  type SeenPositions,
-  type StoreRun,
-  type TokenEntry,
   type Version,
 } from '@mendlog/core';
+import type { KnownLayout, TokenEntry } from '@mendlog/core/cluster';
+import type { ClusterIdentity, SeenPositions, StoreRun } from '@mendlog/core/repair';
 import { loadKernel } from '@mendlog/merkle';
 import type { MembershipNote } from '@mendlog/node';
 import { BlockVolume } from '../storage/block-volume.js';

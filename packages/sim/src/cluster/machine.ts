@@ -4,7 +4,6 @@ import { inspect } from 'node:util';
 import { toMendlogError } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
 import type { Log, NodeOptions } from '@mendlog/node';
-import type { BlockStore } from '@mendlog/node/internal';
 import {
   NO_DISK,
   type NodeHandlers,
@@ -12,6 +11,7 @@ import {
   type RunningNode,
   startNode,
 } from '@mendlog/node/internal';
+import type { BlockStore } from '@mendlog/storage/engine';
 import { BlockVolume } from '../storage/block-volume.js';
 import type { Network } from '../world/network.js';
 import { type ClockError, SimProcess } from '../world/process.js';

@@ -5,7 +5,7 @@ import {
   RUNS_MAX,
   type SeenPositions,
   type StorePosition,
-} from '@mendlog/core';
+} from '@mendlog/core/repair';
 import type { NodeNotes } from '@mendlog/node';
 import type { Lineage } from '@mendlog/node/internal';
 import type { Disk, Metadata } from './disk.js';

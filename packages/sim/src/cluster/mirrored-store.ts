@@ -1,7 +1,7 @@
 /** Runs a node on the block store. The disk's MemoryStore follows its commands, for the checks to read. */
 
 import { frameVersion, itemsOf } from '@mendlog/core';
-import type { BlockStore, DecodedCommand } from '@mendlog/node/internal';
+import type { BlockStore, DecodedCommand } from '@mendlog/storage/engine';
 import type { BlockVolume } from '../storage/block-volume.js';
 import { groupsOf, mirrorCommand } from '../storage/mirror-command.js';
 import type { SimProcess } from '../world/process.js';

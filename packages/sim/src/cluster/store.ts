@@ -8,7 +8,6 @@ import {
   type IntegrityStep,
   itemsOf,
   type KeyState,
-  type Membership,
   MemoryStore,
   type PackedGroup,
   type Page,
@@ -19,6 +18,7 @@ import {
   type TailPage,
   type Version,
 } from '@mendlog/core';
+import type { Membership } from '@mendlog/core/cluster';
 import type { MembershipNote } from '@mendlog/node';
 import type { SimProcess } from '../world/process.js';
 import { type Disk, recordName, type StoredRecord } from './disk.js';

@@ -3,7 +3,8 @@
  * loses data only while all others are in sync, and every record keeps an intact copy.
  */
 
-import { hasPassed, majorityOf } from '@mendlog/core';
+import { majorityOf } from '@mendlog/core/quorum';
+import { hasPassed } from '@mendlog/core/repair';
 import type { Cluster } from '../cluster/cluster.js';
 import { Disk, recordName, type StoredRecord } from '../cluster/disk.js';
 import type { Machine } from '../cluster/machine.js';

@@ -9,17 +9,15 @@
  *
  * Each change has unique settings, so an entry's content identifies its change.
  */
+
+import { compareVersions, formatVersion, VERSION_LOWEST, type Version } from '@mendlog/core';
 import {
   type CatalogEntry,
   type ChangeOutcome,
   type ChangeStep,
   catalogEntryText,
-  compareVersions,
-  formatVersion,
-  majorityOf,
-  VERSION_LOWEST,
-  type Version,
-} from '@mendlog/core';
+} from '@mendlog/core/cluster';
+import { majorityOf } from '@mendlog/core/quorum';
 import type { CatalogChangeObserver } from '@mendlog/node/internal';
 import type { Cluster } from '../cluster/cluster.js';
 import type { Disk } from '../cluster/disk.js';

@@ -7,7 +7,9 @@
  *   - In every epoch, every majority of a partition's replicas has each record that a majority acknowledged.
  *   - In the end all members are in the last epoch, and none holds records that are placed elsewhere.
  */
-import { formatVersion, idsOf, type Membership, majorityOf } from '@mendlog/core';
+import { formatVersion } from '@mendlog/core';
+import { idsOf, type Membership } from '@mendlog/core/cluster';
+import { majorityOf } from '@mendlog/core/quorum';
 import type { MembershipNote } from '@mendlog/node';
 import type { NodeHandlers } from '@mendlog/node/internal';
 import type { Cluster } from '../cluster/cluster.js';

@@ -1,13 +1,8 @@
 /** Connects the monitors to the nodes: to their stores, their request handlers, and their decisions. */
 
-import {
-  decodeItems,
-  decodePacked,
-  itemsOf,
-  type Membership,
-  NO_VOTE,
-  type PackedGroup,
-} from '@mendlog/core';
+import { decodeItems, decodePacked, itemsOf, type PackedGroup } from '@mendlog/core';
+import type { Membership } from '@mendlog/core/cluster';
+import { NO_VOTE } from '@mendlog/core/quorum';
 import type { MembershipNote } from '@mendlog/node';
 import {
   LOCAL_CALLER,

@@ -8,19 +8,17 @@
  *   I13  a purge removes no live record, and its watermark rises only when it is true; a replica that has lost data
  *        counts toward quorums only when it has the acknowledged records again
  */
+
 import {
-  acknowledgementsNeeded,
   compareVersions,
   decodePacked,
   formatVersion,
   frameKey,
   frameVersion,
   itemsOf,
-  type Level,
   type PackedGroup,
-  responsesNeeded,
-  type WriteOutcome,
 } from '@mendlog/core';
+import { acknowledgementsNeeded, type Level, responsesNeeded, type WriteOutcome } from '@mendlog/core/quorum';
 import type { Cluster } from '../cluster/cluster.js';
 import { type Disk, recordName, type StoredRecord } from '../cluster/disk.js';
 import type { Machine } from '../cluster/machine.js';

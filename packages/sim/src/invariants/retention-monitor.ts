@@ -5,7 +5,8 @@
  * A leader decides while others write, delete and configure. So every record that was live at some time since its pass
  * began counts in its favour, and so does every setting that was current since then.
  */
-import { compareVersions, type Retention } from '@mendlog/core';
+import { compareVersions } from '@mendlog/core';
+import type { Retention } from '@mendlog/core/logs';
 import type { Cluster } from '../cluster/cluster.js';
 import { type Disk, recordName } from '../cluster/disk.js';
 import type { CatalogMonitor } from './catalog-monitor.js';

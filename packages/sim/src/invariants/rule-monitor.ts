@@ -3,7 +3,10 @@
  * is too old by true time, or if the rule's partitions are too large. The rule was current during the pass, and the
  * partition had neither retention of its own nor a consumer to wait for (no consumer runs in this simulation).
  */
-import { type CatalogEntry, decodeFrame, type RetentionRule, RULES_ENTRY, ruleFor } from '@mendlog/core';
+
+import { decodeFrame } from '@mendlog/core';
+import type { CatalogEntry } from '@mendlog/core/cluster';
+import { type RetentionRule, RULES_ENTRY, ruleFor } from '@mendlog/core/logs';
 import type { Cluster } from '../cluster/cluster.js';
 import { recordName } from '../cluster/disk.js';
 import { losesData } from '../scenario.js';

@@ -7,7 +7,7 @@ import {
   compressBlocks,
   type DecodedCommand,
   type EngineSettings,
-} from '@mendlog/node/internal';
+} from '@mendlog/storage/engine';
 import type { SimProcess } from '../world/process.js';
 import type { Random } from '../world/random.js';
 import type { World } from '../world/world.js';

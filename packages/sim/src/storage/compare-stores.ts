@@ -18,7 +18,7 @@ import {
   VERSION_LOWEST,
   type VersionRange,
 } from '@mendlog/core';
-import type { BlockStore } from '@mendlog/node/internal';
+import type { BlockStore } from '@mendlog/storage/engine';
 
 export interface Comparison {
   /** Records may then be corrupt, but never absent or different. */

@@ -8,9 +8,9 @@ import {
   type MemoryStore,
   type PackedGroup,
   packItems,
-  type VoteNote,
 } from '@mendlog/core';
-import type { DecodedCommand } from '@mendlog/node/internal';
+import type { VoteNote } from '@mendlog/core/repair';
+import type { DecodedCommand } from '@mendlog/storage/engine';
 
 export interface Mirror {
   readonly contents: MemoryDisk;

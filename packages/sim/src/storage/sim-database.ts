@@ -1,7 +1,7 @@
 /** Sorted tables with atomic commits. Lookups use binary search, so a corrupt key hides rows as it does in LMDB. */
 
 import { MendlogError } from '@mendlog/core';
-import type { Database, RowChange, StoredRow } from '@mendlog/node/internal';
+import type { Database, RowChange, StoredRow } from '@mendlog/storage/engine';
 import type { Random } from '../world/random.js';
 import type { World } from '../world/world.js';
 import { type DriveAccess, driveFailure, withFlippedBit } from './sim-drive.js';

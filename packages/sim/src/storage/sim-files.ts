@@ -1,7 +1,7 @@
 /** Files with a page cache. A power cut keeps any subset of the unflushed sectors, names and deletions. */
 
 import { MendlogError } from '@mendlog/core';
-import type { Files } from '@mendlog/node/internal';
+import type { Files } from '@mendlog/storage/engine';
 import type { Random } from '../world/random.js';
 import type { World } from '../world/world.js';
 import { type DriveAccess, driveFailure } from './sim-drive.js';

@@ -13,7 +13,7 @@ import {
   type RecordKey,
   type RecordSource,
 } from '@mendlog/core';
-import type { BlockStore } from '@mendlog/node/internal';
+import type { BlockStore } from '@mendlog/storage/engine';
 import type { Random } from '../world/random.js';
 
 export const STORE_PARTITIONS = ['a', 'b', 'c'] as const;

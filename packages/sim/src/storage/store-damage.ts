@@ -1,7 +1,7 @@
 /** Corrupts a block store, one place at a time, and heals it as the scrub and a peer would. */
 
 import { type IntegrityFinding, packItems } from '@mendlog/core';
-import type { BlockStore } from '@mendlog/node/internal';
+import type { BlockStore } from '@mendlog/storage/engine';
 import type { Random } from '../world/random.js';
 import { textOf } from './compare-stores.js';
 import { withFlippedBit } from './sim-drive.js';

@@ -10,7 +10,7 @@ import {
   itemsOf,
   type TailRecord,
 } from '@mendlog/core';
-import type { BlockStore } from '@mendlog/node/internal';
+import type { BlockStore } from '@mendlog/storage/engine';
 import { Disk } from '../cluster/disk.js';
 import { SimProcess } from '../world/process.js';
 import type { World } from '../world/world.js';

@@ -3,7 +3,8 @@
  * whatever it knows of the partition, the read finds what was acknowledged before, unless the partition was dropped since.
  */
 import { type Client, type Partition, textCodec } from '@mendlog/client';
-import { decodeFrame, formatVersion, type PartitionSettings } from '@mendlog/core';
+import { decodeFrame, formatVersion } from '@mendlog/core';
+import type { PartitionSettings } from '@mendlog/core/cluster';
 import { recordName } from '../cluster/disk.js';
 import type { LedgerRecord } from '../invariants/record-ledger.js';
 import { losesData } from '../scenario.js';

@@ -6,7 +6,8 @@
  * is not served by a node that confirmed the revocation, that started after it, or whose lease has passed since.
  */
 import type { Client } from '@mendlog/client';
-import { majorityOf, toMendlogError } from '@mendlog/core';
+import { toMendlogError } from '@mendlog/core';
+import { majorityOf } from '@mendlog/core/quorum';
 import type { Disk } from '../cluster/disk.js';
 import type { Machine } from '../cluster/machine.js';
 import { isolate } from '../faults/fault.js';

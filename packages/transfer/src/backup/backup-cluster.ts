@@ -1,14 +1,10 @@
 /** Backs up a running cluster: one copy of each record, with the partitions' options, the rules, the tokens and the consumers. */
 
 import type { Client, PartitionTotals } from '@mendlog/client';
-import {
-  CONSUMERS_PARTITION,
-  FOUNDERS_MAX,
-  importedUntilKey,
-  MendlogError,
-  RESTRICTION_PREFIX,
-  type TokenEntry,
-} from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
+import type { TokenEntry } from '@mendlog/core/cluster';
+import { CONSUMERS_PARTITION, importedUntilKey, RESTRICTION_PREFIX } from '@mendlog/core/logs';
+import { FOUNDERS_MAX } from '@mendlog/core/repair';
 import type { NodeCalls } from '@mendlog/node';
 import { ClusterCalls } from '../cluster/cluster-calls.js';
 import { PartitionSource } from '../cluster/partition-source.js';

@@ -1,5 +1,6 @@
 /** Counts the restored records that a partition's retention will not keep. */
-import { frameIsTombstone, frameTimeMs, type Retention } from '@mendlog/core';
+import { frameIsTombstone, frameTimeMs } from '@mendlog/core';
+import type { Retention } from '@mendlog/core/logs';
 
 export class ExpiredRecords {
   readonly #retention: Retention;

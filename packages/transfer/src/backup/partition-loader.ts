@@ -1,13 +1,7 @@
 /** The steps that the restore of a cluster and that of a single partition share. Each is safe to repeat. */
 import { bytesCodec, type Client } from '@mendlog/client';
-import {
-  checkPartitionOptions,
-  encodeItems,
-  frameCounter,
-  MendlogError,
-  type PartitionOptions,
-  readFrame,
-} from '@mendlog/core';
+import { encodeItems, frameCounter, MendlogError, readFrame } from '@mendlog/core';
+import { checkPartitionOptions, type PartitionOptions } from '@mendlog/core/cluster';
 import type { Loaded } from '@mendlog/node';
 import type { ClusterCalls } from '../cluster/cluster-calls.js';
 import { loadFrames } from '../cluster/load-frames.js';

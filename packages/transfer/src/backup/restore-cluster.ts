@@ -8,7 +8,8 @@
  */
 
 import type { Client } from '@mendlog/client';
-import { MendlogError, type PartitionOptions } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
+import type { PartitionOptions } from '@mendlog/core/cluster';
 import { ClusterCalls } from '../cluster/cluster-calls.js';
 import { PartitionSource } from '../cluster/partition-source.js';
 import { inParallel } from '../in-parallel.js';

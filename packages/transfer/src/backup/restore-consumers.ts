@@ -1,7 +1,8 @@
 /** Restores the keys of the consumers' partition. See the nodes' consumer-store.ts for their layout. */
 
 import { type TailCursor, textCodec } from '@mendlog/client';
-import { CONSUMERS_PARTITION, RESTRICTION_PREFIX, readFrame } from '@mendlog/core';
+import { readFrame } from '@mendlog/core';
+import { CONSUMERS_PARTITION, RESTRICTION_PREFIX } from '@mendlog/core/logs';
 import { PartitionSource } from '../cluster/partition-source.js';
 import { inParallel } from '../in-parallel.js';
 import { readChunk } from './chunks.js';

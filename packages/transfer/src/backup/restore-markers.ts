@@ -1,6 +1,8 @@
 /** What says which backup a cluster or a partition comes from. For a cluster, these are keys in the consumers' partition. */
 import { type Client, type Partition, textCodec } from '@mendlog/client';
-import { CONSUMERS_PARTITION, MendlogError, type PartitionOptions } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
+import type { PartitionOptions } from '@mendlog/core/cluster';
+import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
 import type { ClusterCalls } from '../cluster/cluster-calls.js';
 import { sha256Of } from './chunks.js';
 import type { Manifest } from './manifest.js';

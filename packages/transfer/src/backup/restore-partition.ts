@@ -4,16 +4,9 @@
  *   create with a marker and without limits --> trim --> records --> consumers --> options, which replace the marker
  */
 import type { Client } from '@mendlog/client';
-import {
-  checkPartitionName,
-  frameCounter,
-  LIMITS,
-  MendlogError,
-  type PartitionOptions,
-  type Retention,
-  readFrame,
-  ruleFor,
-} from '@mendlog/core';
+import { checkPartitionName, frameCounter, LIMITS, MendlogError, readFrame } from '@mendlog/core';
+import type { PartitionOptions } from '@mendlog/core/cluster';
+import { type Retention, ruleFor } from '@mendlog/core/logs';
 import type { Described } from '@mendlog/node';
 import { ClusterCalls } from '../cluster/cluster-calls.js';
 import { batchesOf } from '../cluster/load-frames.js';

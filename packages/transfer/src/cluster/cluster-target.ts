@@ -3,14 +3,12 @@
 import { randomBytes } from 'node:crypto';
 import { bytesCodec, type Client, jsonCodec, type Partition } from '@mendlog/client';
 import {
-  CONSUMERS_PARTITION,
   decodeFrame,
   encodeFrame,
   encodePacked,
   expectSameRecord,
   formatVersion,
   ImportConflicts,
-  importedUntilKey,
   LIMITS,
   type LogRecord,
   MendlogError,
@@ -18,6 +16,7 @@ import {
   packItems,
   putKey,
 } from '@mendlog/core';
+import { CONSUMERS_PARTITION, importedUntilKey } from '@mendlog/core/logs';
 import type { Loaded } from '@mendlog/node';
 import type { ImportOptions, ImportTarget } from '@mendlog/node/formats';
 import { ClusterCalls } from './cluster-calls.js';

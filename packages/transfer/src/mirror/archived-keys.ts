@@ -5,7 +5,9 @@
  * of a node is a new writer, so a restore shows as a writer that begins after all others have ended, at a counter that
  * they had passed. It begins a new history, whose records replace those of the earlier ones.
  */
-import { CLOCKS_APART_MS, compareVersions, type LogRecord, MendlogError, type Version } from '@mendlog/core';
+
+import { compareVersions, type LogRecord, MendlogError, type Version } from '@mendlog/core';
+import { CLOCKS_APART_MS } from '@mendlog/core/cluster';
 
 interface Span {
   lowest: number;

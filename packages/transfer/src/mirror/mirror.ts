@@ -2,16 +2,9 @@
 import type { LostRecord } from '@mendlog/client';
 import { bytesCodec, type Client, type TailGap } from '@mendlog/client';
 import { checkNames, namesOf, poolOf } from '@mendlog/client/internal';
-import {
-  allowsPartition,
-  checkConsumerName,
-  checkDeadLetter,
-  deadLetterKey,
-  isPartitionPattern,
-  MendlogError,
-  messageOf,
-  toMendlogError,
-} from '@mendlog/core';
+import { MendlogError, messageOf, toMendlogError } from '@mendlog/core';
+import { allowsPartition, isPartitionPattern } from '@mendlog/core/cluster';
+import { checkConsumerName, checkDeadLetter, deadLetterKey } from '@mendlog/core/logs';
 import { sha256Of } from '../backup/chunks.js';
 import { type S3Options, S3Store } from '../stores/s3-store.js';
 import { ArchiveSink } from './archive-sink.js';

@@ -6,7 +6,8 @@
  * other held is among its own arrivals so far. That is a checkpoint, and it takes effect once those arrivals
  * have been delivered.
  */
-import { type ArrivalCursor, majorityOf } from '@mendlog/core';
+import type { ArrivalCursor } from '@mendlog/core';
+import { majorityOf } from '@mendlog/core/quorum';
 import type { TailEnd } from './tail-messages.js';
 
 /** The other replicas' states, and the tail's place, when a request is sent to the serving replica. */

@@ -6,7 +6,8 @@
  * a timestamp at or below it was delivered or predates the tail. The timestamp is needed because a restored
  * cluster uses its counters again.
  */
-import { type ArrivalCursor, MendlogError, majorityOf } from '@mendlog/core';
+import { type ArrivalCursor, MendlogError } from '@mendlog/core';
+import { majorityOf } from '@mendlog/core/quorum';
 import { TailGaps } from './tail-gaps.js';
 import type { TailEnd } from './tail-messages.js';
 

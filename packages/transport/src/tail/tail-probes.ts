@@ -1,5 +1,6 @@
 /** Polls all replicas while one of them serves a tail, and acts on what their comparison finds. */
-import { type MendlogError, majorityOf, toMendlogError } from '@mendlog/core';
+import { type MendlogError, toMendlogError } from '@mendlog/core';
+import { majorityOf } from '@mendlog/core/quorum';
 import type { Runtime, Timer } from '../runtime.js';
 import { hasCurrentMajority, ReplicaComparison } from './replica-comparison.js';
 import { lowWaterOf, type TailCursorTracker } from './tail-cursor.js';

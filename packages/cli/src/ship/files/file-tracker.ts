@@ -9,7 +9,7 @@
  */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { counted } from '../../format-numbers.js';
+import { counted } from '../../terminal/format-numbers.js';
 import { warn, warnRarely } from '../messages.js';
 import { Candidate } from './candidate.js';
 import { FollowedFile } from './followed-file.js';

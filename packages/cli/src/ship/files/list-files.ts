@@ -13,7 +13,7 @@ import {
 import { basename, dirname, join, sep } from 'node:path';
 import { codeOf } from '@mendlog/core';
 import { globSync } from 'tinyglobby';
-import { whyUnreadable } from '../../file-errors.js';
+import { whyUnreadable } from '../../common/file-errors.js';
 import { warnRarely } from '../messages.js';
 import { COMPRESSED, formerNames } from './rotated-names.js';
 import type { Position } from './state-directory.js';

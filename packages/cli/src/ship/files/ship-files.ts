@@ -4,8 +4,8 @@
  */
 import { setTimeout as delay, setImmediate as nextIteration } from 'node:timers/promises';
 import { MendlogError } from '@mendlog/core';
-import { expandPath } from '../../expand-path.js';
-import { counted } from '../../format-numbers.js';
+import { expandPath } from '../../common/expand-path.js';
+import { counted } from '../../terminal/format-numbers.js';
 import type { BatchWriter } from '../batch-writer.js';
 import { warn } from '../messages.js';
 import { type Batch, BatchReader } from './batch-reader.js';

@@ -3,9 +3,9 @@ import { createHash } from 'node:crypto';
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { codeOf, MendlogError } from '@mendlog/core';
-import { flushNames, tryLockFile, writeDurably } from '@mendlog/node/data-dir';
-import { whyUnreadable } from '../../file-errors.js';
-import { outputFailure } from '../../signals.js';
+import { flushNames, tryLockFile, writeDurably } from '@mendlog/storage/files';
+import { whyUnreadable } from '../../common/file-errors.js';
+import { outputFailure } from '../../common/signals.js';
 import type { Fingerprint } from './fingerprint.js';
 
 const FORMAT = 1;

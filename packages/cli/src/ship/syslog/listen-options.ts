@@ -3,8 +3,8 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type TlsOptions } from 'node:tls';
 import { MendlogError, messageOf, textOf } from '@mendlog/core';
-import { expandPath } from '../../expand-path.js';
-import { whyUnreadable } from '../../file-errors.js';
+import { expandPath } from '../../common/expand-path.js';
+import { whyUnreadable } from '../../common/file-errors.js';
 
 export interface SyslogOptions {
   readonly syslog?: readonly string[];

@@ -1,8 +1,8 @@
 /** Ships syslog messages as they were sent. Queries parse them, so nothing in a message decides where it is stored. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { isLoopback } from '@mendlog/node/config';
-import { counted } from '../../format-numbers.js';
-import { untilStopped } from '../../signals.js';
+import { untilStopped } from '../../common/signals.js';
+import { counted } from '../../terminal/format-numbers.js';
 import type { BatchWriter } from '../batch-writer.js';
 import { warn } from '../messages.js';
 import { kernelDropCounter } from './kernel-drops.js';

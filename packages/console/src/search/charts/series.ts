@@ -1,5 +1,5 @@
 /** Turns the rows of a `stats` pipe into one line per group. */
-import type { QueryRow } from '@mendlog/core';
+import type { QueryRow } from '@mendlog/query';
 import { excerpt } from '../../records/highlight.ts';
 import { cellOf, LEVELS, textOf } from '../cells.ts';
 

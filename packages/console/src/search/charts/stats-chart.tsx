@@ -1,5 +1,5 @@
 /** One function of a `stats` result: as lines if it has buckets of time, and otherwise as a bar per group. */
-import type { Pipe, QueryRow } from '@mendlog/core';
+import type { Pipe, QueryRow } from '@mendlog/query';
 import { useMemo, useState } from 'preact/hooks';
 import { excerpt } from '../../records/highlight.ts';
 import { number } from '../../words.ts';

@@ -1,5 +1,5 @@
 /** Decides what can follow the text before the caret. That text is unfinished, so the parser is of no help. */
-import { fieldEquals, type PipeName, quotedName, STATS_FUNCTIONS, unquote } from '@mendlog/core';
+import { fieldEquals, type PipeName, quotedName, STATS_FUNCTIONS, unquote } from '@mendlog/query';
 import { excerpt } from '../../records/highlight.ts';
 
 export interface Place {

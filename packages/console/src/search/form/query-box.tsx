@@ -1,5 +1,5 @@
 /** The query field. It completes pipes, and the fields and values in the chosen partitions and time range. */
-import { BUILT_IN_FIELDS, QUERY_LIMITS, quote, quotedName } from '@mendlog/core';
+import { BUILT_IN_FIELDS, QUERY_LIMITS, quote, quotedName } from '@mendlog/query';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Failure } from '../../failure.ts';
 import { pause } from '../../live.ts';

@@ -1,6 +1,6 @@
 /** Saves a search's records as the lines that were sent, newest first. */
 
-import type { QueryRow } from '@mendlog/core';
+import type { QueryRow } from '@mendlog/query';
 import { useEffect, useState } from 'preact/hooks';
 import { failureOf } from '../../failure.ts';
 import { storedBytes } from '../../records/value.ts';

@@ -1,5 +1,5 @@
 /** Whole records: time, level, partition, the chosen fields and the message. A row opens to its fields and stored text. */
-import { BUILT_IN_FIELDS, type QueryRow } from '@mendlog/core';
+import { BUILT_IN_FIELDS, type QueryRow } from '@mendlog/query';
 import { useMemo, useState } from 'preact/hooks';
 import { FailureNote } from '../../parts/basics.tsx';
 import { VirtualTable } from '../../parts/virtual-table.tsx';

@@ -1,5 +1,5 @@
 /** The Patterns tab. */
-import type { QueryRow } from '@mendlog/core';
+import type { QueryRow } from '@mendlog/query';
 import { FailureNote } from '../../parts/basics.tsx';
 import { excerpt } from '../../records/highlight.ts';
 import { type Address, hashOf } from '../address.ts';

@@ -1,5 +1,5 @@
 /** Finds the patterns of a search, and which of them the preceding period lacks. */
-import { type QueryRow, quote, quotedName } from '@mendlog/core';
+import { type QueryRow, quote, quotedName } from '@mendlog/query';
 import { counted, instant } from '../../words.ts';
 import type { Scope } from '../address.ts';
 import { hasDroppedGroups } from '../fields.ts';

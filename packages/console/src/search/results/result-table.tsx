@@ -1,5 +1,5 @@
 /** Rows with named columns, which can be sorted and saved as CSV. */
-import type { QueryRow } from '@mendlog/core';
+import type { QueryRow } from '@mendlog/query';
 import type { ComponentChildren } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { VirtualTable } from '../../parts/virtual-table.tsx';

@@ -1,5 +1,5 @@
 /** The rows on screen: consecutive pages of one result. */
-import type { QueryRow } from '@mendlog/core';
+import type { QueryRow } from '@mendlog/query';
 import { timeZone } from '../../words.ts';
 import { sorted } from '../cells.ts';
 import type { Search } from '../query.ts';

@@ -1,5 +1,5 @@
 /** Reads the record behind a row, whose `_raw` is only its text. */
-import type { QueryRow } from '@mendlog/core';
+import type { QueryRow } from '@mendlog/query';
 import { api } from '../../api.ts';
 import type { Entry } from '../../records/list.ts';
 import type { Scope } from '../address.ts';

@@ -1,0 +1,104 @@
+/**
+ * Connects to the cluster that a command targets. In order of precedence: `--cluster`, MENDLOG_CLUSTER,
+ * `peers` in the configuration (as on a node's machine), and the ports of `npm start`.
+ */
+import { type Client, type ClientOptions, createClient } from '@mendlog/client';
+import { type ErrorCode, MendlogError, toMendlogError } from '@mendlog/core';
+import type { Health } from '@mendlog/node';
+import { readConfig } from '../common/config.js';
+import { readSecret } from '../common/secret.js';
+import { listed } from '../flags/value-parsers.js';
+import { authorizationFor, credentialsWith, needsToken } from './credentials.js';
+import { restCall, useCredentials } from './rest-call.js';
+
+export interface ClusterOptions {
+  readonly cluster?: readonly string[];
+  readonly secretFile?: string;
+  readonly config?: string;
+  readonly json?: boolean;
+}
+
+export interface RunningCluster extends AsyncDisposable {
+  /** URL of the node or gateway that responded first. */
+  readonly url: string;
+  readonly health: Health;
+  readonly client: Client;
+}
+
+const VARIABLE = 'MENDLOG_CLUSTER';
+/** The gateway of the demo, then its nodes. */
+const LOCAL_PORTS = 4;
+const HEALTH_TIMEOUT_MS = 5000;
+const HINTS: Partial<Record<ErrorCode, string>> = {
+  UNREACHABLE: 'start one with mendlog dev, or specify its address with --cluster',
+  UNAUTHORIZED: 'with the cluster secret, you can create a new one using mendlog token create',
+};
+
+/** Rejects with UNREACHABLE if no address responds. */
+export async function connectCluster(
+  options: ClusterOptions,
+  signal: AbortSignal,
+  { timeoutMs }: Pick<ClientOptions, 'timeoutMs'> = {},
+): Promise<RunningCluster> {
+  const { secretFile, cluster } = options;
+  const config = readConfig({ secretFile }, options.config);
+  // Most likely an unset shell variable: do not fall back to a different cluster.
+  if (cluster?.length === 0)
+    throw new MendlogError('BAD_CONFIG', '--cluster is empty: expected a URL such as http://127.0.0.1:8080');
+  const given = cluster ?? listed(process.env[VARIABLE] ?? '');
+  const urls =
+    given.length > 0
+      ? given.map(urlOf)
+      : (config.peers && Object.values(config.peers)) || localUrls(config['ports.base']);
+  const credentials = credentialsWith(readSecret(config.secretFile));
+  const isNamed = given.length > 0;
+  useCredentials({ ...credentials, isNamed });
+  const { url, health } = await firstToRespond(urls, signal);
+  const { token, secret } = credentials;
+  const isAnonymous = secret === undefined && authorizationFor(url, { token, isNamed }) === undefined;
+  if (isAnonymous && health.nodes.length === 0)
+    throw token === undefined
+      ? needsToken(url)
+      : new MendlogError(
+          'UNAUTHORIZED',
+          `refusing to send the token to ${url} without TLS: pass the secret with --secret-file, or the address with --cluster`,
+        );
+  // Use only the address that responded: the client would wait for the others.
+  const client = createClient({ nodes: [url], ...(isAnonymous ? {} : credentials), timeoutMs });
+  return { url, health, client, [Symbol.asyncDispose]: () => client.close() };
+}
+
+function localUrls(basePort: number): string[] {
+  return Array.from({ length: LOCAL_PORTS }, (_, i) => `http://127.0.0.1:${basePort + i}`);
+}
+
+/** Also accepts an address without a scheme, such as `localhost:8080`. */
+function urlOf(text: string): string {
+  const url = /^[a-z]+:\/\//.test(text) ? text : `http://${text}`;
+  if (/^https?:/.test(url) && URL.canParse(url)) return url.replace(/\/+$/, '');
+  throw new MendlogError('BAD_CONFIG', `--cluster is ${text}: expected a URL such as http://127.0.0.1:8080`);
+}
+
+async function firstToRespond(
+  urls: readonly string[],
+  signal: AbortSignal,
+): Promise<{ readonly url: string; readonly health: Health }> {
+  // Abort the remaining requests, which would keep the process alive.
+  const found = new AbortController();
+  const how = { signal: AbortSignal.any([signal, found.signal]), timeoutMs: HEALTH_TIMEOUT_MS };
+  const requests = urls.map(async (url) => {
+    const health = await restCall<Health>(`${url}/api/health`, how);
+    return { url, health };
+  });
+  try {
+    return await Promise.any(requests);
+  } catch (thrown) {
+    signal.throwIfAborted();
+    const [first] = thrown instanceof AggregateError ? thrown.errors : [thrown];
+    const { code, message } = toMendlogError(first);
+    const hint = HINTS[code];
+    throw new MendlogError(code, hint === undefined ? message : `${message}; ${hint}`, { cause: thrown });
+  } finally {
+    found.abort();
+  }
+}

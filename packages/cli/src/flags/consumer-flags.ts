@@ -1,0 +1,59 @@
+/** Defines `mendlog consumers`. */
+
+import { type Command, Option } from 'commander';
+import { clusterCommand, examples, exec } from './shared-flags.js';
+
+export function addConsumerCommands(program: Command): void {
+  const consumers = program.command('consumers').description('list, reset, restrict and remove consumers');
+  const commands = async () => await import('../operating/consumers.js');
+
+  clusterCommand(consumers, 'list', { isDefault: true })
+    .argument('[partition]', 'name of a partition (default: all partitions)')
+    .description('list all consumers, or those of a partition, with their lag (default)')
+    .addHelpText('after', examples('mendlog consumers'))
+    .action((name, options) => exec(async (signal) => (await commands()).runList(name, options, signal)));
+
+  clusterCommand(consumers, 'reset')
+    .argument('<partition>', 'name of the partition')
+    .argument('<consumer>', 'name of the consumer')
+    .description('move a consumer to the start or the end of its partition, or create it there')
+    .addOption(
+      new Option('--to <place>', 'where it continues').choices(['start', 'end']).makeOptionMandatory(),
+    )
+    .addHelpText('after', examples('mendlog consumers reset logs billing --to end'))
+    .action((partition, name, options) =>
+      exec(async (signal) => (await commands()).runReset([partition, name], options, signal)),
+    );
+
+  clusterCommand(consumers, 'restrict')
+    .argument('<partition>', 'name of the partition')
+    .argument('<consumer>', 'name of the consumer')
+    .argument('<tokens...>', 'ids or names of the tokens')
+    .description('let only these tokens (IDs or names), and the cluster secret, run a consumer')
+    .addHelpText('after', examples('mendlog consumers restrict logs billing 3f9a1c0b7d2e'))
+    .action((partition, name, tokens, options) =>
+      exec(async (signal) =>
+        (await commands()).runRestrict([partition, name], { ...options, tokens }, signal),
+      ),
+    );
+
+  clusterCommand(consumers, 'unrestrict')
+    .argument('<partition>', 'name of the partition')
+    .argument('<consumer>', 'name of the consumer')
+    .description('let any token that can read the partition run a consumer')
+    .addHelpText('after', examples('mendlog consumers unrestrict logs billing'))
+    .action((partition, name, options) =>
+      exec(async (signal) =>
+        (await commands()).runRestrict([partition, name], { ...options, tokens: null }, signal),
+      ),
+    );
+
+  clusterCommand(consumers, 'remove')
+    .argument('<partition>', 'name of the partition')
+    .argument('<consumer>', 'name of the consumer')
+    .description('forget a consumer that is not active')
+    .addHelpText('after', examples('mendlog consumers remove logs billing'))
+    .action((partition, name, options) =>
+      exec(async (signal) => (await commands()).runRemove([partition, name], options, signal)),
+    );
+}

@@ -1,0 +1,74 @@
+/** Defines `mendlog cluster` and its subcommands. */
+import type { Command } from 'commander';
+import { clusterCommand, examples, exec } from './shared-flags.js';
+import { byteCount, integerFrom } from './value-parsers.js';
+
+const commands = async () => await import('../operating/membership.js');
+
+export function addMembershipCommands(program: Command): void {
+  const cluster = program.command('cluster').description('list, add and remove nodes');
+  const factor = integerFrom(1, 100);
+  const change = (name: string, description: string): Command =>
+    clusterCommand(cluster, name)
+      .description(description)
+      .option('--dry-run', 'only check the change, and print what it would copy')
+      .option(
+        '--rate <bytes>',
+        'bytes per second that each node copies, such as 50M (default: yield to requests)',
+        byteCount,
+      )
+      .option('--yes', 'skip the confirmation prompt');
+
+  clusterCommand(cluster, 'status', { isDefault: true })
+    .description('list the members, the nodes that wait to be added, and the change in progress (default)')
+    .addHelpText('after', examples('mendlog cluster status'))
+    .action((options) => exec(async (signal) => (await commands()).runMembers(options, signal)));
+
+  change('add', 'add nodes that were started with serve --join')
+    .argument('<node...>', 'ids of the nodes')
+    .option('--factor <n>', 'also set the replication factor', factor)
+    .addHelpText(
+      'after',
+      examples('mendlog cluster add node4 --dry-run', 'mendlog cluster add node4 --rate 50M --yes'),
+    )
+    .action((add, options) =>
+      exec(async (signal) =>
+        (await commands()).runChange({ add, replicationFactor: options.factor }, options, signal),
+      ),
+    );
+
+  change('remove', 'move the data off nodes, and remove them')
+    .argument('<node...>', 'ids of the nodes')
+    .option('--gone', 'do not wait for the nodes, which are down for good')
+    .option('--factor <n>', 'also set the replication factor', factor)
+    .addHelpText('after', examples('mendlog cluster remove node4 --yes'))
+    .action((nodes, options) => {
+      const request = { [options.gone ? 'gone' : 'remove']: nodes, replicationFactor: options.factor };
+      return exec(async (signal) => (await commands()).runChange(request, options, signal));
+    });
+
+  change('replace', 'replace a node that is down for good by one started with serve --join')
+    .argument('<old>', 'id of the node that is down')
+    .argument('<new>', 'id of the node that takes its place')
+    .addHelpText('after', examples('mendlog cluster replace node3 node5 --dry-run'))
+    .action((old, fresh, options) =>
+      exec(async (signal) => (await commands()).runChange({ gone: [old], add: [fresh] }, options, signal)),
+    );
+
+  change('set-factor', 'set the replication factor of the partitions without their own')
+    .argument('<n>', 'replicas per partition', factor)
+    .addHelpText('after', examples('mendlog cluster set-factor 2 --dry-run'))
+    .action((replicationFactor, options) =>
+      exec(async (signal) => (await commands()).runChange({ replicationFactor }, options, signal)),
+    );
+
+  clusterCommand(cluster, 'abort')
+    .description('abort the change in progress, and return to the old members')
+    .addHelpText('after', examples('mendlog cluster abort || mendlog cluster status'))
+    .action((options) => exec(async (signal) => (await commands()).runAbort(options, signal)));
+
+  clusterCommand(cluster, 'proof')
+    .description('print the bearer token that stands for the cluster secret, for changes over REST and tRPC')
+    .addHelpText('after', examples('mendlog cluster proof --secret-file secret'))
+    .action((options) => exec(async () => (await commands()).runProof(options)));
+}

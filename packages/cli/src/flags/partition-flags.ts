@@ -1,0 +1,78 @@
+/** Defines `mendlog partitions`. */
+
+import { CONSISTENCY_LEVELS } from '@mendlog/core/quorum';
+import { type Command, Option } from 'commander';
+import { clusterCommand, examples, exec } from './shared-flags.js';
+import { byteCount, durationMs, integerFrom } from './value-parsers.js';
+
+export function addPartitionCommands(program: Command): void {
+  const partitions = program.command('partitions').description('list and manage partitions');
+  const commands = async () => await import('../operating/partitions.js');
+
+  clusterCommand(partitions, 'list', { isDefault: true })
+    .description('list all partitions (default)')
+    .addHelpText('after', examples('mendlog partitions'))
+    .action((options) => exec(async (signal) => (await commands()).runList(options, signal)));
+
+  clusterCommand(partitions, 'show')
+    .argument('<partition>', 'name of the partition')
+    .description('show a partition and its options')
+    .addHelpText('after', examples('mendlog partitions show logs --json'))
+    .action((name, options) => exec(async (signal) => (await commands()).runShow(name, options, signal)));
+
+  withSettings(clusterCommand(partitions, 'create'))
+    .argument('<partition>', 'name of the partition')
+    .description('create a partition with options (otherwise the first write creates it)')
+    .option('--replicas <n>', 'replication factor (cannot be changed later)', integerFrom(1, 100))
+    .addHelpText('after', examples('mendlog partitions create audit --max-age 90d'))
+    .action((name, options) => exec(async (signal) => (await commands()).runCreate(name, options, signal)));
+
+  withSettings(clusterCommand(partitions, 'update'))
+    .argument('<partition>', 'name of the partition')
+    .description('change some options of a partition, and keep the others')
+    .option('--no-consistency', "use the cluster's default level")
+    .option('--no-max-age', 'remove the age limit')
+    .option('--no-max-records', 'remove the record limit')
+    .option('--no-max-bytes', 'remove the size limit')
+    .option('--no-time-zone', 'read log times without a zone as UTC')
+    .option('--no-wait-for', 'stop waiting for a consumer')
+    .addHelpText('after', examples('mendlog partitions update audit --max-bytes 10G --no-max-age'))
+    .action((name, options) => exec(async (signal) => (await commands()).runUpdate(name, options, signal)));
+
+  withSettings(clusterCommand(partitions, 'configure'))
+    .argument('<partition>', 'name of the partition')
+    .description('replace the options of a partition; omitted options revert to their defaults')
+    .addHelpText('after', examples('mendlog partitions configure audit --max-bytes 10G --consistency ALL'))
+    .action((name, options) =>
+      exec(async (signal) => (await commands()).runConfigure(name, options, signal)),
+    );
+
+  clusterCommand(partitions, 'trim')
+    .argument('<partition>', 'name of the partition')
+    .argument('<id>', 'id or version of the last record to delete')
+    .description('delete records up to and including <id> on all nodes')
+    .addHelpText('after', examples('mendlog partitions trim logs 1'))
+    .action((name, id, options) =>
+      exec(async (signal) => (await commands()).runTrim(name, id, options, signal)),
+    );
+
+  clusterCommand(partitions, 'drop')
+    .argument('<partition>', 'name of the partition')
+    .description('delete a partition, with its records and options, on all nodes')
+    .option('--yes', 'skip the confirmation prompt')
+    .addHelpText('after', examples('mendlog partitions drop audit --yes'))
+    .action((name, options) => exec(async (signal) => (await commands()).runDrop(name, options, signal)));
+}
+
+function withSettings(command: Command): Command {
+  return command
+    .addOption(new Option('--consistency <level>', 'default consistency level').choices(CONSISTENCY_LEVELS))
+    .option('--max-age <duration>', 'delete records older than this, such as 12h or 90d', durationMs)
+    .option('--max-records <n>', 'keep at most this many records', integerFrom(0, Number.MAX_SAFE_INTEGER))
+    .option('--max-bytes <bytes>', 'keep at most this much data, such as 500M or 10G', byteCount)
+    .option(
+      '--time-zone <zone>',
+      'zone of log times that state none, such as Europe/Berlin (kept if omitted)',
+    )
+    .option('--wait-for <consumer>', 'delete only records that this consumer has handled');
+}

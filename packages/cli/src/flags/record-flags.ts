@@ -1,0 +1,146 @@
+/** Defines the commands that write and read records: append, put, delete, get, keys, read, scan and tail. */
+
+import { LIMITS } from '@mendlog/core';
+import { type Command, Option } from 'commander';
+import { VALUE_FORMATS } from '../records/value-format.js';
+import { clusterCommand, examples, exec, outputFormat, readLevel, writeLevel } from './shared-flags.js';
+import { integerFrom, pastTimeMs, regularExpression } from './value-parsers.js';
+
+export function addWriteCommands(program: Command): void {
+  clusterCommand(program, 'append')
+    .argument('<partition>', 'name of the partition')
+    .argument('[value...]', 'one value per record (default: read stdin)')
+    .description('append the given values, or one record per line of stdin (UTF-8, UTF-16 or gzip)')
+    .addOption(formatOption())
+    .option(
+      '--keep-going',
+      'store invalid lines as text or bytes, and skip overlong ones, instead of stopping',
+    )
+    .option(
+      '--multiline <pattern>',
+      'regular expression for the first line of a record; other lines are joined to it',
+      regularExpression,
+    )
+    .addOption(writeLevel())
+    .addHelpText(
+      'after',
+      examples(
+        'mendlog append logs "hello"',
+        'cat app.log | mendlog append logs',
+        "gzip <app.log | mendlog append logs --keep-going --multiline '^\\S'",
+      ),
+    )
+    .action((name, values, options) =>
+      exec(async (signal) => (await import('../records/append.js')).runAppend(name, values, options, signal)),
+    );
+
+  clusterCommand(program, 'put')
+    .argument('<partition>', 'name of the partition')
+    .argument('<key>', 'key of the record')
+    .argument('[value]', 'value to store (default: read stdin)')
+    .description('set a key to the given value, or to the contents of stdin')
+    .addOption(formatOption())
+    .addOption(writeLevel())
+    .addHelpText(
+      'after',
+      examples('mendlog put settings colour green', `mendlog put settings size '{"width": 3}' --format json`),
+    )
+    .action((name, key, value, options) =>
+      exec(async (signal) =>
+        (await import('../records/put-delete.js')).runPut([name, key, value], options, signal),
+      ),
+    );
+
+  clusterCommand(program, 'delete')
+    .argument('<partition>', 'name of the partition')
+    .argument('<key>', 'key of the record')
+    .description('delete a key')
+    .addOption(writeLevel())
+    .addHelpText('after', examples('mendlog delete settings size'))
+    .action((name, key, options) =>
+      exec(async (signal) =>
+        (await import('../records/put-delete.js')).runDelete(name, key, options, signal),
+      ),
+    );
+}
+
+export function addReadCommands(program: Command): void {
+  clusterCommand(program, 'get')
+    .argument('<partition>', 'name of the partition')
+    .argument('<key>', 'key of the record')
+    .description('print the current record for a key')
+    .option('--raw', 'print only the value, unquoted')
+    .addOption(outputFormat())
+    .addOption(readLevel())
+    .addHelpText('after', examples('mendlog get settings colour --raw'))
+    .action((name, key, options) =>
+      exec(async (signal) => (await import('../records/read-get.js')).runGet(name, key, options, signal)),
+    );
+
+  clusterCommand(program, 'keys')
+    .argument('<partition>', 'name of the partition')
+    .description('print the live keys with their values, in key order')
+    .option('--prefix <text>', 'only keys that begin with this text')
+    .option('--after <key>', 'begin after this key')
+    .option('--limit <n>', 'maximum number of keys', integerFrom(0, Number.MAX_SAFE_INTEGER))
+    .option('--raw', 'print only the values, unquoted')
+    .addOption(outputFormat())
+    .addOption(readLevel())
+    .addHelpText('after', examples('mendlog keys settings --prefix col'))
+    .action((name, options) =>
+      exec(async (signal) => (await import('../records/keys.js')).runKeys(name, options, signal)),
+    );
+
+  clusterCommand(program, 'read')
+    .argument('<partition>', 'name of the partition')
+    .argument('<id>', 'id or version of the record')
+    .description('print one record, by its id or version')
+    .option('--raw', 'print only the value, unquoted')
+    .addOption(outputFormat())
+    .addOption(readLevel())
+    .addHelpText('after', examples('mendlog read logs 1'))
+    .action((name, id, options) =>
+      exec(async (signal) => (await import('../records/read-get.js')).runRead(name, id, options, signal)),
+    );
+
+  clusterCommand(program, 'scan')
+    .argument('<partition>', 'name of the partition')
+    .description('print a range of records in version order')
+    .option('--from <id>', 'first record: id or version')
+    .option('--to <id>', 'last record: id or version')
+    .option(
+      '--from-time <time>',
+      'start time: a timestamp (2026-11-24T12:00:00Z) or an age (15m)',
+      pastTimeMs,
+    )
+    .option('--to-time <time>', 'end time: a timestamp or an age', pastTimeMs)
+    .option('--limit <n>', 'maximum number of records', integerFrom(0, Number.MAX_SAFE_INTEGER))
+    .option('--reverse', 'print the newest record first')
+    .option('--raw', 'print only the values, unquoted')
+    .addOption(outputFormat())
+    .addOption(readLevel())
+    .addHelpText(
+      'after',
+      examples('mendlog scan logs --from-time 15m', 'mendlog scan logs --json --limit 100 | head -n 1'),
+    )
+    .action((name, options) =>
+      exec(async (signal) => (await import('../records/scan.js')).runScan(name, options, signal)),
+    );
+
+  clusterCommand(program, 'tail')
+    .argument('<partition>', 'name of the partition')
+    .description('print the last records')
+    .option('-n, --lines <n>', 'number of records', integerFrom(0, 1_000_000), 10)
+    .option('-f, --follow', 'keep printing new records until Ctrl-C')
+    .option('--raw', 'print only the values, unquoted')
+    .addOption(outputFormat())
+    .addHelpText('after', examples('mendlog tail logs -n 20', 'mendlog tail -f logs'))
+    .action((name, options) =>
+      exec(async (signal) => (await import('../records/tail.js')).runTail(name, options, signal)),
+    );
+}
+
+function formatOption(): Option {
+  const what = `value format: text, JSON or raw bytes (at most ${LIMITS.valueBytesMax} bytes)`;
+  return new Option('--format <format>', what).choices(VALUE_FORMATS).default('text');
+}

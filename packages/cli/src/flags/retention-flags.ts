@@ -1,0 +1,36 @@
+/** Defines `mendlog retention`. */
+
+import type { Command } from 'commander';
+import { clusterCommand, examples, exec } from './shared-flags.js';
+import { byteCount, durationMs } from './value-parsers.js';
+
+export function addRetentionCommands(program: Command): void {
+  const retention = program.command('retention').description('limit the age and size of partitions by name');
+  const commands = async () => await import('../operating/retention.js');
+  const changing = (name: string): Command =>
+    clusterCommand(retention, name)
+      .argument('<pattern>', "a partition name, or a prefix in quotes, such as 'app*'")
+      .option('--dry-run', 'only show what would be deleted')
+      .option('--yes', 'skip the confirmation prompt');
+
+  clusterCommand(retention, 'list', { isDefault: true })
+    .description('list the retention rules (default)')
+    .addHelpText('after', examples('mendlog retention'))
+    .action((options) => exec(async (signal) => (await commands()).runList(options, signal)));
+
+  changing('set')
+    .description('create or replace the rule for existing and future partitions')
+    .option('--max-age <duration>', 'delete records older than this, such as 12h or 14d', durationMs)
+    .option('--max-total <bytes>', 'compressed size of all these partitions together, such as 50G', byteCount)
+    .addHelpText('after', examples("mendlog retention set 'app*' --max-age 14d --max-total 50G --yes"))
+    .action((pattern, options) =>
+      exec(async (signal) => (await commands()).runSet(pattern, options, signal)),
+    );
+
+  changing('remove')
+    .description('remove a rule; a broader rule then applies to its partitions')
+    .addHelpText('after', examples("mendlog retention remove 'app*' --yes"))
+    .action((pattern, options) =>
+      exec(async (signal) => (await commands()).runRemove(pattern, options, signal)),
+    );
+}

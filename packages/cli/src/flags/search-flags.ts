@@ -1,0 +1,110 @@
+/** Defines `mendlog query`, `mendlog search` and `mendlog alert`. */
+
+import { type Command, Option } from 'commander';
+import { clusterCommand, examples, exec, outputFormat, readLevel } from './shared-flags.js';
+import { durationMs, integerFrom, pastTimeMs } from './value-parsers.js';
+
+export function addSearchCommands(program: Command): void {
+  addQuery(program);
+  addSearch(program);
+  addAlert(program);
+}
+
+function searching(program: Command, name: string): Command {
+  return clusterCommand(program, name)
+    .argument('<partitions>', "comma-separated names or prefixes, such as 'api*'")
+    .option(
+      '--from-time <time>',
+      'start time: a timestamp (2026-11-24T12:00:00Z) or an age (15m)',
+      pastTimeMs,
+    )
+    .option('--to-time <time>', 'end time: a timestamp or an age', pastTimeMs)
+    .addOption(
+      new Option(
+        '-f, --follow',
+        'print the latest matches, oldest first, then new ones until Ctrl-C',
+      ).conflicts('toTime'),
+    )
+    .addOption(readLevel());
+}
+
+function addQuery(program: Command): void {
+  searching(program, 'query')
+    .description('filter and aggregate logs of any common format')
+    .argument(
+      '[query]',
+      'a filter, and pipes: stats, top, patterns, sort, limit, fields, filter, extract, field_names',
+      '*',
+    )
+    .option('--limit <n>', 'maximum number of rows (with -f: of earlier ones)', integerFrom(0, 2 ** 32 - 1))
+    .option('--time-zone <zone>', 'zone in which time buckets start, such as Europe/Berlin (default: UTC)')
+    .addOption(new Option('--csv', 'print CSV with a header').conflicts(['json', 'raw']))
+    .addOption(new Option('--raw', 'print only the original lines').conflicts('json'))
+    .addHelpText(
+      'after',
+      examples(
+        "mendlog query 'log*' '_level:>=error' --from-time 1h",
+        "mendlog query logs 'status:>=500 | top 10 by (path)'",
+        "mendlog query logs '* | stats by (_time:5m) count() as n, quantile(0.99, responseTime) as p99'",
+        "mendlog query '*' '_level:>=warn | patterns'",
+      ),
+    )
+    .action((names, query, options) =>
+      exec(async (signal) => (await import('../search/query.js')).runQuery(names, query, options, signal)),
+    );
+}
+
+function addSearch(program: Command): void {
+  const counting = (flags: string, description: string) =>
+    new Option(flags, description).implies({ count: true }).conflicts(['follow', 'format']);
+
+  searching(program, 'search')
+    .description('print the records that match a query, newest first by event time')
+    .argument('[query]', 'words, "phrases", prefix*, field:value, field:>=5, /regex/, AND, OR, NOT', '*')
+    .option(
+      '--limit <n>',
+      'maximum number of records (with -f: of earlier ones; with --by: of groups)',
+      integerFrom(0, Number.MAX_SAFE_INTEGER),
+    )
+    .addOption(counting('--count', 'print the number of matches'))
+    .addOption(counting('--by <field>', 'count per value of this field'))
+    .addOption(counting('--every <duration>', 'count per interval, such as 1m').argParser(durationMs))
+    .option('--raw', 'print only the values, unquoted')
+    .addOption(outputFormat())
+    .addHelpText(
+      'after',
+      examples(
+        `mendlog search 'log*' 'level:>=50 "upstream ETIMEDOUT" NOT req.method:GET' --from-time 1h`,
+        "mendlog search logs 'res.statusCode:>=500' --count --by hostname --every 1m",
+        'mendlog search -f logs error',
+      ),
+    )
+    .action((names, query, options) =>
+      exec(async (signal) => (await import('../search/search.js')).runSearch(names, query, options, signal)),
+    );
+}
+
+function addAlert(program: Command): void {
+  const duration = (flags: string, description: string) =>
+    new Option(flags, description).argParser(durationMs);
+
+  clusterCommand(program, 'alert')
+    .description('post to a webhook when too many records match, and when that ends')
+    .argument('<partitions>', "comma-separated names or prefixes, such as 'api*'")
+    .argument('<query>', "a filter, such as '_level:>=error'")
+    .addOption(duration('--over <duration>', 'count the matches of this last period').default(300_000, '5m'))
+    .option('--above <n>', 'fire at more matches than this', integerFrom(0, Number.MAX_SAFE_INTEGER), 0)
+    .option('--webhook <url>', 'where to post, such as a Slack incoming webhook')
+    .addOption(new Option('--webhook-file <file>', 'read that URL from a file').conflicts('webhook'))
+    .addOption(
+      duration('--every <duration>', 'time between checks (default: a fifth of --over, at most 30s)'),
+    )
+    .addOption(duration('--timeout <duration>', 'how long to wait for the cluster').default(30_000, '30s'))
+    .option('--console-url <url>', "the console's address in links (default: the cluster's)")
+    .option('--once', 'check once and exit; the webhook is then optional')
+    .addOption(readLevel())
+    .addHelpText('after', examples("mendlog alert logs '_level:>=error' --over 5m --above 10 --once"))
+    .action((names, query, options) =>
+      exec(async (signal) => (await import('../alert/alert.js')).runAlert(names, query, options, signal)),
+    );
+}

@@ -1,0 +1,50 @@
+/** What the commands that operate on a running cluster have in common. */
+import { CONSISTENCY_LEVELS, WRITE_LEVELS } from '@mendlog/core/quorum';
+import { type Command, Option } from 'commander';
+import { exitStatusOf } from '../common/exit-status.js';
+import { type CommandRun, run } from '../common/run-command.js';
+import { namingTokenSource } from '../connection/token-variable.js';
+import { listed } from './value-parsers.js';
+
+export function clusterCommand(program: Command, name: string, how: { isDefault?: boolean } = {}): Command {
+  return withCluster(program.command(name, how)).option('--json', 'print one JSON object per line');
+}
+
+/** Adds the options that find a running cluster. */
+export function withCluster(command: Command): Command {
+  return command
+    .option(
+      '--cluster <url>',
+      'node or gateway URLs (default: MENDLOG_CLUSTER, then the peers setting, then the local cluster)',
+      listed,
+    )
+    .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
+    .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)');
+}
+
+/** Formats the examples of a help page. A test runs every one of them. */
+export function examples(...lines: readonly string[]): string {
+  return `\nExamples:\n${lines.map((line) => `  ${line}`).join('\n')}`;
+}
+
+/** Exits with status 0 if the reader closes the pipe early, as `head` does. */
+export function exec(command: CommandRun): Promise<void> {
+  return run((signal) => command(signal).catch(namingTokenSource), {
+    statusOf: exitStatusOf,
+    unreadStatus: 0,
+  });
+}
+
+export function outputFormat(): Option {
+  return new Option('--format <format>', 'print only the values, exactly as stored')
+    .choices(['bytes'])
+    .conflicts(['raw', 'json']);
+}
+
+export function readLevel(): Option {
+  return new Option('--consistency <level>', 'read consistency level').choices(CONSISTENCY_LEVELS);
+}
+
+export function writeLevel(): Option {
+  return new Option('--consistency <level>', 'write consistency level').choices(WRITE_LEVELS);
+}

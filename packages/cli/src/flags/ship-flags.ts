@@ -1,0 +1,37 @@
+/** Defines `mendlog ship`. */
+import { type Command, Option } from 'commander';
+import { clusterCommand, examples, exec, writeLevel } from './shared-flags.js';
+import { listed, regularExpression } from './value-parsers.js';
+
+export function addShipCommand(program: Command): void {
+  clusterCommand(program, 'ship')
+    .argument('<partition>', 'name of the partition')
+    .argument('[pattern...]', "log files, or patterns in quotes, such as '*.log'")
+    .helpGroup('Read and write a running cluster:')
+    .description('follow log files through rotations and restarts, or receive syslog')
+    .option('--state <dir>', 'directory for the positions in the files (created if missing)')
+    .option(
+      '--multiline <pattern>',
+      'regular expression for the first line of a record; other lines are joined to it',
+      regularExpression,
+    )
+    .option('--once', 'exit at the end of the files instead of following them')
+    .addOption(
+      new Option(
+        '--syslog <url>',
+        'listen on udp://, tcp:// or tls://[HOST]:PORT (repeatable; default host: 127.0.0.1)',
+      )
+        .argParser<readonly string[]>(listed)
+        .conflicts(['state', 'multiline', 'once']),
+    )
+    .option('--tls-cert <file>', 'certificate of a tls:// listener')
+    .option('--tls-key <file>', 'private key of that certificate')
+    .option('--tls-client-ca <file>', 'accept only senders with a certificate from this issuer')
+    .addOption(writeLevel())
+    .addHelpText('after', examples("mendlog ship app '*.log' --state ship-state --once"))
+    .action((partition, patterns, options) =>
+      exec(async (signal) =>
+        (await import('../ship/ship.js')).runShip({ ...options, partition, patterns }, signal),
+      ),
+    );
+}

@@ -1,0 +1,41 @@
+/** Defines `mendlog status`, `jobs`, `repair` and `hints`. */
+
+import { JOB_STATUSES } from '@mendlog/core/repair';
+import { type Command, Option } from 'commander';
+import { clusterCommand, examples, exec } from './shared-flags.js';
+import { integerFrom } from './value-parsers.js';
+
+export function addStatusAndRepairCommands(program: Command): void {
+  clusterCommand(program, 'status')
+    .description('show the health of the cluster and its nodes')
+    .option('--disk', 'show only the free space of each node and the size of each partition')
+    .addHelpText('after', examples('mendlog status', 'mendlog status --cluster http://127.0.0.1:8080 --json'))
+    .action((options) =>
+      exec(async (signal) => (await import('../operating/status.js')).runStatus(options, signal)),
+    );
+
+  clusterCommand(program, 'jobs')
+    .description('list repair jobs, newest first')
+    .addOption(new Option('--status <status>', 'filter by status').choices(JOB_STATUSES))
+    .option('--limit <n>', 'maximum number of jobs', integerFrom(1, 1000), 20)
+    .addHelpText('after', examples('mendlog jobs --status FAILED'))
+    .action((options) =>
+      exec(async (signal) => (await import('../operating/jobs.js')).runJobs(options, signal)),
+    );
+
+  clusterCommand(program, 'repair')
+    .argument('[partition]', 'name of a partition (default: all partitions)')
+    .description('compare the replicas of one or all partitions and copy missing records')
+    .option('--preview', 'report missing records without repairing them')
+    .addHelpText('after', examples('mendlog repair --preview', 'mendlog repair logs'))
+    .action((name, options) =>
+      exec(async (signal) => (await import('../operating/repair.js')).runRepair(name, options, signal)),
+    );
+
+  clusterCommand(program, 'hints')
+    .description('count pending hints (writes queued for unreachable nodes)')
+    .addHelpText('after', examples('mendlog hints'))
+    .action((options) =>
+      exec(async (signal) => (await import('../operating/hints.js')).runHints(options, signal)),
+    );
+}

@@ -1,0 +1,208 @@
+/** Defines the commands that move data out of and into Mendlog. With `--cluster`, they use a running cluster. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Command, Option } from 'commander';
+import { run } from '../common/run-command.js';
+import { exec, withCluster } from './shared-flags.js';
+import { durationMs, integerFrom, listed } from './value-parsers.js';
+
+const SECRET_FILE = [
+  '--secret-file <file>',
+  'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)',
+] as const;
+const CONFIG = ['--config <file>', 'configuration file (default: mendlog.json, if it exists)'] as const;
+const BACKUP = [
+  '--backup <id>',
+  'which backup of a cluster to use (default: the latest complete one)',
+] as const;
+const FROM = ['--from <location>', 'directory or s3://bucket/prefix with the backups of a cluster'] as const;
+const MIRRORED_FILE = /\d{16}-[0-9a-f]{24}\.ndjson(\.gz)?$/;
+
+/** MENDLOG_CLUSTER and the configuration do not count, so that scripts for stopped nodes keep working. */
+function clusterOption(...conflicts: string[]): Option {
+  return new Option('--cluster <url>', 'use the running cluster at these URLs')
+    .argParser(listed)
+    .conflicts(conflicts);
+}
+
+export function addTransferCommands(program: Command): void {
+  const online = async () => await import('../transfer/cluster-backup.js');
+
+  program
+    .command('backup')
+    .description('back up a running cluster (--cluster) or a stopped node')
+    .option('--data <dir>', 'data directory of the node')
+    .addOption(clusterOption('data'))
+    .requiredOption('--to <dir>', 'backup directory (for a node: empty or missing), or s3://bucket/prefix')
+    .addOption(
+      new Option('--allow-incomplete', 'if records have no intact copy, save all others').conflicts('data'),
+    )
+    .addOption(
+      new Option('--new-cluster', 'continue a location that holds backups of another cluster').conflicts(
+        'data',
+      ),
+    )
+    .option(...SECRET_FILE)
+    .option(...CONFIG)
+    .action((options, command: Command) => {
+      if (options.cluster !== undefined)
+        return exec(async (signal) => (await online()).runClusterBackup(options, signal));
+      if (isS3(options.to)) command.error('a backup to S3 needs --cluster');
+      return run(async (signal) => await (await import('../transfer/backup.js')).runBackup(options, signal));
+    });
+
+  const backups = program.command('backups').description('list and prune the backups of a cluster');
+  backups
+    .command('list', { isDefault: true })
+    .description('list the backups in a location, oldest first (default)')
+    .requiredOption(...FROM)
+    .option('--json', 'print one JSON object per line')
+    .action((options) =>
+      exec(async (signal) => (await import('../transfer/backups.js')).runListBackups(options, signal)),
+    );
+  backups
+    .command('prune')
+    .description('verify the newest complete backup, then delete old backups and unused chunks')
+    .requiredOption(...FROM)
+    .requiredOption('--keep <n>', 'number of complete backups to keep', integerFrom(1, 999_999))
+    .option('--dry-run', 'show what would be deleted, and delete nothing')
+    .option('--yes', 'do not ask for confirmation')
+    .option(
+      '--upgraded',
+      'no earlier release backs up to this location any more: delete its unused chunks now',
+    )
+    .action((options) =>
+      run(async (signal) => (await import('../transfer/backups.js')).runPruneBackups(options, signal)),
+    );
+
+  program
+    .command('verify-backup')
+    .argument('<dir>', 'backup directory, or s3://bucket/prefix')
+    .description('read a whole backup, in a directory or S3, and verify it against its manifest')
+    .option(...BACKUP)
+    .option(...SECRET_FILE)
+    .option(...CONFIG)
+    .action((dir, options) =>
+      run(async (signal) =>
+        isClusterBackup(dir) || options.backup !== undefined
+          ? await (await online()).runVerifyClusterBackup(dir, options, signal)
+          : await (await import('../transfer/verify-backup.js')).runVerifyBackup(dir, options, signal),
+      ),
+    );
+
+  program
+    .command('restore')
+    .argument('<dir>', 'backup directory, or s3://bucket/prefix')
+    .description(
+      'restore a backup into an empty cluster (--cluster) or a new data directory, or one partition of it',
+    )
+    .option('--to <dir>', 'data directory to create (must be empty or not exist)')
+    .option('--id <node>', 'id of the restored node (default: the node that was backed up)')
+    .addOption(clusterOption('to', 'id'))
+    .addOption(new Option(...BACKUP).conflicts('to'))
+    .addOption(
+      new Option(
+        '--partition <name>',
+        'restore only this partition, into a cluster that may be in use',
+      ).conflicts('to'),
+    )
+    .option('--into <name>', 'restore the partition under another name, as is needed after a drop or trim')
+    .addOption(
+      new Option(
+        '--no-retention',
+        'leave out the retention limits and rules, so that expired records stay',
+      ).conflicts('to'),
+    )
+    .option(...SECRET_FILE)
+    .option(...CONFIG)
+    .action((dir, options, command: Command) => {
+      if (options.into !== undefined && options.partition === undefined)
+        command.error('--into needs --partition <name>');
+      if (options.cluster !== undefined)
+        return exec(async (signal) => (await online()).runClusterRestore(dir, options, signal));
+      if (isClusterBackup(dir) || options.partition !== undefined)
+        command.error('a backup of a cluster is restored with --cluster <url>');
+      if (options.to === undefined) command.error("required option '--to <dir>' not specified");
+      return run(
+        async (signal) => await (await import('../transfer/restore.js')).runRestore(dir, options, signal),
+      );
+    });
+
+  program
+    .command('export')
+    .description('export a partition of a running cluster (--cluster) or a stopped node as JSON Lines')
+    .option('--data <dir>', 'data directory of the node')
+    .addOption(clusterOption('data'))
+    .requiredOption('--partition <name>', 'partition to export')
+    .option('--to <file>', 'file to create (default: - for stdout)')
+    .option(...SECRET_FILE)
+    .option(...CONFIG)
+    .action((options, command: Command) => {
+      if (isS3(options.to ?? ''))
+        command.error('an export is written to a file or stdout: for S3, use mirror or backup');
+      return (options.cluster ? exec : run)(
+        async (signal) => await (await import('../transfer/export.js')).runExport(options, signal),
+      );
+    });
+
+  program
+    .command('import')
+    .argument('[file]', 'file written by mendlog export, or - for stdin')
+    .description(
+      'import a partition into a running cluster (--cluster) or a stopped node from a file or stdin (-)',
+    )
+    .option('--data <dir>', 'data directory of the node')
+    .addOption(clusterOption('data'))
+    .option('--partition <name>', 'fail unless the export is of this partition')
+    .option('--into <name>', 'import under another partition name')
+    .option('--overwrite', 'overwrite existing keys with the exported values')
+    .option(...SECRET_FILE)
+    .option(...CONFIG)
+    .addHelpText(
+      'after',
+      '\nWith --cluster, the file can be the folder of a mirrored day: s3://bucket/partition=api/date=2026-11-24',
+    )
+    .action((file, options, command: Command) => {
+      if (options.cluster === undefined && isS3(file ?? ''))
+        command.error('an import from S3 needs --cluster');
+      if (options.cluster !== undefined && MIRRORED_FILE.test(file ?? ''))
+        command.error('this is one file of a mirror: name its folder instead');
+      return (options.cluster ? exec : run)(
+        async (signal) => await (await import('../transfer/import.js')).runImport(file, options, signal),
+      );
+    });
+
+  withCluster(program.command('mirror'))
+    .description('copy partitions to Kafka or S3, and keep following them')
+    .argument('<partitions>', "comma-separated names or prefixes, such as 'api*'")
+    .requiredOption('--to <url>', 'kafka://host:9092/topic or s3://bucket/prefix')
+    .option('--name <consumer>', 'name under which it stores its position (default: derived from --to)')
+    .option(
+      '--batch-wait <duration>',
+      'how long a batch waits for more records (default for S3: 30s)',
+      durationMs,
+    )
+    .option('--dead-letter <partition>', 'where to set aside records that the target can never accept')
+    .option('--tls', 'connect to Kafka over TLS')
+    .addOption(
+      new Option('--sasl <mechanism>', 'log in to Kafka with KAFKA_USERNAME and KAFKA_PASSWORD').choices([
+        'PLAIN',
+        'SCRAM-SHA-256',
+        'SCRAM-SHA-512',
+      ]),
+    )
+    .action((names, options) =>
+      exec(async (signal) => (await import('../transfer/mirror.js')).runMirror(names, options, signal)),
+    );
+}
+
+/** Also with a mistyped address, which must not pass for a directory. */
+function isS3(location: string): boolean {
+  return /^s3:/i.test(location);
+}
+
+/** A node's backup has a manifest of its own, unless it is incomplete. */
+function isClusterBackup(location: string): boolean {
+  const has = (name: string) => existsSync(join(location, name));
+  return isS3(location) || (!has('manifest.json') && (has('backups') || has('chunks')));
+}

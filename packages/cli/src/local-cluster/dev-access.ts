@@ -1,0 +1,62 @@
+/** The secret and token of `mendlog dev`, created on first start and stored in the data directory. */
+import { randomBytes } from 'node:crypto';
+import { appendFileSync, existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createClient } from '@mendlog/client';
+import { MendlogError } from '@mendlog/core';
+import { writePrivateFile } from '../common/private-file.js';
+import { readSecret } from '../common/secret.js';
+import { restCall, useCredentials } from '../connection/rest-call.js';
+import { ensureSavedToken } from '../connection/saved-token.js';
+import { retryDuringStartup } from '../connection/startup-retry.js';
+import type { ClusterProcesses } from './cluster-processes.js';
+
+const SECRET_BYTES = 32;
+const ALL = ['*'];
+const EVERYTHING = { read: ALL, append: ALL, put: ALL, delete: ALL, administer: ALL, operate: true };
+
+/** The data directory is usually inside a project, and the secret and token must not be committed. */
+export function keepOutOfGit(dataDir: string): void {
+  const file = join(dataDir, '.gitignore');
+  if (existsSync(file) && /^(\*|\/token)$/m.test(readFileSync(file, 'utf8'))) return;
+  appendFileSync(file, readdirSync(dataDir).length === 0 ? '*\n' : '\n/secret\n/token\n');
+}
+
+/**
+ * An open cluster also gets a secret, because it may require tokens later and the secret of existing data
+ * cannot change. Returns undefined for data written with the development key, which can only be served open.
+ */
+export function devSecretFile(
+  dataDir: string,
+  { isNew, open }: { isNew: boolean; open: boolean },
+): string | undefined {
+  const file = join(dataDir, 'secret');
+  if (isNew && !existsSync(file)) writePrivateFile(file, randomBytes(SECRET_BYTES).toString('hex'));
+  if (existsSync(file)) return file;
+  if (open) return undefined;
+  throw new MendlogError(
+    'BAD_CONFIG',
+    `tokens need the secret of the data in ${dataDir}: give it with --secret-file, or start with --open if it was created without one`,
+  );
+}
+
+/** Returns a token with all permissions, once all four processes accept it. */
+export async function devToken(
+  { gatewayUrl, nodeUrls }: ClusterProcesses,
+  { dataDir, secretFile }: { dataDir: string; secretFile: string | undefined },
+  signal: AbortSignal,
+): Promise<string> {
+  const nodes = Object.values(nodeUrls);
+  await using owner = createClient({ nodes, secret: readSecret(secretFile) });
+  const { token } = await ensureSavedToken(owner, join(dataDir, 'token'), {
+    name: 'dev',
+    ...EVERYTHING,
+    signal,
+  });
+  useCredentials({ token });
+  for (const url of [...nodes, gatewayUrl])
+    await retryDuringStartup(['UNAUTHORIZED', 'UNAVAILABLE'], signal, () =>
+      restCall(`${url}/api/tokens`, { signal }),
+    );
+  return token;
+}

@@ -1,0 +1,105 @@
+/** `mendlog dev`: a local three-node cluster with persistent data, for application development. */
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, relative, resolve } from 'node:path';
+import { makeDataDir } from '@mendlog/node/config';
+import { readSecret } from '../common/secret.js';
+import { unlessAborted, untilStopped } from '../common/signals.js';
+import { runDemo } from '../demo/demo.js';
+import { MessagePrinter } from '../terminal/message-printer.js';
+import { type ClusterProcesses, NODE_IDS } from './cluster-processes.js';
+import { devSecretFile, devToken, keepOutOfGit } from './dev-access.js';
+import { type LocalClusterOptions, localCluster } from './local-cluster-settings.js';
+
+export interface DevOptions extends LocalClusterOptions {
+  readonly exit?: boolean;
+  readonly open?: boolean;
+}
+
+const DATA_DEFAULT = 'mendlog-data';
+
+export async function runDev(
+  { exit, open = false, ...options }: DevOptions,
+  signal: AbortSignal,
+): Promise<number> {
+  if (exit) return await runTemporaryDemo(options, signal);
+  const local = await localCluster(options, signal);
+  const dataDir = resolve(local.dataDir ?? DATA_DEFAULT);
+  const isNew = !NODE_IDS.some((id) => existsSync(join(dataDir, id)));
+  makeDataDir(dataDir);
+  keepOutOfGit(dataDir);
+  const hasSecret = readSecret(local.secretFile) !== undefined;
+  const secretFile = hasSecret ? local.secretFile : devSecretFile(dataDir, { isNew, open });
+  const env = { ...process.env, MENDLOG_ACCESS: open ? 'open' : 'tokens' };
+  const cluster = local.clusterIn(dataDir, { secretFile, env });
+  try {
+    await unlessAborted(signal, cluster.start());
+    const token = open
+      ? undefined
+      : await unlessAborted(signal, devToken(cluster, { dataDir, secretFile }, signal));
+    cluster.isControlled = true;
+    printInstructions(cluster, { dataDir, isNew, token });
+    await untilStopped(signal, { withStdin: false });
+    throw signal.reason;
+  } finally {
+    await cluster.stop();
+  }
+}
+
+/** Always uses temporary data, whatever the configuration: the demo writes local logs and kills a node. */
+async function runTemporaryDemo(options: DevOptions, signal: AbortSignal): Promise<number> {
+  const data = mkdtempSync(join(tmpdir(), 'mendlog-'));
+  try {
+    return await runDemo({ ...options, data, exit: true }, signal);
+  } finally {
+    rmSync(data, { recursive: true, force: true });
+  }
+}
+
+function printInstructions(
+  cluster: ClusterProcesses,
+  { dataDir, isNew, token }: { dataDir: string; isNew: boolean; token: string | undefined },
+): void {
+  const printer = new MessagePrinter();
+  const folder = relative('', dataDir) || dataDir;
+  const data = isNew ? 'is in' : 'was loaded from';
+  const access =
+    token === undefined
+      ? {
+          line: 'No token is needed: anyone on this machine has full access.',
+          option: '',
+          variable: '',
+          header: '',
+        }
+      : {
+          line: `Sign in with this token, which is kept in ${join(folder, 'token')}:\n\n  ${token}`,
+          option: `, token: '${token}'`,
+          variable: ` MENDLOG_TOKEN=${token}`,
+          header: ' -H "Authorization: Bearer $MENDLOG_TOKEN"',
+        };
+  printer.say(`Open ${cluster.gatewayUrl} to watch the cluster, and to kill a node.
+${access.line}
+
+Three nodes are up. Their data ${data} ${folder}, and persists across restarts.
+
+  API      ${cluster.gatewayUrl}
+  node1    ${cluster.nodeUrls.node1}
+  node2    ${cluster.nodeUrls.node2}
+  node3    ${cluster.nodeUrls.node3}
+
+Save this as notes.mjs, and run it with node notes.mjs:
+
+  import { createClient } from 'mendlog';
+  const client = createClient({ nodes: ['${cluster.nodeUrls.node1}']${access.option} });
+  await client.partition('notes').append('hello');
+  for await (const { id, value } of client.partition('notes').scan()) console.log(id, value);
+  await client.close();
+
+Read the notes in a shell:
+
+  export MENDLOG_CLUSTER=${cluster.gatewayUrl}${access.variable}
+  npx --no mendlog scan notes
+  curl $MENDLOG_CLUSTER/api/scan/notes${access.header}
+
+Press Ctrl-C to stop the nodes.`);
+}

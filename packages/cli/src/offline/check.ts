@@ -1,0 +1,54 @@
+/** `mendlog check`: verifies the integrity of a stopped node's data. */
+import { formatVersion } from '@mendlog/core';
+import type { IntegrityFinding } from '@mendlog/storage';
+import { bytesInWords, counted } from '../terminal/format-numbers.js';
+import { MessagePrinter } from '../terminal/message-printer.js';
+import { type FolderOptions, openStoppedNode } from './stopped-node.js';
+
+/** Maximum number of findings to print. */
+const SHOWN_MAX = 20;
+
+/** Returns 1 if anything is corrupt. Opening the store rebuilds a corrupt index. */
+export async function runCheck(
+  options: FolderOptions & { readonly partitions?: boolean },
+  signal: AbortSignal,
+): Promise<number> {
+  const atOpening: string[] = [];
+  await using node = await openStoppedNode({ ...options, signal }, (what) => atOpening.push(what));
+  if (options.partitions === true) {
+    for (const what of atOpening) process.stderr.write(`mendlog: ${what}\n`);
+    for (const { partition, records } of node.store.partitions())
+      if (records > 0) process.stdout.write(`${partition}\n`);
+    return 0;
+  }
+  const printer = new MessagePrinter(process.stderr);
+  const { isSound, records, bytes, findings, counts } = await node.store.verify({
+    signal,
+    onProgress: (count) => printer.progress(`${counted(count, 'record')} checked`),
+  });
+  printer.clear();
+  // Scripts parse these lines: keep their wording.
+  const checked = `${counted(records, 'record')} of ${node.nodeId}, ${bytesInWords(bytes)}`;
+  if (isSound && atOpening.length === 0) {
+    process.stdout.write(`${checked}: all as written\n`);
+    return 0;
+  }
+  const found = atOpening.length + counts.record + counts.entry + counts.index;
+  const lines = [...atOpening, ...findings.map(inWords)].slice(0, SHOWN_MAX).map((text) => `  ${text}\n`);
+  const more = found > lines.length ? `  and ${found - lines.length} more\n` : '';
+  process.stdout.write(`${checked}: ${counted(found, 'thing')} found\n${lines.join('')}${more}`);
+  return 1;
+}
+
+function inWords(finding: IntegrityFinding): string {
+  switch (finding.kind) {
+    case 'record': {
+      const version = formatVersion(finding.version);
+      return `the disk has changed record ${version} of ${finding.partition}: it comes back from another replica`;
+    }
+    case 'entry':
+      return `the disk has changed the table of entry ${finding.arrival} of the log`;
+    case 'index':
+      return `the index is made anew at the next start: ${finding.what}`;
+  }
+}

@@ -1,0 +1,24 @@
+/** `mendlog migrate`: converts the data directory of a stopped node to the current store format. */
+
+import { resolve } from 'node:path';
+import { MendlogError } from '@mendlog/core';
+import { migrateStore, readMeta } from '@mendlog/storage';
+import { type FolderOptions, storeOptionsOf } from './stopped-node.js';
+
+export async function runMigrate(
+  options: FolderOptions & { readonly to?: string },
+  signal: AbortSignal,
+): Promise<number> {
+  const store = storeOptionsOf(options);
+  const to = options.to === undefined ? undefined : resolve(options.to);
+  const isMigrated = await migrateStore({ ...store, to, signal });
+  if (!isMigrated && to !== undefined)
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `${store.dataDir} already has the current store format; to move it, copy the directory`,
+    );
+  const folder = to ?? store.dataDir;
+  const next = to === undefined ? '' : `: start the node there, then remove ${store.dataDir}`;
+  process.stdout.write(`${folder} has store format ${readMeta(folder).format}${next}\n`);
+  return 0;
+}

@@ -1,0 +1,76 @@
+/** Opens the store of a stopped node, for offline commands. */
+
+import { MendlogError, messageOf } from '@mendlog/core';
+import { loadKernel } from '@mendlog/merkle';
+import { dataDirOf } from '@mendlog/node/config';
+import {
+  type LmdbStore,
+  type MigrationOptions,
+  openMigrated,
+  readMeta,
+  secretOfFolder,
+} from '@mendlog/storage';
+import { readConfig } from '../common/config.js';
+import { readSecretsOfData } from '../common/secret.js';
+import { MessagePrinter } from '../terminal/message-printer.js';
+
+export interface FolderOptions {
+  readonly data?: string;
+  readonly secretFile?: string;
+  readonly config?: string;
+  /** Interrupts a migration. */
+  readonly signal?: AbortSignal;
+}
+
+export interface StoppedNode extends AsyncDisposable {
+  readonly nodeId: string;
+  readonly store: LmdbStore;
+}
+
+/** Throws BAD_CONFIG for a missing data directory or a wrong secret, and DATA_DIR_LOCKED if it is in use. */
+export async function openStoppedNode(options: FolderOptions, onDamage = warn): Promise<StoppedNode> {
+  const storeOptions = storeOptionsOf(options, onDamage);
+  const { format } = readMeta(storeOptions.dataDir);
+  const store = await openMigrated(storeOptions);
+  if (readMeta(storeOptions.dataDir).format !== format)
+    warn(
+      `${storeOptions.dataDir} was converted from store format ${format}; run mendlog downgrade before an earlier release opens it`,
+    );
+  return { nodeId: storeOptions.nodeId, store, [Symbol.asyncDispose]: () => store.close() };
+}
+
+/** For a command that can use a running cluster instead. Throws like openStoppedNode(). */
+export function openInsteadOfCluster(options: FolderOptions): Promise<StoppedNode> {
+  if (readConfig({ dataDir: options.data }, options.config).dataDir !== undefined)
+    return openStoppedNode(options);
+  throw new MendlogError(
+    'BAD_CONFIG',
+    'dataDir is not set: give --data, MENDLOG_DATA_DIR, or dataDir in mendlog.json; for a running cluster, give --cluster <url>',
+  );
+}
+
+export function storeOptionsOf(options: FolderOptions, onDamage = warn): MigrationOptions {
+  const config = readConfig({ dataDir: options.data, secretFile: options.secretFile }, options.config);
+  const dataDir = dataDirOf(config);
+  const secrets = readSecretsOfData(config);
+  const { nodeId } = readMeta(dataDir);
+  const kernel = loadKernel();
+  const secret = secretOfFolder(dataDir, { kernel, secrets }) ?? secrets.meant;
+  const printer = new MessagePrinter(process.stderr);
+  return {
+    dataDir,
+    nodeId,
+    kernel,
+    secret,
+    ...(config.compression === 'none' && { compresses: false }),
+    onDamage,
+    signal: options.signal,
+    onFailure: (cause) => warn(`storage maintenance failed: ${messageOf(cause)}`),
+    onMigration: async () => ({ [Symbol.asyncDispose]: async () => printer.clear() }),
+    onProgress: ({ step, share }) => printer.progress(`migrating: ${step}, ${Math.floor(100 * share)}%`),
+  };
+}
+
+function warn(what: string): void {
+  process.stderr.write(`mendlog: ${what}\n`);
+}

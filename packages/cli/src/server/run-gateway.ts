@@ -1,0 +1,40 @@
+/** `mendlog gateway`: runs a gateway until it is stopped. */
+import { createGateway } from '@mendlog/node';
+import { gatewayOptionsOf, peersFromText } from '@mendlog/node/config';
+import { readConfig } from '../common/config.js';
+import { readPreviousSecret, readSecret } from '../common/secret.js';
+import { untilStopped } from '../common/signals.js';
+import { parentSupervisor } from '../local-cluster/node-control.js';
+import { shownUrl } from '../terminal/format-numbers.js';
+import { processLog } from './log.js';
+
+export interface GatewayCommandOptions {
+  readonly listen?: readonly string[];
+  /** Unparsed --peer values, such as `node1=http://127.0.0.1:8081`. */
+  readonly peer?: readonly string[];
+  readonly secretFile?: string;
+  readonly previousSecretFile?: string;
+  readonly config?: string;
+  readonly stopWithStdin?: boolean;
+}
+
+export async function runGateway(options: GatewayCommandOptions, signal: AbortSignal): Promise<number> {
+  const { listen, peer, secretFile, previousSecretFile } = options;
+  const config = readConfig(
+    { listen, peers: peer && peersFromText(peer.join(), '--peer'), secretFile, previousSecretFile },
+    options.config,
+  );
+  const gatewayOptions = gatewayOptionsOf(config);
+  await using gateway = await createGateway({
+    ...gatewayOptions,
+    secret: readSecret(config.secretFile),
+    previousSecret: readPreviousSecret(config.previousSecretFile),
+    log: processLog('gateway'),
+    // Process managers also open an IPC channel, but would never respond on it.
+    supervisor: options.stopWithStdin ? parentSupervisor() : undefined,
+  });
+  const urls = gateway.urls.map((url) => shownUrl(url, gatewayOptions.tls !== undefined));
+  process.stdout.write(`gateway listens on ${urls.join(', ')}\n`);
+  await untilStopped(signal, { withStdin: options.stopWithStdin ?? false });
+  return 0;
+}

@@ -1,0 +1,58 @@
+/** `mendlog serve`: runs one node until it is stopped. */
+
+import { createNode, letHeapGrow } from '@mendlog/node';
+import { nodeOptionsOf, peersFromText } from '@mendlog/node/config';
+import { needsMigration } from '@mendlog/storage';
+import { readConfig } from '../common/config.js';
+import { readPreviousSecret, readSecret } from '../common/secret.js';
+import { untilStopped } from '../common/signals.js';
+import { shownUrl } from '../terminal/format-numbers.js';
+import { processLog } from './log.js';
+
+export interface ServeOptions {
+  readonly id?: string;
+  readonly data?: string;
+  readonly listen?: string;
+  readonly advertise?: string;
+  readonly zone?: string;
+  readonly join?: readonly string[];
+  /** Unparsed --peer values, such as `node1=http://127.0.0.1:8081`. */
+  readonly peer?: readonly string[];
+  readonly secretFile?: string;
+  readonly previousSecretFile?: string;
+  readonly config?: string;
+  readonly recover?: boolean;
+  readonly stopWithStdin?: boolean;
+}
+
+export async function runServe(options: ServeOptions, signal: AbortSignal): Promise<number> {
+  const { id, data, listen, advertise, zone, join, peer, secretFile, previousSecretFile } = options;
+  const config = readConfig(
+    {
+      id,
+      dataDir: data,
+      listen,
+      advertise,
+      zone,
+      join,
+      peers: peer && peersFromText(peer.join(), '--peer'),
+      secretFile,
+      previousSecretFile,
+    },
+    options.config,
+  );
+  const nodeOptions = nodeOptionsOf(config);
+  letHeapGrow();
+  // A migration may take minutes, and the next start resumes it.
+  signal.addEventListener('abort', () => needsMigration(nodeOptions.dataDir ?? '') && process.exit(0));
+  await using node = await createNode({
+    ...nodeOptions,
+    recover: options.recover,
+    secret: readSecret(config.secretFile),
+    previousSecret: readPreviousSecret(config.previousSecretFile),
+    log: processLog(nodeOptions.id),
+  });
+  process.stdout.write(`${node.id} listens on ${shownUrl(node.url, nodeOptions.tls !== undefined)}\n`);
+  await untilStopped(signal, { withStdin: options.stopWithStdin ?? false });
+  return 0;
+}

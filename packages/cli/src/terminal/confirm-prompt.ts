@@ -1,0 +1,36 @@
+/** Reads the reply to an interactive prompt. */
+import { createInterface } from 'node:readline';
+import { Interrupted } from '../common/signals.js';
+
+export interface Dialogue {
+  readonly input: NodeJS.ReadableStream;
+  readonly output: NodeJS.WritableStream;
+  readonly signal: AbortSignal;
+}
+
+/** Returns undefined on Ctrl-D. Rejects with Interrupted on Ctrl-C, which raises no signal at a prompt. */
+export async function promptForLine(
+  question: string,
+  { input, output, signal }: Dialogue,
+): Promise<string | undefined> {
+  const terminal = createInterface({ input, output, signal, prompt: question });
+  let typed: string | undefined;
+  try {
+    typed = await new Promise<string | undefined>((resolve, reject) => {
+      terminal.on('line', resolve);
+      terminal.on('close', () => resolve(undefined));
+      terminal.on('SIGINT', () => reject(new Interrupted('SIGINT')));
+      terminal.prompt();
+    });
+    return typed;
+  } finally {
+    terminal.close();
+    // Start further output on a new line.
+    if (typed === undefined) output.write('\n');
+  }
+}
+
+/** Anything but y or yes declines. Rejects like promptForLine(). */
+export async function answersYes(question: string, dialogue: Dialogue): Promise<boolean> {
+  return /^y(es)?$/i.test((await promptForLine(question, dialogue))?.trim() ?? '');
+}

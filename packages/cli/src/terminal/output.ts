@@ -1,0 +1,70 @@
+/** Writes output to stdout, a new file, or a special file such as a named pipe. */
+import { statSync } from 'node:fs';
+import { type FileHandle, open, rm } from 'node:fs/promises';
+import { codeOf, MendlogError } from '@mendlog/core';
+import { outputFailure, unlessAborted } from '../common/signals.js';
+
+type Write = (chunk: string) => Promise<void>;
+
+/**
+ * Never overwrites a file, and flushes it at the end. If a write fails, the file is removed. If `work` fails,
+ * the partial output is kept, unless it is empty.
+ */
+export async function writingTo(
+  path: string | undefined,
+  signal: AbortSignal,
+  work: (write: Write) => Promise<void>,
+): Promise<void> {
+  if (path === undefined || path === '-') {
+    await work((chunk) => unlessAborted(signal, toStandardOutput(chunk)));
+    return;
+  }
+  const isSpecial = isDevice(path);
+  const file = await opened(path, isSpecial ? 'w' : 'wx');
+  const unlessFull = async (writing: Promise<void>) => {
+    try {
+      await writing;
+    } catch (cause) {
+      if (!isSpecial) await rm(path, { force: true });
+      throw outputFailure(path, cause);
+    }
+  };
+  try {
+    await work((chunk) => unlessFull(file.writeFile(chunk)));
+    // A pipe cannot be flushed.
+    if (!isSpecial) await unlessFull(file.sync());
+  } catch (thrown) {
+    if (!isSpecial && (await file.stat()).size === 0) await rm(path, { force: true });
+    throw thrown;
+  } finally {
+    await file.close();
+  }
+}
+
+function toStandardOutput(chunk: string): Promise<void> {
+  return new Promise((resolve, reject) => {
+    process.stdout.write(chunk, (cause) => {
+      if (cause) reject(outputFailure('standard output', cause));
+      else resolve();
+    });
+  });
+}
+
+/** Whether the path exists and is neither a file nor a directory, so that writing overwrites nothing. */
+function isDevice(path: string): boolean {
+  const found = statSync(path, { throwIfNoEntry: false });
+  return found !== undefined && !found.isFile() && !found.isDirectory();
+}
+
+async function opened(path: string, flags: 'w' | 'wx'): Promise<FileHandle> {
+  try {
+    return await open(path, flags);
+  } catch (cause) {
+    if (codeOf(cause) !== 'EEXIST') throw outputFailure(`the file ${path}`, cause);
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `cannot write the file ${path}: it already exists and will not be overwritten`,
+      { cause },
+    );
+  }
+}

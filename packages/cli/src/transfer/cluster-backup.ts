@@ -1,0 +1,89 @@
+/** `mendlog backup --cluster` and `mendlog restore --cluster`, and `mendlog verify-backup` of their backups. */
+import type { ClusterBackupOptions } from '@mendlog/transfer';
+import {
+  type BackupSummary,
+  backupCluster,
+  restoreCluster,
+  restorePartition,
+  type TransferProgress,
+  verifyClusterBackup,
+} from '@mendlog/transfer';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { bytesInWords, counted, percentOf } from '../terminal/format-numbers.js';
+import { MessagePrinter } from '../terminal/message-printer.js';
+
+interface BackupChoice {
+  readonly backup?: string;
+}
+
+/** A page of a backup may take a while on a busy cluster. */
+export const TRANSFER_CLIENT = { timeoutMs: 30_000 };
+
+export async function runClusterBackup(
+  options: ClusterOptions & Pick<ClusterBackupOptions, 'to' | 'allowIncomplete' | 'newCluster'>,
+  signal: AbortSignal,
+): Promise<number> {
+  await using cluster = await connectCluster(options, signal, TRANSFER_CLIENT);
+  const { to, allowIncomplete, newCluster } = options;
+  const backup = await shown((onProgress) =>
+    backupCluster(cluster.client, { to, allowIncomplete, newCluster, signal, onProgress }),
+  );
+  process.stdout.write(`${inWords(backup)} in ${options.to}; ${bytesInWords(backup.sentBytes)} sent\n`);
+  return 0;
+}
+
+export async function runClusterRestore(
+  from: string,
+  options: ClusterOptions &
+    BackupChoice & { readonly retention?: boolean; readonly partition?: string; readonly into?: string },
+  signal: AbortSignal,
+): Promise<number> {
+  await using cluster = await connectCluster(options, signal, TRANSFER_CLIENT);
+  const { backup: id, retention, partition, into = partition } = options;
+  const common = { from, id, retention, signal };
+  const backup = await shown((onProgress) =>
+    partition === undefined
+      ? restoreCluster(cluster.client, { ...common, onProgress })
+      : restorePartition(cluster.client, { ...common, onProgress, partition, into }),
+  ).catch(ifInterrupted(signal, 'the restore is incomplete: run it again to resume'));
+  const what =
+    partition === undefined
+      ? `the ${inWords(backup)}`
+      : `${counted(backup.records, 'record')} into ${into} from the backup ${backup.id}`;
+  process.stdout.write(`restored ${what}, made ${backup.madeAt}\n`);
+  return 0;
+}
+
+export async function runVerifyClusterBackup(
+  from: string,
+  { backup: id }: BackupChoice,
+  signal: AbortSignal,
+): Promise<number> {
+  const backup = await shown((onProgress) => verifyClusterBackup({ from, id, signal, onProgress }));
+  process.stdout.write(`the ${inWords(backup)} is intact, made ${backup.madeAt}\n`);
+  return 0;
+}
+
+/** A catch handler that rethrows. After Ctrl-C, which prints no error, it says what is left behind. */
+export function ifInterrupted(signal: AbortSignal, warning: string): (thrown: unknown) => never {
+  return (thrown) => {
+    if (signal.aborted) new MessagePrinter(process.stderr).say(`warning: ${warning}`);
+    throw thrown;
+  };
+}
+
+/** Shows the progress and then the warnings, on stderr. */
+async function shown<Summary extends BackupSummary>(
+  work: (onProgress: (progress: TransferProgress) => void) => Promise<Summary>,
+): Promise<Summary> {
+  const printer = new MessagePrinter(process.stderr);
+  const summary = await work(({ records, recordsInAll }) =>
+    printer.progress(`${counted(records, 'record')}: ${percentOf(records, recordsInAll)}`),
+  ).finally(() => printer.clear());
+  for (const warning of summary.warnings) printer.say(`warning: ${warning}`);
+  return summary;
+}
+
+function inWords({ id, records, partitions, bytes }: BackupSummary): string {
+  return `backup ${id} (${counted(records, 'record')} in ${counted(partitions, 'partition')}, ${bytesInWords(bytes)})`;
+}

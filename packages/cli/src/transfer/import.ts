@@ -1,0 +1,87 @@
+/** `mendlog import`: imports an exported partition into a stopped node or a running cluster. */
+import { once } from 'node:events';
+import { createReadStream, statSync } from 'node:fs';
+import { addAbortSignal, type Readable } from 'node:stream';
+import { MendlogError } from '@mendlog/core';
+import { type ImportResult, importPartition } from '@mendlog/node/backup';
+import { importArchive, importIntoCluster } from '@mendlog/transfer';
+import { whyUnreadable } from '../common/file-errors.js';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { type FolderOptions, openInsteadOfCluster } from '../offline/stopped-node.js';
+import { counted } from '../terminal/format-numbers.js';
+import { MessagePrinter } from '../terminal/message-printer.js';
+import { ifInterrupted, TRANSFER_CLIENT } from './cluster-backup.js';
+
+export interface ImportCommandOptions extends FolderOptions, Pick<ClusterOptions, 'cluster'> {
+  readonly partition?: string;
+  readonly into?: string;
+  readonly overwrite?: boolean;
+}
+
+export async function runImport(
+  path: string | undefined,
+  options: ImportCommandOptions,
+  signal: AbortSignal,
+): Promise<number> {
+  const printer = new MessagePrinter(process.stderr);
+  const { partition, into, overwrite } = options;
+  const how = {
+    partition,
+    into,
+    overwrite,
+    onProgress: (count: number) => printer.progress(`${counted(count, 'record')} read`),
+  };
+  const input = async () =>
+    addAbortSignal(signal, path === undefined || path === '-' ? process.stdin : await opened(path));
+  let result: ImportResult;
+  if (options.cluster === undefined) {
+    const chunks = await input();
+    await using node = await openInsteadOfCluster({ ...options, signal });
+    result = await importPartition(node.store, chunks, how);
+  } else {
+    await using cluster = await connectCluster(options, signal, TRANSFER_CLIENT);
+    result = await (path !== undefined && isArchive(path)
+      ? importArchive(cluster.client, { ...how, from: path, signal })
+      : importIntoCluster(cluster.client, await input(), { ...how, signal })
+    ).catch(ifInterrupted(signal, 'the import is incomplete: run it again to resume'));
+  }
+  printer.clear();
+  process.stdout.write(`${inWords(result)}\n`);
+  // An archive is imported for the sake of records that have been trimmed.
+  if (result.fencedTo > 0 || (result.trimmedTo > 0 && path !== undefined && isArchive(path)))
+    throw new MendlogError(
+      'BAD_REQUEST',
+      `records were left out, because ${result.partition} no longer accepts their counters: import into a new partition, with --into`,
+    );
+  return 0;
+}
+
+function isArchive(path: string): boolean {
+  return path.startsWith('s3://') || statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+}
+
+function inWords(result: ImportResult): string {
+  const { partition, records, added, kept, replaced, trimmedTo, fencedTo } = result;
+  // Scripts parse this line: keep its wording.
+  return [
+    `${counted(records, 'record')} of ${partition} read, ${added} of them new`,
+    replaced > 0 ? `; ${counted(replaced, 'key')} had another value before` : '',
+    kept > 0 ? `; ${counted(kept, 'present value')} kept, which --overwrite replaces` : '',
+    trimmedTo > 0 ? `; what lies at or below ${trimmedTo} is trimmed here and was left out` : '',
+    fencedTo > 0 ? `; new records at or below ${fencedTo} come too late (FENCED) and were left out` : '',
+  ].join('');
+}
+
+async function opened(path: string): Promise<Readable> {
+  const stream = createReadStream(path);
+  try {
+    await once(stream, 'ready');
+    // Opening a directory succeeds; only reading it fails.
+    await once(stream, 'readable');
+    return stream;
+  } catch (cause) {
+    throw new MendlogError('BAD_CONFIG', `cannot read the export ${path}: ${whyUnreadable(cause)}`, {
+      cause,
+    });
+  }
+}

@@ -1,0 +1,93 @@
+/** `mendlog mirror`: copies partitions to Kafka or S3 until it is stopped. */
+import { setFlagsFromString } from 'node:v8';
+import type { Client } from '@mendlog/client';
+import { MendlogError } from '@mendlog/core';
+import { allowsPartition } from '@mendlog/core/cluster';
+import { type KafkaOptions, mirror } from '@mendlog/transfer';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { listed } from '../flags/value-parsers.js';
+import { counted } from '../terminal/format-numbers.js';
+import { MessagePrinter } from '../terminal/message-printer.js';
+import { safeText } from '../terminal/terminal-text.js';
+
+export interface MirrorCommandOptions extends ClusterOptions {
+  readonly to: string;
+  readonly name?: string;
+  readonly batchWait?: number;
+  readonly deadLetter?: string;
+  readonly tls?: boolean;
+  readonly sasl?: NonNullable<KafkaOptions['sasl']>['mechanism'];
+}
+
+/** All partitions fail together when the target is down. */
+const REPEAT_MS = 10_000;
+
+export async function runMirror(
+  patterns: string,
+  options: MirrorCommandOptions,
+  signal: AbortSignal,
+): Promise<number> {
+  const { to, name, batchWait: batchWaitMs, deadLetter } = options;
+  if (to.startsWith('s3://') && (options.tls || options.sasl))
+    throw new MendlogError(
+      'BAD_CONFIG',
+      '--tls and --sasl are for Kafka: S3 uses TLS if its endpoint is https',
+    );
+  // On a large machine, V8 would let garbage grow to several times the batches in memory.
+  setFlagsFromString('--heap-growing-percent=30');
+  // The archive's batches are larger. The Kafka client makes so many short-lived buffers that this would halve its rate.
+  if (to.startsWith('s3://')) setFlagsFromString('--optimize-for-size');
+  const kafka = { tls: options.tls, sasl: saslOf(options) };
+  await using cluster = await connectCluster(options, signal);
+  const printer = new MessagePrinter(process.stderr);
+  let last = { text: '', atMs: 0 };
+  const warn = (text: string): void => {
+    if (text === last.text && performance.now() - last.atMs < REPEAT_MS) return;
+    last = { text, atMs: performance.now() };
+    printer.say(`warning: ${safeText(text)}`);
+  };
+  let total = 0;
+  await mirror(cluster.client, listed(patterns), {
+    ...{ to, name, batchWaitMs, deadLetter, kafka, signal },
+    onStart(started) {
+      printer.say(`mirroring ${patterns} to ${safeText(to)}, as the consumer ${started.name}`);
+      // The mirror itself reports a cluster that does not respond.
+      unmatched(cluster.client, listed(patterns), signal).then(
+        (missing) => missing.length > 0 && warn(`no partition matches ${missing.join(', ')} yet`),
+        () => {},
+      );
+    },
+    onError: ({ message }) => warn(message),
+    onGap: (gap) =>
+      warn(
+        `a ${gap.cause} of ${gap.partition} may have removed records ${gap.from} to ${gap.to} before they were mirrored`,
+      ),
+    onLost: ({ partition, version }) =>
+      warn(`record ${version} of ${partition} is corrupt on all replicas, and was not mirrored`),
+    onWritten({ records }) {
+      total += records;
+      printer.progress(`${counted(total, 'record')} mirrored`);
+    },
+  });
+  printer.say(`${counted(total, 'record')} mirrored`);
+  return 0;
+}
+
+async function unmatched(
+  client: Client,
+  patterns: readonly string[],
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  let left = patterns;
+  for await (const { name } of client.partitions({ signal }))
+    left = left.filter((pattern) => !allowsPartition({ read: [pattern] }, 'read', name));
+  return left;
+}
+
+/** The credentials come from the environment, since other users can read a command line. */
+function saslOf({ sasl: mechanism }: MirrorCommandOptions): KafkaOptions['sasl'] {
+  if (mechanism === undefined) return undefined;
+  const { KAFKA_USERNAME: username, KAFKA_PASSWORD: password } = process.env;
+  if (username && password) return { mechanism, username, password };
+  throw new MendlogError('BAD_CONFIG', '--sasl needs the variables KAFKA_USERNAME and KAFKA_PASSWORD');
+}

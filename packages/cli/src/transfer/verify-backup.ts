@@ -1,0 +1,48 @@
+/** `mendlog verify-backup`: reads and verifies a whole backup without modifying it. */
+import { loadKernel } from '@mendlog/merkle';
+import { type VerifyProgress, verifyBackup } from '@mendlog/node/backup';
+import { secretOfFolder } from '@mendlog/storage';
+import { readConfig } from '../common/config.js';
+import { readSecretsOfData } from '../common/secret.js';
+import { bytesInWords, percentOf } from '../terminal/format-numbers.js';
+import { MessagePrinter } from '../terminal/message-printer.js';
+import { summaryOf } from './backup.js';
+
+export interface VerifyBackupOptions {
+  readonly secretFile?: string;
+  readonly config?: string;
+}
+
+export async function runVerifyBackup(
+  folder: string,
+  options: VerifyBackupOptions,
+  signal: AbortSignal,
+): Promise<number> {
+  const config = readConfig({ secretFile: options.secretFile }, options.config);
+  const secrets = readSecretsOfData(config);
+  const kernel = loadKernel();
+  const printer = new MessagePrinter(process.stderr);
+  const manifest = await verifyBackup(folder, {
+    kernel,
+    secret: secretOfFolder(folder, { kernel, secrets }) ?? secrets.meant,
+    signal,
+    onProgress: (progress) => printer.progress(progressInWords(progress)),
+  });
+  printer.clear();
+  // Scripts parse this line: keep its wording.
+  process.stdout.write(`the backup of ${summaryOf(manifest)} is sound, made ${manifest.madeAt}\n`);
+  return 0;
+}
+
+function progressInWords(progress: VerifyProgress): string {
+  switch (progress.step) {
+    case 'hashing': {
+      const { bytes, bytesInAll } = progress;
+      return `hashing ${bytesInWords(bytesInAll)}: ${percentOf(bytes, bytesInAll)}`;
+    }
+    case 'copying':
+      return `copying ${progress.path}`;
+    case 'reading':
+      return `reading: ${progress.records} of ${progress.recordsInAll} records`;
+  }
+}

@@ -1,0 +1,98 @@
+/** Shows and changes the members of the cluster. A change runs on the nodes, and continues if its caller stops. */
+import { MendlogError, toMendlogError } from '@mendlog/core';
+import type { MembershipPlan, MembershipRequest, MembershipStatus } from '@mendlog/node';
+import { untilAborted } from '@mendlog/transport/abort-signals';
+import type { NodePool } from '../connections/node-pool.js';
+import { checkNames, namesOf } from '../option-names.js';
+import type { ChangeOptions } from './partition-options.js';
+
+export interface WaitOptions extends ChangeOptions {
+  /** Called several times a second until the change has ended. */
+  readonly onProgress?: ((status: MembershipStatus) => void) | undefined;
+}
+
+/** A change to the members of the cluster, or to its replication factor. */
+export interface MembershipOptions extends Omit<MembershipRequest, 'dryRun'>, WaitOptions {}
+
+const OPTION_NAMES = namesOf<MembershipOptions>({
+  add: true,
+  remove: true,
+  gone: true,
+  replicationFactor: true,
+  bytesPerSecond: true,
+  onProgress: true,
+  signal: true,
+});
+const POLL_MS = 200;
+/** How long a wait outlasts a cluster that cannot be reached. */
+const PATIENCE_MS = 60_000;
+
+/** Shows and changes the members of the cluster. Available as `client.cluster`. */
+export class ClusterAdmin {
+  readonly #pool: NodePool;
+
+  /** Use `client.cluster`. */
+  constructor(pool: NodePool) {
+    this.#pool = pool;
+  }
+
+  /** Returns the members, the nodes that wait to be added, and the change in progress. */
+  status({ signal }: ChangeOptions = {}): Promise<MembershipStatus> {
+    return untilAborted(signal, () =>
+      this.#pool.read('', ({ call }) => call.membership.status.query(undefined, { signal }), signal),
+    );
+  }
+
+  /** Checks a change and estimates what it would copy. Rejects with the reason if it is not safe. */
+  plan(options: MembershipOptions): Promise<MembershipPlan> {
+    return this.#send(options, true);
+  }
+
+  /**
+   * Makes a change, and resolves once it is committed. Needs the cluster secret, if there is one. Rejects like `plan`,
+   * and with UNAVAILABLE if it is aborted. The signal only ends the wait.
+   */
+  async change(options: MembershipOptions): Promise<MembershipStatus> {
+    const { id } = await this.#send(options, false);
+    return await this.#wait(id, options);
+  }
+
+  /**
+   * Aborts the change in progress and returns to the old members. Rejects with NOT_FOUND if there is none.
+   */
+  abort({ signal }: ChangeOptions = {}): Promise<MembershipStatus> {
+    return untilAborted(signal, () =>
+      this.#pool.request('', ({ call }) => call.membership.abort.mutate(undefined, { signal })),
+    );
+  }
+
+  async #send(options: MembershipOptions, dryRun: boolean): Promise<MembershipPlan> {
+    if ('dryRun' in options)
+      throw new MendlogError('BAD_REQUEST', 'dryRun is no option here: call plan() instead');
+    checkNames('a membership change', options, OPTION_NAMES);
+    const { signal, onProgress: _, ...change } = options;
+    const input = { ...structuredClone(change), dryRun };
+    return await untilAborted(signal, () =>
+      this.#pool.request('', ({ call }) => call.membership.change.mutate(input, { signal })),
+    );
+  }
+
+  async #wait(id: number, { signal, onProgress }: WaitOptions): Promise<MembershipStatus> {
+    const { runtime } = this.#pool;
+    for (let heardMs = runtime.now(); ; await runtime.pause(POLL_MS, signal)) {
+      const status = await this.status({ signal }).catch((thrown: unknown) => {
+        const { code, retryable } = toMendlogError(thrown);
+        const isTransient = (retryable && code !== 'CLOSED') || code === 'CONNECTION_LOST';
+        if (signal?.aborted || !isTransient || runtime.now() > heardMs + PATIENCE_MS) throw thrown;
+      });
+      if (status === undefined) continue;
+      heardMs = runtime.now();
+      const { change, lastChange } = status;
+      if (change?.id === id) onProgress?.(status);
+      if (lastChange === undefined || lastChange.id < id) continue;
+      if (lastChange.id === id && lastChange.outcome === 'committed') return status;
+      const end = lastChange.id === id ? 'was aborted' : 'has ended, and so has a later one: see the status';
+      throw new MendlogError('UNAVAILABLE', `the membership change ${end}`, { details: { change: id } });
+    }
+  }
+}

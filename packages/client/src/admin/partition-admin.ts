@@ -1,0 +1,118 @@
+/**
+ * Lists and administers partitions. Any node forwards a change to the partition's coordinator. Changes are
+ * never retried: after a lost connection the outcome is unknown, and the caller decides what to do.
+ */
+
+import { isDraining, MendlogError, unlessUnreachable } from '@mendlog/core';
+import { mergePartitions } from '@mendlog/core/cluster';
+import type { Partitions } from '@mendlog/node';
+import { untilAborted } from '@mendlog/transport/abort-signals';
+import type { NodeConnection, NodePool } from '../connections/node-pool.js';
+import type {
+  ChangeOptions,
+  ConfigureOptions,
+  CreatePartitionOptions,
+  PartitionDetails,
+  PartitionTotals,
+  UpdateOptions,
+} from './partition-options.js';
+
+const PAGE_PARTITIONS = 1000;
+
+type Calls = NodeConnection['call']['partitions'];
+type Named = Omit<PartitionDetails, 'name'> & { readonly partitionId: string };
+
+export class PartitionAdmin {
+  readonly #pool: NodePool;
+
+  constructor(pool: NodePool) {
+    this.#pool = pool;
+  }
+
+  create(partitionId: string, { signal, ...options }: CreatePartitionOptions): Promise<PartitionDetails> {
+    return this.#request(partitionId, signal, (calls) =>
+      calls.create.mutate({ partitionId, ...options }, { signal }),
+    );
+  }
+
+  configure(partitionId: string, { signal, ...settings }: ConfigureOptions): Promise<PartitionDetails> {
+    return this.#request(partitionId, signal, (calls) =>
+      calls.configure.mutate({ partitionId, ...settings }, { signal }),
+    );
+  }
+
+  update(partitionId: string, { signal, ...patch }: UpdateOptions): Promise<PartitionDetails> {
+    return this.#request(partitionId, signal, (calls) =>
+      calls.update.mutate({ partitionId, ...patch }, { signal }),
+    );
+  }
+
+  trim(partitionId: string, to: number, { signal }: ChangeOptions): Promise<PartitionDetails> {
+    return this.#request(partitionId, signal, (calls) => calls.trim.mutate({ partitionId, to }, { signal }));
+  }
+
+  drop(partitionId: string, { signal }: ChangeOptions): Promise<PartitionDetails> {
+    return this.#request(partitionId, signal, (calls) => calls.drop.mutate({ partitionId }, { signal }));
+  }
+
+  async details(partitionId: string, { signal }: ChangeOptions): Promise<PartitionDetails | undefined> {
+    try {
+      return await this.#request(partitionId, signal, (calls) =>
+        calls.get.query({ partitionId }, { signal }),
+      );
+    } catch (thrown) {
+      if (thrown instanceof MendlogError && thrown.code === 'NOT_FOUND') return undefined;
+      throw thrown;
+    }
+  }
+
+  /** Lists partitions by name, one page at a time. */
+  async *list({ signal }: ChangeOptions): AsyncGenerator<PartitionTotals, void, undefined> {
+    let cursor: string | undefined;
+    do {
+      const page = await untilAborted(signal, () => this.#page(cursor));
+      yield* page.partitions.map(named);
+      cursor = page.next;
+    } while (cursor !== undefined);
+  }
+
+  #request(
+    partition: string,
+    signal: AbortSignal | undefined,
+    send: (calls: Calls) => Promise<Named>,
+  ): Promise<PartitionDetails> {
+    return untilAborted(signal, async () =>
+      named(await this.#pool.request(partition, ({ call }) => send(call.partitions))),
+    );
+  }
+
+  /** Each node lists only partitions that it stores or that have options, so the pages are merged. */
+  async #page(cursor: string | undefined): Promise<Partitions> {
+    await this.#pool.ready();
+    const { epoch } = this.#pool;
+    const input = { limit: PAGE_PARTITIONS, cursor };
+    const request = async ({ call }: NodeConnection) =>
+      await call.partitions.list
+        .query(input)
+        .catch((thrown: unknown) => (isDraining(thrown) ? undefined : unlessUnreachable(thrown)));
+    const nodes = this.#pool.nodesFor('');
+    await Promise.all(nodes.map(({ attempted }) => attempted));
+    const responses = await Promise.all(nodes.map(({ connection }) => request(connection)));
+    // The partitions may have moved meanwhile.
+    if (this.#pool.epoch !== epoch) return await this.#page(cursor);
+    const missing = nodes.flatMap(({ id }, i) => (responses[i] === undefined ? id : [])).sort();
+    const pages = responses.flatMap((page) => page ?? []);
+    if (missing.length < this.#pool.replicationFactor)
+      return mergePartitions(pages, ({ partitionId }) => partitionId);
+    // The client may only be able to reach a gateway, which queries all nodes itself.
+    const gateway = this.#pool.openGateway;
+    const page = gateway === undefined ? undefined : await request(gateway);
+    if (page !== undefined && (page.unreachable ?? []).length < this.#pool.replicationFactor) return page;
+    const why = `${missing.join(', ')} cannot be reached, so the list of partitions may be incomplete`;
+    throw new MendlogError('UNAVAILABLE', why, { details: { missing } });
+  }
+}
+
+function named<Result extends { readonly partitionId: string }>({ partitionId, ...rest }: Result) {
+  return { name: partitionId, ...rest };
+}

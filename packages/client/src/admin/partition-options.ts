@@ -1,0 +1,58 @@
+/** Partition details, and options for administering partitions. */
+import type { PartitionOptions, PartitionSettings, SettingsPatch } from '@mendlog/core/cluster';
+import { namesOf } from '../option-names.js';
+
+/** The options that every administrative call takes. */
+export interface ChangeOptions {
+  /** Aborts the call, which rejects with the signal's reason. A change may still take effect. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The options of `partition.configure()`. Omitted settings use the cluster defaults. */
+export interface ConfigureOptions extends PartitionSettings, ChangeOptions {}
+
+/**
+ * The options of `partition.update()`. Omitted settings and limits stay as they are, and null removes one.
+ */
+export interface UpdateOptions extends SettingsPatch, ChangeOptions {}
+
+/** The options of `client.createPartition()`. */
+export interface CreatePartitionOptions extends PartitionOptions, ChangeOptions {}
+
+/** The size and replicas of a partition, as listed by `client.partitions()`. */
+export interface PartitionTotals {
+  /** The name of the partition. */
+  readonly name: string;
+  /** Number of stored records, counting only the latest record of each key. */
+  readonly records: number;
+  /** Size of the values, including the store's per-record overhead. */
+  readonly bytes: number;
+  /** The highest counter. */
+  readonly head: number;
+  /** Records with a counter at or below it were trimmed. */
+  readonly trimmedTo: number;
+  /** IDs of the partition's replicas. The first live one is the coordinator. */
+  readonly primaries: readonly string[];
+}
+
+/** The size, replicas and options of a partition. */
+export interface PartitionDetails extends PartitionTotals, PartitionSettings {
+  /** The number of nodes that store the partition. */
+  readonly replicationFactor: number;
+}
+
+const CHANGE_OPTIONS = { signal: true } as const;
+const SETTING_OPTIONS = {
+  ...CHANGE_OPTIONS,
+  consistency: true,
+  retention: true,
+  waitFor: true,
+  timeZone: true,
+} as const;
+
+export const CHANGE_OPTION_NAMES = {
+  change: namesOf<ChangeOptions>(CHANGE_OPTIONS),
+  configure: namesOf<ConfigureOptions>(SETTING_OPTIONS),
+  update: namesOf<UpdateOptions>(SETTING_OPTIONS),
+  create: namesOf<CreatePartitionOptions>({ ...SETTING_OPTIONS, replicationFactor: true }),
+};

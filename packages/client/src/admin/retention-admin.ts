@@ -1,0 +1,67 @@
+/** Lists, previews and changes retention rules through any node. */
+import type { RetentionRule, RuleLimits } from '@mendlog/core/logs';
+import type { RetentionPreview } from '@mendlog/node';
+import { untilAborted } from '@mendlog/transport/abort-signals';
+import type { NodePool } from '../connections/node-pool.js';
+import { checkNames, namesOf } from '../option-names.js';
+import type { ChangeOptions } from './partition-options.js';
+
+/** The limits of a retention rule. */
+export interface RuleOptions extends RuleLimits, ChangeOptions {}
+
+const OPTION_NAMES = namesOf<RuleOptions>({ maxAgeMs: true, maxTotalBytes: true, signal: true });
+
+/** Manages the rules that limit the age and size of partitions. Available as `client.retention`. */
+export class RetentionAdmin {
+  readonly #pool: NodePool;
+
+  /** Use `client.retention`. */
+  constructor(pool: NodePool) {
+    this.#pool = pool;
+  }
+
+  /** Lists the rules that this client may see, ordered by pattern. */
+  async list({ signal }: ChangeOptions = {}): Promise<RetentionRule[]> {
+    const { rules } = await untilAborted(signal, () =>
+      this.#pool.read('', ({ call }) => call.retention.list.query(undefined, { signal }), signal),
+    );
+    return rules;
+  }
+
+  /**
+   * Reports what `set()` would delete now, and changes nothing. Without limits, it reports what would be
+   * deleted after `remove()`, when a broader rule may take over.
+   */
+  async preview(pattern: string, options: RuleOptions = {}): Promise<RetentionPreview> {
+    checkNames('retention.preview', options, OPTION_NAMES);
+    const { signal, ...limits } = options;
+    return await untilAborted(signal, () =>
+      this.#pool.read(
+        '',
+        ({ call }) => call.retention.preview.query({ pattern, ...limits }, { signal }),
+        signal,
+      ),
+    );
+  }
+
+  /**
+   * Creates or replaces the rule for a name, or for a prefix such as `app*`. Within seconds, it permanently deletes the
+   * records beyond its limits. Rejects with FORBIDDEN, UNAVAILABLE, or WRITE_TIMEOUT if the outcome is unknown.
+   */
+  async set(pattern: string, options: RuleOptions): Promise<RetentionRule> {
+    checkNames('retention.set', options, OPTION_NAMES);
+    const { signal, ...limits } = options;
+    return await untilAborted(signal, () =>
+      this.#pool.request('', ({ call }) => call.retention.set.mutate({ pattern, ...limits }, { signal })),
+    );
+  }
+
+  /** Removes the rule with this pattern. Rejects like `set()`, or with NOT_FOUND. */
+  async remove(pattern: string, options: ChangeOptions = {}): Promise<void> {
+    checkNames('retention.remove', options, namesOf<ChangeOptions>({ signal: true }));
+    const { signal } = options;
+    await untilAborted(signal, () =>
+      this.#pool.request('', ({ call }) => call.retention.remove.mutate({ pattern }, { signal })),
+    );
+  }
+}

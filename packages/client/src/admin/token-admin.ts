@@ -1,0 +1,83 @@
+/** Creates, lists and revokes access tokens through any node. */
+import type { NewTokenInput, TokenFacts } from '@mendlog/node';
+import { untilAborted } from '@mendlog/transport/abort-signals';
+import type { NodeConnection, NodePool } from '../connections/node-pool.js';
+import { namesOf } from '../option-names.js';
+import type { ChangeOptions } from './partition-options.js';
+
+/** Partition permissions list names or prefixes, such as `orders*`. Cluster permissions are booleans. */
+export interface CreateTokenOptions extends Omit<NewTokenInput, 'name' | 'expiresAt'>, ChangeOptions {
+  /** Defaults to a year from now, or to the expiry of the creating token if that is sooner. */
+  readonly expiresAt?: Date | undefined;
+}
+
+/** The permissions and lifetime of an access token, without its secret value. */
+export interface Token extends Omit<TokenFacts, 'createdAt' | 'expiresAt'> {
+  /** When the token was created. */
+  readonly createdAt: Date;
+  /** When the token stops being accepted. */
+  readonly expiresAt: Date;
+}
+
+/** The result of `client.revokeToken()`. */
+export interface RevokedToken extends Token {
+  /** The nodes that have not confirmed the revocation, and may still accept the token. Absent if all have. */
+  readonly unconfirmed?: readonly string[] | undefined;
+}
+
+export const TOKEN_OPTION_NAMES = namesOf<CreateTokenOptions>({
+  read: true,
+  append: true,
+  put: true,
+  delete: true,
+  administer: true,
+  observe: true,
+  operate: true,
+  prefix: true,
+  expiresAt: true,
+  signal: true,
+});
+
+export class TokenAdmin {
+  readonly #pool: NodePool;
+
+  constructor(pool: NodePool) {
+    this.#pool = pool;
+  }
+
+  create(
+    name: string,
+    { signal, expiresAt, ...options }: CreateTokenOptions,
+  ): Promise<Token & { readonly token: string }> {
+    const input = {
+      name,
+      ...options,
+      ...(expiresAt === undefined ? {} : { expiresAt: expiresAt.getTime() }),
+    };
+    return untilAborted(signal, async () => {
+      const { token, ...fields } = await this.#request((calls) => calls.create.mutate(input, { signal }));
+      return { ...dated(fields), token };
+    });
+  }
+
+  list({ signal }: ChangeOptions): Promise<Token[]> {
+    return untilAborted(signal, async () => {
+      const { tokens } = await this.#request((calls) => calls.list.query(undefined, { signal }));
+      return tokens.map(dated);
+    });
+  }
+
+  revoke(id: string, { signal }: ChangeOptions): Promise<RevokedToken> {
+    return untilAborted(signal, async () =>
+      dated(await this.#request((calls) => calls.revoke.mutate({ id }, { signal }))),
+    );
+  }
+
+  #request<Result>(send: (calls: NodeConnection['call']['tokens']) => Promise<Result>): Promise<Result> {
+    return this.#pool.request('', ({ call }) => send(call.tokens));
+  }
+}
+
+function dated({ createdAt, expiresAt, ...fields }: TokenFacts): Token {
+  return { ...fields, createdAt: new Date(createdAt), expiresAt: new Date(expiresAt) };
+}

@@ -1,0 +1,530 @@
+/**
+ * Connection pool: one connection to each node of the cluster, discovered through any seed address. A
+ * partition's calls are routed to the first replica that is connected and responsive, because that replica is
+ * the coordinator.
+ */
+
+import type { Duplex } from 'node:stream';
+import { type ErrorCode, isDraining, MendlogError, rankedMembers, toMendlogError } from '@mendlog/core';
+import { replacementOf } from '@mendlog/core/cluster';
+import type { Layout, NodeCalls } from '@mendlog/node';
+import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
+import { isLoopback } from '@mendlog/transport/psk';
+import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { NetworkPorts } from '@mendlog/transport/socket';
+import { CircuitBreaker, type CircuitEvent } from './circuit-breaker.js';
+
+export type NodeConnection = Connection<NodeCalls>;
+
+interface PoolNode {
+  readonly id: string;
+  readonly connection: NodeConnection;
+  /** Resolves when the first connection attempt has succeeded or failed. */
+  readonly attempted: Promise<void>;
+}
+
+/** A node in this process. The client connects to it without using the network. */
+export interface LocalNode {
+  readonly id: string;
+  readonly url: string;
+  /** Opens an in-process connection. Returns undefined once the node is closed. */
+  connect(): Duplex | undefined;
+}
+
+function isLocal(node: unknown): node is LocalNode {
+  return typeof node === 'object' && node !== null && 'connect' in node;
+}
+
+interface NodePoolOptions {
+  readonly network: NetworkPorts;
+  readonly timeoutMs: number;
+  /** Credentials, tried in order until a node accepts one. */
+  readonly keys: readonly ConnectionKey[];
+  /** Called when a node's circuit breaker changes state. */
+  readonly onCircuit?: ((event: CircuitEvent) => void) | undefined;
+}
+
+/** Normalizes a node's URL, keeping any path prefix that a proxy serves it under. */
+function addressOf(url: string): string {
+  const { origin, pathname } = new URL(url);
+  return origin + pathname.replace(/\/+$/, '');
+}
+
+function membersIn(layout: Layout | undefined): Layout['nodes'] {
+  return [...(layout?.nodes ?? []), ...(layout?.joining ?? [])];
+}
+
+function addressesIn(layout: Layout | undefined): Set<string> {
+  return new Set(membersIn(layout).map(({ url }) => addressOf(url)));
+}
+
+const REPLICA_SETS_CACHED_MAX = 65_536;
+const RETRY_MS = 50;
+const RETIRED_MS = 10_000;
+/** How long all reachable nodes may be behind before the cluster counts as replaced. */
+const REPLACED_MS = 2000;
+const OTHERS_MS = 500;
+const READ_ATTEMPTS_MAX = 3;
+/** The node did not execute the call, for a reason that other nodes may not share, such as a restart. */
+const ELSEWHERE: ReadonlySet<ErrorCode> = new Set(['UNREACHABLE', 'UNAVAILABLE', 'NO_VOTE', 'CLOSED']);
+
+export function mayWorkElsewhere({ code }: MendlogError): boolean {
+  return ELSEWHERE.has(code);
+}
+
+export class NodePool {
+  readonly runtime: Runtime;
+  readonly #network: NetworkPorts;
+  readonly #connections = new Map<string, NodeConnection>();
+  readonly #breakers = new Map<NodeConnection, CircuitBreaker>();
+  readonly #onCircuit: (event: CircuitEvent) => void;
+  readonly #attempts = new Map<string, Promise<void>>();
+  readonly #replicaSets = new Map<string, readonly NodeConnection[]>();
+  #lastPartition: string | undefined;
+  #lastReplicaSet: readonly NodeConnection[] = [];
+  readonly #timeoutMs: number;
+  readonly #keys: readonly ConnectionKey[];
+  /** Seed URLs, excluding in-process nodes. */
+  readonly #seedUrls: string[] = [];
+  /** URLs of in-process nodes by ID. The cluster may know such a node by another address. */
+  readonly #localUrls = new Map<string, string>();
+  #layout: Layout | undefined;
+  /** The connections to former members, each with the timer that closes it once its calls have had time to end. */
+  readonly #retired = new Map<NodeConnection, Timer>();
+  /** Connections on which the layout is being fetched, and whether another notice has arrived meanwhile. */
+  readonly #refreshing = new Map<NodeConnection, boolean>();
+  /** The open connections whose node has announced an epoch. */
+  readonly #noticed = new WeakSet<NodeConnection>();
+  /** The last epoch that each open connection has reported. */
+  readonly #reported = new WeakMap<NodeConnection, number>();
+  #ready: Promise<void> | undefined;
+  #replacementTimer: Timer | undefined;
+  #closed = false;
+
+  constructor(
+    nodes: readonly (string | LocalNode)[],
+    { network, timeoutMs, keys, onCircuit = () => {} }: NodePoolOptions,
+  ) {
+    if (!Array.isArray(nodes) || nodes.length === 0)
+      throw new MendlogError('BAD_CONFIG', 'nodes must be an array of at least one URL');
+    this.#timeoutMs = timeoutMs;
+    this.#keys = keys;
+    this.#network = network;
+    this.runtime = network.runtime;
+    this.#onCircuit = onCircuit;
+    for (const node of nodes) {
+      const local = isLocal(node) ? node : undefined;
+      const url = local?.url ?? String(node);
+      if (!/^https?:\/\/[^?#]+$/.test(url) || !URL.canParse(url))
+        throw new MendlogError(
+          'BAD_CONFIG',
+          `nodes contains "${url}": expected a URL like http://127.0.0.1:8081`,
+        );
+      if (local === undefined) this.#seedUrls.push(url);
+      else this.#localUrls.set(local.id, url);
+      this.#connect(url, local && (() => local.connect()));
+    }
+  }
+
+  get isReady(): boolean {
+    return this.#layout !== undefined;
+  }
+
+  /** The cluster's default replication factor, or 0 until `ready()` has resolved. */
+  get replicationFactor(): number {
+    return this.#layout?.replicationFactor ?? 0;
+  }
+
+  /** A new object after each change. Undefined once the pool is closed. */
+  get layout(): object | undefined {
+    return this.#closed ? undefined : this.#layout;
+  }
+
+  get epoch(): number {
+    return this.#layout?.epoch ?? 0;
+  }
+
+  /** An open connection whose URL is not that of any node, and so must be a gateway's. */
+  get openGateway(): NodeConnection | undefined {
+    const nodeAddresses = addressesIn(this.#layout);
+    return [...this.#connections].find(([url, { isOpen }]) => isOpen && !nodeAddresses.has(url))?.[1];
+  }
+
+  /** Resolves once the cluster layout is known. Rejects with UNREACHABLE if no node responds in time. */
+  async ready(): Promise<void> {
+    if (this.#layout !== undefined) return;
+    this.#ready ??= this.#learnLayout().finally(() => {
+      this.#ready = undefined;
+    });
+    await this.#ready;
+  }
+
+  /** Throws CLOSED. */
+  expectOpen(): void {
+    if (this.#closed) throw new MendlogError('CLOSED', 'the client is closed');
+  }
+
+  /** Picks the connection for a partition's calls. Throws UNREACHABLE or CLOSED; nothing was sent. */
+  pick(partition: string): NodeConnection {
+    return this.#pick(partition, this.#allows);
+  }
+
+  /** Like `pick()`, but does not use up a circuit breaker's trial request. */
+  peek(partition: string): NodeConnection {
+    return this.#pick(partition, this.#wouldAllow);
+  }
+
+  #pick(partition: string, allows: (connection: NodeConnection) => boolean): NodeConnection {
+    this.expectOpen();
+    const replicas = this.#replicaSetOf(partition);
+    for (const connection of replicas)
+      if (connection.isResponsive && this.#belongs(connection) && allows(connection)) return connection;
+    // If every circuit is open, use a node anyway: its error is the best explanation.
+    const best = this.#anyOpen(allows) ?? this.#anyOpen();
+    if (best !== undefined) return best;
+    throw this.#noneOpen(
+      this.#open.length === 0
+        ? 'no node can be reached'
+        : 'no node can be reached that knows the last membership change (if the cluster was replaced by a single node, create a new client)',
+    );
+  }
+
+  get #open(): NodeConnection[] {
+    return [...this.#connections.values()].filter(({ isOpen }) => isOpen);
+  }
+
+  /** A responsive node other than the last that rejected a call, preferably one that has not rejected it. */
+  pickOther(partition: string, tried: readonly NodeConnection[]): NodeConnection | undefined {
+    const others = [...this.#replicaSetOf(partition), ...this.#connections.values()].filter(
+      (connection) => connection.isResponsive && this.#belongs(connection) && connection !== tried.at(-1),
+    );
+    return others.find((connection) => !tried.includes(connection)) ?? others[0];
+  }
+
+  /** The node on which to repeat a failed read, if any. Reads are idempotent, so a lost one is repeated too. */
+  pickForRetry(
+    partition: string,
+    tried: readonly NodeConnection[],
+    error: MendlogError,
+  ): NodeConnection | undefined {
+    if (tried.length >= READ_ATTEMPTS_MAX) return undefined;
+    if (error.code === 'CONNECTION_LOST') return this.pickOther(partition, tried) ?? this.pick(partition);
+    return mayWorkElsewhere(error) ? this.pickOther(partition, tried) : undefined;
+  }
+
+  /** Like `request()`, for a request without effects, which is repeated after other failures too. */
+  read<Result>(
+    partition: string,
+    send: (connection: NodeConnection) => Promise<Result>,
+    signal?: AbortSignal,
+  ): Promise<Result> {
+    return this.request(partition, send, () => signal?.aborted !== true);
+  }
+
+  /** Sends a request to the partition's node. By default, it tries another only if that one is shutting down. */
+  async request<Result>(
+    partition: string,
+    send: (connection: NodeConnection) => Promise<Result>,
+    mayRepeat: (error: MendlogError) => boolean = isDraining,
+  ): Promise<Result> {
+    await this.ready();
+    const tried: NodeConnection[] = [];
+    for (let connection = this.pick(partition); ; ) {
+      try {
+        const result = await send(connection);
+        this.recordOutcome({ connection });
+        return result;
+      } catch (thrown) {
+        const error = toMendlogError(thrown);
+        this.recordOutcome({ connection, error });
+        tried.push(connection);
+        const next = mayRepeat(error) ? this.pickForRetry(partition, tried, error) : undefined;
+        if (next === undefined) throw thrown;
+        connection = next;
+      }
+    }
+  }
+
+  /** Reports an outcome to the circuit breaker. `error` is undefined if any part of the request succeeded. */
+  recordOutcome({
+    connection,
+    error,
+  }: {
+    connection: NodeConnection;
+    error?: MendlogError | undefined;
+  }): void {
+    const breaker = this.#breakers.get(connection);
+    if (error === undefined) breaker?.succeeded();
+    else breaker?.failed(error, this.runtime.now());
+    // A seed that was removed before this client learned the layout.
+    const address = error?.details.isRemoved === true ? addressOf(connection.url) : undefined;
+    if (address !== undefined && !addressesIn(this.#layout).has(address)) this.#retire(address);
+  }
+
+  /** A first node that has lost its disk and knows no peers runs as a cluster of its own, in epoch 0. */
+  #belongs(connection: NodeConnection): boolean {
+    return this.epoch === 0 || this.#noticed.has(connection);
+  }
+
+  readonly #allows = (connection: NodeConnection): boolean =>
+    this.#tripped(connection)?.allows(this.runtime.now()) ?? true;
+
+  readonly #wouldAllow = (connection: NodeConnection): boolean =>
+    this.#tripped(connection)?.wouldAllow(this.runtime.now()) ?? true;
+
+  /** Whether the node's circuit is open or half-open. */
+  isTripped(connection: NodeConnection): boolean {
+    return this.#tripped(connection) !== undefined;
+  }
+
+  /** The breaker, unless it is closed. Avoids a clock read on a path that every run of writes takes. */
+  #tripped(connection: NodeConnection): CircuitBreaker | undefined {
+    const breaker = this.#breakers.get(connection);
+    return breaker?.isClosed === false ? breaker : undefined;
+  }
+
+  /** All nodes, starting with the partition's replicas. Throws CLOSED. */
+  nodesFor(partition: string): readonly PoolNode[] {
+    this.expectOpen();
+    const { nodes = [] } = this.#layout ?? {};
+    const urlOf = new Map(nodes.map(({ id, url }) => [id, addressOf(url)]));
+    return rankedMembers(partition, nodes).flatMap((id) => {
+      const url = urlOf.get(id) ?? '';
+      const [connection, attempted] = [this.#connections.get(url), this.#attempts.get(url)];
+      if (connection === undefined || attempted === undefined) return [];
+      return connection.isOpen && !this.#belongs(connection) ? [] : [{ id, connection, attempted }];
+    });
+  }
+
+  close(): void {
+    this.#closed = true;
+    this.runtime.clearTimeout(this.#replacementTimer);
+    for (const timer of this.#retired.values()) this.runtime.clearTimeout(timer);
+    for (const connection of [...this.#connections.values(), ...this.#retired.keys()]) connection.close();
+  }
+
+  /** The error for a call that could not be sent on this connection. */
+  whyClosed({ failure, url }: NodeConnection): MendlogError {
+    if (this.#closed) return new MendlogError('CLOSED', 'the client is closed');
+    return failure ?? new MendlogError('UNREACHABLE', `no connection to ${url}`);
+  }
+
+  /** The error for when no connection is open: a node's rejection if any, else each node's failure. */
+  #noneOpen(what: string): MendlogError {
+    const causes = [...this.#connections.values()].flatMap(({ failure }) => failure ?? []);
+    const refused = causes.find(({ code }) => code !== 'UNREACHABLE');
+    if (refused !== undefined) return new MendlogError(refused.code, refused.message);
+    const nodes = [...this.#connections].map(([url, { failure }]) => failure?.message ?? url);
+    return new MendlogError('UNREACHABLE', `${what}: ${nodes.join(', ')}`, { cause: causes[0] });
+  }
+
+  /** A responsive connection if there is one, otherwise any open connection. */
+  #anyOpen(isWanted = (_: NodeConnection) => true): NodeConnection | undefined {
+    let silent: NodeConnection | undefined;
+    for (const connection of this.#connections.values()) {
+      if (!connection.isOpen || !this.#belongs(connection) || !isWanted(connection)) continue;
+      if (connection.isResponsive) return connection;
+      if (connection.isOpen) silent ??= connection;
+    }
+    return silent;
+  }
+
+  #notifyCircuit(event: CircuitEvent): void {
+    try {
+      this.#onCircuit(event);
+    } catch (thrown) {
+      process.emitWarning(`onCircuit threw an error: ${toMendlogError(thrown).message}`);
+    }
+  }
+
+  /**
+   * Nodes advertise `http:` URLs. Upgrades one to `https:` if all seed URLs use it. With only in-process
+   * seeds, upgrades it unless it is on loopback or secured by the cluster secret, to avoid plaintext.
+   */
+  #withSeedScheme(url: string): string {
+    const isEncrypted = this.#keys.some(({ psk }) => psk !== undefined) || isLoopback(new URL(url).hostname);
+    const isSecured =
+      this.#seedUrls.length > 0 ? this.#seedUrls.every((seed) => seed.startsWith('https:')) : !isEncrypted;
+    return isSecured ? url.replace(/^http:/, 'https:') : url;
+  }
+
+  #connect(url: string, connect?: LocalNode['connect']): void {
+    const key = addressOf(url);
+    if (this.#connections.has(key)) return;
+    const attempted = new Promise<void>((resolve) => {
+      const [firstKey, ...otherKeys] = this.#keys;
+      const how = {
+        timeoutMs: this.#timeoutMs,
+        ...firstKey,
+        otherKeys,
+        connect,
+        onOpen: () => {
+          resolve();
+          this.#watchForReplacement();
+        },
+        onClose: () => {
+          this.#noticed.delete(connection);
+          this.#reported.delete(connection);
+          this.#watchForReplacement();
+          resolve();
+        },
+        onNotice: () => {
+          this.#noticed.add(connection);
+          void this.#refresh(connection);
+        },
+      };
+      const connection: NodeConnection = new Connection({ url: key, ...how }, this.#network);
+      this.#connections.set(key, connection);
+      // Deferred, so that an exception in the listener cannot fail the call that triggered it.
+      const notify = (event: CircuitEvent) => this.runtime.queueMicrotask(() => this.#notifyCircuit(event));
+      const breaker = new CircuitBreaker(this.runtime, (state, error) => notify({ url: key, state, error }));
+      this.#breakers.set(connection, breaker);
+    });
+    this.#attempts.set(key, attempted);
+  }
+
+  #replicaSetOf(partition: string): readonly NodeConnection[] {
+    if (this.#layout === undefined) return [];
+    // A run of appends looks its partition up twice.
+    if (partition === this.#lastPartition) return this.#lastReplicaSet;
+    let connections = this.#replicaSets.get(partition);
+    if (connections === undefined) {
+      const { nodes, replicationFactor } = this.#layout;
+      const urlOf = new Map(nodes.map(({ id, url }) => [id, addressOf(url)]));
+      const replicas = rankedMembers(partition, nodes).slice(0, replicationFactor);
+      connections = replicas.flatMap((id) => this.#connections.get(urlOf.get(id) ?? '') ?? []);
+      if (this.#replicaSets.size >= REPLICA_SETS_CACHED_MAX) this.#replicaSets.clear();
+      this.#replicaSets.set(partition, connections);
+    }
+    this.#lastPartition = partition;
+    this.#lastReplicaSet = connections;
+    return connections;
+  }
+
+  /** Never rejects. A fetch that fails is left to the notices of the other nodes, or of the next connection. */
+  async #refresh(connection: NodeConnection): Promise<void> {
+    const isInFlight = this.#refreshing.has(connection);
+    this.#refreshing.set(connection, isInFlight);
+    if (isInFlight) return;
+    const layout = await connection.call.cluster.layout.query(undefined).catch(() => undefined);
+    if (layout !== undefined) {
+      this.#reported.set(connection, layout.epoch ?? 0);
+      this.#follow(layout);
+    }
+    const isOutdated = this.#refreshing.get(connection);
+    this.#refreshing.delete(connection);
+    if (isOutdated) await this.#refresh(connection);
+  }
+
+  get #isAheadOfAll(): boolean {
+    const open = this.#closed ? [] : this.#open;
+    return open.length > 0 && open.every((connection) => (this.#reported.get(connection) ?? 0) < this.epoch);
+  }
+
+  #watchForReplacement(): void {
+    if (this.#replacementTimer !== undefined || !this.#isAheadOfAll) return;
+    const check = async (): Promise<void> => {
+      if (this.#isAheadOfAll) await this.#followReplacement();
+      this.#replacementTimer = undefined;
+      this.#watchForReplacement();
+    };
+    this.#replacementTimer = this.runtime.setTimeout(() => void check(), REPLACED_MS).unref();
+  }
+
+  /** The former members stay connected, so that the client returns to their epoch if they were only down. */
+  async #followReplacement(): Promise<void> {
+    const layouts = await Promise.all(
+      this.#open.map(({ call }) => call.cluster.layout.query(undefined).catch(() => [])),
+    );
+    const layout = this.#layout && replacementOf(this.#layout, layouts.flat());
+    if (layout === undefined || !this.#isAheadOfAll) return;
+    this.#layout = undefined;
+    this.#follow(layout);
+  }
+
+  /** Connects to the members of a layout, and lets go of those that are in it no longer. */
+  #follow(layout: Layout): void {
+    if (this.#closed || (layout.epoch ?? 0) < this.epoch) return;
+    const known = new Map(membersIn(this.#layout).map(({ id, url }) => [id, url]));
+    const reached = (node: Layout['nodes'][number]) => {
+      // Nodes may know a member by different addresses, so one that works is kept.
+      const kept = known.get(node.id);
+      const isWorking = kept !== undefined && this.#connections.get(addressOf(kept))?.isOpen === true;
+      return {
+        ...node,
+        url: isWorking ? kept : (this.#localUrls.get(node.id) ?? this.#withSeedScheme(node.url)),
+      };
+    };
+    const before = addressesIn(this.#layout);
+    this.#layout = { ...layout, nodes: layout.nodes.map(reached), joining: layout.joining?.map(reached) };
+    const now = addressesIn(this.#layout);
+    for (const address of before) if (!now.has(address)) this.#retire(address);
+    for (const address of now) this.#connect(address);
+    this.#replicaSets.clear();
+    this.#lastPartition = undefined;
+  }
+
+  #retire(address: string): void {
+    const connection = this.#connections.get(address);
+    if (connection === undefined) return;
+    this.#connections.delete(address);
+    this.#attempts.delete(address);
+    this.#breakers.delete(connection);
+    const close = (): void => {
+      this.#retired.delete(connection);
+      connection.close();
+    };
+    this.#retired.set(connection, this.runtime.setTimeout(close, RETIRED_MS));
+  }
+
+  async #learnLayout(): Promise<void> {
+    const deadline = this.runtime.now() + this.#timeoutMs;
+    let refusal: MendlogError | undefined;
+    for (;;) {
+      this.expectOpen();
+      const leftMs = deadline - this.runtime.now();
+      if (leftMs <= 0) {
+        throw this.#noneOpen(`no node answered${refusal ? ` (${refusal.message})` : ''}`);
+      }
+      const open = await this.#firstOpen(leftMs);
+      const layout = await open?.call.cluster.layout
+        .query(undefined, { timeoutMs: leftMs })
+        .catch((thrown: unknown) => {
+          const error = toMendlogError(thrown);
+          if (isDraining(error)) refusal = error;
+        });
+      if (layout !== undefined) {
+        const waitMs = Math.min(leftMs, OTHERS_MS);
+        if (layout.nodes.length === 1 && !layout.epoch) await this.#askOthers(open, waitMs);
+        this.#follow(layout);
+        // A removed node serves nothing but the layout.
+        if (this.epoch > 0 && !addressesIn(this.#layout).has(open?.url ?? ''))
+          await this.#askOthers(open, waitMs);
+        return;
+      }
+      await new Promise<void>((resolve) => this.runtime.setTimeout(resolve, Math.min(RETRY_MS, leftMs)));
+    }
+  }
+
+  /** Waits for the other connections, and follows the latest epoch that they know of. */
+  async #askOthers(asked: NodeConnection | undefined, timeoutMs: number): Promise<void> {
+    const others = [...this.#connections.values()].filter((connection) => connection !== asked);
+    await Promise.allSettled(
+      others.map(async (connection) => {
+        await connection.waitUntilOpen(timeoutMs);
+        const layout = await connection.call.cluster.layout.query(undefined, { timeoutMs });
+        if (layout.epoch) this.#follow(layout);
+      }),
+    );
+  }
+
+  async #firstOpen(timeoutMs: number): Promise<NodeConnection | undefined> {
+    const connections = [...this.#connections.values()];
+    await Promise.any(
+      connections.map(async (connection) => {
+        if (!(await connection.waitUntilOpen(timeoutMs))) throw new Error('not open');
+      }),
+    ).catch(() => undefined);
+    return this.#anyOpen();
+  }
+}

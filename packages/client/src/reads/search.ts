@@ -1,0 +1,264 @@
+/** Searches and counts across partitions. A node coordinates each call, and another takes over if it fails. */
+
+import { LIMITS, MendlogError, messageOf, parseRecordId } from '@mendlog/core';
+import type { NodeCalls, SearchPage } from '@mendlog/node';
+import {
+  type CountGroup,
+  formatSearchCursor,
+  onAnyNode,
+  type QueryPageOptions,
+  type QueryResult,
+  SEARCH_TIMEOUT_MS,
+} from '@mendlog/query';
+import { LinkedAbort, untilAborted } from '@mendlog/transport/abort-signals';
+import type { CallOptions as RpcOptions } from '@mendlog/transport/calls';
+import { type CallOptions, checkScan } from '../call-options.js';
+import type { Codec } from '../codec.js';
+import type { NodeConnection, NodePool } from '../connections/node-pool.js';
+import { checkNames, namesOf } from '../option-names.js';
+import { abortableIterator } from './abortable-iterator.js';
+import type { ReadRecord } from './record-decoder.js';
+
+interface RangeOptions extends CallOptions {
+  /** The earliest event time: inclusive, in milliseconds since 1970. */
+  readonly fromTimeMs?: number | undefined;
+  /** The latest event time, inclusive. */
+  readonly toTimeMs?: number | undefined;
+}
+
+/** The options of `client.query()`. */
+export interface QueryOptions extends RangeOptions, QueryPageOptions {}
+
+/** The options of `client.search()`. */
+export interface SearchOptions<T = unknown> extends RangeOptions {
+  /** The maximum number of records. By default, there is no limit. */
+  readonly limit?: number | undefined;
+  /** The `cursor` of a hit. The search resumes after it. */
+  readonly after?: string | undefined;
+  /** By default a value is parsed as JSON, and returned as text if it is not JSON. */
+  readonly codec?: Codec<T> | undefined;
+  /** Called once, with the partitions that match and exist. */
+  readonly onPartitions?: ((names: readonly string[]) => void) | undefined;
+}
+
+/** A record that matches a search. */
+export interface SearchHit<T = unknown> extends ReadRecord<T> {
+  /** The partition that holds the record. */
+  readonly partition: string;
+  /** The time that the value states, or else `timeMs`. */
+  readonly eventTimeMs: number;
+  /** Pass it as `after` to resume the search after this record. */
+  readonly cursor: string;
+}
+
+/** The options of `client.count()`. */
+export interface CountOptions extends RangeOptions {
+  /** Groups by the value of a field, such as `req.method`. */
+  readonly by?: string | undefined;
+  /** Groups by intervals of event time. */
+  readonly everyMs?: number | undefined;
+  /** Returns only this many of the largest groups, out of any number. */
+  readonly limit?: number | undefined;
+}
+
+/** The result of `client.count()`. */
+export interface CountResult {
+  /** The partitions that match and exist. */
+  readonly partitions: readonly string[];
+  /** The number of matching records. */
+  readonly total: number;
+  /** Set if there were too many groups to keep: each count may be too low by this much. */
+  readonly undercountMax?: number | undefined;
+  /** Parts of the query that probably do not mean what was intended. */
+  readonly warnings?: readonly string[] | undefined;
+  /** The event time of the earliest match, if there is one. */
+  readonly firstTimeMs?: number | undefined;
+  /** The event time of the latest match, if there is one. */
+  readonly lastTimeMs?: number | undefined;
+  /** The groups, ordered by time and then by descending count. Empty without `by` and `everyMs`. */
+  readonly groups: readonly CountGroup[];
+}
+
+type Partitions = string | readonly string[];
+
+const RANGE_OPTIONS = { consistency: true, signal: true, fromTimeMs: true, toTimeMs: true } as const;
+const SEARCH_OPTION_NAMES = namesOf<SearchOptions>({
+  ...RANGE_OPTIONS,
+  limit: true,
+  after: true,
+  codec: true,
+  onPartitions: true,
+});
+const QUERY_OPTION_NAMES = namesOf<QueryOptions>({
+  ...RANGE_OPTIONS,
+  limit: true,
+  cursor: true,
+  timeZone: true,
+});
+const COUNT_OPTION_NAMES = namesOf<CountOptions>({ ...RANGE_OPTIONS, by: true, everyMs: true, limit: true });
+/** How often a call checks that its node still responds to pings. */
+const CHECK_MS = 500;
+/** How long the first call waits for the nodes that were just discovered, so that it can choose among all. */
+const CONNECT_MS = 1000;
+
+export class Searches {
+  readonly #pool: NodePool;
+  readonly #consistency: CallOptions['consistency'];
+  #connected: Promise<unknown> | undefined;
+
+  constructor(pool: NodePool, consistency: CallOptions['consistency']) {
+    this.#pool = pool;
+    this.#consistency = consistency;
+  }
+
+  async query<Row>(
+    partitions: Partitions,
+    query: string,
+    options: QueryOptions = {},
+  ): Promise<QueryResult<Row>> {
+    checkNames('query', options, QUERY_OPTION_NAMES);
+    checkScan(options);
+    const { limit, cursor, timeZone, signal } = options;
+    const input = { ...this.#inputOf(partitions, query, options), limit, cursor, timeZone };
+    return (await this.#call(input.partition, signal, (calls, how) =>
+      calls.rows.query(input, how),
+    )) as QueryResult<Row>;
+  }
+
+  search<T>(
+    partitions: Partitions,
+    query: string,
+    options: SearchOptions<T> = {},
+  ): AsyncGenerator<SearchHit<T>, void, undefined> {
+    checkNames('search', options, SEARCH_OPTION_NAMES);
+    checkScan(options);
+    const { codec, onPartitions } = options;
+    let { limit: left = Number.POSITIVE_INFINITY, after: cursor } = options;
+    const input = this.#inputOf(partitions, query, options);
+    const pageAt = (signal: AbortSignal) => {
+      const page = { ...input, cursor, limit: Math.min(left, LIMITS.searchPageRecordsMax) };
+      return this.#call(input.partition, signal, (calls, how) => calls.records.query(page, how));
+    };
+    return abortableIterator(options.signal, async function* (signal) {
+      for (let isFirst = true; left > 0; isFirst = false) {
+        const page = await pageAt(signal);
+        if (isFirst) onPartitions?.(page.partitions);
+        for (const record of page.records) {
+          signal.throwIfAborted();
+          yield hitOf(record, codec);
+        }
+        if (page.next === undefined) return;
+        left -= page.records.length;
+        cursor = page.next;
+      }
+    });
+  }
+
+  async count(partitions: Partitions, query: string, options: CountOptions = {}): Promise<CountResult> {
+    checkNames('count', options, COUNT_OPTION_NAMES);
+    checkScan(options);
+    const { by, everyMs: every, limit } = options;
+    // Nodes of earlier releases refuse a field that they do not know, even if it is undefined.
+    const input = {
+      ...this.#inputOf(partitions, query, options),
+      by,
+      every,
+      ...(limit !== undefined && { limit }),
+    };
+    return await this.#call(input.partition, options.signal, (calls, how) => calls.count.query(input, how));
+  }
+
+  #inputOf(partitions: Partitions, q: string, { fromTimeMs, toTimeMs, consistency }: RangeOptions) {
+    return {
+      partition: [partitions].flat().flatMap((one) => String(one).split(',')),
+      q,
+      fromTime: exactTime(fromTimeMs),
+      toTime: exactTime(toTimeMs),
+      consistency: consistency ?? this.#consistency,
+    };
+  }
+
+  #call<Result>(
+    [pattern = '']: readonly string[],
+    signal: AbortSignal | undefined,
+    send: (calls: NodeCalls['search'], options: RpcOptions) => Promise<Result>,
+  ): Promise<Result> {
+    const pool = this.#pool;
+    // The same node for every page, because it remembers what to skip.
+    const name = pattern.replace('*', '');
+    const sendTo = async (connection: NodeConnection): Promise<Result> => {
+      signal?.throwIfAborted();
+      using call = new LinkedAbort(signal);
+      const timer = pool.runtime.setInterval(() => {
+        if (!connection.isResponsive) call.abort();
+      }, CHECK_MS);
+      try {
+        return await send(connection.call.search, { signal: call.signal, timeoutMs: SEARCH_TIMEOUT_MS });
+      } finally {
+        pool.runtime.clearInterval(timer);
+      }
+    };
+    return untilAborted(signal, async () => {
+      await pool.ready();
+      this.#connected ??= Promise.all(
+        pool
+          .nodesFor(name)
+          .map(({ attempted, connection }) =>
+            Promise.race([attempted, connection.waitUntilOpen(CONNECT_MS)]),
+          ),
+      );
+      await this.#connected;
+      return await onAnyNode(pool.peek(name), (tried) => pool.pickOther(name, tried), sendTo);
+    });
+  }
+}
+
+const LAST_DATE_MS = Date.parse('9999-12-31T23:59:59.999Z');
+const FIRST_DATE_MS = Date.parse('0000-01-01T00:00:00Z');
+
+/** Returns an ISO date, because a node takes some numbers for seconds or microseconds. */
+function exactTime(timeMs: number | undefined): string | undefined {
+  if (timeMs === undefined) return undefined;
+  return new Date(Math.min(Math.max(timeMs, FIRST_DATE_MS), LAST_DATE_MS)).toISOString();
+}
+
+/** Throws MALFORMED if the codec cannot decode the value. */
+function hitOf<T>(record: SearchPage['records'][number], codec: Codec<T> | undefined): SearchHit<T> {
+  const {
+    partitionId: partition,
+    version,
+    id,
+    timeMs,
+    eventTimeMs,
+    key,
+    message,
+    messageBase64 = '',
+  } = record;
+  const cursor = formatSearchCursor({
+    eventTimeMs,
+    nanos: record.eventTimeNanos,
+    partition,
+    version: { origin: '', ...parseRecordId(version) },
+  });
+  const bytes = () => (message === undefined ? Buffer.from(messageBase64, 'base64') : Buffer.from(message));
+  let value: T;
+  try {
+    value = codec === undefined ? (jsonOrText(message ?? bytes().toString()) as T) : codec.decode(bytes());
+  } catch (cause) {
+    throw new MendlogError(
+      'MALFORMED',
+      `cannot decode record ${version} of ${partition} (${messageOf(cause)}); search with bytesCodec, or without a codec`,
+      { details: { partition, version, cursor }, cause },
+    );
+  }
+  const hit = { partition, version, id, timeMs, eventTimeMs, value, cursor };
+  return key === undefined ? hit : { ...hit, key };
+}
+
+function jsonOrText(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
+}

@@ -1,0 +1,133 @@
+/** `partition.tail()`: its options, and the client's connections as the nodes of a tail. */
+
+import { type MendlogError, toMendlogError } from '@mendlog/core';
+import { untilAborted } from '@mendlog/transport/abort-signals';
+import type { LostRecord } from '@mendlog/transport/tail';
+import {
+  checkCursor,
+  isTransient,
+  Tail,
+  type TailCursor,
+  type TailedFrame,
+  type TailGap,
+  type TailNodes,
+  type TailSettings,
+  tailCallsOf,
+} from '@mendlog/transport/tail';
+import type { NodePool } from '../connections/node-pool.js';
+import { namesOf } from '../option-names.js';
+
+/** The options of `partition.tail()`. */
+export interface TailOptions {
+  /**
+   * Where to start. `now` (default): records whose append starts after the first `next()` has reached the
+   * nodes. `start`: all existing records too. A cursor: the records after the one it came from.
+   */
+  readonly from?: 'now' | 'start' | TailCursor | undefined;
+  /** How long to retry without a reachable replica before throwing UNAVAILABLE. Defaults to 60,000. */
+  readonly patienceMs?: number | undefined;
+  /** Aborts the tail, even while it is waiting. It then throws the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
+  /** Called once a tail from `now` has reached the nodes. Records appended after that are delivered. */
+  readonly onBegin?: (() => void) | undefined;
+  /**
+   * Called when a trim or purge has removed records that the tail had not delivered. The tail continues,
+   * unless this throws. By default, Node.js prints a warning.
+   */
+  readonly onGap?: ((gap: TailGap) => void) | undefined;
+  /** Called for each record of which no replica has an intact copy. By default, Node.js prints a warning. */
+  readonly onLost?: ((record: LostRecord) => void) | undefined;
+  /** Called for each record that the codec cannot decode, which is skipped. By default, throws MALFORMED. */
+  readonly onUnreadable?: ((error: MendlogError) => void) | undefined;
+}
+
+export const TAIL_OPTION_NAMES = namesOf<TailOptions>({
+  from: true,
+  patienceMs: true,
+  signal: true,
+  onBegin: true,
+  onGap: true,
+  onLost: true,
+  onUnreadable: true,
+});
+
+/** The caller must consume each page fully before requesting the next. */
+export async function* tailPages(
+  partition: string,
+  pool: NodePool,
+  options: TailOptions,
+): AsyncGenerator<Iterable<TailedFrame>, void, undefined> {
+  const { from = 'now' } = options;
+  if (from !== 'now' && from !== 'start') checkCursor(partition, from);
+  await untilAborted(options.signal, () => pool.ready());
+  yield* openTail(partition, pool, options).pages();
+}
+
+/** The pool must be ready. */
+export function openTail(
+  partition: string,
+  pool: NodePool,
+  {
+    from = 'now',
+    onGap = gapWarning(),
+    onLost = lossWarning(),
+    windowBytes,
+    ...options
+  }: TailOptions &
+    Pick<TailSettings, 'startsAfter' | 'hasWaited' | 'ignoresLowWater' | 'onCaughtUp' | 'onBlocked'> & {
+      readonly windowBytes?: number;
+    },
+): Tail {
+  return new Tail(partition, nodesOf(pool, partition, windowBytes), { ...options, from, onGap, onLost });
+}
+
+function nodesOf(pool: NodePool, partition: string, windowBytes: number | undefined): TailNodes {
+  const current = (): TailNodes['all'] =>
+    pool.nodesFor(partition).map(({ id, attempted, connection }) => ({
+      id,
+      attempted,
+      isOpen: () => connection.isOpen,
+      isResponsive: () => connection.isResponsive,
+      ...tailCallsOf(() => connection.call.batches, windowBytes),
+    }));
+  let { layout } = pool;
+  let all = current();
+  return {
+    runtime: pool.runtime,
+    get all() {
+      if (pool.layout !== layout && pool.layout !== undefined) [layout, all] = [pool.layout, current()];
+      return all;
+    },
+    expectAccess() {
+      try {
+        pool.peek(partition);
+      } catch (thrown) {
+        const error = toMendlogError(thrown);
+        if (error.code === 'CLOSED' || !isTransient(error)) throw error;
+      }
+    },
+  };
+}
+
+/** The default for `onGap`. It warns once, because a slow consumer may have a gap in every page. */
+function gapWarning(): (gap: TailGap) => void {
+  let hasWarned = false;
+  return ({ partition, cause, from, to }) => {
+    if (hasWarned) return;
+    hasWarned = true;
+    const what = cause === 'trim' ? 'records that were trimmed' : 'deletions that were purged';
+    const message = `a tail of ${partition} may have missed ${what} (counters ${from} to ${to}): pass onGap to handle this`;
+    process.emitWarning(message, { code: 'MENDLOG_TAIL_GAP' });
+  };
+}
+
+/** The default for `onLost`. It warns once, because a compressed block holds thousands of records. */
+function lossWarning(): (record: LostRecord) => void {
+  let hasWarned = false;
+  return ({ partition, version }) => {
+    if (hasWarned) return;
+    hasWarned = true;
+    const message = `record ${version} of ${partition} is corrupt on all replicas, and was skipped, as later ones may be: pass onLost to handle this`;
+    process.emitWarning(message, { code: 'MENDLOG_RECORD_LOST' });
+  };
+}

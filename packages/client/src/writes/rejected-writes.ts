@@ -1,0 +1,63 @@
+/** Holds the writes that a node did not store, until they are due to be sent to another. */
+import type { MendlogError } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { mayWorkElsewhere, type NodeConnection } from '../connections/node-pool.js';
+
+export interface ReroutedWrite {
+  /** The nodes that have rejected it. */
+  tried: readonly NodeConnection[];
+}
+
+interface Rejection<Write> {
+  /** In call order. */
+  readonly writes: readonly Write[];
+  readonly error: MendlogError;
+  isDue: boolean;
+}
+
+/** The pause before each further node. Later ones wait for the nodes to agree on the coordinator. */
+const PAUSES_MS = [0, 0, 50, 200];
+
+export class RejectedWrites<Write extends ReroutedWrite> {
+  readonly #runtime: Runtime;
+  readonly #onDue: () => void;
+  readonly #held = new Set<Rejection<Write>>();
+
+  constructor(runtime: Runtime, onDue: () => void) {
+    this.#runtime = runtime;
+    this.#onDue = onDue;
+  }
+
+  get isEmpty(): boolean {
+    return this.#held.size === 0;
+  }
+
+  /** The oldest write of each rejection. */
+  get firsts(): (Write | undefined)[] {
+    return [...this.#held].map(({ writes }) => writes[0]);
+  }
+
+  /** Returns false if the error is final. The oldest write decides how often and how soon all are retried. */
+  add(writes: readonly Write[], connection: NodeConnection, error: MendlogError): boolean {
+    const pauseMs = PAUSES_MS[writes[0]?.tried.length ?? 0];
+    if (pauseMs === undefined || !mayWorkElsewhere(error)) return false;
+    for (const write of writes) write.tried = [...write.tried, connection];
+    const rejection = { writes, error, isDue: pauseMs === 0 };
+    this.#held.add(rejection);
+    if (!rejection.isDue)
+      this.#runtime.setTimeout(() => {
+        rejection.isDue = true;
+        this.#onDue();
+      }, pauseMs);
+    return true;
+  }
+
+  /** Takes writes whose connection closed before they were sent. */
+  addUnsent(writes: readonly Write[], error: MendlogError): void {
+    this.#held.add({ writes, error, isDue: true });
+  }
+
+  takeDue(): Rejection<Write>[] {
+    return [...this.#held].filter((rejection) => rejection.isDue && this.#held.delete(rejection));
+  }
+}

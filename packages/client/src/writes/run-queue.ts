@@ -1,0 +1,111 @@
+/**
+ * The runs waiting for one node, and their division into batches. The bounds work as in a BoundedQueue, but
+ * count records rather than entries, and a run may still grow while it is queued.
+ */
+import {
+  BoundedQueue,
+  type Draft,
+  draftBytes,
+  LIMITS,
+  type MendlogError,
+  type QueueBounds,
+} from '@mendlog/core';
+import { queueTimeout } from '../connections/backpressure.js';
+import { isAlike, type WriteResult, type WriteRun } from './write-run.js';
+
+/** Size at which a request is closed. A single large value may exceed it. Nodes of every release accept 8 MiB. */
+export const BATCH_BYTES_TARGET = 1024 * 1024;
+
+export class RunQueue {
+  readonly #bounds: QueueBounds;
+  readonly #runs: BoundedQueue<WriteRun>;
+  #records = 0;
+  #bytes = 0;
+  #isStalled = false;
+
+  constructor(bounds: QueueBounds) {
+    this.#bounds = bounds;
+    this.#runs = new BoundedQueue(bounds);
+  }
+
+  get oldest(): WriteRun | undefined {
+    return this.#runs.oldest;
+  }
+
+  get isEmpty(): boolean {
+    return this.#runs.length === 0;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Whether the queue is long enough that a larger batch would gain little. */
+  get hasFullBatch(): boolean {
+    return this.#bytes >= BATCH_BYTES_TARGET / 2 || this.#records >= LIMITS.batchRecordsMax;
+  }
+
+  /** Whether another record is admitted. The batcher bounds the bytes, across all of its queues. */
+  get hasCapacity(): boolean {
+    return !this.#isStalled && this.#records < this.#bounds.itemsMax;
+  }
+
+  refusal(nowMs: number): MendlogError {
+    return this.#runs.refusal(nowMs);
+  }
+
+  add(run: WriteRun, nowMs: number): void {
+    this.#runs.add(run, run.bytes, nowMs);
+    this.#records += run.records;
+    this.#bytes += run.bytes;
+  }
+
+  /** Adds a write to a run of this queue. */
+  extend(run: WriteRun, draft: Draft): Promise<WriteResult> {
+    const result = run.add(draft);
+    this.#records++;
+    this.#bytes += draftBytes(draft);
+    return result;
+  }
+
+  /** Takes the longest prefix with equal settings that fits a batch, and fails expired runs. */
+  takeBatch(nowMs: number): WriteRun[] {
+    const batch: WriteRun[] = [];
+    // Two halves keep client and nodes busy in parallel; a full batch and a small rest would not.
+    const target = BATCH_BYTES_TARGET;
+    const bytesMax = this.#bytes > target ? Math.min(target, this.#bytes / 2) : target;
+    let bytes = 0;
+    let records = 0;
+    for (let run = this.oldest; run !== undefined; run = this.oldest) {
+      const isLate = run.deadlineMs <= nowMs || run.how.signal?.aborted === true;
+      const fits = bytes + run.bytes <= bytesMax && records + run.records <= LIMITS.batchRecordsMax;
+      const first = batch[0];
+      if (!isLate && first !== undefined && !(fits && isAlike(run.how, first.how))) break;
+      this.#runs.takeOldest();
+      this.#records -= run.records;
+      this.#bytes -= run.bytes;
+      if (isLate) run.fail(queueTimeout());
+      else {
+        bytes += run.bytes;
+        records += run.records;
+        batch.push(run);
+      }
+    }
+    return batch;
+  }
+
+  takeAll(): WriteRun[] {
+    this.#records = 0;
+    this.#bytes = 0;
+    this.#isStalled = false;
+    return this.#runs.takeAll();
+  }
+
+  /** Call after each drain. Decides from the remaining records whether the queue is stalled. */
+  turned(nowMs: number): void {
+    const { short } = this.#bounds;
+    const { waitMsMax } = short !== undefined && this.#records <= short.itemsMax ? short : this.#bounds;
+    this.#isStalled = this.#runs.waitMs(nowMs) > waitMsMax;
+    this.#runs.turned(nowMs);
+  }
+}

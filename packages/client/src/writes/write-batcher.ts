@@ -1,0 +1,303 @@
+/**
+ * Batches writes: those issued in one event-loop iteration become one request per node, grouped by partition.
+ * Each call costs one promise and one copy; all other work is per run (write-run.ts) or per batch.
+ *
+ * Bounded: total queued bytes and, per node, queued records, queueing time and requests in flight. Writes
+ * accumulate while a node has requests in flight and briefly afterwards, so batches grow with load
+ * (request-pacer.ts). Under overload, new writes are rejected rather than sent after their callers have timed
+ * out. A partition's writes are sent in call order. Each retry forms its own group, because its result may be
+ * a record stored by an earlier attempt.
+ *
+ * A write that a node did not store, for a reason that others may not share, moves to another node's queue. It
+ * keeps its deadline and its place in call order.
+ */
+import {
+  type Draft,
+  draftBytes,
+  LIMITS,
+  MendlogError,
+  packedRunsBytes,
+  packRuns,
+  toMendlogError,
+  writeDraft,
+} from '@mendlog/core';
+import { isTracing, type Span } from '@mendlog/transport/tracing';
+import { queueBounds, timeLeftMs } from '../connections/backpressure.js';
+import type { NodeConnection, NodePool } from '../connections/node-pool.js';
+import { RequestPacer } from '../connections/request-pacer.js';
+import { traced, traceOf } from '../tracing.js';
+import { acquireBuffer, releaseBuffer } from './buffer-pool.js';
+import { RejectedWrites } from './rejected-writes.js';
+import { RunQueue } from './run-queue.js';
+import type { SeenCounters } from './seen-counters.js';
+import { type WriteHow, type WriteResult, WriteRun } from './write-run.js';
+
+interface Lane {
+  readonly connection: NodeConnection;
+  readonly queue: RunQueue;
+  readonly pacer: RequestPacer;
+}
+
+/** Fraction of its timeout that a write may lose by sharing the deadline of its run. */
+const DEADLINE_SLACK_SHARE = 0.001;
+
+export class WriteBatcher {
+  readonly #pool: NodePool;
+  readonly #seen: SeenCounters;
+  readonly #timeoutMs: number;
+  readonly #lanes = new Map<NodeConnection, Lane>();
+  /** The last run of each partition, until the end of the event-loop iteration. */
+  #open = new Map<string, { readonly run: WriteRun; readonly lane: Lane }>();
+  readonly #inFlight = new Set<readonly WriteRun[]>();
+  readonly #rejected: RejectedWrites<WriteRun>;
+  #waiters: { readonly sequence: number; readonly resolve: () => void }[] = [];
+  #sequence = 0;
+  #waitingBytes = 0;
+  #scheduled = false;
+
+  /** `timeoutMs` includes the time that a write spends queued. */
+  constructor(pool: NodePool, seen: SeenCounters, timeoutMs: number) {
+    this.#pool = pool;
+    this.#seen = seen;
+    this.#timeoutMs = timeoutMs;
+    this.#rejected = new RejectedWrites(pool.runtime, () => this.#schedule());
+  }
+
+  /**
+   * Copies the draft before it returns. Rejects with the node's error or, if unsent, with OVERLOADED,
+   * REQUEST_TIMEOUT, UNREACHABLE or CLOSED.
+   */
+  write(partition: string, draft: Draft, how: WriteHow): Promise<WriteResult> {
+    return isTracing() ? this.#writeTraced(partition, draft, how) : this.#write(partition, draft, how);
+  }
+
+  /** Retries from a promise chain, which keeps the caller's asynchronous context and so its trace. */
+  #writeTraced(partition: string, draft: Draft, { retrier, ...how }: WriteHow): Promise<WriteResult> {
+    const written = traced('write', partition, (span) => this.#write(partition, draft, how, span));
+    if (retrier === undefined) return written;
+    const frame = Buffer.allocUnsafe(draftBytes(draft));
+    writeDraft(frame, 0, draft);
+    return written.then(
+      (result) => {
+        retrier.acknowledged(1);
+        return result;
+      },
+      (thrown) => retrier.retry({ partition, frame, how, error: toMendlogError(thrown) }),
+    );
+  }
+
+  #write(partition: string, draft: Draft, how: WriteHow, span?: Span): Promise<WriteResult> {
+    try {
+      const bytes = draftBytes(draft);
+      const nowMs = this.#pool.runtime.now();
+      const deadlineMs = nowMs + this.#timeoutMs;
+      const open = span === undefined ? this.#open.get(partition) : undefined;
+      if (
+        open?.lane.connection.isResponsive &&
+        open.run.accepts(bytes, how) &&
+        deadlineMs - open.run.deadlineMs <= this.#timeoutMs * DEADLINE_SLACK_SHARE
+      ) {
+        this.#admit(open.lane, bytes, nowMs);
+        return open.lane.queue.extend(open.run, draft);
+      }
+      const lane = this.#laneOf(this.#pool.pick(partition));
+      this.#admit(lane, bytes, nowMs);
+      const run = new WriteRun({ sequence: ++this.#sequence, partition, how, deadlineMs, span }, bytes);
+      const result = run.add(draft);
+      lane.queue.add(run, nowMs);
+      // A circuit breaker's trial risks one write only.
+      if (this.#pool.isTripped(lane.connection)) this.#open.delete(partition);
+      else this.#open.set(partition, { run, lane });
+      this.#schedule();
+      return result;
+    } catch (thrown) {
+      return Promise.reject(thrown);
+    }
+  }
+
+  #admit({ queue }: Lane, bytes: number, nowMs: number): void {
+    if (this.#waitingBytes + bytes > LIMITS.writeQueueBytesMax || !queue.hasCapacity)
+      throw queue.refusal(nowMs);
+    this.#waitingBytes += bytes;
+  }
+
+  /** Throws if a write would be rejected whatever its value, which saves encoding that value. */
+  checkCapacity(partition: string): void {
+    if (this.#open.get(partition)?.lane.queue.hasCapacity) return;
+    const { queue } = this.#laneOf(this.#pool.peek(partition));
+    if (!queue.hasCapacity) throw queue.refusal(this.#pool.runtime.now());
+  }
+
+  get isIdle(): boolean {
+    return this.#oldestSequence() > this.#sequence;
+  }
+
+  /** Resolves in a later event-loop iteration, once the writes made so far have settled. */
+  settled(): Promise<void> {
+    this.#schedule();
+    return new Promise((resolve) => void this.#waiters.push({ sequence: this.#sequence, resolve }));
+  }
+
+  #oldestSequence(): number {
+    const firsts = [
+      ...[...this.#lanes.values()].map(({ queue }) => queue.oldest),
+      ...[...this.#inFlight].map((batch) => batch[0]),
+      ...this.#rejected.firsts,
+    ];
+    return firsts.reduce((oldest, run) => Math.min(oldest, run?.sequence ?? oldest), this.#sequence + 1);
+  }
+
+  #laneOf(connection: NodeConnection): Lane {
+    let lane = this.#lanes.get(connection);
+    if (lane === undefined) {
+      const queue = new RunQueue(queueBounds('writes', this.#timeoutMs));
+      lane = { connection, queue, pacer: this.#newPacer() };
+      this.#lanes.set(connection, lane);
+    }
+    return lane;
+  }
+
+  #newPacer(): RequestPacer {
+    return new RequestPacer(
+      this.#pool.runtime,
+      () => this.#schedule(),
+      () => this.#isAnyResponseDue(),
+    );
+  }
+
+  #isAnyResponseDue(): boolean {
+    for (const { pacer } of this.#lanes.values()) if (pacer.expectsResponse) return true;
+    return false;
+  }
+
+  /** Pumps every lane: one that is gathering may send as soon as no other lane expects a response. */
+  #schedule(): void {
+    if (this.#scheduled) return;
+    this.#scheduled = true;
+    this.#pool.runtime.setImmediate(() => {
+      this.#scheduled = false;
+      this.#open = new Map();
+      this.#reroute();
+      for (const lane of this.#lanes.values()) this.#pump(lane);
+      if (this.#waiters.length === 0) return;
+      const oldest = this.#oldestSequence();
+      for (const { sequence, resolve } of this.#waiters) if (sequence < oldest) resolve();
+      this.#waiters = this.#waiters.filter(({ sequence }) => sequence >= oldest);
+    });
+  }
+
+  #failed(runs: readonly WriteRun[], connection: NodeConnection, error: MendlogError): void {
+    if (!this.#rejected.add(runs, connection, error)) for (const run of runs) run.fail(error);
+  }
+
+  /** Moves rejected writes, and those queued for a closed connection, to other nodes. */
+  #reroute(): void {
+    for (const [connection, { queue }] of this.#lanes) {
+      if (queue.isEmpty || connection.isOpen) continue;
+      this.#waitingBytes -= queue.bytes;
+      this.#rejected.addUnsent(queue.takeAll(), this.#pool.whyClosed(connection));
+    }
+    if (this.#rejected.isEmpty) return;
+    const nowMs = this.#pool.runtime.now();
+    const moved = new Map<Lane, WriteRun[]>();
+    for (const rejected of this.#rejected.takeDue()) {
+      for (const run of rejected.writes) {
+        const other = run.deadlineMs > nowMs && this.#pool.pickOther(run.partition, run.tried);
+        if (!other) {
+          run.fail(rejected.error);
+          continue;
+        }
+        const lane = this.#laneOf(other);
+        const runs = moved.get(lane) ?? lane.queue.takeAll();
+        moved.set(lane, runs);
+        runs.push(run);
+        this.#waitingBytes += run.bytes;
+      }
+    }
+    for (const [{ queue }, runs] of moved)
+      for (const run of runs.sort((a, b) => a.sequence - b.sequence)) queue.add(run, nowMs);
+  }
+
+  #pump({ connection, queue, pacer }: Lane): void {
+    while (!queue.isEmpty && pacer.canSend(queue.hasFullBatch)) {
+      const queuedBytes = queue.bytes;
+      const batch = queue.takeBatch(this.#pool.runtime.now());
+      this.#waitingBytes -= queuedBytes - queue.bytes;
+      if (batch.length === 0) continue;
+      const byPartition = grouped(batch);
+      pacer.sent(byPartition.length);
+      this.#inFlight.add(batch);
+      void this.#send(connection, batch, byPartition).finally(() => {
+        this.#inFlight.delete(batch);
+        pacer.ended();
+      });
+    }
+    queue.turned(this.#pool.runtime.now());
+  }
+
+  async #send(
+    connection: NodeConnection,
+    batch: readonly WriteRun[],
+    byPartition: readonly WriteRun[][],
+  ): Promise<void> {
+    const { level, order } = (batch[0] as WriteRun).how;
+    try {
+      const groups = byPartition.map((runs) => {
+        const { partition } = runs[0] as WriteRun;
+        // Always sent: only the node knows whether the level is below a majority.
+        return { partition, runs, floor: this.#seen.of(partition) };
+      });
+      const buffer = acquireBuffer(packedRunsBytes(groups));
+      const input = { packed: packRuns(groups, buffer), consistency: level, order };
+      const response = await connection.call.batches.write.mutate(input, {
+        timeoutMs: timeLeftMs(this.#pool.runtime, batch),
+        ...traceOf(batch),
+      });
+      releaseBuffer(buffer);
+      const { counters, acks, origins, originOf, refused } = response;
+      const refusals = new Map(refused);
+      const error = refused.length < groups.length ? undefined : refused[0]?.[1];
+      this.#pool.recordOutcome({ connection, error: error && MendlogError.fromShape(error) });
+      for (const [i, { partition, runs }] of groups.entries()) {
+        const refusal = refusals.get(i);
+        const firstCounter = counters[i];
+        if (refusal !== undefined || firstCounter === undefined) {
+          const error = refusal === undefined ? missingOutcome() : MendlogError.fromShape(refusal);
+          this.#failed(runs, connection, error);
+          continue;
+        }
+        const origin = origins[originOf[i] ?? 0] ?? '';
+        let counter = firstCounter;
+        for (const run of runs) {
+          run.acknowledge({ counter, origin }, acks[i] ?? 0);
+          counter += run.records;
+        }
+        this.#seen.note(partition, counter - 1);
+      }
+    } catch (thrown) {
+      const error = toMendlogError(thrown);
+      this.#pool.recordOutcome({ connection, error });
+      // The client was closed while the request was in flight.
+      const isUnknown = error.code === 'CLOSED';
+      const why = 'the client was closed before the response arrived: the outcome is unknown';
+      const reported = isUnknown ? new MendlogError('CONNECTION_LOST', why, { cause: error }) : error;
+      this.#failed(batch, connection, reported);
+    }
+  }
+}
+
+/** Groups runs by partition, in order of first appearance. Each retry is its own group. */
+function grouped(batch: readonly WriteRun[]): WriteRun[][] {
+  if (batch[0]?.how.isRetry === true) return batch.map((run) => [run]);
+  const byPartition = new Map<string, WriteRun[]>();
+  for (const run of batch) {
+    const group = byPartition.get(run.partition);
+    if (group === undefined) byPartition.set(run.partition, [run]);
+    else group.push(run);
+  }
+  return [...byPartition.values()];
+}
+
+function missingOutcome(): MendlogError {
+  return new MendlogError('INTERNAL', 'the response has no result for this write');
+}

@@ -1,0 +1,155 @@
+/**
+ * A run: successive writes to one partition with the same settings, encoded back to back in one buffer. It is
+ * routed, queued, timed out and acknowledged as a whole, so all that a write keeps on the heap is its promise.
+ */
+import {
+  type Draft,
+  type DraftRun,
+  draftBytes,
+  formatVersion,
+  type MendlogError,
+  type Version,
+  writeDraft,
+} from '@mendlog/core';
+import type { WriteLevel, WriteOrder } from '@mendlog/core/quorum';
+import type { Span } from '@mendlog/transport/tracing';
+import type { NodeConnection } from '../connections/node-pool.js';
+import { acquireBuffer, releaseBuffer } from './buffer-pool.js';
+import type { ReroutedWrite } from './rejected-writes.js';
+
+/** The acknowledgement of a write. */
+export interface WriteResult {
+  /** The record's permanent, unique identifier, such as `1042-0k3v9x2m7q1ab`. */
+  readonly version: string;
+  /** The counter part of the version. It identifies the record unless another has the same counter. */
+  readonly id: number;
+  /** Number of replicas that had flushed the record when the node responded. */
+  readonly acks: number;
+}
+
+/** Write settings. */
+export interface WriteHow {
+  readonly level: WriteLevel | undefined;
+  readonly order: WriteOrder | undefined;
+  /** An earlier attempt may have been stored, so this write needs its own result. */
+  readonly isRetry?: boolean;
+  /** A queued write is dropped once this aborts. */
+  readonly signal?: AbortSignal | undefined;
+  /** Takes over if a queued write fails. By default, the write is rejected. */
+  readonly retrier?: Retrier | undefined;
+}
+
+/** Handles the outcomes of many writes, which saves chaining a second promise to each. */
+export interface Retrier {
+  acknowledged(writes: number): void;
+  /** The write settles like the returned promise. */
+  retry(write: FailedWrite): Promise<WriteResult>;
+}
+
+export interface FailedWrite {
+  readonly partition: string;
+  /** The encoded draft. */
+  readonly frame: Uint8Array;
+  readonly how: WriteHow;
+  readonly error: MendlogError;
+}
+
+type RunOptions = Pick<WriteRun, 'sequence' | 'partition' | 'how' | 'deadlineMs' | 'span'>;
+
+/** Runs are never split, so they are small compared to a batch. A single large value may exceed the bytes. */
+const RUN_BYTES_MAX = 64 * 1024;
+const RUN_RECORDS_MAX = 256;
+const NO_NODES: readonly NodeConnection[] = [];
+
+export class WriteRun implements DraftRun, ReroutedWrite {
+  /** Numbers the runs in the order of their first calls. */
+  readonly sequence: number;
+  readonly partition: string;
+  readonly how: WriteHow;
+  /** On the runtime's monotonic clock. */
+  readonly deadlineMs: number;
+  /** The span of the first write. A write with a span always starts a run. */
+  readonly span: Span | undefined;
+  ends: number[] = [];
+  buffer: Uint8Array;
+  bytes = 0;
+  tried = NO_NODES;
+  #resolvers: ((result: WriteResult | Promise<WriteResult>) => void)[] = [];
+  /** Empty if a retrier takes the failures. */
+  #rejecters: ((error: MendlogError) => void)[] = [];
+
+  constructor({ sequence, partition, how, deadlineMs, span }: RunOptions, firstBytes: number) {
+    this.sequence = sequence;
+    this.partition = partition;
+    this.how = how;
+    this.deadlineMs = deadlineMs;
+    this.span = span;
+    this.buffer = acquireBuffer(firstBytes);
+  }
+
+  get records(): number {
+    return this.ends.length;
+  }
+
+  /** Whether the partition's next write may join. */
+  accepts(bytes: number, how: WriteHow): boolean {
+    if (how.isRetry === true) return false;
+    if (this.bytes + bytes > RUN_BYTES_MAX || this.records === RUN_RECORDS_MAX) return false;
+    return how.signal === this.how.signal && how.retrier === this.how.retrier && isAlike(how, this.how);
+  }
+
+  /** Copies the draft. */
+  add(draft: Draft): Promise<WriteResult> {
+    const end = this.bytes + draftBytes(draft);
+    if (end > this.buffer.length) {
+      const larger = acquireBuffer(end);
+      larger.set(this.buffer);
+      releaseBuffer(this.buffer);
+      this.buffer = larger;
+    }
+    this.bytes = writeDraft(this.buffer, this.bytes, draft);
+    this.ends = pushed(this.ends, end);
+    return new Promise((resolve, reject) => {
+      if (this.how.retrier === undefined) this.#rejecters = pushed(this.#rejecters, reject);
+      this.#resolvers = pushed(this.#resolvers, resolve);
+    });
+  }
+
+  /** Resolves the writes with consecutive versions, and releases the buffer. */
+  acknowledge({ counter, origin }: Version, acks: number): void {
+    this.how.retrier?.acknowledged(this.records);
+    let id = counter;
+    for (const resolve of this.#resolvers) {
+      resolve({ version: formatVersion({ counter: id, origin }), id, acks });
+      id++;
+    }
+    this.#resolvers.length = 0;
+    releaseBuffer(this.buffer);
+  }
+
+  /** Retries or rejects each write. The buffer is not released, because the retries read from it. */
+  fail(error: MendlogError): void {
+    const { partition, how, buffer, ends } = this;
+    for (const [i, resolve] of this.#resolvers.splice(0).entries()) {
+      const frame = buffer.subarray(ends[i - 1] ?? 0, ends[i]);
+      if (how.retrier === undefined) this.#rejecters[i]?.(error);
+      else resolve(how.retrier.retry({ partition, frame, how, error }));
+    }
+  }
+}
+
+/** V8 reserves 17 slots at the first push, and over many partitions most runs have one write. */
+function pushed<Item>(items: Item[], item: Item): Item[] {
+  if (items.length === 0) return [item];
+  items.push(item);
+  return items;
+}
+
+/** Whether writes with these settings may share a request. */
+export function isAlike(a: WriteHow, b: WriteHow): boolean {
+  if (a === b) return true;
+  if (a.order !== b.order || a.isRetry !== b.isRetry) return false;
+  if (a.level === b.level) return true;
+  if (typeof a.level !== 'object' || typeof b.level !== 'object') return false;
+  return a.level.r === b.level.r && a.level.w === b.level.w;
+}

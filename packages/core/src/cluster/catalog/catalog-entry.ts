@@ -1,0 +1,119 @@
+/**
+ * The catalog holds per-partition settings and is replicated to every node.
+ *
+ * An entry is committed once a majority of the nodes has accepted it (catalog-change.ts). Nodes exchange
+ * committed entries and keep the highest version and the highest floor, so catalogs converge in any order. A
+ * partition without an entry uses the cluster defaults and exists while it has records.
+ *
+ * Dropping a partition leaves a floor: counters at or below it are used up and their records are gone. Every
+ * node keeps the floor, because a re-created partition may have different replicas.
+ *
+ * A partition's replication factor is fixed at creation, since changing it would mean moving records.
+ */
+
+import { MendlogError } from '../../errors/mendlog-error.js';
+import type { Retention } from '../../logs/retention/max-age-and-size-limits.js';
+import { type RetentionRule, rulesText } from '../../logs/retention/rules.js';
+import { type ConsistencyLevel, responsesNeeded } from '../../quorum/consistency-levels.js';
+import { compareVersions, formatVersion, VERSION_LOWEST, type Version } from '../../record/version.js';
+
+export interface PartitionOptions {
+  /** The number of nodes that store the partition. It cannot be changed later. */
+  readonly replicationFactor?: number | undefined;
+  /** The default for calls that specify no level. */
+  readonly consistency?: ConsistencyLevel | undefined;
+  /** Limits beyond which the oldest records are permanently removed. */
+  readonly retention?: Retention | undefined;
+  /** The name of a consumer. Retention and tombstone purges remove only what it has handled. */
+  readonly waitFor?: string | undefined;
+  /** The zone of log times that state none, such as `Europe/Berlin`. Defaults to UTC. A `configure` that omits it keeps it. */
+  readonly timeZone?: string | undefined;
+}
+
+export interface CatalogEntry {
+  readonly partition: string;
+  /** A catalog version, unrelated to record versions. */
+  readonly version: Version;
+  /** The partition was created and not dropped since, so it exists even without records. */
+  readonly exists: boolean;
+  /** Only RULES_ENTRY has `rules`. */
+  readonly options: PartitionOptions & { readonly rules?: readonly RetentionRule[] | undefined };
+  readonly floor: number;
+  /** A majority has accepted the entry. Older releases omit this. */
+  readonly chosen?: boolean | undefined;
+}
+
+/** An entry that is not committed yet. */
+export interface ProposedEntry extends CatalogEntry {
+  /** Extra node lists, besides the cluster, whose majorities must accept it. Older releases omit this. */
+  readonly lists?: readonly (readonly string[])[] | undefined;
+}
+
+/** A node's state for one partition: the committed entry, and its acceptor state for the next one. */
+export interface CatalogSlot extends CatalogEntry {
+  /** The promised ballot. Lower versions are rejected. */
+  readonly promised?: Version | undefined;
+  /** A proposal that this node has accepted but not seen committed. It has no effect yet. */
+  readonly accepted?: ProposedEntry | undefined;
+}
+
+/** Merges two nodes' entries for a partition. Both nodes get the same result. */
+export function mergeEntries(a: CatalogEntry, b: CatalogEntry): CatalogEntry {
+  const order = compareVersions(a.version, b.version);
+  const later = (order || compareTexts(a, b)) >= 0 ? a : b;
+  const merged = { ...later, floor: Math.max(a.floor, b.floor) };
+  return order === 0 && (a.chosen || b.chosen) ? { ...merged, chosen: true } : merged;
+}
+
+/** A deterministic tie-break, in case two entries ever share a version. */
+function compareTexts(a: CatalogEntry, b: CatalogEntry): number {
+  const [textOfA, textOfB] = [catalogEntryText(a), catalogEntryText(b)];
+  if (textOfA === textOfB) return 0;
+  return textOfA > textOfB ? 1 : -1;
+}
+
+/** Whether two entries are equal apart from their versions. */
+export function haveSameContent(a: CatalogEntry, b: CatalogEntry): boolean {
+  return (
+    catalogEntryText({ ...a, version: VERSION_LOWEST }) ===
+    catalogEntryText({ ...b, version: VERSION_LOWEST })
+  );
+}
+
+/** An entry's canonical text, which nodes hash to compare their catalogs. */
+export function catalogEntryText({ partition, version, exists, options, floor }: CatalogEntry): string {
+  const { replicationFactor, consistency, retention, waitFor, timeZone, rules } = options;
+  // Without the last three, the text is the same as in earlier releases.
+  const kept = [
+    retention?.maxAgeMs,
+    retention?.maxRecords,
+    retention?.maxBytes,
+    ...(waitFor ? [waitFor] : []),
+    ...(timeZone ? [`timeZone=${timeZone}`] : []),
+    ...(rules ? [`rules=${rulesText(rules)}`] : []),
+  ];
+  return [partition, formatVersion(version), exists, floor, replicationFactor, consistency, ...kept]
+    .map((field) => field ?? '')
+    .join(' ');
+}
+
+/** Throws TOO_FEW_NODES if the cluster is too small for the options, BAD_REQUEST for empty retention. */
+export function checkPartitionOptions(
+  options: PartitionOptions,
+  cluster: { readonly nodes: number; readonly replicationFactor: number },
+): void {
+  const { consistency, replicationFactor = cluster.replicationFactor, retention } = options;
+  if (replicationFactor > cluster.nodes) {
+    throw new MendlogError(
+      'TOO_FEW_NODES',
+      `a replication factor of ${replicationFactor} exceeds the cluster size of ${cluster.nodes}`,
+    );
+  }
+  if (consistency !== undefined) responsesNeeded(consistency, replicationFactor);
+  if (retention !== undefined && Object.values(retention).every((limit) => limit === undefined)) {
+    throw new MendlogError(
+      'BAD_REQUEST',
+      'retention must set at least one of maxAgeMs, maxRecords, maxBytes',
+    );
+  }
+}

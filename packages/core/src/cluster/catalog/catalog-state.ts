@@ -1,0 +1,424 @@
+/**
+ * One node's copy of the catalog: the committed entries, and its Paxos acceptor state for later ones.
+ *
+ *   promise --> accept --> learn        per partition, driven by catalog-change.ts
+ *
+ * The caller must flush the slots that a method returns and pass them to `keep`, one call at a time, so that
+ * a crash cannot undo a response.
+ *
+ * A partition's replica set is decided by its entry, or by its first write if it has none. To keep the two
+ * from racing, a node rejects a new replication factor while it holds records above the floor. Once it has
+ * accepted one, it rejects writes to the partition until it learns the outcome.
+ *
+ * Dropped partitions are eventually forgotten (`seal`, `forget`), so the catalog does not grow forever.
+ */
+
+import { LIMITS } from '../../common/limits.js';
+import { type DigestKernel, ROW_BYTES, TAG_BYTES } from '../../digest/kernel.js';
+import { MendlogError } from '../../errors/mendlog-error.js';
+import { checkCounterJump } from '../../record/counter-jump.js';
+import { compareVersions, ORIGIN_HIGHEST, VERSION_LOWEST, type Version } from '../../record/version.js';
+import {
+  type CatalogEntry,
+  type CatalogSlot,
+  catalogEntryText,
+  mergeEntries,
+  type PartitionOptions,
+  type ProposedEntry,
+} from './catalog-entry.js';
+
+export interface CatalogStatePorts {
+  readonly kernel: DigestKernel;
+  /** The hash key for catalog digests. */
+  readonly key: Uint8Array;
+  /** How many replicas a partition has with these options. */
+  replicas(options: PartitionOptions): number;
+  /** Whether this node is a replica of the partition with these options, under which it has `replicas`. */
+  isReplica(partition: string, replicas: number, options: PartitionOptions): boolean;
+  /** Whether a record of the partition with a counter above this one is flushed here. */
+  holdsAbove(partition: string, counter: number): boolean;
+}
+
+/** An acceptor's response to a request for a promise. */
+export interface CatalogPromise {
+  readonly isGiven: boolean;
+  /** The highest counter of any version that the node has seen. */
+  readonly clock: number;
+  readonly entry?: CatalogEntry | undefined;
+  readonly accepted?: ProposedEntry | undefined;
+}
+
+/** `outdated`: it promised a later ballot. `in-use`: it holds records under the previous placement. */
+export type CatalogAcceptance = 'accepted' | 'outdated' | 'in-use';
+
+/** A node's response to a request to seal old ballots. */
+export interface CatalogSeal {
+  /** The digest of all committed entries. */
+  readonly digest: Uint8Array;
+  /** The node has no accepted proposal that is still undecided. */
+  readonly isSettled: boolean;
+}
+
+/** A node's acceptor state for undecided proposals. */
+export interface CatalogBallots {
+  /** No version that it has promised or proposed has a higher counter. */
+  readonly clock: number;
+  readonly accepted: readonly ProposedEntry[];
+}
+
+/** The result of learning entries. It takes effect when the slots are passed to `keep`. */
+export interface Learned {
+  readonly slots: readonly CatalogSlot[];
+  /** Partitions whose entry from an older release would strand their records. It must be overridden. */
+  readonly disputed: readonly string[];
+  /** Partitions whose replica set has changed. */
+  readonly moved: readonly string[];
+}
+
+const NO_OPTIONS: PartitionOptions = {};
+/**
+ * An invalid partition name, used for the catalog-wide slot. Nothing below its promise is accepted, and a
+ * partition without its own slot counts as forgotten at its version.
+ */
+const EVERY_NAME = '*';
+
+export class CatalogState {
+  readonly #ports: CatalogStatePorts;
+  readonly #slots = new Map<string, CatalogSlot>();
+  readonly #digest = new Uint8Array(ROW_BYTES);
+  /** Partitions for which this node rejects writes: it is not a replica, or placement is undecided. */
+  readonly #closed = new Set<string>();
+  readonly #undecided = new Set<string>();
+  #clock = 0;
+  #ofAll: CatalogSlot = emptySlot(EVERY_NAME);
+
+  constructor(ports: CatalogStatePorts, slots: readonly CatalogSlot[]) {
+    this.#ports = ports;
+    this.keep(slots);
+  }
+
+  /** The committed entry. */
+  entry(partition: string): CatalogEntry | undefined {
+    const slot = this.#slots.get(partition);
+    return slot === undefined || isEmpty(slot) ? undefined : entryOf(slot);
+  }
+
+  optionsOf(partition: string): PartitionOptions {
+    return this.#slots.get(partition)?.options ?? NO_OPTIONS;
+  }
+
+  /** How many replicas the partition has. */
+  replicasOf(partition: string): number {
+    return this.#ports.replicas(this.optionsOf(partition));
+  }
+
+  /** Whether the partition was created and not dropped since. */
+  exists(partition: string): boolean {
+    return this.#slots.get(partition)?.exists ?? false;
+  }
+
+  /** All committed entries. */
+  get entries(): CatalogEntry[] {
+    return [...this.#slots.values()].filter((slot) => !isEmpty(slot)).map(entryOf);
+  }
+
+  /** Partitions with an accepted proposal whose outcome this node has not learned. */
+  get undecided(): readonly string[] {
+    return [...this.#undecided];
+  }
+
+  /** The sum of the hashes of all committed entries, as a 24-byte row. */
+  get digest(): Uint8Array {
+    return this.#digest.slice();
+  }
+
+  /**
+   * Whether this node is a replica of the partition, as far as it knows, with no placement change pending.
+   * `counted` is the replication factor that the coordinator assumes, and must match: with an outdated one,
+   * its quorums would not intersect the new ones. 0 skips the check; it stands for all nodes, or for a
+   * coordinator of an older release, which does not send it.
+   */
+  isPlacedHere(partition: string, counted = 0): boolean {
+    if (this.#closed.size > 0 && this.#closed.has(partition)) return false;
+    // @mutation fewer-replicas-believed
+    return counted === 0 || counted === this.replicasOf(partition);
+  }
+
+  /** A version above all that this node has seen. */
+  nextVersion(origin: string): Version {
+    this.#clock += 1;
+    return { counter: this.#clock, origin };
+  }
+
+  /** Records a counter that another node has seen. */
+  raise(counter: number): void {
+    checkCounterJump(this.#clock, counter);
+    this.#clock = Math.max(this.#clock, counter);
+  }
+
+  /** An upper bound on the version counters of forgotten entries; 0 if there are none. */
+  get forgottenTo(): number {
+    return this.#ofAll.version.counter;
+  }
+
+  get size(): number {
+    return this.#slots.size;
+  }
+
+  /** Partitions that were dropped, or never created, at or below this counter. */
+  dropped(counter: number): string[] {
+    return [...this.#slots.values()].flatMap((slot) => (isOver(slot, counter) ? [slot.partition] : []));
+  }
+
+  /** Throws OVERLOADED if the partition needs a new entry and the catalog is full. */
+  expectCapacity(partition: string): void {
+    if (!this.#slots.has(partition) && this.#slots.size >= LIMITS.catalogEntriesMax) throw tooMany();
+  }
+
+  /** Throws OVERLOADED like `expectCapacity`. */
+  promise(partition: string, version: Version): { answer: CatalogPromise; slots: readonly CatalogSlot[] } {
+    this.raise(version.counter);
+    this.expectCapacity(partition);
+    const slot = this.#slots.get(partition) ?? emptySlot(partition);
+    const isGiven = compareVersions(version, this.#highestOf(slot)) > 0;
+    const answer = {
+      isGiven,
+      clock: this.#clock,
+      ...(isEmpty(slot) ? {} : { entry: entryOf(slot) }),
+      ...(slot.accepted === undefined ? {} : { accepted: slot.accepted }),
+    };
+    return { answer, slots: isGiven ? [{ ...slot, promised: version }] : [] };
+  }
+
+  /**
+   * Blocks writes if the entry changes placement. Call this, wait for earlier writes to flush, then call
+   * `accept`. Call `reopen` once its result is stored.
+   */
+  close(entry: CatalogEntry): void {
+    if (this.#moves(entry)) this.#closed.add(entry.partition);
+  }
+
+  accept(entry: ProposedEntry): { answer: CatalogAcceptance; slots: readonly CatalogSlot[] } {
+    const { partition, version } = entry;
+    this.raise(version.counter);
+    const slot = this.#slots.get(partition) ?? emptySlot(partition);
+    // @mutation moved-off-its-records
+    // @mutation promise-not-kept
+    const answer =
+      compareVersions(version, this.#highestOf(slot)) < 0
+        ? 'outdated'
+        : this.#moves(entry) && !this.#hasGivenWay(slot, entry) && this.#isInUse(entry)
+          ? 'in-use'
+          : 'accepted';
+    return { answer, slots: answer === 'accepted' ? [{ ...slot, accepted: entry }] : [] };
+  }
+
+  /** Accepted proposals in name order, starting after `after`. */
+  ballots(after: string, limit: number): CatalogBallots {
+    const names = [...this.#undecided]
+      .filter((partition) => partition > after)
+      .sort()
+      .slice(0, limit);
+    return {
+      clock: this.#clock,
+      accepted: names.flatMap((partition) => this.#slots.get(partition)?.accepted ?? []),
+    };
+  }
+
+  /**
+   * Adopts a peer's ballots for a new store that has recovered its records. Its predecessor may have promised
+   * and accepted anything the peer has, except an entry that would have moved those records. Returns the
+   * slots to store.
+   */
+  inherit({ clock, accepted }: CatalogBallots): CatalogSlot[] {
+    const slots = accepted.flatMap((entry): CatalogSlot[] => {
+      const slot = this.#slots.get(entry.partition) ?? emptySlot(entry.partition);
+      const isLater =
+        compareVersions(entry.version, (slot.accepted ?? slot).version) > 0 &&
+        entry.version.counter > this.forgottenTo;
+      return isLater && !(this.#moves(entry) && this.#isInUse(entry)) ? [{ ...slot, accepted: entry }] : [];
+    });
+    // @mutation promises-forgotten
+    return clock === 0 ? slots : [...slots, ...this.seal(clock).slots];
+  }
+
+  /** Merges entries committed elsewhere. Throws OVERLOADED if there are too many. */
+  learn(entries: readonly CatalogEntry[]): Learned {
+    const slots = new Map<string, CatalogSlot>();
+    const disputed: string[] = [];
+    const moved = new Set<string>();
+    for (const entry of entries) {
+      const { partition, version } = entry;
+      // Older releases treat the catalog-wide slot as a partition.
+      if (partition === EVERY_NAME) continue;
+      this.raise(version.counter);
+      const slot = slots.get(partition) ?? this.#slots.get(partition);
+      if ((slot === undefined || isEmpty(slot)) && version.counter <= this.forgottenTo) continue;
+      const merged = slot === undefined || isEmpty(slot) ? entry : mergeEntries(entryOf(slot), entry);
+      if (slot !== undefined && isSame(slot, merged)) continue;
+      const growth = this.#growth(merged);
+      if (growth < 0 && !merged.chosen && this.#isInUse(merged)) disputed.push(partition);
+      else {
+        if (growth !== 0) moved.add(partition);
+        slots.set(partition, { ...merged, ...partIn(slot, merged.version) });
+      }
+    }
+    const added = [...slots.keys()].filter((partition) => !this.#slots.has(partition)).length;
+    // Allow twice the limit: entries that peers have forgotten are removed only after a full sync.
+    if (this.#slots.size + added > 2 * LIMITS.catalogEntriesMax) throw tooMany();
+    return { slots: [...slots.values()], disputed, moved: [...moved] };
+  }
+
+  /**
+   * Rejects all future proposals up to this counter. Once every node has sealed, with equal entries and
+   * nothing undecided, the entries up to that counter can only be replaced by later ones.
+   */
+  seal(counter: number): { answer: CatalogSeal; slots: readonly CatalogSlot[] } {
+    this.raise(counter);
+    const promised = {
+      counter: Math.max(counter, this.#ofAll.promised?.counter ?? 0),
+      origin: ORIGIN_HIGHEST,
+    };
+    const answer = { digest: this.digest, isSettled: this.#undecided.size === 0 };
+    return { answer, slots: [{ ...this.#ofAll, promised }] };
+  }
+
+  /**
+   * Prepares to forget partitions dropped up to `counter`. Returns the slots to store first, so that a
+   * lagging node cannot bring one back, and the partitions to remove. Those with a later promise keep it.
+   */
+  past(partitions: readonly string[], counter: number): { slots: CatalogSlot[]; gone: string[] } {
+    const version = { counter: Math.max(counter, this.forgottenTo), origin: ORIGIN_HIGHEST };
+    const slots: CatalogSlot[] = [{ ...this.#ofAll, version }];
+    const gone: string[] = [];
+    for (const partition of partitions) {
+      const promised = this.#slots.get(partition)?.promised;
+      if (promised === undefined || promised.counter <= counter) gone.push(partition);
+      else slots.push({ ...emptySlot(partition), promised });
+    }
+    return { slots, gone };
+  }
+
+  forget(partitions: readonly string[]): void {
+    for (const partition of partitions) {
+      const slot = this.#slots.get(partition);
+      if (slot === undefined) continue;
+      this.#addToDigest(slot, -1);
+      this.#slots.delete(partition);
+      this.reopen(partition);
+    }
+  }
+
+  /** Applies slots that have been flushed. */
+  keep(slots: readonly CatalogSlot[]): void {
+    for (const slot of slots) {
+      const { partition, accepted, promised } = slot;
+      this.#clock = Math.max(this.#clock, slot.version.counter, promised?.counter ?? 0);
+      if (partition === EVERY_NAME) {
+        this.#ofAll = slot;
+        continue;
+      }
+      const known = this.#slots.get(partition);
+      if (known !== undefined) this.#addToDigest(known, -1);
+      this.#addToDigest(slot, 1);
+      this.#slots.set(partition, slot);
+      if (accepted === undefined) this.#undecided.delete(partition);
+      else this.#undecided.add(partition);
+      this.reopen(partition);
+    }
+  }
+
+  /** Allows writes to the partition if it is placed here and no placement change is pending. */
+  reopen(partition: string): void {
+    const slot = this.#slots.get(partition);
+    const isOpen =
+      slot === undefined ||
+      ((slot.accepted === undefined || !this.#moves(slot.accepted)) &&
+        (isEmpty(slot) ||
+          this.#ports.isReplica(partition, this.#ports.replicas(slot.options), slot.options)));
+    if (isOpen) this.#closed.delete(partition);
+    else this.#closed.add(partition);
+  }
+
+  /** Call when the members have changed. */
+  reopenAll(): void {
+    for (const partition of this.#slots.keys()) this.reopen(partition);
+  }
+
+  /** The change in replica count under this entry. A partition's replica sets are prefixes of one list. */
+  #growth({ partition, options }: CatalogEntry): number {
+    return this.#ports.replicas(options) - this.replicasOf(partition);
+  }
+
+  #moves(entry: CatalogEntry): boolean {
+    return this.#growth(entry) !== 0;
+  }
+
+  #isInUse({ partition, floor }: CatalogEntry): boolean {
+    return this.#ports.holdsAbove(partition, floor);
+  }
+
+  /** Whether this replica set was accepted in an earlier round, so any local records arrived under it. */
+  #hasGivenWay({ accepted }: CatalogSlot, entry: CatalogEntry): boolean {
+    return accepted !== undefined && this.#growth(accepted) === this.#growth(entry);
+  }
+
+  #highestOf({ version, promised = version, accepted }: CatalogSlot): Version {
+    return [version, promised, accepted?.version ?? version, this.#ofAll.promised ?? version].reduce(
+      (a, b) => (compareVersions(a, b) > 0 ? a : b),
+    );
+  }
+
+  #addToDigest(slot: CatalogSlot, sign: 1 | -1): void {
+    if (isEmpty(slot)) return;
+    const { kernel, key } = this.#ports;
+    const text = Uint8Array.from(catalogEntryText(slot), (character) => character.charCodeAt(0));
+    const tag = new Uint8Array(TAG_BYTES);
+    kernel.tags(key, text, Uint32Array.of(text.length), tag);
+    kernel.addTags(this.#digest, Uint32Array.of(0), tag, sign);
+  }
+}
+
+/** A slot without a committed entry, for a node that has only promised or accepted. */
+function emptySlot(partition: string): CatalogSlot {
+  return { partition, version: VERSION_LOWEST, exists: false, options: NO_OPTIONS, floor: 0 };
+}
+
+function isEmpty({ version }: CatalogEntry): boolean {
+  return version.counter === 0;
+}
+
+/** Strips the acceptor state. Usually there is none, and the slot itself is returned. */
+function entryOf(slot: CatalogSlot): CatalogEntry {
+  if (slot.promised === undefined && slot.accepted === undefined) return slot;
+  const { promised: _promised, accepted: _accepted, ...entry } = slot;
+  return entry;
+}
+
+function isOver(slot: CatalogSlot, counter: number): boolean {
+  const { version, exists, options, promised = version, accepted } = slot;
+  const isPlain = !exists && Object.values(options).every((option) => option === undefined);
+  return isPlain && accepted === undefined && (isEmpty(slot) ? promised : version).counter <= counter;
+}
+
+/** The acceptor state that remains once an entry of this version is committed. */
+function partIn(slot: CatalogSlot | undefined, version: Version): Pick<CatalogSlot, 'promised' | 'accepted'> {
+  const { promised, accepted } = slot ?? {};
+  return {
+    ...(promised !== undefined && compareVersions(promised, version) > 0 ? { promised } : {}),
+    ...(accepted !== undefined && compareVersions(accepted.version, version) > 0 ? { accepted } : {}),
+  };
+}
+
+function isSame(slot: CatalogSlot, entry: CatalogEntry): boolean {
+  return (
+    catalogEntryText(slot) === catalogEntryText(entry) && (slot.chosen ?? false) === (entry.chosen ?? false)
+  );
+}
+
+function tooMany(): MendlogError {
+  return new MendlogError(
+    'OVERLOADED',
+    `no more than ${LIMITS.catalogEntriesMax} partitions can be created or dropped`,
+  );
+}

@@ -1,0 +1,33 @@
+/**
+ * A replica rejects writes with FENCED if the partition is placed elsewhere, its placement is being decided,
+ * or the coordinator assumes a different replication factor. The retry gets a higher version and goes to the
+ * current replicas.
+ */
+import type { ApplyResult } from '../../ports/store.js';
+import { itemAt, type PackedGroup } from '../../protocol/packed.js';
+import { frameVersion } from '../../record/record.js';
+import type { CatalogState } from './catalog-state.js';
+
+export interface PlacedGroups {
+  readonly taken: readonly PackedGroup[];
+  readonly fenced: ApplyResult['fenced'];
+}
+
+/** `replicas` holds the replication factor that the coordinator assumes per group; see `isPlacedHere`. */
+export function placedGroups(
+  groups: readonly PackedGroup[],
+  catalog: Pick<CatalogState, 'isPlacedHere'>,
+  replicas: readonly number[] = [],
+): PlacedGroups {
+  const isPlaced = ({ partition }: PackedGroup, index: number) =>
+    catalog.isPlacedHere(partition, replicas[index]);
+  if (groups.every(isPlaced)) return { taken: groups, fenced: [] };
+  const refused = groups.filter((group, index) => group.ends.length > 0 && !isPlaced(group, index));
+  return {
+    taken: groups.filter((group) => !refused.includes(group)),
+    fenced: refused.map((group) => {
+      const last = itemAt(group, group.ends.length - 1);
+      return { partition: group.partition, fencedTo: frameVersion(last).counter };
+    }),
+  };
+}

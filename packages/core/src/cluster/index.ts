@@ -1,0 +1,97 @@
+/** `@mendlog/core/cluster`: members, the partition catalog, tokens and cluster time. */
+
+export {
+  CatalogChange,
+  type ChangeOutcome,
+  type ChangeStep,
+  type EntryContent,
+} from './catalog/catalog-change.js';
+export {
+  type CatalogEntry,
+  type CatalogSlot,
+  catalogEntryText,
+  checkPartitionOptions,
+  mergeEntries,
+  type PartitionOptions,
+  type ProposedEntry,
+} from './catalog/catalog-entry.js';
+export {
+  type CatalogAcceptance,
+  type CatalogBallots,
+  type CatalogPromise,
+  type CatalogSeal,
+  CatalogState,
+  type Learned,
+} from './catalog/catalog-state.js';
+export {
+  configuredEntry,
+  createdEntry,
+  droppedEntry,
+  forgottenEntry,
+  holdsAbove,
+  listsToAccept,
+  type PartitionSettings,
+  type SettingsPatch,
+  settledEntry,
+  updatedEntry,
+} from './catalog/entry-content.js';
+export { mergePartitions } from './catalog/merge-partitions.js';
+export { placedGroups } from './catalog/placed-groups.js';
+export { CLOCKS_APART_MS, type ClockReport, type ClocksApart, ClusterClock } from './clock/cluster-clock.js';
+export type { ClockReading } from './clock/trusted-time.js';
+export {
+  type ClusterLayout,
+  canForgetLayout,
+  type KnownLayout,
+  type LayoutFacts,
+  layoutAfter,
+  layoutChange,
+  layoutText,
+} from './layout-change.js';
+export { afterBallot, type EpochBallots, highestBallots } from './membership/epoch-register.js';
+export {
+  advanced,
+  decidingRosters,
+  hasSamePlacement,
+  idsOf,
+  MEMBERS_MAX,
+  type Member,
+  type Membership,
+  MOVE_PHASES,
+  type Move,
+  type MovePhase,
+  membersOf,
+  needsLeavingVoters,
+  type Roster,
+  requiredFor,
+  reverted,
+  withMove,
+} from './membership/membership.js';
+export {
+  blockingChange,
+  blockingPartition,
+  checkPartitionMove,
+  type MembershipChange,
+  type NodeFacts,
+  planMove,
+} from './membership/plan-move.js';
+export { replacementOf } from './membership/replaced-cluster.js';
+export {
+  ALL_GRANTS,
+  allowsCluster,
+  allowsPartition,
+  CLUSTER_OPERATIONS,
+  type ClusterOperation,
+  covers,
+  cursorAfter,
+  type Grants,
+  grantBeyond,
+  grantsUnder,
+  isPartitionPattern,
+  PARTITION_OPERATIONS,
+  type PartitionOperation,
+  patternsWithin,
+  seesPartition,
+} from './tokens/grants.js';
+export { type TokenSource, tokensSyncedMs } from './tokens/token-quorum.js';
+export { type TokenEntry, TokenSet, type TokenState, type TokenStatus } from './tokens/token-set.js';

@@ -1,0 +1,37 @@
+/**
+ * The acceptor's rules for choosing the next epoch by single-decree Paxos (Lamport, "Paxos Made Simple", 2001).
+ * Each epoch is a register of its own, written once, so no register ever changes its acceptors.
+ */
+import { compareVersions, laterVersion, VERSION_LOWEST, type Version } from '../../record/version.js';
+import type { Membership } from './membership.js';
+
+interface EpochProposal {
+  readonly ballot: Version;
+  readonly value: Membership;
+}
+
+/** A node's state for the epoch after its own. */
+export interface EpochBallots {
+  readonly promised?: Version | undefined;
+  readonly accepted?: EpochProposal | undefined;
+}
+
+/** The state after a prepare request, or an accept request if there is a value. Undefined if it is refused. */
+export function afterBallot(
+  { promised = VERSION_LOWEST, accepted }: EpochBallots,
+  ballot: Version,
+  value: Membership | undefined,
+): EpochBallots | undefined {
+  if (compareVersions(ballot, promised) < 0) return undefined;
+  return { promised: ballot, accepted: value === undefined ? accepted : { ballot, value } };
+}
+
+/** The highest promise and the latest proposal. A proposer must complete that, and a new store inherits both. */
+export function highestBallots(all: readonly EpochBallots[]): EpochBallots {
+  return {
+    promised: all.flatMap(({ promised }) => promised ?? []).reduce(laterVersion, VERSION_LOWEST),
+    accepted: all
+      .flatMap(({ accepted }) => accepted ?? [])
+      .sort((a, b) => compareVersions(b.ballot, a.ballot))[0],
+  };
+}

@@ -1,0 +1,120 @@
+/**
+ * Which nodes form a cluster, as a sequence of numbered epochs. A change of members or of the replication
+ * factor is a move, and each of its phases is an epoch. See docs/internals/membership.md.
+ *
+ *   stable --> learning --> settling --> joint --> stable, with the new roster
+ *                | ^-----------+-----------/       a node has failed: back to the old quorums
+ *                \--> stable, with the old roster  aborted
+ */
+import { majorityOf } from '../../quorum/consistency-levels.js';
+
+export interface Member {
+  readonly id: string;
+  /** Its address when the epoch was chosen. */
+  readonly url: string;
+  readonly zone?: string | undefined;
+  /** The epoch that added it; 0 for a node of the original peer list. It tells a reused ID from its former owner. */
+  readonly joined: number;
+}
+
+export interface Roster {
+  readonly members: readonly Member[];
+  /** The default for partitions without their own. */
+  readonly replicationFactor: number;
+}
+
+/**
+ * `learning`: new replicas copy, and count in no quorum. `settling`: partition changes in flight end.
+ * `joint`: every quorum includes one of the old and one of the new replicas, while the rest is copied.
+ */
+export const MOVE_PHASES = ['learning', 'settling', 'joint'] as const;
+export type MovePhase = (typeof MOVE_PHASES)[number];
+
+export interface Move {
+  readonly phase: MovePhase;
+  readonly to: Roster;
+  /** Leaving nodes that the operator has declared lost. The move does not wait for them. */
+  readonly gone: readonly string[];
+  /** The empty store of each joining node, which has nothing to recover. */
+  readonly stores: readonly string[];
+  /** An estimate of what has to be copied. */
+  readonly bytes: number;
+  /** The rate limit of each copying node. Without it, copying yields to requests. */
+  readonly bytesPerSecond?: number | undefined;
+}
+
+export interface Membership {
+  /** 0 while the cluster is configured by its peer list. */
+  readonly epoch: number;
+  /** The last epoch without a move. */
+  readonly base: number;
+  /** The old roster during a move. Its members choose the next epoch. */
+  readonly roster: Roster;
+  readonly move?: Move | undefined;
+  /** How the last move ended, and its first epoch. */
+  readonly ended?: { readonly move: number; readonly as: 'committed' | 'aborted' } | undefined;
+  /** When the roster took effect, by the clock of the node that proposed it. Missing from earlier releases. */
+  readonly committedMs?: number | undefined;
+}
+
+export const MEMBERS_MAX = 100;
+
+export function idsOf({ members }: Roster): string[] {
+  return members.map(({ id }) => id);
+}
+
+/** The members of both rosters. */
+export function membersOf({ roster, move }: Membership): Member[] {
+  const ids = idsOf(roster);
+  return [...roster.members, ...(move?.to.members ?? []).filter(({ id }) => !ids.includes(id))];
+}
+
+/** Whether every partition has the same replicas in both. */
+export function hasSamePlacement(a: Roster, b: Roster): boolean {
+  const textOf = ({ members, replicationFactor }: Roster): string =>
+    [replicationFactor, ...members.map(({ id, zone = '' }) => `${id} ${zone}`).sort()].join('\n');
+  return textOf(a) === textOf(b);
+}
+
+/** The nodes that must be ready for a move to proceed. */
+export function requiredFor(membership: Membership): string[] {
+  return membersOf(membership).flatMap(({ id }) => (membership.move?.gone.includes(id) ? [] : id));
+}
+
+/** The rosters in each of which a decision about the whole cluster needs a majority. */
+export function decidingRosters({ roster, move }: Membership): Roster[] {
+  return move?.phase === 'joint' ? [roster, move.to] : [roster];
+}
+
+/** Whether `after` commits the move of `before`, and the old members that remain are too few to decide that again. */
+export function needsLeavingVoters(before: Membership, after: Membership): boolean {
+  const voters = idsOf(before.roster);
+  const remaining = idsOf(after.roster).filter((id) => voters.includes(id));
+  return after.epoch === before.epoch + 1 && remaining.length < majorityOf(voters.length);
+}
+
+export function withMove(membership: Membership, move: Move): Membership {
+  return { ...membership, epoch: membership.epoch + 1, move };
+}
+
+/** The epoch that follows once every required node is ready. */
+export function advanced(membership: Membership, move: Move): Membership {
+  const phase = MOVE_PHASES[MOVE_PHASES.indexOf(move.phase) + 1];
+  return phase === undefined
+    ? ended(membership, move.to, 'committed')
+    : withMove(membership, { ...move, phase });
+}
+
+/** One step toward the old roster. Joining nodes stop coordinating writes before they are dismissed. */
+export function reverted(membership: Membership, move: Move): Membership {
+  if (move.phase === 'learning') return ended(membership, membership.roster, 'aborted');
+  return withMove(membership, { ...move, phase: 'learning' });
+}
+
+function ended(
+  { epoch, base, move: _, ...kept }: Membership,
+  roster: Roster,
+  as: 'committed' | 'aborted',
+): Membership {
+  return { ...kept, epoch: epoch + 1, base: epoch + 1, roster, ended: { move: base + 1, as } };
+}

@@ -1,0 +1,84 @@
+/** The one error class that Mendlog throws, and its wire form. */
+import { ERROR_CODES, type ErrorCode } from './codes-and-http-statuses.js';
+import { causeOf, messageOf } from './thrown.js';
+
+/** JSON-safe context for an error, such as the missing replicas or the limit that was exceeded. */
+export type ErrorDetails = Readonly<Record<string, string | number | boolean | readonly string[]>>;
+
+/** The wire form of an error. */
+export interface ErrorShape {
+  readonly code: ErrorCode;
+  readonly message: string;
+  readonly details?: ErrorDetails;
+}
+
+/** The `Error` with which Mendlog's calls fail. */
+export class MendlogError extends Error {
+  override readonly name = 'MendlogError';
+  /** Identifies the kind of failure. Codes are stable, so programs can branch on them. */
+  readonly code: ErrorCode;
+  /** Context, such as the missing replicas or the limit that was exceeded. */
+  readonly details: ErrorDetails;
+
+  constructor(code: ErrorCode, message: string, options: { details?: ErrorDetails; cause?: unknown } = {}) {
+    super(message, options.cause === undefined ? undefined : { cause: options.cause });
+    this.code = code;
+    this.details = options.details ?? {};
+  }
+
+  /** The status with which the REST API reports this code. */
+  get httpStatus(): number {
+    return ERROR_CODES[this.code].httpStatus;
+  }
+
+  /** Whether the same call may succeed later. */
+  get retryable(): boolean {
+    return ERROR_CODES[this.code].retryable;
+  }
+
+  /** Returns the code, message and details as a plain object. */
+  toShape(): ErrorShape {
+    return { code: this.code, message: this.message, details: this.details };
+  }
+
+  /** Returns the error for `JSON.stringify()`, including the message that a plain Error would omit. */
+  toJSON(): ErrorShape & { readonly name: string } {
+    return { name: this.name, ...this.toShape() };
+  }
+
+  static fromShape(shape: ErrorShape): MendlogError {
+    return new MendlogError(shape.code, shape.message, { details: shape.details ?? {} });
+  }
+}
+
+/**
+ * Converts any thrown value to a MendlogError. One that a library wrapped is unwrapped; anything else becomes
+ * INTERNAL, with the original as its cause.
+ */
+export function toMendlogError(thrown: unknown): MendlogError {
+  if (thrown instanceof MendlogError) return thrown;
+  const cause = causeOf(thrown);
+  if (cause instanceof MendlogError) return cause;
+  return new MendlogError('INTERNAL', messageOf(thrown), { cause: thrown });
+}
+
+/**
+ * The rejection of a call by a process that is shutting down. The call was not executed. Replicas and callers
+ * of every release read UNREACHABLE as "never received"; clients are sent UNAVAILABLE.
+ */
+export function drainingError(code: 'UNAVAILABLE' | 'UNREACHABLE' = 'UNAVAILABLE'): MendlogError {
+  return new MendlogError(code, 'the server is shutting down: nothing was written; retry on another', {
+    details: { isDraining: true },
+  });
+}
+
+/** Whether a call was not executed because its server is shutting down, so that another can take it. */
+export function isDraining(thrown: unknown): boolean {
+  return thrown instanceof MendlogError && thrown.details.isDraining === true;
+}
+
+/** Catch handler that ignores UNREACHABLE and CONNECTION_LOST and rethrows every other error. */
+export function unlessUnreachable(thrown: unknown): undefined {
+  const error = toMendlogError(thrown);
+  if (error.code !== 'UNREACHABLE' && error.code !== 'CONNECTION_LOST') throw error;
+}

@@ -1,0 +1,34 @@
+/** `@mendlog/core/logs`: retention and consumers. */
+
+export { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, ConsumerLeases } from './consumers/consumer-leases.js';
+export {
+  CONSUMER_NAME_PATTERN,
+  CONSUMER_NAME_RULE,
+  CONSUMERS_PARTITION,
+  checkConsumerName,
+  checkDeadLetter,
+  deadLetterKey,
+  importedUntilKey,
+  RESTRICTION_PREFIX,
+} from './consumers/consumer-names.js';
+export { type Handled, handledRecords } from './consumers/handled-records.js';
+export { countTombstones } from './retention/count-tombstones.js';
+export {
+  type HeldTotals,
+  type RetainedRecord,
+  type Retention,
+  retentionCut,
+} from './retention/max-age-and-size-limits.js';
+export { RetentionPass, type RetentionStep } from './retention/retention-pass.js';
+export { keylessTo, olderTo } from './retention/rule-expiry.js';
+export { reachedBy, type SlicedPartition, sizeCuts } from './retention/rule-size-limit.js';
+export {
+  changedRules,
+  hasLimits,
+  type RetentionRule,
+  RULES_ENTRY,
+  type RuleLimits,
+  ruleFor,
+  rulesText,
+} from './retention/rules.js';
+export { type Slice, slicesOf, storedBytesIn } from './retention/usage-slices.js';

@@ -1,0 +1,91 @@
+/** Applies retention to a partition page by page: which replicas to sync with first, and what to trim. */
+
+import { LIMITS } from '../../common/limits.js';
+import type { Store } from '../../ports/store.js';
+import { versionsOfEntries } from '../../protocol/listing.js';
+import { majorityOf } from '../../quorum/consistency-levels.js';
+import { decodeFrame, frameIsTombstone } from '../../record/record.js';
+import { compareVersions, VERSION_HIGHEST, VERSION_LOWEST } from '../../record/version.js';
+import { type HeldTotals, type Retention, retentionCut, segmentCut } from './max-age-and-size-limits.js';
+
+/** Fits in the first step of a trim, so that the next page can be evaluated immediately. */
+const PAGE_RECORDS = LIMITS.trimStepRecords - 1;
+const PAGE_SEGMENTS = 256;
+const PAGE_BYTES_MAX = 4 * 1024 * 1024;
+
+/**
+ * The replicas that the leader syncs with before trimming. Together they form a majority, so the leader then
+ * holds every acknowledged record. Undefined if too few are in sync; then nothing is trimmed.
+ */
+export function syncedWith(
+  replicas: readonly string[],
+  self: string,
+  isInSync: (nodeId: string) => boolean,
+): readonly string[] | undefined {
+  const needed = majorityOf(replicas.length);
+  const others = replicas.filter((nodeId) => nodeId !== self && isInSync(nodeId));
+  return isInSync(self) && others.length + 1 >= needed ? others.slice(0, needed - 1) : undefined;
+}
+
+export interface RetentionPage {
+  /** The counter to trim to. */
+  readonly cut: number;
+  /** The whole page is trimmed, so more may follow. */
+  readonly isWhole: boolean;
+  /** The tombstones among the trimmed records. */
+  readonly tombstones: { readonly records: number; readonly bytes: number };
+}
+
+/**
+ * Decides what to trim from the oldest page of records. Returns undefined if nothing has expired, or while
+ * the totals still include trimmed records, which would cause live ones to be trimmed in their place.
+ */
+export function retentionPage(
+  store: Pick<Store, 'summary' | 'readRange' | 'list' | 'oldestSegments'>,
+  partition: string,
+  {
+    retention,
+    tombstones,
+    nowMs,
+  }: {
+    readonly retention: Retention;
+    /** The partition's tombstone totals. If omitted, tombstones count as records. */
+    readonly tombstones?: HeldTotals['tombstones'] | undefined;
+    /** The cluster's trusted time, if known. */
+    readonly nowMs: number | undefined;
+  },
+): RetentionPage | undefined {
+  const held = store.summary(partition);
+  if (held === undefined || held.cleanedTo < held.trimmedTo) return undefined;
+  const { records, bytes } = held;
+  const totals = { records, bytes, ...(tombstones === undefined ? {} : { tombstones }) };
+  const unread = segmentCut(store.oldestSegments?.(partition, PAGE_SEGMENTS) ?? [], totals, retention, nowMs);
+  if (unread !== undefined) return { cut: unread, isWhole: true, tombstones: { records: 0, bytes: 0 } };
+  const [first] = store.oldestSegments?.(partition, 1) ?? [];
+  const limit = Math.min(PAGE_RECORDS, (first?.records ?? PAGE_RECORDS) + 1);
+  const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit };
+  const { frames } = store.readRange(partition, range, PAGE_BYTES_MAX);
+  const oldest = frames.map((frame) => {
+    const { timeMs, version } = decodeFrame(frame);
+    const isTombstone = frameIsTombstone(frame);
+    return { version, counter: version.counter, timeMs, bytes: frame.length, isTombstone };
+  });
+  // A corrupt record is counted and listed, but not read. Its size is unknown, so the page ends with it.
+  const listed = versionsOfEntries([store.list(partition, range).entries]);
+  const gap = oldest.findIndex(({ version }, i) => compareVersions(version, listed[i] ?? version) !== 0);
+  const [corrupt, next] = [listed[gap], oldest[gap]];
+  if (corrupt !== undefined && next !== undefined)
+    // @mutation corrupt-record-not-counted
+    oldest.splice(gap, 0, { ...next, counter: corrupt.counter, bytes: 0, isTombstone: false });
+  const last = corrupt?.counter ?? oldest.at(-1)?.counter;
+  const expiredTo = retentionCut(oldest, totals, retention, nowMs);
+  if (expiredTo === undefined || last === undefined) return undefined;
+  const cut = Math.min(expiredTo, last);
+  const gone = oldest.filter((record) => record.isTombstone && record.counter <= cut);
+  const goneBytes = gone.reduce((sum, record) => sum + record.bytes, 0);
+  return {
+    cut,
+    isWhole: cut === last,
+    tombstones: { records: gone.length, bytes: goneBytes },
+  };
+}

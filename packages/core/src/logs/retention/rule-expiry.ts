@@ -1,0 +1,76 @@
+/** Finds the first record of a replica that a rule must keep. The generators yield after each page. */
+import type { IndexRange } from '../../digest/layout.js';
+import type { Store } from '../../ports/store.js';
+import { versionsOfEntries } from '../../protocol/listing.js';
+import { frameIsTombstone, frameVersion, readFrame } from '../../record/record.js';
+import {
+  compareVersions,
+  ORIGIN_HIGHEST,
+  ORIGIN_LOWEST,
+  VERSION_HIGHEST,
+  type Version,
+  versionAfter,
+} from '../../record/version.js';
+
+type Reads = Pick<Store, 'list' | 'readRange' | 'usage'>;
+
+interface RecordSearch extends IndexRange {
+  readonly isKept: (frame: Uint8Array) => boolean;
+  /** Passes over records that the store knows not to be kept. */
+  readonly skip: (from: number) => number;
+}
+
+const PAGE_RECORDS = 256;
+const PAGE_BYTES_MAX = 4 * 1024 * 1024;
+
+/** The highest of the counters up to which every record was written before the time. */
+export function olderTo(
+  store: Reads,
+  partition: string,
+  { from, to, beforeMs }: IndexRange & { readonly beforeMs: number },
+): Generator<void, number> {
+  return beforeFirstKept(store, partition, {
+    from,
+    to,
+    isKept: (frame) => readFrame(frame).timeMs >= beforeMs,
+    skip: (counter) => store.usage?.skipOlder(partition, counter, beforeMs) ?? counter,
+  });
+}
+
+/** The highest of the counters up to which no record is the current value of a key. */
+export function keylessTo(
+  store: Reads,
+  partition: string,
+  { from, to }: IndexRange,
+): Generator<void, number> {
+  return beforeFirstKept(store, partition, {
+    from,
+    to,
+    isKept: (frame) => readFrame(frame).key !== undefined && !frameIsTombstone(frame),
+    skip: (counter) => store.usage?.skipKeyless(partition, { from: counter, to }) ?? counter,
+  });
+}
+
+/** A corrupt record is listed but cannot be read. It is kept unless the store skips it. */
+function* beforeFirstKept(store: Reads, partition: string, search: RecordSearch): Generator<void, number> {
+  const to = { counter: search.to, origin: ORIGIN_HIGHEST };
+  let from: Version = { counter: search.from, origin: ORIGIN_LOWEST };
+  // Usually the first record is kept.
+  for (let limit = 1; from.counter <= to.counter; limit = PAGE_RECORDS) {
+    const counter = search.skip(from.counter);
+    if (counter > from.counter) from = { counter, origin: ORIGIN_LOWEST };
+    else {
+      const listed = versionsOfEntries([store.list(partition, { from, to, limit }).entries]);
+      if (listed.length === 0) break;
+      const { frames } = store.readRange(partition, { from, to, limit }, PAGE_BYTES_MAX);
+      for (const [i, version] of listed.slice(0, Math.max(1, frames.length)).entries()) {
+        const frame = frames[i];
+        const isRead = frame !== undefined && compareVersions(frameVersion(frame), version) === 0;
+        if (!isRead || search.isKept(frame)) return version.counter - 1;
+        from = versionAfter(version) ?? VERSION_HIGHEST;
+      }
+    }
+    yield;
+  }
+  return search.to;
+}

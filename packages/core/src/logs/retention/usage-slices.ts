@@ -1,0 +1,116 @@
+/** Describes where a replica's disk space goes, as slices of counters with their sizes and ages. */
+import type { IndexRange } from '../../digest/layout.js';
+import type { Store } from '../../ports/store.js';
+import type { BlockExtent } from '../../ports/store-extensions.js';
+import { readFrame } from '../../record/record.js';
+import { ORIGIN_HIGHEST, VERSION_LOWEST } from '../../record/version.js';
+
+type Reads = Pick<Store, 'summary' | 'readRange' | 'usage'>;
+
+/** The records up to a counter that the next older slice does not have. */
+export interface Slice {
+  readonly to: number;
+  readonly bytes: number;
+  /** When its last record was written. */
+  readonly timeMs: number;
+}
+
+export interface SliceRequest extends IndexRange {
+  /** What is older than this many bytes becomes one slice, since it cannot be kept anyway. */
+  readonly limitBytes: number;
+  readonly slicesMin: number;
+}
+
+/** A trim removes at most one slice more than necessary. */
+const SLICES_PER_LIMIT = 256;
+const ALL_COUNTERS: IndexRange = { from: 0, to: Number.MAX_SAFE_INTEGER };
+
+/** The disk space of the records with these counters. The records of a block count as equally large. */
+export function storedBytesIn(store: Reads, partition: string, counters: IndexRange = ALL_COUNTERS): number {
+  return Math.round(extentsIn(store, partition, counters).reduce((sum, { bytes }) => sum + bytes, 0));
+}
+
+/** Newest first. Yields after each record that it has to read. */
+export function* slicesOf(store: Reads, partition: string, request: SliceRequest): Generator<void, Slice[]> {
+  const slices: Slice[] = [];
+  let timeMs = Number.MAX_SAFE_INTEGER;
+  for (const { to, bytes } of sliceExtents(extentsIn(store, partition, request), request)) {
+    const known = store.usage?.approximateTimeMs(partition, to);
+    // No record is newer than its successors, even if a wrong clock says so.
+    timeMs = Math.min(timeMs, known ?? readTimeMs(store, partition, to) ?? timeMs);
+    slices.push({ to, bytes, timeMs });
+    if (known === undefined) yield;
+  }
+  return slices;
+}
+
+function sliceExtents(
+  extents: BlockExtent[],
+  { limitBytes, slicesMin }: SliceRequest,
+): Omit<Slice, 'timeMs'>[] {
+  const totalBytes = extents.reduce((sum, { bytes }) => sum + bytes, 0);
+  const sliceBytes = Math.min(totalBytes / slicesMin, limitBytes / SLICES_PER_LIMIT);
+  const slices: { to: number; bytes: number }[] = [];
+  let newerBytes = 0;
+  for (const extent of extents.sort((a, b) => b.to - a.to)) {
+    const counterBytes = extent.bytes / (extent.to - extent.from + 1);
+    const step = Math.max(1, Math.floor(sliceBytes / counterBytes));
+    const pieces = newerBytes > limitBytes ? [extent] : piecesOf(extent, step, limitBytes);
+    for (const { to, bytes } of pieces) slices.push({ to, bytes });
+    newerBytes += extent.bytes;
+  }
+  return joinPieces(slices, { sliceBytes, limitBytes });
+}
+
+/** Splits the newest `limitBytes` of an extent into pieces of `step` counters. */
+function* piecesOf(
+  { from, to, bytes }: BlockExtent,
+  step: number,
+  limitBytes: number,
+): Generator<BlockExtent> {
+  const counterBytes = bytes / (to - from + 1);
+  for (let last = to; last >= from; ) {
+    const first = (to - last) * counterBytes > limitBytes ? from : Math.max(from, last - step + 1);
+    yield { from: first, to: last, bytes: (last - first + 1) * counterBytes };
+    last = first - 1;
+  }
+}
+
+/** The pieces of different blocks interleave if records have arrived out of order. */
+function joinPieces(
+  pieces: { to: number; bytes: number }[],
+  { sliceBytes, limitBytes }: { sliceBytes: number; limitBytes: number },
+): Omit<Slice, 'timeMs'>[] {
+  const slices: typeof pieces = [];
+  let closedBytes = 0;
+  for (const piece of pieces.sort((a, b) => b.to - a.to)) {
+    const last = slices.at(-1);
+    if (last !== undefined && (closedBytes > limitBytes || last.bytes + piece.bytes <= sliceBytes))
+      last.bytes += piece.bytes;
+    else {
+      closedBytes += last?.bytes ?? 0;
+      slices.push(piece);
+    }
+  }
+  return slices;
+}
+
+/** An engine that reports no usage is taken to store frames as they are. */
+function extentsIn(store: Reads, partition: string, counters: IndexRange): BlockExtent[] {
+  const { trimmedTo = 0, cleanedTo = 0, head = 0, bytes = 0 } = store.summary(partition) ?? {};
+  const extents: BlockExtent[] = [];
+  for (const extent of store.usage?.extents(partition) ?? [{ from: cleanedTo + 1, to: head, bytes }]) {
+    const from = Math.max(extent.from, counters.from, trimmedTo + 1);
+    const to = Math.min(extent.to, counters.to);
+    if (from > to || extent.bytes === 0) continue;
+    const share = (to - from + 1) / (extent.to - extent.from + 1);
+    extents.push(share === 1 ? extent : { from, to, bytes: extent.bytes * share });
+  }
+  return extents;
+}
+
+function readTimeMs(store: Reads, partition: string, counter: number): number | undefined {
+  const range = { from: VERSION_LOWEST, to: { counter, origin: ORIGIN_HIGHEST }, limit: 1, descending: true };
+  const [frame] = store.readRange(partition, range, 1).frames;
+  return frame && readFrame(frame).timeMs;
+}

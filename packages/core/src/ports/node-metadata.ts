@@ -1,0 +1,48 @@
+/** Metadata that a node persists for itself. It is not replicated, and not part of the Store interface. */
+
+import type { KnownLayout } from '../cluster/layout-change.js';
+import type { EpochBallots } from '../cluster/membership/epoch-register.js';
+import type { Membership } from '../cluster/membership/membership.js';
+import type { TokenEntry } from '../cluster/tokens/token-set.js';
+
+/** A node's epoch, and its acceptor state for the next. */
+export interface MembershipNote extends EpochBallots {
+  /** Missing while the cluster is configured by its peer list. */
+  readonly membership?: Membership | undefined;
+  readonly isRemoved?: boolean;
+  /** The epoch for which the partitions that are placed elsewhere were last discarded. */
+  readonly sweptTo?: number;
+  /** The members that have moved, each with the URL that the peer list had for it at the time. */
+  readonly addresses?: readonly {
+    readonly id: string;
+    readonly url: string;
+    readonly configured: string | undefined;
+  }[];
+}
+
+/** Persists the metadata of a node that has a custom store. */
+export interface NodeNotes {
+  /** The layout under which the records were placed; undefined if none was recorded. */
+  layout(): KnownLayout | undefined;
+  putLayout(layout: KnownLayout): Promise<void>;
+  /** The last trusted time, in Unix milliseconds. An older or missing value only retains records longer. */
+  sureMs(): number | undefined;
+  putSureMs(sureMs: number): Promise<void>;
+  /** The cluster's access tokens. A node that does not persist them fetches them from its peers. */
+  tokens?(): readonly TokenEntry[];
+  /** Whether tokens were lost, for example to corruption, and have since been put only with `isPartial`. */
+  areTokensPartial?(): boolean;
+  /** Returns when the tokens are flushed. */
+  putTokens?(tokens: readonly TokenEntry[], isPartial?: boolean): void;
+  /** Without this method and `putMembership`, the members of the cluster cannot be changed online. */
+  membership?(): MembershipNote | undefined;
+  putMembership?(note: MembershipNote): Promise<void>;
+}
+
+/** For a node that persists no metadata. */
+export const NO_NOTES: NodeNotes = {
+  layout: () => undefined,
+  putLayout: async () => {},
+  sureMs: () => undefined,
+  putSureMs: async () => {},
+};

@@ -1,0 +1,76 @@
+/** Coordinates a node's writes and key reads, and combines them to deduplicate retried appends. */
+import { toMendlogError } from '../errors/mendlog-error.js';
+import { BufferViews } from '../protocol/buffer-views.js';
+import type { PackedGroup } from '../protocol/packed.js';
+import { KeyReadCoordinator } from './key-reads/key-read-coordinator.js';
+import type { KeyReadPorts } from './key-reads/key-read-ports.js';
+import type { KeyOutcome, KeyReadRequest } from './key-reads/key-read-request.js';
+import { AppendDeduplication, type RetriedGroup, retriedGroup } from './writes/append-deduplication.js';
+import { WriteCoordinator } from './writes/write-coordinator.js';
+import type { WritePorts } from './writes/write-ports.js';
+import type { WriteRequest } from './writes/write-queue.js';
+import { checkDrafts, refusedWrite, type WriteOutcome } from './writes/write-request.js';
+
+export class Coordinator {
+  readonly writes: WriteCoordinator;
+  readonly reads: KeyReadCoordinator;
+  readonly #earlier: AppendDeduplication;
+
+  constructor(ports: { readonly writes: WritePorts; readonly reads: KeyReadPorts }) {
+    this.writes = new WriteCoordinator(ports.writes);
+    this.reads = new KeyReadCoordinator(ports.reads);
+    this.#earlier = new AppendDeduplication(this.reads, (partition) => ports.writes.replicaSet(partition));
+  }
+
+  /** Calls back once, with an outcome for each key in order. */
+  readKeys(request: KeyReadRequest, respond: (outcomes: KeyOutcome[]) => void): void {
+    this.reads.submit(request, respond);
+  }
+
+  /** Calls back once, with an outcome for each group in order. */
+  write(request: WriteRequest, respond: (outcomes: WriteOutcome[]) => void): void {
+    const { groups } = request;
+    const first: number[] = [];
+    const retried: RetriedGroup[] = [];
+    const outcomes = new Array<WriteOutcome>(groups.length);
+    const views = new BufferViews();
+    for (let i = 0; i < groups.length; i++) {
+      const group = groups[i] as PackedGroup;
+      try {
+        checkDrafts(group, views.of(group));
+        const retry = retriedGroup(group, i);
+        if (retry === undefined) first.push(i);
+        else retried.push(retry);
+      } catch (thrown) {
+        outcomes[i] = refusedWrite(toMendlogError(thrown));
+      }
+    }
+    // The common case: no retried or invalid groups, so there are no outcomes to merge.
+    if (first.length === groups.length) {
+      this.writes.submit(request, respond);
+      return;
+    }
+    let open = 1;
+    const done = () => {
+      if (--open === 0) respond(outcomes);
+    };
+    const rewrite = (indexes: readonly number[]) => {
+      if (indexes.length === 0) return;
+      open++;
+      this.writes.submit({ ...request, groups: indexes.map((i) => groups[i] as PackedGroup) }, (written) => {
+        for (const [position, i] of indexes.entries()) outcomes[i] = written[position] as WriteOutcome;
+        done();
+      });
+    };
+    rewrite(first);
+    if (retried.length > 0) {
+      open++;
+      this.#earlier.lookUp(request, retried, (found) => {
+        rewrite(retried.flatMap(({ group }) => (found.has(group) ? [] : [group])));
+        for (const [i, outcome] of found) outcomes[i] = outcome;
+        done();
+      });
+    }
+    done();
+  }
+}

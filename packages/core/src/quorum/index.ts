@@ -1,0 +1,50 @@
+/** `@mendlog/core/quorum`: consistency levels, and the coordination of writes and reads. */
+export { type Caller, NO_DEADLINE, requestAbandoned } from './caller.js';
+export {
+  acknowledgementsNeeded,
+  CONSISTENCY_LEVELS,
+  type ConsistencyLevel,
+  type Level,
+  levelText,
+  majorityOf,
+  responsesNeeded,
+  WRITE_LEVELS,
+  type WriteLevel,
+} from './consistency-levels.js';
+export { Coordinator } from './coordinator.js';
+export type { KeyQuery, KeyReadPorts, KeyRequest, KeyResponses } from './key-reads/key-read-ports.js';
+export type { KeyOutcome, KeyReadRequest, ReadRepairMode } from './key-reads/key-read-request.js';
+export { packKeyQueries } from './key-reads/pack-key-queries.js';
+export { mergeListings, type RangeReadResponse } from './range-reads/merge-listings.js';
+export type {
+  FramesResponse,
+  RangeDigest,
+  RangePage,
+  RangeRequest,
+  RangeResponse,
+} from './range-reads/range-messages.js';
+export { RangeReadCoordinator, type RangeReadRequest } from './range-reads/range-read-coordinator.js';
+export type { RangeQuery, RangeReadPorts } from './range-reads/range-read-ports.js';
+export type { RangeReadResult } from './range-reads/range-read-state.js';
+export type { RangeOutcome } from './range-reads/range-task.js';
+export {
+  digestsOf,
+  framesOf,
+  PAGE_BYTES_MAX,
+  pagesOf,
+  type RangeStore,
+  serveRangeRequest,
+} from './range-reads/serve-range-request.js';
+export { doubtfulKeys, withoutSuperseded } from './range-reads/superseded.js';
+export { jointSet, type ReplicaSet } from './replica-set.js';
+export { type HeadsRequest, NO_VOTE } from './writes/counter-round.js';
+export type { WritePorts } from './writes/write-ports.js';
+export type { WriteRequest } from './writes/write-queue.js';
+export { type ReplicaResponse, WriteQuorum, type WriteVerdict } from './writes/write-quorum.js';
+export {
+  refusedWrite,
+  WRITE_ORDERS,
+  type WriteOptions,
+  type WriteOrder,
+  type WriteOutcome,
+} from './writes/write-request.js';

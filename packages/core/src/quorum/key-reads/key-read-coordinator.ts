@@ -1,0 +1,403 @@
+/**
+ * Coordinates key reads. Queries R replicas, repairs those that lack the winning record, and responds once R
+ * replicas hold it, so that no later quorum read can miss it (Attiya, Bar-Noy and Dolev).
+ *
+ *   submit --> [ query R replicas: one for records too --> missing records --> repair ] --> respond
+ *
+ * A repair needs a flush, so one more replica is queried meanwhile. If it already holds the record, then R
+ * replicas do, and the read does not wait for the flush.
+ *
+ * Reads submitted in one event-loop iteration are batched into one round per replica set. While many rounds
+ * are in flight, new reads queue up and form larger batches. "Absent" is a valid response; a replica that
+ * does not know, fails or is slow is replaced while others remain. This is a synchronous state machine: its
+ * methods are events and its port calls are effects.
+ */
+
+import { LIMITS } from '../../common/limits.js';
+import { MendlogError } from '../../errors/mendlog-error.js';
+import { compareHoldings } from '../../protocol/key-claims.js';
+import { APPEND_NAMESPACE } from '../../record/record-key.js';
+import { type KeyRepair, keyRepairs } from '../../repair/read-repair/key-repairs.js';
+import type { Exclusion } from '../replica-selection.js';
+import { SpeculativeReads } from '../speculative-reads.js';
+import type { KeyReadPorts, KeyResponses } from './key-read-ports.js';
+import { GONE, KeyReadQueue } from './key-read-queue.js';
+import type { KeyOutcome, KeyReadRequest } from './key-read-request.js';
+import { KeyReadRound, type PendingRead, type RoundRequest } from './key-read-round.js';
+import { isHeldBy, trimmedAppend, winnerOf } from './key-winner.js';
+
+export class KeyReadCoordinator {
+  readonly #ports: KeyReadPorts;
+  readonly #queue: KeyReadQueue;
+  readonly #speculation = new SpeculativeReads();
+  readonly #rounds = new Map<number, KeyReadRound>();
+  readonly #requests = new Map<number, RoundRequest>();
+  /** In-flight repairs whose reads did not have to wait for them. */
+  readonly #unawaited = new Set<number>();
+  /** Rounds that are not slow. */
+  #inFlight = 0;
+  #nextRound = 1;
+  #nextRequest = 1;
+  #isScheduled = false;
+
+  constructor(ports: KeyReadPorts) {
+    this.#ports = ports;
+    this.#queue = new KeyReadQueue(ports);
+  }
+
+  /** Number of rounds that queried an extra replica because one was late. */
+  get speculative(): number {
+    return this.#speculation.made;
+  }
+
+  get queued(): number {
+    return this.#queue.length;
+  }
+
+  /** True if reads arrive faster than they complete. Lower-priority work should wait. */
+  get isOverloaded(): boolean {
+    return this.#queue.isStalled;
+  }
+
+  /** Calls back once, with an outcome for each query in order. */
+  submit(request: KeyReadRequest, respond: (outcomes: KeyOutcome[]) => void): void {
+    this.#queue.submit(request, respond);
+    this.#schedule();
+  }
+
+  pump(): void {
+    this.#isScheduled = false;
+    while (
+      this.#queue.length > 0 &&
+      this.#inFlight < LIMITS.readRoundsMax &&
+      this.#rounds.size < LIMITS.unansweredReadRoundsMax
+    )
+      for (const reads of this.#queue.takeAlike()) this.#begin(reads);
+    this.#queue.turned();
+  }
+
+  answered(id: number, responses: KeyResponses): void {
+    const ask = this.#take(id);
+    if (ask === undefined) return;
+    const { round, node, reads } = ask;
+    // Extra queries are awaited only when they are fast, so they would bias the latency estimate.
+    if (node !== this.#ports.self && !ask.isExtra) this.#speculation.answered(ask, this.#ports.elapsedMs());
+    if (this.#isGivenUp(round)) return;
+    if (ask.isExtra) this.#extraResponded(ask, responses);
+    else if (responses.states.length !== reads.length) this.#leave(ask);
+    else if (round.phase === 'fetching') this.#fetched(ask, responses);
+    else {
+      round.responses.set(node, responses);
+      // @mutation one-response-too-few
+      if (round.responses.size >= round.needed) this.#merge(round);
+    }
+  }
+
+  /** A node did not respond, or did not store a repair. */
+  failed(id: number): void {
+    this.#unawaited.delete(id);
+    const ask = this.#take(id);
+    if (ask === undefined || ask.isExtra || this.#isGivenUp(ask.round)) return;
+    this.#leave(ask);
+  }
+
+  given(id: number): void {
+    this.#unawaited.delete(id);
+    const ask = this.#take(id);
+    if (ask === undefined) return;
+    const { round, reads } = ask;
+    for (const [i, read] of round.reads.entries()) {
+      const winner = round.winners[i];
+      if (winner !== undefined && reads.includes(read)) winner.repaired = true;
+    }
+    this.#proceed(round);
+  }
+
+  /** The round is slow: it stops blocking other rounds and may query one more replica. */
+  isSlow(id: number): void {
+    const round = this.#rounds.get(id);
+    if (round === undefined || this.#isGivenUp(round)) return;
+    this.#release(round);
+    if (round.phase !== 'asking') return;
+    const [node] = this.#usable(round);
+    if (node === undefined || !this.#speculation.isDue(round.waiting.values(), this.#ports.elapsedMs()))
+      return;
+    this.#query({ round, node, reads: round.reads }, true);
+  }
+
+  /** A node's store was replaced, so its earlier responses are void. The affected reads are restarted. */
+  storeReplaced(node: string): void {
+    for (const round of [...this.#rounds.values()]) {
+      const isQueried = [...round.waiting.values()].some((ask) => ask.node === node);
+      if (!isQueried && !round.responses.has(node)) continue;
+      this.#again(round, round.reads, { node, why: 'failed' });
+      this.#end(round);
+    }
+  }
+
+  /** A quorum counts responses from one epoch, so all reads start over. */
+  epochChanged(): void {
+    for (const round of [...this.#rounds.values()]) {
+      this.#again(round, round.reads);
+      this.#end(round);
+    }
+    this.#queue.placeAgain();
+  }
+
+  timeUp(id: number): void {
+    const round = this.#rounds.get(id);
+    if (round === undefined) return;
+    const needed = [...round.waiting.values()].filter(({ isExtra }) => !isExtra);
+    const waiting = needed.map(({ node }) => node).join(', ');
+    const error = new MendlogError('READ_TIMEOUT', `${waiting} did not respond in time`).toShape();
+    for (const { end } of round.reads) end({ ok: false, error });
+    this.#end(round);
+  }
+
+  /** Ends the round, without further queries or repairs, if all its reads were abandoned. */
+  #isGivenUp(round: KeyReadRound): boolean {
+    if (!round.reads.every(({ caller }) => caller.isCancelled)) return false;
+    for (const { end } of round.reads) end(GONE);
+    this.#end(round);
+    return true;
+  }
+
+  #schedule(): void {
+    if (this.#queue.length === 0 || this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#ports.schedule();
+  }
+
+  #begin(reads: PendingRead[]): void {
+    const round = new KeyReadRound(this.#nextRound++, reads);
+    this.#inFlight++;
+    this.#rounds.set(round.id, round);
+    this.#speculation.begun();
+    const { lateAfterMs } = this.#speculation;
+    this.#ports.startTimers(round.id, { lateAfterMs, deadlineMs: round.deadlineMs });
+    this.#queryMore(round, round.needed);
+  }
+
+  #usable(round: KeyReadRound): string[] {
+    const isNodeInSync = (node: string) =>
+      round.reads.every(({ question }) => this.#ports.isInSyncOn(question.partition, node));
+    return round.candidates(this.#ports, isNodeInSync);
+  }
+
+  /** Queries `count` more replicas, or fails the reads if too few are available. */
+  #queryMore(round: KeyReadRound, count: number): void {
+    const usable = this.#usable(round);
+    if (usable.length < count) {
+      this.#fail(round);
+      return;
+    }
+    const isFirst = round.responses.size === 0 && round.waiting.size === 0;
+    for (const [i, node] of usable.slice(0, count).entries())
+      this.#query({ round, node, reads: round.reads }, isFirst && i === 0);
+  }
+
+  #query(what: Omit<RoundRequest, 'sinceMs'>, withRecords: boolean): void {
+    const { round, node, reads } = what;
+    const id = this.#wait(what);
+    const questions = reads.map(({ question }) => question);
+    const { replicas, deadlineMs } = round;
+    this.#ports.ask(id, node, { questions, withRecords, replicas: replicas.length, deadlineMs });
+  }
+
+  /** Registers a request that the round waits for, and returns its ID. */
+  #wait(what: Omit<RoundRequest, 'sinceMs'>): number {
+    const id = this.#nextRequest++;
+    const ask = { sinceMs: this.#ports.elapsedMs(), ...what };
+    what.round.waiting.set(id, ask);
+    this.#requests.set(id, ask);
+    return id;
+  }
+
+  /** Removes and returns a pending request; undefined if it is no longer awaited. */
+  #take(id: number): RoundRequest | undefined {
+    const ask = this.#requests.get(id);
+    if (ask === undefined) return undefined;
+    this.#requests.delete(id);
+    ask.round.waiting.delete(id);
+    return ask;
+  }
+
+  #forget(round: KeyReadRound): void {
+    const nowMs = this.#ports.elapsedMs();
+    if (round.phase === 'asking')
+      for (const ask of round.waiting.values())
+        if (ask.node !== this.#ports.self) this.#speculation.givenUp(ask, nowMs);
+    for (const id of round.waiting.keys()) this.#requests.delete(id);
+    round.waiting.clear();
+  }
+
+  /** Replaces a failed replica. After the query phase, the affected reads restart without it. */
+  #leave({ round, node, reads }: RoundRequest): void {
+    if (round.phase === 'asking') {
+      round.excluded.set(node, 'failed');
+      if (round.responses.size + round.waiting.size < round.needed) this.#queryMore(round, 1);
+      return;
+    }
+    this.#again(round, reads, { node, why: 'failed' });
+    this.#proceed(round);
+  }
+
+  /** Removes reads from a round and requeues them, optionally excluding a node. */
+  #again(
+    round: KeyReadRound,
+    reads: readonly PendingRead[],
+    without?: { node: string; why: Exclusion },
+  ): void {
+    const gone = new Set(reads);
+    const left = round.reads.flatMap((read, i) => (gone.has(read) ? [] : [i]));
+    for (const read of round.reads) {
+      if (!gone.has(read)) continue;
+      const excluded = new Map([...round.excluded, ...read.excluded]);
+      if (without !== undefined) excluded.set(without.node, without.why);
+      this.#queue.again(read, excluded);
+    }
+    round.winners = left.map((i) => round.winners[i]);
+    round.reads = left.map((i) => round.reads[i] as PendingRead);
+    this.#schedule();
+  }
+
+  #proceed(round: KeyReadRound): void {
+    for (const { isExtra } of round.waiting.values()) if (!isExtra) return;
+    if (round.phase === 'fetching') this.#repair(round);
+    else this.#respond(round);
+  }
+
+  #merge(round: KeyReadRound): void {
+    this.#forget(round);
+    round.phase = 'fetching';
+    round.winners = round.reads.map((_, i) => winnerOf(round.responses, i));
+    const { reads } = round;
+    for (const [i, read] of reads.entries()) {
+      if (round.winners[i] !== undefined || read.question.key[0] !== APPEND_NAMESPACE) continue;
+      const trimmed = trimmedAppend(round.responses, i);
+      if (trimmed !== undefined) round.trimmed.set(read, trimmed);
+    }
+    // A replica does not count if it does not know the key's state or is recovering the partition.
+    for (const [node, { states }] of round.responses) {
+      // @mutation unknown-counted
+      const unknown = reads.filter((_, i) => states[i] === 'unknown');
+      if (unknown.length > 0) this.#again(round, unknown, { node, why: 'failed' });
+      const recovering = reads.filter((_, i) => states[i] === 'no vote');
+      if (recovering.length > 0) this.#again(round, recovering, { node, why: 'no vote' });
+    }
+    const unread = new Map<string, PendingRead[]>();
+    for (const [i, winner] of round.winners.entries()) {
+      if (winner === undefined || winner.frame !== undefined) continue;
+      const read = round.reads[i] as PendingRead;
+      unread.set(winner.holder, [...(unread.get(winner.holder) ?? []), read]);
+    }
+    for (const [node, wanted] of unread) this.#query({ round, node, reads: wanted }, true);
+    this.#proceed(round);
+  }
+
+  /**
+   * Handles fetched records. By now the holder may have a newer record, which the others then lack, or none.
+   * Records that did not fit in the response are requeued. They move closer to the front each time, so this
+   * terminates.
+   */
+  #fetched({ round, node, reads }: RoundRequest, { states, frames }: KeyResponses): void {
+    const unread: PendingRead[] = [];
+    const leftOut: PendingRead[] = [];
+    const last = lastGiven(frames);
+    for (const [i, read] of reads.entries()) {
+      const at = round.reads.indexOf(read);
+      const winner = round.winners[at];
+      const [holding, frame] = [states[i], frames[i]];
+      if (winner === undefined) continue;
+      const isHeld = holding !== undefined && typeof holding !== 'string';
+      const order = isHeld ? compareHoldings(holding, winner.holding) : -1;
+      if (order < 0) unread.push(read);
+      else if (frame === undefined) (last !== -1 && i > last ? leftOut : unread).push(read);
+      else if (isHeld) {
+        const others = [...round.responses.keys()].filter((other) => other !== node);
+        const lacking = order === 0 ? winner.lacking : others;
+        round.winners[at] = { ...winner, holding, frame, lacking };
+      }
+    }
+    if (unread.length > 0) this.#again(round, unread, { node, why: 'failed' });
+    if (leftOut.length > 0) this.#again(round, leftOut);
+    this.#proceed(round);
+  }
+
+  #repair(round: KeyReadRound): void {
+    round.phase = 'repairing';
+    // @mutation read-repair-skipped
+    const repairs = round.repair === 'off' ? NO_REPAIRS : keyRepairs(round);
+    // @mutation read-repair-not-awaited
+    const isAwaited = round.repair === 'blocking';
+    const numbered = repairs.map(({ node, reads, groups }) => {
+      const id = isAwaited ? this.#wait({ round, node, reads }) : this.#nextRequest++;
+      return { id, node, groups, reads };
+    });
+    for (const { id, node, groups, reads } of numbered) this.#ports.give(id, node, groups, reads);
+    if (round.waiting.size === 0) this.#respond(round);
+    else this.#queryExtra(round);
+  }
+
+  /** If only one replica lacks each record, an unqueried replica can complete the quorum, for all or none. */
+  #queryExtra(round: KeyReadRound): void {
+    // Backpressure: if a replica falls behind on repairs, reads wait for it again.
+    if (this.#unawaited.size >= LIMITS.unansweredReadRoundsMax) return;
+    const lacked = round.reads.filter((_, i) => (round.winners[i]?.lacking.length ?? 0) > 0);
+    if (round.winners.some((winner) => (winner?.lacking.length ?? 0) > 1)) return;
+    const [node] = this.#usable(round);
+    if (node !== undefined) this.#query({ round, node, reads: lacked, isExtra: true }, false);
+  }
+
+  #extraResponded({ round, reads }: RoundRequest, responses: KeyResponses): void {
+    for (const [i, read] of reads.entries()) {
+      const winner = round.winners[round.reads.indexOf(read)];
+      // Already requeued, or already on enough replicas.
+      if (winner === undefined || winner.repaired) continue;
+      // @mutation read-repair-not-verified
+      if (!isHeldBy(responses, i, winner.holding)) return;
+    }
+    for (const winner of round.winners) if (winner?.lacking.length === 1) winner.repaired = true;
+    for (const id of round.waiting.keys()) this.#unawaited.add(id);
+    this.#respond(round);
+  }
+
+  #respond(round: KeyReadRound): void {
+    for (const [i, read] of round.reads.entries()) {
+      const winner = round.winners[i];
+      const trimmed = round.trimmed.get(read);
+      const found = { ok: true, frame: winner?.frame, repaired: winner?.repaired ?? false } as const;
+      read.end(trimmed === undefined ? found : { ...found, trimmed });
+    }
+    this.#end(round);
+  }
+
+  #fail(round: KeyReadRound): void {
+    const error = round.tooFew(this.#ports).toShape();
+    for (const { end } of round.reads) end({ ok: false, error });
+    this.#end(round);
+  }
+
+  #end(round: KeyReadRound): void {
+    this.#forget(round);
+    this.#ports.stopTimers(round.id);
+    this.#rounds.delete(round.id);
+    this.#release(round);
+    this.#schedule();
+  }
+
+  #release(round: KeyReadRound): void {
+    if (round.isReleased) return;
+    round.isReleased = true;
+    this.#inFlight--;
+    this.#schedule();
+  }
+}
+
+const NO_REPAIRS: readonly KeyRepair<PendingRead>[] = [];
+/** The index of the last frame present; -1 if there is none. */
+function lastGiven(frames: KeyResponses['frames']): number {
+  let last = frames.length - 1;
+  while (last >= 0 && frames[last] === undefined) last--;
+  return last;
+}

@@ -1,0 +1,64 @@
+/** The ports through which key read coordination reaches the node. All calls return immediately. */
+
+import type { KeyState } from '../../protocol/key-claims.js';
+import type { PackedGroup } from '../../protocol/packed.js';
+import type { RecordKey } from '../../record/record-key.js';
+import type { ReplicaSet } from '../replica-set.js';
+
+export interface KeyQuery {
+  readonly partition: string;
+  readonly key: RecordKey;
+}
+
+/** One replica's results, in query order. */
+export interface KeyResponses {
+  readonly states: readonly KeyState[];
+  /** The trim watermark of each query's partition. */
+  readonly trimmedTo: readonly number[];
+  /** The purge watermarks. A record at or below one that the replica lacks was deleted everywhere. */
+  readonly purgedTo: readonly number[];
+  /** If records were requested, each key's current frame, if any. */
+  readonly frames: readonly (Uint8Array | undefined)[];
+}
+
+export interface KeyReadPorts {
+  readonly self: string;
+  replicaSet(partition: string): ReplicaSet;
+  isAlive(node: string): boolean;
+  /** Exact for this node. For a peer: whether it is known to be in sync on all partitions. */
+  isInSyncOn(partition: string, node: string): boolean;
+  /** Monotonic time in milliseconds. */
+  elapsedMs(): number;
+  /** Calls `pump` at the end of this event-loop iteration. */
+  schedule(): void;
+  /**
+   * Calls `isSlow` once a response is late and periodically after that. Calls `timeUp` at the read timeout or
+   * the deadline, whichever is earlier. `stopTimers` cancels both.
+   */
+  startTimers(round: number, times: RoundTimes): void;
+  stopTimers(round: number): void;
+  /** Queries a node, possibly this one. Always calls `answered` or `failed`, never synchronously. */
+  ask(ask: number, node: string, what: KeyRequest): void;
+  /** Sends read repairs to a node, possibly this one. Calls `given` or `failed`, never synchronously. */
+  give(
+    ask: number,
+    node: string,
+    groups: readonly PackedGroup[],
+    reads: readonly { readonly question: KeyQuery }[],
+  ): void;
+}
+
+export interface RoundTimes {
+  /** Delay until a response counts as late. Capped at half the read timeout. */
+  readonly lateAfterMs: number;
+  readonly deadlineMs: number;
+}
+
+export interface KeyRequest {
+  readonly questions: readonly KeyQuery[];
+  readonly withRecords: boolean;
+  /** The replication factor that the read assumes. A node that knows a different one does not count. */
+  readonly replicas: number;
+  /** The response is not needed after this time. */
+  readonly deadlineMs: number;
+}

@@ -1,0 +1,155 @@
+/**
+ * Key reads waiting for a round. Reads that cannot succeed are rejected before they are queued, and abandoned
+ * reads are dropped when they are dequeued.
+ */
+
+import { BoundedQueue, tooMany } from '../../common/bounded-queue.js';
+import { LIMITS } from '../../common/limits.js';
+import { MendlogError, toMendlogError } from '../../errors/mendlog-error.js';
+import { checkRecordKey } from '../../record/record-key.js';
+import { NO_DEADLINE, requestAbandoned } from '../caller.js';
+import { responsesNeeded } from '../consistency-levels.js';
+import type { Exclusion } from '../replica-selection.js';
+import { replicaSetOf } from '../writes/group-commit.js';
+import type { KeyQuery, KeyReadPorts } from './key-read-ports.js';
+import type { KeyOutcome, KeyReadRequest } from './key-read-request.js';
+import type { PendingRead } from './key-read-round.js';
+
+export class KeyReadQueue {
+  readonly #ports: KeyReadPorts;
+  readonly #queue = new BoundedQueue<PendingRead>({
+    itemsMax: LIMITS.readQueueMax,
+    bytesMax: LIMITS.readQueueBytesMax,
+    waitMsMax: LIMITS.queueWaitMsMax,
+    refusal: tooMany('reads'),
+  });
+  /** Outstanding reads, queued or in a round. */
+  #open = 0;
+
+  constructor(ports: KeyReadPorts) {
+    this.#ports = ports;
+  }
+
+  get length(): number {
+    return this.#queue.length;
+  }
+
+  /** True if reads arrive faster than they complete. */
+  get isStalled(): boolean {
+    return this.#queue.isStalled;
+  }
+
+  /** Calls back once, with an outcome for each query in order. */
+  submit(request: KeyReadRequest, respond: (outcomes: KeyOutcome[]) => void): void {
+    const { questions, levelOf, repair, bytesMax = Number.POSITIVE_INFINITY, caller = NO_DEADLINE } = request;
+    const outcomes = new Array<KeyOutcome>(questions.length);
+    let open = questions.length;
+    let bytes = 0;
+    const isOverfull = () => bytes >= bytesMax;
+    if (open === 0) respond(outcomes);
+    for (const [index, question] of questions.entries()) {
+      const finish = (outcome: KeyOutcome) => {
+        const length = outcome.ok ? (outcome.frame?.length ?? 0) : 0;
+        outcomes[index] = length > 0 && isOverfull() ? TOO_MUCH : outcome;
+        bytes += length;
+        if (--open === 0) respond(outcomes);
+      };
+      const end = (outcome: KeyOutcome) => {
+        this.#open--;
+        finish(outcome);
+      };
+      try {
+        const nowMs = this.#ports.elapsedMs();
+        const inFlight = this.#open - this.#queue.length;
+        if (!this.#queue.hasCapacity(bytesOf(question), inFlight)) throw this.#queue.refusal(nowMs);
+        // An invalid key would fail the whole round.
+        checkRecordKey(question.key);
+        const replicas = this.#ports.replicaSet(question.partition);
+        const level = levelOf(question.partition);
+        const needed = responsesNeeded(level, replicas);
+        const read = {
+          question,
+          caller,
+          replicas,
+          level,
+          needed,
+          repair,
+          excluded: NOBODY,
+          isOverfull,
+          end,
+        };
+        this.#queue.add(read, bytesOf(question), nowMs);
+        this.#open++;
+      } catch (thrown) {
+        finish(failureOf(thrown));
+      }
+    }
+  }
+
+  /** Dequeues the oldest reads that fit in one request, grouped by round. */
+  takeAlike(): Iterable<PendingRead[]> {
+    const rounds = new Map<string, PendingRead[]>();
+    for (let count = 0; count < LIMITS.rangesMax; ) {
+      const read = this.#queue.takeOldest();
+      if (read === undefined) break;
+      if (read.isOverfull() || read.caller.isCancelled) {
+        read.end(read.caller.isCancelled ? GONE : TOO_MUCH);
+        continue;
+      }
+      count++;
+      const excluded = [...read.excluded.keys()].join('\n');
+      const id = `${read.needed} ${read.repair} ${excluded} ${replicaSetOf(read.replicas)}`;
+      const together = rounds.get(id);
+      if (together === undefined) rounds.set(id, [read]);
+      else together.push(read);
+    }
+    return rounds.values();
+  }
+
+  /** Call after dequeuing as many reads as may be in flight. */
+  turned(): void {
+    this.#queue.turned(this.#ports.elapsedMs());
+  }
+
+  /** Requeues a read, excluding some replicas. It starts over if the replication factor has changed. */
+  again(read: PendingRead, excluded: ReadonlyMap<string, Exclusion>): void {
+    const hasMoved = this.#ports.replicaSet(read.question.partition).length !== read.replicas.length;
+    this.#add(read, () => (hasMoved ? this.#placed(read) : { ...read, excluded }));
+  }
+
+  /** Restarts the queued reads on their current replicas. */
+  placeAgain(): void {
+    for (const read of this.#queue.takeAll()) this.#add(read, () => this.#placed(read));
+  }
+
+  #add(read: PendingRead, again: () => PendingRead): void {
+    try {
+      this.#queue.add(again(), bytesOf(read.question), this.#ports.elapsedMs());
+    } catch (thrown) {
+      read.end(failureOf(thrown));
+    }
+  }
+
+  /** Throws TOO_FEW_NODES. */
+  #placed(read: PendingRead): PendingRead {
+    const replicas = this.#ports.replicaSet(read.question.partition);
+    return { ...read, replicas, needed: responsesNeeded(read.level, replicas), excluded: NOBODY };
+  }
+}
+
+function bytesOf({ partition, key }: KeyQuery): number {
+  return partition.length + key.length;
+}
+
+const NOBODY: ReadonlyMap<string, Exclusion> = new Map();
+
+const TOO_MUCH: KeyOutcome = failureOf(
+  new MendlogError('TOO_LARGE', 'the response reached its size limit; read this key again'),
+);
+
+/** The outcome of an abandoned read. */
+export const GONE: KeyOutcome = failureOf(requestAbandoned());
+
+function failureOf(thrown: unknown): KeyOutcome {
+  return { ok: false, error: toMendlogError(thrown).toShape() };
+}

@@ -1,0 +1,58 @@
+/** A batch of key reads that query the same replicas. */
+
+import { type Caller, lastDeadlineMs } from '../caller.js';
+import type { Level } from '../consistency-levels.js';
+import { type Exclusion, ReplicaSelection } from '../replica-selection.js';
+import type { KeyQuery, KeyResponses } from './key-read-ports.js';
+import type { KeyOutcome, ReadRepairMode } from './key-read-request.js';
+import type { TrimmedAppend, Winner } from './key-winner.js';
+
+export interface PendingRead {
+  readonly question: KeyQuery;
+  readonly caller: Caller;
+  readonly replicas: readonly string[];
+  readonly level: Level;
+  readonly needed: number;
+  readonly repair: ReadRepairMode;
+  /** Replicas that do not count, and why. */
+  readonly excluded: ReadonlyMap<string, Exclusion>;
+  /** Whether the request's response has reached its byte limit. */
+  readonly isOverfull: () => boolean;
+  readonly end: (outcome: KeyOutcome) => void;
+}
+
+export class KeyReadRound extends ReplicaSelection<RoundRequest, KeyResponses> {
+  readonly id: number;
+  reads: PendingRead[];
+  readonly repair: ReadRepairMode;
+  /** The latest deadline among the reads. */
+  readonly deadlineMs: number;
+  /** The pending requests and the responses belong to this phase. */
+  phase: 'asking' | 'fetching' | 'repairing' = 'asking';
+  /** One per read, in order. */
+  winners: (Winner | undefined)[] = [];
+  /** Reads of appends that have been trimmed. */
+  readonly trimmed = new Map<PendingRead, TrimmedAppend>();
+  /** The round no longer counts toward the in-flight limit. */
+  isReleased = false;
+
+  /** All reads must share a replica set and quorum size. */
+  constructor(id: number, reads: PendingRead[]) {
+    const [{ replicas, needed, repair, excluded }] = reads as [PendingRead];
+    super(replicas, needed, excluded);
+    this.id = id;
+    this.reads = reads;
+    this.repair = repair;
+    this.deadlineMs = lastDeadlineMs(reads);
+  }
+}
+
+/** A round's request to one replica. */
+export interface RoundRequest {
+  readonly round: KeyReadRound;
+  readonly node: string;
+  readonly sinceMs: number;
+  readonly reads: readonly PendingRead[];
+  /** Set for the query to an additional replica while read repairs are in flight. */
+  readonly isExtra?: true;
+}

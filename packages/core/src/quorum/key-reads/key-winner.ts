@@ -1,0 +1,100 @@
+/** Finds a key's winning record among replica responses, and the replicas that lack it. */
+import { compareHoldings, type KeyHolding } from '../../protocol/key-claims.js';
+import { compareClaims } from '../../record/record-key.js';
+import { compareVersions, type Version } from '../../record/version.js';
+import type { KeyResponses } from './key-read-ports.js';
+
+export interface Winner {
+  readonly holding: KeyHolding;
+  readonly frame: Uint8Array | undefined;
+  readonly holder: string;
+  readonly lacking: readonly string[];
+  repaired: boolean;
+}
+
+/**
+ * Returns the record with the highest claim for query `i`, or undefined if it is trimmed. A retried append
+ * may be trimmed at a lower version than an earlier attempt, which stays superseded.
+ */
+export function winnerOf(responses: ReadonlyMap<string, KeyResponses>, i: number): Winner | undefined {
+  const trimmedTo = trimmedToOf(responses, i);
+  let best: { holding: KeyHolding; node: string } | undefined;
+  for (const [node, { states }] of responses) {
+    const state = states[i];
+    if (state === undefined || typeof state === 'string') continue;
+    if (state.version.counter > trimmedTo && isPurged(responses, i, state.version)) continue;
+    if (best === undefined || compareHoldings(state, best.holding) > 0) best = { holding: state, node };
+  }
+  if (best === undefined || best.holding.version.counter <= trimmedTo) return undefined;
+  const { holding, node } = best;
+  let frame: Uint8Array | undefined;
+  const lacking: string[] = [];
+  for (const [other, { states, frames }] of responses) {
+    const state = states[i];
+    const holds = state !== undefined && typeof state !== 'string' && compareHoldings(state, holding) === 0;
+    if (holds) frame ??= frames[i];
+    else lacking.push(other);
+  }
+  return { holding, frame, holder: node, lacking, repaired: false };
+}
+
+/** What the replicas remember about a trimmed append. */
+export interface TrimmedAppend {
+  /** The record's version; VERSION_LOWEST if no replica remembers it. */
+  readonly version: Version;
+  /** Number of replicas that held this exact record. */
+  readonly holders: number;
+  /** Number of replicas that never held a record with this key. */
+  readonly strangers: number;
+}
+
+/** Returns undefined if every replica is certain that it never held the append. */
+export function trimmedAppend(
+  responses: ReadonlyMap<string, KeyResponses>,
+  i: number,
+): TrimmedAppend | undefined {
+  let strangers = 0;
+  const reported: KeyHolding[] = [];
+  for (const { states } of responses.values()) {
+    const state = states[i];
+    if (state === 'absent') strangers++;
+    else if (state !== undefined && typeof state !== 'string') reported.push(state);
+  }
+  const [first, ...others] = reported;
+  if (first === undefined) return undefined;
+  const { version } = others.reduce((best, one) => (compareClaims(one, best) > 0 ? one : best), first);
+  const holders = reported.filter((one) => compareVersions(one.version, version) === 0).length;
+  return { version, holders, strangers };
+}
+
+function trimmedToOf(responses: ReadonlyMap<string, KeyResponses>, i: number): number {
+  let trimmedTo = 0;
+  for (const response of responses.values()) trimmedTo = Math.max(trimmedTo, response.trimmedTo[i] ?? 0);
+  return trimmedTo;
+}
+
+/** Whether the replica holds exactly this record. A newer one does not count: it may be gone elsewhere. */
+export function isHeldBy({ states, trimmedTo }: KeyResponses, i: number, holding: KeyHolding): boolean {
+  const state = states[i];
+  if (state === undefined || typeof state === 'string') return false;
+  return state.version.counter > (trimmedTo[i] ?? 0) && compareHoldings(state, holding) === 0;
+}
+
+/**
+ * Whether the record was deleted and its tombstone purged. If a replica has purged past the version and lacks
+ * it, no replica held it at purge time, so a response that reports it is stale. The exception is a holder
+ * that has purged at least as far: then the other replica lost the record. Surviving an earlier purge proves
+ * nothing.
+ */
+function isPurged(responses: ReadonlyMap<string, KeyResponses>, i: number, version: Version): boolean {
+  /** The highest purge watermarks among replicas that hold the record, and among those that lack it. */
+  let [heldAt, lackedAt] = [0, 0];
+  for (const { states, purgedTo } of responses.values()) {
+    const state = states[i];
+    if (state === undefined || state === 'unknown' || state === 'no vote') continue;
+    const isHeld = state !== 'absent' && compareVersions(state.version, version) === 0;
+    if (isHeld) heldAt = Math.max(heldAt, purgedTo[i] ?? 0);
+    else lackedAt = Math.max(lackedAt, purgedTo[i] ?? 0);
+  }
+  return lackedAt >= version.counter && lackedAt > heldAt;
+}

@@ -1,0 +1,53 @@
+/**
+ * Range requests to replicas, and their responses. A page holds full records, a digest is a few bytes that
+ * are equal if the records are, and a listing identifies records without their values.
+ */
+import type { Listing, VersionRange } from '../../protocol/listing.js';
+import type { Version } from '../../record/version.js';
+
+export type RangeRequest = { readonly partition: string } & (
+  | { readonly ask: 'pages' | 'digests'; readonly ranges: readonly VersionRange[] }
+  /** `withFrames` also asks for the first records of the first listing. Earlier releases ignore it. */
+  | { readonly ask: 'listings'; readonly ranges: readonly VersionRange[]; readonly withFrames?: true }
+  | { readonly ask: 'frames'; readonly versions: readonly Version[] }
+);
+
+/** Results are in request order. Only as many pages as fit are returned, but always the first. */
+export type RangeResponse =
+  | { readonly ask: 'pages'; readonly pages: readonly RangePage[] }
+  | { readonly ask: 'digests'; readonly digests: readonly RangeDigest[] }
+  | {
+      readonly ask: 'listings';
+      readonly listings: readonly Listing[];
+      readonly frames?: readonly Uint8Array[];
+    }
+  | ({ readonly ask: 'frames' } & FramesResponse);
+
+/** A digest of the records that a replica holds in a range. */
+export interface RangeDigest {
+  /** The sum of the record hashes and the record count, 24 bytes. */
+  readonly row: Uint8Array;
+  /** The range holds more records than its limit. */
+  readonly truncated: boolean;
+  /** The trim watermark. Records at or below it are excluded. */
+  readonly trimmedTo: number;
+  /** The highest counter that the replica has stored or was trimmed to. */
+  readonly head: number;
+}
+
+export interface RangePage {
+  /** In range order. Corrupt records are omitted. */
+  readonly frames: readonly Uint8Array[];
+  /** More follow: the page proves nothing beyond its last record. */
+  readonly truncated: boolean;
+  /** Covers the range that the page proves, including corrupt records. */
+  readonly digest: RangeDigest;
+}
+
+export interface FramesResponse {
+  readonly frames: readonly Uint8Array[];
+  /** Versions that the replica holds but cannot read. */
+  readonly unread: readonly Version[];
+  /** How many of the requested versions, from the first, fit in this response. */
+  readonly reached: number;
+}

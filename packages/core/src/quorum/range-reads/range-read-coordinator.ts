@@ -1,0 +1,412 @@
+/**
+ * Coordinates range reads: queries R replicas, repairs those that lack records, and responds. With blocking
+ * repair, every returned record is on a read quorum before the caller sees it.
+ *
+ *   page of the nearest --> digests of the others --equal--------------------------------------> respond
+ *                                                 \-> listings --> records --> keys --> repair --/
+ *
+ * If all digests match over the range that the page proves, the page is the result. Replicas list their
+ * records only where digests differ (listed-ranges.ts). "Absent" is a valid response; a replica that fails or
+ * is slow is replaced while others remain. A keyed record that some replica lacks may have been superseded,
+ * so its key is looked up. This is a synchronous state machine: its methods are events and its port calls are
+ * effects.
+ */
+
+import { LIMITS } from '../../common/limits.js';
+import { MendlogError, toMendlogError } from '../../errors/mendlog-error.js';
+import type { VersionRange } from '../../protocol/listing.js';
+import { recordRepairs } from '../../repair/read-repair/range-repairs.js';
+import { type Caller, NO_DEADLINE, requestAbandoned } from '../caller.js';
+import { type Level, responsesNeeded } from '../consistency-levels.js';
+import type { KeyReadCoordinator } from '../key-reads/key-read-coordinator.js';
+import type { KeyOutcome, ReadRepairMode } from '../key-reads/key-read-request.js';
+import type { Exclusion } from '../replica-selection.js';
+import { checkRangeResponse } from './check-range-response.js';
+import { type Lacking, ListedRanges } from './listed-ranges.js';
+import type { RangePage, RangeRequest, RangeResponse } from './range-messages.js';
+import type { RangeReadPorts } from './range-read-ports.js';
+import { type AdmittedRead, type Phase, RangeRead, type RangeReadResult } from './range-read-state.js';
+
+export interface RangeReadRequest {
+  readonly partition: string;
+  readonly ranges: readonly VersionRange[];
+  readonly level: Level;
+  readonly repair: ReadRepairMode;
+  /** Defaults to a caller that waits indefinitely. */
+  readonly caller?: Caller | undefined;
+}
+
+interface Ask {
+  readonly read: RangeRead;
+  readonly node: string;
+  /** Undefined for a read repair. */
+  readonly question: RangeRequest | undefined;
+}
+
+export class RangeReadCoordinator {
+  readonly #ports: RangeReadPorts;
+  readonly #keys: Pick<KeyReadCoordinator, 'submit'>;
+  readonly #reads = new Map<number, RangeRead>();
+  readonly #requests = new Map<number, Ask>();
+  #nextRead = 1;
+  #nextRequest = 1;
+
+  constructor(ports: RangeReadPorts, keys: Pick<KeyReadCoordinator, 'submit'>) {
+    this.#ports = ports;
+    this.#keys = keys;
+  }
+
+  get isIdle(): boolean {
+    return this.#reads.size === 0;
+  }
+
+  isInFlight(id: number): boolean {
+    return this.#reads.has(id);
+  }
+
+  /** Calls back once, with an outcome for each range in order. Returns the read's ID. */
+  submit(request: RangeReadRequest, respond: (result: RangeReadResult) => void): number {
+    const id = this.#nextRead++;
+    const { partition, ranges, level, repair, caller = NO_DEADLINE } = request;
+    const end = (result: RangeReadResult) => {
+      respond(result);
+      if (result.ok && this.#ports.comparesAll()) this.#compareAll(request);
+    };
+    this.#place({ id, partition, ranges, level, repair, caller, end });
+    return id;
+  }
+
+  /** A quorum counts responses from one epoch, so all reads start over. */
+  epochChanged(): void {
+    for (const read of [...this.#reads.values()]) {
+      this.#close(read);
+      this.#place(read.admitted);
+    }
+  }
+
+  #place(read: Omit<AdmittedRead, 'replicas' | 'needed'>): void {
+    try {
+      const replicas = this.#ports.replicaSet(read.partition);
+      this.#begin({ ...read, replicas, needed: responsesNeeded(read.level, replicas) });
+    } catch (thrown) {
+      read.end({ ok: false, error: toMendlogError(thrown).toShape() });
+    }
+  }
+
+  /** Ends an abandoned read with REQUEST_TIMEOUT, without further queries or repairs. */
+  cancel(id: number): void {
+    const read = this.#reads.get(id);
+    if (read !== undefined) this.#fail(read, requestAbandoned());
+  }
+
+  answered(id: number, response: RangeResponse): void {
+    const ask = this.#take(id);
+    if (ask?.question === undefined) return;
+    const { read, node, question } = ask;
+    this.#within(read, () => {
+      try {
+        checkRangeResponse(question, response);
+      } catch {
+        this.#leave(ask);
+        return;
+      }
+      if (question.ask === 'frames' && response.ask === 'frames') {
+        read.round?.fetched(node, question.versions, response);
+        this.#fetch(read);
+        return;
+      }
+      read.responses.set(node, response);
+      if (response.ask === 'pages') this.#paged(read, node, response.pages);
+      else if (response.ask === 'digests' && read.responses.size + 1 >= read.needed) this.#compare(read);
+      else if (response.ask === 'listings' && read.responses.size >= read.needed) this.#merge(read);
+    });
+  }
+
+  /** A node did not respond, did not store a repair, or reported that it is recovering. */
+  failed(id: number, why: Exclusion = 'failed'): void {
+    const ask = this.#take(id);
+    if (ask !== undefined) this.#within(ask.read, () => this.#leave(ask, why));
+  }
+
+  /** A node's store was replaced, so its earlier responses are void. The affected reads are restarted. */
+  storeReplaced(node: string): void {
+    for (const read of [...this.#reads.values()].filter((one) => one.concerns(node)))
+      this.#within(read, () => {
+        read.restart(node);
+        this.#queryPage(read);
+      });
+  }
+
+  given(id: number): void {
+    const ask = this.#take(id);
+    if (ask !== undefined && ask.read.waiting.size === 0)
+      this.#within(ask.read, () => this.#settle(ask.read, true));
+  }
+
+  /** The queried replicas are slow, so one more is queried if available. */
+  isSlow(id: number): void {
+    const read = this.#reads.get(id);
+    if (read === undefined) return;
+    if (read.caller.isCancelled) {
+      this.#fail(read, requestAbandoned());
+      return;
+    }
+    const requested = [...read.waiting.values()];
+    for (const { node } of requested) read.late.add(node);
+    const [request] = requested.map((ask) => ask.question);
+    const [node] = read.usable();
+    if (node === undefined || request === undefined || request.ask === 'frames') return;
+    this.#query(read, node, request);
+  }
+
+  timeUp(id: number): void {
+    const read = this.#reads.get(id);
+    if (read === undefined) return;
+    const waiting = [...read.waiting.values()].map(({ node }) => node).join(', ');
+    this.#fail(
+      read,
+      new MendlogError('READ_TIMEOUT', `${waiting || 'the replicas'} did not respond in time`),
+    );
+  }
+
+  #begin(admitted: AdmittedRead): void {
+    if (this.#reads.size >= LIMITS.rangeReadsMax)
+      throw new MendlogError('OVERLOADED', 'too many range reads are in progress; try again later');
+    const { id, caller, needed } = admitted;
+    if (caller.isCancelled) throw requestAbandoned();
+    const read = new RangeRead(this.#ports, admitted);
+    this.#reads.set(id, read);
+    this.#ports.startTimers(id, caller.deadlineMs);
+    this.#within(read, () => {
+      if (read.open.length === 0) this.#respond(read);
+      else if (read.usable().length < needed) throw read.tooFewLeft();
+      else this.#queryPage(read);
+    });
+  }
+
+  /** Compares all live replicas in the background. Failures are left to anti-entropy. */
+  #compareAll({ partition, ranges }: RangeReadRequest): void {
+    const replicas = this.#ports.replicaSet(partition);
+    const live = replicas.filter(
+      (node) => this.#ports.isAlive(node) && this.#ports.isInSyncOn(partition, node),
+    );
+    const needed = live.length;
+    if (needed < 2 || this.#reads.size >= LIMITS.rangeReadsMax) return;
+    const how = {
+      level: { r: needed, w: 1 },
+      repair: 'blocking',
+      caller: NO_DEADLINE,
+      end: () => {},
+    } as const;
+    this.#begin({ id: this.#nextRead++, partition, ranges, replicas, needed, ...how });
+  }
+
+  /** Runs a step unless the read was abandoned. An error in the step fails the read. */
+  #within(read: RangeRead, step: () => void): void {
+    try {
+      if (read.caller.isCancelled) throw requestAbandoned();
+      step();
+    } catch (thrown) {
+      // If the read has already ended, the error came from the caller's callback.
+      if (read.isOver) throw thrown;
+      this.#fail(read, toMendlogError(thrown));
+    }
+  }
+
+  #queryPage(read: RangeRead): void {
+    this.#enter(read, 'page');
+    this.#queryMore(read, 1, read.pagesRequest());
+  }
+
+  #paged(read: RangeRead, node: string, pages: readonly RangePage[]): void {
+    const request = read.digestsRequest(node, pages);
+    this.#enter(read, 'digests');
+    // @mutation scan-page-not-compared
+    if (read.needed === 1) this.#compare(read);
+    else this.#queryMore(read, read.needed - 1, request);
+  }
+
+  #compare(read: RangeRead): void {
+    read.compareDigests();
+    this.#proceed(read);
+  }
+
+  /** Lists the ranges that have no outcome yet, or responds if there are none. */
+  #proceed(read: RangeRead): void {
+    read.checkBytes();
+    if (read.open.length === 0) {
+      this.#respond(read);
+      return;
+    }
+    this.#enter(read, 'listings');
+    for (const node of read.listers()) this.#query(read, node, read.listingsRequest());
+  }
+
+  #merge(read: RangeRead): void {
+    const listings = read.takeListings();
+    const responses = [...read.responses];
+    this.#enter(read, 'frames');
+    try {
+      read.round = new ListedRanges(read.open, listings);
+    } catch (thrown) {
+      const { replica } = toMendlogError(thrown).details;
+      if (typeof replica !== 'string') throw thrown;
+      read.excluded.set(replica, 'failed');
+      this.#proceed(read);
+      return;
+    }
+    for (const [node, response] of responses)
+      if (response.ask === 'listings' && response.frames !== undefined)
+        read.round.cameWithListing(node, response.frames);
+    this.#fetch(read);
+  }
+
+  /** Fetches the wanted records in rounds, trying the next holder for any that one cannot read. */
+  #fetch(read: RangeRead): void {
+    const round = read.round as ListedRanges;
+    if (read.waiting.size > 0) return;
+    const wanted = round.wanted();
+    for (const [node, versions] of wanted) {
+      for (let at = 0; at < versions.length; at += LIMITS.batchRecordsMax) {
+        const part = versions.slice(at, at + LIMITS.batchRecordsMax);
+        this.#query(read, node, { ask: 'frames', partition: read.partition, versions: part });
+      }
+    }
+    if (wanted.size > 0) return;
+    for (const node of round.makePages()) read.excluded.set(node, 'failed');
+    // Corrupt records are always repaired, whatever the read repair mode.
+    this.#give(read, round.unreadable(), false);
+    this.#lookUpKeys(read, round);
+  }
+
+  #lookUpKeys(read: RangeRead, round: ListedRanges): void {
+    const keys = round.keysInDoubt();
+    if (keys.length === 0) {
+      this.#repair(read, round);
+      return;
+    }
+    this.#enter(read, 'keys');
+    const questions = keys.map((key) => ({ partition: read.partition, key }));
+    // The level, not the count it came to: the replication factor may have changed since the read began.
+    const { level, repair, caller } = read;
+    this.#keys.submit({ questions, levelOf: () => level, repair, caller }, (outcomes) => {
+      if (read.isOver || read.round !== round) return;
+      this.#within(read, () => {
+        round.replace(keys.map((key, i) => ({ key, frame: frameOf(outcomes[i]) })));
+        this.#repair(read, round);
+      });
+    });
+  }
+
+  #repair(read: RangeRead, round: ListedRanges): void {
+    this.#enter(read, 'repair');
+    // @mutation scan-repair-skipped
+    const lacked = read.repair === 'off' ? NOTHING : round.lacked();
+    if (lacked.size > 0) this.#ports.repairs();
+    // @mutation scan-repair-not-awaited
+    const isAwaited = read.repair === 'blocking';
+    this.#give(read, lacked, isAwaited);
+    if (read.waiting.size === 0) this.#settle(read, false);
+  }
+
+  /** Sends read repairs. If `isAwaited`, their results arrive as events after this returns. */
+  #give(read: RangeRead, lacking: Lacking, isAwaited: boolean): void {
+    for (const { node, groups } of recordRepairs(read.partition, lacking)) {
+      const id = this.#nextRequest++;
+      if (isAwaited) {
+        const ask = { read, node, question: undefined };
+        read.waiting.set(id, ask);
+        this.#requests.set(id, ask);
+      }
+      this.#ports.give(id, node, groups);
+    }
+  }
+
+  #settle(read: RangeRead, isRepaired: boolean): void {
+    read.round?.settle(isRepaired);
+    read.round = undefined;
+    this.#proceed(read);
+  }
+
+  #respond(read: RangeRead): void {
+    this.#close(read);
+    read.end({ ok: true, outcomes: read.outcomes });
+  }
+
+  /** Replaces a failed replica. After a failed fetch or repair, the ranges are listed again without it. */
+  #leave({ read, node, question }: Ask, why: Exclusion = 'failed'): void {
+    read.excluded.set(node, why);
+    switch (question?.ask) {
+      case 'pages':
+        if (read.waiting.size === 0) this.#queryMore(read, 1, question);
+        break;
+      case 'digests':
+        if (read.responses.size + read.waiting.size + 1 < read.needed) this.#queryMore(read, 1, question);
+        break;
+      case 'listings':
+        if (read.responses.size + read.waiting.size < read.needed) this.#queryMore(read, 1, question);
+        break;
+      default:
+        read.round = undefined;
+        this.#proceed(read);
+    }
+  }
+
+  #queryMore(read: RangeRead, count: number, request: RangeRequest): void {
+    const usable = read.usable();
+    if (usable.length < count) throw read.tooFewLeft();
+    for (const node of usable.slice(0, count)) this.#query(read, node, request);
+  }
+
+  #query(read: RangeRead, node: string, question: RangeRequest): void {
+    const id = this.#nextRequest++;
+    const ask = { read, node, question };
+    read.waiting.set(id, ask);
+    this.#requests.set(id, ask);
+    const { replicas, caller } = read;
+    this.#ports.ask(id, node, { question, replicas: replicas.length, deadlineMs: caller.deadlineMs });
+  }
+
+  /** Removes and returns a pending request; undefined if it is no longer awaited. */
+  #take(id: number): Ask | undefined {
+    const ask = this.#requests.get(id);
+    if (ask === undefined) return undefined;
+    this.#requests.delete(id);
+    ask.read.waiting.delete(id);
+    return ask;
+  }
+
+  #enter(read: RangeRead, phase: Phase): void {
+    this.#forget(read);
+    read.responses.clear();
+    read.phase = phase;
+  }
+
+  #forget(read: RangeRead): void {
+    for (const id of read.waiting.keys()) {
+      this.#requests.delete(id);
+      this.#ports.drop(id);
+    }
+    read.waiting.clear();
+  }
+
+  #fail(read: RangeRead, error: MendlogError): void {
+    this.#close(read);
+    read.end({ ok: false, error: error.toShape() });
+  }
+
+  #close(read: RangeRead): void {
+    read.isOver = true;
+    this.#forget(read);
+    this.#ports.stopTimers(read.id);
+    this.#reads.delete(read.id);
+  }
+}
+
+const NOTHING: Lacking = new Map();
+
+/** Rethrows the error of a failed key lookup. */
+function frameOf(outcome: KeyOutcome | undefined): Uint8Array | undefined {
+  if (outcome?.ok === false) throw MendlogError.fromShape(outcome.error);
+  return outcome?.frame;
+}

@@ -1,0 +1,40 @@
+/** The ports through which range read coordination reaches the node. All calls return immediately. */
+
+import type { PackedGroup } from '../../protocol/packed.js';
+import type { ReplicaSet } from '../replica-set.js';
+import type { RangeRequest } from './range-messages.js';
+
+export interface RangeQuery {
+  readonly question: RangeRequest;
+  /** The replication factor that the read assumes. A node that knows a different one does not count. */
+  readonly replicas: number;
+  /** The response is not needed after this time. */
+  readonly deadlineMs: number;
+}
+
+export interface RangeReadPorts {
+  readonly self: string;
+  replicaSet(partition: string): ReplicaSet;
+  isAlive(node: string): boolean;
+  /** Exact for this node. For a peer: whether it is known to be in sync on all partitions. */
+  isInSyncOn(partition: string, node: string): boolean;
+  /**
+   * Calls `isSlow` periodically, and `timeUp` at the read timeout or the deadline, whichever is earlier.
+   * `stopTimers` cancels both.
+   */
+  startTimers(read: number, deadlineMs: number): void;
+  stopTimers(read: number): void;
+  /**
+   * Queries a node, possibly this one. Always calls `answered` or `failed`, never synchronously. A node that
+   * is recovering the partition rejects page, digest and listing requests with NO_VOTE.
+   */
+  ask(ask: number, node: string, what: RangeQuery): void;
+  /** Sends read repairs to a node, possibly this one. Calls `given` or `failed`, never synchronously. */
+  give(ask: number, node: string, groups: readonly PackedGroup[]): void;
+  /** The response to this request is no longer needed. */
+  drop(ask: number): void;
+  /** Reports that a read is repairing replicas. */
+  repairs(): void;
+  /** Decides at random whether a completed read also compares the replicas that it did not query. */
+  comparesAll(): boolean;
+}

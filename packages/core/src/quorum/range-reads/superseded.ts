@@ -1,0 +1,67 @@
+/**
+ * Removes superseded records from a quorum read's page. A replica may lack a record because it never received
+ * it, or because it holds a newer record for the key, possibly on another page. Listings cannot distinguish
+ * the two, so those keys are looked up and only their current records are kept.
+ */
+import { frameKey, frameVersion } from '../../record/record.js';
+import { compareClaims, type RecordKey } from '../../record/record-key.js';
+import { compareVersions, formatVersion, type Version } from '../../record/version.js';
+
+/** The distinct keys of the frames that some queried replica lacks. */
+export function doubtfulKeys(
+  frames: readonly Uint8Array[],
+  missing: ReadonlyMap<string, readonly Version[]>,
+): RecordKey[] {
+  const lacked = new Set([...missing.values()].flatMap((versions) => versions.map(formatVersion)));
+  if (lacked.size === 0) return [];
+  const keys = new Map<string, RecordKey>();
+  for (const frame of frames) {
+    const key = lacked.has(formatVersion(frameVersion(frame))) ? frameKey(frame)?.key : undefined;
+    if (key !== undefined) keys.set(nameOf(key), key);
+  }
+  return [...keys.values()];
+}
+
+/**
+ * Returns the page in ascending order (the input may be in either), keeping only the winning record of each
+ * key in `found`, and only if `isInside` accepts its version. A key with no current record is dropped: its
+ * tombstone was purged after a replica listed the deleted record.
+ */
+export function withoutSuperseded(
+  frames: readonly Uint8Array[],
+  found: readonly { readonly key: RecordKey; readonly frame: Uint8Array | undefined }[],
+  isInside: (version: Version) => boolean,
+): Uint8Array[] {
+  const holders = new Map(found.map(({ key, frame }) => [nameOf(key), frame]));
+  // Either the looked-up record or the listed one may be newer.
+  for (const frame of frames) {
+    const name = keyNameOf(frame);
+    const holder = name === undefined ? undefined : holders.get(name);
+    if (name !== undefined && holder !== undefined && compareFrames(frame, holder) > 0)
+      holders.set(name, frame);
+  }
+  const page = frames.filter((frame) => {
+    const name = keyNameOf(frame);
+    return name === undefined || !holders.has(name);
+  });
+  for (const frame of holders.values())
+    if (frame !== undefined && isInside(frameVersion(frame))) page.push(frame);
+  return page.sort((a, b) => compareVersions(frameVersion(a), frameVersion(b)));
+}
+
+function compareFrames(a: Uint8Array, b: Uint8Array): number {
+  const claimOf = (frame: Uint8Array) => ({
+    attempt: frameKey(frame)?.attempt ?? 0,
+    version: frameVersion(frame),
+  });
+  return compareClaims(claimOf(a), claimOf(b));
+}
+
+function keyNameOf(frame: Uint8Array): string | undefined {
+  const key = frameKey(frame)?.key;
+  return key === undefined ? undefined : nameOf(key);
+}
+
+function nameOf(key: RecordKey): string {
+  return String.fromCharCode(...key);
+}

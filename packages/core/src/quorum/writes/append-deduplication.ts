@@ -1,0 +1,204 @@
+/**
+ * Deduplicates retried appends. Before writing, a read quorum is asked what earlier attempts left:
+ *
+ *   - A record. The first retry completes it, by making sure that enough replicas hold it. Later retries
+ *     write a new record, because an intermediate attempt may be on a replica that was not queried, and the
+ *     highest attempt wins.
+ *   - A trimmed record. It may have been consumed, so the append returns its former version.
+ *   - Nothing. A new record is written.
+ *
+ * A group of several appends is completed or rewritten as a unit, so that its counters stay consecutive.
+ *
+ * Quorum reads return only records that a majority holds, and trimming such a record leaves a majority that
+ * remembers it. So a record that only a minority can have held was never consumed, and is rewritten. If the
+ * quorum is inconclusive, all replicas are queried; if they are too, the outcome is unknown.
+ */
+
+import { type ErrorDetails, MendlogError } from '../../errors/mendlog-error.js';
+import { itemsOf, type PackedGroup } from '../../protocol/packed.js';
+import { frameHasKey, frameKey, frameKeyAt, frameVersion } from '../../record/record.js';
+import type { Version } from '../../record/version.js';
+import { acknowledgementsNeeded, type Level, majorityOf } from '../consistency-levels.js';
+import type { KeyReadCoordinator } from '../key-reads/key-read-coordinator.js';
+import type { KeyQuery } from '../key-reads/key-read-ports.js';
+import type { KeyOutcome, ReadRepairMode } from '../key-reads/key-read-request.js';
+import type { ReplicaSet } from '../replica-set.js';
+import type { WriteRequest } from './write-queue.js';
+import { refusedWrite, type WriteOutcome } from './write-request.js';
+
+/** A group that consists of retried appends. */
+export interface RetriedGroup {
+  /** The group's index in the request. */
+  readonly group: number;
+  readonly appends: readonly RetriedAppend[];
+}
+
+interface RetriedAppend {
+  readonly question: KeyQuery;
+  readonly isFirstRetry: boolean;
+}
+
+/** Returns undefined, without copying a key, in the common case that the group is not a retry. */
+export function retriedGroup(group: PackedGroup, place: number): RetriedGroup | undefined {
+  if (!frameHasKey(group.bytes) || frameKeyAt(group.bytes, 0).attempt === 0) return undefined;
+  const appends: RetriedAppend[] = [];
+  for (const draft of itemsOf(group)) {
+    const { key, attempt } = frameKey(draft) ?? {};
+    if (key === undefined || attempt === 0) return undefined;
+    appends.push({ question: { partition: group.partition, key }, isFirstRetry: attempt === 1 });
+  }
+  return { group: place, appends };
+}
+
+/** The result of looking up earlier attempts: the existing version, or what to do instead. */
+type Found = { readonly version: Version } | 'rewrite' | 'unclear' | MendlogError;
+
+export class AppendDeduplication {
+  readonly #reads: Pick<KeyReadCoordinator, 'submit'>;
+  readonly #replicaSet: (partition: string) => ReplicaSet;
+  /** Lookups in arrival order, each with a callback to run once all earlier ones have finished. */
+  readonly #lookups: { end?: () => void }[] = [];
+
+  constructor(reads: Pick<KeyReadCoordinator, 'submit'>, replicaSet: (partition: string) => ReplicaSet) {
+    this.#reads = reads;
+    this.#replicaSet = replicaSet;
+  }
+
+  /**
+   * Calls back with the outcomes, by group index, of the appends that must not be rewritten. Lookups finish
+   * in arrival order, so that pipelined appends still get ascending versions.
+   */
+  lookUp(
+    request: WriteRequest,
+    groups: readonly RetriedGroup[],
+    respond: (outcomes: Map<number, WriteOutcome>) => void,
+  ): void {
+    const outcomes = new Map<number, WriteOutcome>();
+    const lookup: { end?: () => void } = {};
+    this.#lookups.push(lookup);
+    let open = groups.length;
+    const end = (group: number, found: Found) => {
+      const outcome = this.#outcomeOf(request, (request.groups[group] as PackedGroup).partition, found);
+      if (outcome !== undefined) outcomes.set(group, outcome);
+      if (--open > 0) return;
+      lookup.end = () => respond(outcomes);
+      while (this.#lookups[0]?.end !== undefined) this.#lookups.shift()?.end?.();
+    };
+    const byFirst = new Map(groups.map((one) => [one.appends[0] as RetriedAppend, one]));
+    this.#find(request, [...byFirst.keys()], (first, found) => {
+      const { group, appends } = byFirst.get(first) as RetriedGroup;
+      // Without its first record a group is rewritten whatever else exists, so the rest need no lookup.
+      if (appends.length === 1 || versionOf(found) === undefined) return end(group, found);
+      const results = new Map([[first, found]]);
+      this.#find(request, appends.slice(1), (append, result) => {
+        if (results.set(append, result).size < appends.length) return;
+        end(group, foundOfGroup(appends.map((one) => results.get(one) as Found)));
+      });
+    });
+  }
+
+  #find(
+    request: WriteRequest,
+    appends: readonly RetriedAppend[],
+    end: (append: RetriedAppend, found: Found) => void,
+  ): void {
+    for (const isFirstRetry of [true, false]) {
+      const alike = appends.filter((append) => append.isFirstRetry === isFirstRetry);
+      // A record found by the first retry is final only once enough replicas hold it.
+      const repair = isFirstRetry ? 'blocking' : 'off';
+      if (alike.length > 0) this.#query(request, alike, { repair, ofAll: false }, end);
+    }
+  }
+
+  /** Queries as many replicas as the request needs, then all replicas for inconclusive appends. */
+  #query(
+    request: WriteRequest,
+    appends: readonly RetriedAppend[],
+    { repair, ofAll }: { readonly repair: ReadRepairMode; readonly ofAll: boolean },
+    end: (append: RetriedAppend, found: Found) => void,
+  ): void {
+    const questions = appends.map(({ question }) => question);
+    // @mutation attempt-not-completed
+    const levelOf = (partition: string) => (ofAll ? 'ALL' : this.#levelOf(request, partition));
+    const partitions = [...new Set(questions.map(({ partition }) => partition))];
+    const levels = (): string => JSON.stringify(partitions.map(levelOf));
+    const submitted = levels();
+    this.#reads.submit({ questions, levelOf, repair, caller: request.caller }, (outcomes) => {
+      // The level stood for a number of replicas, and a membership change has altered what it means.
+      // @mutation level-outlives-joint-phase
+      if (levels() !== submitted) return this.#query(request, appends, { repair, ofAll }, end);
+      const unclear: RetriedAppend[] = [];
+      for (const [i, append] of appends.entries()) {
+        const found = this.#foundOf(outcomes[i] as KeyOutcome, append, request);
+        if (found === 'unclear' && !ofAll) unclear.push(append);
+        else end(append, found);
+      }
+      if (unclear.length > 0) this.#query(request, unclear, { repair, ofAll: true }, end);
+    });
+  }
+
+  #foundOf(
+    outcome: KeyOutcome,
+    { question: { partition }, isFirstRetry }: RetriedAppend,
+    request: WriteRequest,
+  ): Found {
+    if (!outcome.ok) return MendlogError.fromShape(outcome.error);
+    const { frame, trimmed } = outcome;
+    if (frame !== undefined) return isFirstRetry ? { version: frameVersion(frame) } : 'rewrite';
+    if (trimmed === undefined) return 'rewrite';
+    const { version, holders, strangers } = trimmed;
+    if (version.counter > 0 && holders >= this.#needed(request, partition)) return { version };
+    const { length, sizes = [length] } = this.#replicaSet(partition);
+    return length - strangers < majorityOf(Math.min(...sizes)) ? 'rewrite' : 'unclear';
+  }
+
+  /** The read level that queries as many replicas as the write needs, and at least a majority. */
+  #levelOf(request: WriteRequest, partition: string): Level {
+    const level = request.levelOf(partition);
+    if (level === 'ANY' || this.#needed(request, partition) === majorityOf(this.#replicaSet(partition)))
+      return 'QUORUM';
+    return typeof level === 'string' ? level : { r: level.w, w: level.w };
+  }
+
+  #needed({ levelOf }: WriteRequest, partition: string): number {
+    const replicas = this.#replicaSet(partition);
+    return Math.max(acknowledgementsNeeded(levelOf(partition), replicas), majorityOf(replicas));
+  }
+
+  /** Returns undefined if the append must be written. */
+  #outcomeOf(request: WriteRequest, partition: string, found: Found): WriteOutcome | undefined {
+    if (found === 'rewrite') return undefined;
+    if (found === 'unclear')
+      return refusedWrite(unknownOutcome('it may have been trimmed, and too few replicas remember it'));
+    if (found instanceof MendlogError)
+      return refusedWrite(unknownOutcome(`${found.code}: ${found.message}`, { lookupError: found.code }));
+    const { counter, origin } = found.version;
+    const [acks, level] = [this.#needed(request, partition), request.levelOf(partition)];
+    return { ok: true, firstCounter: counter, origin, acks, level };
+  }
+}
+
+function versionOf(found: Found): Version | undefined {
+  return typeof found === 'object' && 'version' in found ? found.version : undefined;
+}
+
+/** A group is complete only if all its records were found, with the consecutive versions of one attempt. */
+function foundOfGroup(all: readonly Found[]): Found {
+  const failure = all.find((found) => found === 'unclear' || found instanceof MendlogError);
+  if (failure !== undefined) return failure;
+  const versions = all.map(versionOf);
+  const [first] = versions;
+  if (first === undefined) return 'rewrite';
+  const isWhole = versions.every(
+    (one, i) => one?.counter === first.counter + i && one.origin === first.origin,
+  );
+  return isWhole ? { version: first } : 'rewrite';
+}
+
+function unknownOutcome(why: string, details: ErrorDetails = {}): MendlogError {
+  return new MendlogError(
+    'WRITE_TIMEOUT',
+    `the outcome of an earlier attempt of this append is unknown (${why})`,
+    { details },
+  );
+}

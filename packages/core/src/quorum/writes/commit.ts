@@ -1,0 +1,122 @@
+/** A group commit, from its first counter round to the last replica response. */
+import { MendlogError } from '../../errors/mendlog-error.js';
+import type { HintBatch } from '../../ports/store.js';
+import { BufferViews } from '../../protocol/buffer-views.js';
+import { itemStart, type PackedGroup } from '../../protocol/packed.js';
+import { isStamped, stampDraft, unstampDraft } from '../../record/record.js';
+import { requestAbandoned } from '../caller.js';
+import type { AssignedHeads } from './assigned-heads.js';
+import type { CounterRound } from './counter-round.js';
+import type { FastPathWrite } from './fast-path-write.js';
+import { type Cohort, type PendingWrite, refuseWrite } from './group-commit.js';
+import type { WritePorts } from './write-ports.js';
+import { tooFewReplicas } from './write-queue.js';
+
+export interface Commit {
+  readonly id: number;
+  /** In arrival order, which is also version order. */
+  readonly writes: readonly PendingWrite[];
+  cohorts: Cohort[];
+  round: CounterRound;
+  /** Set if the commit took the fast path, without a counter round. */
+  fastPath: FastPathWrite | undefined;
+  /** Its fast-path write was sent in an earlier epoch. */
+  isStale: boolean;
+  /** Versions have been assigned. */
+  isVersioned: boolean;
+  /** Replicas that have not responded yet, including this node. */
+  readonly pending: Set<string>;
+  /** Hints for replicas that were down, stored locally with the records. */
+  hints: readonly HintBatch[];
+  /** The local write has finished, or will not happen. */
+  isDoneHere: boolean;
+  /** The commit no longer counts toward the in-flight limit. */
+  isReleased: boolean;
+  /** All outcomes are reported and local work is done. Peers may still respond. */
+  isOver: boolean;
+}
+
+/** Whether every write in the commit has an outcome. */
+export function hasAllOutcomes({ isVersioned, cohorts }: Commit): boolean {
+  return isVersioned && cohorts.every(({ quorum }) => quorum.verdict !== 'waiting');
+}
+
+/** The groups that `node` must store. */
+export function groupsOf({ cohorts }: Commit, node: string): PackedGroup[] {
+  const groups: PackedGroup[] = [];
+  for (const { replicas, writes } of cohorts)
+    if (replicas.includes(node)) for (const { group } of writes) groups.push(group);
+  return groups;
+}
+
+/** Rejects whole cohorts. Only valid before versions are assigned. */
+export function refuseCohorts(commit: Commit, refusals: ReadonlyMap<Cohort, MendlogError>): void {
+  if (refusals.size === 0) return;
+  commit.cohorts = commit.cohorts.filter((cohort) => !refusals.has(cohort));
+  for (const [{ writes }, refusal] of refusals) for (const write of writes) refuseWrite(write, refusal);
+}
+
+/** Rejects individual writes. Only valid before they are assigned versions. */
+export function refuseSome(commit: Commit, refused: ReadonlySet<PendingWrite>, refusal: MendlogError): void {
+  for (const cohort of commit.cohorts) cohort.writes = cohort.writes.filter((write) => !refused.has(write));
+  commit.cohorts = commit.cohorts.filter(({ writes }) => writes.length > 0);
+  for (const write of refused) refuseWrite(write, refusal);
+}
+
+/** Rejects writes whose callers gave up during the counter round. Nothing is written yet. */
+export function refuseGone(commit: Commit): void {
+  const gone = commit.writes.filter(({ isRefused, caller }) => !isRefused && caller.isCancelled);
+  if (gone.length > 0) refuseSome(commit, new Set(gone), requestAbandoned());
+}
+
+/** Rejects cohorts that have lost too many replicas since admission. Nothing is written yet. */
+export function refuseUnreachable(commit: Commit, ports: WritePorts): void {
+  const refusals = new Map<Cohort, MendlogError>();
+  for (const cohort of commit.cohorts) {
+    const { replicas, quorum, isCarried } = cohort;
+    const alive = replicas.filter((node) => ports.isAlive(node)).length + (isCarried ? 1 : 0);
+    if (alive < quorum.needed) refusals.set(cohort, tooFewReplicas(ports, replicas, quorum.needed));
+  }
+  refuseCohorts(commit, refusals);
+}
+
+/** Assigns each partition's next versions to the writes, in arrival order. */
+export function giveVersions(commit: Commit, heads: AssignedHeads, ports: WritePorts): void {
+  const timeMs = ports.nowMs();
+  const origin = ports.incarnation;
+  const views = new BufferViews();
+  for (const write of commit.writes) {
+    if (write.isRefused) continue;
+    const { partition, bytes, ends } = write.group;
+    const view = views.of(write.group);
+    const base = bytes.byteOffset;
+    let at = base;
+    if (isStamped(view, at)) {
+      refuseStamped(commit, write);
+      continue;
+    }
+    write.firstCounter = heads.take(partition, ends.length);
+    for (let i = 0; i < ends.length; i++) {
+      stampDraft(view, at, { counter: write.firstCounter + i, origin }, timeMs);
+      at = base + (ends[i] as number);
+    }
+  }
+}
+
+/** The caller submitted the same buffer twice, which only shows once it has been stamped. */
+function refuseStamped(commit: Commit, write: PendingWrite): void {
+  const why = 'these drafts were already submitted in another write; nothing was written';
+  refuseSome(commit, new Set([write]), new MendlogError('MALFORMED', why));
+}
+
+/** Clears the versions so that they can be reassigned. */
+export function takeVersionsBack({ writes }: Commit): void {
+  for (const write of writes) write.group = unstamped(write.group);
+}
+
+/** Returns a copy of the group as drafts. */
+function unstamped(group: PackedGroup): PackedGroup {
+  const bytes = group.bytes.slice();
+  for (let i = 0; i < group.ends.length; i++) unstampDraft(bytes, itemStart(group, i));
+  return { ...group, bytes };
+}

@@ -1,0 +1,116 @@
+/**
+ * The counter round of a group commit, after Attiya, Bar-Noy and Dolev ("Sharing memory robustly in
+ * message-passing systems", JACM 1995). Before versions are assigned, a majority of each partition's replicas
+ * (counting this node if it is one) report their highest counter. A write that starts after another is
+ * acknowledged therefore gets a higher version, whichever nodes coordinate them.
+ *
+ * Only as many peers as needed are queried, until one fails or is slow.
+ */
+import { majorityOf } from '../consistency-levels.js';
+import { type Cohort, partitionsOf } from './group-commit.js';
+
+/** Sent instead of a counter by a replica that is still recovering the partition. */
+export const NO_VOTE = -1;
+
+export interface HeadsRequest {
+  readonly node: string;
+  readonly partitions: readonly string[];
+}
+
+/** The state of the round for one cohort. */
+interface Part {
+  readonly cohort: Cohort;
+  readonly partitions: readonly string[];
+  /** Peers not queried yet. */
+  readonly left: string[];
+  readonly waiting: Set<HeadsRequest>;
+  /** Replicas known to be recovering, including this node. */
+  readonly withoutVote: string[];
+  /** Number of responses still needed. */
+  missing: number;
+}
+
+interface RoundPorts {
+  readonly self: string;
+  isInSyncOn(partition: string, node: string): boolean;
+}
+
+export type FailedCohort = Pick<Part, 'cohort' | 'withoutVote'>;
+
+export class CounterRound {
+  readonly #parts: Part[] = [];
+  readonly #requested = new Map<HeadsRequest, Part[]>();
+
+  constructor(cohorts: readonly Cohort[], ports: RoundPorts) {
+    const { self } = ports;
+    for (const cohort of cohorts) {
+      // @mutation counter-round-skipped
+      if (!cohort.inRealTime) continue;
+      const partitions = partitionsOf(cohort.writes);
+      const isNodeInSync = (node: string) =>
+        !cohort.isApart || partitions.every((partition) => ports.isInSyncOn(partition, node));
+      // Replicas that may be recovering are queried last.
+      const left = cohort.replicas
+        .filter((node) => node !== self)
+        .sort((a, b) => Number(isNodeInSync(b)) - Number(isNodeInSync(a)));
+      const isReplica = left.length < cohort.replicas.length;
+      const own = isReplica && isNodeInSync(self) ? 1 : 0;
+      // @mutation counter-round-too-small
+      const missing = majorityOf(cohort.replicas) - own;
+      if (missing <= 0) continue;
+      const withoutVote = isReplica && own === 0 ? [self] : [];
+      this.#parts.push({ cohort, partitions, left, waiting: new Set(), withoutVote, missing });
+    }
+  }
+
+  get isOver(): boolean {
+    return this.#parts.every(({ missing }) => missing <= 0);
+  }
+
+  /** Returns the next requests: one per missing response, or one to every remaining peer. */
+  nextRequests(isUsable: (node: string) => boolean, everybody = false): HeadsRequest[] {
+    const partsOf = new Map<string, Part[]>();
+    for (const part of this.#parts) {
+      if (part.missing <= 0) continue;
+      let wanted = everybody ? part.left.length : part.missing - part.waiting.size;
+      for (const node of [...part.left]) {
+        if (wanted <= 0) break;
+        if (!isUsable(node)) continue;
+        wanted--;
+        part.left.splice(part.left.indexOf(node), 1);
+        const parts = partsOf.get(node);
+        if (parts === undefined) partsOf.set(node, [part]);
+        else parts.push(part);
+      }
+    }
+    return [...partsOf].map(([node, parts]) => {
+      const request = { node, partitions: parts.flatMap(({ partitions }) => partitions) };
+      this.#requested.set(request, parts);
+      for (const { waiting } of parts) waiting.add(request);
+      return request;
+    });
+  }
+
+  /** Records a response: a counter or NO_VOTE for each requested partition. */
+  responded(request: HeadsRequest, heads: readonly number[]): void {
+    let at = 0;
+    for (const part of this.#requested.get(request) ?? []) {
+      const reported = heads.slice(at, at + part.partitions.length);
+      at += part.partitions.length;
+      if (!part.waiting.delete(request)) continue;
+      if (reported.includes(NO_VOTE)) part.withoutVote.push(request.node);
+      else part.missing--;
+    }
+  }
+
+  failed(request: HeadsRequest): void {
+    for (const part of this.#requested.get(request) ?? []) part.waiting.delete(request);
+  }
+
+  /** Removes and returns the cohorts that can no longer reach a majority. */
+  takeFailed(): FailedCohort[] {
+    const hopeless = this.#parts.filter(({ missing, waiting }) => missing > waiting.size);
+    for (const part of hopeless) part.missing = 0;
+    return hopeless;
+  }
+}

@@ -1,0 +1,139 @@
+/**
+ * Splits a group commit's writes into cohorts that share a replica set and quorum size. A replica's response
+ * is counted once per cohort, regardless of the number of records.
+ */
+
+import type { MendlogError } from '../../errors/mendlog-error.js';
+import type { PackedGroup } from '../../protocol/packed.js';
+import type { Caller } from '../caller.js';
+import type { WriteLevel } from '../consistency-levels.js';
+import type { ReplicaSet } from '../replica-set.js';
+import { WriteQuorum } from './write-quorum.js';
+import type { WriteOrder } from './write-request.js';
+
+/** What a write's level means for its current replicas. */
+export interface WritePlacement {
+  readonly replicas: ReplicaSet;
+  readonly needed: number;
+  /** This node is not a replica and may store the write as hints, which count as an acknowledgement. */
+  readonly isCarried: boolean;
+  /** The version must exceed that of every write acknowledged before this one arrived. */
+  readonly inRealTime: boolean;
+}
+
+/** One group of a request, from its admission to its outcome. */
+export interface PendingWrite extends WritePlacement {
+  group: PackedGroup;
+  readonly caller: Caller;
+  readonly level: WriteLevel;
+  readonly order: WriteOrder;
+  firstCounter: number;
+  isRefused: boolean;
+  readonly end: (result: 'acknowledged' | MendlogError, acks: number) => void;
+}
+
+export interface Cohort {
+  readonly replicas: ReplicaSet;
+  readonly quorum: WriteQuorum;
+  readonly inRealTime: boolean;
+  readonly isCarried: boolean;
+  /** The cohort covers a single partition, which a replica may still be recovering. */
+  readonly isApart: boolean;
+  /** This node stores the cohort as hints for the replicas, and counts toward the quorum. */
+  isKept: boolean;
+  /** The writes were sent in an earlier epoch too, so no refusal proves that nothing was stored. */
+  isResent: boolean;
+  writes: PendingWrite[];
+  /** The outcomes have been reported. Later responses do not change them. */
+  isSettled: boolean;
+}
+
+interface CohortPorts {
+  readonly self: string;
+  isInSyncOn(partition: string, node: string): boolean;
+}
+
+/**
+ * Groups writes into cohorts, ignoring replica order. A partition that a replica may be recovering gets its
+ * own cohorts, so that other partitions do not wait for a majority that it cannot reach.
+ */
+export function cohortsOf(writes: readonly PendingWrite[], ports: CohortPorts): Cohort[] {
+  const shared: Cohort[] = [];
+  const apart = new Map<string, Cohort[]>();
+  for (const write of writes) {
+    const { replicas } = write;
+    const { partition } = write.group;
+    const isApart = !replicas.every((node) => ports.isInSyncOn(partition, node));
+    let cohorts = isApart ? apart.get(partition) : shared;
+    if (cohorts === undefined) {
+      cohorts = [];
+      apart.set(partition, cohorts);
+    }
+    // A linear search is enough: there is one cohort per level and replica set.
+    const cohort = cohorts.find((known) => isCohortOf(known, write));
+    if (cohort !== undefined) cohort.writes.push(write);
+    else cohorts.push(cohortOf(write, isApart, ports.self));
+  }
+  return [...shared, ...[...apart.values()].flat()];
+}
+
+function isCohortOf(cohort: Cohort, write: PendingWrite): boolean {
+  return (
+    cohort.quorum.needed === write.needed &&
+    cohort.inRealTime === write.inRealTime &&
+    cohort.isCarried === write.isCarried &&
+    replicaSetOf(cohort.replicas) === replicaSetOf(write.replicas)
+  );
+}
+
+function cohortOf(write: PendingWrite, isApart: boolean, self: string): Cohort {
+  const { replicas, needed, inRealTime, isCarried } = write;
+  const quorum = new WriteQuorum(isCarried ? [...replicas, self] : replicas, needed);
+  return {
+    replicas,
+    quorum,
+    inRealTime,
+    isCarried,
+    isApart,
+    isKept: false,
+    isResent: false,
+    writes: [write],
+    isSettled: false,
+  };
+}
+
+/** The distinct partitions of the writes. */
+export function partitionsOf(writes: readonly PendingWrite[]): string[] {
+  return [...new Set(writes.map(({ group }) => group.partition))];
+}
+
+/** The write must already have its versions. */
+export function lastCounterOf({ firstCounter, group }: PendingWrite): number {
+  return firstCounter + group.ends.length - 1;
+}
+
+/** Moves the matching writes into a new cohort with a copy of the quorum state. */
+export function splitCohort(cohort: Cohort, isApart: (write: PendingWrite) => boolean): Cohort | undefined {
+  const writes = cohort.writes.filter(isApart);
+  if (writes.length === 0) return undefined;
+  cohort.writes = cohort.writes.filter((write) => !isApart(write));
+  return { ...cohort, quorum: cohort.quorum.copy(), writes };
+}
+
+const replicaSets = new WeakMap<readonly string[], string>();
+
+/** An order-independent key for a replica set. */
+export function replicaSetOf(replicas: ReplicaSet): string {
+  let name = replicaSets.get(replicas);
+  if (name === undefined) {
+    name = `${[...replicas].sort().join('\n')} ${replicas.sizes ?? ''}`;
+    replicaSets.set(replicas, name);
+  }
+  return name;
+}
+
+/** Rejects a write before it has a version, so nothing is written. */
+export function refuseWrite(write: PendingWrite, refusal: MendlogError): void {
+  write.isRefused = true;
+  write.end(refusal, 0);
+}

@@ -1,0 +1,178 @@
+/**
+ * Assigns versions to commits in order, although their counter rounds overlap and finish in any order. A
+ * fast-path write gets versions without a round, and later commits wait for its verdict.
+ */
+
+import { MendlogError } from '../../errors/mendlog-error.js';
+import { lastDeadlineMs } from '../caller.js';
+import { majorityOf } from '../consistency-levels.js';
+import type { AssignedHeads } from './assigned-heads.js';
+import {
+  type Commit,
+  giveVersions,
+  hasAllOutcomes,
+  refuseCohorts,
+  refuseGone,
+  refuseUnreachable,
+  takeVersionsBack,
+} from './commit.js';
+import { CounterRound, type FailedCohort, type HeadsRequest } from './counter-round.js';
+import {
+  ALONE_AFTER_REFUSAL,
+  ALONE_BEFORE_FAST_PATH,
+  canUseFastPath,
+  FastPathWrite,
+} from './fast-path-write.js';
+import { type Cohort, cohortsOf, refuseWrite } from './group-commit.js';
+import { responseOf } from './write-outcomes.js';
+import { placeAgain } from './write-placement.js';
+import type { WritePorts } from './write-ports.js';
+
+export class VersionSequencer {
+  readonly #ports: WritePorts;
+  readonly #heads: AssignedHeads;
+  readonly #versioned: (commit: Commit) => void;
+  /** Commits without versions, oldest first. */
+  readonly #unversioned: Commit[] = [];
+  /** The undecided fast-path write, which later commits wait for. */
+  #undecided: Commit | undefined;
+  /** Consecutive commits that began with no other outcome pending. Negative after a refusal. */
+  #alone = 0;
+  /** The ID of the last commit that was assigned versions. */
+  #lastVersioned = 0;
+
+  /** `versioned` is called as soon as a commit has its versions. */
+  constructor(ports: WritePorts, heads: AssignedHeads, versioned: (commit: Commit) => void) {
+    this.#ports = ports;
+    this.#heads = heads;
+    this.#versioned = versioned;
+  }
+
+  /** Returns a fast-path write if the new commit qualifies. `others` are the earlier commits. */
+  fastPathFor(cohorts: readonly Cohort[], others: Iterable<Commit>): FastPathWrite | undefined {
+    const { self } = this.#ports;
+    const isAlone =
+      this.#undecided === undefined && this.#unversioned.length === 0 && [...others].every(hasAllOutcomes);
+    this.#alone = isAlone ? this.#alone + 1 : Math.min(0, this.#alone);
+    const [cohort, ...rest] = cohorts;
+    if (this.#alone < ALONE_BEFORE_FAST_PATH || cohort === undefined || rest.length > 0) return undefined;
+    if (!canUseFastPath(cohort, this.#ports)) return undefined;
+    const peers = cohort.replicas.filter((node) => node !== self);
+    return new FastPathWrite(peers, (failure) => responseOf(failure) !== 'refused');
+  }
+
+  add(commit: Commit): void {
+    this.#unversioned.push(commit);
+    this.#ports.startTimer(commit.id, 'slow');
+    this.#queryHeads(commit);
+  }
+
+  headsReceived(commit: Commit, request: HeadsRequest, heads: readonly number[]): void {
+    if (commit.isVersioned) return;
+    // Invalid counters are treated as a failed request.
+    if (this.#heads.learn(request.partitions, heads)) commit.round.responded(request, heads);
+    else commit.round.failed(request);
+    this.#queryHeads(commit);
+  }
+
+  headsFailed(commit: Commit, request: HeadsRequest): void {
+    if (commit.isVersioned) return;
+    commit.round.failed(request);
+    this.#queryHeads(commit);
+  }
+
+  /** A replica is slow: query all replicas, and stop holding up commits behind a fast-path write. */
+  isSlow(commit: Commit): void {
+    if (!commit.isVersioned) this.#queryHeads(commit, true);
+    this.decided(commit);
+  }
+
+  /** A peer refused a fast-path write, so the next commits use counter rounds. */
+  fastPathRefused(): void {
+    this.#alone = -ALONE_AFTER_REFUSAL;
+  }
+
+  /** Releases the commits waiting behind a fast-path write. */
+  decided(commit: Commit): void {
+    if (this.#undecided !== commit) return;
+    this.#undecided = undefined;
+    this.#giveVersions();
+  }
+
+  /** A refuted fast-path write can restart if an outcome is pending and no later commit has versions. */
+  canRestart(commit: Commit): boolean {
+    return !hasAllOutcomes(commit) && this.#lastVersioned <= commit.id;
+  }
+
+  /** Runs a counter round for the commit and reassigns its versions, ahead of later commits. */
+  restart(commit: Commit): void {
+    // Writes whose outcome has already been reported are dropped.
+    for (const { isSettled, writes } of commit.cohorts)
+      if (isSettled) for (const write of writes) write.isRefused = true;
+    commit.cohorts = commit.cohorts.filter(({ isSettled }) => !isSettled);
+    commit.fastPath = undefined;
+    commit.isVersioned = false;
+    commit.pending.clear();
+    if (commit.isStale) this.#placeAgain(commit);
+    else commit.round = new CounterRound(commit.cohorts, this.#ports);
+    takeVersionsBack(commit);
+    this.#unversioned.unshift(commit);
+    this.#undecided = undefined;
+    this.#ports.stopTimers(commit.id);
+    this.#ports.startTimer(commit.id, 'slow');
+    this.#queryHeads(commit);
+  }
+
+  /** Starts all counter rounds over, on the current replicas. */
+  epochChanged(): void {
+    const commits = [...this.#unversioned];
+    for (const commit of commits) this.#placeAgain(commit);
+    for (const commit of commits) if (!commit.isVersioned) this.#queryHeads(commit);
+  }
+
+  #placeAgain(commit: Commit): void {
+    commit.cohorts = cohortsOf(placeAgain(this.#ports, commit.writes, refuseWrite), this.#ports);
+    commit.round = new CounterRound(commit.cohorts, this.#ports);
+  }
+
+  #queryHeads(commit: Commit, everybody = false): void {
+    const queries = commit.round.nextRequests((node) => this.#ports.isAlive(node), everybody);
+    const refusals = commit.round
+      .takeFailed()
+      .map((hopeless): [Cohort, MendlogError] => [hopeless.cohort, withoutMajority(hopeless, this.#ports)]);
+    refuseCohorts(commit, new Map(refusals));
+    const deadlineMs = lastDeadlineMs(commit.writes);
+    for (const request of queries) this.#ports.askHeads(commit.id, request, deadlineMs);
+    // Assign versions to this commit, and to any waiting behind it, as soon as the round ends.
+    // @mutation versions-in-order-of-rounds
+    if (commit.round.isOver) this.#giveVersions();
+  }
+
+  #giveVersions(): void {
+    for (
+      let first = this.#unversioned[0];
+      first?.round.isOver && this.#undecided === undefined;
+      first = this.#unversioned[0]
+    ) {
+      this.#unversioned.shift();
+      first.isVersioned = true;
+      this.#lastVersioned = first.id;
+      refuseGone(first);
+      refuseUnreachable(first, this.#ports);
+      giveVersions(first, this.#heads, this.#ports);
+      if (first.fastPath !== undefined && first.cohorts.length > 0) this.#undecided = first;
+      this.#versioned(first);
+    }
+  }
+}
+
+function withoutMajority(
+  { cohort: { replicas }, withoutVote }: FailedCohort,
+  ports: WritePorts,
+): MendlogError {
+  const missing = replicas.filter((node) => !ports.isAlive(node));
+  const why = withoutVote.length === 0 ? '' : ` (still recovering: ${withoutVote.join(', ')})`;
+  return new MendlogError('UNAVAILABLE', `no majority of replicas is available${why}: nothing was written`, {
+    details: { needed: majorityOf(replicas), missing, withoutVote },
+  });
+}

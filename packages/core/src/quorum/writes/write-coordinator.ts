@@ -1,0 +1,426 @@
+/**
+ * Coordinates writes: batches queued writes into a group commit, assigns versions, stores it on the replicas,
+ * and responds to each request once enough replicas have flushed it.
+ *
+ *   submit --> queue --> [ counter round --> versions --> store here | at peers | hints ] --> respond
+ *                         \____________ one group commit, several in flight ____________/
+ *
+ * A synchronous state machine: its methods are events and its port calls are effects. A write joins only a
+ * counter round that starts after it arrived, because a commit is closed before its round starts. Rounds
+ * overlap and finish in any order, but versions are assigned in commit order, so a client's writes are
+ * ordered as sent. A lone commit may skip the round: see fast-path-write.ts.
+ */
+
+import { LIMITS } from '../../common/limits.js';
+import { MendlogError } from '../../errors/mendlog-error.js';
+import type { ApplyResult } from '../../ports/store.js';
+import { BufferViews } from '../../protocol/buffer-views.js';
+import type { PackedGroup } from '../../protocol/packed.js';
+import { checkFrame } from '../../record/record.js';
+import { AssignedHeads } from './assigned-heads.js';
+import { type Commit, groupsOf, hasAllOutcomes, refuseSome } from './commit.js';
+import { hintsFor } from './commit-hints.js';
+import { CounterRound, type HeadsRequest, NO_VOTE } from './counter-round.js';
+import type { FastPathWrite } from './fast-path-write.js';
+import { type Cohort, cohortsOf, type PendingWrite, partitionsOf, splitCohort } from './group-commit.js';
+import { countTooLate, type RefusingMark } from './stale-writes.js';
+import { VersionSequencer } from './version-sequencer.js';
+import { countResponse, responseOf, settleCohort, withdrawAcknowledgement } from './write-outcomes.js';
+import { placeAgain } from './write-placement.js';
+import type { WritePorts } from './write-ports.js';
+import { WriteQueue, type WriteRequest } from './write-queue.js';
+import type { WriteOutcome } from './write-request.js';
+
+export class WriteCoordinator {
+  readonly #ports: WritePorts;
+  readonly #heads: AssignedHeads;
+  readonly #queue: WriteQueue;
+  readonly #commits = new Map<number, Commit>();
+  readonly #sequencer: VersionSequencer;
+  #inFlight = 0;
+  #nextCommit = 1;
+  #isScheduled = false;
+
+  constructor(ports: WritePorts) {
+    this.#ports = ports;
+    this.#heads = new AssignedHeads((partition) => ports.storedHead(partition));
+    this.#queue = new WriteQueue(ports, this.#heads);
+    this.#sequencer = new VersionSequencer(ports, this.#heads, (commit) => this.#replicate(commit));
+  }
+
+  get queuedBytes(): number {
+    return this.#queue.bytes;
+  }
+
+  /** True if writes arrive faster than they complete. Lower-priority work should wait. */
+  get isOverloaded(): boolean {
+    return this.#queue.isStalled;
+  }
+
+  /** Nothing is queued and every replica has responded. */
+  get isIdle(): boolean {
+    return this.#queue.length === 0 && this.#commits.size === 0;
+  }
+
+  /** The highest counter this node knows: stored, or assigned to a write in flight. */
+  head(partition: string): number {
+    return this.#heads.head(partition);
+  }
+
+  /** This node's response to a counter round: per partition, its highest counter or NO_VOTE. */
+  reportHeads(partitions: readonly string[]): number[] {
+    const { self } = this.#ports;
+    return partitions.map((partition) =>
+      this.#ports.isInSyncOn(partition, self) ? this.head(partition) : NO_VOTE,
+    );
+  }
+
+  /** Calls back once, with an outcome for each group in order. */
+  submit(request: WriteRequest, respond: (outcomes: WriteOutcome[]) => void): void {
+    this.#queue.submit(request, respond);
+    if (this.#queue.length === 0 || this.#isScheduled) return;
+    this.#isScheduled = true;
+    // Everything that arrives in this event-loop iteration joins one commit.
+    this.#ports.schedule();
+  }
+
+  /** Starts as many group commits as the in-flight limits allow. */
+  pump(): void {
+    this.#isScheduled = false;
+    // @mutation round-joined-late
+    while (
+      this.#queue.length > 0 &&
+      this.#inFlight < LIMITS.groupCommitsMax &&
+      this.#commits.size < LIMITS.unansweredCommitsMax
+    ) {
+      const writes = this.#queue.takeGroup();
+      if (writes.length > 0) this.#begin(writes);
+    }
+    this.#queue.turned();
+  }
+
+  headsReceived(id: number, request: HeadsRequest, heads: readonly number[]): void {
+    const commit = this.#commits.get(id);
+    if (commit !== undefined) this.#sequencer.headsReceived(commit, request, heads);
+  }
+
+  headsFailed(id: number, request: HeadsRequest): void {
+    const commit = this.#commits.get(id);
+    if (commit !== undefined) this.#sequencer.headsFailed(commit, request);
+  }
+
+  /** A replica is slow, so the next commit does not wait for this one. */
+  isSlow(id: number): void {
+    const commit = this.#commits.get(id);
+    if (commit === undefined) return;
+    this.#release(commit);
+    this.#sequencer.isSlow(commit);
+    this.pump();
+  }
+
+  /** Whether to accept a fast-path write: this node must be in sync and know no counter as high. */
+  accepts(groups: readonly PackedGroup[]): boolean {
+    const { self } = this.#ports;
+    const views = new BufferViews();
+    // @mutation fast-path-below-head
+    return groups.every(
+      (group) =>
+        this.#ports.isInSyncOn(group.partition, self) &&
+        firstCounterIn(group, views.of(group)) > this.head(group.partition),
+    );
+  }
+
+  /** A peer refused a fast-path write and stored nothing. */
+  fastPathRefused(id: number, node: string): void {
+    this.#sequencer.fastPathRefused();
+    const commit = this.#commits.get(id);
+    if (commit?.fastPath === undefined) return;
+    if (commit.fastPath.verdict === 'proven') this.#ports.storeAt(commit.id, node, groupsOf(commit, node));
+    else {
+      commit.fastPath.refused(node);
+      this.#judge(commit, commit.fastPath);
+    }
+  }
+
+  stored(id: number, node: string, { trimmed, fenced }: Pick<ApplyResult, 'trimmed' | 'fenced'>): void {
+    const commit = this.#commits.get(id);
+    if (commit === undefined) return;
+    if (commit.fastPath?.verdict === 'open') {
+      if (commit.isStale) {
+        this.#proveStale(commit);
+        return;
+      }
+      this.#prove(commit, commit.fastPath, node);
+    }
+    for (const { partition, fencedTo } of fenced)
+      this.#tooLate(commit, node, { code: 'FENCED', partition, upTo: fencedTo });
+    for (const { partition, trimmedTo } of trimmed) {
+      this.#tooLate(commit, node, { code: 'TRIMMED', partition, upTo: trimmedTo });
+      this.#ports.takeOverTrim({ partition, trimmedTo });
+    }
+    for (const cohort of commit.cohorts) countResponse(cohort, { node, self: this.#ports.self });
+    this.#responded(commit, node);
+  }
+
+  /** A trim or fence overtook the write. Later writes get counters above it. */
+  #tooLate(commit: Commit, node: string, mark: RefusingMark): void {
+    this.#heads.learn([mark.partition], [mark.upTo]);
+    countTooLate(commit, { node, self: this.#ports.self }, mark);
+  }
+
+  notStored(id: number, node: string, failure: MendlogError): void {
+    const commit = this.#commits.get(id);
+    if (commit === undefined) return;
+    if (commit.fastPath?.verdict === 'open') {
+      commit.fastPath.failed(node, failure);
+      this.#judge(commit, commit.fastPath);
+      return;
+    }
+    for (const cohort of commit.cohorts) countResponse(cohort, { node, self: this.#ports.self, failure });
+    // Hints that carry records are not retried after a local failure, which the writer has seen.
+    // @mutation hint-dropped
+    const hints =
+      node === this.#ports.self
+        ? commit.hints.filter(({ payload }) => payload === undefined)
+        : hintsFor(commit.cohorts, node, this.#ports);
+    for (const hint of hints) this.#ports.keepHint(hint);
+    this.#responded(commit, node);
+  }
+
+  /**
+   * A node's store was replaced, so its acknowledgements are lost. Pending writes stop counting them, and
+   * hints are kept for the new store.
+   */
+  storeReplaced(node: string): void {
+    const failure = new MendlogError('CONNECTION_LOST', `the store of ${node} was replaced during the write`);
+    for (const commit of [...this.#commits.values()]) {
+      if (!commit.isVersioned) continue;
+      if (commit.pending.has(node)) this.notStored(commit.id, node, failure);
+      else if (withdrawAcknowledgement(commit.cohorts, node, failure)) {
+        for (const hint of hintsFor(commit.cohorts, node, this.#ports)) this.#ports.keepHint(hint);
+        this.#checkOver(commit);
+      }
+    }
+  }
+
+  /**
+   * The partition's replica set changed, so acknowledgements from the old one no longer count. Writes without
+   * a version are rejected; the outcome of the others is unknown.
+   */
+  moved(partition: string): void {
+    const isOpen = ({ group, isRefused }: PendingWrite) => group.partition === partition && !isRefused;
+    const why = `the replica set of ${partition} changed during the write`;
+    const refusal = new MendlogError('UNAVAILABLE', `${why}: nothing was written`);
+    this.#queue.refuse(partition, refusal);
+    for (const commit of [...this.#commits.values()]) {
+      if (commit.isVersioned) this.#leaveBehind(commit, isOpen, new MendlogError('WRITE_TIMEOUT', why));
+      else refuseSome(commit, new Set(commit.writes.filter(isOpen)), refusal);
+    }
+  }
+
+  /**
+   * A quorum counts responses from one epoch. Writes without versions start over on the current replicas, and the
+   * others are sent again with the same versions. A fast-path write first needs its verdict.
+   */
+  epochChanged(): void {
+    const versioned = [...this.#commits.values()].filter(({ isVersioned }) => isVersioned);
+    this.#queue.placeAgain();
+    this.#sequencer.epochChanged();
+    for (const commit of versioned) {
+      if (commit.fastPath?.verdict === 'open') commit.isStale = true;
+      else this.#resend(commit);
+    }
+  }
+
+  /** Hands the writes without an outcome to a new commit. The old one only leaves hints from now on. */
+  #resend(commit: Commit): void {
+    const open = commit.cohorts.filter(({ isSettled }) => !isSettled);
+    for (const cohort of open) {
+      cohort.isSettled = true;
+      cohort.quorum.timeUp();
+    }
+    const writes = placeAgain(
+      this.#ports,
+      open.flatMap((cohort) => cohort.writes),
+      (write, { message }) => write.end(new MendlogError('WRITE_TIMEOUT', `outcome unknown: ${message}`), 0),
+    );
+    if (writes.length > 0) {
+      const again = this.#open(writes, cohortsOf(writes, this.#ports), undefined);
+      again.isVersioned = true;
+      for (const cohort of again.cohorts) cohort.isResent = true;
+      this.#ports.startTimer(again.id, 'slow');
+      this.#replicate(again);
+    }
+    this.#checkOver(commit);
+  }
+
+  /** The acceptance proves the versions, but is no acknowledgement in this epoch. */
+  #proveStale(commit: Commit): void {
+    if (hasAllOutcomes(commit)) this.#ports.mayDiffer(partitionsOf(commit.writes));
+    commit.pending.clear();
+    commit.isDoneHere = true;
+    this.#resend(commit);
+    this.#sequencer.decided(commit);
+  }
+
+  /** Fails writes that already have versions, regardless of later responses. */
+  #leaveBehind(commit: Commit, isLeft: (write: PendingWrite) => boolean, failure: MendlogError): void {
+    const left = commit.cohorts
+      .filter(({ isSettled }) => !isSettled)
+      .flatMap((cohort) => splitCohort(cohort, isLeft) ?? []);
+    if (left.length === 0) return;
+    commit.cohorts = [...commit.cohorts.filter(({ writes }) => writes.length > 0), ...left];
+    for (const cohort of left) {
+      cohort.quorum.timeUp();
+      settleCohort(cohort, failure);
+    }
+    this.#checkOver(commit);
+  }
+
+  timeUp(id: number): void {
+    const commit = this.#commits.get(id);
+    if (commit === undefined) return;
+    for (const cohort of commit.cohorts) {
+      cohort.quorum.timeUp();
+      settleCohort(cohort);
+    }
+    this.#checkOver(commit);
+  }
+
+  /** Rejects queued and future writes. Writes in flight run to completion. */
+  close(): void {
+    this.#queue.close();
+  }
+
+  #begin(writes: readonly PendingWrite[]): void {
+    const cohorts = cohortsOf(writes, this.#ports);
+    const fastPath = this.#sequencer.fastPathFor(cohorts, this.#commits.values());
+    this.#sequencer.add(this.#open(writes, cohorts, fastPath));
+  }
+
+  #open(writes: readonly PendingWrite[], cohorts: Cohort[], fastPath: FastPathWrite | undefined): Commit {
+    const commit: Commit = {
+      id: this.#nextCommit++,
+      writes,
+      cohorts,
+      round: new CounterRound(fastPath === undefined ? cohorts : [], this.#ports),
+      fastPath,
+      isStale: false,
+      isVersioned: false,
+      pending: new Set(),
+      hints: [],
+      isDoneHere: false,
+      isReleased: false,
+      isOver: false,
+    };
+    this.#commits.set(commit.id, commit);
+    this.#inFlight++;
+    return commit;
+  }
+
+  /** A peer accepted the fast-path write, so it continues as a normal commit. */
+  #prove(commit: Commit, fastPath: FastPathWrite, node: string): void {
+    fastPath.accepted(node);
+    this.#ports.storeHere(commit.id, groupsOf(commit, this.#ports.self), commit.hints);
+    for (const peer of fastPath.refusers) this.#ports.storeAt(commit.id, peer, groupsOf(commit, peer));
+    for (const [peer, failure] of fastPath.failures) this.notStored(commit.id, peer, failure);
+    this.#sequencer.decided(commit);
+  }
+
+  #judge(commit: Commit, fastPath: FastPathWrite): void {
+    const { verdict } = fastPath;
+    if (verdict === 'open') return;
+    if (verdict === 'unknown') this.#leaveInDoubt(commit, fastPath);
+    else if (this.#sequencer.canRestart(commit)) this.#sequencer.restart(commit);
+    else this.#refuseFastPath(commit);
+    this.#sequencer.decided(commit);
+  }
+
+  /** Rejects a refuted fast-path write that cannot restart: it was overtaken, or has timed out. */
+  #refuseFastPath(commit: Commit): void {
+    const why = 'replicas have higher counters and later writes overtook this one: nothing was written';
+    this.#endFastPath(commit, 'refused', new MendlogError('UNAVAILABLE', why));
+  }
+
+  /** A peer may have the fast-path write. It is not stored locally, so no hint can be kept. */
+  #leaveInDoubt(commit: Commit, { failures }: FastPathWrite): void {
+    this.#endFastPath(
+      commit,
+      'failed',
+      [...failures.values()].find((failure) => responseOf(failure) === 'failed'),
+    );
+    this.#ports.mayDiffer(partitionsOf(commit.writes));
+  }
+
+  #endFastPath(commit: Commit, response: 'refused' | 'failed', failure: MendlogError | undefined): void {
+    for (const cohort of commit.cohorts) {
+      for (const node of cohort.replicas) cohort.quorum.answer(node, response);
+      settleCohort(cohort, failure);
+    }
+    commit.pending.clear();
+    commit.isDoneHere = true;
+    this.#checkOver(commit);
+  }
+
+  #replicate(commit: Commit): void {
+    const { self } = this.#ports;
+    const replicas = new Set(commit.cohorts.flatMap(({ replicas }) => replicas));
+    if (replicas.size > 0) this.#ports.startTimer(commit.id, 'time-up');
+    const down = [...replicas].filter((node) => !this.#ports.isAlive(node));
+    for (const node of replicas) if (!down.includes(node)) commit.pending.add(node);
+    // Hints for replicas known to be down are written together with the records.
+    // @mutation hint-for-the-dead-dropped
+    commit.hints = down.flatMap((node) => hintsFor(commit.cohorts, node, this.#ports));
+    if (commit.hints.some(({ payload }) => payload !== undefined)) commit.pending.add(self);
+    for (const { isCarried, quorum, replicas: all } of commit.cohorts)
+      if (isCarried && !all.some((node) => down.includes(node))) quorum.answer(self, 'refused');
+    commit.isDoneHere = !commit.pending.has(self);
+    // Usually all replicas get the same groups, so they share one array.
+    const [first, ...others] = commit.cohorts;
+    const same = first && others.length === 0 ? groupsOf(commit, first.replicas[0] ?? '') : undefined;
+    const groupsFor = (node: string) =>
+      same !== undefined && first?.replicas.includes(node) ? same : groupsOf(commit, node);
+    const isFastPath = commit.fastPath !== undefined;
+    for (const node of [...commit.pending]) {
+      if (node === self) continue;
+      if (isFastPath) this.#ports.sendFastPath(commit.id, node, groupsFor(node));
+      else this.#ports.storeAt(commit.id, node, groupsFor(node));
+    }
+    // @mutation fast-path-stored-at-once
+    if (!commit.isDoneHere && !isFastPath) this.#ports.storeHere(commit.id, groupsFor(self), commit.hints);
+    for (const node of down) {
+      // @mutation dead-replica-counted
+      const failure = new MendlogError('UNREACHABLE', `node ${node} is not alive`);
+      for (const cohort of commit.cohorts) countResponse(cohort, { node, self, failure, isQueried: false });
+    }
+    this.#checkOver(commit);
+  }
+
+  #responded(commit: Commit, node: string): void {
+    commit.pending.delete(node);
+    if (node === this.#ports.self) commit.isDoneHere = true;
+    this.#checkOver(commit);
+  }
+
+  /** The next commit may start once all outcomes are reported and stored locally. Slow peers finish later. */
+  #checkOver(commit: Commit): void {
+    if (hasAllOutcomes(commit) && commit.isDoneHere && !commit.isOver) {
+      commit.isOver = true;
+      this.#ports.stopTimers(commit.id);
+      this.#release(commit);
+    }
+    if (commit.isOver && commit.pending.size === 0) this.#commits.delete(commit.id);
+    this.pump();
+  }
+
+  #release(commit: Commit): void {
+    if (commit.isReleased) return;
+    commit.isReleased = true;
+    this.#inFlight--;
+  }
+}
+
+/** The first counter of a replicated group. `view` covers its whole buffer. Throws MALFORMED. */
+function firstCounterIn({ bytes, ends }: PackedGroup, view: DataView): number {
+  return checkFrame(view, bytes.byteOffset, bytes.byteOffset + (ends[0] ?? 0));
+}

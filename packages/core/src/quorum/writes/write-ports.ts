@@ -1,0 +1,50 @@
+/** The ports through which write coordination reaches the node. All calls return immediately. */
+
+import type { ApplyResult, HintBatch } from '../../ports/store.js';
+import type { PackedGroup } from '../../protocol/packed.js';
+import type { ReplicaSet } from '../replica-set.js';
+import type { HeadsRequest } from './counter-round.js';
+
+export interface WritePorts {
+  /** This node. */
+  readonly self: string;
+  /** The origin of the versions that this node assigns. Random, and new at each start. */
+  readonly incarnation: string;
+  /** Returns the same array for a partition as long as its replica set is unchanged. */
+  replicaSet(partition: string): ReplicaSet;
+  isAlive(node: string): boolean;
+  /** Exact for this node. For a peer: whether it is known to be in sync on all partitions. */
+  isInSyncOn(partition: string, node: string): boolean;
+  /** The highest counter of the partition that is stored here. */
+  storedHead(partition: string): number;
+  /** Wall-clock milliseconds since the Unix epoch. Written into records, but never used for ordering. */
+  nowMs(): number;
+  /** Monotonic time in milliseconds. */
+  elapsedMs(): number;
+
+  /** Calls `pump` at the end of this event-loop iteration. */
+  schedule(): void;
+  /** Calls `isSlow` after a short delay, or `timeUp` after the write timeout. `stopTimers` cancels both. */
+  startTimer(commit: number, what: 'slow' | 'time-up'): void;
+  stopTimers(commit: number): void;
+  /**
+   * Requests a peer's highest counters (see `reportHeads`). Always calls `headsReceived` or `headsFailed`.
+   * The response is not needed after the deadline.
+   */
+  askHeads(commit: number, request: HeadsRequest, deadlineMs: number): void;
+  /** Stores and flushes locally in one transaction. Always calls `stored` or `notStored`. */
+  storeHere(commit: number, groups: readonly PackedGroup[], hints: readonly HintBatch[]): void;
+  /**
+   * Sends records to a peer. Always calls `stored` or `notStored`. The peer gets the full write timeout even
+   * if the callers have left: a versioned record belongs on every replica, and an aborted call costs a hint.
+   */
+  storeAt(commit: number, node: string, groups: readonly PackedGroup[]): void;
+  /** Like `storeAt`, but only if the peer `accepts` the groups; otherwise calls `fastPathRefused`. */
+  sendFastPath(commit: number, node: string, groups: readonly PackedGroup[]): void;
+  /** Stores a hint separately from its records. */
+  keepHint(hint: HintBatch): void;
+  /** Requests a comparison: a write may be on some replicas, but is neither here nor in a hint. */
+  mayDiffer(partitions: readonly string[]): void;
+  /** Adopts another replica's trim watermark, so that counters at or below it are not reused. */
+  takeOverTrim(trimmed: ApplyResult['trimmed'][number]): void;
+}

@@ -1,0 +1,14 @@
+/** Partition names appear in URLs, file names and metrics, so their alphabet is conservative. */
+import { MendlogError } from '../errors/mendlog-error.js';
+
+/** Excludes `.` and `..`, which a URL cannot address. */
+export const PARTITION_NAME_PATTERN = /^(?!\.{1,2}$)[A-Za-z0-9._-]{1,200}$/;
+
+/** Throws BAD_REQUEST for an invalid name. */
+export function checkPartitionName(name: string): void {
+  if (PARTITION_NAME_PATTERN.test(name)) return;
+  throw new MendlogError(
+    'BAD_REQUEST',
+    'a partition name must have 1 to 200 of the characters A-Z a-z 0-9 . _ - and cannot be . or ..',
+  );
+}

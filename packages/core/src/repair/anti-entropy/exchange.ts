@@ -1,0 +1,210 @@
+/**
+ * An exchange compares many partitions between two replicas at once and copies small ones whole. It is a pure
+ * state machine: the caller performs each step and passes in the result.
+ *
+ *   sides --equal---------------------------> done
+ *     ^ ^\--a watermark is lower here: raise
+ *     | |\--small, or nearly empty on one side: pull, then push where this node has more --equal--> done
+ *     | |                                                                                    \--> next round
+ *     |  \--anything else, and what still differs after some rounds --> its own session (session.ts)
+ *
+ * With many partitions, one session each would waste round trips and small flushes. Once a partition is
+ * pulled whole, this node has everything the peer held at that time, regardless of concurrent writes.
+ */
+
+import { LIMITS } from '../../common/limits.js';
+import { ROW_BYTES } from '../../digest/kernel.js';
+import { MendlogError } from '../../errors/mendlog-error.js';
+import { EMPTY_REPLICA, recordsOf } from './partition-snapshots.js';
+import { type ReplicaSummary, rememberTheSame, summariesAreEqual } from './session.js';
+
+export interface RaisedMarks {
+  readonly partition: string;
+  readonly trimTo: number;
+  readonly purgeTo: number;
+}
+
+export type ExchangeStep =
+  /** Get both replicas' summaries of these partitions. */
+  | { readonly need: 'sides'; readonly partitions: readonly string[] }
+  /** Raise the local watermarks. */
+  | { readonly need: 'raise'; readonly marks: readonly RaisedMarks[] }
+  /** Store the peer's partitionSnapshots() of a prefix of these partitions locally. */
+  | { readonly need: 'pull'; readonly partitions: readonly string[] }
+  /** Send the local partitionSnapshots() of a prefix of these partitions to the peer. */
+  | { readonly need: 'push'; readonly partitions: readonly string[] }
+  | { readonly need: 'nothing'; readonly outcome: ExchangeOutcome };
+
+/** Both replicas' summaries of a partition after a transfer. */
+export interface MovedPartition {
+  readonly here: ReplicaSummary;
+  readonly there: ReplicaSummary;
+  /** All of the sender's records were transferred. */
+  readonly isWhole: boolean;
+}
+
+export interface ExchangedPartition {
+  readonly missingHere: number;
+  readonly missingThere: number;
+  readonly recordsCompared: number;
+}
+
+export interface ExchangeOutcome {
+  /** Partitions for which each replica now has everything the other held. */
+  readonly equal: ReadonlyMap<string, ExchangedPartition>;
+  /** Partitions that need their own session. */
+  readonly left: readonly string[];
+}
+
+/** A partition with at most this many records is copied whole, whatever the difference. */
+const FEW_RECORDS = 64;
+/** Later rounds pick up records written during earlier ones. */
+const ROUNDS_MAX = 3;
+
+interface Open {
+  here: ReplicaSummary;
+  there: ReplicaSummary;
+  missingHere: number;
+  missingThere: number;
+  recordsCompared: number;
+}
+
+export class Exchange {
+  readonly #open: Map<string, Open>;
+  readonly #equal = new Map<string, ExchangedPartition>();
+  readonly #left: string[] = [];
+  #rounds = 0;
+  #raise: RaisedMarks[] = [];
+  #pull: string[] = [];
+  #push: string[] = [];
+
+  constructor(partitions: readonly string[]) {
+    const nothing = { missingHere: 0, missingThere: 0, recordsCompared: 0 };
+    this.#open = new Map(
+      partitions.map((partition) => [partition, { here: EMPTY_REPLICA, there: EMPTY_REPLICA, ...nothing }]),
+    );
+  }
+
+  start(): ExchangeStep {
+    if (this.#open.size === 0 || this.#rounds >= ROUNDS_MAX) {
+      const left = [...this.#left, ...this.#open.keys()];
+      return { need: 'nothing', outcome: { equal: this.#equal, left } };
+    }
+    this.#rounds++;
+    return { need: 'sides', partitions: [...this.#open.keys()] };
+  }
+
+  /** Takes one summary per requested partition, in order. */
+  sides(here: readonly ReplicaSummary[], there: readonly ReplicaSummary[]): ExchangeStep {
+    if (there.length !== this.#open.size || !there.every(isValidSummary))
+      throw new MendlogError('MALFORMED', 'the summaries do not match the requested partitions');
+    for (const [i, [partition, open]] of [...this.#open].entries()) {
+      open.here = here[i] ?? EMPTY_REPLICA;
+      open.there = there[i] ?? EMPTY_REPLICA;
+      this.#sort(partition, open);
+    }
+    return this.#next();
+  }
+
+  /** Counts records that were fetched while raising a purge watermark. */
+  fetched(partition: string, records: number): void {
+    this.#take(partition).missingHere += records;
+  }
+
+  raised(): ExchangeStep {
+    this.#raise = [];
+    return this.#next();
+  }
+
+  /** Takes the results of a pull, for a prefix of the requested partitions. */
+  pulled(moved: readonly MovedPartition[]): ExchangeStep {
+    for (const [partition, { here, there, isWhole }] of this.#taken(this.#pull, moved)) {
+      const open = this.#take(partition);
+      open.missingHere += gained(open.here, here);
+      open.recordsCompared += recordsOf(there);
+      open.here = here;
+      open.there = there;
+      if (!isWhole) this.#leave(partition);
+      else if (summariesAreEqual(here, there)) this.#close(partition, open);
+      else this.#push.push(partition);
+    }
+    return this.#next();
+  }
+
+  /** Takes the results of a push, for a prefix of the requested partitions. */
+  pushed(moved: readonly MovedPartition[]): ExchangeStep {
+    for (const [partition, { here, there, isWhole }] of this.#taken(this.#push, moved)) {
+      const open = this.#take(partition);
+      open.missingThere += gained(open.there, there);
+      open.recordsCompared += recordsOf(here);
+      if (!isWhole) this.#leave(partition);
+      else if (summariesAreEqual(here, there)) this.#close(partition, open);
+    }
+    return this.#next();
+  }
+
+  #next(): ExchangeStep {
+    if (this.#raise.length > 0) return { need: 'raise', marks: this.#raise };
+    if (this.#pull.length > 0) return { need: 'pull', partitions: this.#pull };
+    if (this.#push.length > 0) return { need: 'push', partitions: this.#push };
+    return this.start();
+  }
+
+  #sort(partition: string, open: Open): void {
+    const { here, there } = open;
+    if (summariesAreEqual(here, there)) this.#close(partition, open);
+    else if (
+      here.trimmedTo > there.trimmedTo ||
+      here.purgedTo > there.purgedTo ||
+      !rememberTheSame(here, there) ||
+      // Adopting a purge watermark copies the partition, which must not keep the others waiting.
+      (here.purgedTo < there.purgedTo && recordsOf(there) > LIMITS.batchRecordsMax)
+    )
+      this.#leave(partition);
+    else if (here.trimmedTo < there.trimmedTo || here.purgedTo < there.purgedTo)
+      this.#raise.push({ partition, trimTo: there.trimmedTo, purgeTo: there.purgedTo });
+    else if (!isMovedWhole(recordsOf(here), recordsOf(there))) this.#leave(partition);
+    else if (recordsOf(there) > 0) this.#pull.push(partition);
+    else this.#push.push(partition);
+  }
+
+  /** Removes the transferred prefix from `list`. It must not be empty, which guarantees progress. */
+  #taken(list: string[], moved: readonly MovedPartition[]): (readonly [string, MovedPartition])[] {
+    if (moved.length === 0 || moved.length > list.length)
+      throw new MendlogError('MALFORMED', 'the transfer does not match the requested partitions');
+    const names = list.splice(0, moved.length);
+    return moved.map((one, i) => [names[i] as string, one]);
+  }
+
+  #take(partition: string): Open {
+    const open = this.#open.get(partition);
+    if (open === undefined) throw new Error(`${partition} is not being compared`);
+    return open;
+  }
+
+  #close(partition: string, { missingHere, missingThere, recordsCompared }: Open): void {
+    this.#open.delete(partition);
+    this.#equal.set(partition, { missingHere, missingThere, recordsCompared });
+  }
+
+  #leave(partition: string): void {
+    this.#open.delete(partition);
+    this.#left.push(partition);
+  }
+}
+
+function isValidSummary({ root, trimmedTo, purgedTo }: ReplicaSummary): boolean {
+  return root.length === ROW_BYTES && Number.isSafeInteger(trimmedTo) && Number.isSafeInteger(purgedTo);
+}
+
+/** Copying is cheaper than comparing digests if the partition is tiny or most of it differs. */
+function isMovedWhole(here: number, there: number): boolean {
+  const more = Math.max(here, there);
+  return more <= LIMITS.snapshotRecordsMax && (more <= FEW_RECORDS || 2 * Math.min(here, there) <= more);
+}
+
+/** Estimates the records gained. At least 1 if the root changed, since records may replace others. */
+function gained(before: ReplicaSummary, after: ReplicaSummary): number {
+  if (after.root.every((byte, i) => byte === before.root[i])) return 0;
+  return Math.max(1, recordsOf(after) - recordsOf(before));
+}

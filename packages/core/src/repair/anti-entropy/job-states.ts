@@ -1,0 +1,168 @@
+/**
+ * Anti-entropy jobs and their state transitions, as pure functions.
+ *
+ *   PENDING --taken--> RUNNING --done--> COMPLETED
+ *      ^                  |----done with the live nodes, others remain----> PENDING
+ *      |                  |----failed, attempts left, after a backoff----> PENDING
+ *      |                  |----failed for the last time----> FAILED
+ *      '--cancelled--> CANCELLED
+ *
+ * A job compares the executing node with each of its other nodes. If one is down, the rest are still compared
+ * and the job then waits for it.
+ */
+import { backoffMs } from '../../common/backoff.js';
+import type { IndexRange } from '../../digest/layout.js';
+
+export const JOB_STATUSES = ['PENDING', 'RUNNING', 'COMPLETED', 'FAILED', 'CANCELLED'] as const;
+export type JobStatus = (typeof JOB_STATUSES)[number];
+
+export const JOB_REASONS = ['new-store', 'manual', 'hint-lost', 'divergence', 'scheduled'] as const;
+export type JobReason = (typeof JOB_REASONS)[number];
+
+/** Jobs with a higher number go first. */
+export const JOB_PRIORITIES: Readonly<Record<JobReason, number>> = {
+  'new-store': 200,
+  manual: 100,
+  'hint-lost': 50,
+  divergence: 30,
+  scheduled: 10,
+};
+
+export interface Job {
+  readonly id: string;
+  readonly partition: string;
+  /** The replicas that are compared, the executing one first. */
+  readonly nodes: readonly string[];
+  /** The nodes that remain to be compared with the executing one. */
+  readonly left: readonly string[];
+  readonly reason: JobReason;
+  readonly priority: number;
+  readonly status: JobStatus;
+  /** Number of attempts started. */
+  readonly attempts: number;
+  readonly createdAtMs: number;
+  readonly startedAtMs?: number;
+  readonly finishedAtMs?: number;
+  /** The earliest time for the next attempt. */
+  readonly notBeforeMs: number;
+  readonly recordsCompared: number;
+  readonly recordsRepaired: number;
+  readonly bytesSent: number;
+  readonly bytesReceived: number;
+  readonly error?: string;
+}
+
+export interface JobProgress {
+  readonly recordsCompared: number;
+  readonly recordsRepaired: number;
+  readonly bytesSent: number;
+  readonly bytesReceived: number;
+}
+
+/** The result of a finished job. */
+export interface JobFindings extends JobProgress {
+  readonly equal: boolean;
+  readonly differences: readonly IndexRange[];
+}
+
+export const JOB_POLICY = { attemptsMax: 3, firstMs: 1000, maxMs: 60_000 } as const;
+
+export function newJob(
+  job: Pick<Job, 'id' | 'partition' | 'nodes' | 'reason'> & { priority?: number | undefined },
+  nowMs: number,
+): Job {
+  return {
+    id: job.id,
+    partition: job.partition,
+    nodes: job.nodes,
+    left: job.nodes.slice(1),
+    reason: job.reason,
+    priority: job.priority ?? JOB_PRIORITIES[job.reason],
+    status: 'PENDING',
+    attempts: 0,
+    createdAtMs: nowMs,
+    notBeforeMs: nowMs,
+    recordsCompared: 0,
+    recordsRepaired: 0,
+    bytesSent: 0,
+    bytesReceived: 0,
+  };
+}
+
+/**
+ * Whether the job's backoff has elapsed. A remaining delay above JOB_POLICY.maxMs means that the clock was
+ * set back, so the job counts as due.
+ */
+export function isJobDue({ notBeforeMs }: Pick<Job, 'notBeforeMs'>, nowMs: number): boolean {
+  return notBeforeMs <= nowMs || notBeforeMs > nowMs + JOB_POLICY.maxMs;
+}
+
+/** Up to `countMax` due jobs, all from the highest priority that has any. */
+export function nextJobs(jobs: Iterable<Job>, nowMs: number, countMax: number): Job[] {
+  const due = [...jobs].filter((job) => job.status === 'PENDING' && isJobDue(job, nowMs));
+  const highest = due.reduce((most, { priority }) => Math.max(most, priority), Number.NEGATIVE_INFINITY);
+  return due
+    .filter(({ priority }) => priority === highest)
+    .sort((a, b) => (isOlder(a, b, nowMs) ? -1 : Number(isOlder(b, a, nowMs))))
+    .slice(0, countMax);
+}
+
+/** A job dated in the future predates a clock reset, so it is older than any queued since. */
+function isOlder(a: Job, b: Job, nowMs: number): boolean {
+  const isFromBefore = a.createdAtMs > nowMs;
+  if (isFromBefore !== b.createdAtMs > nowMs) return isFromBefore;
+  return a.createdAtMs < b.createdAtMs;
+}
+
+export function jobStarted(job: Job, nowMs: number): Job {
+  return { ...job, status: 'RUNNING', attempts: job.attempts + 1, startedAtMs: nowMs };
+}
+
+export function jobCompleted(job: Job, progress: JobProgress, nowMs: number): Job {
+  const { error: _resolved, ...rest } = job;
+  return { ...rest, ...added(job, progress), left: [], status: 'COMPLETED', finishedAtMs: nowMs };
+}
+
+/** Adds a running job's progress. */
+export function jobMoved(job: Job, progress: JobProgress): Job {
+  return { ...job, ...added(job, progress) };
+}
+
+/** Requeues a job whose remaining nodes are down. The attempt does not count. */
+export function jobLeft(job: Job, progress: JobProgress, left: readonly string[]): Job {
+  const { error: _resolved, ...rest } = job;
+  return { ...rest, ...added(job, progress), left, status: 'PENDING', attempts: job.attempts - 1 };
+}
+
+/** Schedules a retry, or fails the job after its last attempt. `jitter` is random in [0, 1). */
+export function jobFailed(
+  before: Job,
+  failure: { readonly error: string; readonly jitter: number; readonly progress: JobProgress },
+  nowMs: number,
+): Job {
+  const job = { ...before, ...added(before, failure.progress) };
+  if (job.attempts >= JOB_POLICY.attemptsMax) {
+    return { ...job, status: 'FAILED', error: failure.error, finishedAtMs: nowMs };
+  }
+  const notBeforeMs = nowMs + Math.round(backoffMs(JOB_POLICY, job.attempts, failure.jitter));
+  return { ...job, status: 'PENDING', error: failure.error, notBeforeMs };
+}
+
+/** Requeues a job that was running when its node stopped. The interrupted attempt counts. */
+export function jobAfterRestart(job: Job): Job {
+  return job.status === 'RUNNING' ? { ...job, status: 'PENDING' } : job;
+}
+
+export function jobCancelled(job: Job, nowMs: number): Job {
+  return { ...job, status: 'CANCELLED', finishedAtMs: nowMs };
+}
+
+/** Adds an attempt's progress to the job's totals. */
+function added(job: JobProgress, attempt: JobProgress): JobProgress {
+  return {
+    recordsCompared: job.recordsCompared + attempt.recordsCompared,
+    recordsRepaired: job.recordsRepaired + attempt.recordsRepaired,
+    bytesSent: job.bytesSent + attempt.bytesSent,
+    bytesReceived: job.bytesReceived + attempt.bytesReceived,
+  };
+}

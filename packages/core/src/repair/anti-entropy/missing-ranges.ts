@@ -1,0 +1,62 @@
+/**
+ * Range streaming, for counter ranges in which a replica lacks most records, as after a disk loss. The
+ * records are requested page by page, because identifying them first would cost more than it saves.
+ */
+
+import { LIMITS } from '../../common/limits.js';
+import { allRows, type IndexRange, joinedRanges, rowSpan } from '../../digest/layout.js';
+import type { Store } from '../../ports/store.js';
+import { rangeOfCounters } from '../../protocol/listing.js';
+import { type PackedGroup, packItems } from '../../protocol/packed.js';
+import { PAGE_BYTES_MAX } from '../../quorum/range-reads/serve-range-request.js';
+import { frameVersion } from '../../record/record.js';
+import { recordsOfRows } from './rows-of-records.js';
+
+/** Rows of this level are compared. */
+const LEVEL = 1;
+export const RANGE_ROWS = { level: LEVEL, ranges: [allRows(LEVEL)] } as const;
+
+/** The ascending counter ranges to stream, given both replicas' indexed rows for RANGE_ROWS. */
+export function missingRanges(here: Uint8Array, there: Uint8Array): IndexRange[] {
+  const recordsHere = recordsOfRows(here);
+  const missing = [...recordsOfRows(there)]
+    .filter(
+      ([index, records]) =>
+        records >= LIMITS.streamedRecordsMin && 2 * (recordsHere.get(index) ?? 0) <= records,
+    )
+    .map(([index]) => index);
+  const span = rowSpan(LEVEL);
+  return joinedRanges(missing, (index) => ({ from: index * span, to: (index + 1) * span - 1 }));
+}
+
+export interface StreamedPage {
+  readonly records: PackedGroup;
+  /** The sender's purge watermark when it read the page. */
+  readonly purgedTo: number;
+  /** The counter to resume from; undefined at the end of the range. */
+  readonly next: number | undefined;
+}
+
+/** The first page of a range. It ends on a counter boundary, so records arrive in order and only once. */
+export function streamedPage(
+  store: Pick<Store, 'readRange' | 'purgedTo'>,
+  partition: string,
+  counters: IndexRange,
+): StreamedPage {
+  const range = { ...rangeOfCounters(counters), limit: LIMITS.fillPageRecords };
+  const { frames, truncated } = store.readRange(partition, range, PAGE_BYTES_MAX);
+  const purgedTo = store.purgedTo(partition);
+  const last = frames.at(-1);
+  if (!truncated || last === undefined)
+    return { records: packItems(partition, frames), purgedTo, next: undefined };
+  // More records may share the last counter. A counter that overflows a page is left to a session.
+  const reached = frameVersion(last).counter;
+  const before = frames.filter((frame) => frameVersion(frame).counter < reached);
+  const isCut = before.length > 0;
+  const next = isCut ? reached : reached + 1;
+  return {
+    records: packItems(partition, isCut ? before : frames),
+    purgedTo,
+    next: next <= counters.to ? next : undefined,
+  };
+}

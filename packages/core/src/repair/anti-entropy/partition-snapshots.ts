@@ -1,0 +1,71 @@
+/** A partition's records and summary, taken at one instant. Many small snapshots fit in one message. */
+
+import { LIMITS } from '../../common/limits.js';
+import { ROW_BYTES } from '../../digest/kernel.js';
+import { rowCount } from '../../digest/row-count.js';
+import { MendlogError } from '../../errors/mendlog-error.js';
+import type { Store } from '../../ports/store.js';
+import { type PackedGroup, packItems } from '../../protocol/packed.js';
+import { PAGE_BYTES_MAX, type RangeStore } from '../../quorum/range-reads/serve-range-request.js';
+import { VERSION_HIGHEST, VERSION_LOWEST } from '../../record/version.js';
+import type { ReplicaSummary } from './session.js';
+
+export interface PartitionSnapshot {
+  readonly records: PackedGroup;
+  readonly side: ReplicaSummary;
+}
+
+export const EMPTY_REPLICA: ReplicaSummary = {
+  root: new Uint8Array(ROW_BYTES),
+  trimmedTo: 0,
+  purgedTo: 0,
+  retried: new Uint8Array(0),
+};
+
+/** An unknown partition is an empty one. */
+export function replicaSummary(store: Pick<Store, 'summary'>, partition: string): ReplicaSummary {
+  const { root, trimmedTo, purgedTo, retried } = store.summary(partition) ?? EMPTY_REPLICA;
+  return { root, trimmedTo, purgedTo, retried };
+}
+
+/** The number of records in a replica's summary. */
+export function recordsOf({ root }: Pick<ReplicaSummary, 'root'>): number {
+  return rowCount(root);
+}
+
+/** Snapshots as many leading partitions as fit in a page, at least one. A large one may be incomplete. */
+export function partitionSnapshots(
+  store: RangeStore & Pick<Store, 'summary'>,
+  partitions: readonly string[],
+): PartitionSnapshot[] {
+  const snapshots: PartitionSnapshot[] = [];
+  let bytes = 0;
+  let records = 0;
+  for (const partition of partitions) {
+    const side = replicaSummary(store, partition);
+    records += recordsOf(side);
+    if (snapshots.length > 0 && (bytes >= PAGE_BYTES_MAX || records > LIMITS.fillPageRecords)) break;
+    const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: LIMITS.batchRecordsMax };
+    const { frames } = store.readRange(partition, range, PAGE_BYTES_MAX);
+    const group = packItems(partition, frames);
+    bytes += group.bytes.length;
+    snapshots.push({ records: group, side });
+  }
+  return snapshots;
+}
+
+/** Whether the snapshot has all the records in its summary. Corrupt or excess ones may be missing. */
+export function isWhole({ records, side }: PartitionSnapshot): boolean {
+  return records.ends.length === recordsOf(side);
+}
+
+/** Throws MALFORMED unless the snapshots cover a prefix of the requested partitions. */
+export function checkSnapshots(requested: readonly string[], snapshots: readonly PartitionSnapshot[]): void {
+  const isValid =
+    snapshots.length >= Math.min(1, requested.length) &&
+    snapshots.length <= requested.length &&
+    snapshots.every(
+      ({ records, side }, i) => records.partition === requested[i] && side.root.length === ROW_BYTES,
+    );
+  if (!isValid) throw new MendlogError('MALFORMED', 'the snapshots do not match the requested partitions');
+}

@@ -1,0 +1,145 @@
+/**
+ * Compares segments of two replicas with a sketch, which yields the differences from a few symbols regardless
+ * of segment size. A pure state machine within a session.
+ *
+ *   start --> held (what is here) --> symbols (of the peer) --complete--> found
+ *     ^                                 | ^ \--too few---/|
+ *     \-------its records changed-------/                 \-wrong, or as much as a listing--> failed
+ *
+ * Local records are read once and kept, at 24 bytes each, so all local symbols describe one instant. The peer
+ * is stateless: each response includes the digest row of the records behind its symbols. If that row changes,
+ * the symbols are inconsistent and the sketch restarts with the last requested size.
+ *
+ * Each decoded item is checked: it must be in the segments, and be present or absent locally as it claims.
+ * Otherwise the sketch fails and the segments are listed. Plausible but wrong results (a faulty peer or a
+ * 64-bit collision) are caught by the next round's root comparison. If two records ever share a version, both
+ * are transferred and the store keeps the winner.
+ */
+
+import { LIMITS } from '../../common/limits.js';
+import { CELL_BYTES, type DigestKernel, ROW_BYTES, TAG_BYTES } from '../../digest/kernel.js';
+import { type IndexRange, joinedRanges, rowIndexOf } from '../../digest/layout.js';
+import { SketchDecoder, type SketchItem } from '../../digest/sketch-decoder.js';
+import { toMendlogError } from '../../errors/mendlog-error.js';
+import { hasPrefix, type RecordItem } from '../../protocol/record-items.js';
+import { type SketchPlan, symbolsAfter } from './plan-diff.js';
+import type { HeldRecords, SymbolsResponse } from './serve-symbols.js';
+
+export type SketchStep =
+  /** Read the local records of these segments with heldRecords(). */
+  | { readonly need: 'held'; readonly segments: readonly IndexRange[] }
+  /** Request symbols for these segments from the peer's serveSymbols(). */
+  | {
+      readonly need: 'symbols';
+      readonly segments: readonly IndexRange[];
+      readonly first: number;
+      readonly symbols: number;
+    };
+
+export interface SketchFindings {
+  readonly need: 'findings';
+  readonly onlyHere: readonly RecordItem[];
+  readonly onlyThere: readonly RecordItem[];
+  readonly recordsCompared: number;
+}
+
+const FAILED = { need: 'listing' } as const;
+
+/** Maximum restarts caused by changes to the peer's records. */
+const RESTARTS_MAX = 2;
+
+export class SegmentSketch {
+  readonly #kernel: DigestKernel;
+  readonly #plan: SketchPlan;
+  readonly #segments: readonly IndexRange[];
+  #wanted: number;
+  #held: HeldRecords = { counters: new Float64Array(0), tags: new Uint8Array(0) };
+  #decoder: SketchDecoder;
+  #row: Uint8Array | undefined;
+  #restarts = 0;
+
+  constructor(kernel: DigestKernel, plan: SketchPlan) {
+    this.#kernel = kernel;
+    this.#plan = plan;
+    this.#segments = joinedRanges(plan.segments, (index) => ({ from: index, to: index }));
+    this.#wanted = plan.symbols;
+    this.#decoder = new SketchDecoder(kernel, { symbolsMax: LIMITS.sketchSymbolsMax });
+  }
+
+  get segments(): readonly number[] {
+    return this.#plan.segments;
+  }
+
+  start(): SketchStep {
+    this.#decoder = new SketchDecoder(this.#kernel, { symbolsMax: LIMITS.sketchSymbolsMax });
+    this.#row = undefined;
+    return { need: 'held', segments: this.#segments };
+  }
+
+  held(records: HeldRecords | undefined): SketchStep | typeof FAILED {
+    if (records === undefined) return FAILED;
+    this.#held = records;
+    return this.#requestSymbols();
+  }
+
+  symbols(response: SymbolsResponse | undefined): SketchStep | SketchFindings | typeof FAILED {
+    if (response === undefined || response.row.length !== ROW_BYTES) return FAILED;
+    if (this.#row?.some((byte, i) => byte !== response.row[i])) {
+      return this.#restarts++ < RESTARTS_MAX ? this.start() : FAILED;
+    }
+    this.#row = response.row;
+    if (!this.#takes(response.message)) return FAILED;
+    // @mutation incomplete-sketch-believed
+    if (this.#decoder.complete) return this.#findings();
+    const { symbols, differencesEstimate } = this.#decoder;
+    const wanted = symbolsAfter({ symbols, differences: differencesEstimate }, this.#plan);
+    if (wanted === undefined) return FAILED;
+    this.#wanted = wanted;
+    return this.#requestSymbols();
+  }
+
+  #requestSymbols(): SketchStep {
+    const first = this.#decoder.symbols;
+    return { need: 'symbols', segments: this.#segments, first, symbols: this.#wanted - first };
+  }
+
+  /** Decodes a message. Returns whether it held the requested symbols and was consistent. */
+  #takes(message: Uint8Array): boolean {
+    const first = this.#decoder.symbols;
+    const own = new Uint8Array((this.#wanted - first) * CELL_BYTES);
+    this.#kernel.addToSketch(own, first, this.#held.counters, this.#held.tags, 1);
+    try {
+      this.#decoder.push(message, own);
+    } catch (thrown) {
+      if (toMendlogError(thrown).code !== 'MALFORMED') throw thrown;
+      return false;
+    }
+    return this.#decoder.symbols === this.#wanted;
+  }
+
+  #findings(): SketchFindings | typeof FAILED {
+    const items = this.#decoder.items();
+    const found = new Set(items.map(({ counter }) => counter));
+    const tagsHere = new Map<number, Uint8Array[]>();
+    for (const [i, counter] of this.#held.counters.entries()) {
+      if (!found.has(counter)) continue;
+      const tag = this.#held.tags.subarray(i * TAG_BYTES, (i + 1) * TAG_BYTES);
+      const tags = tagsHere.get(counter);
+      if (tags === undefined) tagsHere.set(counter, [tag]);
+      else tags.push(tag);
+    }
+    const fits = ({ counter, tagPrefix, side }: SketchItem) => {
+      const isHere = tagsHere.get(counter)?.some((tag) => hasPrefix(tag, tagPrefix)) === true;
+      const segment = rowIndexOf(counter, 0);
+      return (
+        isHere === (side === 'here') &&
+        this.#segments.some(({ from, to }) => from <= segment && segment <= to)
+      );
+    };
+    if (!items.every(fits)) return FAILED;
+    const onlyHere = items.filter(({ side }) => side === 'here');
+    const onlyThere = items.filter(({ side }) => side === 'there');
+    const recordsCompared = this.#held.counters.length + onlyThere.length;
+    return { need: 'findings', onlyHere, onlyThere, recordsCompared };
+  }
+}

@@ -1,0 +1,300 @@
+/**
+ * An anti-entropy session finds and transfers exactly the records in which two replicas of a partition
+ * differ. It is a pure state machine: the caller performs each step and passes in the result.
+ *
+ *   roots --differ--> rows (top level) --> rows (next level) ... --> sketches --> listings --> transfer
+ *   | ^ ^\--equal--> nothing (done)                                      ^  \--failed--^ ^          |
+ *   | | |                                                                \------ next ----+----------/
+ *   | | \------------------------------ next round, compare again ----------------------------------/
+ *   v |
+ *   trim or purge, if the watermarks or the remembered trimmed appends differ. The lower watermark is raised
+ *   before comparing, so that records that one replica has discarded do not come back from the other.
+ *
+ * Cost is proportional to the differences. Equal replicas exchange one root; one lost record costs a row list
+ * per level and a sketch of one segment. Segments with few records or many differences are listed instead
+ * (plan-diff.ts). So are those whose sketch fails, after which the session uses no more sketches. Writes in
+ * flight look like differences, but transferring them is harmless because applying a record is idempotent.
+ * Rounds, segments, symbols and listing continuations are all bounded, and the next session finds the
+ * remainder. A root, row or listing outside the request ends the session with MALFORMED.
+ */
+
+import { LIMITS } from '../../common/limits.js';
+import type { DigestKernel } from '../../digest/kernel.js';
+import { ROW_BYTES } from '../../digest/kernel.js';
+import {
+  allRows,
+  childRanges,
+  DIGEST_LAYOUT,
+  type IndexRange,
+  segmentCounters,
+} from '../../digest/layout.js';
+import { rowCount } from '../../digest/row-count.js';
+import { MendlogError } from '../../errors/mendlog-error.js';
+import type { Listing } from '../../protocol/listing.js';
+import type { RecordItem } from '../../protocol/record-items.js';
+import type { DifferingSegment } from './plan-diff.js';
+import { recordsOfRows } from './rows-of-records.js';
+import { type CompareStep, type RoundStep, SegmentRound } from './segment-round.js';
+import type { HeldRecords, SymbolsResponse } from './serve-symbols.js';
+
+/** Summarises a replica's partition: a 24-byte root digest and the trim and purge watermarks. */
+export interface ReplicaSummary {
+  readonly root: Uint8Array;
+  readonly trimmedTo: number;
+  readonly purgedTo: number;
+  /** The hash of its trimmed retried appends. Older nodes do not report it. */
+  readonly retried?: Uint8Array | undefined;
+}
+
+/** Whether two replicas have nothing to exchange, including watermarks. */
+export function summariesAreEqual(a: ReplicaSummary, b: ReplicaSummary): boolean {
+  return (
+    a.trimmedTo === b.trimmedTo &&
+    a.purgedTo === b.purgedTo &&
+    a.root.length === b.root.length &&
+    a.root.every((byte, i) => byte === b.root[i]) &&
+    rememberTheSame(a, b)
+  );
+}
+
+/** Whether both replicas remember the same trimmed retried appends. */
+export function rememberTheSame(
+  { retried: a }: Pick<ReplicaSummary, 'retried'>,
+  { retried: b }: Pick<ReplicaSummary, 'retried'>,
+): boolean {
+  if (a === undefined || b === undefined) return true;
+  return a.length === b.length && a.every((byte, i) => byte === b[i]);
+}
+
+/** The session's next step. It applies to both replicas unless noted. */
+export type SessionStep =
+  | { readonly need: 'roots' }
+  /** Trim both replicas to this counter. If `withRetried`, also exchange their `retriedAppends`. */
+  | { readonly need: 'trim'; readonly trimTo: number; readonly withRetried: boolean }
+  /** Purge tombstones up to this counter on both replicas. */
+  | { readonly need: 'purge'; readonly purgeTo: number }
+  | { readonly need: 'rows'; readonly level: number; readonly ranges: readonly IndexRange[] }
+  | CompareStep
+  /**
+   * Transfer these records, which the sender resolves with serveItems(). Both replicas have purged at least
+   * up to `purgedTo`.
+   */
+  | {
+      readonly need: 'transfer';
+      readonly pull: readonly RecordItem[];
+      readonly push: readonly RecordItem[];
+      readonly purgedTo: number;
+    }
+  | { readonly need: 'nothing'; readonly outcome: SessionOutcome };
+
+export interface SessionOutcome {
+  /** The roots were equal when they were last compared. */
+  readonly equal: boolean;
+  /**
+   * This node now has everything the peer held when the session began: the roots are equal, or the last round
+   * transferred all that it found. False if the roots differed but the round found nothing, because then the
+   * rows, symbols or listings hid a difference.
+   */
+  readonly isWhole: boolean;
+  readonly rounds: number;
+  /** Records found missing on each replica, whether or not they were transferred. */
+  readonly missingHere: number;
+  readonly missingThere: number;
+  readonly recordsCompared: number;
+  /** The counter ranges of differing segments, with adjacent ones merged. At most DIFFERENCES_MAX. */
+  readonly differences: readonly IndexRange[];
+}
+
+export interface SessionOptions {
+  /** Find the differences once, without transferring anything. */
+  readonly preview: boolean;
+  /** Stop after the first complete round. In a busy partition, more rounds only chase writes in flight. */
+  readonly isBrief?: boolean;
+}
+
+const DIFFERENCES_MAX = 1000;
+
+export class AntiEntropySession {
+  readonly #kernel: DigestKernel;
+  readonly #preview: boolean;
+  readonly #isBrief: boolean;
+  #level = DIGEST_LAYOUT.levels - 1;
+  /** The rows last requested. Responses must stay within them. */
+  #requestedRows: readonly IndexRange[] = [];
+  #segments: SegmentRound | undefined;
+  #hasSketchFailed = false;
+  /** Whether the current round, and the last finished round, covered every difference. */
+  #isRoundWhole = false;
+  #isWhole = false;
+  /** Differences that this round has found. */
+  #found = 0;
+  #raises = 0;
+  #trimmedTo = 0;
+  #purgedTo = 0;
+  #rounds = 0;
+  #missingHere = 0;
+  #missingThere = 0;
+  #recordsCompared = 0;
+  readonly #differences: { from: number; to: number }[] = [];
+
+  constructor(kernel: DigestKernel, options: SessionOptions) {
+    this.#isBrief = options.isBrief ?? false;
+    this.#kernel = kernel;
+    this.#preview = options.preview;
+  }
+
+  start(): SessionStep {
+    return { need: 'roots' };
+  }
+
+  roots(here: ReplicaSummary, there: ReplicaSummary): SessionStep {
+    if (there.root.length !== ROW_BYTES)
+      throw new MendlogError('MALFORMED', 'a root digest has the wrong length');
+    if (![there.trimmedTo, there.purgedTo].every(Number.isSafeInteger))
+      throw new MendlogError('MALFORMED', 'a watermark is not a counter');
+    // Watermarks may keep rising, so the number of attempts to match them is bounded.
+    if (!this.#preview && this.#raises < LIMITS.sessionRoundsMax) {
+      const [trimTo, purgeTo] = [
+        Math.max(here.trimmedTo, there.trimmedTo),
+        Math.max(here.purgedTo, there.purgedTo),
+      ];
+      const withRetried = !rememberTheSame(here, there);
+      // @mutation trim-not-merged
+      const differs = {
+        trim: here.trimmedTo !== there.trimmedTo || withRetried,
+        purge: here.purgedTo !== there.purgedTo,
+      };
+      if (differs.trim || differs.purge) this.#raises++;
+      if (differs.trim) return { need: 'trim', trimTo, withRetried };
+      if (differs.purge) return { need: 'purge', purgeTo };
+    }
+    this.#trimmedTo = Math.max(here.trimmedTo, there.trimmedTo);
+    this.#purgedTo = Math.min(here.purgedTo, there.purgedTo);
+    if (here.root.every((byte, i) => byte === there.root[i])) return this.#end(true);
+    if (this.#rounds >= LIMITS.sessionRoundsMax) return this.#end(false);
+    this.#rounds++;
+    this.#isRoundWhole = true;
+    this.#found = 0;
+    // A small partition has no more segments than one step down the tree could return.
+    const isSmall = Math.max(rowCount(here.root), rowCount(there.root)) <= DIGEST_LAYOUT.fanout;
+    const level = isSmall ? 0 : DIGEST_LAYOUT.levels - 1;
+    return this.#requestRows(level, [allRows(level)]);
+  }
+
+  /** Both replicas have raised their watermarks. */
+  raised(): SessionStep {
+    return { need: 'roots' };
+  }
+
+  /** Takes both replicas' indexed rows for the requested ranges. */
+  rows(here: Uint8Array, there: Uint8Array): SessionStep {
+    const capacity =
+      this.#level === 0 ? LIMITS.sessionSegmentsMax : Math.ceil(LIMITS.rowsMax / DIGEST_LAYOUT.fanout);
+    const indexes = new Float64Array(capacity);
+    const count = this.#kernel.diffRows(here, there, indexes);
+    if (count === capacity) this.#isRoundWhole = false;
+    const differing = [...indexes.subarray(0, count)];
+    const unexpected = differing.find(
+      (index) => !this.#requestedRows.some(({ from, to }) => from <= index && index <= to),
+    );
+    if (unexpected !== undefined) throw new MendlogError('MALFORMED', `row ${unexpected} was not requested`);
+    if (differing.length === 0) return this.#nextRound();
+    if (this.#level > 0) return this.#requestRows(this.#level - 1, childRanges(differing));
+    for (const segment of differing) this.#noteDifference(segmentCounters(segment));
+    const [recordsHere, recordsThere] = [recordsOfRows(here), recordsOfRows(there)];
+    const segments = differing.map((segment): DifferingSegment => {
+      return {
+        segment,
+        recordsHere: recordsHere.get(segment) ?? 0,
+        recordsThere: recordsThere.get(segment) ?? 0,
+      };
+    });
+    this.#segments = new SegmentRound(this.#kernel, segments, {
+      trimmedTo: this.#trimmedTo,
+      usesSketches: !this.#hasSketchFailed,
+    });
+    return this.#go(this.#segments.next());
+  }
+
+  /** Takes the local records of the requested segments; undefined if there are too many for a sketch. */
+  held(records: HeldRecords | undefined): SessionStep {
+    return this.#go(this.#running.held(records));
+  }
+
+  /** Takes the peer's symbols; undefined if it has too many records for a sketch. */
+  symbols(response: SymbolsResponse | undefined): SessionStep {
+    return this.#go(this.#running.symbols(response));
+  }
+
+  /**
+   * Takes both replicas' listings, one per requested range. If a segment does not fit in one listing, the
+   * rest is requested later in the round.
+   */
+  listings(here: readonly Listing[], there: readonly Listing[]): SessionStep {
+    return this.#go(this.#running.listings(here, there));
+  }
+
+  /** Ends a transfer. `missing` counts records that could not be pulled, which make the round incomplete. */
+  transferred(missing: number): SessionStep {
+    if (missing > 0) this.#isRoundWhole = false;
+    return this.#go(this.#running.next());
+  }
+
+  #go(step: RoundStep): SessionStep {
+    switch (step.need) {
+      case 'differences': {
+        // @mutation pushed-nothing
+        const { pull, push } = step;
+        this.#missingHere += pull.length;
+        this.#missingThere += push.length;
+        this.#found += pull.length + push.length;
+        this.#recordsCompared += step.recordsCompared;
+        if (this.#preview || pull.length + push.length === 0) return this.#go(this.#running.next());
+        return { need: 'transfer', pull, push, purgedTo: this.#purgedTo };
+      }
+      case 'end':
+        if (!step.isWhole) this.#isRoundWhole = false;
+        this.#hasSketchFailed ||= step.hasSketchFailed;
+        return this.#nextRound();
+      default:
+        return step;
+    }
+  }
+
+  get #running(): SegmentRound {
+    if (this.#segments === undefined) throw new Error('no segments are being compared');
+    return this.#segments;
+  }
+
+  #requestRows(level: number, ranges: readonly IndexRange[]): SessionStep {
+    this.#level = level;
+    this.#requestedRows = ranges;
+    return { need: 'rows', level, ranges };
+  }
+
+  #nextRound(): SessionStep {
+    this.#isWhole = this.#isRoundWhole && this.#found > 0 && !this.#preview;
+    return this.#preview || (this.#isBrief && this.#isRoundWhole) ? this.#end(false) : { need: 'roots' };
+  }
+
+  #noteDifference(range: IndexRange): void {
+    const last = this.#differences.at(-1);
+    if (last !== undefined && last.to + 1 === range.from) last.to = range.to;
+    else if (this.#differences.length < DIFFERENCES_MAX) this.#differences.push({ ...range });
+  }
+
+  #end(equal: boolean): SessionStep {
+    return {
+      need: 'nothing',
+      outcome: {
+        equal,
+        isWhole: equal || this.#isWhole,
+        rounds: this.#rounds,
+        missingHere: this.#missingHere,
+        missingThere: this.#missingThere,
+        recordsCompared: this.#recordsCompared,
+        differences: this.#differences,
+      },
+    };
+  }
+}

@@ -1,0 +1,143 @@
+/**
+ * Purges a partition's tombstones, but only with proof that it is safe: otherwise a replica that missed a
+ * deletion would resurrect the record. A pure state machine: the caller performs each step on the replicas.
+ *
+ *   states --> [ purge, on those that lag ] --> fence, on all --> digests, of all
+ *                                                                | ^  \--equal--> purge, on all --> done
+ *                                                                v |
+ *                                             sessions, with those that differ
+ *
+ * The proof: once every replica has the fence, only repairs can add records at or below it, and the replicas
+ * are identical there. So no replica holds a record that those tombstones deleted. After purging, a replica
+ * accepts no new records at or below the watermark, so a repair still in flight cannot resurrect one. See
+ * docs/consistency.md for the cost.
+ *
+ * Every replica must take part. One that has purged less than the others catches up first.
+ */
+import { MendlogError } from '../../errors/mendlog-error.js';
+
+/** A replica's fence and purge watermark. */
+export interface PurgeState {
+  readonly fencedTo: number;
+  readonly purgedTo: number;
+}
+
+/** Adds the digest of a replica's records at or below the fence; undefined if it is unavailable. */
+export interface PurgeDigest extends PurgeState {
+  readonly digest: Uint8Array | undefined;
+}
+
+/** The next step. It applies to all replicas unless it lists `nodes`. */
+export type PurgeStep =
+  | { readonly need: 'states' }
+  | { readonly need: 'fence'; readonly counter: number; readonly purgedTo: number }
+  | { readonly need: 'digests'; readonly upTo: number }
+  /** Run a session with each of these nodes. */
+  | { readonly need: 'sessions'; readonly nodes: readonly string[] }
+  | { readonly need: 'purge'; readonly counter: number; readonly nodes: readonly string[] }
+  | { readonly need: 'nothing'; readonly outcome: PurgeOutcome };
+
+export type PurgeOutcome =
+  /** All replicas were instructed to purge. */
+  | 'purged'
+  /** Everything old enough is already purged. */
+  | 'idle'
+  /** The replicas kept differing, or one changed during the attempt. Retry later. */
+  | 'unproven';
+
+/** Maximum rounds of sessions with differing replicas. */
+const SESSIONS_MAX = 3;
+/** Maximum attempts to catch up lagging replicas. */
+const CATCH_UPS_MAX = 2;
+
+export class TombstonePurge {
+  readonly #self: string;
+  readonly #replicas: readonly string[];
+  readonly #settledHead: number;
+  #counter = 0;
+  #purgedTo = 0;
+  #catchUps = 0;
+  #sessions = 0;
+  #isProven = false;
+
+  /** `settledHead` was seen at least two write timeouts ago, so no write at or below it is in flight. */
+  constructor(options: { self: string; primaries: readonly string[]; settledHead: number }) {
+    this.#self = options.self;
+    this.#replicas = options.primaries;
+    this.#settledHead = options.settledHead;
+  }
+
+  /** The replicas are fenced and identical up to the counter of the current `purge` step. */
+  get isProven(): boolean {
+    return this.#isProven;
+  }
+
+  start(): PurgeStep {
+    return { need: 'states' };
+  }
+
+  states(states: ReadonlyMap<string, PurgeState>): PurgeStep {
+    const all = this.#ofAll(states);
+    this.#purgedTo = Math.max(...all.map(({ purgedTo }) => purgedTo));
+    const lagging = this.#replicas.filter((node) => states.get(node)?.purgedTo !== this.#purgedTo);
+    if (lagging.length > 0) {
+      if (this.#catchUps++ >= CATCH_UPS_MAX) return end('unproven');
+      return { need: 'purge', counter: this.#purgedTo, nodes: lagging };
+    }
+    this.#counter = Math.max(this.#settledHead, ...all.map(({ fencedTo }) => fencedTo));
+    if (this.#counter <= this.#purgedTo) return end('idle');
+    return { need: 'fence', counter: this.#counter, purgedTo: this.#purgedTo };
+  }
+
+  /** Takes, per replica, whether it raised the fence. */
+  fenced(raised: ReadonlyMap<string, boolean>): PurgeStep {
+    if (this.#ofAll(raised).includes(false)) return end('unproven');
+    return { need: 'digests', upTo: this.#counter };
+  }
+
+  digests(digests: ReadonlyMap<string, PurgeDigest>): PurgeStep {
+    // A store that was replaced meanwhile does not have the fence.
+    const isSame = ({ fencedTo, purgedTo }: PurgeState) =>
+      fencedTo >= this.#counter && purgedTo === this.#purgedTo;
+    if (!this.#ofAll(digests).every(isSame)) return end('unproven');
+    const own = digests.get(this.#self)?.digest;
+    // @mutation one-replica-not-asked
+    const differing = this.#replicas.filter((node) => !isEqual(own, digests.get(node)?.digest));
+    // @mutation purged-without-proof
+    if (differing.length === 0) {
+      this.#isProven = true;
+      return { need: 'purge', counter: this.#counter, nodes: this.#replicas };
+    }
+    const peers = differing.filter((node) => node !== this.#self);
+    if (peers.length === 0 || this.#sessions++ >= SESSIONS_MAX) return end('unproven');
+    return { need: 'sessions', nodes: peers };
+  }
+
+  /** The sessions have finished. */
+  compared(): PurgeStep {
+    return { need: 'digests', upTo: this.#counter };
+  }
+
+  /** The nodes have purged, or will on a later attempt. */
+  purged(): PurgeStep {
+    return this.#isProven ? end('purged') : { need: 'states' };
+  }
+
+  /** Throws if a response is missing, since the proof needs all of them. */
+  #ofAll<Response>(responses: ReadonlyMap<string, Response>): Response[] {
+    return this.#replicas.map((node) => {
+      const response = responses.get(node);
+      if (response === undefined)
+        throw new MendlogError('UNREACHABLE', `${node} did not take part in a purge`);
+      return response;
+    });
+  }
+}
+
+function end(outcome: PurgeOutcome): PurgeStep {
+  return { need: 'nothing', outcome };
+}
+
+function isEqual(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
+  return a !== undefined && b !== undefined && a.length === b.length && a.every((byte, i) => byte === b[i]);
+}

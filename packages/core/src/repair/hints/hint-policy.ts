@@ -1,0 +1,56 @@
+/**
+ * The rules of hinted handoff (after DeCandia et al., "Dynamo", SOSP 2007), as pure functions.
+ *
+ * A hint records that a target has not acknowledged a record. Hints are replayed in order once the target is
+ * up. Only failures at a target believed to be up count as attempts. The delay between attempts doubles, with
+ * jitter so that coordinators do not retry in step. A hint ends as replayed, expired (by age), failed (by
+ * attempts) or dropped (by an operator). In the last three cases anti-entropy must deliver the record.
+ */
+import { backoffMs } from '../../common/backoff.js';
+
+export interface HintPolicy {
+  readonly expiryMs: number;
+  readonly attemptsMax: number;
+  readonly backoffMs: number;
+  readonly backoffMaxMs: number;
+}
+
+export const HINT_POLICY_DEFAULT: HintPolicy = {
+  expiryMs: 3 * 60 * 60 * 1000,
+  attemptsMax: 3,
+  backoffMs: 1000,
+  backoffMaxMs: 60_000,
+};
+
+export interface HintState {
+  readonly createdAtMs: number;
+  readonly attempts: number;
+  readonly nextAttemptAtMs: number;
+}
+
+export type HintDecision =
+  | { readonly do: 'replay' }
+  | { readonly do: 'wait'; readonly untilMs: number }
+  | { readonly do: 'end'; readonly as: 'expired' | 'failed' };
+
+/** Decides what to do with a hint. One whose target is down can only expire. */
+export function decideHint(hint: HintState, nowMs: number, policy: HintPolicy): HintDecision {
+  if (nowMs >= hint.createdAtMs + policy.expiryMs) return { do: 'end', as: 'expired' };
+  if (hint.attempts >= policy.attemptsMax) return { do: 'end', as: 'failed' };
+  // A remaining delay above the maximum backoff means that the clock was set back.
+  const leftMs = hint.nextAttemptAtMs - nowMs;
+  if (leftMs > 0 && leftMs <= policy.backoffMaxMs) return { do: 'wait', untilMs: hint.nextAttemptAtMs };
+  return { do: 'replay' };
+}
+
+/** The hint's state after a failed attempt. `jitter` is random in [0, 1). */
+export function hintAfterFailure(
+  hint: HintState,
+  nowMs: number,
+  jitter: number,
+  policy: HintPolicy,
+): HintState {
+  const attempts = hint.attempts + 1;
+  const waitMs = backoffMs({ firstMs: policy.backoffMs, maxMs: policy.backoffMaxMs }, attempts, jitter);
+  return { ...hint, attempts, nextAttemptAtMs: nowMs + Math.round(waitMs) };
+}

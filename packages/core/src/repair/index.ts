@@ -1,0 +1,112 @@
+/** `@mendlog/core/repair`: hints, anti-entropy and the recovery of a replica. */
+export {
+  Exchange,
+  type ExchangedPartition,
+  type ExchangeStep,
+  type MovedPartition,
+} from './anti-entropy/exchange.js';
+export { JobList } from './anti-entropy/job-list.js';
+export {
+  isJobDue,
+  JOB_POLICY,
+  JOB_PRIORITIES,
+  JOB_REASONS,
+  JOB_STATUSES,
+  type Job,
+  type JobFindings,
+  type JobProgress,
+  type JobReason,
+  type JobStatus,
+  jobAfterRestart,
+  jobCancelled,
+  jobCompleted,
+  jobFailed,
+  jobLeft,
+  jobMoved,
+  jobStarted,
+  newJob,
+  nextJobs,
+} from './anti-entropy/job-states.js';
+export { missingRanges, RANGE_ROWS, type StreamedPage, streamedPage } from './anti-entropy/missing-ranges.js';
+export {
+  checkSnapshots,
+  EMPTY_REPLICA,
+  isWhole,
+  type PartitionSnapshot,
+  partitionSnapshots,
+  replicaSummary,
+} from './anti-entropy/partition-snapshots.js';
+export { type ItemsResponse, serveItems, unreadItems } from './anti-entropy/serve-items.js';
+export {
+  type HeldRecords,
+  type HeldRequest,
+  heldRecords,
+  type SymbolsRequest,
+  type SymbolsResponse,
+  serveSymbols,
+} from './anti-entropy/serve-symbols.js';
+export {
+  AntiEntropySession,
+  type ReplicaSummary,
+  rememberTheSame,
+  type SessionOptions,
+  type SessionOutcome,
+  type SessionStep,
+  summariesAreEqual,
+} from './anti-entropy/session.js';
+export { SettledHeads } from './anti-entropy/settled-heads.js';
+export {
+  type PurgeDigest,
+  type PurgeOutcome,
+  type PurgeState,
+  type PurgeStep,
+  TombstonePurge,
+} from './anti-entropy/tombstone-purge.js';
+export {
+  type ReplicaVerdict,
+  UnverifiedPartitions,
+  VERIFIED_MAX,
+} from './anti-entropy/unverified-partitions.js';
+export {
+  decideHint,
+  HINT_POLICY_DEFAULT,
+  type HintDecision,
+  type HintPolicy,
+  type HintState,
+  hintAfterFailure,
+} from './hints/hint-policy.js';
+export {
+  carriedBytes,
+  checkHint,
+  hintedPartitions,
+  hintedRecords,
+  hintedVersions,
+  hintWithout,
+} from './hints/hinted-records.js';
+export { planReplay } from './hints/replay-plan.js';
+export { COMPARED_PAGE_MAX, type ComparedPage } from './recovery/catch-up.js';
+export {
+  type ClusterClaim,
+  type ClusterIdentity,
+  type ClusterRelation,
+  clusterRelation,
+  FOUNDERS_MAX,
+  isSameIdentity,
+  mergeIdentities,
+  UNDONE_MAX,
+} from './recovery/cluster-identity.js';
+export type { HandshakeRequest, HandshakeResponse, VoteNote } from './recovery/recovery-marker.js';
+export {
+  type CompareWork,
+  type MarkerReason,
+  type OpenSession,
+  type RecoveryPorts,
+  RecoveryState,
+} from './recovery/recovery-state.js';
+export {
+  hasPassed,
+  RUNS_MAX,
+  type SeenPositions,
+  type StorePosition,
+  type StoreRun,
+} from './recovery/store-history.js';

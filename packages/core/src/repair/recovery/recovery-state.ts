@@ -1,0 +1,318 @@
+/**
+ * Tracks whether this node's store is in sync, and so counts toward reads and counter rounds. An in-sync
+ * store holds everything it ever acknowledged; a wiped, partly lost, restored or replaced one may not.
+ *
+ *   the store has its own recovery marker ---------------------------------------> in sync
+ *   a majority of the nodes is up, all empty, and none remembers another store ---> in sync: new cluster
+ *   else learn the catalog from enough nodes to know every committed placement;
+ *     then, partition by partition: every other replica
+ *     knows of this store --> is compared, and a session fetches its records ----> in sync there
+ *   all nodes know of this store and are done -----------------------------------> in sync; save the marker
+ *
+ * An empty disk cannot know what it replaced, so a store is recovering until it has a marker. All replicas
+ * are notified before any is compared. From then on no coordinator counts the old store's acknowledgements,
+ * so every write it helped acknowledge is on the others by then. See docs/internals/replication.md.
+ *
+ * A synchronous state machine. Its logical clock, the tick, counts the peers notified.
+ */
+import { majorityOf } from '../../quorum/consistency-levels.js';
+import { CatchUp, type ComparedPage } from './catch-up.js';
+import type { HandshakeRequest, HandshakeResponse, VoteNote } from './recovery-marker.js';
+
+export interface RecoveryPorts {
+  readonly self: string;
+  readonly storeId: string;
+  /** The other nodes of the cluster. */
+  readonly others: readonly string[];
+  /** The store held no record when this process opened it. */
+  readonly wasEmpty: boolean;
+  /** The node waits to be added to a cluster, so it must not found one. */
+  readonly isWaiting?: boolean;
+  /** The store comes from a backup, which may be older than the other nodes of its cluster. */
+  readonly isRestored?: boolean;
+  replicaSet(partition: string): readonly string[];
+  isAlive(node: string): boolean;
+  /** Saves the marker. Calls `kept` once it is flushed or `notKept` on failure, never synchronously. */
+  keep(note: VoteNote, occasion: MarkerReason): void;
+  /** Fetches a peer's catalog. Calls `learned` or `notLearned`. */
+  learn(node: string): void;
+  /** Compares a peer's partitions after a name. Calls `compared` or `notCompared` with the same tick. */
+  compare(node: string, work: CompareWork): void;
+  /** A node's store was replaced, so its acknowledgements are lost. Called before any response is sent. */
+  storeReplaced(node: string): void;
+}
+
+/** Before a `recovered` marker is saved, the store must inherit the catalog ballots of all its peers. */
+export type MarkerReason = 'founded' | 'joined' | 'recovered' | 'peer changed';
+
+export interface CompareWork {
+  readonly tick: number;
+  readonly after: string;
+}
+
+/** A partition that needs a session with each of these peers. */
+export interface OpenSession {
+  readonly partition: string;
+  readonly nodes: readonly string[];
+}
+
+/** Heartbeats for which a new cluster waits for all its nodes. After that a majority is enough. */
+const BEATS_FOR_ALL = 4;
+/** Heartbeats for which a restored single node waits to be called. Peers reconnect every four at most. */
+const BEATS_FOR_CALLERS = 8;
+
+export class RecoveryState {
+  readonly #ports: RecoveryPorts;
+  #note: VoteNote | undefined;
+  #isInSync: boolean;
+  /** The store ID that each peer last reported. */
+  readonly #stores: Map<string, string>;
+  readonly #inSyncStores = new Map<string, string>();
+  /** The tick at which each node was notified of this store. */
+  readonly #notifiedAt = new Map<string, number>();
+  /** Per node queried, whether its catalog has been received. */
+  readonly #learned = new Map<string, boolean>();
+  readonly #catchUps = new Map<string, CatchUp>();
+  #isKeeping = false;
+  #tick = 0;
+  #beats = 0;
+  /** A peer reported an existing cluster to which this store is new. */
+  #isNewcomer = false;
+
+  constructor(ports: RecoveryPorts, note: VoteNote | undefined) {
+    this.#ports = ports;
+    this.#isInSync = note?.storeId === ports.storeId;
+    this.#note = this.#isInSync ? note : undefined;
+    this.#stores = new Map(Object.entries(this.#note?.known ?? {}));
+    for (const node of ports.others) this.#catchUps.set(node, new CatchUp());
+  }
+
+  /** Whether this store is in sync on all partitions. */
+  get isInSync(): boolean {
+    return this.#isInSync;
+  }
+
+  isInSyncOn(partition: string): boolean {
+    // @mutation new-store-in-sync
+    return this.#isInSync || this.waitsFor(partition).length === 0;
+  }
+
+  /** Whether a node has reported being in sync on all partitions. If not, it may still be on some. */
+  isNodeInSync(node: string): boolean {
+    if (node === this.#ports.self) return this.#isInSync;
+    const store = this.#inSyncStores.get(node);
+    return store !== undefined && store === this.#stores.get(node);
+  }
+
+  /** The nodes that recovery of this partition is waiting for; empty if it is in sync. */
+  waitsFor(partition: string): readonly string[] {
+    if (this.#isInSync) return [];
+    if (!this.#knowsPlacement) return this.#silent;
+    const others = this.#ports.replicaSet(partition).filter((node) => node !== this.#ports.self);
+    const unnotified = others.filter((node) => !this.#notifiedAt.has(node));
+    if (unnotified.length > 0) return unnotified;
+    const since = Math.max(0, ...others.map((node) => this.#notifiedAt.get(node) ?? 0));
+    // @mutation caught-up-with-one
+    return others.filter((node) => this.#catchUps.get(node)?.hasBrought(partition, since) !== true);
+  }
+
+  /** The nodes that recovery as a whole is waiting for; empty if the store is in sync. */
+  get missing(): readonly string[] {
+    if (this.#isInSync) return [];
+    return this.#knowsPlacement ? this.#ports.others.filter((node) => !this.#isDone(node)) : this.#silent;
+  }
+
+  /** Handles a peer's handshake request and returns the response. */
+  onHandshakeRequest(node: string, { storeId, votes }: HandshakeRequest): HandshakeResponse {
+    this.#sees(node, storeId, votes);
+    const knows =
+      this.#note?.known[node] === storeId
+        ? 'you'
+        : this.#note === undefined && this.#ports.wasEmpty && !this.#isNewcomer
+          ? 'nothing'
+          : 'another';
+    return { storeId: this.#ports.storeId, votes: this.#isInSync, knows };
+  }
+
+  /** Handles a peer's handshake response, which confirms that it knows of this store. */
+  onHandshakeResponse(node: string, { storeId, votes, knows }: HandshakeResponse): void {
+    this.#sees(node, storeId, votes);
+    if (this.#isInSync || !this.#ports.others.includes(node)) return;
+    if (knows === 'another') this.#isNewcomer = true;
+    if (!this.#notifiedAt.has(node)) this.#markNotified(node);
+    this.#found();
+    this.#proceed();
+  }
+
+  /** The store was empty when it was added to the cluster, so it has nothing to recover. */
+  joined(): void {
+    if (!this.#isInSync) this.#keep({}, 'joined');
+  }
+
+  /** Called with each round of heartbeats. */
+  beat(): void {
+    this.#beats++;
+    if (this.#isInSync) this.#remember();
+    else {
+      this.#found();
+      this.#proceed();
+    }
+  }
+
+  learned(node: string): void {
+    this.#learned.set(node, true);
+    this.#proceed();
+  }
+
+  /** The next heartbeat tries again. */
+  notLearned(node: string): void {
+    this.#learned.delete(node);
+  }
+
+  compared(node: string, tick: number, page: ComparedPage): void {
+    const catchUp = this.#catchUps.get(node);
+    if (catchUp?.beganAt !== tick) return;
+    catchUp.compared(page);
+    this.#proceed();
+  }
+
+  notCompared(node: string, tick: number): void {
+    const catchUp = this.#catchUps.get(node);
+    if (catchUp?.beganAt === tick) catchUp.notCompared();
+  }
+
+  /** Partitions that differ from a peer's. */
+  get open(): ReadonlySet<string> {
+    return new Set(this.#isInSync ? [] : [...this.#catchUps.values()].flatMap(({ open }) => [...open]));
+  }
+
+  /** Whether recovery will fetch this node's records of the partition, so that no other repair needs to. */
+  brings(partition: string, node: string): boolean {
+    const catchUp = this.#catchUps.get(node);
+    if (this.#isInSync || !this.#knowsPlacement || catchUp === undefined || catchUp.beganAt === 0)
+      return false;
+    return !catchUp.hasBrought(partition, catchUp.beganAt);
+  }
+
+  /** Up to `countMax` sessions to run now. Skips partitions that the two nodes no longer share. */
+  nextSessions(countMax: number): OpenSession[] {
+    const sessions = new Map<string, string[]>();
+    if (this.#isInSync) return [];
+    for (const [node, catchUp] of this.#catchUps) {
+      for (const partition of catchUp.open) {
+        const nodes = sessions.get(partition);
+        if (nodes === undefined && sessions.size >= countMax) continue;
+        const replicas = this.#ports.replicaSet(partition);
+        if (!replicas.includes(node) || !replicas.includes(this.#ports.self)) catchUp.brought(partition);
+        else if (nodes !== undefined) nodes.push(node);
+        else sessions.set(partition, [node]);
+      }
+    }
+    this.#proceed();
+    return [...sessions].map(([partition, nodes]) => ({ partition, nodes }));
+  }
+
+  /** Read this when a session begins, and pass it to `brought`. */
+  get tick(): number {
+    return this.#tick;
+  }
+
+  /** A session that began at this tick has fetched all of the peer's records of the partition. */
+  brought(partition: string, node: string, tick: number): void {
+    const catchUp = this.#catchUps.get(node);
+    if (this.#isInSync || catchUp === undefined || tick < catchUp.beganAt) return;
+    catchUp.brought(partition);
+    this.#proceed();
+  }
+
+  /** The marker has been flushed. */
+  kept(note: VoteNote): void {
+    this.#isKeeping = false;
+    this.#note = note;
+    this.#isInSync = true;
+  }
+
+  /** The marker could not be saved. The next heartbeat retries. */
+  notKept(): void {
+    this.#isKeeping = false;
+  }
+
+  #sees(node: string, storeId: string, votes: boolean): void {
+    if (!this.#ports.others.includes(node)) return;
+    const before = this.#stores.get(node);
+    this.#stores.set(node, storeId);
+    if (votes) this.#inSyncStores.set(node, storeId);
+    if (before !== undefined && before !== storeId) this.#ports.storeReplaced(node);
+  }
+
+  #markNotified(node: string): void {
+    this.#tick++;
+    this.#notifiedAt.set(node, this.#tick);
+    for (const peer of this.#notifiedAt.keys()) this.#catchUps.get(peer)?.begin(this.#tick);
+  }
+
+  /** Founds a new cluster if the conditions hold, which makes the nodes present in sync. */
+  #found(): void {
+    const { others, wasEmpty, isWaiting = false } = this.#ports;
+    if (this.#isInSync || this.#isNewcomer || isWaiting || (!wasEmpty && others.length > 0)) return;
+    const here = others.filter((node) => this.#ports.isAlive(node) && this.#notifiedAt.has(node));
+    const isEnough =
+      here.length === others.length ||
+      (this.#beats >= BEATS_FOR_ALL && here.length + 1 >= majorityOf(others.length + 1));
+    if (isEnough)
+      this.#keep(Object.fromEntries(here.map((node) => [node, this.#stores.get(node) ?? ''])), 'founded');
+  }
+
+  /** Whether the peers heard from intersect every majority. This node has forgotten, so it cannot count. */
+  get #knowsPlacement(): boolean {
+    const nodes = this.#ports.others.length + 1;
+    const learned = [...this.#learned.values()].filter((isLearned) => isLearned).length;
+    return learned >= Math.min(nodes - 1, nodes - majorityOf(nodes) + 1);
+  }
+
+  /** The peers whose catalog has not been received. */
+  get #silent(): readonly string[] {
+    return this.#ports.others.filter((node) => this.#learned.get(node) !== true);
+  }
+
+  #learn(): void {
+    for (const node of this.#ports.others) {
+      if (this.#learned.has(node) || !this.#ports.isAlive(node)) continue;
+      this.#learned.set(node, false);
+      this.#ports.learn(node);
+    }
+  }
+
+  #proceed(): void {
+    if (this.#isInSync || this.#ports.isWaiting === true) return;
+    if (!this.#knowsPlacement) {
+      this.#learn();
+      return;
+    }
+    for (const node of this.#notifiedAt.keys()) {
+      const catchUp = this.#catchUps.get(node);
+      const after = this.#ports.isAlive(node) ? catchUp?.next() : undefined;
+      if (after !== undefined) this.#ports.compare(node, { tick: this.#tick, after });
+    }
+    if (this.#ports.others.every((node) => this.#isDone(node)))
+      this.#keep(Object.fromEntries(this.#inSyncStores), 'recovered');
+  }
+
+  #isDone(node: string): boolean {
+    return this.#notifiedAt.has(node) && (this.#catchUps.get(node)?.doneAt ?? 0) >= this.#tick;
+  }
+
+  /** Saves the peers' in-sync store IDs, so that any other store of theirs is recognised as new. */
+  #remember(): void {
+    const isNews = [...this.#inSyncStores].some(([node, storeId]) => this.#note?.known[node] !== storeId);
+    if (isNews)
+      this.#keep({ ...this.#note?.known, ...Object.fromEntries(this.#inSyncStores) }, 'peer changed');
+  }
+
+  #keep(known: VoteNote['known'], occasion: MarkerReason): void {
+    const { others, isRestored = false } = this.#ports;
+    if (this.#isKeeping || (isRestored && others.length === 0 && this.#beats < BEATS_FOR_CALLERS)) return;
+    this.#isKeeping = true;
+    this.#ports.keep({ storeId: this.#ports.storeId, known }, occasion);
+  }
+}

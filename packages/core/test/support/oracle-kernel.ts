@@ -1,0 +1,9 @@
+// The slow reference digest kernel.
+import blake3 from 'blake3-wasm';
+import type { DigestKernel } from '../../src/digest/kernel.js';
+import { createOracleKernel } from '../../src/digest/oracle/index.js';
+
+export const oracleKernel: DigestKernel = createOracleKernel({
+  deriveKey: (context, material) => blake3.deriveKey(context, material),
+  keyedHash: (key, bytes) => blake3.keyedHash(Buffer.from(key), bytes),
+});

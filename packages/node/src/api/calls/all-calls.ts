@@ -1,0 +1,83 @@
+/** All RPC declarations, grouped by subject. */
+
+import type { CallsOf } from '../../protocol/handler-types.js';
+import { peer } from '../../protocol/peer-procedures.js';
+import { batches } from './batches/procedures.js';
+import { type Declaration, t } from './call-pipeline.js';
+import { cluster } from './cluster/procedures.js';
+import { consumers, leases } from './consumers/procedures.js';
+import { hints } from './hints/procedures.js';
+import { antiEntropy } from './jobs/procedures.js';
+import { membership } from './membership/procedures.js';
+import { merkle } from './merkle/procedures.js';
+import { partitions } from './partitions/procedures.js';
+import { processes } from './processes/procedures.js';
+import { records } from './records/procedures.js';
+import { retention } from './retention/procedures.js';
+import { search } from './search/procedures.js';
+import { tokens } from './tokens/procedures.js';
+import { transfer } from './transfer/procedures.js';
+
+/** JSON calls, available over HTTP and WebSocket. The REST routes are derived from them. */
+export const jsonCalls: JsonCalls = {
+  records,
+  search,
+  partitions,
+  retention,
+  consumers,
+  cluster,
+  membership,
+  merkle,
+  hints,
+  antiEntropy,
+  tokens,
+  processes,
+};
+
+/** Named so that declaration files refer to it: inlined, the type is a third of a megabyte. */
+type JsonCalls = {
+  readonly records: typeof records;
+  readonly search: typeof search;
+  readonly partitions: typeof partitions;
+  readonly retention: typeof retention;
+  readonly consumers: typeof consumers;
+  readonly cluster: typeof cluster;
+  readonly membership: typeof membership;
+  readonly merkle: typeof merkle;
+  readonly hints: typeof hints;
+  readonly antiEntropy: typeof antiEntropy;
+  readonly tokens: typeof tokens;
+  readonly processes: typeof processes;
+};
+
+/** Calls on a binary connection: the JSON calls, plus record batches and node-to-node calls. */
+export const binaryCalls: JsonCalls & {
+  readonly batches: typeof batches;
+  readonly leases: typeof leases;
+  readonly transfer: typeof transfer;
+  readonly peer: typeof peer;
+} = {
+  ...jsonCalls,
+  batches,
+  leases,
+  transfer,
+  peer,
+};
+
+/** By path, such as `hints.stats`. */
+export const declaredCalls: ReadonlyMap<string, Declaration> = new Map(
+  Object.entries(binaryCalls).flatMap(([subject, calls]) =>
+    Object.entries(calls).map(([name, { declared }]): [string, Declaration] => [
+      `${subject}.${name}`,
+      declared,
+    ]),
+  ),
+);
+
+export const router = t.router(jsonCalls);
+
+/** The router type for standard tRPC clients. Import it as a type only. */
+export type AppRouter = typeof router;
+
+/** The type of a binary connection's calls. */
+export type NodeCalls = CallsOf<typeof binaryCalls>;

@@ -1,0 +1,54 @@
+/** Restricts the handlers to a token's grants. Cluster-level permissions are checked earlier, by admit(). */
+
+import { ALL_GRANTS, allowsCluster } from '@mendlog/core/cluster';
+import type { Identity } from '../../../protocol/identity.js';
+import { abandonmentOf, RequestCaller } from '../../../protocol/request-caller.js';
+import { batchHandlers } from '../batches/handlers.js';
+import { entryOf, type GatewayHandlers, type SomeHandlers, withDerivedHandlers } from '../handler-table.js';
+import { recordHandlers } from '../records/handlers.js';
+import { authorizedConsumers } from './authorized-consumers.js';
+import { authorizedPartitions } from './authorized-partitions.js';
+import { authorizedRecords, type RecordParts } from './authorized-records.js';
+import { authorizedRetention } from './authorized-retention.js';
+import { authorizedSearch } from './authorized-search.js';
+import { scopedHandler } from './scoped-handler.js';
+import { whileServed } from './while-served.js';
+
+export function authorizedHandlers<All extends GatewayHandlers>(
+  identity: Identity,
+  parts: RecordParts & { readonly handlers: All },
+): All | GatewayHandlers {
+  const { runtime, handlers } = parts;
+  if (identity.grants === ALL_GRANTS) return handlers;
+  const allowed = authorizedRecords(identity, parts);
+  const records = recordHandlers(runtime, allowed);
+  const { expectServed = () => {} } = identity;
+  const custom: SomeHandlers<{ scope: 'custom' }> = {
+    records: {
+      ...records,
+      // This process follows the replicas with its own credentials, so it has to watch the token itself.
+      tail: (input, { signal, clock, deadlineMs, paced }) =>
+        whileServed({ runtime, expectServed, signal }, async function* (ended) {
+          yield* await records.tail(
+            input,
+            new RequestCaller(abandonmentOf(ended), deadlineMs, { clock, identity, paced }),
+          );
+        }),
+    },
+    batches: batchHandlers(allowed),
+    search: authorizedSearch(identity, handlers.search),
+    partitions: authorizedPartitions(identity, handlers.partitions),
+    retention: authorizedRetention(identity, handlers.retention),
+    consumers: authorizedConsumers(identity, handlers.consumers),
+    cluster: {
+      // Load balancers call this without a token, so node and partition details require `observe`.
+      async health(input, caller) {
+        const health = await handlers.cluster.health(input, caller);
+        return allowsCluster(identity.grants, 'observe') ? health : { ...health, nodes: [] };
+      },
+    },
+  };
+  return withDerivedHandlers(custom, (call) =>
+    scopedHandler(identity, call.declared, entryOf(handlers, call)),
+  );
+}

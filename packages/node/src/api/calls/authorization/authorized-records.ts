@@ -1,0 +1,132 @@
+/** The record service for a token: applies its partition prefix and enforces its grants. */
+
+import {
+  type ErrorShape,
+  frameAppendKeyAt,
+  frameHasKey,
+  frameIsTombstone,
+  type PackedGroup,
+  toMendlogError,
+} from '@mendlog/core';
+import { allowsPartition } from '@mendlog/core/cluster';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { AppendKeyBinding } from '../../../cluster/tokens/append-key-binding.js';
+import { expectPartition, forbidden, type Identity } from '../../../protocol/identity.js';
+import type { RecordService } from '../../../protocol/record-service.js';
+import { fullName } from './tenant-names.js';
+import { whileServed } from './while-served.js';
+
+const WRITES = { append: 1, put: 2, delete: 4 } as const;
+const ALL_WRITES = 7;
+/** Maximum number of partitions with cached write permissions, per token. */
+const CACHED_PARTITIONS_MAX = 10_000;
+
+export interface RecordParts {
+  readonly runtime: Runtime;
+  readonly records: RecordService;
+  readonly appendKeys: AppendKeyBinding;
+}
+
+export function authorizedRecords(
+  identity: Identity,
+  { runtime, records: service, appendKeys }: RecordParts,
+): RecordService {
+  const readable = (partition: string) => {
+    expectPartition(identity, 'read', partition);
+    return fullName(identity, partition);
+  };
+
+  return {
+    get isStandalone() {
+      return service.isStandalone;
+    },
+    write: (groups, options, caller) =>
+      authorizeEach(
+        groups,
+        (group) => {
+          checkDrafts(identity, group);
+          const partition = fullName(identity, group.partition);
+          return partition === group.partition ? group : { ...group, partition };
+        },
+        (allowed) => {
+          // The later batches of a body, and retries, can begin long after their call.
+          identity.expectServed?.();
+          appendKeys.bind(allowed);
+          return service.write(allowed, { ...options, byToken: true }, caller);
+        },
+      ),
+    readKeys: (requests, level, caller) =>
+      authorizeEach(
+        requests,
+        ({ partition, key }) => ({ partition: readable(partition), key }),
+        (allowed) => service.readKeys(allowed, level, caller),
+      ),
+    read: async (partition, ids, level, caller) =>
+      await service.read(readable(partition), ids, level, caller),
+    scan: async (partition, range, level, caller) =>
+      await service.scan(readable(partition), range, level, caller),
+    entries: async (partition, range, level, caller) =>
+      await service.entries(readable(partition), range, level, caller),
+    async *tail(query, signal) {
+      const allowed = { ...query, partition: readable(query.partition) };
+      const { expectServed = () => {} } = identity;
+      yield* whileServed({ runtime, expectServed, signal }, (ended) => service.tail(allowed, ended));
+    },
+    tailNodes: (partition) => service.tailNodes(readable(partition)),
+    tailEnd: async (query) => await service.tailEnd({ ...query, partition: readable(query.partition) }),
+  };
+}
+
+type Refused = { readonly ok: false; readonly error: ErrorShape };
+
+/** Returns one outcome per item, in order. A batch mixes callers, so a rejection must not fail the rest. */
+async function authorizeEach<Item, Outcome>(
+  items: readonly Item[],
+  allow: (item: Item) => Item,
+  execute: (allowed: Item[]) => Promise<Outcome[]>,
+): Promise<(Outcome | Refused)[]> {
+  const outcomes: (Outcome | Refused)[] = [];
+  const allowed: Item[] = [];
+  const indexes: number[] = [];
+  for (const [i, item] of items.entries()) {
+    try {
+      allowed.push(allow(item));
+      indexes.push(i);
+    } catch (thrown) {
+      outcomes[i] = { ok: false, error: toMendlogError(thrown).toShape() };
+    }
+  }
+  const results = allowed.length === 0 ? [] : await execute(allowed);
+  for (const [i, outcome] of results.entries()) outcomes[indexes[i] as number] = outcome;
+  return outcomes;
+}
+
+/** Throws FORBIDDEN. Permissions are cached per partition, so each record costs only a bit test. */
+function checkDrafts(identity: Identity, { partition, bytes, ends }: PackedGroup): void {
+  const allowed = allowedWrites(identity, partition);
+  if (allowed === ALL_WRITES) return;
+  let start = 0;
+  for (let item = 0; item < ends.length; item++) {
+    const operation = operationOf(bytes, start);
+    if ((allowed & WRITES[operation]) === 0) throw forbidden(identity, operation, partition);
+    start = ends[item] as number;
+  }
+}
+
+function allowedWrites(identity: Identity, partition: string): number {
+  const { writes } = identity;
+  let allowed = writes.get(partition);
+  if (allowed === undefined) {
+    allowed = 0;
+    for (const operation of ['append', 'put', 'delete'] as const)
+      if (allowsPartition(identity.grants, operation, partition)) allowed |= WRITES[operation];
+    if (writes.size >= CACHED_PARTITIONS_MAX) writes.clear();
+    writes.set(partition, allowed);
+  }
+  return allowed;
+}
+
+function operationOf(bytes: Uint8Array, start: number): keyof typeof WRITES {
+  if (!frameHasKey(bytes, start) || frameAppendKeyAt(bytes, start) > 0) return 'append';
+  return frameIsTombstone(bytes, start) ? 'delete' : 'put';
+}

@@ -1,0 +1,61 @@
+/** Handlers for packed record batches, on nodes and gateways. */
+import { decodePacked, encodeItems, itemsOf, LIMITS, MendlogError, parseRecordId } from '@mendlog/core';
+import { tailItems } from '../../../logs/tails/tail-nodes.js';
+import type { Handlers } from '../../../protocol/handler-types.js';
+import { packKeyOutcomes, packOutcomes } from '../../../protocol/packed-outcomes.js';
+import type { ReadOutcome, RecordService } from '../../../protocol/record-service.js';
+import type { batches } from './procedures.js';
+
+export function batchHandlers(service: RecordService): Handlers<typeof batches> {
+  return {
+    async write({ packed, consistency, order, byToken }, caller) {
+      return packOutcomes(
+        await service.write(decodePacked(packed), { level: consistency, order, byToken }, caller),
+      );
+    },
+
+    async get({ packed, consistency }, caller) {
+      const requests = decodePacked(packed).flatMap((group) =>
+        [...itemsOf(group)].map((key) => ({ partition: group.partition, key })),
+      );
+      if (requests.length > LIMITS.rangesMax) {
+        const message = `${requests.length} keys exceed the limit of ${LIMITS.rangesMax} per call`;
+        throw new MendlogError('TOO_LARGE', message);
+      }
+      return packKeyOutcomes(await service.readKeys(requests, consistency, caller));
+    },
+
+    async read({ partition, ids, consistency }, caller) {
+      // In order, neighbours in a log entry or compressed block are read together.
+      const sorted = ids
+        .map((text, place) => ({ id: parseRecordId(text), place }))
+        .sort((a, b) => a.id.counter - b.id.counter);
+      const found = await service.read(
+        partition,
+        sorted.map(({ id }) => id),
+        consistency,
+        caller,
+      );
+      const records = new Array<Pick<ReadOutcome, 'frames' | 'repaired'>>(found.length);
+      for (const [i, { place }] of sorted.entries()) {
+        const { frames, repaired } = found[i] as ReadOutcome;
+        records[place] = { frames, repaired };
+      }
+      return { records };
+    },
+
+    async scan({ partition, range, time, consistency }, caller) {
+      const { frames, ...page } = await service.scan(partition, { time, ...range }, consistency, caller);
+      return { packed: encodeItems(partition, frames), ...page };
+    },
+
+    async entries({ partition, range, consistency }, caller) {
+      const { frames, next } = await service.entries(partition, range, consistency, caller);
+      return { packed: encodeItems(partition, frames), next };
+    },
+
+    tail: (query, { signal, paced }) =>
+      paced((from, closed) => tailItems(service, from, closed), query, signal),
+    tailEnd: (query) => service.tailEnd(query),
+  };
+}

@@ -1,0 +1,101 @@
+/** Packed record batches, sent by the Mendlog client and gateways over a binary connection. */
+
+import { LIMITS, type Version } from '@mendlog/core';
+import type { TailEnd, TailItem } from '@mendlog/transport/tail';
+import { z } from 'zod';
+import { mutation, query, subscription } from '../../../protocol/binary-call.js';
+import { ArrivalShape } from '../../../protocol/consumer-messages.js';
+import type { PackedKeyOutcomes, PackedOutcomes } from '../../../protocol/packed-outcomes.js';
+import {
+  AnyLevel,
+  BatchWriteInput,
+  Bytes,
+  Counter,
+  PartitionId,
+  RangeShape,
+  RecordIdText,
+  VersionShape,
+} from '../../../protocol/schemas.js';
+
+/** If omitted, starts at the first arrival. */
+const after = ArrivalShape.optional();
+
+const READ = { needs: 'read', route: 'local', scope: 'custom' } as const;
+const SMALL_READ = { ...READ, takesSlot: false };
+
+export const batches = {
+  /** Permissions are checked per record, since a batch can mix operations. */
+  write: mutation(BatchWriteInput, {
+    needs: 'token',
+    route: 'local',
+    scope: 'custom',
+    audit: false,
+  }).returns<PackedOutcomes>(),
+
+  /** Groups of record keys. */
+  get: query(
+    z.object({ packed: Bytes, consistency: AnyLevel.optional() }),
+    SMALL_READ,
+  ).returns<PackedKeyOutcomes>(),
+
+  read: query(
+    z.object({
+      partition: PartitionId,
+      ids: z.array(RecordIdText).min(1).max(LIMITS.rangesMax),
+      consistency: AnyLevel.optional(),
+    }),
+    READ,
+  ).returns<{ readonly records: { readonly frames: readonly Uint8Array[]; readonly repaired: boolean }[] }>(),
+
+  scan: query(
+    z.object({
+      partition: PartitionId,
+      range: RangeShape,
+      time: z.object({ fromMs: z.int().optional(), toMs: z.int().optional() }).optional(),
+      consistency: AnyLevel.optional(),
+    }),
+    READ,
+  ).returns<{
+    readonly packed: Uint8Array;
+    readonly next?: Version | undefined;
+    readonly isKnown: boolean;
+    readonly repaired: boolean;
+  }>(),
+
+  entries: query(
+    z.object({
+      partition: PartitionId,
+      range: z.object({
+        prefix: z.string(),
+        after: z.string().optional(),
+        limit: z.int().min(1).max(LIMITS.rangesMax),
+        except: z.array(z.string()).max(LIMITS.rangesMax).readonly().optional(),
+        since: z.object({ counter: Counter, timeMs: z.int() }).optional(),
+      }),
+      consistency: AnyLevel.optional(),
+    }),
+    READ,
+  ).returns<{ readonly packed: Uint8Array; readonly next?: string | undefined }>(),
+
+  /** Streams pages of records as they arrive at this node. */
+  tail: subscription(
+    z.object({
+      partition: PartitionId,
+      after,
+      fromVersion: VersionShape.optional(),
+      fromTimeMs: z.int().optional(),
+      withProgress: z.boolean().optional(),
+    }),
+    READ,
+  ).returns<TailItem>(),
+
+  /** Returns the current end of this node's arrival order. */
+  tailEnd: query(
+    z.object({
+      partition: PartitionId,
+      after,
+      fingerprints: z.array(z.int()).max(LIMITS.rangesMax).optional(),
+    }),
+    SMALL_READ,
+  ).returns<TailEnd>(),
+};

@@ -1,0 +1,243 @@
+/** The steps that all calls share, on any transport: context, admission control and error handling. */
+
+import { LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
+import { requestAbandoned } from '@mendlog/core/quorum';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { startSpan } from '@mendlog/transport/tracing';
+import { initTRPC, TRPCError } from '@trpc/server';
+import { z } from 'zod';
+import type { Log } from '../../common/log.js';
+import type { CallPolicy } from '../../protocol/call-policy.js';
+import { expectAllowed, type Identity } from '../../protocol/identity.js';
+import { type CallerAbandonment, RequestCaller, type TailPacing } from '../../protocol/request-caller.js';
+import { audited, auditFields, logAudit } from '../access/audit-log.js';
+import { isNotSynced } from '../access/token-lease.js';
+import type { CallGate } from '../overload/admission-control.js';
+import { RejectionDelay } from '../overload/rejection-delay.js';
+import type { ResponseSink } from '../overload/response-budget.js';
+import { badInput, errorShapeOf } from './error-shape.js';
+import { heapBytesOf, jsonBytesOf } from './value-sizes.js';
+
+/** Handlers by procedure path, such as `hints.stats`. */
+export type HandlerTable = ReadonlyMap<string, (input: unknown, caller: RequestCaller) => unknown>;
+
+export interface CallContext {
+  readonly clock: Pick<Runtime, 'now' | 'nextIteration'>;
+  readonly handlers: HandlerTable;
+  readonly log: Log;
+  readonly identity: Identity;
+  /** The parent span. */
+  readonly traceparent?: string | undefined;
+  /** The caller's IP address. */
+  readonly address?: string | undefined;
+  /** The authentication error, if any. Every call fails with it. */
+  readonly refusal?: MendlogError | undefined;
+  /** Charges the rate limiter. Throws RATE_LIMITED, or UNAUTHORIZED if the token is no longer valid. */
+  readonly spend: (bytes: number) => void;
+  /** Signals that the caller has stopped waiting, if the transport can detect that. */
+  readonly abandonment: CallerAbandonment;
+  /** The request size, if known. */
+  readonly bytes: number;
+  readonly gate: CallGate;
+  /** Absent on binary connections, whose transport bounds the responses. */
+  readonly responses?: ResponseSink | undefined;
+  /** The caller's deadline on the `performance.now()` clock, or Infinity if there is none. */
+  readonly deadlineMs: number;
+  /** Set on connections that can carry tails. */
+  readonly paced?: TailPacing | undefined;
+}
+
+export interface CallRequest {
+  /** Such as `hints.stats`. */
+  readonly path: string;
+  readonly input: unknown;
+  /** Reads the input lazily, in place of `input`. Called only if the call is admitted. */
+  readonly readInput?: () => Promise<unknown>;
+}
+
+export interface Declaration extends CallPolicy {
+  readonly input: z.ZodType;
+  /** Validates the response. Only JSON calls have one. */
+  readonly output?: z.ZodType;
+}
+
+/** Runs before even the body is read. Throws UNAUTHORIZED, FORBIDDEN, RATE_LIMITED and UNAVAILABLE. */
+export function admit(ctx: CallContext, path: string, policy: CallPolicy): void {
+  const { identity, address, log, refusal, spend, bytes } = ctx;
+  // A token that cannot be checked yet makes its caller anonymous, which is enough for health calls.
+  if (refusal !== undefined && !(policy.needs === 'nothing' && isNotSynced(refusal))) throw refusal;
+  if (policy.isProbe) return;
+  try {
+    expectAllowed(identity, policy.needs);
+  } catch (thrown) {
+    // Charge first, so that the rate limit also bounds audit log lines.
+    if (identity.token !== undefined && policy.audit !== false) {
+      spend(bytes);
+      logAudit(log, { path, fields: {}, identity, address }, thrown);
+    }
+    throw thrown;
+  }
+  spend(bytes);
+  if (identity.expectServed === undefined || !policy.needsLease) return;
+  // A removed node has no lease either, but only its own error makes a client drop it.
+  ctx.gate.expectServed(policy);
+  identity.expectServed();
+}
+
+/** A token can end, or lose its lease, while its call waits for its body or for a slot. */
+function expectStillAdmitted({ identity }: CallContext, policy: CallPolicy): void {
+  if (identity.expectServed === undefined || policy.isProbe) return;
+  try {
+    identity.expectServed();
+  } catch (thrown) {
+    if (policy.needsLease || !isNotSynced(toMendlogError(thrown))) throw thrown;
+  }
+}
+
+const rejectionDelay = new RejectionDelay();
+
+/** Like admit(), but delays RATE_LIMITED, because HTTP clients do not pace themselves. */
+export async function admitRequest(ctx: CallContext, path: string, policy: CallPolicy): Promise<void> {
+  try {
+    admit(ctx, path, policy);
+  } catch (thrown) {
+    if (thrown instanceof MendlogError && thrown.code === 'RATE_LIMITED') await rejectionDelay.wait();
+    throw thrown;
+  }
+}
+
+/**
+ * Executes an authorized call. Throws OVERLOADED if it or its response is over a limit, REQUEST_TIMEOUT if the
+ * caller has stopped waiting, BAD_REQUEST, and the token errors of admit(). A MendlogError from the handler or
+ * another node is rethrown unchanged. Unexpected errors are logged, and the caller sees only a generic message.
+ */
+export async function handleAdmitted(
+  ctx: CallContext,
+  { path, input, readInput }: CallRequest,
+  declared: Declaration,
+): Promise<unknown> {
+  const { gate, bytes, responses } = ctx;
+  const { identity, traceparent: parent } = ctx;
+  const span = parent && startSpan(path, { kind: 'server', parent });
+  const traceparent = span ? span.traceparent : parent;
+  const caller = new RequestCaller(ctx.abandonment, ctx.deadlineMs, {
+    clock: ctx.clock,
+    identity,
+    traceparent,
+    paced: ctx.paced,
+  });
+  if (caller.isCancelled) throw requestAbandoned();
+  gate.enter(declared, bytes);
+  let failure: MendlogError | undefined;
+  const isQuery = declared.type === 'query';
+  let hasSlot = false;
+  let inputBytes = 0;
+  try {
+    const given = readInput === undefined ? input : await readInput();
+    if (!identity.isPeer) inputBytes = holdInput(gate, given);
+    const valid = validateInput(declared.input, given);
+    if (declared.takesSlot) {
+      hasSlot = true;
+      const slot = gate.queries.acquire(identity.token?.id ?? ctx.address ?? '');
+      if (slot !== undefined) await waitFor(slot, ctx, caller);
+      responses?.expectRoom(0);
+    }
+    expectStillAdmitted(ctx, declared);
+    const response = await invokeHandler(ctx, { path, input: valid, audit: declared.audit }, caller);
+    if (responses !== undefined) {
+      const responseBytes = jsonBytesOf(response);
+      // A mutation has taken effect, so its response is always sent.
+      if (isQuery) responses.expectRoom(responseBytes);
+      responses.hold(responseBytes);
+    }
+    return declared.output === undefined ? response : validateResponse(declared.output, response);
+  } catch (thrown) {
+    // tRPC rejected the request.
+    if (thrown instanceof TRPCError) {
+      failure = MendlogError.fromShape(errorShapeOf(thrown));
+      throw thrown;
+    }
+    const cause = toMendlogError(thrown);
+    failure = cause;
+    if (cause.code !== 'INTERNAL') throw cause;
+    ctx.log.warn('a procedure failed', { path, error: thrown });
+    throw thrown;
+  } finally {
+    if (hasSlot) gate.queries.release();
+    gate.leave(bytes, inputBytes);
+    if (span) span.end(failure);
+  }
+}
+
+/**
+ * Returns the bytes charged. Throws BAD_REQUEST and OVERLOADED. It precedes validation, which builds an issue for
+ * each bad value.
+ */
+function holdInput(gate: CallGate, input: unknown): number {
+  const inputBytes = heapBytesOf(input, LIMITS.inputValuesMax);
+  if (inputBytes === undefined)
+    throw new MendlogError(
+      'BAD_REQUEST',
+      `the input has more than ${LIMITS.inputValuesMax} values; a call takes at most ${LIMITS.batchRecordsMax} records`,
+    );
+  gate.holdInput(inputBytes);
+  return inputBytes;
+}
+
+/** Throws BAD_REQUEST. */
+function validateInput(schema: z.ZodType, input: unknown): unknown {
+  const result = compiled(schema).safeParse(input);
+  if (result.success) return result.data;
+  throw badInput(result.error);
+}
+
+/** Throws REQUEST_TIMEOUT if the caller has left meanwhile, and OVERLOADED if the slot came too late. */
+async function waitFor(slot: Promise<void>, { clock }: CallContext, caller: RequestCaller): Promise<void> {
+  const sinceMs = clock.now();
+  await slot;
+  // Local queries may never wait for I/O, and a queue of them would hold up heartbeats and responses.
+  await clock.nextIteration();
+  if (caller.isCancelled) throw requestAbandoned();
+  if (clock.now() - sinceMs > LIMITS.largeQueryWaitMsMax)
+    throw new MendlogError('OVERLOADED', 'too many queries are waiting; retry later');
+}
+
+/** Returns the handler's result, which may be a promise. Throws NOT_FOUND if there is no handler. */
+function invokeHandler(
+  { handlers, identity, address, log }: CallContext,
+  { path, input, audit }: CallRequest & Pick<CallPolicy, 'audit'>,
+  caller: RequestCaller,
+): unknown {
+  const handler = handlers.get(path);
+  if (handler === undefined)
+    throw new MendlogError('NOT_FOUND', 'this process is a gateway and holds no replica');
+  // A forwarded call is audited only by the node or gateway that first received it.
+  const fields = identity.isPeer ? undefined : auditFields(audit, input);
+  if (fields === undefined) return handler(input, caller);
+  return audited(log, { path, fields, identity, address }, () => handler(input, caller));
+}
+
+/** Validates a response. A mismatch is an internal error, not the caller's. */
+function validateResponse(schema: z.ZodType, response: unknown): unknown {
+  const result = compiled(schema).safeParse(response);
+  if (result.success) return result.data;
+  throw new Error('a response does not match its schema', { cause: result.error });
+}
+
+const compiledSchemas = new WeakMap<z.ZodType, z.ZodType>();
+
+/** Compiles on first use, because most schemas are never used. */
+function compiled(schema: z.ZodType): z.ZodType {
+  const known = compiledSchemas.get(schema);
+  if (known !== undefined) return known;
+  const result = z.compile(schema);
+  compiledSchemas.set(schema, result);
+  return result;
+}
+
+export const t = initTRPC.context<CallContext>().create({
+  isDev: false,
+  // Keeps proxies from closing an idle subscription, and lets its client notice a dead one.
+  sse: { ping: { enabled: true, intervalMs: 5000 }, client: { reconnectAfterInactivityMs: 15_000 } },
+  errorFormatter: ({ shape, error }) => ({ ...shape, data: { ...shape.data, mendlog: errorShapeOf(error) } }),
+});

@@ -1,0 +1,148 @@
+/** Handlers for cluster-wide calls. */
+
+import { type DigestKernel, type Store, TAG_BYTES } from '@mendlog/core';
+import { type Member, membersOf } from '@mendlog/core/cluster';
+import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
+import { partitionKey } from '@mendlog/merkle';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { heldPartitions } from '../../../common/held-partitions.js';
+import type { UsageSurvey } from '../../../logs/retention/usage-survey.js';
+import type { Peers } from '../../../peers/peers.js';
+import type { Placement } from '../../../peers/placement.js';
+import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
+import type { NodeHistory } from '../../../protocol/node-status.js';
+import { mergeMetricsTexts } from '../../metrics/merge-text.js';
+import type { Metrics } from '../../metrics/metrics.js';
+import type { NodeCalls } from '../all-calls.js';
+import type { Nodes } from '../cluster-nodes.js';
+import { type HealthSources, healthOf } from './health.js';
+import type { ClusterHistory, cluster, Disks, Layout, Summary } from './procedures.js';
+import { type ReplicaSources, replicaComparison } from './replicas.js';
+
+const HISTORY_TIMEOUT_MS = 1000;
+
+export interface ClusterSources extends HealthSources, Pick<ReplicaSources, 'ownChanges'> {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly kernel: DigestKernel;
+  readonly secret: Uint8Array;
+  readonly peers: Peers<NodeCalls>;
+  readonly placement: Placement;
+  readonly usageSurvey: UsageSurvey;
+  readonly metrics: Metrics;
+  readonly ownHistory: () => NodeHistory;
+}
+
+export function clusterOnNode(parts: ClusterSources): Handlers<typeof cluster> {
+  return {
+    layout: () => layoutOf(parts),
+    health: () => healthOf(parts),
+    history: () => historyOf(parts.peers, parts.ownHistory),
+    disks: ({ cursor = '', limit }) => disksOf(parts, cursor, limit),
+    replicas: replicaComparison(parts),
+    summary: () => [summaryOf(parts)],
+    metrics: () => parts.metrics.text(),
+  };
+}
+
+export function clusterOnGateway(
+  nodes: Nodes,
+  { runtime, placement, clocks }: Pick<ClusterSources, 'runtime' | 'placement' | 'clocks'>,
+): LocalHandlers<typeof cluster> {
+  const { peers } = nodes;
+  return {
+    layout: () => layoutOf({ peers, placement }),
+    health: () => healthOf({ peers, placement, clocks }),
+    history: () => historyOf(peers),
+    replicas: replicaComparison({ runtime, peers, placement }),
+    summary: async () =>
+      (await nodes.callAll((call) => call.cluster.summary.query())).responses
+        .flat()
+        .sort((a, b) => (a.node < b.node ? -1 : 1)),
+    async metrics() {
+      const { responses, unreachable = [] } = await nodes.callAll((call) => call.cluster.metrics.query());
+      return mergeMetricsTexts([...responses, reachability(peers.nodeIds, unreachable)]);
+    },
+  };
+}
+
+/** Collects the history of all nodes, on a node or a gateway. */
+async function historyOf(peers: Peers<NodeCalls>, own?: () => NodeHistory): Promise<ClusterHistory> {
+  const unreachable: string[] = [];
+  const nodes = await Promise.all(
+    peers.nodeIds.map(async (id) => {
+      if (id === peers.self && own !== undefined) return [own()];
+      try {
+        return [
+          await peers.connectionTo(id).call.peer.history.query(undefined, { timeoutMs: HISTORY_TIMEOUT_MS }),
+        ];
+      } catch {
+        unreachable.push(id);
+        return [];
+      }
+    }),
+  );
+  return { nodes: nodes.flat(), ...(unreachable.length > 0 ? { unreachable: unreachable.sort() } : {}) };
+}
+
+async function disksOf(
+  { peers, usageSurvey, ownHistory }: ClusterSources,
+  after: string,
+  limit: number,
+): Promise<Disks> {
+  const [{ nodes }, { partitions, next, unreachable }] = await Promise.all([
+    historyOf(peers, ownHistory),
+    usageSurvey.page({ patterns: ['*'], after, limit, checkpoints: false }),
+  ]);
+  return {
+    nodes: nodes.map(({ node, diskFreeBytes, diskTotalBytes, diskDaysLeft }) => ({
+      node,
+      diskFreeBytes,
+      diskTotalBytes,
+      diskDaysLeft,
+    })),
+    partitions: partitions
+      .filter(({ partition }) => partition !== CONSUMERS_PARTITION)
+      .map(({ partition, storedBytes }) => ({ partitionId: partition, storedBytes })),
+    ...(next !== undefined && { next }),
+    ...(unreachable.length > 0 && { unreachable }),
+  };
+}
+
+function layoutOf({ peers, placement }: Pick<ClusterSources, 'peers' | 'placement'>): Layout {
+  const { current } = peers.view;
+  const { epoch, roster } = current;
+  const nodeOf = ({ id, zone }: Member) => ({
+    id,
+    url: peers.urlOf(id),
+    ...(zone !== undefined && { zone }),
+  });
+  return {
+    replicationFactor: placement.replicationFactor,
+    nodes: roster.members.map(nodeOf),
+    ...(epoch > 0 && { epoch, joining: membersOf(current).slice(roster.members.length).map(nodeOf) }),
+  };
+}
+
+/** Partitions are sorted by name. The node's root is the keyed hash of all partition names and roots. */
+function summaryOf({ store, peers, kernel, secret }: ClusterSources): Summary {
+  const partitions = heldPartitions(store)
+    .sort((a, b) => (a.partition < b.partition ? -1 : 1))
+    .map(({ partition, records, head, root }) => ({
+      partitionId: partition,
+      records,
+      head,
+      root: Buffer.from(root).toString('hex'),
+    }));
+  const text = Buffer.from(partitions.map(({ partitionId, root }) => `${partitionId} ${root}\n`).join(''));
+  const root = new Uint8Array(TAG_BYTES);
+  kernel.tags(partitionKey(kernel, secret, ''), text, Uint32Array.of(text.length), root);
+  return { node: peers.self, root: Buffer.from(root).toString('hex'), partitions };
+}
+
+/** A gauge that shows which nodes contributed samples. */
+function reachability(nodeIds: readonly string[], unreachable: readonly string[]): string {
+  const name = 'mendlog_gateway_node_up';
+  const samples = nodeIds.map((node) => `${name}{node="${node}"} ${unreachable.includes(node) ? 0 : 1}\n`);
+  return `# HELP ${name} 1 if the gateway could scrape the node\n# TYPE ${name} gauge\n${samples.join('')}`;
+}

@@ -1,0 +1,230 @@
+/** Cluster-wide calls: layout, health and contents. */
+
+import { DISK_TROUBLES } from '@mendlog/core';
+import { z } from 'zod';
+import { Counter, NodeId, NoInput, PageInput, PartitionId, Unreachable } from '../../../protocol/schemas.js';
+import { query, Text } from '../json-call.js';
+
+const HealthReport = z.object({
+  status: z.enum(['UP', 'DEGRADED', 'DOWN']),
+  nodes: z.array(
+    z.object({
+      id: NodeId,
+      url: z.string(),
+      status: z.enum(['UP', 'DOWN']),
+      partitions: z.int().optional(),
+      records: z.int().optional(),
+      /** Present while the node is recovering. It joins a partition's quorums once it has caught up. */
+      withoutVote: z
+        .object({
+          /** The number of partitions that are not in sync yet. */
+          partitions: z.int(),
+          /** The names of the first few. */
+          first: z.array(PartitionId),
+          /** Nodes that it still has to contact or catch up with. */
+          waitsFor: z.array(NodeId),
+        })
+        .optional(),
+      /** Clock skew relative to the other nodes; negative if behind. Absent if the clocks agree. */
+      clockAheadMs: z.int().optional(),
+      /** Why the disk rejects some or all writes. Absent while it is writable. */
+      disk: z.enum(DISK_TROUBLES).optional(),
+      /** Corrupt records with no intact copy on any replica, and the first few. Absent if there are none. */
+      lostRecords: z
+        .object({
+          count: z.int(),
+          first: z.array(z.object({ partitionId: PartitionId, version: z.string() })),
+        })
+        .optional(),
+      /** Partitions that keep expired records because their consumer has not handled them, and the first few. */
+      heldBack: z
+        .object({
+          count: z.int(),
+          first: z.array(z.object({ partitionId: PartitionId, consumer: z.string() })),
+        })
+        .optional(),
+      /** Partitions in which a retention rule has stopped at a live key, and the first few. */
+      heldByKeys: z.object({ count: z.int(), first: z.array(PartitionId) }).optional(),
+      /** The index is corrupt. A restart rebuilds it. */
+      isIndexCorrupt: z.literal(true).optional(),
+      /** Present if other machines have full access to the node without a token. */
+      isOpen: z.literal(true).optional(),
+      /** Present if the node is alive but did not respond in time, so its state is unknown. */
+      isSilent: z.literal(true).optional(),
+    }),
+  ),
+});
+export type Health = z.infer<typeof HealthReport>;
+
+/** Absent if the node has no data directory. */
+const diskSpace = {
+  diskFreeBytes: z.int().optional(),
+  diskTotalBytes: z.int().optional(),
+  /** At the growth of the last hour. Absent unless the free space is shrinking. */
+  diskDaysLeft: z.number().optional(),
+};
+
+const DisksShape = z.object({
+  nodes: z.array(z.object({ node: NodeId, ...diskSpace })),
+  /** By name, with the compressed size of one copy. Records count within 30 seconds of their write. */
+  partitions: z.array(z.object({ partitionId: PartitionId, storedBytes: z.int() })),
+  next: z.string().optional(),
+  unreachable: Unreachable,
+});
+export type Disks = z.infer<typeof DisksShape>;
+
+const HistoryPointShape = z.object({
+  /** Records acknowledged in this step. */
+  records: z.int(),
+  /** Ranges and keys read. */
+  reads: z.int(),
+  /** Writes and reads that failed. */
+  failed: z.int(),
+  /** Reads that triggered a read repair. */
+  readRepairs: z.int(),
+  /** 0 if there were no requests. */
+  writeP99Ms: z.number(),
+  readP99Ms: z.number(),
+});
+const HistoryShape = z.object({
+  nodes: z.array(
+    z.object({
+      node: NodeId,
+      version: z.string(),
+      startedAt: z.string(),
+      /** CPU cores used over the last few seconds; 0.5 is half a core. */
+      cores: z.number(),
+      ...diskSpace,
+      stepMs: z.int(),
+      /** Oldest first. */
+      points: z.array(HistoryPointShape).readonly(),
+    }),
+  ),
+  unreachable: Unreachable,
+});
+export type ClusterHistory = z.infer<typeof HistoryShape>;
+
+const LayoutNode = z.object({ id: NodeId, url: z.string(), zone: z.string().optional() });
+const LayoutShape = z.object({
+  replicationFactor: z.int(),
+  nodes: z.array(LayoutNode),
+  /** These two are absent while the cluster is configured by its peer list. */
+  epoch: z.int().optional(),
+  joining: z.array(LayoutNode).optional(),
+});
+export type Layout = z.infer<typeof LayoutShape>;
+
+const NodeSummary = z.object({
+  node: NodeId,
+  /** One digest over all partitions of the node, hexadecimal. */
+  root: z.string(),
+  partitions: z.array(
+    z.object({ partitionId: PartitionId, records: z.int(), head: Counter, root: z.string() }),
+  ),
+});
+export type Summary = z.infer<typeof NodeSummary>;
+
+export const cluster = {
+  layout: query({
+    summary: 'Get the nodes, their addresses and the replication factor',
+    needs: 'token',
+    route: 'local',
+    scope: 'cluster',
+    takesSlot: false,
+    // A client needs the layout to find another node.
+    needsLease: false,
+    servedBy: 'members and removed nodes',
+    input: NoInput,
+    output: LayoutShape,
+  }),
+
+  health: query({
+    at: 'GET /api/health',
+    summary: 'Get the health of the cluster and of each node',
+    needs: 'nothing',
+    route: 'local',
+    scope: 'custom',
+    takesSlot: false,
+    // A load balancer's health checks must not compete with the callers behind it.
+    isProbe: true,
+    servedBy: 'all nodes',
+    input: NoInput,
+    output: HealthReport,
+    statusOf: (response) => (HealthReport.parse(response).status === 'DOWN' ? 503 : 200),
+  }),
+
+  history: query({
+    summary: 'Get the activity of each node over the last ten minutes',
+    needs: 'observe',
+    route: 'local',
+    scope: 'cluster',
+    input: NoInput,
+    output: HistoryShape,
+  }),
+
+  disks: query({
+    at: 'GET /api/disks',
+    summary: 'Get the free space of each node, and the size of each partition on disk',
+    needs: 'observe',
+    route: 'any node',
+    scope: 'cluster',
+    input: PageInput,
+    output: DisksShape,
+  }),
+
+  replicas: query({
+    at: 'GET /api/cluster/replicas',
+    summary: 'Compare the replicas of each partition',
+    needs: 'observe',
+    route: 'local',
+    scope: 'cluster',
+    input: NoInput,
+    output: z.object({
+      /** The number of partitions, and the number whose replicas differ. */
+      total: z.int(),
+      differing: z.int(),
+      /** Up to 200 partitions, ordered by missing records and then by size. */
+      partitions: z
+        .array(
+          z.object({
+            partitionId: PartitionId,
+            /** The highest record count of any replica. */
+            records: z.int(),
+            replicas: z
+              .array(
+                z.object({
+                  node: NodeId,
+                  records: z.int(),
+                  state: z.enum(['equal', 'behind', 'differs', 'unknown']),
+                }),
+              )
+              .readonly(),
+          }),
+        )
+        .readonly(),
+      unreachable: Unreachable,
+    }),
+  }),
+
+  summary: query({
+    at: 'GET /api/cluster/summary',
+    summary: 'Get the digest of each node and its partitions',
+    needs: 'observe',
+    route: 'local',
+    scope: 'cluster',
+    input: NoInput,
+    output: NodeSummary.array(),
+  }),
+
+  metrics: query({
+    at: 'GET /metrics',
+    alsoAt: 'GET /actuator/prometheus',
+    summary: 'Get metrics in the Prometheus text format',
+    needs: 'observe',
+    route: 'local',
+    scope: 'cluster',
+    servedBy: 'all nodes',
+    input: NoInput,
+    output: Text,
+  }),
+};

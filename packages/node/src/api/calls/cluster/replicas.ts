@@ -1,0 +1,77 @@
+/** Compares the replicas of all partitions on demand. Fetches only changes and caches the result briefly. */
+
+import { toMendlogError } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Peers } from '../../../peers/peers.js';
+import type { Placement } from '../../../peers/placement.js';
+import type { HeldChanges, HeldCursor } from '../../../protocol/node-status.js';
+import type { NodeCalls } from '../all-calls.js';
+import { type ComparedReplicas, ReplicaTable } from './replica-table.js';
+
+export interface ReplicaSources {
+  readonly runtime: Runtime;
+  readonly peers: Peers<NodeCalls>;
+  readonly placement: Placement;
+  /** Changes on this process. Absent on a gateway. */
+  readonly ownChanges?: (after: HeldCursor | undefined) => HeldChanges;
+}
+
+type Comparison = ComparedReplicas & { readonly unreachable?: string[] };
+
+const CACHE_MS = 1000;
+/** Expensive results are cached longer: this long per changed replica. */
+const CACHE_MS_PER_CHANGE = 2;
+const CACHE_MS_MAX = 10_000;
+const PARTITIONS_MAX = 200;
+const CALL_OPTIONS = { timeoutMs: 2000 };
+
+export function replicaComparison(sources: ReplicaSources): () => Promise<Comparison> {
+  const { runtime, peers, placement } = sources;
+  const table = new ReplicaTable((partition) => placement.replicaSet(partition));
+  const cursors = new Map<string, HeldCursor | undefined>();
+  let last: Promise<Comparison> | undefined;
+  let untilMs = 0;
+
+  const compare = async (): Promise<Comparison> => {
+    untilMs = Number.POSITIVE_INFINITY;
+    const unreachable: string[] = [];
+    let changes = 0;
+    await Promise.all(
+      peers.nodeIds.map(async (id) => {
+        const report = await changesOf(sources, id, cursors.get(id)).catch(() => undefined);
+        cursors.set(id, report?.cursor);
+        if (report === undefined || report.isAll) table.forget(id);
+        if (report === undefined) unreachable.push(id);
+        else table.learn(id, report.partitions);
+        changes += report?.partitions.length ?? 0;
+      }),
+    );
+    untilMs = runtime.now() + Math.min(CACHE_MS_MAX, Math.max(CACHE_MS, CACHE_MS_PER_CHANGE * changes));
+    return {
+      ...table.compared(PARTITIONS_MAX),
+      ...(unreachable.length > 0 ? { unreachable: unreachable.sort() } : {}),
+    };
+  };
+
+  return () => {
+    if (last === undefined || runtime.now() >= untilMs) last = compare();
+    return last;
+  };
+}
+
+async function changesOf(
+  { peers, ownChanges }: ReplicaSources,
+  id: string,
+  after: HeldCursor | undefined,
+): Promise<HeldChanges> {
+  if (id === peers.self && ownChanges !== undefined) return ownChanges(after);
+  const { peer, cluster } = peers.connectionTo(id).call;
+  try {
+    return await peer.held.query({ after }, CALL_OPTIONS);
+  } catch (thrown) {
+    if (toMendlogError(thrown).code !== 'NOT_FOUND') throw thrown;
+    // Nodes of earlier releases can only return their full state.
+    const [summary] = await cluster.summary.query(undefined, CALL_OPTIONS);
+    return { cursor: undefined, isAll: true, partitions: summary?.partitions ?? [] };
+  }
+}

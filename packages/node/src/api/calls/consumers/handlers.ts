@@ -1,0 +1,35 @@
+/** Handlers for consumer calls. They are executed where the leases are: on the coordinator of the consumers. */
+
+import { consumerId } from '../../../logs/consumers/consumer-store.js';
+import type { Handlers } from '../../../protocol/handler-types.js';
+import type { Replica } from '../../../replica/replica-lifecycle.js';
+import type { consumers, leases } from './procedures.js';
+
+interface ConsumerHandlers {
+  readonly consumers: Handlers<typeof consumers>;
+  readonly leases: Handlers<typeof leases>;
+}
+
+export function consumersOnNode({ consumers: registry }: Replica): ConsumerHandlers {
+  return {
+    consumers: {
+      list({ partitionId, cursor: after, limit }, caller) {
+        const prefix = partitionId === undefined ? '' : consumerId(partitionId, '');
+        return registry.list({ prefix, after, limit }, caller);
+      },
+      reset: ({ to, ...named }, caller) => registry.reset(named, to, caller),
+      restrict: (input, caller) => registry.restrict(input, input.tokens, caller).then(() => input),
+      remove: (named, caller) => registry.remove(named, caller).then(() => named),
+    },
+    leases: {
+      async renew(renewal, caller) {
+        const progress = await registry.renew(renewal, caller);
+        if (progress === undefined) return {};
+        const { generation, cursor, position, startsAfter } = progress;
+        const ignoresLowWater =
+          renewal.generation === undefined && (await registry.ignoresLowWater(renewal, progress, caller));
+        return { lease: { generation, cursor, position, startsAfter, ignoresLowWater } };
+      },
+    },
+  };
+}

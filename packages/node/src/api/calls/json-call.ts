@@ -1,0 +1,103 @@
+/**
+ * Declares a JSON call once: its input, output, policy and REST route. The result is also a tRPC procedure for
+ * standard clients. Its handler is in a separate table of the same shape (Handlers).
+ */
+import { type ErrorCode, MendlogError } from '@mendlog/core';
+import { getTRPCErrorFromUnknown, TRPCError } from '@trpc/server';
+import { z } from 'zod';
+import {
+  type CallPolicy,
+  type CallType,
+  type DeclaredPolicy,
+  policyOf,
+  type Route,
+  type Scope,
+} from '../../protocol/call-policy.js';
+import { admitRequest, type CallContext, type Declaration, handleAdmitted, t } from './call-pipeline.js';
+import { trpcCodeOf } from './error-shape.js';
+
+type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+/** `:name` stands for one path segment. */
+export type Place = `${Method} /${string}`;
+
+export interface JsonCall<Input extends z.ZodType, Output extends z.ZodType> {
+  /** The REST route. Calls without one are available only over tRPC. */
+  readonly at?: Place;
+  readonly alsoAt?: Place;
+  /** The input field that receives the lines of a plain-text body. Other fields come from the query. */
+  readonly linesAs?: string;
+  readonly summary: string;
+  readonly input: Input;
+  readonly output: Output;
+  /** Defaults to 200. */
+  readonly status?: number;
+  /** Computes the status from the response. */
+  readonly statusOf?: (response: unknown) => number;
+  /** Errors in addition to those of every route (api/problem-details.ts). */
+  readonly errors?: readonly ErrorCode[];
+}
+
+/** Marks a response that REST sends as plain text instead of JSON. */
+export const Text = z.string();
+
+export interface TrpcCall {
+  readonly ctx: CallContext;
+  readonly path: string;
+  readonly getRawInput: () => Promise<unknown>;
+}
+
+/**
+ * Handles a tRPC call the same way as a REST call. This bypasses tRPC's middlewares, each of which copies the
+ * call and its context property by property, which costs more than storing the record.
+ */
+export function trpcHandler(declared: Declaration) {
+  return async ({ ctx, path, getRawInput }: TrpcCall) => {
+    try {
+      await admitRequest(ctx, path, declared);
+      return await handleAdmitted(ctx, { path, input: undefined, readInput: getRawInput }, declared);
+    } catch (thrown) {
+      throw trpcErrorOf(thrown);
+    }
+  };
+}
+
+export function trpcErrorOf(thrown: unknown): TRPCError {
+  if (!(thrown instanceof MendlogError)) return getTRPCErrorFromUnknown(thrown);
+  // Standard clients expect zod's issues as the message.
+  const { message } = thrown.cause instanceof z.ZodError ? thrown.cause : thrown;
+  return new TRPCError({ code: trpcCodeOf(thrown), message, cause: thrown });
+}
+
+/** A placeholder resolver: the tRPC procedure only supplies its definition and types. */
+export function neverCalled<Output>(): Output {
+  throw new TypeError('the placeholder resolver must not be called');
+}
+
+export type JsonDeclaration<
+  Type = CallType,
+  Input extends z.ZodType = z.ZodType,
+  Output extends z.ZodType = z.ZodType,
+  R = Route,
+  S = Scope,
+> = JsonCall<Input, Output> & CallPolicy<Type, R, S>;
+
+export function query<Input extends z.ZodType, Output extends z.ZodType, R extends Route, S extends Scope>(
+  call: JsonCall<Input, Output> & DeclaredPolicy<'query', z.output<Input>, R, S>,
+) {
+  const declared: JsonDeclaration<'query', Input, Output, R, S> = { ...call, ...policyOf('query', call) };
+  const built = t.procedure.input(call.input).query(neverCalled<z.output<Output>>);
+  const procedure: typeof built = Object.assign(trpcHandler(declared), built);
+  return Object.assign(procedure, { declared });
+}
+
+export function mutation<Input extends z.ZodType, Output extends z.ZodType, R extends Route, S extends Scope>(
+  call: JsonCall<Input, Output> & DeclaredPolicy<'mutation', z.output<Input>, R, S>,
+) {
+  const declared: JsonDeclaration<'mutation', Input, Output, R, S> = {
+    ...call,
+    ...policyOf('mutation', call),
+  };
+  const built = t.procedure.input(call.input).mutation(neverCalled<z.output<Output>>);
+  const procedure: typeof built = Object.assign(trpcHandler(declared), built);
+  return Object.assign(procedure, { declared });
+}

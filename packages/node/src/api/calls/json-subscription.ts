@@ -1,0 +1,83 @@
+/** Declares a tRPC subscription, served over WebSockets and as server-sent events. It has no REST route. */
+
+import { LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { tracked } from '@trpc/server';
+import { z } from 'zod';
+import { type DeclaredPolicy, policyOf } from '../../protocol/call-policy.js';
+import { abandonmentOf } from '../../protocol/request-caller.js';
+import { type CallContext, t } from './call-pipeline.js';
+import { type JsonCall, neverCalled, type TrpcCall, trpcErrorOf, trpcHandler } from './json-call.js';
+import { jsonBytesOf } from './value-sizes.js';
+
+/** A subscriber resumes by passing the last id as `lastEventId`. */
+type Events<Data> = AsyncIterable<{ readonly id: string; readonly data: Data }>;
+type Tracked<Data> = AsyncIterable<ReturnType<typeof tracked<Data>>>;
+
+interface Subscriber<Data> {
+  readonly ctx: CallContext;
+  readonly signal: AbortSignal;
+  readonly take: (data: Data) => Data;
+}
+
+const RATE_LIMITED_MS = 250;
+const LARGE_EVENT_BYTES = 64 * 1024;
+
+let open = 0;
+
+/** `subscription<Data>(take)(declaration)`. `take` moves the contents of an event to a new one. */
+export function subscription<Data>(take: (data: Data) => Data) {
+  return <Input extends z.ZodType>(
+    call: Pick<JsonCall<Input, never>, 'summary' | 'input'> &
+      DeclaredPolicy<'subscription', z.output<Input>, 'local', 'custom'>,
+  ) => {
+    const declared = {
+      ...call,
+      ...policyOf<'subscription', 'local', 'custom'>('subscription', call),
+      output: z.custom<Events<Data>>(),
+    };
+    const handle = trpcHandler(declared);
+    const subscribe = async ({ signal, ...request }: TrpcCall & { readonly signal: AbortSignal }) => {
+      const ctx = { ...request.ctx, abandonment: abandonmentOf(signal) };
+      return paced((await handle({ ...request, ctx })) as Events<Data>, { ctx, signal, take });
+    };
+    const built = t.procedure.input(call.input).subscription(neverCalled<Tracked<Data>>);
+    const procedure: typeof built = Object.assign(subscribe, built);
+    return Object.assign(procedure, { declared });
+  };
+}
+
+/**
+ * Charges events to the connection, and sends them no faster than its rate limit allows.
+ *
+ * A suspended generator keeps the last value that passed through it. So an event is emptied for the generators
+ * that produced it, and a large one is followed by an empty one for those of tRPC.
+ */
+async function* paced<Data>(events: Events<Data>, { ctx, signal, take }: Subscriber<Data>): Tracked<Data> {
+  try {
+    if (++open > LIMITS.jsonSubscriptionsMax)
+      throw new MendlogError('OVERLOADED', `too many subscriptions (limit ${LIMITS.jsonSubscriptionsMax})`);
+    for await (const { id, data } of events) {
+      const bytes = jsonBytesOf(data);
+      ctx.responses?.hold(bytes);
+      yield tracked(id, take(data));
+      if (bytes > LARGE_EVENT_BYTES) yield tracked(id, data);
+      while (!signal.aborted && isRateLimited(ctx)) await systemRuntime.pause(RATE_LIMITED_MS, signal);
+    }
+  } catch (thrown) {
+    if (!signal.aborted) throw trpcErrorOf(thrown);
+  } finally {
+    open--;
+  }
+}
+
+/** Charges one request. Throws if the token is no longer valid. */
+function isRateLimited(ctx: CallContext): boolean {
+  try {
+    ctx.spend(0);
+    return false;
+  } catch (thrown) {
+    if (toMendlogError(thrown).code !== 'RATE_LIMITED') throw thrown;
+    return true;
+  }
+}

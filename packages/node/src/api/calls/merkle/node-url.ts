@@ -1,0 +1,27 @@
+/** Resolves a node from its ID, its address or a URL whose host is its ID. */
+import { MendlogError } from '@mendlog/core';
+import { addressOf } from '../../../common/peer-list.js';
+import type { Peers } from '../../../peers/peers.js';
+
+/** An ID takes precedence over an address. Throws NOT_FOUND. */
+export function nodeIdOf(peers: Pick<Peers, 'nodeIds' | 'urlOf'>, nodeUrl: string): string {
+  const url = urlFrom(nodeUrl);
+  const hasSameAddress = (id: string) => {
+    const other = urlFrom(peers.urlOf(id));
+    return url !== undefined && other !== undefined && addressOf(other) === addressOf(url);
+  };
+  const found =
+    peers.nodeIds.find((id) => id === nodeUrl || id.toLowerCase() === url?.hostname) ??
+    peers.nodeIds.find(hasSameAddress);
+  if (found !== undefined) return found;
+  throw new MendlogError(
+    'NOT_FOUND',
+    `there is no node at ${nodeUrl}; the nodes are ${peers.nodeIds.join(', ')}`,
+  );
+}
+
+/** The scheme is optional. */
+function urlFrom(text: string): URL | undefined {
+  const url = text.includes('://') ? text : `http://${text}`;
+  return URL.canParse(url) ? new URL(url) : undefined;
+}

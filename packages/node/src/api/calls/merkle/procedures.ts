@@ -1,0 +1,116 @@
+/** Calls that build and compare the Merkle trees of partitions. */
+import { z } from 'zod';
+import {
+  Counter,
+  NodeId,
+  NoInput,
+  PartitionId,
+  Unreachable,
+  VersionText,
+} from '../../../protocol/schemas.js';
+import { mutation, query } from '../json-call.js';
+
+/** A node by its address, its id, or a URL whose host is its id. */
+const NodeUrl = z
+  .string()
+  .min(1)
+  .max(300)
+  .meta({ examples: ['http://node1:8081'] });
+
+export const merkle = {
+  build: mutation({
+    at: 'POST /api/merkle/build',
+    summary: 'Build the Merkle tree of a partition on one node',
+    needs: 'operate',
+    route: 'local',
+    scope: 'cluster',
+    audit: false,
+    input: z.strictObject({ partitionId: PartitionId, nodeUrl: NodeUrl }),
+    output: z.object({
+      partitionId: PartitionId,
+      node: NodeId,
+      rootHash: z.string(),
+      depth: z.int(),
+      segmentSize: z.int(),
+      leafCount: z.int(),
+      recordCount: z.int(),
+      cached: z.boolean(),
+      durationMs: z.number(),
+    }),
+    errors: ['NOT_FOUND'],
+  }),
+
+  compare: mutation({
+    at: 'POST /api/merkle/compare',
+    summary: 'Compare a partition on two nodes',
+    needs: 'operate',
+    route: 'local',
+    scope: 'cluster',
+    audit: false,
+    input: z.strictObject({
+      partitionId: PartitionId,
+      node1Url: NodeUrl,
+      node2Url: NodeUrl.meta({ examples: ['http://node2:8082'] }),
+    }),
+    output: z.object({
+      partitionId: PartitionId,
+      consistent: z.boolean(),
+      root1: z.string(),
+      root2: z.string(),
+      /** Ranges of counters, both ends included. */
+      differences: z.array(z.object({ from: Counter, to: Counter })),
+      missingOnNode1: z.int(),
+      missingOnNode2: z.int(),
+      bytesExchanged: z.int(),
+      durationMs: z.number(),
+    }),
+    errors: ['NOT_FOUND', 'READ_TIMEOUT'],
+  }),
+
+  differences: query({
+    at: 'GET /api/merkle/differences/:partitionId',
+    summary: 'List the records that are missing or different between two nodes',
+    needs: 'operate',
+    route: 'local',
+    scope: 'cluster',
+    input: z.strictObject({ partitionId: PartitionId, node1: NodeUrl, node2: NodeUrl }),
+    output: z.object({
+      partitionId: PartitionId,
+      missingOnNode1: z.int(),
+      missingOnNode2: z.int(),
+      /** Up to 1,000 inclusive counter ranges that contain the differences. */
+      ranges: z.array(z.object({ from: Counter, to: Counter })),
+      /** The first differing records. */
+      records: z.array(
+        z.object({
+          version: VersionText,
+          /** Absent if both nodes have this version, with different contents. */
+          missingOn: NodeId.optional(),
+        }),
+      ),
+    }),
+    errors: ['NOT_FOUND', 'READ_TIMEOUT'],
+  }),
+
+  health: query({
+    at: 'GET /api/merkle/health',
+    summary: 'Get the digest kernel and Merkle tree cache status',
+    needs: 'observe',
+    route: 'local',
+    scope: 'cluster',
+    input: NoInput,
+    output: z.object({
+      status: z.literal('UP'),
+      nodes: z.array(
+        z.object({
+          node: NodeId,
+          kernel: z.string(),
+          cachedTrees: z.int(),
+          depth: z.int(),
+          segmentSize: z.int(),
+        }),
+      ),
+      unreachable: Unreachable,
+    }),
+  }),
+};

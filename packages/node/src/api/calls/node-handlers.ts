@@ -1,0 +1,62 @@
+/** The handlers of all calls that a node serves. */
+
+import type { NodeHistory, NodeTotals } from '../../protocol/node-status.js';
+import { partitionUpdates } from '../../replica/partition-updates.js';
+import { peerHandlers } from '../../replica/peer-handlers.js';
+import type { Replica } from '../../replica/replica-lifecycle.js';
+import type { Metrics } from '../metrics/metrics.js';
+import type { NodeCalls } from './all-calls.js';
+import { batchHandlers } from './batches/handlers.js';
+import { clusterOnNode } from './cluster/handlers.js';
+import { consumersOnNode } from './consumers/handlers.js';
+import { routedOnNode } from './forwarding.js';
+import type { NodeHandlers } from './handler-table.js';
+import { hintsOnNode } from './hints/handlers.js';
+import { jobsOnNode } from './jobs/handlers.js';
+import { membershipHandlers } from './membership/handlers.js';
+import { merkleOnNode } from './merkle/handlers.js';
+import { partitionsOnNode } from './partitions/handlers.js';
+import { processHandlers } from './processes/handlers.js';
+import { recordHandlers } from './records/handlers.js';
+import { retentionOnNode } from './retention/handlers.js';
+import { searchOnNode } from './search/node-handlers.js';
+import { tokenHandlers } from './tokens/handlers.js';
+import { transferOnNode } from './transfer/handlers.js';
+
+interface NodeState {
+  readonly metrics: Metrics;
+  readonly totals: () => NodeTotals;
+  readonly history: () => NodeHistory;
+  readonly hasSecret: boolean;
+}
+
+export function nodeHandlers(
+  replica: Replica<NodeCalls>,
+  { metrics, totals, history, hasSecret }: NodeState,
+): NodeHandlers {
+  const { runtime, records, antiEntropy } = replica;
+  const partitions = partitionsOnNode(replica);
+  return routedOnNode(replica, {
+    records: recordHandlers(runtime, records),
+    batches: batchHandlers(records),
+    search: searchOnNode({ ...replica, listHere: partitions.list }),
+    partitions,
+    retention: retentionOnNode(replica),
+    ...consumersOnNode(replica),
+    cluster: clusterOnNode({
+      ...replica,
+      metrics,
+      ownTotals: totals,
+      ownHistory: history,
+      ownChanges: (after) => partitionUpdates(replica, after),
+    }),
+    membership: membershipHandlers({ ...replica, hasSecret }),
+    merkle: merkleOnNode(replica),
+    hints: hintsOnNode(replica),
+    antiEntropy: jobsOnNode(antiEntropy),
+    tokens: tokenHandlers(replica),
+    transfer: transferOnNode(replica),
+    processes: processHandlers(),
+    peer: peerHandlers({ ...replica, totals, history }),
+  });
+}

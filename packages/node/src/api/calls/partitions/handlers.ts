@@ -1,0 +1,71 @@
+/** Handlers for partition calls. A node uses its catalog; a gateway merges the nodes' lists. */
+
+import type { Store } from '@mendlog/core';
+import { mergePartitions } from '@mendlog/core/cluster';
+import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
+import type { Catalog } from '../../../cluster/catalog/catalog.js';
+import type { PartitionChanges } from '../../../cluster/catalog/partition-changes.js';
+import { partitionTotals } from '../../../cluster/catalog/partition-totals.js';
+import { heldPartitions } from '../../../common/held-partitions.js';
+import type { Peers } from '../../../peers/peers.js';
+import type { Placement } from '../../../peers/placement.js';
+import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
+import type { PartitionChange, PartitionDetails } from '../../../protocol/partition-details.js';
+import { coordinatorOf } from '../../../quorum/choose-coordinator.js';
+import { rerouted } from '../../../quorum/reroute.js';
+import type { NodeCalls } from '../all-calls.js';
+import type { Nodes } from '../cluster-nodes.js';
+import type { partitions } from './procedures.js';
+
+export interface PartitionParts {
+  readonly store: Store;
+  readonly peers: Peers<NodeCalls>;
+  readonly placement: Placement;
+  readonly catalog: Catalog;
+  readonly changes: PartitionChanges;
+}
+
+export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partitions> {
+  const { store, peers, catalog, changes } = parts;
+
+  /** Executes a change on the partition's coordinator. */
+  const change = (input: PartitionChange): Promise<PartitionDetails> =>
+    rerouted(async () => {
+      const coordinator = coordinatorOf(parts, input.partition);
+      if (coordinator === peers.self) return await changes.execute(input);
+      return await peers.connectionTo(coordinator).call.peer.changePartition.mutate(input);
+    });
+
+  return {
+    list({ cursor = '', limit }) {
+      const names = new Set(catalog.existing().map(({ partition }) => partition));
+      for (const { partition } of heldPartitions(store)) names.add(partition);
+      names.delete(CONSUMERS_PARTITION);
+      const left = [...names].filter((name) => name > cursor).sort();
+      const page = left.slice(0, limit).map((partition) => partitionTotals(parts, partition));
+      const last = page.at(-1);
+      return { partitions: page, ...(left.length > limit && last ? { next: last.partitionId } : {}) };
+    },
+    get: ({ partitionId: partition }) =>
+      rerouted(async () => {
+        const coordinator = coordinatorOf(parts, partition);
+        if (coordinator === peers.self) return await changes.details(partition);
+        return await peers.connectionTo(coordinator).call.peer.partition.query({ partition });
+      }),
+    create: ({ partitionId, ...options }) => change({ change: 'create', partition: partitionId, options }),
+    configure: ({ partitionId, ...options }) =>
+      change({ change: 'configure', partition: partitionId, options }),
+    update: ({ partitionId, ...patch }) => change({ change: 'update', partition: partitionId, patch }),
+    trim: ({ partitionId, to }) => change({ change: 'trim', partition: partitionId, to }),
+    drop: ({ partitionId }) => change({ change: 'drop', partition: partitionId }),
+  };
+}
+
+export function partitionsOnGateway(nodes: Nodes): LocalHandlers<typeof partitions> {
+  return {
+    async list(page) {
+      const { responses, ...rest } = await nodes.callAll((call) => call.partitions.list.query(page));
+      return { ...mergePartitions(responses, ({ partitionId }) => partitionId, page.limit), ...rest };
+    },
+  };
+}

@@ -1,0 +1,146 @@
+/** Calls that list and administer partitions. */
+
+import type { ErrorCode } from '@mendlog/core';
+import { z } from 'zod';
+import {
+  ConsumerName,
+  Counter,
+  Level,
+  NodeId,
+  PageInput,
+  PartitionId,
+  PartitionInput,
+  partitionSettings,
+  ReplicationFactor,
+  RetentionShape,
+  SettingsPatchShape,
+  Unreachable,
+} from '../../../protocol/schemas.js';
+import { mutation, query } from '../json-call.js';
+
+/** A partition change reads first, and may then fail to reach a replica with the trim or new options. */
+const CHANGE_ERRORS: readonly ErrorCode[] = ['READ_TIMEOUT', 'WRITE_TIMEOUT', 'DISK_FULL', 'DISK_FAILED'];
+
+const PartitionTotals = z.object({
+  partitionId: PartitionId,
+  records: z.int(),
+  /** The size of the values, including their frames. */
+  bytes: z.int(),
+  head: Counter,
+  /** The trim watermark: records with a counter at or below it are gone. */
+  trimmedTo: Counter,
+  primaries: z.array(NodeId),
+});
+
+const PartitionsPage = z.object({
+  partitions: z.array(PartitionTotals),
+  next: z.string().optional(),
+  unreachable: Unreachable,
+});
+export type Partitions = z.infer<typeof PartitionsPage>;
+
+const Details = PartitionTotals.extend({
+  replicationFactor: z.int(),
+  /** Absent if the partition uses the coordinator's default. */
+  consistency: Level.optional(),
+  retention: RetentionShape.optional(),
+  waitFor: ConsumerName.optional(),
+  timeZone: partitionSettings.timeZone,
+});
+
+export const partitions = {
+  list: query({
+    at: 'GET /api/partitions',
+    summary: 'List partitions by name',
+    needs: 'token',
+    route: 'local',
+    scope: 'custom',
+    input: PageInput,
+    output: PartitionsPage,
+  }),
+
+  create: mutation({
+    at: 'POST /api/partitions',
+    summary: 'Create a partition with custom options',
+    needs: 'administer',
+    route: 'partition',
+    scope: 'partition',
+    audit: true,
+    isCancellable: false,
+    input: z.strictObject({
+      partitionId: PartitionId,
+      replicationFactor: ReplicationFactor.optional(),
+      ...partitionSettings,
+    }),
+    output: Details,
+    status: 201,
+    errors: ['PARTITION_EXISTS', 'TOO_FEW_NODES', ...CHANGE_ERRORS],
+  }),
+
+  get: query({
+    at: 'GET /api/partitions/:partitionId',
+    summary: 'Get a partition and its options',
+    needs: 'token',
+    route: 'partition',
+    scope: 'partition',
+    input: PartitionInput,
+    output: Details,
+    errors: ['NOT_FOUND', 'READ_TIMEOUT', 'DISK_FULL', 'DISK_FAILED'],
+  }),
+
+  configure: mutation({
+    at: 'PUT /api/partitions/:partitionId',
+    summary: 'Set the consistency and retention of a partition',
+    needs: 'administer',
+    route: 'partition',
+    scope: 'partition',
+    audit: true,
+    isCancellable: false,
+    input: z.strictObject({ partitionId: PartitionId, ...partitionSettings }),
+    output: Details,
+    errors: ['NOT_FOUND', 'TOO_FEW_NODES', ...CHANGE_ERRORS],
+  }),
+
+  update: mutation({
+    at: 'PATCH /api/partitions/:partitionId',
+    summary: 'Change some options of a partition; null removes one',
+    needs: 'administer',
+    route: 'partition',
+    scope: 'partition',
+    audit: true,
+    isCancellable: false,
+    input: z.strictObject({ partitionId: PartitionId, ...SettingsPatchShape.shape }),
+    output: Details,
+    errors: ['NOT_FOUND', 'TOO_FEW_NODES', ...CHANGE_ERRORS],
+  }),
+
+  drop: mutation({
+    at: 'DELETE /api/partitions/:partitionId',
+    summary: 'Drop a partition with all its records and options',
+    needs: 'administer',
+    route: 'partition',
+    scope: 'partition',
+    audit: true,
+    isCancellable: false,
+    input: PartitionInput,
+    output: Details,
+    errors: ['NOT_FOUND', ...CHANGE_ERRORS],
+  }),
+
+  trim: mutation({
+    at: 'POST /api/partitions/:partitionId/trim',
+    summary: 'Remove the oldest records of a partition, up to a counter',
+    needs: 'administer',
+    route: 'partition',
+    scope: 'partition',
+    audit: true,
+    isCancellable: false,
+    input: z.strictObject({
+      partitionId: PartitionId,
+      /** The highest counter to remove. A value beyond the last record removes all records. */
+      to: Counter,
+    }),
+    output: Details,
+    errors: ['NOT_FOUND', ...CHANGE_ERRORS],
+  }),
+};

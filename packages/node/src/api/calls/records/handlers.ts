@@ -1,0 +1,191 @@
+/** Handlers for JSON record calls, on nodes and gateways. */
+
+import {
+  type Draft,
+  draftBytes,
+  draftOf,
+  formatVersion,
+  MendlogError,
+  ORIGIN_HIGHEST,
+  ORIGIN_LOWEST,
+  parseRecordId,
+  putKey,
+  type RecordId,
+  type RecordKey,
+  VERSION_HIGHEST,
+  VERSION_LOWEST,
+} from '@mendlog/core';
+import { type Level, levelText, type WriteLevel } from '@mendlog/core/quorum';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { TailNode } from '@mendlog/transport/tail';
+import type { Handlers } from '../../../protocol/handler-types.js';
+import type { RecordService } from '../../../protocol/record-service.js';
+import type { RequestCaller } from '../../../protocol/request-caller.js';
+import { GroupWriter, type WrittenGroup } from '../../../quorum/group-writer.js';
+import { type IngestInput, type IngestReport, storeEvents } from '../../ingest/store-events.js';
+import { type RecordJson, recordJson, valueBytes } from './message.js';
+import type { records } from './procedures.js';
+import { type CoalescingKey, RequestCoalescer } from './request-coalescer.js';
+import { tailEvents } from './tail-events.js';
+
+/** `ingest` has no procedure: only api/ingest-request.ts calls it. */
+type RecordHandlers = Handlers<typeof records> & {
+  ingest(input: IngestInput, caller: RequestCaller): Promise<IngestReport>;
+};
+
+export function recordHandlers(runtime: Runtime, service: RecordService): RecordHandlers {
+  const writer = new GroupWriter(runtime, service);
+  const writes = new RequestCoalescer({
+    runtime,
+    // Only appends are retried, so they do not share a group with puts and deletes.
+    execute: async ({ partition, level }: CoalescingKey<WriteLevel>, drafts: Draft[], caller) =>
+      runsOfOneKind(drafts).flatMap((run) => {
+        const group = { partition, level, caller };
+        const writing = run.every(isAppend)
+          ? writer.append(
+              run.map(({ value }) => value),
+              group,
+            )
+          : writer.write(run, group);
+        return run.map(async (_, i) => writtenJson(partition, await writing, i));
+      }),
+    bytesOf: draftBytes,
+  });
+  const write = async (
+    { partitionId, consistency }: { partitionId: string; consistency?: WriteLevel | undefined },
+    draft: Draft,
+    caller: RequestCaller,
+  ) => await writes.submit({ partition: partitionId, level: consistency }, draft, caller);
+
+  const gets = new RequestCoalescer({
+    runtime,
+    async execute({ partition, level }: CoalescingKey<Level>, keys: RecordKey[], caller) {
+      const requests = keys.map((key) => ({ partition, key }));
+      const outcomes = await service.readKeys(requests, level, caller);
+      if (keys.length > 1 && outcomes.some((outcome) => !outcome.ok && outcome.error.code === 'TOO_LARGE'))
+        throw new MendlogError('TOO_LARGE', 'the records for these keys exceed the response size limit');
+      return outcomes;
+    },
+    bytesOf: (key) => key.length,
+  });
+
+  const reads = new RequestCoalescer({
+    runtime,
+    execute: ({ partition, level }: CoalescingKey<Level>, ids: RecordId[], caller) =>
+      service.read(partition, ids, level, caller),
+    bytesOf: () => 0,
+  });
+
+  return {
+    append: (input, caller) => write(input, draftOf({ value: valueBytes(input) }), caller),
+
+    async appendMany({ partitionId, messages, consistency }, caller) {
+      const values = messages.map((one) => valueBytes(typeof one === 'string' ? { message: one } : one));
+      const written = await writer.appendBatch(values, {
+        partition: partitionId,
+        level: consistency,
+        caller,
+      });
+      return { ...writtenJson(partitionId, written, 0), records: values.length };
+    },
+
+    ingest: ({ consistency: level, body }, caller) =>
+      storeEvents(body, {
+        runtime,
+        caller,
+        append: (partition, values) =>
+          writer.appendBatch(values, { partition, level, caller, waitsForCapacity: true }),
+      }),
+
+    put: (input, caller) => write(input, draftOf({ key: input.key, value: valueBytes(input) }), caller),
+    delete: (input, caller) =>
+      write(input, draftOf({ key: input.key, tombstone: true, value: new Uint8Array(0) }), caller),
+
+    async get({ partitionId, key, consistency }, caller) {
+      const outcome = await gets.submit({ partition: partitionId, level: consistency }, putKey(key), caller);
+      if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
+      const record = outcome.frame && recordJson(outcome.frame);
+      if (record === undefined || record.deleted === true)
+        throw new MendlogError('NOT_FOUND', `partition ${partitionId} has no key ${key}`);
+      return { partitionId, ...record, repaired: outcome.repaired };
+    },
+
+    async entries({ partitionId, consistency, ...range }, caller) {
+      const { frames, next } = await service.entries(partitionId, range, consistency, caller);
+      return { partitionId, records: frames.map(recordJson), next };
+    },
+
+    async read(input, caller) {
+      const { partitionId, consistency } = input;
+      const of = { partition: partitionId, level: consistency };
+      const { frames, repaired } = await reads.submit(of, parseRecordId(input.id), caller);
+      return { partitionId, ...theOnly(frames.map(recordJson), input), repaired };
+    },
+
+    async scan({ partitionId, consistency, limit, reverse, ...bounds }, caller) {
+      const from =
+        bounds.from === undefined ? VERSION_LOWEST : { origin: ORIGIN_LOWEST, ...parseRecordId(bounds.from) };
+      const to =
+        bounds.to === undefined ? VERSION_HIGHEST : { origin: ORIGIN_HIGHEST, ...parseRecordId(bounds.to) };
+      const time = { fromMs: bounds.fromTime, toMs: bounds.toTime };
+      const range = { from, to, limit, descending: reverse, time };
+      const page = await service.scan(partitionId, range, consistency, caller);
+      if (!page.isKnown) throw new MendlogError('NOT_FOUND', `there is no partition ${partitionId}`);
+      const next = page.next === undefined ? undefined : formatVersion(page.next);
+      return { partitionId, records: page.frames.map(recordJson), next };
+    },
+
+    tail(input, { signal, paced }) {
+      const nodes = service.tailNodes(input.partitionId);
+      const all = nodes.all.map(
+        (node): TailNode => ({
+          ...node,
+          pages: (query, lost) => paced((from, closed = lost) => node.pages(from, closed), query, lost),
+        }),
+      );
+      return tailEvents({ ...nodes, all }, input, signal);
+    },
+  };
+}
+
+function isAppend({ keyPart }: Draft): boolean {
+  return keyPart.length === 0;
+}
+
+function runsOfOneKind(drafts: readonly Draft[]): Draft[][] {
+  const runs: [Draft, ...Draft[]][] = [];
+  for (const draft of drafts) {
+    const run = runs.at(-1);
+    if (run !== undefined && isAppend(run[0]) === isAppend(draft)) run.push(draft);
+    else runs.push([draft]);
+  }
+  return runs;
+}
+
+/** Describes the record at `index` of a written group. */
+function writtenJson(
+  partitionId: string,
+  { firstCounter, origin, acks, level }: WrittenGroup,
+  index: number,
+) {
+  const id = firstCounter + index;
+  return {
+    partitionId,
+    id,
+    version: formatVersion({ counter: id, origin }),
+    acks,
+    consistency: levelText(level),
+  };
+}
+
+function theOnly(found: readonly RecordJson[], input: { partitionId: string; id: string }): RecordJson {
+  const [record] = found;
+  if (record === undefined)
+    throw new MendlogError('NOT_FOUND', `partition ${input.partitionId} has no record ${input.id}`);
+  if (found.length === 1) return record;
+  throw new MendlogError(
+    'AMBIGUOUS_ID',
+    `${found.length} records have the counter ${input.id}: specify the full version`,
+    { details: { versions: found.map(({ version }) => version) } },
+  );
+}

@@ -1,0 +1,257 @@
+/** JSON record calls: single records, paged range scans and tails. */
+
+import { type ErrorCode, LIMITS } from '@mendlog/core';
+import { z } from 'zod';
+import {
+  Counter,
+  Level,
+  PageLimit,
+  PartitionId,
+  RecordIdText,
+  VersionText,
+  WriteLevel,
+} from '../../../protocol/schemas.js';
+import { mutation, query } from '../json-call.js';
+import { subscription } from '../json-subscription.js';
+import { Time } from '../time-input.js';
+import type { TailEvent } from './tail-events.js';
+
+const messageOfWrite = {
+  /** The value as text. */
+  message: z.string().optional(),
+  /** The value in base64. Exactly one of `message` and `messageBase64` is required. */
+  messageBase64: z.base64().optional(),
+};
+
+interface MessageOfWrite {
+  message?: string | undefined;
+  messageBase64?: string | undefined;
+}
+
+function withOneMessage<Input extends z.ZodType<MessageOfWrite>>(input: Input): Input {
+  return input
+    .refine(({ message, messageBase64 }) => (message === undefined) !== (messageBase64 === undefined), {
+      error: 'give exactly one of message and messageBase64',
+    })
+    .meta({ oneOf: [{ required: ['message'] }, { required: ['messageBase64'] }] });
+}
+
+const messageOfRead = {
+  message: z.string().optional(),
+  /** Replaces `message` if the value is not UTF-8. */
+  messageBase64: z.string().optional(),
+};
+
+const Written = z.object({
+  partitionId: PartitionId,
+  id: Counter,
+  version: VersionText,
+  acks: z.int(),
+  /** The consistency level that was met. */
+  consistency: z.string(),
+});
+
+const Key = z
+  .string()
+  .min(1)
+  .max(LIMITS.keyBytesMax)
+  .meta({ examples: ['key-1'] });
+const KeyInput = z.strictObject({ partitionId: PartitionId, key: Key, consistency: Level.optional() });
+
+const RecordJson = z.object({
+  id: Counter,
+  version: VersionText,
+  /** Present on keyed records. */
+  key: z.string().optional(),
+  /** Marks a tombstone: this record deleted the key and has no value. */
+  deleted: z.literal(true).optional(),
+  ...messageOfRead,
+  timeMs: z.int(),
+});
+const FoundRecord = RecordJson.extend({ partitionId: PartitionId, repaired: z.boolean() });
+
+export const WRITE_ERRORS: readonly ErrorCode[] = [
+  'TOO_FEW_NODES',
+  'CLOCK_JUMP',
+  'TRIMMED',
+  'FENCED',
+  'WRITE_TIMEOUT',
+  'DISK_FULL',
+  'DISK_FAILED',
+];
+
+export const records = {
+  append: mutation({
+    at: 'POST /api/write',
+    summary: 'Append a record',
+    needs: 'append',
+    route: 'local',
+    scope: 'custom',
+    audit: false,
+    input: withOneMessage(
+      z.strictObject({ partitionId: PartitionId, ...messageOfWrite, consistency: WriteLevel.optional() }),
+    ),
+    output: Written,
+    status: 201,
+    errors: WRITE_ERRORS,
+  }),
+
+  appendMany: mutation({
+    at: 'POST /api/write/:partitionId',
+    linesAs: 'messages',
+    summary: 'Append one record per line, all or nothing',
+    needs: 'append',
+    route: 'local',
+    scope: 'custom',
+    audit: false,
+    input: z.strictObject({
+      partitionId: PartitionId,
+      /** All are written, or none. */
+      messages: z
+        .array(
+          z.union([z.string(), z.strictObject({ messageBase64: z.base64() })], {
+            error: 'expected a string or { messageBase64 }',
+          }),
+        )
+        .min(1, 'at least one line is required')
+        .max(LIMITS.batchRecordsMax, `at most ${LIMITS.batchRecordsMax} records can be written per request`)
+        .meta({ examples: [['one', 'two']] }),
+      consistency: WriteLevel.optional(),
+    }),
+    /** `id` and `version` belong to the first record. The other records have consecutive IDs. */
+    output: Written.extend({ records: z.int() }),
+    status: 201,
+    errors: WRITE_ERRORS,
+  }),
+
+  put: mutation({
+    at: 'PUT /api/keys/:partitionId/:key',
+    summary: 'Put a record under a key',
+    needs: 'put',
+    route: 'local',
+    scope: 'custom',
+    audit: false,
+    input: withOneMessage(
+      z.strictObject({
+        partitionId: PartitionId,
+        key: Key,
+        ...messageOfWrite,
+        consistency: WriteLevel.optional(),
+      }),
+    ),
+    output: Written,
+    errors: WRITE_ERRORS,
+  }),
+
+  get: query({
+    at: 'GET /api/keys/:partitionId/:key',
+    summary: 'Read the latest record for a key',
+    needs: 'read',
+    route: 'local',
+    scope: 'custom',
+    takesSlot: false,
+    input: KeyInput,
+    output: FoundRecord,
+    errors: ['NOT_FOUND', 'TOO_FEW_NODES', 'READ_TIMEOUT'],
+  }),
+
+  delete: mutation({
+    at: 'DELETE /api/keys/:partitionId/:key',
+    summary: 'Delete a key',
+    needs: 'delete',
+    route: 'local',
+    scope: 'custom',
+    audit: false,
+    input: KeyInput.extend({ consistency: WriteLevel.optional() }),
+    output: Written,
+    errors: WRITE_ERRORS,
+  }),
+
+  entries: query({
+    at: 'GET /api/keys/:partitionId',
+    summary: 'List the live keys with their records, in key order',
+    needs: 'read',
+    route: 'local',
+    scope: 'custom',
+    input: z.strictObject({
+      partitionId: PartitionId,
+      prefix: z.string().max(LIMITS.keyBytesMax).default(''),
+      /** The listing begins after this key. */
+      after: Key.optional(),
+      limit: PageLimit.default(100),
+      consistency: Level.optional(),
+    }),
+    output: z.object({
+      partitionId: PartitionId,
+      records: z.array(RecordJson),
+      /** The `after` of the next page, absent on the last. A page may hold fewer records than the limit, or none. */
+      next: z.string().optional(),
+    }),
+    errors: ['TOO_FEW_NODES', 'READ_TIMEOUT'],
+  }),
+
+  read: query({
+    at: 'GET /api/read/:partitionId/:id',
+    summary: 'Read a record by counter or version',
+    needs: 'read',
+    route: 'local',
+    scope: 'custom',
+    takesSlot: false,
+    input: z.strictObject({ partitionId: PartitionId, id: RecordIdText, consistency: Level.optional() }),
+    output: FoundRecord,
+    errors: ['NOT_FOUND', 'TOO_FEW_NODES', 'AMBIGUOUS_ID', 'READ_TIMEOUT'],
+  }),
+
+  scan: query({
+    at: 'GET /api/scan/:partitionId',
+    summary: 'Read a range of records in order of version, or in reverse',
+    needs: 'read',
+    route: 'local',
+    scope: 'custom',
+    input: z.strictObject({
+      partitionId: PartitionId,
+      /** First and last record id, both included. */
+      from: RecordIdText.optional(),
+      to: RecordIdText.optional(),
+      /** Restricts the scan to records written between these times, by their coordinators' clocks. */
+      fromTime: Time,
+      toTime: Time,
+      limit: PageLimit.default(100),
+      /** From the last record of the range to the first. */
+      reverse: z
+        .union([z.boolean(), z.enum(['true', 'false']).transform((text) => text === 'true')], {
+          error: 'expected true or false',
+        })
+        .default(false),
+      consistency: Level.optional(),
+    }),
+    output: z.object({
+      partitionId: PartitionId,
+      records: z.array(RecordJson),
+      /**
+       * The `from` of the next page (`to` in reverse), absent on the last page. A page may hold fewer records
+       * than the limit, or none.
+       */
+      next: VersionText.optional(),
+    }),
+    errors: ['NOT_FOUND', 'TOO_FEW_NODES', 'READ_TIMEOUT', 'TOO_LARGE'],
+  }),
+
+  tail: subscription<TailEvent>(({ records, gaps }) => ({
+    records: records.splice(0),
+    gaps: gaps.splice(0),
+  }))({
+    summary: 'Follow a partition',
+    needs: 'read',
+    route: 'local',
+    scope: 'custom',
+    input: z.strictObject({
+      partitionId: PartitionId,
+      from: z.enum(['now', 'start']).default('now'),
+      /** Delivers only the records that match this search query, each with its `eventTimeMs`. */
+      query: z.string().optional(),
+      /** Resumes after this event. It overrides `from`. */
+      lastEventId: z.string().max(65_536).nullish(),
+    }),
+  }),
+};

@@ -1,0 +1,89 @@
+/** The JSON tail subscription. The process follows the partition as a client would, on the subscriber's behalf. */
+
+import { MendlogError, packItems } from '@mendlog/core';
+import { loadMatcher } from '@mendlog/merkle';
+import { parseQuery } from '@mendlog/query';
+import type { LostRecord } from '@mendlog/transport/tail';
+import { Tail, type TailCursor, type TailGap, type TailNodes } from '@mendlog/transport/tail';
+import { type RecordJson, recordJson } from './message.js';
+
+interface TailRecord extends RecordJson {
+  /** Present if the tail has a query: the record's own time, or else its arrival time. */
+  readonly eventTimeMs?: number;
+  readonly eventTimeNanos?: number | undefined;
+}
+
+export interface TailEvent {
+  /** In arrival order. May be empty, as in the first event, which says that the tail has begun. */
+  readonly records: TailRecord[];
+  /** Counters whose records were trimmed or purged before they were delivered. */
+  readonly gaps: TailGap[];
+  /** Records of which no replica has an intact copy. Absent if there are none. */
+  readonly lost?: LostRecord[];
+}
+
+export interface TailRequest {
+  readonly partitionId: string;
+  readonly from: 'now' | 'start';
+  readonly query?: string | undefined;
+  readonly lastEventId?: string | null | undefined;
+}
+
+/** Each event's id is a cursor. A tail from the start has none until a replica has responded. */
+export async function* tailEvents(
+  nodes: TailNodes,
+  { partitionId, from, query, lastEventId }: TailRequest,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<{ readonly id: string; readonly data: TailEvent }, void, undefined> {
+  const recordsOf = selectorOf(query);
+  const gaps: TailGap[] = [];
+  const lost: LostRecord[] = [];
+  const onGap = (gap: TailGap): void => void gaps.push(gap);
+  const tail = new Tail(partitionId, nodes, {
+    from: lastEventId ? positionOf(lastEventId) : from,
+    signal,
+    onGap,
+    onLost: (record) => lost.push(record),
+  });
+  let sentId: string | undefined;
+  for await (const page of tail.pages()) {
+    const records = recordsOf(Array.from(page, ({ frame }) => frame));
+    const needsCursor = sentId === 'start' && tail.cursor !== undefined;
+    if (sentId === undefined || needsCursor || records.length + gaps.length + lost.length > 0) {
+      sentId = idOf(tail.cursor);
+      yield {
+        id: sentId,
+        data: { records, gaps: gaps.splice(0), ...(lost.length > 0 && { lost: lost.splice(0) }) },
+      };
+    }
+    // A local backlog is read without I/O.
+    await nodes.runtime.nextIteration();
+  }
+}
+
+/** Throws BAD_REQUEST for an invalid query. */
+function selectorOf(query: string | undefined): (frames: readonly Uint8Array[]) => TailRecord[] {
+  if (query === undefined) return (frames) => frames.map(recordJson);
+  const compiled = loadMatcher().compile(parseQuery(query));
+  return (frames) => {
+    const { positions, timesMs, nanos } = compiled.match(packItems('', frames));
+    return Array.from(positions, (position, i) => ({
+      ...recordJson(frames[position] as Uint8Array),
+      eventTimeMs: timesMs[i] as number,
+      ...(nanos[i] ? { eventTimeNanos: nanos[i] } : {}),
+    }));
+  };
+}
+
+/** Base64, because the id travels in an HTTP header and a URL. */
+function idOf(cursor: TailCursor | undefined): string {
+  return cursor === undefined ? 'start' : Buffer.from(JSON.stringify(cursor)).toString('base64url');
+}
+
+function positionOf(id: string): TailCursor | 'start' {
+  try {
+    return id === 'start' ? id : JSON.parse(Buffer.from(id, 'base64url').toString());
+  } catch {
+    throw new MendlogError('BAD_REQUEST', 'lastEventId is not the id of an event of this subscription');
+  }
+}

@@ -1,0 +1,32 @@
+/** Handlers for search calls on a gateway, which forwards each to a node. */
+
+import { onAnyNode, SEARCH_TIMEOUT_MS } from '@mendlog/query';
+import type { CallOptions } from '@mendlog/transport/calls';
+import type { LocalHandlers } from '../../../protocol/handler-types.js';
+import { forwardedFor, type RequestCaller } from '../../../protocol/request-caller.js';
+import type { NodeCalls } from '../all-calls.js';
+import type { Nodes } from '../cluster-nodes.js';
+import { patternsIn, type search } from './procedures.js';
+
+export function searchOnGateway(nodes: Nodes): LocalHandlers<typeof search> {
+  const { peers } = nodes;
+  const forward = <Result>(
+    { partition }: { readonly partition: string | readonly string[] },
+    caller: RequestCaller,
+    send: (calls: NodeCalls['search'], options: CallOptions) => Promise<Result>,
+  ): Promise<Result> => {
+    // The same node for every page, because it remembers what to skip.
+    const first = nodes.coordinatorOf(patternsIn(partition)[0]?.replace('*', '') ?? '');
+    return onAnyNode(
+      first,
+      (tried) => peers.firstAlive(peers.nodeIds.filter((node) => !tried.includes(node))),
+      (node) => send(nodes.callTo(node).search, { timeoutMs: SEARCH_TIMEOUT_MS, ...forwardedFor(caller) }),
+    );
+  };
+  return {
+    rows: (input, caller) => forward(input, caller, (calls, options) => calls.rows.query(input, options)),
+    records: (input, caller) =>
+      forward(input, caller, (calls, options) => calls.records.query(input, options)),
+    count: (input, caller) => forward(input, caller, (calls, options) => calls.count.query(input, options)),
+  };
+}

@@ -1,0 +1,168 @@
+/** Handlers for search calls on a node, which coordinates them. */
+
+import { LIMITS, MendlogError, type TimeWindow } from '@mendlog/core';
+import {
+  ALL_TIME,
+  type Collector,
+  type CountGroup,
+  formatSearchCursor,
+  GroupCounts,
+  type Matcher,
+  parseQuery,
+  parseSearchCursor,
+  queryWarnings,
+  TopHits,
+} from '@mendlog/query';
+import type { Catalog } from '../../../cluster/catalog/catalog.js';
+import { PartitionZones } from '../../../logs/search/partition-zones.js';
+import type { SearchCoordinator } from '../../../logs/search/search-coordinator.js';
+import type { PeerFeatures } from '../../../peers/peer-features.js';
+import type { Handlers } from '../../../protocol/handler-types.js';
+import type { RequestedLevel } from '../../../protocol/record-service.js';
+import type { RequestCaller } from '../../../protocol/request-caller.js';
+import type { PartitionSurvey } from '../../../quorum/partition-survey.js';
+import { QuerySlots } from '../../overload/query-slots.js';
+import { recordJson } from '../records/message.js';
+import { type NameSources, partitionsMatching } from './partition-names.js';
+import { patternsIn, type search } from './procedures.js';
+import type { QueryScope } from './query-scope.js';
+import { runQuery } from './run-query.js';
+
+interface Searched {
+  readonly partition: string | readonly string[];
+  readonly q: string;
+  readonly fromTime?: number | undefined;
+  readonly toTime?: number | undefined;
+  readonly consistency?: RequestedLevel;
+}
+
+interface SearchSources extends NameSources {
+  readonly searches: SearchCoordinator;
+  readonly survey: Pick<PartitionSurvey, 'confirmations'>;
+  readonly features: PeerFeatures;
+  readonly catalog: Pick<Catalog, 'entry'>;
+  readonly matcher: Matcher;
+}
+
+export function searchOnNode(parts: SearchSources): Handlers<typeof search> {
+  const slots = new QuerySlots(LIMITS.searchesMax);
+  let admitted = 0;
+
+  const inSlot = async <Result>(caller: RequestCaller, work: () => Promise<Result>): Promise<Result> => {
+    if (admitted >= LIMITS.searchesMax + LIMITS.searchesWaitingMax)
+      throw new MendlogError('OVERLOADED', 'too many searches are in progress; retry later');
+    admitted++;
+    try {
+      await slots.acquire(caller.identity.token?.id ?? '');
+      return await work();
+    } finally {
+      slots.release();
+      admitted--;
+    }
+  };
+
+  const run = (
+    { partition, q, consistency: level }: Searched,
+    collector: Collector,
+    caller: RequestCaller,
+  ): Promise<string[]> =>
+    inSlot(caller, () =>
+      parts.searches.search({ query: q, collector, level, caller }, () =>
+        partitionsMatching(parts, patternsIn(partition), { level, caller }),
+      ),
+    );
+
+  return {
+    rows: (input, caller) => inSlot(caller, () => runQuery(scopeOf(parts, input, caller), input)),
+
+    async records(input, caller) {
+      const after = input.cursor === undefined ? undefined : parseSearchCursor(input.cursor);
+      const ignoresNanos = after?.nanos === undefined && parts.features.isLacking('hasQueries');
+      const page = new TopHits({
+        kind: 'hits',
+        window: windowOf(input),
+        limit: input.limit,
+        after,
+        ignoresNanos,
+      });
+      const partitions = await run(input, page, caller);
+      const records = page.hits.map(({ partition, frame, eventTimeMs, nanos }) => {
+        return {
+          partitionId: partition,
+          ...recordJson(frame),
+          eventTimeMs,
+          ...(nanos ? { eventTimeNanos: nanos } : {}),
+        };
+      });
+      return { partitions, records, next: page.last && formatSearchCursor(page.last), ...warningsOf(input) };
+    },
+
+    async count({ by, every, limit, ...input }, caller) {
+      const counts = new GroupCounts({
+        kind: 'count',
+        window: windowOf(input),
+        by,
+        everyMs: every,
+        dropsRare: limit !== undefined,
+      });
+      const partitions = await run(input, counts, caller);
+      const { total, times, undercountMax } = counts;
+      return {
+        partitions,
+        total,
+        ...(total > 0 ? { firstTimeMs: times.fromMs, lastTimeMs: times.toMs } : {}),
+        groups: by === undefined && every === undefined ? [] : counts.groups(limit).map(withoutAbsent),
+        ...(undercountMax > 0 && { undercountMax }),
+        ...warningsOf(input),
+      };
+    },
+  };
+}
+
+function scopeOf(
+  parts: SearchSources,
+  input: Searched & { readonly prefix?: string | undefined },
+  caller: RequestCaller,
+): QueryScope {
+  const { searches, catalog, matcher } = parts;
+  const { prefix = '', consistency: level } = input;
+  const patterns = patternsIn(input.partition);
+  if (!patterns.every((pattern) => pattern.startsWith(prefix)))
+    throw new MendlogError('BAD_REQUEST', 'every partition must start with the prefix');
+  const shownName = (partition: string): string => partition.slice(prefix.length);
+  const zones = new PartitionZones(catalog);
+  // A partition whose whole name is the prefix would have no name in the result.
+  const list = async (): Promise<string[]> =>
+    (await partitionsMatching(parts, patterns, { level, caller })).filter(
+      (name) => !/^\.{0,2}$/.test(shownName(name)),
+    );
+  let names: Promise<string[]> | undefined;
+  return {
+    matcher,
+    prefix,
+    shownName,
+    zoneOf: (partition) => zones.of(partition),
+    window: windowOf(input),
+    confirmations: (partition) => parts.survey.confirmations(partition, level),
+    recent: (partition, limit) => searches.recent(partition, limit, { level, caller }),
+    search: (query, collector, options) =>
+      searches.search(
+        { query, collector, level, caller, detection: { options, zones, shownName } },
+        () => (names ??= list()),
+      ),
+  };
+}
+
+function warningsOf({ q }: Searched): { warnings?: string[] } {
+  const warnings = queryWarnings(parseQuery(q));
+  return warnings.length === 0 ? {} : { warnings };
+}
+
+function windowOf({ fromTime, toTime }: Searched): TimeWindow {
+  return { fromMs: fromTime ?? ALL_TIME.fromMs, toMs: toTime ?? ALL_TIME.toMs };
+}
+
+/** Unlike JSON, the binary protocol would keep fields that are undefined. */
+function withoutAbsent({ timeMs, value, count }: CountGroup): CountGroup {
+  return { ...(timeMs === undefined ? {} : { timeMs }), ...(value === undefined ? {} : { value }), count };
+}

@@ -1,0 +1,121 @@
+/** Turns the rows of a `stats` query into Prometheus's text format: a gauge per function, and a label per key. */
+import { MendlogError } from '@mendlog/core';
+import { parsePipeline, type QueryRow, type StatsFunction } from '@mendlog/query';
+import type { QueryResult } from './procedures.js';
+
+const SERIES_MAX = 10_000;
+const TEXT_LENGTH_MAX = 8_000_000;
+
+interface Column {
+  /** The name in a row. */
+  readonly field: string;
+  /** The name in Prometheus. */
+  readonly name: string;
+}
+
+interface Gauge extends Column {
+  readonly kind: StatsFunction['kind'];
+}
+
+export interface GaugeLayout {
+  readonly labels: readonly Column[];
+  readonly gauges: readonly Gauge[];
+}
+
+/** Names come from the query alone, never from a record. Throws BAD_REQUEST. */
+export function gaugeLayoutOf(query: string): GaugeLayout {
+  const stats = parsePipeline(query).pipes.findLast(({ kind }) => kind !== 'filter' && kind !== 'sort');
+  if (stats?.kind !== 'stats')
+    throw unfit(
+      'needs a query such as "error | stats count() as errors", with only filter, sort or limit after stats',
+    );
+  if (stats.keys.some(({ field }) => field === '_time'))
+    throw unfit('cannot group by _time, because Prometheus records the time of each scrape; remove it');
+  const labels = stats.keys.map(({ name }) => ({
+    field: name,
+    name: identifierOf(name).replace(/^(?=\d|$)/, '_'),
+  }));
+  const gauges = stats.functions
+    .filter(({ kind }) => kind !== 'example')
+    .map(({ name, kind }) => ({ field: name, name: identifierOf(`mendlog_query_${name}`), kind }));
+  expectDistinct(labels);
+  expectDistinct(gauges);
+  return { labels, gauges };
+}
+
+/** Throws NOT_FOUND and TOO_LARGE. */
+export function gaugeText(
+  { labels, gauges }: GaugeLayout,
+  { rows, partitions, warnings = [] }: QueryResult,
+): string {
+  // A mistyped name must not look like a log without errors.
+  if (partitions.length === 0)
+    throw new MendlogError('NOT_FOUND', 'no partition matches; check its name and the token');
+  if (rows.length * gauges.length > SERIES_MAX)
+    throw new MendlogError(
+      'TOO_LARGE',
+      `the result exceeds the limit of ${SERIES_MAX} series; group by fewer values, or use top`,
+    );
+  const series = rows.map((row) => ({ row, labelSet: labelSetOf(row, labels) }));
+  const length = series.reduce((sum, { labelSet }) => sum + labelSet.length * gauges.length, 0);
+  if (length + rows.length * gauges.map(({ name }) => name).join('').length > TEXT_LENGTH_MAX)
+    throw new MendlogError(
+      'TOO_LARGE',
+      `the names and labels exceed the limit of ${TEXT_LENGTH_MAX} characters; group by shorter values`,
+    );
+  const lines = warnings.map((warning) => `# Warning: ${JSON.stringify(warning)}`);
+  for (const { field, name, kind } of gauges) {
+    const samples = new Map<string, number>();
+    for (const { row, labelSet } of series) {
+      const value = row[field] ?? undefined;
+      if (value !== undefined)
+        samples.set(labelSet, merged(kind, samples.get(labelSet), Number(textOf(value))));
+    }
+    lines.push(`# HELP ${name} A result of a log query.`, `# TYPE ${name} gauge`);
+    for (const [labelSet, value] of samples)
+      lines.push(`${name}${labelSet} ${String(value).replace('Infinity', 'Inf')}`);
+  }
+  return `${lines.join('\n')}\n`;
+}
+
+/** Groups that differ only in invalid bytes have the same labels, and a series may appear only once. */
+function merged(kind: Gauge['kind'], earlier: number | undefined, value: number): number {
+  if (earlier === undefined) return value;
+  if (kind === 'count' || kind === 'sum') return earlier + value;
+  return kind === 'min' ? Math.min(earlier, value) : Math.max(earlier, value);
+}
+
+function labelSetOf(row: QueryRow, labels: readonly Column[]): string {
+  const pairs = labels
+    .filter(({ field }) => Object.hasOwn(row, field))
+    .map(({ field, name }) => `${name}="${escaped(textOf(row[field]))}"`);
+  return pairs.length === 0 ? '' : `{${pairs.join(',')}}`;
+}
+
+function textOf(value: unknown): string {
+  return typeof value === 'string' ? value : JSON.stringify(value);
+}
+
+function escaped(text: string): string {
+  return text
+    .replace(/["\\]/g, '\\$&')
+    .replaceAll('\n', '\\n')
+    .replace(/[\0\p{Cs}]/gu, '\ufffd');
+}
+
+/** Never starts with two underscores, which Prometheus reserves. */
+function identifierOf(name: string): string {
+  return name.replace(/[^A-Za-z0-9]+/g, '_').replace(/_$/, '');
+}
+
+function expectDistinct(columns: readonly Column[]): void {
+  for (const column of columns) {
+    const other = columns.find((one) => one !== column && one.name === column.name);
+    if (other !== undefined)
+      throw unfit(`would name both ${column.field} and ${other.field} ${column.name}; rename or remove one`);
+  }
+}
+
+function unfit(why: string): MendlogError {
+  return new MendlogError('BAD_REQUEST', `format=prometheus ${why}`);
+}

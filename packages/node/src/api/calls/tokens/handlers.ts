@@ -1,0 +1,110 @@
+/** Handlers for token calls, on nodes and gateways. */
+
+import { MendlogError } from '@mendlog/core';
+import { type Grants, grantBeyond, grantsUnder, type TokenEntry } from '@mendlog/core/cluster';
+import { ISSUERS_MAX, PREFIX_CHARS_MAX } from '@mendlog/storage/formats';
+import { addToken, revokeToken, type TokenChangesOptions } from '../../../cluster/tokens/create-revoke.js';
+import { newToken } from '../../../cluster/tokens/token-format.js';
+import type { TokenSync } from '../../../cluster/tokens/token-sync.js';
+import type { Handlers } from '../../../protocol/handler-types.js';
+import type { Identity } from '../../../protocol/identity.js';
+import type { TokenFacts, tokens } from './procedures.js';
+
+const DAY_MS = 24 * 3600 * 1000;
+const LIFETIME_MS = 365 * DAY_MS;
+const LIFETIME_MS_MAX = 10 * LIFETIME_MS;
+
+export function tokenHandlers(
+  parts: TokenChangesOptions & { readonly tokenSync: Pick<TokenSync, 'refresh'> },
+): Handlers<typeof tokens> {
+  const { runtime, tokens: store, tokenSync } = parts;
+  /** A token sees itself and its descendants. A caller without a token sees all tokens. */
+  const isOwn = (token: TokenEntry, { token: callerToken }: Identity) =>
+    callerToken === undefined || token.id === callerToken.id || token.issuers.includes(callerToken.id);
+  const describe = (token: TokenEntry): TokenFacts => {
+    const { id, name, grants, prefix, issuers, createdMs, expiresMs } = token;
+    const issuer = issuers.at(-1);
+    return {
+      id,
+      name,
+      ...grants,
+      ...(prefix === '' ? {} : { prefix }),
+      ...(issuer === undefined ? {} : { issuer }),
+      createdAt: new Date(createdMs).toISOString(),
+      expiresAt: new Date(expiresMs).toISOString(),
+      state: store.stateOf(token),
+    };
+  };
+
+  return {
+    async create({ name, prefix = '', expiresAt, ...grants }, { identity }) {
+      // Other processes may have taken or freed slots.
+      await tokenSync.refresh();
+      identity.expectServed?.();
+      const createdMs = store.nowMs();
+      checkGrants(identity, grants, prefix);
+      const lastMs = identity.token?.expiresMs ?? createdMs + LIFETIME_MS_MAX;
+      const expiresMs = expiresAt ?? Math.min(lastMs, createdMs + LIFETIME_MS);
+      if (expiresMs <= createdMs) throw new MendlogError('BAD_REQUEST', 'expiresAt is in the past');
+      if (expiresMs > lastMs)
+        throw new MendlogError(
+          'BAD_REQUEST',
+          `expiresAt must not be later than ${new Date(lastMs).toISOString()}`,
+        );
+      const issuers = issuersOf(identity);
+      const { text, ...generated } = newToken(runtime);
+      const token = {
+        ...generated,
+        name,
+        grants,
+        prefix: identity.prefix + prefix,
+        issuers,
+        createdMs,
+        expiresMs,
+        revoked: false,
+      };
+      await addToken(parts, token);
+      return { ...describe(token), state: 'valid', token: text };
+    },
+
+    async list(_, { identity }) {
+      await tokenSync.refresh();
+      return { tokens: store.listed.filter((token) => isOwn(token, identity)).map(describe) };
+    },
+
+    async revoke({ id }, { identity }) {
+      const isCurrent = store.entryOf(id) !== undefined || (await tokenSync.refresh());
+      const token = store.entryOf(id);
+      if (token === undefined && !isCurrent)
+        throw new MendlogError('UNAVAILABLE', `too few nodes are up to look up the token ${id}`);
+      if (token === undefined || !isOwn(token, identity))
+        throw new MendlogError('NOT_FOUND', `unknown token ${id}`);
+      const unconfirmed = await revokeToken(parts, token);
+      return { ...describe(token), ...(unconfirmed.length > 0 ? { unconfirmed } : {}) };
+    },
+  };
+}
+
+/** Throws BAD_REQUEST, or FORBIDDEN if the grants exceed the caller's own. */
+function checkGrants(identity: Identity, grants: Grants, prefix: string): void {
+  if (Object.values(grants).every((grant) => grant === undefined || grant === false))
+    throw new MendlogError('BAD_REQUEST', 'the token has no permissions: grant at least one');
+  // The issuers' prefixes are prepended to the new one.
+  if (identity.prefix.length + prefix.length >= PREFIX_CHARS_MAX)
+    throw new MendlogError('BAD_REQUEST', 'the prefix is too long to leave space for a partition name');
+  // Cluster-level calls reveal the names of all partitions.
+  if (identity.prefix + prefix !== '' && (grants.observe === true || grants.operate === true))
+    throw new MendlogError('BAD_REQUEST', 'a token with a prefix cannot be granted observe or operate');
+  const beyond = grantBeyond(identity.grants, grantsUnder(prefix, grants));
+  if (beyond !== undefined)
+    throw new MendlogError(
+      'FORBIDDEN',
+      `the token ${identity.name} cannot grant a permission that it lacks: ${beyond}`,
+    );
+}
+
+function issuersOf({ token }: Identity): readonly string[] {
+  if (token === undefined) return [];
+  if (token.issuers.length < ISSUERS_MAX) return [...token.issuers, token.id];
+  throw new MendlogError('BAD_REQUEST', `a token can have at most ${ISSUERS_MAX} issuers in its chain`);
+}

@@ -1,0 +1,86 @@
+/** Handlers for the calls of backups and restores. */
+
+import { createHash } from 'node:crypto';
+import { allRows, decodeItems, MendlogError, rowIndexOf } from '@mendlog/core';
+import { CLOCKS_APART_MS } from '@mendlog/core/cluster';
+import type { Level } from '@mendlog/core/quorum';
+import { compareOutlines } from '@mendlog/query';
+import { addToken } from '../../../cluster/tokens/create-revoke.js';
+import type { Handlers } from '../../../protocol/handler-types.js';
+import type { RequestCaller } from '../../../protocol/request-caller.js';
+import { findLost } from '../../../quorum/find-lost.js';
+import { loadFrames } from '../../../quorum/load-frames.js';
+import type { Replica } from '../../../replica/replica-lifecycle.js';
+import type { Segment, transfer } from './procedures.js';
+
+/** Segments examined per call. */
+const WINDOW_SEGMENTS = 1024;
+
+export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
+  const { survey, catalog, changes, clocks, tokens, tokenSync, writeTimeoutMs } = replica;
+  const outlines = async (
+    { partition, consistency }: { partition: string; consistency: Level },
+    rows: { level: number; range: { from: number; to: number } },
+    caller: RequestCaller,
+  ) => [...(await survey.outlines({ partition, ...rows }, consistency, caller)).values()];
+
+  return {
+    async describe(input, caller) {
+      const { partition } = input;
+      const settledMs = Math.floor(clocks.stampMs()) - writeTimeoutMs - CLOCKS_APART_MS;
+      const found = await outlines(input, { level: 1, range: allRows(1) }, caller);
+      const [digest, ...others] = found.map(({ rows }) => createHash('sha256').update(rows).digest('hex'));
+      if (!(await changes.hasCurrentOptions(partition)))
+        throw new MendlogError('UNAVAILABLE', `this node has missed a change of the options of ${partition}`);
+      return {
+        options: catalog.exists(partition) ? catalog.optionsOf(partition) : undefined,
+        head: Math.max(...found.map(({ head }) => head)),
+        trimmedTo: Math.max(...found.map(({ trimmedTo }) => trimmedTo)),
+        purgedTo: Math.max(...found.map(({ purgedTo = 0 }) => purgedTo)),
+        settledMs,
+        digest: others.every((other) => other === digest) ? digest : undefined,
+      };
+    },
+
+    async segments(input, caller) {
+      let trimmedTo = 0;
+      const rowsFrom = async (counter: number, level: number, count: number): Promise<Segment[]> => {
+        const from = rowIndexOf(counter, level);
+        const range = { from, to: Math.min(from + count - 1, allRows(level).to) };
+        const found = await outlines(input, { level, range }, caller);
+        trimmedTo = Math.max(trimmedTo, ...found.map((outline) => outline.trimmedTo));
+        return compareOutlines(found, level)
+          .map(({ counters, digest }) => ({ ...counters, digest }))
+          .sort((a, b) => a.from - b.from);
+      };
+      // Counters can jump, so an empty window is followed by a look at the level above.
+      for (let from = input.from; ; ) {
+        const segments = await rowsFrom(from, 0, WINDOW_SEGMENTS);
+        if (segments.length > 0) return { segments, trimmedTo };
+        const start = from;
+        const next = (await rowsFrom(from, 1, Number.POSITIVE_INFINITY)).find((row) => row.from > start);
+        if (next === undefined) return { segments, trimmedTo };
+        from = next.from;
+      }
+    },
+
+    lost: ({ partition, range }) => findLost(replica, partition, range),
+    founders: () => replica.lineage?.cluster?.founders ?? [],
+
+    async load({ partition, packed, trimTo = 0 }) {
+      if (trimTo > 0) await changes.trimReplicas(partition, trimTo);
+      return await loadFrames({ ...replica, placedWrites: catalog.writes }, partition, decodeItems(packed));
+    },
+
+    async tokens({ after }) {
+      if (!(await tokenSync.refresh()))
+        throw new MendlogError('UNAVAILABLE', 'too few nodes are up to list the tokens');
+      const valid = tokens.entries.filter((token) => token.id > after && tokens.stateOf(token) === 'valid');
+      return { tokens: tokens.page(valid.map(({ id }) => id).sort()).tokens };
+    },
+
+    async loadTokens({ tokens: given }) {
+      for (const token of given) await addToken(replica, token);
+    },
+  };
+}

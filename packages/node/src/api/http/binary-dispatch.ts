@@ -1,0 +1,53 @@
+/** Dispatches calls on binary connections according to their declarations. */
+
+import { MendlogError } from '@mendlog/core';
+import type { ServedConnectionsOptions } from '@mendlog/transport/served-connections';
+import type { CallType } from '../../protocol/call-policy.js';
+import type { TailPacing } from '../../protocol/request-caller.js';
+import { declaredCalls } from '../calls/all-calls.js';
+import { admit, type CallContext, type CallRequest, handleAdmitted } from '../calls/call-pipeline.js';
+import { errorShapeOf } from '../calls/error-shape.js';
+import { callContext, type ServerContext } from './call-context.js';
+import type { GuardedRequest, RequestGuard } from './request-guard.js';
+
+export interface IncomingCall extends CallRequest {
+  readonly type: CallType;
+}
+
+/** How binary connections are admitted and served, on any network. */
+export function binaryEndpoint<Request extends GuardedRequest>(
+  guard: RequestGuard,
+  server: ServerContext,
+  pacingOf?: (request: Request) => TailPacing,
+): Omit<ServedConnectionsOptions<Request>, 'faults'> {
+  return {
+    admit: (request) => guard.refusalOfConnection(request),
+    isPeer: (request) => guard.isPeer(request),
+    isRevoked: (request) => guard.isRevoked(request),
+    handlerFor(request) {
+      const caller = guard.callerOf(request);
+      const paced = pacingOf?.(request);
+      return (call) =>
+        dispatchCall(
+          callContext(server, caller, call.type === 'subscription' ? { ...call, paced } : call),
+          call,
+        );
+    },
+    toErrorShape(thrown) {
+      const shape = errorShapeOf(thrown);
+      // Clients of earlier releases do not know RATE_LIMITED.
+      return shape.code === 'RATE_LIMITED' ? { ...shape, code: 'OVERLOADED' } : shape;
+    },
+  };
+}
+
+/** Resolves to the response or subscription items. Throws NOT_FOUND; see also admit(), handleAdmitted(). */
+export async function dispatchCall(ctx: CallContext, call: IncomingCall): Promise<unknown> {
+  const { type, path } = call;
+  const declared = declaredCalls.get(path);
+  if (declared?.type !== type) throw new MendlogError('NOT_FOUND', `unknown ${type} ${path}`);
+  if (declared.scope === 'peers' && !ctx.identity.isPeer)
+    throw new MendlogError('UNAUTHORIZED', 'peer procedures require the cluster secret');
+  admit(ctx, path, declared);
+  return await handleAdmitted(ctx, call, declared);
+}

@@ -1,0 +1,133 @@
+/** The HTTP side of each log protocol: its path, media types and responses. Decoders load on first use. */
+import type { ServerResponse } from 'node:http';
+import { ERROR_CODES, type ErrorShape } from '@mendlog/core';
+import type { WriteLevel as Level } from '@mendlog/core/quorum';
+import { z } from 'zod';
+import { PartitionId, WriteLevel } from '../../protocol/schemas.js';
+import { DEFAULT_PARTITION, type EventSource } from '../ingest/events.js';
+import { plainEvents } from '../ingest/plain-events.js';
+import { IngestReport } from '../ingest/store-events.js';
+import type { BodyAccount } from '../overload/body-budget.js';
+import { asText } from './log-body.js';
+import { unsupported } from './request-body.js';
+import { sendJson } from './rest-responses.js';
+
+export const PARTITION_HEADER = 'x-mendlog-partition';
+const JSON_TYPE = 'application/json';
+const PROTOBUF_TYPE = 'application/x-protobuf';
+export const PROTOBUF_CONTENT = { [PROTOBUF_TYPE]: {} };
+
+interface DecodeOptions {
+  /** The media type of the request. */
+  readonly type: string;
+  /** From the path or the header. */
+  readonly partition: string | undefined;
+  readonly account: BodyAccount;
+}
+
+export interface IngestProtocol {
+  readonly path: string;
+  readonly summary: string;
+  /** The path and query parameters. */
+  readonly input: z.ZodType<{ partitionId?: string; consistency?: Level | undefined }>;
+  /** The response in JSON. */
+  readonly output: z.ZodType;
+  /** The request body, in OpenAPI's terms. */
+  readonly content: object;
+  readonly isBodyRequired?: true;
+  /** The protocol reports full success with 204. */
+  readonly hasEmptyResponse?: true;
+  /** A content encoding that `decode` handles. */
+  readonly ownEncoding?: string;
+  decode(body: Buffer, options: DecodeOptions): Promise<EventSource>;
+  sendReport(response: ServerResponse, report: IngestReport, type: string): void | Promise<void>;
+  /** Returns what sends an error, if the protocol has a format of its own for that. */
+  sendError?(type: string): Promise<(response: ServerResponse, error: ErrorShape) => void>;
+}
+
+const Query = z.strictObject({ consistency: WriteLevel.optional() });
+const ENVELOPE_CONTENT = { [JSON_TYPE]: { schema: { type: 'object' } }, ...PROTOBUF_CONTENT };
+
+const plain: IngestProtocol = {
+  path: '/api/ingest/:partitionId',
+  summary: 'Append one record per event: lines, NDJSON, or a JSON object or array',
+  input: Query.extend({ partitionId: PartitionId }),
+  output: IngestReport,
+  content: { 'text/plain': {}, 'application/x-ndjson': {}, [JSON_TYPE]: {} },
+  decode: async (body, { type, partition = DEFAULT_PARTITION }) => plainEvents(asText(body), partition, type),
+  sendReport: (response, report) => sendJson(response, 200, report),
+};
+
+const otlp: IngestProtocol = {
+  path: '/v1/logs',
+  summary: 'Append OpenTelemetry log records (OTLP/HTTP)',
+  input: Query,
+  output: z.object({
+    partialSuccess: z.object({ rejectedLogRecords: z.string(), errorMessage: z.string() }).optional(),
+  }),
+  content: ENVELOPE_CONTENT,
+  isBodyRequired: true,
+  async decode(body, { type, partition }) {
+    if (type === PROTOBUF_TYPE)
+      return (await import('../ingest/otlp-protobuf.js')).otlpProtobufEvents(body, partition);
+    if (type === JSON_TYPE)
+      return (await import('../ingest/otlp-json.js')).otlpJsonEvents(asText(body), partition);
+    throw unsupported(`the content type must be ${PROTOBUF_TYPE} or ${JSON_TYPE}`);
+  },
+  async sendReport(response, { rejected, errors = [], warnings = [] }, type) {
+    const partialSuccess = {
+      rejectedLogRecords: String(rejected),
+      errorMessage: [...errors, ...warnings].join('; '),
+    };
+    const result = rejected + warnings.length === 0 ? {} : { partialSuccess };
+    if (type === JSON_TYPE) sendJson(response, 200, result);
+    else
+      sendProtobuf(response, 200, (await import('../ingest/protobuf.js')).encode('ExportResponse', result));
+  },
+  async sendError(type) {
+    if (type === JSON_TYPE)
+      return (response, error) => sendJson(response, otlpStatusOf(error), rpcStatusOf(error));
+    const { encode } = await import('../ingest/protobuf.js');
+    return (response, error) =>
+      sendProtobuf(response, otlpStatusOf(error), encode('Status', rpcStatusOf(error)));
+  },
+};
+
+const loki: IngestProtocol = {
+  path: '/loki/api/v1/push',
+  summary: 'Append log entries in the format of the Loki push API',
+  input: Query,
+  output: IngestReport,
+  content: ENVELOPE_CONTENT,
+  isBodyRequired: true,
+  hasEmptyResponse: true,
+  ownEncoding: 'snappy',
+  async decode(body, { type, partition, account }) {
+    if (type === JSON_TYPE)
+      return (await import('../ingest/loki-json.js')).lokiJsonEvents(asText(body), partition);
+    if (type !== PROTOBUF_TYPE && type !== '')
+      throw unsupported(`the content type must be ${PROTOBUF_TYPE} or ${JSON_TYPE}`);
+    const { lokiProtobufEvents, uncompress } = await import('../ingest/loki-protobuf.js');
+    return lokiProtobufEvents(await uncompress(body, account), partition);
+  },
+  sendReport(response, report) {
+    if (report.rejected === 0 && report.warnings === undefined) response.writeHead(204).end();
+    else sendJson(response, 200, report);
+  },
+};
+
+export const INGEST_PROTOCOLS: readonly IngestProtocol[] = [plain, otlp, loki];
+
+/** OTLP exporters retry only after 429, 502, 503 and 504, and drop the batch after any other status. */
+function otlpStatusOf({ code }: ErrorShape): number {
+  const { httpStatus, retryable } = ERROR_CODES[code];
+  return retryable && httpStatus !== 429 ? 503 : httpStatus;
+}
+
+function rpcStatusOf({ code, message }: ErrorShape): { message: string } {
+  return { message: `${code}: ${message}` };
+}
+
+function sendProtobuf(response: ServerResponse, status: number, body: Uint8Array): void {
+  response.writeHead(status, { 'content-type': PROTOBUF_TYPE, 'content-length': body.length }).end(body);
+}

@@ -1,0 +1,76 @@
+/** Serves a request to one of the routes that take logs in a sender's own format. */
+
+import type { WriteLevel } from '@mendlog/core/quorum';
+import { z } from 'zod';
+import { PartitionId } from '../../protocol/schemas.js';
+import { admitRequest, handleAdmitted } from '../calls/call-pipeline.js';
+import { valid } from '../calls/error-shape.js';
+import type { EventSource } from '../ingest/events.js';
+import { INGEST_LIMITS } from '../ingest/limits.js';
+import { type IngestInput, IngestReport } from '../ingest/store-events.js';
+import type { BodyAccount } from '../overload/body-budget.js';
+import { type IngestProtocol, PARTITION_HEADER } from './ingest-protocols.js';
+import { type Exchange, readLogBody, withBodyAccount } from './log-body.js';
+import { mediaTypeOf } from './request-body.js';
+import { refuse } from './rest-responses.js';
+import { INGEST } from './routes.js';
+
+/** Smaller bodies start at once, so that those of one iteration share a commit. */
+const SMALL_BODY_BYTES = 16 * 1024;
+const Headers = z.object({ [PARTITION_HEADER]: PartitionId.optional() });
+
+/** `input` holds the path and query parameters. Responds to any request and never throws. */
+export async function serveIngest(
+  exchange: Exchange,
+  protocol: IngestProtocol,
+  input: unknown,
+): Promise<void> {
+  const { request, response, context, intake } = exchange;
+  const type = mediaTypeOf(request);
+  try {
+    await admitRequest(context, INGEST.call, INGEST.declared);
+    const { partitionId, consistency } = valid(protocol.input, input);
+    const partition = partitionId ?? valid(Headers, request.headers)[PARTITION_HEADER];
+    const report = await ingestBody(exchange, {
+      consistency,
+      ownEncoding: protocol.ownEncoding,
+      decode: (body, account) => protocol.decode(body, { type, partition, account }),
+    });
+    intake.rejections.note(report, { route: protocol.path, address: context.address });
+    await protocol.sendReport(response, report, type);
+  } catch (thrown) {
+    refuse(request, response, thrown, await protocol.sendError?.(type));
+  }
+}
+
+interface BodyOptions {
+  readonly consistency: WriteLevel | undefined;
+  readonly ownEncoding?: string | undefined;
+  readonly decode: (body: Buffer, account: BodyAccount) => Promise<EventSource>;
+}
+
+/** Reads, decodes and stores the body of a request that has been admitted. */
+export async function ingestBody(
+  exchange: Exchange,
+  { consistency, ownEncoding, decode }: BodyOptions,
+): Promise<IngestReport> {
+  const { context, intake } = exchange;
+  const { call, declared } = INGEST;
+  const result = await withBodyAccount(exchange, (account) => {
+    const readInput = async (): Promise<IngestInput> => {
+      const bytes = await readLogBody(exchange, {
+        bytesMax: INGEST_LIMITS.bodyBytesMax,
+        account,
+        ownEncoding,
+      });
+      const { nextSlice } = intake;
+      if (bytes.length > SMALL_BODY_BYTES) await nextSlice();
+      const source = await decode(bytes, account);
+      const onDecoded = (recordBytes: number) => intake.charge(context, recordBytes - bytes.length);
+      return { consistency, body: { ...source, account, nextSlice, onDecoded } };
+    };
+    // The account bounds the bytes. A length that is only declared must not take capacity from other calls.
+    return handleAdmitted({ ...context, bytes: 0 }, { path: call, input: undefined, readInput }, declared);
+  });
+  return IngestReport.parse(result);
+}

@@ -1,0 +1,87 @@
+/**
+ * /livez and /readyz, for supervisors and load balancers. They reveal nothing and cost no call, so they are
+ * served before every check of the caller.
+ *
+ * A recovering node can coordinate calls, so it passes /readyz. It does not count toward quorums yet, so it fails
+ * /readyz?synced=true, which tells a rolling update whether it may stop the next node.
+ */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { isMajorityAlive } from '../../peers/live-majority.js';
+import type { Peers } from '../../peers/peers.js';
+import type { Authenticator } from '../access/authentication.js';
+
+export type Readiness =
+  | 'ready'
+  | 'starting'
+  | 'migrating its store'
+  | 'waiting to be added'
+  | 'removed from the cluster'
+  | 'cannot rejoin its cluster'
+  | 'no majority of nodes is reachable'
+  | 'tokens are not synced'
+  | 'recovering'
+  | 'shutting down';
+
+export type ProcessPhase = 'starting' | 'running' | 'shutting down';
+
+interface ProcessState {
+  readonly phase: ProcessPhase;
+  /** Such a node is still starting, since its peers would route nothing to it. */
+  readonly isAwaitingPeers?: boolean;
+  /** Whether the store is in sync on all partitions. Defaults to true, for a gateway. */
+  readonly isInSync?: boolean;
+}
+
+export function readinessOf(
+  { phase, isAwaitingPeers = false, isInSync = true }: ProcessState,
+  peers: Pick<Peers, 'voters' | 'isAlive' | 'view'>,
+  access: Pick<Authenticator, 'mode' | 'servesTokens'>,
+): Readiness {
+  if (phase !== 'running') return phase;
+  if (peers.view.standing === 'waiting') return 'waiting to be added';
+  if (peers.view.standing === 'removed') return 'removed from the cluster';
+  if (peers.view.cannotRejoin) return 'cannot rejoin its cluster';
+  if (isAwaitingPeers) return 'starting';
+  if (!isMajorityAlive(peers, peers.voters)) return 'no majority of nodes is reachable';
+  if (access.mode !== 'open' && !access.servesTokens) return 'tokens are not synced';
+  // This comes last, because a plain /readyz passes it.
+  return isInSync ? 'ready' : 'recovering';
+}
+
+/** Loki's senders ask for /ready. */
+const PROBE = /^\/(livez|readyz?)(?:\?(.*))?$/;
+const OK = { status: 200, text: 'ok' };
+
+/** Returns true if the request was a probe and has been served. */
+export function serveProbe(
+  { url = '', method }: IncomingMessage,
+  response: ServerResponse,
+  readiness: () => Readiness,
+): boolean {
+  const [, probe, query = ''] = PROBE.exec(url) ?? [];
+  if (probe === undefined) return false;
+  // HAProxy checks with OPTIONS by default.
+  if (method !== 'GET' && method !== 'HEAD' && method !== 'OPTIONS') {
+    response.writeHead(405, { allow: 'GET, HEAD, OPTIONS' }).end();
+    return true;
+  }
+  const { status, text } = probe === 'livez' ? OK : readyResponse(readiness(), query);
+  response.statusCode = status;
+  response.setHeader('content-type', 'text/plain; charset=utf-8');
+  response.setHeader('cache-control', 'no-store');
+  response.end(`${text}\n`);
+  return true;
+}
+
+function readyResponse(state: Readiness, query: string): { status: number; text: string } {
+  const synced = new URLSearchParams(query).get('synced') ?? 'false';
+  // A mistyped value must not select the weaker check.
+  if (synced !== 'true' && synced !== 'false') return { status: 400, text: 'synced must be true or false' };
+  const passes = state === 'ready' || (state === 'recovering' && synced === 'false');
+  return passes ? OK : { status: 503, text: state };
+}
+
+/** Whether a request asks for no more than the cluster's status, which needs no token and so no TLS. */
+export function isAnonymousHealthCheck({ url = '', headers }: IncomingMessage): boolean {
+  return headers.authorization === undefined && /^\/api\/health(?:\?|$)/.test(url);
+}

@@ -1,0 +1,158 @@
+/** Generates the OpenAPI 3.1 document from the route table and its schemas. */
+
+import { RELEASE_VERSION } from '@mendlog/core';
+import { z } from 'zod';
+import { PartitionId } from '../../protocol/schemas.js';
+import { PARTITION_HEADER, PROTOBUF_CONTENT } from './ingest-protocols.js';
+import { codesByStatus, PROBLEM_TYPE, ProblemOutput } from './problem-details.js';
+import { QUERY_CALL } from './query-request.js';
+import { ROUTES, type Route } from './routes.js';
+
+type JsonSchema = Record<string, unknown>;
+
+interface ObjectSchema {
+  readonly properties?: Record<string, JsonSchema>;
+  readonly required?: readonly string[] | undefined;
+  readonly oneOf?: readonly unknown[];
+}
+
+const TEXT_CONTENT = { 'text/plain': { schema: { type: 'string' } } };
+
+/** OTLP reports an error as a `google.rpc.Status`, in the encoding of the request. */
+const STATUS_CONTENT = {
+  'application/json': { schema: { type: 'object', properties: { message: { type: 'string' } } } },
+  ...PROTOBUF_CONTENT,
+};
+
+export function openApiDocument(): JsonSchema {
+  const paths: Record<string, Record<string, JsonSchema>> = {};
+  for (const route of ROUTES) {
+    const path = route.path.replace(/:([A-Za-z]+)/g, '{$1}');
+    paths[path] = { ...paths[path], [route.method.toLowerCase()]: operation(route) };
+  }
+  return {
+    openapi: '3.1.0',
+    info: {
+      title: 'Mendlog',
+      version: RELEASE_VERSION,
+      summary: 'A self-healing replicated log',
+      license: { name: 'MIT', identifier: 'MIT' },
+    },
+    paths,
+    components: {
+      schemas: { Problem: jsonSchema(ProblemOutput, 'output') },
+      securitySchemes: {
+        token: { type: 'http', scheme: 'bearer' },
+        password: {
+          type: 'http',
+          scheme: 'basic',
+          description: 'Any user name, and a token as the password',
+        },
+      },
+    },
+  };
+}
+
+function operation(route: Route): JsonSchema {
+  const input: ObjectSchema = route.input === undefined ? {} : jsonSchema(route.input, 'input');
+  const names = Object.keys(input.properties ?? {});
+  const inPath = names.filter((name) => route.path.includes(`:${name}`));
+  const hasBody = carriesBody(route);
+  const { linesAs, protocol } = route;
+  const isBodyOnly = hasBody && linesAs === undefined && protocol === undefined;
+  const inQuery = isBodyOnly ? [] : names.filter((name) => !inPath.includes(name) && name !== linesAs);
+  const parameters: JsonSchema[] = [...inPath, ...inQuery].map((name) => ({
+    name,
+    in: inPath.includes(name) ? 'path' : 'query',
+    required: inPath.includes(name) || (input.required?.includes(name) ?? false),
+    schema: input.properties?.[name] ?? {},
+  }));
+  if (protocol !== undefined && inPath.length === 0)
+    parameters.push({ name: PARTITION_HEADER, in: 'header', schema: jsonSchema(PartitionId, 'input') });
+  const content =
+    route.output === undefined
+      ? TEXT_CONTENT
+      : {
+          'application/json': { schema: jsonSchema(route.output, 'output') },
+          ...(protocol?.sendError && PROTOBUF_CONTENT),
+          ...(route.call === QUERY_CALL && TEXT_CONTENT),
+        };
+  const inBody = withoutProperties(input, inPath);
+  const body =
+    hasBody && route.input !== undefined
+      ? {
+          requestBody: {
+            required:
+              route.method !== 'POST' ||
+              protocol?.isBodyRequired === true ||
+              (inBody.required ?? []).length > 0 ||
+              inBody.oneOf !== undefined,
+            content:
+              protocol?.content ??
+              (linesAs === undefined
+                ? { 'application/json': { schema: inBody } }
+                : { 'text/plain': { schema: { type: 'string', minLength: 1 } } }),
+          },
+        }
+      : {};
+  return {
+    operationId: `${route.method.toLowerCase()}${route.path.replace(/[^A-Za-z]+(.)?/g, (_, next) => (next ?? '').toUpperCase())}`,
+    summary: route.summary,
+    // The token is optional, because the process may run in open mode.
+    ...(route.declared.needs === 'nothing' ? {} : { security: [{}, { token: [] }, { password: [] }] }),
+    ...(parameters.length > 0 ? { parameters } : {}),
+    ...body,
+    responses: {
+      [route.status]: { description: route.summary, content },
+      ...(protocol?.hasEmptyResponse && { 204: { description: 'All entries were stored' } }),
+      ...problemResponses(route, content),
+    },
+  };
+}
+
+function carriesBody({ method }: Route): boolean {
+  return method !== 'GET' && method !== 'DELETE';
+}
+
+/** The body need not repeat path parameters. */
+function withoutProperties(schema: ObjectSchema, names: readonly string[]): ObjectSchema {
+  const properties = Object.entries(schema.properties ?? {}).filter(([name]) => !names.includes(name));
+  const required = schema.required?.filter((name) => !names.includes(name)) ?? [];
+  return {
+    ...schema,
+    properties: Object.fromEntries(properties),
+    ...(required.length > 0 ? { required } : { required: undefined }),
+  };
+}
+
+/** Lists the error codes for each status. A route with `statusOf` can also send its normal body with 503. */
+function problemResponses(route: Route, successContent: JsonSchema): JsonSchema {
+  const responses: JsonSchema = {};
+  // The HTTP server refuses an oversized URL or header before any route sees it.
+  const oversized = [431, ['TOO_LARGE']] as const;
+  for (const [status, codes] of [...codesByStatus(carriesBody(route), route.errors), oversized]) {
+    const schema = {
+      allOf: [{ $ref: '#/components/schemas/Problem' }],
+      properties: { status: { const: status }, code: { enum: codes } },
+    };
+    responses[status] = {
+      description: codes.join(', '),
+      content: {
+        ...(status === 503 && route.statusOf !== undefined ? successContent : {}),
+        ...(route.protocol?.sendError && STATUS_CONTENT),
+        [PROBLEM_TYPE]: { schema },
+      },
+    };
+  }
+  return responses;
+}
+
+function jsonSchema(schema: z.ZodType, io: 'input' | 'output'): JsonSchema {
+  const { $schema: _dialect, ...rest } = z.toJSONSchema(schema, {
+    io,
+    unrepresentable: 'any',
+    // To zod it means an immutable type. To OpenAPI it means that a request must leave the property out.
+    override: ({ jsonSchema }) => delete jsonSchema.readOnly,
+  });
+  return rest;
+}

@@ -1,0 +1,309 @@
+/**
+ * Routes the requests of a node or gateway by path:
+ *
+ *   /trpc/binary   WebSocket, binary: peers and the Mendlog client
+ *   /trpc          WebSocket, JSON: standard tRPC clients
+ *   /trpc/...      HTTP, JSON: standard tRPC clients
+ *   /livez /readyz probes
+ *   anything else  REST
+ */
+
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { drainingError, LIMITS } from '@mendlog/core';
+import { requestAbandoned } from '@mendlog/core/quorum';
+import { Abandonment } from '@mendlog/transport/abandonment';
+import { createBinaryAdapter } from '@mendlog/transport/adapter';
+import { ConnectionFaults } from '@mendlog/transport/connection-faults';
+import type { ConnectionKind } from '@mendlog/transport/served-connections';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { traceContextOf } from '@mendlog/transport/tracing';
+import { createHTTPHandler } from '@trpc/server/adapters/standalone';
+import type { Log } from '../../common/log.js';
+import { NOBODY } from '../../protocol/identity.js';
+import { abandonmentOf, type CallerAbandonment } from '../../protocol/request-caller.js';
+import { router } from '../calls/all-calls.js';
+import type { CallContext } from '../calls/call-pipeline.js';
+import { errorShapeOf } from '../calls/error-shape.js';
+import type { GatewayHandlers, NodeHandlers } from '../calls/handler-table.js';
+import { trpcErrorOf } from '../calls/json-call.js';
+import { decodeScheduler } from '../ingest/decode-scheduler.js';
+import { RejectionLog } from '../ingest/rejection-log.js';
+import type { AdmissionControl } from '../overload/admission-control.js';
+import { BodyBudget } from '../overload/body-budget.js';
+import { type ResponseAccount, ResponseBudget } from '../overload/response-budget.js';
+import { type Subscriber, TailPacer } from '../overload/tail-pacer.js';
+import { binaryEndpoint } from './binary-dispatch.js';
+import { type CallOutput, callContext } from './call-context.js';
+import { serveConsole } from './console-page.js';
+import { letRead, protectReader, servePreflight } from './cors-headers.js';
+import type { Drainable } from './graceful-shutdown.js';
+import { HttpResponseAccounts } from './http-response-accounts.js';
+import { JsonSockets } from './json-sockets.js';
+import { isAnonymousHealthCheck, type Readiness, serveProbe } from './livez-readyz.js';
+import type { Intake } from './log-body.js';
+import { endWith, refuseSocket } from './malformed-request.js';
+import { OpenResponses } from './open-responses.js';
+import type { OriginGuard } from './origin-guard.js';
+import { retryAfterOf } from './problem-details.js';
+import { type BodyLimits, collect, withJsonAccount } from './request-body.js';
+import { RequestGuard, type RequestGuardOptions } from './request-guard.js';
+import { eventStreamSink, socketSink } from './response-sinks.js';
+import { serveRest } from './rest.js';
+import { refuse } from './rest-responses.js';
+
+export interface RouterOptions extends RequestGuardOptions {
+  readonly answers: NodeHandlers | GatewayHandlers;
+  readonly gate: AdmissionControl;
+  readonly sites: OriginGuard;
+  readonly log: Log;
+  readonly readiness: () => Readiness;
+  /** Whether the members have ever changed, which a new connection is then told. */
+  readonly hasNotice?: () => boolean;
+}
+
+export interface RequestRouter extends Drainable {
+  answer(request: IncomingMessage, response: ServerResponse): void;
+  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
+  readonly notify: () => void;
+  /** Closes all WebSockets. */
+  close(): void;
+  /** Counts connections closed because of a fault, by reason. */
+  readonly faults: ConnectionFaults;
+}
+
+/** How often connections are checked for an expired or revoked token. */
+const TOKEN_CHECK_MS = 500;
+
+export function createRequestRouter({
+  gate,
+  sites,
+  log,
+  readiness,
+  hasNotice,
+  ...rest
+}: RouterOptions): RequestRouter {
+  const guard = new RequestGuard(rest, systemRuntime);
+  const server = { clock: systemRuntime, gate, log };
+  const budget = new ResponseBudget(systemRuntime);
+  const tails = new TailPacer(systemRuntime);
+  const openAccount = (socket: Duplex): ResponseAccount => {
+    const disconnect = () => {
+      faults.record('answers-unread', addressOf(socket));
+      socket.destroy();
+    };
+    const account = budget.open(disconnect, () => tails.wake());
+    if (socket.destroyed) account.close();
+    else socket.once('close', account.close);
+    return account;
+  };
+  const accounts = new HttpResponseAccounts(openAccount);
+  const socketOutput = (socket: Duplex, format: Subscriber['format']) => {
+    const account = openAccount(socket);
+    const sink = socketSink(socket, account);
+    return { responses: sink, paced: tails.pacingOf({ account, sink, format }) };
+  };
+  const eventStreamOutput = (response: ServerResponse): CallOutput => {
+    const account = accounts.accountOf(response);
+    const sink = eventStreamSink(response, account);
+    return { responses: sink, paced: tails.pacingOf({ account, sink, format: 'json' }) };
+  };
+  const intake: Intake = {
+    budget: new BodyBudget(systemRuntime),
+    nextSlice: decodeScheduler(systemRuntime),
+    rejections: new RejectionLog(systemRuntime, log),
+    charge: (caller, bytes) => guard.charge(caller, bytes),
+  };
+  const responses = new OpenResponses();
+  const draining = new Set<ConnectionKind>();
+  const contextOf = (
+    request: IncomingMessage,
+    { abandonment, responses, paced }: Pick<CallContext, 'abandonment'> & CallOutput,
+    authorization = request.headers.authorization,
+    channel: 'request' | 'socket' = 'request',
+  ): CallContext =>
+    callContext(server, guard.callerOf(request, authorization, channel), {
+      abandonment,
+      responses,
+      paced,
+      traceparent: traceContextOf(request.headers),
+      deadlineMs: Number.POSITIVE_INFINITY,
+      bytes: Number(request.headers['content-length'] ?? 0),
+    });
+  /** A request is in flight from its first byte, so one that began before the drain is still executed. */
+  const lateRequests = new WeakSet<IncomingMessage>();
+  const httpContextOf = (
+    request: IncomingMessage,
+    abandonment: CallerAbandonment,
+    { responses, paced }: CallOutput,
+  ): CallContext => {
+    const context = contextOf(request, { abandonment, responses, paced });
+    return lateRequests.has(request) ? { ...context, refusal: drainingError() } : context;
+  };
+  const trpcHttp = createHTTPHandler({
+    router,
+    basePath: '/trpc/',
+    maxBodySize: LIMITS.jsonBodyBytesMax,
+    async createContext({ req, res, info }) {
+      const abandonment = abandonmentOf(info.signal);
+      if (info.type === 'subscription') responses.markEndless(res);
+      // tRPC keeps the results of a batch as well as their text.
+      const output =
+        info.type === 'subscription' ? eventStreamOutput(res) : { responses: accounts.sinkOf(res, 2) };
+      const context = httpContextOf(req, abandonment, output);
+      await untilChunksArrived(req, context, intake);
+      return context;
+    },
+    responseMeta({ errors }) {
+      const [retryAfter] = errors.flatMap((error) => retryAfterOf(errorShapeOf(error)) ?? []);
+      return {
+        headers: { vary: 'origin', ...(retryAfter === undefined ? {} : { 'retry-after': retryAfter }) },
+      };
+    },
+  });
+  const faults = new ConnectionFaults({ warn: (message, fields) => log.warn(message, fields) });
+  const binary = createBinaryAdapter({
+    hasNotice,
+    ...binaryEndpoint(guard, server, ({ socket }: IncomingMessage) => socketOutput(socket, 'binary').paced),
+    faults,
+    otherClients: () => json.connections,
+  });
+  const json: JsonSockets = new JsonSockets({
+    // tRPC does not signal the cancellation of a single call here, only the loss of the connection.
+    async createContext({ req, info }) {
+      const authorization = authorizationIn(info.connectionParams);
+      await new Promise<void>((resolve) => guard.afterLookup(req, resolve, authorization));
+      const context = contextOf(req, { abandonment: abandonmentOf(info.signal) }, authorization, 'socket');
+      // A refusal lasts as long as the socket, so close it and let the client reconnect.
+      if (context.refusal?.code === 'UNAVAILABLE') throw context.refusal;
+      return context;
+    },
+    faults,
+    outputOf: (socket) => socketOutput(socket, 'json'),
+    otherClients: () => binary.clients,
+  });
+  const isRevoked = (request: IncomingMessage) => guard.isRevoked(request);
+  const tokenCheck = systemRuntime.setInterval(() => json.closeWhere(isRevoked), TOKEN_CHECK_MS);
+  tokenCheck.unref();
+
+  return {
+    faults,
+    answer(request, response) {
+      responses.add(response);
+      if (draining.size > 0) {
+        lateRequests.add(request);
+        response.setHeader('connection', 'close');
+      }
+      if (serveProbe(request, response, readiness)) return;
+      const refusal = sites.refusalOf(request);
+      if (refusal !== undefined) {
+        faults.record('other-site', request.socket.remoteAddress);
+        refuse(request, response, refusal);
+        return;
+      }
+      letRead(response, sites.foreignOriginOf(request));
+      protectReader(request, response);
+      const plaintextError = guard.refusalOf(request);
+      if (plaintextError !== undefined && !isAnonymousHealthCheck(request)) {
+        faults.record('plaintext', request.socket.remoteAddress);
+        refuse(request, response, plaintextError);
+        return;
+      }
+      if (servePreflight(request, response)) return;
+      if (serveConsole(request, response)) return;
+      guard.afterLookup(request, () => {
+        if (request.socket.destroyed) return;
+        if (request.url?.startsWith('/trpc/')) trpcHttp(request, response);
+        else
+          void serveRest({
+            request,
+            response,
+            intake,
+            context: httpContextOf(request, disconnection(response), {
+              responses: accounts.sinkOf(response, 1),
+            }),
+          });
+      });
+    },
+    upgrade(request, socket, head) {
+      // Nothing else handles socket errors during the handshake.
+      socket.on('error', () => socket.destroy());
+      const path = request.url?.split('?')[0];
+      const refusal = sites.refusalOfSocket(request);
+      if (refusal !== undefined) {
+        faults.record('other-site', addressOf(socket));
+        refuseSocket(refusal, socket);
+        return;
+      }
+      // The binary endpoint does this check itself, and reports it in the format that its clients expect.
+      const plaintextError = path === '/trpc/binary' ? undefined : guard.refusalOf(request);
+      if (plaintextError !== undefined) {
+        faults.record('plaintext', addressOf(socket));
+        refuseSocket(plaintextError, socket);
+        return;
+      }
+      if (!guard.admitConnection(request)) {
+        faults.record('too-many-connections', addressOf(socket));
+        endWith(socket, 429, 'too many connections from this address\n');
+        return;
+      }
+      const accept = () => {
+        if (draining.has(path === '/trpc/binary' && guard.isPeer(request) ? 'peers' : 'clients'))
+          endWith(socket, 503, 'the server is shutting down\n');
+        else if (path === '/trpc/binary') binary.handleUpgrade(request, socket, head);
+        else if (path === '/trpc') json.handleUpgrade(request, socket, head);
+        else endWith(socket, 404, 'no WebSocket endpoint at this path\n');
+      };
+      if (path === '/trpc/binary') guard.afterLookup(request, accept);
+      else accept();
+    },
+    notify: () => binary.notify(),
+    async drain(kind, timeoutMs) {
+      draining.add(kind);
+      const others = kind === 'clients' ? [responses.drain(timeoutMs), json.drain(timeoutMs)] : [];
+      await Promise.all([binary.drain(kind, timeoutMs), ...others]);
+    },
+    close() {
+      systemRuntime.clearInterval(tokenCheck);
+      binary.close();
+      json.close();
+    },
+  };
+}
+
+/** tRPC buffers a body as fast as it comes, and admission control knows only a declared length. */
+async function untilChunksArrived(
+  request: IncomingMessage,
+  { refusal, identity }: CallContext,
+  limits: BodyLimits,
+): Promise<void> {
+  const isRefused = refusal !== undefined || identity === NOBODY;
+  if (isRefused || request.complete || request.headers['transfer-encoding'] === undefined) return;
+  try {
+    await withJsonAccount(limits, (bytesMax, account) => collect(request, bytesMax, account));
+  } catch (thrown) {
+    request.resume();
+    throw trpcErrorOf(thrown);
+  }
+}
+
+/** Connection parameters stand in for headers, so their names are case-insensitive too. */
+function authorizationIn(
+  parameters: Readonly<Record<string, string | undefined>> | null,
+): string | undefined {
+  return Object.entries(parameters ?? {}).find(([name]) => name.toLowerCase() === 'authorization')?.[1];
+}
+
+/** Signals that the client disconnected before the response was sent. */
+function disconnection(response: ServerResponse): CallerAbandonment {
+  const abandonment = new Abandonment();
+  response.on('close', () => {
+    if (!response.writableEnded) abandonment.abandon(requestAbandoned());
+  });
+  return abandonment;
+}
+
+export function addressOf(socket: Duplex): string | undefined {
+  return socket instanceof Socket ? socket.remoteAddress : undefined;
+}

@@ -1,0 +1,143 @@
+/** The HTTP server of a node or gateway. It serves all APIs on one port, with and without TLS. */
+
+import cluster from 'node:cluster';
+import { createServer, type Server } from 'node:http';
+import { type AddressInfo, isIP } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { MendlogError } from '@mendlog/core';
+import { WORKER_REMEDY } from '@mendlog/storage/files';
+import type { ConnectionFaults, FaultReason } from '@mendlog/transport/connection-faults';
+import type { ServerPsk } from '@mendlog/transport/psk';
+import { withDefaults } from '../../common/with-defaults.js';
+import { SERVER_DEFAULTS } from '../../settings/server-settings.js';
+import type { Drainable } from './graceful-shutdown.js';
+import { LocalConnections } from './local-connections.js';
+import { refuseRequest } from './malformed-request.js';
+import { addressOf, createRequestRouter, type RequestRouter, type RouterOptions } from './request-router.js';
+import type { CertificateFiles } from './tls-certificates.js';
+import { type FirstBytes, serveTlsToo } from './tls-detection.js';
+import { WebSocketOnlyMessage } from './upgrade-offers.js';
+
+export interface ApiServerOptions extends RouterOptions {
+  /** The pre-shared key for TLS connections. */
+  readonly psk: ServerPsk;
+  /** For HTTPS. */
+  readonly certificates?: CertificateFiles | undefined;
+  readonly keepAliveMs?: number | undefined;
+  readonly timeouts?: Partial<HttpTimeouts> | undefined;
+}
+
+/** Limits for receiving a request. A slower request gets REQUEST_TIMEOUT and is disconnected. */
+export interface HttpTimeouts {
+  /** Time to receive the headers. Defaults to 10,000. */
+  readonly headersMs: number;
+  /** Time to receive the whole request. Defaults to 30,000. */
+  readonly requestMs: number;
+}
+
+export interface ApiServer extends Drainable {
+  /**
+   * Resolves to the URL. Rejects with BAD_CONFIG if the address cannot be bound. Workers of node:cluster share
+   * the port only if `isShared` is set: a node's URL must lead to that node.
+   */
+  listen(address: { host: string; port: number; isShared?: boolean }): Promise<string>;
+  /** Opens a connection for an in-process client. Returns undefined once the server is closed. */
+  connect(): Duplex | undefined;
+  /** Serves a connection that another thread has accepted. */
+  accept: LocalConnections['accept'];
+  close(): Promise<void>;
+  /** Tells the callers on binary connections that the members or their addresses have changed. */
+  notify(): void;
+  /** Counts connections closed because of a fault, by reason. */
+  readonly faults: ConnectionFaults;
+  /** Handlers for mounting the API on another HTTP server. */
+  readonly requests: Pick<RequestRouter, 'answer' | 'upgrade'>;
+}
+
+const TIMEOUTS_DEFAULT: HttpTimeouts = { headersMs: 10_000, requestMs: 30_000 };
+
+export function createApiServer({ psk, certificates, ...rest }: ApiServerOptions): ApiServer {
+  const timeouts = withDefaults(TIMEOUTS_DEFAULT, rest.timeouts);
+  const requests = createRequestRouter(rest);
+  const { faults } = requests;
+  const local = new LocalConnections(requests);
+  const listeners: { readonly server: Server; readonly firstBytes: FirstBytes }[] = [];
+  const newListener = (): Server => {
+    const server = createServer(
+      {
+        IncomingMessage: WebSocketOnlyMessage,
+        keepAliveTimeout: rest.keepAliveMs ?? SERVER_DEFAULTS.http.keepAliveMs,
+        headersTimeout: timeouts.headersMs,
+        requestTimeout: timeouts.requestMs,
+        // Node.js checks the timeouts only at this interval, which defaults to 30 s.
+        connectionsCheckingInterval: Math.ceil(Math.min(timeouts.headersMs, timeouts.requestMs) / 10),
+      },
+      requests.answer,
+    );
+    server.on('upgrade', requests.upgrade);
+    server.on('clientError', (error, socket) => {
+      const reason = faultOf(error);
+      if (reason !== undefined) faults.record(reason, addressOf(socket));
+      refuseRequest(error, socket);
+    });
+    listeners.push({
+      server,
+      firstBytes: serveTlsToo(server, {
+        psk,
+        certificates,
+        timeoutMs: timeouts.headersMs,
+        faults,
+        log: rest.log,
+      }),
+    });
+    return server;
+  };
+
+  return {
+    faults,
+    requests,
+    async listen({ host, port, isShared = false }) {
+      const server = newListener();
+      await new Promise<void>((resolve, reject) => {
+        server.once('error', (cause) => reject(cannotListen(host, port, cause)));
+        server.listen({ port, host, exclusive: !isShared }, resolve);
+      });
+      return urlOf(host, (server.address() as AddressInfo).port);
+    },
+    connect: () => local.connect(),
+    accept: (stream, caller) => local.accept(stream, caller),
+    drain: requests.drain,
+    notify: requests.notify,
+    async close() {
+      local.close();
+      requests.close();
+      await Promise.all(
+        listeners.map(
+          ({ server, firstBytes }) =>
+            new Promise<void>((resolve) => {
+              server.close(() => resolve());
+              firstBytes.close();
+            }),
+        ),
+      );
+    },
+  };
+}
+
+function urlOf(host: string, port: number): string {
+  return `http://${isIP(host) === 6 ? `[${host}]` : host}:${port}`;
+}
+
+function cannotListen(host: string, port: number, cause: Error): MendlogError {
+  const code = 'code' in cause ? cause.code : undefined;
+  const remedy = cluster.isWorker ? WORKER_REMEDY : 'free it or choose another';
+  const reason = code === 'EADDRINUSE' ? `the port is in use; ${remedy}` : cause.message;
+  return new MendlogError('BAD_CONFIG', `cannot listen on ${host}:${port}: ${reason}`, { cause });
+}
+
+/** Returns undefined for network errors, which are not the client's fault. */
+function faultOf(error: Error): FaultReason | undefined {
+  const code = 'code' in error ? String(error.code) : '';
+  if (code === 'ERR_HTTP_REQUEST_TIMEOUT') return 'handshake-timeout';
+  return code.startsWith('HPE_') ? 'garbage' : undefined;
+}

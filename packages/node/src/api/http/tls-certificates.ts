@@ -1,0 +1,81 @@
+/**
+ * HTTPS from certificate files. It shares a port with TLS-PSK (the cluster secret); the client's cipher
+ * suites select between them. Changed files, such as certbot renewals, are reloaded without a restart.
+ */
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { readFileSync, unwatchFile, watchFile } from 'node:fs';
+import { DEFAULT_CIPHERS, DEFAULT_MAX_VERSION, type Server, type TlsOptions } from 'node:tls';
+import { MendlogError, messageOf, toMendlogError } from '@mendlog/core';
+import { pskServerOptions, type ServerPsk } from '@mendlog/transport/psk';
+import type { Log } from '../../common/log.js';
+
+export interface CertificateFiles {
+  /** The PEM certificate, followed by its chain. */
+  readonly certFile: string;
+  /** The PEM private key of the certificate. */
+  readonly keyFile: string;
+  /** Requires a client certificate issued by one of these CAs, unless the client has the cluster secret. */
+  readonly clientCaFile?: string | undefined;
+}
+
+const POLL_MS = 5000;
+
+/** Throws BAD_CONFIG if the files are unreadable or do not match. */
+export function tlsOptions(psk: ServerPsk, files: CertificateFiles | undefined): TlsOptions {
+  const pskOptions = pskServerOptions(psk);
+  if (files === undefined) return pskOptions;
+  const { certFile, keyFile, clientCaFile } = files;
+  const [cert, key] = [readPem(certFile), readPem(keyFile)];
+  try {
+    if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
+      throw new MendlogError('BAD_CONFIG', `${keyFile} is not the key of the certificate in ${certFile}`);
+  } catch (cause) {
+    if (cause instanceof MendlogError) throw cause;
+    const message = `${certFile} and ${keyFile} are not a valid PEM certificate and key: ${messageOf(cause)}`;
+    throw new MendlogError('BAD_CONFIG', message, { cause });
+  }
+  const suites = DEFAULT_CIPHERS.split(':').filter((suite) => suite !== '!PSK');
+  return {
+    ...pskOptions,
+    maxVersion: DEFAULT_MAX_VERSION,
+    cert,
+    key,
+    // The default CAs can complete the certificate's chain.
+    ca: undefined,
+    minVersion: 'TLSv1.2',
+    ciphers: [...suites, pskOptions.ciphers].join(':'),
+    ...(clientCaFile === undefined
+      ? {}
+      : { ca: readPem(clientCaFile), requestCert: true, rejectUnauthorized: true }),
+  };
+}
+
+/** Reloads on change; keeps the current certificate if the new one is invalid. Returns a stop function. */
+export function followFiles(
+  server: Server,
+  { psk, files, log }: { psk: ServerPsk; files: CertificateFiles; log: Log },
+): () => void {
+  const paths = [files.certFile, files.keyFile, files.clientCaFile].flatMap((path) => path ?? []);
+  const reload = () => {
+    try {
+      server.setSecureContext(tlsOptions(psk, files));
+      log.info('reloaded the TLS certificate', { file: files.certFile });
+    } catch (thrown) {
+      log.warn('the new TLS certificate is invalid; keeping the current one', {
+        error: toMendlogError(thrown).message,
+      });
+    }
+  };
+  for (const path of paths) watchFile(path, { interval: POLL_MS, persistent: false }, reload);
+  return () => {
+    for (const path of paths) unwatchFile(path, reload);
+  };
+}
+
+function readPem(path: string): Buffer {
+  try {
+    return readFileSync(path);
+  } catch (cause) {
+    throw new MendlogError('BAD_CONFIG', `${path} cannot be read: ${messageOf(cause)}`, { cause });
+  }
+}

@@ -1,0 +1,53 @@
+/** Finds the address of a caller behind reverse proxies, each of which appends to `X-Forwarded-For`. */
+
+import { BlockList, isIP, SocketAddress } from 'node:net';
+import { MendlogError } from '@mendlog/core';
+import { parseNetwork } from '../../common/parse-network.js';
+
+export class TrustedProxies {
+  readonly #networks = new BlockList();
+  readonly #isEmpty: boolean;
+
+  /** Takes IP addresses and CIDR networks. Throws BAD_CONFIG. */
+  constructor(networks: readonly string[] = []) {
+    this.#isEmpty = networks.length === 0;
+    for (const network of networks) {
+      const parsed = parseNetwork(network);
+      if (parsed === undefined)
+        throw new MendlogError(
+          'BAD_CONFIG',
+          `invalid trusted proxy "${network}": expected e.g. 10.0.0.7 or 10.0.0.0/8`,
+        );
+      this.#networks.addSubnet(parsed.address, parsed.prefix, familyOf(parsed.address));
+    }
+  }
+
+  /** Reads from the right, up to the first hop that is not trusted: what precedes it is the caller's claim. */
+  addressOf(
+    remoteAddress: string | undefined,
+    forwardedFor: string | string[] | undefined,
+  ): string | undefined {
+    if (this.#isEmpty || remoteAddress === undefined || forwardedFor === undefined) return remoteAddress;
+    let address = remoteAddress;
+    for (const hop of String(forwardedFor).split(',').slice(-HOPS_MAX).reverse()) {
+      if (!this.#networks.check(address, familyOf(address))) break;
+      const previous = addressIn(hop.trim());
+      if (previous === undefined) break;
+      address = previous;
+    }
+    return address;
+  }
+}
+
+const HOPS_MAX = 16;
+
+/** Some proxies add the port. The result is spelled as a socket would report it. */
+function addressIn(hop: string): string | undefined {
+  const address = /^\[(.+)\](?::\d+)?$/.exec(hop)?.[1] ?? /^([\d.]+):\d+$/.exec(hop)?.[1] ?? hop;
+  if (isIP(address) === 0 || address.includes('%')) return undefined;
+  return new SocketAddress({ address, family: familyOf(address) }).address;
+}
+
+function familyOf(address: string): 'ipv4' | 'ipv6' {
+  return address.includes(':') ? 'ipv6' : 'ipv4';
+}

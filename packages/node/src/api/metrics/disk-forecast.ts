@@ -1,0 +1,70 @@
+/** Samples the free space of the data disk, and estimates when it runs out. What other programs write counts too. */
+import { statfsSync } from 'node:fs';
+import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { DiskSpace } from '../../protocol/node-status.js';
+
+const SAMPLE_MS = 10_000;
+/** From a minute to an hour. */
+const SAMPLES = { min: 6, max: 360 };
+const DAY_MS = 86_400_000;
+
+/** Empty if there is no disk to query. Disk failures are reported elsewhere. */
+export function diskSpaceOf(dataDir: string | undefined): DiskSpace {
+  if (dataDir === undefined) return {};
+  try {
+    const { bavail, blocks, bsize } = statfsSync(dataDir);
+    return { diskFreeBytes: bavail * bsize, diskTotalBytes: blocks * bsize };
+  } catch {
+    return {};
+  }
+}
+
+type Timers = Pick<Runtime, 'now' | 'setInterval' | 'clearInterval'>;
+
+export class DiskForecast {
+  readonly #runtime: Timers;
+  readonly #measure: () => DiskSpace;
+  readonly #samples: { readonly atMs: number; readonly freeBytes: number }[] = [];
+  #timer: Timer | undefined;
+
+  constructor(runtime: Timers, measure: () => DiskSpace) {
+    this.#runtime = runtime;
+    this.#measure = measure;
+  }
+
+  start(): void {
+    if (this.#measure().diskFreeBytes !== undefined)
+      this.#timer = this.#runtime.setInterval(() => this.#sample(), SAMPLE_MS);
+  }
+
+  close(): void {
+    this.#runtime.clearInterval(this.#timer);
+  }
+
+  get current(): DiskSpace {
+    const space = this.#measure();
+    const growth = this.#growthPerMs();
+    return growth > 0 && space.diskFreeBytes !== undefined
+      ? { ...space, diskDaysLeft: space.diskFreeBytes / growth / DAY_MS }
+      : space;
+  }
+
+  #sample(): void {
+    const { diskFreeBytes: freeBytes } = this.#measure();
+    if (freeBytes !== undefined) this.#samples.push({ atMs: this.#runtime.now(), freeBytes });
+    if (this.#samples.length > SAMPLES.max) this.#samples.shift();
+  }
+
+  /** A least-squares fit, because checkpoints and trims make the free space go up and down. */
+  #growthPerMs(): number {
+    const samples = this.#samples;
+    const [first] = samples;
+    if (first === undefined || samples.length < SAMPLES.min) return 0;
+    const meanMs = samples.reduce((sum, { atMs }) => sum + atMs, 0) / samples.length;
+    const covariance = samples.reduce(
+      (sum, { atMs, freeBytes }) => sum + (atMs - meanMs) * (first.freeBytes - freeBytes),
+      0,
+    );
+    return covariance / samples.reduce((sum, { atMs }) => sum + (atMs - meanMs) ** 2, 0);
+  }
+}

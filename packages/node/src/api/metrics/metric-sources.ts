@@ -1,0 +1,74 @@
+/** Connects the gauges to the parts of a node. */
+
+import type { DiskTrouble } from '@mendlog/core';
+import { storedBytesIn } from '@mendlog/core/logs';
+import type { ConnectionFaults } from '@mendlog/transport/connection-faults';
+import { heldPartitions } from '../../common/held-partitions.js';
+import type { NodeTotals } from '../../protocol/node-status.js';
+import type { Replica } from '../../replica/replica-lifecycle.js';
+import type { AdmissionControl } from '../overload/admission-control.js';
+import { coordinatedConsumers } from './consumer-gauges.js';
+import type { DiskForecast } from './disk-forecast.js';
+import type { MetricSources } from './state-gauges.js';
+
+interface NodeState {
+  readonly totals: () => NodeTotals;
+  readonly disk: {
+    readonly diskTrouble: DiskTrouble | undefined;
+    readonly indexLagBytes: number;
+    readonly storedBytes: Readonly<Record<string, number>>;
+  };
+  readonly forecast: DiskForecast;
+  readonly gate: AdmissionControl;
+  readonly faults: ConnectionFaults;
+}
+
+export function metricSourcesOf(
+  replica: Replica,
+  { totals, disk, forecast, gate, faults }: NodeState,
+): MetricSources {
+  const {
+    self,
+    kernel,
+    hints,
+    recovery,
+    coordinator,
+    antiEntropy,
+    detector,
+    trees,
+    scrubber,
+    clocks,
+    peers,
+  } = replica;
+  return {
+    kernel: kernel.kind,
+    hints: () => hints.stats(),
+    hintAgesMs: () => hints.agesMs(),
+    totals,
+    diskTrouble: () => disk.diskTrouble,
+    withoutVote: () => recovery.withoutVote(),
+    indexLagBytes: () => disk.indexLagBytes,
+    storedBytes: () => disk.storedBytes,
+    diskSpace: () => forecast.current,
+    partitionBytes: () =>
+      heldPartitions(replica.store).map(({ partition }) => [
+        partition,
+        storedBytesIn(replica.store, partition),
+      ]),
+    writeQueueBytes: () => coordinator.queuedBytes,
+    readQueueReads: () => coordinator.queuedReads,
+    speculativeReads: () => coordinator.speculativeReads,
+    calls: () => ({ inFlight: gate.calls, refused: gate.refused }),
+    jobs: () => antiEntropy.countByStatus(),
+    oldestPendingJobMs: () => antiEntropy.oldestPendingMs(),
+    unverifiedMs: () => detector?.unverifiedMs ?? 0,
+    cachedTrees: () => trees.cachedTrees,
+    heldPartitions: () => replica.retention.heldBack?.count ?? 0,
+    keyHeldPartitions: () => replica.retention.heldByKeys?.count ?? 0,
+    consumers: () => coordinatedConsumers(replica),
+    scrub: () => scrubber.counts,
+    connectionFaults: () => faults.counts,
+    clock: () => ({ aheadMs: clocks.aheadMs(self), behindMs: clocks.behindMs }),
+    peers: () => peers.nodeIds.filter((id) => id !== self).map((id) => ({ id, alive: peers.isAlive(id) })),
+  };
+}

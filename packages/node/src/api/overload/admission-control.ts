@@ -1,0 +1,102 @@
+/**
+ * Admission control: bounds the calls and request bytes in flight in one process. Per-connection limits are
+ * not enough, because there may be a thousand connections. Under load, the lowest priority is shed first:
+ * hint replay, which loses nothing by waiting, then client requests, and last peer requests, whose work would
+ * be wasted. Heartbeats are always admitted, so that a busy node is not mistaken for a dead one.
+ */
+
+import { getHeapStatistics } from 'node:v8';
+import { LIMITS, type MendlogError, tooMany } from '@mendlog/core';
+import type { CallPolicy, Priority } from '../../protocol/call-policy.js';
+import { QuerySlots } from './query-slots.js';
+
+export interface AdmissionControlOptions {
+  /** True while work arrives faster than it completes. Hint replay is rejected during that time. */
+  readonly isBusy: () => boolean;
+  /** Throws if this process does not serve such calls now. */
+  readonly expectServed?: (call: Admitted) => void;
+  readonly callsMax?: number;
+  readonly bytesMax?: number;
+  /** The heap that the decoded inputs of clients may take. Defaults to a quarter of the heap limit. */
+  readonly inputBytesMax?: number;
+}
+
+/** The fraction of the limits that may be in use when a call of each priority is admitted. */
+const SHARE_MAX = { replay: 0.5, client: 0.75, peer: 1 } as const;
+
+type Admitted = Pick<CallPolicy, 'priority' | 'servedBy'>;
+
+/** The limit on calls bounds such inputs, so health checks and reads pass while large writes are rejected. */
+const SMALL_INPUT_BYTES = 4096;
+
+const overloadedError = tooMany('calls');
+
+/** What a call passes before it is executed. */
+export type CallGate = Pick<AdmissionControl, 'expectServed' | 'enter' | 'holdInput' | 'leave' | 'queries'>;
+
+export class AdmissionControl {
+  readonly queries = new QuerySlots();
+  readonly expectServed: (call: Admitted) => void;
+  readonly #isBusy: () => boolean;
+  readonly #callsMax: number;
+  readonly #bytesMax: number;
+  readonly #inputBytesMax: number;
+  #calls = 0;
+  #inputBytes = 0;
+  #bytes = 0;
+  #refused = 0;
+  #sharedError: MendlogError | undefined;
+
+  constructor(options: AdmissionControlOptions) {
+    const { isBusy, callsMax = LIMITS.nodeCallsMax, bytesMax = LIMITS.nodeCallBytesMax } = options;
+    this.#isBusy = isBusy;
+    this.expectServed = options.expectServed ?? (() => {});
+    this.#callsMax = callsMax;
+    this.#bytesMax = bytesMax;
+    this.#inputBytesMax = options.inputBytesMax ?? getHeapStatistics().heap_size_limit / 4;
+  }
+
+  get calls(): number {
+    return this.#calls;
+  }
+
+  /** Calls rejected since startup. */
+  get refused(): number {
+    return this.#refused;
+  }
+
+  /** Throws OVERLOADED. Otherwise, call `leave` with the same byte count when the call ends. */
+  enter(call: Admitted, bytes: number): void {
+    this.expectServed(call);
+    if (!this.#hasCapacity(call.priority, bytes)) this.#refuse();
+    this.#calls++;
+    this.#bytes += bytes;
+  }
+
+  /** Charges the heap that an entered call's input takes. Throws OVERLOADED. Otherwise, pass it to `leave`. */
+  holdInput(inputBytes: number): void {
+    if (inputBytes > SMALL_INPUT_BYTES && this.#inputBytes >= this.#inputBytesMax) this.#refuse();
+    this.#inputBytes += inputBytes;
+  }
+
+  leave(bytes: number, inputBytes = 0): void {
+    this.#inputBytes -= inputBytes;
+    this.#calls--;
+    this.#bytes -= bytes;
+    this.#sharedError = undefined;
+  }
+
+  #refuse(): never {
+    this.#refused++;
+    // All rejected calls share one error object: see BoundedQueue.
+    this.#sharedError ??= overloadedError(0);
+    throw this.#sharedError;
+  }
+
+  #hasCapacity(priority: Priority, bytes: number): boolean {
+    if (priority === 'heartbeat') return true;
+    if (priority === 'replay' && this.#isBusy()) return false;
+    const share = SHARE_MAX[priority];
+    return this.#calls < this.#callsMax * share && this.#bytes + bytes <= this.#bytesMax * share;
+  }
+}

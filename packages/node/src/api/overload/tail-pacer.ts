@@ -1,0 +1,183 @@
+/**
+ * Bounds the memory of all tails that one process serves.
+ *
+ * A page is sent only when its connection and the response budget have room, and tails take turns. Until then it
+ * stays in its binary form. If those pages exceed a limit of their own, tails are parked: a parked tail closes its
+ * source and keeps only the cursor of the last page that it sent, from which it resumes as after a reconnect.
+ */
+import { LIMITS } from '@mendlog/core';
+import { LinkedAbort } from '@mendlog/transport/abort-signals';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { TailItem, TailQuery } from '@mendlog/transport/tail';
+import type { OpenPages, TailPacing } from '../../protocol/request-caller.js';
+import type { ResponseAccount, ResponseSink } from './response-budget.js';
+import { SendQueue } from './send-queue.js';
+
+export interface Subscriber {
+  readonly account: ResponseAccount;
+  /** Charges the account until the connection has sent what is written next. */
+  readonly sink: Pick<ResponseSink, 'hold'>;
+  readonly format: 'json' | 'binary';
+}
+
+/** Smaller pages are bounded by the number of tails. */
+const SMALL_BYTES = 16 * 1024;
+/** A page exists as its records and in packed form. */
+const COPIES = 2;
+/** A tail that has kept a page for this long is parked in favor of one that is moving. */
+const IDLE_MS = 1000;
+/** How long a parked tail keeps its turn while it reads its page again. */
+const TURN_MS = 2000;
+/** A source reads its first page at once. */
+const OPENS_PER_ITERATION = 8;
+const NO_BYTES = new Uint8Array(0);
+
+/** An open stream of pages. Closing it drops every reference to them. */
+class Source implements Disposable {
+  readonly #abort: LinkedAbort;
+  #pages: AsyncIterator<TailItem> | undefined;
+  #page: TailItem | undefined;
+
+  constructor(open: (signal: AbortSignal) => AsyncIterable<TailItem>, signal: AbortSignal | undefined) {
+    this.#abort = new LinkedAbort(signal);
+    this.#pages = open(this.#abort.signal)[Symbol.asyncIterator]();
+  }
+
+  get isOpen(): boolean {
+    return this.#pages !== undefined;
+  }
+
+  /** Resolves to the size of the next page's records, or to undefined if the source has ended or is closed. */
+  async read(): Promise<number | undefined> {
+    try {
+      const next = await this.#pages?.next();
+      if (!this.isOpen || next === undefined || next.done === true) return undefined;
+      this.#page = next.value;
+      return next.value.arrivals.length === 0 ? 0 : next.value.packed.length;
+    } catch (thrown) {
+      if (this.isOpen) throw thrown;
+      return undefined;
+    }
+  }
+
+  /** Returns a copy of the page that was read, unless the source was closed meanwhile. */
+  take(): { -readonly [Key in keyof TailItem]: TailItem[Key] } | undefined {
+    const page = this.#page;
+    this.#page = undefined;
+    return page && { ...page };
+  }
+
+  [Symbol.dispose](): void {
+    if (this.#pages === undefined) return;
+    // Nobody waits for a closed source, so its errors have no recipient.
+    this.#pages.return?.().catch(() => {});
+    this.#pages = undefined;
+    this.#page = undefined;
+    this.#abort.abort();
+    this.#abort[Symbol.dispose]();
+  }
+}
+
+export class TailPacer {
+  readonly #runtime: Runtime;
+  readonly #queue: SendQueue;
+  readonly #heldBytesMax: number;
+  /** Oldest first. */
+  readonly #held = new Map<Source, { readonly bytes: number; readonly sinceMs: number }>();
+  #heldBytes = 0;
+  #opens = 0;
+
+  constructor(runtime: Runtime, heldBytesMax: number = LIMITS.tailPageBytesMax) {
+    this.#runtime = runtime;
+    this.#queue = new SendQueue(runtime);
+    this.#heldBytesMax = heldBytesMax;
+  }
+
+  /** Call when responses have been sent. */
+  wake(): void {
+    this.#queue.wake();
+  }
+
+  pacingOf(subscriber: Subscriber): TailPacing {
+    return (open, query, signal) => this.#pages(subscriber, { open, query, signal });
+  }
+
+  async *#pages(
+    { account, sink, format }: Subscriber,
+    tail: { open: OpenPages; query: TailQuery; signal: AbortSignal | undefined },
+  ): AsyncGenerator<TailItem, void, undefined> {
+    const { open, signal } = tail;
+    let { query } = tail;
+    // A JSON tail may follow another node, which sends a window of pages ahead.
+    const aheadBytes = format === 'json' ? LIMITS.subscriptionBytesMax : 0;
+    using turn = this.#queue.turnOf(account, signal);
+    while (signal?.aborted !== true) {
+      while (this.#countOpen() > OPENS_PER_ITERATION) await this.#runtime.nextIteration();
+      const source = new Source((closed) => open(query, closed), signal);
+      try {
+        while (source.isOpen) {
+          const bytes = await source.read();
+          if (bytes === undefined && source.isOpen) return;
+          if (bytes === undefined) break;
+          if (bytes > 0 && !turn.tryTake(bytes)) {
+            this.#hold(source, COPIES * bytes + aheadBytes);
+            await turn.take(bytes);
+            if (!turn.isTaken) return;
+          }
+          const page = source.take();
+          if (page === undefined) {
+            turn.expireIn(TURN_MS);
+            break;
+          }
+          query = { partition: query.partition, withProgress: query.withProgress, after: page.cursor };
+          // The source keeps its last page until it has read another.
+          this.#hold(source, bytes > SMALL_BYTES ? COPIES * bytes : 0);
+          if (bytes > 0) {
+            turn.end();
+            sink.hold(bytes);
+          }
+          // Suspended consumers keep the last page too. A binary one encodes it at once, then waits for credit.
+          const discard = () => {
+            page.packed = NO_BYTES;
+          };
+          if (format === 'binary' && bytes > SMALL_BYTES) this.#runtime.setImmediate(discard);
+          yield page;
+          discard();
+        }
+      } finally {
+        this.#park(source);
+      }
+    }
+  }
+
+  #countOpen(): number {
+    if (this.#opens === 0)
+      this.#runtime.setImmediate(() => {
+        this.#opens = 0;
+      });
+    return ++this.#opens;
+  }
+
+  /** Sets what the source holds. Over the limit, parks idle tails, or else this one. */
+  #hold(source: Source, bytes: number): void {
+    this.#release(source);
+    if (bytes === 0) return;
+    const nowMs = this.#runtime.now();
+    this.#held.set(source, { bytes, sinceMs: nowMs });
+    this.#heldBytes += bytes;
+    for (const [oldest, { sinceMs }] of this.#held) {
+      if (this.#heldBytes <= this.#heldBytesMax) return;
+      this.#park(nowMs - sinceMs >= IDLE_MS ? oldest : source);
+    }
+  }
+
+  #park(source: Source): void {
+    this.#release(source);
+    source[Symbol.dispose]();
+  }
+
+  #release(source: Source): void {
+    this.#heldBytes -= this.#held.get(source)?.bytes ?? 0;
+    this.#held.delete(source);
+  }
+}

@@ -1,9 +1,0 @@
-/** What a node serves while it waits to be added, and after it was removed. */
-import type { MembershipView } from '../replication/membership/membership-view.js';
-import type { CallPolicy } from '../replication/protocol/call-policy.js';
-
-/** Throws UNAVAILABLE. A removed node still tells clients where the cluster is, and peers that it has left. */
-export function expectServed(view: MembershipView, servedBy: CallPolicy['servedBy']): void {
-  if (view.isServing || servedBy === 'all nodes') return;
-  if (servedBy === 'members' || view.standing !== 'removed') view.expectMember();
-}

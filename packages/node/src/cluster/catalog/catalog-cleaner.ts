@@ -1,0 +1,81 @@
+/**
+ * Removes dropped partitions from the catalog, so that it does not grow without bound.
+ *
+ * One node asks all nodes to seal their catalogs, so every node must be up. If they then have the same
+ * entries and no change is in flight, no lagging node can bring an old entry back. The dropped names are then
+ * removed: here first, and on the other nodes when they sync (catalog-sync.ts). The stores keep their trim
+ * watermarks.
+ */
+
+import { toMendlogError } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import { PeriodicTask } from '../../common/periodic-task.js';
+import type { Peers } from '../../peers/peers.js';
+import type { Catalog } from './catalog.js';
+
+const INTERVAL_MS = 2_000;
+/** Thresholds for a cleanup, which makes the other nodes refetch all entries. */
+const DROPPED_MIN = 64;
+const DROPPED_SHARE_MIN = 1 / 8;
+
+export interface CatalogCleanerOptions {
+  readonly runtime: Runtime;
+  readonly catalog: Catalog;
+  readonly peers: Pick<Peers, 'self' | 'nodeIds' | 'isAlive' | 'connectionTo' | 'view'>;
+  readonly incarnation: string;
+  readonly log: Log;
+}
+
+export class CatalogCleaner {
+  readonly #options: CatalogCleanerOptions;
+  readonly #task: PeriodicTask;
+
+  constructor(options: CatalogCleanerOptions) {
+    this.#options = options;
+    this.#task = new PeriodicTask(options.runtime, INTERVAL_MS, async () => {
+      try {
+        await this.#runPass();
+      } catch (thrown) {
+        const { message } = toMendlogError(thrown);
+        options.log.info('catalog cleanup of dropped partitions postponed', { error: message });
+      }
+    });
+  }
+
+  async close(): Promise<void> {
+    await this.#task.close();
+  }
+
+  async #runPass(): Promise<void> {
+    const { catalog, incarnation, peers } = this.#options;
+    const { epoch, move } = peers.view.current;
+    if (move !== undefined) return;
+    const isFirst = peers.nodeIds.every((nodeId) => peers.self <= nodeId);
+    if (!isFirst || !peers.nodeIds.every((nodeId) => peers.isAlive(nodeId))) return;
+    const dropped = catalog.dropped().length;
+    if (dropped < DROPPED_MIN || dropped < DROPPED_SHARE_MIN * catalog.size) return;
+    // A seal restarts changes that are in flight, so wait until there are none.
+    if (!(await this.#areEqualSealedTo(0))) return;
+    peers.view.expect(epoch);
+    const { counter } = catalog.nextVersion(incarnation);
+    if (await this.#areEqualSealedTo(counter)) await catalog.forgetDropped(counter);
+  }
+
+  /** Seals all nodes, and returns whether they have the same entries and no change in flight. */
+  async #areEqualSealedTo(counter: number): Promise<boolean> {
+    const { catalog, peers } = this.#options;
+    const request = { entries: [], seal: counter };
+    const responses = await Promise.all(
+      peers.nodeIds.map((nodeId) =>
+        nodeId === peers.self
+          ? catalog.answer(request)
+          : peers.connectionTo(nodeId).call.peer.mergeCatalog.mutate(request),
+      ),
+    );
+    const { digest } = catalog;
+    return responses.every(
+      ({ sealed }) => sealed?.isSettled === true && Buffer.compare(sealed.digest, digest) === 0,
+    );
+  }
+}

@@ -1,0 +1,261 @@
+/** Changes catalog entries by running core's Paxos state machine against all reachable nodes. */
+
+import { LIMITS, MendlogError, toMendlogError, VERSION_LOWEST } from '@mendlog/core';
+import {
+  type CatalogAcceptance,
+  CatalogChange,
+  type CatalogEntry,
+  type CatalogPromise,
+  type ChangeOutcome,
+  type ChangeStep,
+  type EntryContent,
+  forgottenEntry,
+  listsToAccept,
+  settledEntry,
+} from '@mendlog/core/cluster';
+import { majorityOf } from '@mendlog/core/quorum';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import type { Peers } from '../../peers/peers.js';
+import type { Placement } from '../../peers/placement.js';
+import type { CatalogChangeObserver, ReplicationObserver } from '../../ports/observer.js';
+import type { CatalogRequest, CatalogResponse } from '../../protocol/catalog-messages.js';
+import type { Catalog } from './catalog.js';
+
+export interface CatalogProposerOptions {
+  readonly runtime: Runtime;
+  readonly catalog: Catalog;
+  readonly peers: Peers;
+  readonly placement: Placement;
+  readonly incarnation: string;
+  readonly log: Log;
+  readonly observer?: ReplicationObserver | undefined;
+}
+
+/** Returns the new content of an entry, or undefined to leave it unchanged. */
+export type Decide = (before: CatalogEntry | undefined) => Promise<EntryContent | undefined>;
+
+interface ChangeInFlight {
+  readonly partition: string;
+  readonly change: CatalogChange;
+  readonly decide: Decide;
+  /** Promises and acceptances count only in the epoch in which the change began. */
+  readonly epoch: number;
+  readonly observer: CatalogChangeObserver | undefined;
+}
+
+/** After this, the caller may have given up and written new records, which a late drop would delete. */
+const DECIDED_WITHIN_MS = 3000;
+
+export class CatalogProposer {
+  readonly #options: CatalogProposerOptions;
+  readonly #inFlight = new Set<CatalogChange>();
+
+  constructor(options: CatalogProposerOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Rejects with UNAVAILABLE, OVERLOADED, PARTITION_EXISTS or the error of `decide` if nothing was changed,
+   * and with WRITE_TIMEOUT if the outcome is unknown.
+   */
+  async change(partition: string, decide: Decide, isSettling = false): Promise<void> {
+    const { catalog, incarnation, peers } = this.#options;
+    const { epoch, move } = peers.view.current;
+    if (move?.phase === 'joint' || (move?.phase === 'settling' && !isSettling))
+      throw new MendlogError(
+        'OVERLOADED',
+        `${partition} was not changed while the members switch over; try again in a moment`,
+      );
+    catalog.expectCapacity(partition);
+    const change = new CatalogChange({
+      self: peers.self,
+      partition,
+      nodes: peers.voters,
+      nextVersion: () => catalog.nextVersion(incarnation),
+      raise: (counter) => catalog.raise(counter),
+      listsFor: (entry) => this.#listsFor(entry),
+    });
+    const untilMs = this.#options.runtime.now() + DECIDED_WITHIN_MS;
+    this.#inFlight.add(change);
+    const observer = this.#options.observer?.catalogChange(partition);
+    let step: ChangeStep | undefined = change.start();
+    try {
+      while (step !== undefined && step.need !== 'nothing') {
+        if (step.need === 'content' && this.#options.runtime.now() > untilMs)
+          throw this.#failureOf(partition, 'contested');
+        observer?.step(step, catalog.entry(partition));
+        step = await this.#perform({ partition, change, decide, epoch, observer }, step);
+      }
+    } catch (thrown) {
+      throw change.isInDoubt ? this.#failureOf(partition, 'unknown', thrown) : thrown;
+    } finally {
+      this.#inFlight.delete(change);
+      if (step?.need === 'nothing') observer?.step(step, undefined);
+      else observer?.abandoned(change.isInDoubt);
+    }
+    if (step !== undefined && step.outcome !== 'changed') throw this.#failureOf(partition, step.outcome);
+  }
+
+  storeReplaced(nodeId: string): void {
+    for (const change of this.#inFlight) change.storeReplaced(nodeId);
+  }
+
+  /** Resolves an undecided entry: commits what a majority may have accepted, and nothing else. */
+  async settle(partition: string, isDisputed: boolean): Promise<void> {
+    const { catalog } = this.#options;
+    await this.change(
+      partition,
+      async (before) => {
+        if (!isDisputed && !catalog.undecided.includes(partition)) return undefined;
+        return settledEntry(before);
+      },
+      true,
+    );
+  }
+
+  /** Clears a dropped partition's options, unless it has new records, which are located by those options. */
+  async forgetOptions(partition: string): Promise<void> {
+    try {
+      await this.change(partition, async (before) => forgottenEntry(before));
+    } catch (thrown) {
+      const { code } = toMendlogError(thrown);
+      this.#options.log.info('a dropped partition keeps its replication factor', { partition, code });
+    }
+  }
+
+  /** Whether a majority of the nodes has no newer entry for the partition. Merges their entries here. */
+  async isCurrent(partition: string): Promise<boolean> {
+    const { catalog, peers } = this.#options;
+    const entry = catalog.entry(partition);
+    if (entry === undefined) return true;
+    const others = peers.voters.filter((nodeId) => nodeId !== peers.self);
+    const responses = await this.#callLive(
+      others,
+      async (merge) => (await merge({ entries: [entry] })).entries,
+    );
+    await catalog.merge([...responses.values()].flat());
+    const isMajority = responses.size + 1 >= majorityOf(peers.voters.length);
+    return isMajority && catalog.entry(partition)?.version.counter === entry.version.counter;
+  }
+
+  /** Learns every change of these entries that has succeeded, also their creation. Rejects with UNAVAILABLE. */
+  async refresh(partitions: readonly string[]): Promise<void> {
+    const { catalog, peers } = this.#options;
+    for (let from = 0; from < partitions.length; from += LIMITS.batchRecordsMax) {
+      const newerThan = partitions
+        .slice(from, from + LIMITS.batchRecordsMax)
+        .map((partition) => ({ partition, version: catalog.entry(partition)?.version ?? VERSION_LOWEST }));
+      const { voters } = peers;
+      const responses = await this.#callLive(voters, (merge) => merge({ entries: [], newerThan }));
+      await catalog.merge([...responses.values()].flatMap(({ newer = [] }) => newer));
+      if (responses.size >= majorityOf(voters.length)) continue;
+      const missing = voters.filter((nodeId) => !responses.has(nodeId));
+      throw new MendlogError(
+        'UNAVAILABLE',
+        `${missing.join(', ')} cannot be reached or are still recovering`,
+        { details: { missing } },
+      );
+    }
+  }
+
+  #listsFor(entry: CatalogEntry): readonly (readonly string[])[] {
+    const { catalog, placement } = this.#options;
+    const { partition, options } = entry;
+    const now = placement.replicaSet(partition);
+    const then = placement.replicaSetWith(partition, options.replicationFactor);
+    return listsToAccept(entry, catalog.entry(partition), { now, then });
+  }
+
+  async #perform(
+    { partition, change, decide, epoch, observer }: ChangeInFlight,
+    step: Exclude<ChangeStep, { need: 'nothing' }>,
+  ): Promise<ChangeStep | undefined> {
+    const { catalog, peers } = this.#options;
+    switch (step.need) {
+      case 'promises': {
+        const ballot = { partition, version: step.version };
+        const promises = await this.#callLive<CatalogPromise | 'older'>(
+          peers.voters,
+          async (merge) => (await merge({ entries: [], promise: ballot })).promise ?? 'older',
+          epoch,
+        );
+        observer?.promised(promises.values());
+        return change.promised(promises);
+      }
+      case 'learning':
+        await catalog.merge(step.entries);
+        return change.learned();
+      case 'content': {
+        const content = await decide(catalog.entry(partition));
+        return content === undefined ? undefined : change.content(content);
+      }
+      case 'acceptances': {
+        const { entry } = step;
+        const committed = catalog.entry(partition);
+        const entries = committed === undefined ? [] : [committed];
+        return change.accepted(
+          await this.#callLive<CatalogAcceptance>(
+            step.nodes,
+            async (merge) => (await merge({ entries, accept: entry })).acceptance ?? 'outdated',
+            epoch,
+          ),
+        );
+      }
+      case 'announce': {
+        const entries = [step.entry];
+        const responses = await this.#callLive(peers.voters, (merge) => merge({ entries }));
+        return change.announced(new Set(responses.keys()));
+      }
+    }
+  }
+
+  #failureOf(partition: string, outcome: Exclude<ChangeOutcome, 'changed'>, cause?: unknown): MendlogError {
+    const { peers } = this.#options;
+    const missing = peers.voters.filter((nodeId) => !peers.isAlive(nodeId));
+    switch (outcome) {
+      case 'unreached': {
+        const who = missing.length === 0 ? 'a majority of the nodes' : missing.join(', ');
+        const why = `${who} cannot be reached or is still recovering: ${partition} was not changed`;
+        return new MendlogError('UNAVAILABLE', why, { details: { missing } });
+      }
+      case 'contested': {
+        const why = `${partition} was not changed because of a concurrent change; try again later`;
+        return new MendlogError('OVERLOADED', why);
+      }
+      case 'in-use': {
+        const why = `${partition} already has records placed under a different replication factor: it was not changed`;
+        return new MendlogError('PARTITION_EXISTS', why);
+      }
+      case 'unknown': {
+        const why = `outcome unknown: some nodes have accepted the change of ${partition}. It takes effect within seconds or not at all`;
+        return new MendlogError('WRITE_TIMEOUT', why, { details: { missing }, cause });
+      }
+    }
+  }
+
+  /** Calls the live nodes, and returns the responses of those that succeeded. */
+  async #callLive<Result>(
+    nodeIds: readonly string[],
+    call: (merge: (request: CatalogRequest) => Promise<CatalogResponse>) => Promise<Result>,
+    epoch = this.#options.peers.view.epoch,
+  ): Promise<Map<string, Result>> {
+    const { catalog, peers } = this.#options;
+    const results = new Map<string, Result>();
+    const callOne = (nodeId: string) =>
+      call((request) => {
+        if (nodeId === peers.self) return peers.view.within(epoch, () => catalog.answer(request));
+        peers.view.expect(epoch);
+        return peers.connectionTo(nodeId).call.peer.mergeCatalog.mutate(toWire(request));
+      });
+    const live = nodeIds.filter((nodeId) => peers.isAlive(nodeId));
+    await Promise.allSettled(live.map(async (nodeId) => results.set(nodeId, await callOne(nodeId))));
+    return results;
+  }
+}
+
+/** Converts a request to the mutable arrays that the schema expects. */
+function toWire({ entries, accept, ...rest }: CatalogRequest) {
+  const lists = accept?.lists?.map((list) => [...list]);
+  return { entries: [...entries], ...(accept && { accept: { ...accept, lists } }), ...rest };
+}

@@ -1,0 +1,68 @@
+/**
+ * Finishes catalog changes that their coordinator abandoned: entries that this node accepted but never saw
+ * committed, and entries from an earlier release that contradict the local records.
+ */
+
+import { toMendlogError } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import { PeriodicTask } from '../../common/periodic-task.js';
+import type { Peers } from '../../peers/peers.js';
+import type { Catalog } from './catalog.js';
+import type { PartitionChanges } from './partition-changes.js';
+
+const INTERVAL_MS = 500;
+/** Passes to wait before stepping in: finishing a change that is in flight leaves its caller in doubt. */
+const GRACE_PASSES = 5;
+
+export interface CatalogSettlerOptions {
+  readonly runtime: Runtime;
+  readonly catalog: Catalog;
+  readonly changes: Pick<PartitionChanges, 'settle'>;
+  readonly peers: Pick<Peers, 'self' | 'voters' | 'isAlive'>;
+  readonly log: Log;
+}
+
+export class CatalogSettler {
+  readonly #options: CatalogSettlerOptions;
+  readonly #task: PeriodicTask;
+  /** Partitions reported as disputed since the last pass. */
+  readonly #disputed = new Set<string>();
+  /** The number of passes in which each partition was found in doubt. */
+  readonly #waited = new Map<string, number>();
+
+  constructor(options: CatalogSettlerOptions) {
+    this.#options = options;
+    // Until a dispute is settled, each catalog sync reports it again.
+    options.catalog.onLearned(({ disputed }) => {
+      for (const partition of disputed) this.#disputed.add(partition);
+    });
+    this.#task = new PeriodicTask(options.runtime, INTERVAL_MS, () => this.#runPass());
+  }
+
+  async close(): Promise<void> {
+    await this.#task.close();
+  }
+
+  async #runPass(): Promise<void> {
+    const { catalog, changes, log, peers } = this.#options;
+    const disputed = new Set(this.#disputed);
+    this.#disputed.clear();
+    const inDoubt = new Set([...disputed, ...catalog.undecided]);
+    for (const partition of this.#waited.keys()) if (!inDoubt.has(partition)) this.#waited.delete(partition);
+    // Nodes step in one after another, so that they do not compete.
+    const rank = peers.voters.filter((nodeId) => peers.isAlive(nodeId) && nodeId < peers.self).length;
+    for (const partition of inDoubt) {
+      if (this.#task.isClosed) return;
+      const waited = this.#waited.get(partition) ?? 0;
+      this.#waited.set(partition, waited + 1);
+      if (waited < GRACE_PASSES + rank) continue;
+      try {
+        await changes.settle(partition, disputed.has(partition));
+      } catch (thrown) {
+        const { code, message } = toMendlogError(thrown);
+        log.info('could not resolve a pending partition change yet', { partition, code, error: message });
+      }
+    }
+  }
+}

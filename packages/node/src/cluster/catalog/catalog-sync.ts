@@ -1,0 +1,91 @@
+/**
+ * Syncs catalogs between nodes. When a heartbeat response carries a different catalog digest, this node
+ * fetches the peer's entries. Both nodes do so, and the newer entries win. Names that the peer has removed
+ * are removed here too.
+ */
+
+import { LIMITS, toMendlogError } from '@mendlog/core';
+import type { EpochBallots } from '@mendlog/core/cluster';
+import type { Log } from '../../common/log.js';
+import type { Peers } from '../../peers/peers.js';
+import type { Catalog } from './catalog.js';
+
+const PAGE_ENTRIES = 4096;
+const PAGES_MAX = Math.ceil((2 * LIMITS.catalogEntriesMax) / PAGE_ENTRIES) + 1;
+
+export class CatalogSync {
+  readonly #catalog: Catalog;
+  readonly #peers: Peers;
+  readonly #log: Log;
+  /** Peers of an earlier release, which do not share their ballots. */
+  readonly #older = new Set<string>();
+  readonly #fetching = new Map<string, Promise<void>>();
+
+  constructor(parts: { catalog: Catalog; peers: Peers; log: Log }) {
+    this.#catalog = parts.catalog;
+    this.#peers = parts.peers;
+    this.#log = parts.log;
+    parts.peers.onHeartbeat((peerId, { catalog, hasSafeRecovery }) => {
+      if (hasSafeRecovery) this.#older.delete(peerId);
+      else this.#older.add(peerId);
+      if (this.#fetching.has(peerId) || Buffer.compare(catalog, this.#catalog.digest) === 0) return;
+      this.fetch(peerId).catch((thrown: unknown) => {
+        this.#log.warn('a catalog could not be fetched', {
+          peer: peerId,
+          error: toMendlogError(thrown).message,
+        });
+      });
+    });
+  }
+
+  /** Resolves when nothing is being fetched. */
+  async settled(): Promise<void> {
+    await Promise.allSettled(this.#fetching.values());
+  }
+
+  /** Resolves when the peer's entries have been merged here. */
+  fetch(peerId: string): Promise<void> {
+    const running = this.#fetching.get(peerId);
+    if (running !== undefined) return running;
+    const run = this.#fetchAll(peerId).finally(() => this.#fetching.delete(peerId));
+    this.#fetching.set(peerId, run);
+    return run;
+  }
+
+  /** For recovery: copies a peer's promises and accepted entries, then the entries committed meanwhile. */
+  async inherit(peerId: string, inheritEpochs?: (ballots: EpochBallots) => Promise<void>): Promise<void> {
+    for (let page = 0, after = ''; page < PAGES_MAX && !this.#older.has(peerId); page++) {
+      const ballots = await this.#peers
+        .connectionTo(peerId)
+        .call.peer.ballots.query({ after, limit: PAGE_ENTRIES });
+      await this.#catalog.inherit(ballots);
+      if (ballots.epochs !== undefined) await inheritEpochs?.(ballots.epochs);
+      const last = ballots.accepted[PAGE_ENTRIES - 1];
+      if (last === undefined) break;
+      after = last.partition;
+    }
+    await this.#fetchAll(peerId);
+  }
+
+  async #fetchAll(peerId: string): Promise<void> {
+    const names = new Set<string>();
+    let forgotten: number | undefined;
+    let after = '';
+    for (let page = 0; page < PAGES_MAX; page++) {
+      const input = { after, limit: PAGE_ENTRIES };
+      const { entries, forgottenTo = 0 } = await this.#peers
+        .connectionTo(peerId)
+        .call.peer.catalog.query(input);
+      await this.#catalog.merge(entries);
+      for (const { partition } of entries) names.add(partition);
+      // Names that the peer removes during paging are detected by the next fetch.
+      forgotten ??= forgottenTo;
+      const last = entries.at(-1);
+      if (last === undefined || entries.length < PAGE_ENTRIES) {
+        if (forgotten > 0) await this.#catalog.forgetMissing(names, forgotten);
+        return;
+      }
+      after = last.partition;
+    }
+  }
+}

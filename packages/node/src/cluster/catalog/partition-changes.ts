@@ -1,0 +1,320 @@
+/**
+ * Creates, configures, trims and drops partitions. The first live replica executes these changes, one at a
+ * time per partition; other nodes forward to it.
+ *
+ * Options and floors are catalog entries, committed once a majority has accepted them
+ * (core/catalog/catalog-change.ts). A trim goes to every live replica and must be flushed on a majority: every
+ * quorum then knows the watermark, and each later version is above it. A drop is an entry whose floor is the
+ * head: the next write recreates the partition above the used counters, on the replicas it then has.
+ */
+
+import { MendlogError, type Store, toMendlogError } from '@mendlog/core';
+import {
+  type CatalogEntry,
+  checkPartitionMove,
+  checkPartitionOptions,
+  configuredEntry,
+  createdEntry,
+  droppedEntry,
+  type EntryContent,
+  type PartitionOptions,
+  type PartitionSettings,
+  type SettingsPatch,
+  updatedEntry,
+} from '@mendlog/core/cluster';
+import { RULES_ENTRY } from '@mendlog/core/logs';
+import { majorityOf, NO_VOTE, type ReplicaSet } from '@mendlog/core/quorum';
+import { timeZoneNamed } from '@mendlog/query';
+import { KeyedMutex } from '../../common/keyed-mutex.js';
+import type { PeerFeatures } from '../../peers/peer-features.js';
+import type { Peers } from '../../peers/peers.js';
+import type { Placement } from '../../peers/placement.js';
+import type { PartitionChange, PartitionDetails } from '../../protocol/partition-details.js';
+import type { PartitionSurvey } from '../../quorum/partition-survey.js';
+import type { Catalog } from './catalog.js';
+import type { CatalogProposer } from './catalog-proposer.js';
+import { partitionTotals } from './partition-totals.js';
+
+export interface PartitionChangesOptions {
+  readonly store: Store;
+  readonly catalog: Catalog;
+  readonly peers: Peers;
+  readonly placement: Placement;
+  readonly survey: Pick<PartitionSurvey, 'isKnown'>;
+  /** The highest counter that this node knows of, or NO_VOTE. */
+  readonly reportHead: (partition: string) => number;
+  readonly entries: CatalogProposer;
+  readonly features: PeerFeatures;
+}
+
+export class PartitionChanges {
+  readonly #options: PartitionChangesOptions;
+  /** Each change of a partition sees what the previous one did. */
+  readonly #mutex = new KeyedMutex();
+
+  constructor(options: PartitionChangesOptions) {
+    this.#options = options;
+  }
+
+  async execute(change: PartitionChange): Promise<PartitionDetails> {
+    if (change.partition === RULES_ENTRY)
+      throw new MendlogError('BAD_REQUEST', `${RULES_ENTRY} is internal, and cannot be changed`);
+    switch (change.change) {
+      case 'create':
+        return await this.create(change.partition, change.options);
+      case 'configure':
+        return await this.configure(change.partition, change.options);
+      case 'update':
+        return await this.update(change.partition, change.patch);
+      case 'trim':
+        return await this.trim(change.partition, change.to);
+      case 'drop':
+        return await this.drop(change.partition);
+    }
+  }
+
+  /** Rejects with PARTITION_EXISTS if the partition was already created or has records. */
+  async create(partition: string, options: PartitionOptions): Promise<PartitionDetails> {
+    this.#checkOptions(partition, options);
+    this.#expectSupport(options);
+    return await this.#mutex.run(partition, async () => {
+      await this.#options.entries.change(partition, async (before) => {
+        if (await this.isKnown(partition))
+          throw new MendlogError('PARTITION_EXISTS', `partition ${partition} already exists`);
+        const floor = before?.floor ?? (await this.#forgottenFloor(partition));
+        return { ...createdEntry(before, options), floor };
+      });
+      return this.#details(partition);
+    });
+  }
+
+  /** Replaces all settings: an omitted one reverts to the cluster's default. */
+  async configure(partition: string, settings: PartitionSettings): Promise<PartitionDetails> {
+    this.#expectSupport(settings);
+    return await this.#changeSettings(partition, (before) => configuredEntry(before, settings));
+  }
+
+  /** Changes only the settings that are named. */
+  async update(partition: string, patch: SettingsPatch): Promise<PartitionDetails> {
+    this.#expectSupport({ waitFor: patch.waitFor ?? undefined, timeZone: patch.timeZone ?? undefined });
+    return await this.#changeSettings(partition, (before) => updatedEntry(before, patch));
+  }
+
+  async #changeSettings(
+    partition: string,
+    contentOf: (before: CatalogEntry | undefined) => EntryContent,
+  ): Promise<PartitionDetails> {
+    return await this.#mutex.run(partition, async () => {
+      await this.#expectKnown(partition);
+      await this.#options.entries.change(partition, async (before) => {
+        const content = contentOf(before);
+        this.#checkOptions(partition, content.options);
+        return content;
+      });
+      return this.#details(partition);
+    });
+  }
+
+  async details(partition: string): Promise<PartitionDetails> {
+    await this.#expectKnown(partition);
+    return this.#details(partition);
+  }
+
+  /** Removes every record with a counter at or below `to`, capped at the head so later writes survive. */
+  async trim(partition: string, to: number): Promise<PartitionDetails> {
+    return await this.#mutex.run(partition, async () => {
+      await this.#expectKnown(partition);
+      const { peers, placement } = this.#options;
+      const head = await peers.view.retried(() => this.#head(partition, placement.replicaSet(partition)));
+      // An implicitly created partition would vanish with its last record, so give it a catalog entry.
+      if (to >= head && !this.#options.catalog.exists(partition)) {
+        await this.#options.entries.change(partition, async (before) =>
+          createdEntry(before, before?.options ?? {}),
+        );
+      }
+      const counter = Math.min(to, head);
+      if (counter > 0) await this.trimReplicas(partition, counter);
+      return this.#details(partition);
+    });
+  }
+
+  /**
+   * Concurrent writes may be ordered after the drop, and then recreate the partition on the same replicas.
+   * The replication factor reverts to the default only if nothing has been written since.
+   */
+  async drop(partition: string): Promise<PartitionDetails> {
+    const { catalog, entries, placement } = this.#options;
+    return await this.#mutex.run(partition, async () => {
+      await this.#expectKnown(partition);
+      await entries.change(partition, async (before) => {
+        const replicas = placement.replicaSet(partition);
+        const head = await this.#head(partition, replicas);
+        await this.#fence(partition, head, replicas);
+        return droppedEntry(before, head);
+      });
+      if (catalog.optionsOf(partition).replicationFactor !== undefined)
+        await entries.forgetOptions(partition);
+      return this.#details(partition);
+    });
+  }
+
+  /** Resolves the partition's undecided catalog entry. */
+  async settle(partition: string, isDisputed: boolean): Promise<void> {
+    await this.#mutex.run(partition, () => this.#options.entries.settle(partition, isDisputed));
+  }
+
+  /** Whether the partition was created, or a quorum read finds records. */
+  async isKnown(partition: string): Promise<boolean> {
+    return this.#options.catalog.exists(partition) || (await this.#options.survey.isKnown(partition));
+  }
+
+  /** False if this node missed a change of the options, for example while isolated. */
+  hasCurrentOptions(partition: string): Promise<boolean> {
+    return this.#options.entries.isCurrent(partition);
+  }
+
+  /** Rejects with OVERLOADED if they are not current. */
+  async expectCurrentOptions(partition: string): Promise<void> {
+    if (!(await this.hasCurrentOptions(partition)))
+      throw new MendlogError('OVERLOADED', `the options of ${partition} have changed: nothing was trimmed`);
+  }
+
+  /**
+   * Raises the watermark on the live replicas; a majority must succeed. This node trims last, and only if
+   * that completes a majority: otherwise a failed trim would take effect when the others are reachable again.
+   */
+  trimReplicas(partition: string, counter: number): Promise<void> {
+    return this.#options.peers.view.retried((epoch) => this.#trimReplicas(partition, counter, epoch));
+  }
+
+  async #trimReplicas(partition: string, counter: number, epoch: number): Promise<void> {
+    const { peers, placement, store } = this.#options;
+    const replicas = placement.replicaSet(partition);
+    this.#expectMajority(replicas, partition);
+    const others = replicas.filter((nodeId) => nodeId !== peers.self);
+    const done = await this.#onLive(others, async (nodeId) => {
+      await peers.connectionTo(nodeId).call.peer.trim.mutate({ partition, counter });
+    });
+    if (replicas.includes(peers.self) && done.size + 1 >= majorityOf(replicas)) {
+      await peers.view.within(epoch, () => store.trim(partition, counter));
+      done.add(peers.self);
+    }
+    this.#expectDone(replicas, done, `the trim of ${partition}`);
+  }
+
+  /** New replicas of a recreated partition must know which counters are already used. */
+  async #forgottenFloor(partition: string): Promise<number> {
+    const { catalog, placement } = this.#options;
+    return catalog.forgottenTo === 0 ? 0 : await this.#head(partition, placement.replicaSet(partition));
+  }
+
+  #expectSupport({ waitFor, timeZone }: PartitionSettings): void {
+    if (waitFor !== undefined) this.#options.features.expect('hasConsumers', 'waitFor');
+    if (timeZone !== undefined)
+      this.#options.features.expect('hasQueries', `the timeZone ${timeZoneNamed(timeZone).name}`);
+  }
+
+  /** During a move, the options have to suit both its start and its end. */
+  #checkOptions(partition: string, options: PartitionOptions): void {
+    const { peers, placement } = this.#options;
+    const { roster, move } = peers.view.current;
+    const nodes = Math.min(roster.members.length, (move?.to ?? roster).members.length);
+    checkPartitionOptions(options, {
+      nodes,
+      replicationFactor: Math.min(placement.replicationFactor, nodes),
+    });
+    try {
+      if (move !== undefined) checkPartitionMove({ partition, options }, roster, move);
+    } catch (cause) {
+      if (toMendlogError(cause).code !== 'UNAVAILABLE') throw cause;
+      const why = `${partition} would depend on a node that is being removed as lost: retry after that change of members`;
+      throw new MendlogError('UNAVAILABLE', why, { cause });
+    }
+  }
+
+  async #expectKnown(partition: string): Promise<void> {
+    if (!(await this.isKnown(partition)))
+      throw new MendlogError('NOT_FOUND', `there is no partition ${partition}`);
+  }
+
+  /** The highest counter known to a majority of the replicas. */
+  async #head(partition: string, replicas: ReplicaSet): Promise<number> {
+    const { reportHead, peers } = this.#options;
+    this.#expectMajority(replicas, partition);
+    let head = 0;
+    const headAt = async (nodeId: string): Promise<number> => {
+      if (nodeId === peers.self) return reportHead(partition);
+      const { heads } = await peers.connectionTo(nodeId).call.peer.heads.query({ partitions: [partition] });
+      return heads[0] ?? NO_VOTE;
+    };
+    const done = await this.#onLive(replicas, async (nodeId) => {
+      const reported = await headAt(nodeId);
+      if (reported === NO_VOTE) throw new MendlogError('NO_VOTE', `${nodeId} is not in sync on ${partition}`);
+      head = Math.max(head, reported);
+    });
+    this.#expectDone(replicas, done, `the head of ${partition}`);
+    return head;
+  }
+
+  /** Forces later acknowledged writes above the counter, so that the drop can never delete them. */
+  async #fence(partition: string, counter: number, replicas: ReplicaSet): Promise<void> {
+    const { peers, store } = this.#options;
+    if (counter === 0) return;
+    const done = await this.#onLive(replicas, async (nodeId) => {
+      if (nodeId === peers.self) {
+        await store.fence(partition, counter, store.summary(partition)?.purgedTo ?? 0);
+        return;
+      }
+      const { fence, purgeDigest } = peers.connectionTo(nodeId).call.peer;
+      const { purgedTo } = await purgeDigest.query({ partition });
+      const { raised } = await fence.mutate({ partition, counter, purgedTo });
+      if (!raised) throw new MendlogError('OVERLOADED', `${nodeId} is purging ${partition} concurrently`);
+    });
+    if (done.size < majorityOf(replicas))
+      throw new MendlogError('UNAVAILABLE', `too few replicas of ${partition} responded: it was not dropped`);
+  }
+
+  #details(partition: string): PartitionDetails {
+    const { consistency, retention, waitFor, timeZone } = this.#options.catalog.optionsOf(partition);
+    const totals = partitionTotals(this.#options, partition);
+    return {
+      ...totals,
+      replicationFactor: totals.primaries.length,
+      consistency,
+      retention,
+      ...(waitFor !== undefined && { waitFor }),
+      ...(timeZone !== undefined && { timeZone }),
+    };
+  }
+
+  /** Runs `act` for each live node, and returns the nodes for which it succeeded. */
+  async #onLive(nodeIds: readonly string[], act: (nodeId: string) => Promise<void>): Promise<Set<string>> {
+    const done = new Set<string>();
+    const live = nodeIds.filter((nodeId) => this.#options.peers.isAlive(nodeId));
+    await Promise.allSettled(live.map(async (nodeId) => await act(nodeId).then(() => done.add(nodeId))));
+    return done;
+  }
+
+  #expectMajority(nodeIds: ReplicaSet, partition: string): void {
+    const missing = nodeIds.filter((nodeId) => !this.#options.peers.isAlive(nodeId));
+    if (nodeIds.length - missing.length >= majorityOf(nodeIds)) return;
+    throw new MendlogError(
+      'UNAVAILABLE',
+      `${missing.join(', ')} cannot be reached: ${partition} was not changed`,
+      { details: { missing } },
+    );
+  }
+
+  #expectDone(nodeIds: ReplicaSet, done: ReadonlySet<string>, what: string): void {
+    const acks = nodeIds.filter((nodeId) => done.has(nodeId)).length;
+    const needed = majorityOf(nodeIds);
+    if (acks >= needed) return;
+    throw new MendlogError(
+      'WRITE_TIMEOUT',
+      `outcome unknown: ${acks} of ${needed} nodes responded for ${what}`,
+      {
+        details: { acks, needed },
+      },
+    );
+  }
+}

@@ -1,0 +1,37 @@
+/** Stores coordinators' writes to the partitions placed here, and tracks when they are flushed. */
+
+import type { ApplyResult, HintBatch, PackedGroup, Store } from '@mendlog/core';
+import { type CatalogState, placedGroups } from '@mendlog/core/cluster';
+import { InFlight } from '../../common/in-flight.js';
+
+export class PlacedWrites {
+  readonly #store: Pick<Store, 'apply'>;
+  readonly #catalog: Pick<CatalogState, 'isPlacedHere'>;
+  readonly #inFlight = new InFlight();
+
+  constructor(store: Pick<Store, 'apply'>, catalog: Pick<CatalogState, 'isPlacedHere'>) {
+    this.#store = store;
+    this.#catalog = catalog;
+  }
+
+  /** `replicas` is the replica count that a remote coordinator assumes for each group. */
+  async apply(
+    groups: readonly PackedGroup[],
+    hints: readonly HintBatch[],
+    replicas?: readonly number[],
+  ): Promise<ApplyResult> {
+    const { taken, fenced } = placedGroups(groups, this.#catalog, replicas);
+    const end = this.#inFlight.begin();
+    try {
+      const result = await this.#store.apply(taken, hints);
+      return fenced.length === 0 ? result : { ...result, fenced: [...result.fenced, ...fenced] };
+    } finally {
+      end();
+    }
+  }
+
+  /** Resolves when all writes started so far have finished. */
+  settled(): Promise<void> {
+    return this.#inFlight.settled();
+  }
+}

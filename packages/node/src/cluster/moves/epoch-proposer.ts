@@ -1,0 +1,94 @@
+/** Runs one round of Paxos for the next epoch, among the members of the old roster. */
+
+import { MendlogError, type Version } from '@mendlog/core';
+import { highestBallots, type Membership } from '@mendlog/core/cluster';
+import { majorityOf } from '@mendlog/core/quorum';
+import type { MembershipView } from '../../peers/membership-view.js';
+import type { Peers } from '../../peers/peers.js';
+import type { BallotResponse } from '../../protocol/membership-messages.js';
+import type { MembershipLedger } from './membership-ledger.js';
+
+interface EpochProposerOptions {
+  readonly view: MembershipView;
+  readonly peers: Peers;
+  readonly membershipLedger: MembershipLedger;
+  readonly incarnation: string;
+}
+
+const CALL_OPTIONS = { timeoutMs: 2000 };
+const PREPARES_MAX = 2;
+
+export class EpochProposer {
+  readonly #options: EpochProposerOptions;
+  #counter = 0;
+  /** Counts replaced stores. What such a store has promised is lost, so the round in flight is void. */
+  #replacements = 0;
+
+  constructor(options: EpochProposerOptions) {
+    this.#options = options;
+  }
+
+  storeReplaced(): void {
+    this.#replacements++;
+  }
+
+  /**
+   * Chooses and adopts the epoch after `epoch`: one that another proposer has begun, or else `wanted`. Resolves to
+   * whether it was `wanted`. Rejects with UNAVAILABLE if nothing was proposed, and with WRITE_TIMEOUT if it may yet be
+   * chosen.
+   */
+  async propose(epoch: number, wanted: Membership | undefined): Promise<boolean> {
+    const { view } = this.#options;
+    const replacements = this.#replacements;
+    const { ballot, promises } = await this.#prepare(epoch);
+    if (promises === undefined || replacements !== this.#replacements)
+      throw new MendlogError(
+        'UNAVAILABLE',
+        'no majority of the members has agreed to a change; nothing was changed',
+      );
+    // @mutation accepted-epoch-ignored
+    const value = highestBallots(promises).accepted?.value ?? wanted;
+    if (value === undefined) return false;
+    if ((await this.#majority(epoch, ballot, value)) === undefined || replacements !== this.#replacements)
+      throw new MendlogError(
+        'WRITE_TIMEOUT',
+        'outcome unknown: some members have accepted the change. It takes effect within seconds or not at all',
+      );
+    view.adopt(value);
+    return value === wanted;
+  }
+
+  /** Promises outlast their epoch, so a node that has missed some rounds needs a refusal to learn the ballot. */
+  async #prepare(epoch: number): Promise<{ ballot: Version; promises: BallotResponse[] | undefined }> {
+    const { membershipLedger: ledger, incarnation } = this.#options;
+    for (let attempt = 1; ; attempt++) {
+      this.#counter = Math.max(this.#counter, ledger.ballots.promised?.counter ?? 0) + 1;
+      const ballot = { counter: this.#counter, origin: incarnation };
+      const promises = await this.#majority(epoch, ballot, undefined);
+      if (promises !== undefined || attempt >= PREPARES_MAX) return { ballot, promises };
+    }
+  }
+
+  /** Resolves to the responses of a majority that includes this node; undefined if there is none. */
+  #majority(
+    epoch: number,
+    ballot: Version,
+    value: Membership | undefined,
+  ): Promise<BallotResponse[] | undefined> {
+    const { view, peers, membershipLedger: ledger } = this.#options;
+    const { voters, self } = peers;
+    const granted = new Map<string, BallotResponse>();
+    return new Promise((resolve) => {
+      const calls = voters.map(async (nodeId) => {
+        view.expect(epoch);
+        const response = await (nodeId === self
+          ? ledger.respond(epoch, ballot, value)
+          : peers.connectionTo(nodeId).call.peer.ballot.mutate({ ballot, value }, CALL_OPTIONS));
+        this.#counter = Math.max(this.#counter, response.promised?.counter ?? 0);
+        if (response.isGranted) granted.set(nodeId, response);
+        if (granted.has(self) && granted.size >= majorityOf(voters.length)) resolve([...granted.values()]);
+      });
+      void Promise.allSettled(calls).then(() => resolve(undefined));
+    });
+  }
+}

@@ -1,0 +1,207 @@
+/** The operator's commands: they gather what the nodes report, and begin or abort a move. */
+
+import { MendlogError, toMendlogError } from '@mendlog/core';
+import {
+  type CatalogEntry,
+  idsOf,
+  type Membership,
+  type MembershipChange,
+  type Move,
+  type NodeFacts,
+  planMove,
+  reverted,
+  withMove,
+} from '@mendlog/core/cluster';
+import type { RetentionRule } from '@mendlog/core/logs';
+import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
+import { isLoopback } from '@mendlog/transport/psk';
+import type { NetworkPorts } from '@mendlog/transport/socket';
+import { isUsableUrl } from '../../peers/epoch-gossip.js';
+import type { MembershipView } from '../../peers/membership-view.js';
+import type { PeerCalls, Peers } from '../../peers/peers.js';
+import type { Heartbeat } from '../../protocol/heartbeat.js';
+import type { MemberReport, Transfer } from '../../protocol/membership-messages.js';
+import type { EpochProposer } from './epoch-proposer.js';
+import { summed } from './move-sources.js';
+
+interface MembershipAdminOptions extends NetworkPorts {
+  readonly view: MembershipView;
+  readonly peers: Peers;
+  readonly keys: readonly ConnectionKey[];
+  readonly proposer: EpochProposer;
+  readonly catalog: { existing(): CatalogEntry[]; readonly rules: readonly RetentionRule[] };
+  /** Whether any consumer is restricted to certain tokens. */
+  readonly hasRestrictions: () => Promise<boolean>;
+  readonly ownReport: () => MemberReport;
+  readonly ownTransfers: (move: Pick<Move, 'to' | 'gone'>) => Transfer[];
+}
+
+export interface PlannedMove {
+  /** The first epoch of the move. */
+  readonly id: number;
+  readonly move: Move;
+  readonly transfers: readonly Transfer[];
+}
+
+const CALL_OPTIONS = { timeoutMs: 1000 };
+const ABORT_ROUNDS_MAX = 8;
+
+export class MembershipAdmin {
+  readonly #options: MembershipAdminOptions;
+
+  constructor(options: MembershipAdminOptions) {
+    this.#options = options;
+  }
+
+  /** The reports of the nodes that respond in this epoch. A node of an earlier release goes to `onOlder`. */
+  async reportsOf(
+    nodeIds: readonly string[],
+    onOlder = (_nodeId: string) => {},
+  ): Promise<Map<string, MemberReport>> {
+    const { peers, ownReport } = this.#options;
+    const reports = new Map<string, MemberReport>();
+    await Promise.all(
+      nodeIds.map(async (nodeId) => {
+        try {
+          const calls = nodeId === peers.self ? undefined : peers.connectionTo(nodeId).call.peer;
+          reports.set(nodeId, (await calls?.report.query({}, CALL_OPTIONS)) ?? ownReport());
+        } catch (thrown) {
+          if (toMendlogError(thrown).code === 'NOT_FOUND') onOlder(nodeId);
+        }
+      }),
+    );
+    return reports;
+  }
+
+  /** Rejects like planMove(), and with OVERLOADED during another move. */
+  async plan(change: MembershipChange): Promise<PlannedMove> {
+    const { view, peers, catalog, ownTransfers } = this.#options;
+    const { current } = view;
+    if (current.move !== undefined) throw inProgress();
+    const older: string[] = [];
+    const reports = [...(await this.reportsOf(peers.voters, (nodeId) => older.push(nodeId))).values()];
+    if (older.length > 0)
+      throw new MendlogError(
+        'UNAVAILABLE',
+        `upgrade ${older.join(', ')} first: that release cannot change members`,
+      );
+    if (current.epoch === 0 && new Set(reports.map(({ layout }) => layout)).size > 1)
+      throw new MendlogError(
+        'UNAVAILABLE',
+        'the nodes differ in peers or replication.factor: make them agree first',
+      );
+    const waiting = waitingIn(reports, current);
+    const nodes = [...reports.map(({ facts }) => facts), ...waiting];
+    const planned = planMove(current, change, { nodes, partitions: catalog.existing() });
+    checkAddresses(planned.to.members);
+    await Promise.all(waiting.filter(({ id }) => change.add?.includes(id)).map((node) => this.#probe(node)));
+    const sources = peers.voters.filter((nodeId) => !planned.gone.includes(nodeId));
+    const parts = sources.map(async (nodeId) =>
+      nodeId === peers.self
+        ? ownTransfers(planned)
+        : peers.connectionTo(nodeId).call.peer.transfers.query(planned),
+    );
+    const transfers = summed((await Promise.all(parts)).flat());
+    if (view.epoch !== current.epoch) throw inProgress();
+    const bytes = transfers.reduce((sum, transfer) => sum + transfer.bytes, 0);
+    return { id: current.epoch + 1, move: { ...planned, bytes }, transfers };
+  }
+
+  /** Resolves once the move has begun. Rejects like plan() and like EpochProposer.propose(). */
+  async begin(change: MembershipChange): Promise<PlannedMove> {
+    const { view, proposer } = this.#options;
+    const { current } = view;
+    const planned = await this.plan(change);
+    // Members may have moved since the last epoch, and the peer list may have no URL for this node.
+    const urlOf = (id: string) => planned.move.to.members.find((member) => member.id === id)?.url;
+    const members = current.roster.members.map((one) => ({
+      ...one,
+      url: urlOf(one.id) ?? view.advertisedBy(one.id),
+    }));
+    const next = withMove({ ...current, roster: { ...current.roster, members } }, planned.move);
+    if (!(await proposer.propose(current.epoch, next))) throw inProgress();
+    return planned;
+  }
+
+  /** Resolves once the move has ended, which it may have by committing. Rejects with NOT_FOUND if there is none. */
+  async abort(): Promise<void> {
+    const { runtime, view, proposer } = this.#options;
+    const { base, move: first } = view.current;
+    if (first === undefined) throw new MendlogError('NOT_FOUND', 'no membership change is in progress');
+    for (let round = 1; view.current.base === base; round++) {
+      const { current } = view;
+      if (current.move === undefined) return;
+      await proposer
+        .propose(current.epoch, reverted(current, current.move))
+        .catch(async (thrown: unknown) => {
+          // It competes with the node that drives the move.
+          if (round >= ABORT_ROUNDS_MAX) throw thrown;
+          await runtime.pause(50 * runtime.random());
+        });
+    }
+  }
+
+  /** Rejects with UNAVAILABLE unless the node responds at its announced URL, and NOT_FOUND unless it still waits. */
+  async #probe({ id, url, storeId }: NodeFacts): Promise<void> {
+    const [key, ...otherKeys] = this.#options.keys;
+    const connection = new Connection<PeerCalls>({ url, ...key, otherKeys }, this.#options);
+    let heartbeat: Heartbeat;
+    try {
+      await connection.waitUntilOpen(CALL_OPTIONS.timeoutMs);
+      heartbeat = await connection.call.peer.heartbeat.query({}, CALL_OPTIONS);
+      if (heartbeat.storeId !== storeId)
+        throw new Error(`that address leads to another node, ${heartbeat.node}`);
+    } catch (cause) {
+      const why = `${id} does not respond at ${url}; check its listen or advertise option`;
+      throw new MendlogError('UNAVAILABLE', `${why} (${toMendlogError(cause).message})`, { cause });
+    } finally {
+      connection.close();
+    }
+    if (heartbeat.hasRestrictions !== true && (await this.#options.hasRestrictions()))
+      throw new MendlogError(
+        'UNAVAILABLE',
+        `upgrade ${id} first: that release ignores the restrictions of consumers`,
+      );
+    if (
+      heartbeat.hasQueries !== true &&
+      this.#options.catalog.existing().some(({ options }) => options.timeZone)
+    )
+      throw new MendlogError(
+        'UNAVAILABLE',
+        `upgrade ${id} first: that release does not know the timeZone of partitions`,
+      );
+    if (heartbeat.hasRules !== true && this.#options.catalog.rules.length > 0)
+      throw new MendlogError(
+        'UNAVAILABLE',
+        `upgrade ${id} first: that release does not know retention rules`,
+      );
+    // Its announcement is remembered for a while after an aborted change has removed it.
+    if ((heartbeat.membership?.epoch ?? 0) > 0)
+      throw new MendlogError(
+        'NOT_FOUND',
+        `${id} no longer waits to be added: start it with an empty data directory`,
+      );
+  }
+}
+
+/** Each waiting node once. */
+export function waitingIn(reports: readonly MemberReport[], { roster, move }: Membership): NodeFacts[] {
+  const members = [...idsOf(roster), ...idsOf(move?.to ?? roster)];
+  const waiting = reports.flatMap((report) => report.waiting).filter(({ id }) => !members.includes(id));
+  return [...new Map(waiting.map((node) => [node.id, node])).values()];
+}
+
+/** Throws BAD_REQUEST for addresses that cannot work from every node. */
+function checkAddresses(members: readonly { readonly id: string; readonly url: string }[]): void {
+  const isLocal = ({ url }: { readonly url: string }) => isLoopback(new URL(url).hostname);
+  const wrong = members.find((one) => !isUsableUrl(one.url) || (isLocal(one) && !members.every(isLocal)));
+  if (wrong === undefined) return;
+  throw new MendlogError(
+    'BAD_REQUEST',
+    `other machines cannot reach ${wrong.id} at ${wrong.url}: restart it with --advertise, or --listen, on an address that they can`,
+  );
+}
+
+function inProgress(): MendlogError {
+  return new MendlogError('OVERLOADED', 'another membership change is in progress: wait for it, or abort it');
+}

@@ -1,0 +1,164 @@
+/**
+ * Copies the partitions that this node will hold from their old replicas.
+ *
+ * While learning, it only has to get close. In the joint phase it has to be complete: after every source's barrier,
+ * it fetches each record that the source has, or one that has replaced it. Replicas that stay do that too, since a
+ * write may be on a bare majority that is leaving.
+ */
+import { type ArrivalCursor, decodePacked, MendlogError } from '@mendlog/core';
+import { idsOf, type Move } from '@mendlog/core/cluster';
+import { replicaSummary, summariesAreEqual } from '@mendlog/core/repair';
+import type { MembershipView } from '../../peers/membership-view.js';
+import type { Peers } from '../../peers/peers.js';
+import { Comparisons, type ComparisonsOptions, needsListing } from '../../repair/anti-entropy/comparisons.js';
+import { streamRanges } from '../../repair/anti-entropy/range-streaming.js';
+import { summariesOf } from '../../repair/anti-entropy/watermark-sync.js';
+import type { CatalogSync } from '../catalog/catalog-sync.js';
+import type { TokenSync } from '../tokens/token-sync.js';
+import { CopyPacer } from './copy-pacer.js';
+
+export interface MoveCopierOptions extends Omit<ComparisonsOptions, 'sessionBegins' | 'leads' | 'brings'> {
+  readonly view: MembershipView;
+  readonly peers: Peers;
+  readonly catalogSync: CatalogSync;
+  readonly tokenSync: TokenSync;
+}
+
+/** Learning ends after a pass that brought this little, so that little is left for the joint phase. */
+const SMALL_PASS_BYTES = 16 * 2 ** 20;
+const PASSES_MAX = 5;
+const BATCH_PARTITIONS = 256;
+/** Each session resolves thousands of segments. */
+const SESSIONS_MAX = 64;
+
+export class MoveCopier {
+  readonly #options: MoveCopierOptions;
+  readonly #pacer: CopyPacer;
+  readonly #comparisons: Comparisons;
+
+  constructor(options: MoveCopierOptions, isClosed: () => boolean) {
+    const { peers } = options;
+    this.#options = options;
+    this.#pacer = new CopyPacer(options, isClosed);
+    const paced: ComparisonsOptions['peers'] = {
+      self: peers.self,
+      onHeartbeat: (listener) => peers.onHeartbeat(listener),
+      connectionTo: (nodeId) => this.#pacer.connectionTo(nodeId),
+    };
+    this.#comparisons = new Comparisons(
+      { ...options, peers: paced, sessionBegins: () => () => {}, leads: () => false, brings: () => false },
+      isClosed,
+    );
+  }
+
+  /** Rejects if a source fails or the epoch ends. */
+  async learn(move: Move): Promise<void> {
+    const { catalogSync } = this.#options;
+    const sources = this.#begin(move);
+    for (let pass = 0; pass < PASSES_MAX; pass++) {
+      const bytesBefore = this.#pacer.receivedBytes;
+      for (const source of sources) await catalogSync.fetch(source);
+      for (const source of sources) await this.#copyFrom(source, false);
+      if (this.#pacer.receivedBytes - bytesBefore < SMALL_PASS_BYTES) return;
+    }
+  }
+
+  /** Rejects like learn(). */
+  async complete(move: Move): Promise<void> {
+    const { catalogSync, tokenSync } = this.#options;
+    const sources = this.#begin(move);
+    const stores = await this.#barriers(sources);
+    const partitions = new Map<string, string[]>();
+    for (const source of sources) {
+      await catalogSync.inherit(source);
+      await tokenSync.fetchFrom(source);
+      partitions.set(source, await this.#copyFrom(source, true));
+    }
+    for (const [source, names] of partitions) await this.#inheritTrimmedKeys(source, names);
+    if ((await this.#barriers(sources)) !== stores)
+      throw new MendlogError('UNAVAILABLE', 'a source lost its store during the copy');
+  }
+
+  /** Returns the sources, starting at a random one to spread the load. */
+  #begin({ gone }: Move): string[] {
+    const { runtime, view, peers } = this.#options;
+    this.#pacer.begin();
+    const sources = idsOf(view.current.roster).filter((id) => id !== peers.self && !gone.includes(id));
+    const first = Math.floor(runtime.random() * sources.length);
+    return [...sources.slice(first), ...sources.slice(0, first)];
+  }
+
+  /** Returns the IDs of the sources' stores, as text. */
+  async #barriers(sources: readonly string[]): Promise<string> {
+    const stores = sources.map(async (source) =>
+      this.#pacer.connectionTo(source).call.peer.barrier.mutate({}),
+    );
+    return (await Promise.all(stores)).join();
+  }
+
+  /** Returns the partitions that are copied from this source. */
+  async #copyFrom(source: string, isFinal: boolean): Promise<string[]> {
+    const { store, peers, placement } = this.#options;
+    const wanted: string[] = [];
+    const differing: string[] = [];
+    for await (const [partition, there] of summariesOf(this.#pacer, source)) {
+      const [from, to] = [placement.oldReplicas(partition), placement.newReplicas(partition)];
+      const hasChanged = from.length !== to.length || to.some((nodeId) => !from.includes(nodeId));
+      if (!hasChanged || !from.includes(source) || !to.includes(peers.self)) continue;
+      // @mutation only-joiners-copy
+      if (!isFinal && from.includes(peers.self)) continue;
+      // @mutation joiner-claims-watermark
+      wanted.push(partition);
+      if (!summariesAreEqual(replicaSummary(store, partition), there)) differing.push(partition);
+    }
+    for (let at = 0; at < differing.length; at += BATCH_PARTITIONS) {
+      const batch = differing.slice(at, at + BATCH_PARTITIONS);
+      const exchanged = await this.#comparisons.exchange(source, batch);
+      for (const partition of exchanged?.left ?? batch) await this.#copyPartition(source, partition, isFinal);
+    }
+    return wanted;
+  }
+
+  async #copyPartition(source: string, partition: string, isFinal: boolean): Promise<void> {
+    const { store } = this.#options;
+    const peer = this.#pacer.connectionTo(source);
+    await streamRanges({ store, peer }, partition, () => {}).catch((thrown: unknown) => {
+      if (!needsListing(thrown)) throw thrown;
+    });
+    const start = isFinal ? (await peer.call.peer.arrivals.query({ partition })).cursor : undefined;
+    for (let sessions = 0; sessions < SESSIONS_MAX; sessions++) {
+      const options = { isBrief: true, ignoresReplaced: true, onlyNeedsPull: true };
+      const { equal, isWhole } = await this.#comparisons.session(partition, source, options);
+      if (equal || (start === undefined && isWhole)) return;
+      if (start !== undefined && isWhole) return await this.#copyArrivals(source, partition, start);
+    }
+    throw new MendlogError('UNAVAILABLE', `${partition} still differs from ${source}`);
+  }
+
+  /**
+   * A session misses the records that are replaced while it runs, so under constant overwrites none may be complete.
+   * Their replacements have arrived at the source since it began.
+   */
+  async #copyArrivals(source: string, partition: string, start: ArrivalCursor): Promise<void> {
+    const { arrivals } = this.#pacer.connectionTo(source).call.peer;
+    for (let after = start; ; ) {
+      const { packed, purgedTo, cursor, atEnd } = await arrivals.query({ partition, after });
+      await this.#options.store.apply(decodePacked(packed), [], { purgedTo });
+      if (atEnd) return;
+      after = cursor;
+    }
+  }
+
+  /** This node has never seen most trimmed appends, and must not tell a retry that they were never written. */
+  async #inheritTrimmedKeys(source: string, partitions: readonly string[]): Promise<void> {
+    const { store } = this.#options;
+    const trimmed = partitions
+      .map((partition) => ({ partition, counter: store.trimmedTo(partition) }))
+      .filter(({ counter }) => counter > 0);
+    for (let at = 0; at < trimmed.length; at += BATCH_PARTITIONS) {
+      const trims = trimmed.slice(at, at + BATCH_PARTITIONS);
+      const { keys } = await this.#pacer.connectionTo(source).call.peer.trimmedKeys.mutate({ trims });
+      await Promise.all(keys.map(({ partition, key }) => store.handover?.forgetKeys(partition, key)));
+    }
+  }
+}

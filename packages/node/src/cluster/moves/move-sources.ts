@@ -1,0 +1,84 @@
+/** What an old replica serves for a move, besides anti-entropy sessions. */
+import type { TailPage } from '@mendlog/core';
+import {
+  type ArrivalCursor,
+  encodeItems,
+  LIMITS,
+  MendlogError,
+  type RecordKey,
+  rankedMembers,
+  type Store,
+} from '@mendlog/core';
+import type { Membership, Roster } from '@mendlog/core/cluster';
+import { PAGE_BYTES_MAX } from '@mendlog/core/quorum';
+import type { Transfer } from '../../protocol/membership-messages.js';
+import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.js';
+import type { Catalog } from '../catalog/catalog.js';
+
+/** The records of a partition that have arrived after a cursor. Without one, none, and the end of the log. */
+export function arrivalsOf(store: Store, partition: string, after: ArrivalCursor | undefined) {
+  const limits = { recordsMax: LIMITS.batchRecordsMax, bytesMax: PAGE_BYTES_MAX };
+  const { records, cursor, atEnd, unreadable }: TailPage =
+    after === undefined
+      ? { records: [], cursor: store.arrivalEnd(), atEnd: true }
+      : store.tail({ after, partitions: new Set([partition]), ...limits });
+  // The next attempt's session repairs them.
+  if (unreadable !== undefined)
+    throw new MendlogError('UNAVAILABLE', `new records of ${partition} are corrupt`);
+  const frames = records.map(({ frame }) => frame);
+  return { packed: encodeItems(partition, frames), purgedTo: store.purgedTo(partition), cursor, atEnd };
+}
+
+/** Trims as far as the new replica has, and returns the highest trimmed append key of each partition that has one. */
+export async function trimmedKeysOf(
+  store: Store,
+  trims: readonly { readonly partition: string; readonly counter: number }[],
+): Promise<{ partition: string; key: RecordKey }[]> {
+  await Promise.all(trims.map((trim) => adoptTrim(store, trim)));
+  for (const { partition, counter } of trims) await cleanedUpTo(store, partition, counter);
+  return trims.flatMap(({ partition }) => {
+    const key = store.handover?.highestTrimmedKey(partition);
+    return key === undefined ? [] : { partition, key };
+  });
+}
+
+/** On a failing disk, the steps make no progress. */
+const TRIM_STEPS_MAX = 1000;
+
+/** Repeating a trim waits for one step of its removal. `cleaned()` may wait until all writes pause, so it is the last resort. */
+async function cleanedUpTo(store: Store, partition: string, counter: number): Promise<void> {
+  const isClean = (): boolean => (store.summary(partition)?.cleanedTo ?? counter) >= counter;
+  for (let step = 0; step < TRIM_STEPS_MAX && !isClean(); step++) await store.trim(partition, counter);
+  if (!isClean()) await store.cleaned();
+}
+
+/** What a move would copy of the partitions whose first remaining replica is this node. Throws UNAVAILABLE. */
+export function transfersFrom(
+  { self, store, catalog }: { readonly self: string; readonly store: Store; readonly catalog: Catalog },
+  { roster }: Membership,
+  { to, gone }: { readonly to: Roster; readonly gone: readonly string[] },
+): Transfer[] {
+  const blocked = catalog.blockedWithout(gone);
+  if (blocked !== undefined) throw new MendlogError('UNAVAILABLE', blocked, { details: { missing: gone } });
+  const transfers: Transfer[] = [];
+  for (const { partition, records, bytes } of store.partitions()) {
+    const { replicationFactor: own } = catalog.optionsOf(partition);
+    const replicasIn = ({ members, replicationFactor }: Roster) =>
+      rankedMembers(partition, members).slice(0, own ?? replicationFactor);
+    const from = replicasIn(roster);
+    if (records === 0 || from.find((nodeId) => !gone.includes(nodeId)) !== self) continue;
+    for (const node of replicasIn(to))
+      if (!from.includes(node)) transfers.push({ node, partitions: 1, bytes });
+  }
+  return summed(transfers);
+}
+
+/** One transfer for each node, in the order of their IDs. */
+export function summed(transfers: readonly Transfer[]): Transfer[] {
+  const sums = new Map<string, Transfer>();
+  for (const { node, partitions, bytes } of transfers) {
+    const sum = sums.get(node) ?? { partitions: 0, bytes: 0 };
+    sums.set(node, { node, partitions: sum.partitions + partitions, bytes: sum.bytes + bytes });
+  }
+  return [...sums.values()].sort((a, b) => (a.node < b.node ? -1 : 1));
+}

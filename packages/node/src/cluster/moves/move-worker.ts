@@ -1,0 +1,149 @@
+/**
+ * Does what the current epoch asks of this node, and reports whether that is done.
+ *
+ *   pass the barrier --> discard what is not placed here --> copy, or hand over hints
+ *
+ * Partitions are discarded after a move, to free their space, and before one: a former replica's leftovers would
+ * pass for a copy that has taken part in every purge since.
+ */
+
+import { toMendlogError } from '@mendlog/core';
+import { blockingPartition, idsOf, type Membership, requiredFor } from '@mendlog/core/cluster';
+import type { MemberReport } from '../../protocol/membership-messages.js';
+import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.js';
+import type { AntiEntropy } from '../../repair/anti-entropy/anti-entropy.js';
+import type { HintedHandoff } from '../../repair/hints/hinted-handoff.js';
+import type { Catalog } from '../catalog/catalog.js';
+import type { MembershipLedger } from './membership-ledger.js';
+import { MoveCopier, type MoveCopierOptions } from './move-copier.js';
+
+export interface MoveWorkerOptions extends MoveCopierOptions {
+  readonly membershipLedger: MembershipLedger;
+  readonly catalog: Catalog;
+  readonly antiEntropy: Pick<AntiEntropy, 'openPartitions'>;
+  readonly hints: Pick<HintedHandoff, 'hasPayloads'>;
+  readonly isInSync: () => boolean;
+}
+
+const RETRY_MS = 500;
+
+export class MoveWorker {
+  readonly #options: MoveWorkerOptions;
+  readonly #copier: MoveCopier;
+  readonly #isClosed: () => boolean;
+  /** The epoch and store for which the work is done. */
+  #done = '';
+  #failure: { readonly message: string; readonly count: number; readonly atMs: number } | undefined;
+
+  constructor(options: MoveWorkerOptions, isClosed: () => boolean) {
+    this.#options = options;
+    this.#isClosed = isClosed;
+    this.#copier = new MoveCopier(options, isClosed);
+    options.view.onChange(() => {
+      this.#failure = undefined;
+    });
+  }
+
+  get state(): Pick<MemberReport, 'isReady' | 'error' | 'copiedBytes'> {
+    const { view, peers, catalog } = this.#options;
+    const { current } = view;
+    const missing = requiredFor(current).filter((nodeId) => !peers.isAlive(nodeId));
+    const error =
+      current.move !== undefined && missing.length > 0
+        ? `cannot reach ${missing.join(', ')}`
+        : (this.#currentError ??
+          catalog.blockedWithout(current.move?.gone ?? []) ??
+          // A partition change may have raced with the start of the move.
+          (current.move && blockingPartition(catalog.existing(), current)));
+    const isSettled =
+      current.move?.phase !== 'settling' || (catalog.undecided.length === 0 && !this.#hasStrays);
+    const isReady = this.#done === this.#task && isSettled && (error ?? this.#failure) === undefined;
+    return { isReady, error, copiedBytes: current.move === undefined ? 0 : this.#copiedBytes() };
+  }
+
+  /** Never rejects. */
+  async step(): Promise<void> {
+    const { runtime, view, membershipLedger, log } = this.#options;
+    const [task, { current }] = [this.#task, view];
+    if (this.#failure !== undefined && runtime.now() < this.#failure.atMs + RETRY_MS) return;
+    try {
+      await membershipLedger.flush();
+      if (task === this.#done || current.epoch === 0 || view.standing !== 'member') return;
+      if (await this.#work(current)) this.#done = task;
+      this.#failure = undefined;
+    } catch (thrown) {
+      if (view.epoch !== current.epoch || this.#isClosed()) return;
+      const { message } = toMendlogError(thrown);
+      // A joining node's first attempt often precedes its connections.
+      const count = message === this.#failure?.message ? this.#failure.count + 1 : 1;
+      if (count === 2) log.warn('a membership change is held up', { error: thrown });
+      this.#failure = { message, count, atMs: runtime.now() };
+    }
+  }
+
+  /** A single failure is not shown during its retry, which may copy for hours. */
+  get #currentError(): string | undefined {
+    const { message, count, atMs = 0 } = this.#failure ?? {};
+    return count === 1 && this.#options.runtime.now() >= atMs + RETRY_MS ? undefined : message;
+  }
+
+  get #task(): string {
+    return `${this.#options.view.epoch} ${this.#options.store.storeId}`;
+  }
+
+  /** Resolves to false if it has to wait. */
+  async #work(current: Membership): Promise<boolean> {
+    const { view, peers, membershipLedger, hints, isInSync } = this.#options;
+    const { epoch, base, move } = current;
+    await membershipLedger.barrier();
+    const sweptTo = move === undefined ? base : base + 1;
+    if (membershipLedger.sweptTo < sweptTo) {
+      if (this.#hasStrays) return false;
+      await this.#sweep(epoch);
+      await membershipLedger.putSweptTo(sweptTo);
+    }
+    view.expect(epoch);
+    if (move === undefined || move.phase === 'settling') return true;
+    if (!isInSync()) return false;
+    if (!idsOf(move.to).includes(peers.self)) return move.phase === 'learning' || !hints.hasPayloads;
+    await (move.phase === 'joint' ? this.#copier.complete(move) : this.#copier.learn(move));
+    return true;
+  }
+
+  /** A job is still taking records to their replicas that were written here before the partition was created. */
+  get #hasStrays(): boolean {
+    const { antiEntropy, placement, peers } = this.#options;
+    return antiEntropy
+      .openPartitions()
+      .some((partition) => !placement.replicaSet(partition).includes(peers.self));
+  }
+
+  async #sweep(epoch: number): Promise<void> {
+    const { store, view, placement, peers, purges, log } = this.#options;
+    await purges.settled();
+    let discarded = 0;
+    for (const { partition, records, fencedTo, trimmedTo } of store.partitions()) {
+      view.expect(epoch);
+      if (this.#isClosed()) throw new Error('the node is closing');
+      if (records + fencedTo === 0 || placement.replicaSet(partition).includes(peers.self)) continue;
+      // @mutation discard-by-trimming
+      // @mutation leftovers-kept
+      await store.handover?.discard(partition);
+      // Every node keeps the floor of a dropped partition.
+      if (trimmedTo > 0) await adoptTrim(store, { partition, counter: trimmedTo });
+      discarded++;
+    }
+    if (discarded > 0)
+      log.info('discarded partitions that are placed on other nodes', { partitions: discarded });
+  }
+
+  #copiedBytes(): number {
+    const { store, placement, peers } = this.#options;
+    const isGained = (partition: string): boolean =>
+      placement.newReplicas(partition).includes(peers.self) &&
+      !placement.oldReplicas(partition).includes(peers.self);
+    return store
+      .partitions()
+      .reduce((sum, { partition, bytes }) => sum + (isGained(partition) ? bytes : 0), 0);
+  }
+}

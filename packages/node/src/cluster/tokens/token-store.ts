@@ -1,0 +1,162 @@
+/** The tokens that this process knows: in memory and, on a node, on disk. */
+import { createHash } from 'node:crypto';
+import type { NodeNotes } from '@mendlog/core';
+import { type TokenEntry, TokenSet, type TokenState, type TokenStatus } from '@mendlog/core/cluster';
+import type { Clocks } from '../../peers/clocks.js';
+import { isSameHash, readToken } from './token-format.js';
+
+export interface TokenStoreOptions {
+  readonly clocks: Pick<Clocks, 'stampMs' | 'ownTrustedMs'>;
+  /** Absent on a gateway, which fetches the tokens from the nodes at each start. */
+  readonly disk?: TokenDisk | undefined;
+}
+
+interface TokenDisk {
+  readonly tokens: readonly TokenEntry[];
+  readonly isPartial: boolean;
+  readonly put: (tokens: readonly TokenEntry[], isPartial: boolean) => void;
+}
+
+/** The size at which a page of tokens is closed, as JSON. */
+const PAGE_BYTES_TARGET = 512 * 1024;
+
+/** Reads a node's tokens. A node that cannot persist them has lost them at each start. */
+export function tokenDiskOf(notes: NodeNotes): TokenDisk {
+  const tokens = notes.tokens?.();
+  return {
+    tokens: tokens ?? [],
+    isPartial: tokens === undefined || notes.areTokensPartial?.() === true,
+    put: (all, isPartial) => notes.putTokens?.(all, isPartial),
+  };
+}
+
+export class TokenStore {
+  readonly #options: TokenStoreOptions;
+  readonly #tokens: TokenSet;
+  /** Tokens whose creation is in flight. They hold a slot already. */
+  readonly #pending = new Set<TokenEntry>();
+  #digest: string | undefined;
+  #isPartial: boolean;
+  /** Whether the tokens in memory are on disk: a write may have failed. */
+  #isPersisted = true;
+
+  constructor(options: TokenStoreOptions) {
+    this.#options = options;
+    this.#tokens = new TokenSet(options.disk?.tokens);
+    this.#isPartial = options.disk?.isPartial ?? false;
+  }
+
+  /** Changes whenever a token is added, revoked or forgotten. */
+  get digest(): string {
+    this.#digest ??= createHash('sha256').update(this.#tokens.summary).digest('hex').slice(0, 32);
+    return this.#digest;
+  }
+
+  get summary(): TokenStatus[] {
+    return this.entries.map(({ id, revoked, revokedMs }) => ({ id, revoked, revokedMs }));
+  }
+
+  /** The node has lost tokens, and has not fetched them again yet. */
+  get isPartial(): boolean {
+    return this.#isPartial;
+  }
+
+  /** All entries, including tombstones. */
+  get entries(): TokenEntry[] {
+    return this.#tokens.tokens;
+  }
+
+  get listed(): TokenEntry[] {
+    return this.#tokens.listed(this.nowMs());
+  }
+
+  /** This process's best estimate of the cluster time. */
+  nowMs(): number {
+    return this.#options.clocks.stampMs();
+  }
+
+  /** Undefined if the token, or one of its issuers, is unknown. */
+  find(id: string): TokenEntry | undefined {
+    const token = this.#tokens.find(id);
+    return token?.issuers.every((issuer) => this.#tokens.find(issuer) !== undefined) ? token : undefined;
+  }
+
+  entryOf(id: string): TokenEntry | undefined {
+    return this.#tokens.find(id);
+  }
+
+  stateOf(token: TokenEntry): TokenState {
+    return this.#tokens.stateOf(token, this.nowMs());
+  }
+
+  /** Finds the entry for a token string, even if it is expired or revoked. Undefined if it is unknown. */
+  recognize(text: string): TokenEntry | undefined {
+    const read = readToken(text);
+    const token = read && this.find(read.id);
+    return token !== undefined && isSameHash(token.hash, read?.hash ?? '') ? token : undefined;
+  }
+
+  limitReached(issuers: readonly string[]): string | undefined {
+    return this.#tokens.limitReached(issuers, this.nowMs(), this.#pending);
+  }
+
+  /** Holds a slot for a token while it is replicated. A gateway learns tokens only from the nodes. */
+  async adding(token: TokenEntry, replicate: () => Promise<unknown>): Promise<void> {
+    this.#pending.add(token);
+    await replicate().finally(() => this.#pending.delete(token));
+  }
+
+  /** The entries of as many of the ids as fit in a page, and how many ids that is: at least one. */
+  page(ids: readonly string[]): { tokens: TokenEntry[]; count: number } {
+    const tokens: TokenEntry[] = [];
+    let [count, bytes] = [0, 0];
+    for (const id of ids) {
+      if (bytes >= PAGE_BYTES_TARGET) break;
+      count++;
+      const token = this.#tokens.find(id);
+      if (token === undefined) continue;
+      tokens.push(token);
+      bytes += JSON.stringify(token).length;
+    }
+    return { tokens, count };
+  }
+
+  /** Merges tokens from another process, and returns when they are flushed. */
+  learn(tokens: readonly TokenEntry[]): void {
+    this.merge(tokens);
+    this.flush();
+  }
+
+  /** Merges tokens in memory, where they take effect at once. */
+  merge(tokens: readonly TokenEntry[]): void {
+    // Entries are removed by age, so a clock that has jumped ahead must not count.
+    const trustedMs = Math.min(this.nowMs(), this.#options.clocks.ownTrustedMs());
+    if (this.#tokens.learn(tokens, trustedMs)) this.#changed();
+  }
+
+  /** Removes the tokens that are neither revoked nor wanted. Returns whether there were any. */
+  retain(isWanted: (id: string) => boolean): boolean {
+    if (!this.#tokens.retain(isWanted)) return false;
+    this.#changed();
+    return true;
+  }
+
+  /** The tokens that were lost have been fetched again. */
+  markComplete(): void {
+    if (!this.#isPartial) return;
+    this.#isPartial = false;
+    this.#isPersisted = false;
+  }
+
+  /** Throws DISK_FULL or DISK_FAILED; the next call tries again. */
+  flush(): void {
+    if (this.#isPersisted) return;
+    this.#options.disk?.put(this.#tokens.tokens, this.#isPartial);
+    this.#isPersisted = true;
+  }
+
+  #changed(): void {
+    this.#digest = undefined;
+    this.#isPersisted = false;
+  }
+}

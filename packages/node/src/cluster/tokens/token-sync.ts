@@ -1,0 +1,300 @@
+/**
+ * Keeps this process's tokens up to date, and tracks when it last synced with a majority.
+ *
+ *   heartbeat with a new digest --> that node's summary: ids and revocations --> unknown entries, in pages
+ *
+ * Revocations apply as soon as the summary arrives, so large tokens cannot delay them. A heartbeat with a known
+ * digest confirms that nothing is missing, at no further cost.
+ */
+
+import { LIMITS, toMendlogError } from '@mendlog/core';
+import {
+  decidingRosters,
+  idsOf,
+  type TokenEntry,
+  type TokenSource,
+  type TokenStatus,
+  tokensSyncedMs,
+} from '@mendlog/core/cluster';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import { isMajorityAlive } from '../../peers/live-majority.js';
+import type { Peers } from '../../peers/peers.js';
+import type { Heartbeat } from '../../protocol/heartbeat.js';
+import type { TokenStore } from './token-store.js';
+
+export interface TokenSyncOptions {
+  readonly runtime: Runtime;
+  readonly peers: Peers;
+  readonly tokens: TokenStore;
+  readonly log: Log;
+  /** Whether this node's store is in sync. Absent on a gateway. */
+  readonly isInSync?: (() => boolean) | undefined;
+}
+
+/** What this process knows of another node's tokens. */
+interface PeerTokens {
+  source: TokenSource;
+  /** Its last heartbeat. */
+  heartbeat?: Heartbeat;
+  /** Its digest when its tokens were last merged. */
+  merged?: string | undefined;
+  /** Its last summary lacked a revocation that this gateway knows, so its digest is not recorded. */
+  lacksRevocations?: boolean;
+  /** The ids in its last summary. Kept by gateways only. */
+  ids?: ReadonlySet<string>;
+  fetching?: Promise<void> | undefined;
+}
+
+const NEVER = Number.NEGATIVE_INFINITY;
+const NO_SOURCE: TokenSource = { asOfMs: NEVER, isComplete: false };
+const REFRESH_TIMEOUT_MS = 1000;
+const FLUSH_RETRY_MS = 1000;
+
+export class TokenSync {
+  readonly #options: TokenSyncOptions;
+  readonly #peers = new Map<string, PeerTokens>();
+  /** Callers of `refresh`, with the time of their call. */
+  readonly #waiters = new Map<() => void, number>();
+  #epoch = 0;
+  #syncedMs = NEVER;
+  #flushFailedMs = NEVER;
+
+  constructor(options: TokenSyncOptions) {
+    this.#options = options;
+    const { peers } = options;
+    this.#follow();
+    peers.view.onChange(() => this.#follow());
+    peers.onHeartbeat((nodeId, heartbeat, sentMs) => this.#onHeartbeat(nodeId, heartbeat, sentMs));
+  }
+
+  /** What the nodes said in another epoch does not count: a new member may have lacked tokens then. */
+  #follow(): void {
+    const { runtime, peers } = this.#options;
+    const { epoch, standing } = peers.view;
+    const before = new Map(this.#peers);
+    this.#peers.clear();
+    for (const nodeId of peers.nodeIds)
+      if (nodeId !== peers.self)
+        this.#peers.set(nodeId, { ...before.get(nodeId), source: NO_SOURCE, fetching: undefined });
+    const isAlone = standing === 'member' && this.#peers.size === 0;
+    // A node that was alone knew all tokens, unless it only took itself for alone.
+    if (this.#syncedMs === Number.POSITIVE_INFINITY)
+      this.#syncedMs = epoch === this.#epoch + 1 ? runtime.now() : NEVER;
+    if (isAlone) this.#syncedMs = Number.POSITIVE_INFINITY;
+    this.#epoch = epoch;
+  }
+
+  /** Whether this process has synced with a majority since it started. */
+  get hasSynced(): boolean {
+    // @mutation token-served-before-sync
+    return this.#syncedMs > NEVER;
+  }
+
+  /** This process knows every change that was acknowledged longer ago than this. */
+  get ageMs(): number {
+    const { runtime, peers } = this.#options;
+    const decidesAlone = peers.voters.length === 1 && peers.voters[0] === peers.self && !peers.view.isJoint;
+    return decidesAlone && this.hasSynced ? 0 : runtime.now() - this.#syncedMs;
+  }
+
+  /** Whether this node holds every change that it has acknowledged. */
+  get isComplete(): boolean {
+    const { tokens, isInSync } = this.#options;
+    return this.hasSynced || (!tokens.isPartial && isInSync?.() === true);
+  }
+
+  /**
+   * Fetches every change that was acknowledged before the call. Resolves to false if no majority responds in
+   * time. Concurrent calls share their requests.
+   */
+  async refresh(): Promise<boolean> {
+    const { runtime, peers } = this.#options;
+    const sinceMs = runtime.now();
+    const canWait = isMajorityAlive(peers, peers.voters) && this.#waiters.size < LIMITS.tokenLookupsMax;
+    if (this.#syncedMs < sinceMs && canWait)
+      await new Promise<void>((resolve) => {
+        const end = (): void => {
+          runtime.clearTimeout(timer);
+          this.#waiters.delete(end);
+          resolve();
+        };
+        const timer = runtime.setTimeout(end, REFRESH_TIMEOUT_MS);
+        this.#waiters.set(end, sinceMs);
+        for (const [nodeId, peer] of this.#peers) this.#fetchForWaiters(nodeId, peer);
+      });
+    return this.#syncedMs >= sinceMs;
+  }
+
+  /** Stores all of a node's tokens here. A recovering node does this before it counts as in sync. */
+  async inherit(nodeId: string): Promise<void> {
+    const peer = this.#peers.get(nodeId);
+    if (peer !== undefined && peer.source.asOfMs === NEVER) await this.#fetch(nodeId, peer);
+    this.#options.tokens.flush();
+  }
+
+  /** Like `inherit`, for a new member, which must have all that the node has at the time of the call. */
+  async fetchFrom(nodeId: string): Promise<void> {
+    await this.#fetch(nodeId, { ...this.#peers.get(nodeId), source: NO_SOURCE, merged: undefined });
+    this.#options.tokens.flush();
+  }
+
+  /** This node's store turned out to be rolled back, so it must not have counted itself. */
+  restart(): void {
+    if (this.#peers.size > 0) this.#syncedMs = NEVER;
+  }
+
+  /** Resolves when the fetches in flight have ended. */
+  async settled(): Promise<void> {
+    await Promise.all([...this.#peers.values()].map(({ fetching }) => fetching));
+  }
+
+  #onHeartbeat(nodeId: string, heartbeat: Heartbeat, sentMs: number): void {
+    const peer = this.#peers.get(nodeId);
+    if (peer === undefined) return;
+    peer.heartbeat = heartbeat;
+    // The first release has no tokens.
+    const { tokens: digest, hasAllTokens = heartbeat.votes } = heartbeat;
+    const isSame = !this.#isGateway && digest === this.#options.tokens.digest;
+    if (digest === undefined || digest === peer.merged || isSame)
+      this.#confirm(peer, { asOfMs: sentMs, isComplete: hasAllTokens });
+    else this.#startFetch(nodeId, peer);
+  }
+
+  /** Earlier releases can only send all tokens at once, so waiters rely on their heartbeats. */
+  #fetchForWaiters(nodeId: string, peer: PeerTokens): void {
+    if (peer.fetching !== undefined || peer.heartbeat?.hasAllTokens === undefined) return;
+    if (!this.#options.peers.isAlive(nodeId)) return;
+    if ([...this.#waiters.values()].some((sinceMs) => sinceMs > peer.source.asOfMs))
+      this.#startFetch(nodeId, peer);
+  }
+
+  #startFetch(nodeId: string, peer: PeerTokens): void {
+    peer.fetching ??= this.#fetch(nodeId, peer).then(
+      () => {
+        peer.fetching = undefined;
+        this.#fetchForWaiters(nodeId, peer);
+      },
+      (thrown: unknown) => {
+        peer.fetching = undefined;
+        const { log, peers } = this.#options;
+        const fields = { peer: nodeId, error: toMendlogError(thrown).message };
+        log[peers.isAlive(nodeId) ? 'warn' : 'debug']('tokens could not be fetched', fields);
+      },
+    );
+  }
+
+  async #fetch(nodeId: string, peer: PeerTokens): Promise<void> {
+    const { runtime, peers, tokens } = this.#options;
+    const asOfMs = runtime.now();
+    const calls = peers.connectionTo(nodeId).call.peer;
+    const { heartbeat } = peer;
+    if (heartbeat?.hasAllTokens === undefined && peers.view.epoch === 0) {
+      const all = heartbeat?.tokens === undefined ? [] : (await calls.tokens.query(undefined)).tokens;
+      this.#onSummary(nodeId, peer, all);
+      tokens.merge(all);
+      peer.merged = peer.lacksRevocations ? undefined : heartbeat?.tokens;
+      this.#confirm(peer, { asOfMs, isComplete: heartbeat?.votes === true });
+      return;
+    }
+    const { digest, summary, isComplete } = await calls.tokenSummary.query({ unless: peer.merged });
+    const unknown = summary === undefined ? [] : this.#onSummary(nodeId, peer, summary);
+    const entries: TokenEntry[] = [];
+    for (let at = 0; at < unknown.length; ) {
+      const page = await calls.tokenPage.query({ ids: unknown.slice(at, at + LIMITS.tokensMax) });
+      entries.push(...page.tokens);
+      at += Math.max(1, page.count);
+    }
+    if (entries.length > 0) tokens.merge(entries);
+    peer.merged = peer.lacksRevocations ? undefined : digest;
+    this.#confirm(peer, { asOfMs, isComplete });
+  }
+
+  /** Applies a node's revocations. Returns the ids that this process does not know. */
+  #onSummary(nodeId: string, peer: PeerTokens, summary: readonly TokenStatus[]): string[] {
+    const { tokens } = this.#options;
+    const unknown: string[] = [];
+    const revokedThere: TokenEntry[] = [];
+    const revokedHere: TokenEntry[] = [];
+    for (const { id, revoked: isRevoked, revokedMs } of summary) {
+      const token = tokens.entryOf(id);
+      // @mutation revocation-not-fetched
+      if (token === undefined) unknown.push(id);
+      else if (isRevoked && !token.revoked) revokedThere.push({ ...token, revoked: true, revokedMs });
+      else if (token.revoked && !isRevoked) revokedHere.push(token);
+    }
+    tokens.merge(revokedThere);
+    if (this.#isGateway) {
+      peer.ids = new Set(summary.map(({ id }) => id));
+      peer.lacksRevocations = revokedHere.length > 0;
+      this.#sendRevocations(nodeId, revokedHere);
+    }
+    return unknown;
+  }
+
+  /**
+   * Nodes do not fetch from gateways, which may be the last to know of a revocation after a restore. A request
+   * that fails is repeated at the next heartbeat.
+   */
+  #sendRevocations(nodeId: string, revoked: readonly TokenEntry[]): void {
+    const { peers, log } = this.#options;
+    if (revoked.length === 0) return;
+    // The node has the entries, so it needs no grants.
+    const tokens = revoked.slice(0, LIMITS.tokensMax).map((token) => ({ ...token, grants: {} }));
+    peers
+      .connectionTo(nodeId)
+      .call.peer.learnTokens.mutate({ tokens })
+      .catch((thrown: unknown) => {
+        log.warn('revocations could not be sent', { peer: nodeId, error: toMendlogError(thrown).message });
+      });
+  }
+
+  #confirm(peer: PeerTokens, source: TokenSource): void {
+    if (source.asOfMs >= peer.source.asOfMs) peer.source = source;
+    const { peers } = this.#options;
+    const own = { asOfMs: Number.POSITIVE_INFINITY, isComplete: this.isComplete };
+    const sourceOf = (nodeId: string) =>
+      nodeId === peers.self ? own : (this.#peers.get(nodeId)?.source ?? NO_SOURCE);
+    const rosters = decidingRosters(peers.view.current);
+    const syncedMs = Math.min(
+      this.#options.runtime.now(),
+      ...rosters.map((roster) => tokensSyncedMs(idsOf(roster).map(sourceOf))),
+    );
+    if (syncedMs > this.#syncedMs) {
+      this.#syncedMs = syncedMs;
+      this.#options.tokens.markComplete();
+      if (this.#isGateway) this.#dropLostTokens();
+      for (const [end, sinceMs] of this.#waiters) if (sinceMs <= syncedMs) end();
+    }
+    this.#flush();
+  }
+
+  /** After a restore, a gateway may hold tokens that no node can list or revoke. */
+  #dropLostTokens(): void {
+    const { peers, tokens } = this.#options;
+    const isCurrent = ([nodeId, { source }]: [string, PeerTokens]): boolean =>
+      source.asOfMs >= this.#syncedMs || peers.isAlive(nodeId);
+    const current = [...this.#peers].filter(isCurrent).map(([, peer]) => peer);
+    if (current.some(({ merged }) => merged === tokens.digest)) return;
+    if (!tokens.retain((id) => current.some(({ ids }) => ids?.has(id)))) return;
+    for (const peer of this.#peers.values()) if (!current.includes(peer)) peer.merged = undefined;
+  }
+
+  /** Tokens that are only in memory are still safe to serve, because the next start syncs again. */
+  #flush(): void {
+    const { runtime, tokens, log } = this.#options;
+    if (runtime.now() - this.#flushFailedMs < FLUSH_RETRY_MS) return;
+    try {
+      tokens.flush();
+      this.#flushFailedMs = NEVER;
+    } catch (thrown) {
+      if (this.#flushFailedMs === NEVER)
+        log.warn('tokens could not be stored', { error: toMendlogError(thrown).message });
+      this.#flushFailedMs = runtime.now();
+    }
+  }
+
+  get #isGateway(): boolean {
+    return this.#options.isInSync === undefined;
+  }
+}

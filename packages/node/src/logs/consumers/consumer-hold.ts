@@ -1,0 +1,97 @@
+/**
+ * Keeps retention and purges from removing what a partition's `waitFor` consumer has not handled.
+ *
+ * Once all replicas are fenced at a counter and identical up to it, each holds every record up to there that was
+ * or will be acknowledged. So it is enough to ask the replica that serves the consumer whether all of those
+ * arrived before the consumer's committed place.
+ */
+
+import type { Store } from '@mendlog/core';
+import { handledRecords } from '@mendlog/core/logs';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Catalog } from '../../cluster/catalog/catalog.js';
+import { runCooperatively } from '../../common/run-cooperatively.js';
+import type { Peers } from '../../peers/peers.js';
+import type { Placement } from '../../peers/placement.js';
+import type { TombstonePurger } from '../../repair/anti-entropy/tombstone-purger.js';
+import type { ReplicaRecovery } from '../../repair/recovery/replica-recovery.js';
+import { type ConsumerStore, consumerId } from './consumer-store.js';
+
+/** Resolves to how far a partition may be trimmed, up to the given counter. */
+export type TrimLimit = (counter: number) => Promise<number>;
+
+export interface ConsumerHoldOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly peers: Peers;
+  readonly placement: Placement;
+  readonly catalog: Catalog;
+  readonly recovery: Pick<ReplicaRecovery, 'expectInSync'>;
+  readonly purger: Pick<TombstonePurger, 'prove'>;
+  readonly stored: ConsumerStore;
+}
+
+/** The counters below the head that writes in flight may have. */
+const IN_FLIGHT_MAX = 10_000;
+
+export class ConsumerHold {
+  readonly #options: ConsumerHoldOptions;
+
+  constructor(options: ConsumerHoldOptions) {
+    this.#options = options;
+  }
+
+  /** The limit for one retention pass. */
+  trimLimit(partition: string): TrimLimit {
+    const { store, catalog, peers, purger } = this.#options;
+    let proven = { to: 0, epoch: -1 };
+    return async (counter) => {
+      if (catalog.optionsOf(partition).waitFor === undefined) return counter;
+      const from = store.trimmedTo(partition) + 1;
+      const { epoch } = peers.view;
+      if (counter > proven.to || epoch !== proven.epoch) {
+        // Halfway to the head, so that one proof serves many pages and fences no write in flight.
+        const to = counter + Math.floor(Math.max(0, store.head(partition) - counter - IN_FLIGHT_MAX) / 2);
+        // @mutation hold-without-proof
+        if (!(await purger.prove(partition, to))) return from - 1;
+        proven = { to, epoch };
+      }
+      return await this.handledTo(partition, { from, to: counter });
+    };
+  }
+
+  /** Like handledTo(), by bisection and without a proof. It misses records that arrived late, so it allows no trim. */
+  async estimateHandledTo(partition: string, { from, to }: { from: number; to: number }): Promise<number> {
+    let [handled, unhandled] = [from - 1, to + 1];
+    for (let probe = to; unhandled - handled > 1; probe = Math.floor((handled + unhandled) / 2))
+      if ((await this.handledTo(partition, { from: probe, to: probe })) === probe) handled = probe;
+      else unhandled = probe;
+    return handled;
+  }
+
+  /**
+   * How far into these counters the consumer has handled every record. The replicas must be proven identical up to
+   * `to`. Rejects like a read.
+   */
+  async handledTo(partition: string, { from, to }: { from: number; to: number }): Promise<number> {
+    const { runtime, store, peers, placement, catalog, recovery, stored } = this.#options;
+    const { waitFor } = catalog.optionsOf(partition);
+    if (waitFor === undefined) return to;
+    const { epoch } = peers.view;
+    const [consumer] = await stored.read([consumerId(partition, waitFor)]);
+    let handled = { to: from - 1, mayContinue: true };
+    if (consumer?.cursor === undefined) return handled.to;
+    const { node, storeId, arrival, ordinal } = consumer.cursor;
+    if (!placement.replicaSet(partition).includes(node)) return handled.to;
+    while (handled.mayContinue && handled.to < to) {
+      const request = { partition, place: { storeId, arrival, ordinal }, from: handled.to + 1, to };
+      if (node === peers.self) recovery.expectInSync(partition, undefined);
+      handled = await (node === peers.self
+        ? runCooperatively(runtime, handledRecords(store, request))
+        : peers.connectionTo(node).call.peer.handled.query(request));
+      await runtime.nextIteration();
+      peers.view.expect(epoch);
+    }
+    return catalog.optionsOf(partition).waitFor === waitFor ? handled.to : from - 1;
+  }
+}

@@ -1,0 +1,270 @@
+/**
+ * Serves consumers: their leases, commits, resets and listing. The coordinator of the consumers' partition does
+ * this, one call at a time per consumer.
+ */
+
+import { LIMITS, MendlogError } from '@mendlog/core';
+import { CONSUMERS_PARTITION, ConsumerLeases } from '@mendlog/core/logs';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { endCursor, type TailCursor } from '@mendlog/transport/tail';
+import type { Catalog } from '../../cluster/catalog/catalog.js';
+import { KeyedMutex } from '../../common/keyed-mutex.js';
+import type { PeerFeatures } from '../../peers/peer-features.js';
+import type { ConsumerState } from '../../protocol/consumer-messages.js';
+import { callerTokenOf, type ForwardedToken } from '../../protocol/identity.js';
+import type { RecordService } from '../../protocol/record-service.js';
+import type { RequestCaller } from '../../protocol/request-caller.js';
+import { ConsumerStore, consumerId, type Progress, type StoredConsumer } from './consumer-store.js';
+import { type HeadSources, partitionHeads } from './partition-heads.js';
+
+export interface ConsumerRegistryOptions extends HeadSources {
+  readonly runtime: Runtime;
+  readonly records: RecordService;
+  readonly features: PeerFeatures;
+  readonly catalog: Pick<Catalog, 'optionsOf'>;
+}
+
+interface Named {
+  readonly partitionId: string;
+  readonly name: string;
+}
+
+interface Commit {
+  readonly cursor: TailCursor;
+  readonly position: number;
+  readonly hasUsedLowWater?: boolean | undefined;
+}
+
+export interface Renewal extends Named, ForwardedToken {
+  readonly owner: string;
+  readonly leaseMs?: number | undefined;
+  /** The generation under which the caller is consuming. Absent if it asks to become the owner. */
+  readonly generation?: string | undefined;
+  readonly commit?: Commit | undefined;
+  readonly release?: boolean | undefined;
+}
+
+interface ListRequest {
+  /** Lists only the consumers whose ID, `PARTITION/NAME`, begins with this text. */
+  readonly prefix: string;
+  readonly after?: string | undefined;
+  readonly limit: number;
+}
+
+/** Each consumer takes two of the keys that one read may ask for. */
+const PAGE_CONSUMERS_MAX = LIMITS.rangesMax / 2;
+
+export class ConsumerRegistry {
+  readonly stored: ConsumerStore;
+  readonly #options: ConsumerRegistryOptions;
+  readonly #leases = new ConsumerLeases();
+  readonly #mutex = new KeyedMutex();
+
+  constructor(options: ConsumerRegistryOptions) {
+    this.#options = options;
+    this.stored = new ConsumerStore(options.records);
+  }
+
+  /** Resolves to the consumer's progress if the caller is its owner. Creates the consumer if necessary. */
+  renew(renewal: Renewal, caller: RequestCaller): Promise<Progress | undefined> {
+    const { owner, leaseMs, generation, commit, release } = renewal;
+    return this.#with(renewal, caller, async (id, found) => {
+      await this.#expectAllowed(id, renewal, caller);
+      const isOwner = found?.owner === owner;
+      if (generation !== undefined) {
+        if (found?.generation !== generation) return undefined;
+        // An import gives notice before it stores anything, so a cursor that has passed over its records ends here.
+        if (commit?.hasUsedLowWater && (await this.ignoresLowWater(renewal, found, caller))) return undefined;
+        // The work of a former owner counts, or two processes with slow handlers would repeat one batch for ever.
+        if (!isOwner && commit !== undefined && isAhead(commit, found))
+          await this.stored.write('progress', id, { ...found, ...commit }, caller);
+        if (!isOwner) return undefined;
+      }
+      const { runtime } = this.#options;
+      if (
+        !isOwner &&
+        found?.owner !== undefined &&
+        !this.#leases.hasExpired(id, found.version, runtime.now(), found.leaseMs)
+      )
+        return undefined;
+      const before = found ?? (await this.#create(renewal, { position: 0 }, caller));
+      const after = { ...before, ...commit, leaseMs, owner: release === true ? undefined : owner };
+      if (commit !== undefined || after.owner !== before.owner)
+        await this.stored.write('progress', id, after, caller);
+      this.#leases.renew(id, runtime.now());
+      return after;
+    });
+  }
+
+  /**
+   * Whether the consumer has to read a store from its start if it has no place there. A cursor's low-water mark passes
+   * over imported records with an old counter and time. Retention does not rely on that mark at all.
+   */
+  async ignoresLowWater(
+    { partitionId, name }: Named,
+    { cursor }: Progress,
+    caller: RequestCaller,
+  ): Promise<boolean> {
+    if (this.#options.catalog.optionsOf(partitionId).waitFor === name) return true;
+    return (await this.stored.importedUntilMs(partitionId, caller)) > (cursor?.lowWaterMs ?? 0);
+  }
+
+  /** Moves a consumer, or creates it there. A process that is consuming follows at its next renewal. */
+  async reset(named: Named, to: 'start' | 'end', caller: RequestCaller): Promise<ConsumerState> {
+    const { partitionId } = named;
+    const end =
+      to === 'end'
+        ? await endCursor(partitionId, this.#options.records.tailNodes(partitionId), caller.signal)
+        : undefined;
+    const start = { cursor: end && { ...end, partition: undefined }, position: end?.seenTo ?? 0 };
+    const progress = await this.#with(named, caller, (_, found) =>
+      found === undefined ? this.#create(named, start, caller) : this.#start(named, start, caller),
+    );
+    const [state] = await this.#states([[consumerId(partitionId, named.name), progress]], caller);
+    return state as ConsumerState;
+  }
+
+  /** Null lifts the restriction. Rejects with UNAVAILABLE if a node might ignore it, and with TOO_LARGE. */
+  restrict(named: Named, tokens: readonly string[] | null, caller: RequestCaller): Promise<void> {
+    const { partitionConsumersMax: most } = LIMITS;
+    return this.#with(named, caller, async (id, found) => {
+      if (tokens === null) return await this.stored.restrict(id, null, caller);
+      this.#options.features.expect('hasRestrictions', 'restricting a consumer');
+      const restricted = await this.stored.restricted(consumerId(named.partitionId, ''), most, caller);
+      if (restricted.length >= most && !restricted.includes(id))
+        throw new MendlogError('TOO_LARGE', `a partition can have ${most} restricted consumers`);
+      await this.stored.restrict(id, tokens, caller);
+      // The owner may be shut out now, and its lease can last for an hour.
+      if (found?.owner !== undefined)
+        await this.stored.write('progress', id, { ...found, owner: undefined }, caller);
+    });
+  }
+
+  async #expectAllowed(id: string, renewal: Renewal, caller: RequestCaller): Promise<void> {
+    const token = callerTokenOf(caller.identity, renewal);
+    if (token === null) return;
+    const [allowed] = await this.stored.restrictions([id], caller);
+    if (allowed === undefined || allowed.some((one) => one === token)) return;
+    const why =
+      token === undefined
+        ? 'the gateway that has forwarded this call does not say which it was: upgrade it'
+        : `${token} is not one of them`;
+    throw new MendlogError(
+      'FORBIDDEN',
+      `the consumer ${renewal.name} is restricted to certain tokens, and ${why}`,
+    );
+  }
+
+  /** Rejects with NOT_FOUND, or with BAD_REQUEST while a process is consuming. */
+  remove(named: Named, caller: RequestCaller): Promise<void> {
+    const { name } = named;
+    return this.#with(named, caller, async (id, found) => {
+      if (found === undefined) throw new MendlogError('NOT_FOUND', `the partition has no consumer ${name}`);
+      if (this.#isActive(id, found))
+        throw new MendlogError('BAD_REQUEST', `the consumer ${name} is active: stop its processes first`, {
+          details: { isActive: true },
+        });
+      await this.stored.delete(id, caller);
+    });
+  }
+
+  /** A page of consumers, in order of `PARTITION/NAME`. */
+  async list(
+    request: ListRequest,
+    caller: RequestCaller,
+  ): Promise<{ readonly consumers: ConsumerState[]; readonly next: string | undefined }> {
+    const limit = Math.min(request.limit, PAGE_CONSUMERS_MAX);
+    const { ids, next } = await this.stored.ids({ ...request, limit }, caller);
+    const all = ids.length === 0 ? [] : await this.stored.read(ids, caller);
+    const found = all.flatMap((one, i) => (one === undefined ? [] : [[ids[i] as string, one] as const]));
+    return { consumers: await this.#states(found, caller), next };
+  }
+
+  async #states(
+    found: readonly (readonly [string, Progress])[],
+    caller: RequestCaller,
+  ): Promise<ConsumerState[]> {
+    const restrictions = await this.stored.restrictions(
+      found.map(([id]) => id),
+      caller,
+    );
+    const named = found.map(([id, progress], i) => {
+      const tokens = restrictions[i];
+      const [partitionId = '', name = ''] = id.split('/');
+      return {
+        partitionId,
+        name,
+        isActive: this.#isActive(id, progress),
+        position: progress.position,
+        ...(tokens && { tokens }),
+      };
+    });
+    const partitions = [...new Set(named.map(({ partitionId }) => partitionId))];
+    const heads = await partitionHeads(this.#options, partitions, caller);
+    return named.map((state) => {
+      const known = heads.get(state.partitionId);
+      return { ...state, lag: known && Math.max(0, known.head - Math.max(state.position, known.trimmedTo)) };
+    });
+  }
+
+  #isActive(id: string, { owner, leaseMs }: Progress): boolean {
+    return owner !== undefined && this.#leases.isRenewed(id, this.#options.runtime.now(), leaseMs);
+  }
+
+  #with<Result>(
+    { partitionId, name }: Named,
+    caller: RequestCaller,
+    work: (id: string, found: StoredConsumer | undefined) => Promise<Result>,
+  ): Promise<Result> {
+    const id = consumerId(partitionId, name);
+    return this.#mutex.run(id, async () => await work(id, (await this.stored.read([id], caller))[0]));
+  }
+
+  /** Rejects with TOO_LARGE if there are too many consumers. */
+  async #create(named: Named, start: Omit<Progress, 'generation'>, caller: RequestCaller): Promise<Progress> {
+    const { consumersMax, partitionConsumersMax } = LIMITS;
+    const prefix = consumerId(named.partitionId, '');
+    const { ids } = await this.stored.ids({ prefix, limit: LIMITS.rangesMax }, caller);
+    if (ids.length >= partitionConsumersMax || (await this.#isFull(caller)))
+      throw new MendlogError(
+        'TOO_LARGE',
+        `a partition can have ${partitionConsumersMax} consumers, and a cluster ${consumersMax}: remove those that are unused`,
+      );
+    return await this.#start(named, start, caller);
+  }
+
+  /** A consumer takes two records, but so does a removed one until the next purge. */
+  async #isFull(caller: RequestCaller): Promise<boolean> {
+    const { consumersMax, rangesMax: limit } = LIMITS;
+    const { records = 0 } = this.#options.store.summary(CONSUMERS_PARTITION) ?? {};
+    if (records < 2 * consumersMax) return false;
+    let count = 0;
+    let after: string | undefined;
+    do {
+      const page = await this.stored.ids({ prefix: '', after, limit }, caller);
+      count += page.ids.length;
+      after = page.next;
+    } while (after !== undefined && count < consumersMax);
+    return count >= consumersMax;
+  }
+
+  async #start(
+    { partitionId, name }: Named,
+    start: Omit<Progress, 'generation'>,
+    caller: RequestCaller,
+  ): Promise<Progress> {
+    const heads =
+      start.cursor === undefined ? await partitionHeads(this.#options, [partitionId], caller) : undefined;
+    // If no replica responds, a needless gap is better than a missed one.
+    const startsAfter = heads && (heads.get(partitionId)?.trimmedTo ?? 0);
+    const progress = { ...start, startsAfter, generation: this.#options.runtime.randomUUID() };
+    await this.stored.write('consumer', consumerId(partitionId, name), progress, caller);
+    return progress;
+  }
+}
+
+/** Compares places if the stored cursor was served by the same store, and else the highest counters. */
+function isAhead({ cursor, position }: Commit, stored: Progress): boolean {
+  if (stored.cursor?.storeId !== cursor.storeId) return position >= stored.position;
+  return (cursor.arrival - stored.cursor.arrival || cursor.ordinal - stored.cursor.ordinal) > 0;
+}

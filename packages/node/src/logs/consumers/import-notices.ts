@@ -1,0 +1,50 @@
+/** Tells the consumers of a partition that records were imported into it while this node was stopped. */
+
+import type { Lineage } from '@mendlog/core';
+import { type Backoff, backoffMs, toMendlogError } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import type { Clocks } from '../../peers/clocks.js';
+import type { ConsumerStore } from './consumer-store.js';
+
+export interface ImportNoticesOptions {
+  readonly runtime: Runtime;
+  readonly lineage?: Lineage | undefined;
+  readonly stored: ConsumerStore;
+  readonly clocks: Pick<Clocks, 'stampMs'>;
+  readonly log: Log;
+}
+
+const BACKOFF: Backoff = { firstMs: 25, maxMs: 1000 };
+
+export class ImportNotices {
+  readonly #closing = new AbortController();
+  readonly #publishing: Promise<void>;
+
+  constructor(options: ImportNoticesOptions) {
+    this.#publishing = publishAll(options, this.#closing.signal);
+  }
+
+  /** The next start publishes the rest. */
+  close(): Promise<void> {
+    this.#closing.abort();
+    return this.#publishing;
+  }
+}
+
+async function publishAll(
+  { runtime, lineage, stored, clocks, log }: ImportNoticesOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  for (let failures = 0; !signal.aborted; ) {
+    const [partition] = lineage?.importedInto ?? [];
+    if (partition === undefined) return;
+    try {
+      await stored.noteImport(partition, Math.ceil(clocks.stampMs()));
+      lineage?.forgetImport?.(partition);
+    } catch (thrown) {
+      log.debug('an import cannot be reported to consumers yet', { error: toMendlogError(thrown).message });
+      await runtime.pause(backoffMs(BACKOFF, ++failures, runtime.random()), signal);
+    }
+  }
+}

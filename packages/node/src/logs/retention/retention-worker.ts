@@ -1,0 +1,169 @@
+/**
+ * Enforces retention. Periodically, core's state machine examines the oldest records of each partition that
+ * this node leads and that has limits, and the excess is trimmed page by page on all replicas. Then the
+ * retention rules are applied to the other partitions.
+ */
+
+import { type Store, toMendlogError } from '@mendlog/core';
+import { countTombstones, RetentionPass, type RetentionStep } from '@mendlog/core/logs';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Catalog } from '../../cluster/catalog/catalog.js';
+import type { PartitionChanges } from '../../cluster/catalog/partition-changes.js';
+import type { Log } from '../../common/log.js';
+import { PeriodicTask } from '../../common/periodic-task.js';
+import { runCooperatively } from '../../common/run-cooperatively.js';
+import type { Clocks } from '../../peers/clocks.js';
+import type { Peers } from '../../peers/peers.js';
+import type { Placement } from '../../peers/placement.js';
+import type { ReplicationObserver } from '../../ports/observer.js';
+import type { HeldBack, HeldByKeys } from '../../protocol/node-status.js';
+import type { ReplicaRecovery } from '../../repair/recovery/replica-recovery.js';
+import type { TrimLimit } from '../consumers/consumer-hold.js';
+import type { RuleEnforcer } from './rule-enforcer.js';
+
+export interface RetentionWorkerOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly catalog: Catalog;
+  readonly changes: PartitionChanges;
+  readonly peers: Peers;
+  readonly clocks: Pick<Clocks, 'sureMs'>;
+  readonly placement: Placement;
+  readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;
+  /** Syncs a partition with a peer. Resolves to true if this node has all that the peer had at the start. */
+  readonly compare: (partition: string, nodeId: string) => Promise<boolean>;
+  /** Returns the limit for one pass over a partition that waits for a consumer. */
+  readonly trimLimit: (partition: string) => TrimLimit;
+  readonly enforcer: RuleEnforcer;
+  readonly log: Log;
+  readonly observer?: ReplicationObserver | undefined;
+  readonly intervalMs: number;
+}
+
+/** Any remaining cleanup continues in the background, and is checked in the next pass. */
+const TRIM_STEPS_MAX = 16;
+const HELD_NAMED_MAX = 5;
+
+export class RetentionWorker {
+  readonly #options: RetentionWorkerOptions;
+  readonly #task: PeriodicTask;
+  /** The partitions that kept expired records for their consumer in the last pass. */
+  #held: HeldBack['first'] = [];
+  #heldByKeys: string[] = [];
+
+  constructor(options: RetentionWorkerOptions) {
+    this.#options = options;
+    this.#task = new PeriodicTask(options.runtime, options.intervalMs, () => this.#trimAll());
+  }
+
+  async close(): Promise<void> {
+    await this.#task.close();
+  }
+
+  get heldBack(): HeldBack | undefined {
+    const held = this.#held;
+    return held.length === 0 ? undefined : { count: held.length, first: held.slice(0, HELD_NAMED_MAX) };
+  }
+
+  get heldByKeys(): HeldByKeys | undefined {
+    const held = this.#heldByKeys;
+    return held.length === 0 ? undefined : { count: held.length, first: held.slice(0, HELD_NAMED_MAX) };
+  }
+
+  async #trimAll(): Promise<void> {
+    const { catalog, log, peers, placement } = this.#options;
+    const held: HeldBack['first'] = [];
+    for (const { partition, options } of catalog.existing()) {
+      const leader = peers.firstAlive(placement.oldReplicas(partition));
+      if (options.retention === undefined || leader !== peers.self) continue;
+      const isDone = await this.#trim(partition).catch((thrown: unknown) => {
+        log.warn('retention could not trim', { partition, error: toMendlogError(thrown).message });
+        return false;
+      });
+      if (!isDone && options.waitFor !== undefined)
+        held.push({ partitionId: partition, consumer: options.waitFor });
+    }
+    const byRules =
+      catalog.rules.length === 0
+        ? []
+        : [...(await this.#options.enforcer.runPass(() => this.#task.isClosed))];
+    for (const [partitionId, reason] of byRules) {
+      const { waitFor: consumer } = catalog.optionsOf(partitionId);
+      if (reason === 'consumer' && consumer !== undefined) held.push({ partitionId, consumer });
+    }
+    this.#held = held;
+    this.#heldByKeys = byRules.flatMap(([partition, reason]) => (reason === 'key' ? partition : [])).sort();
+  }
+
+  /** Resolves to false if it has kept expired records for the partition's consumer. */
+  async #trim(partition: string): Promise<boolean> {
+    const { store, catalog, clocks, peers, placement, recovery } = this.#options;
+    const pass = new RetentionPass({
+      self: peers.self,
+      partition,
+      get primaries() {
+        return placement.oldReplicas(partition);
+      },
+      store,
+      retention: () => catalog.optionsOf(partition).retention,
+      isInSync: (nodeId) => peers.isAlive(nodeId) && recovery.isInSyncOn(partition, nodeId),
+      nowMs: () => clocks.sureMs(),
+    });
+    const onTrim = this.#options.observer?.retentionPass(partition);
+    const { changes, trimLimit } = this.#options;
+    const { waitFor } = catalog.optionsOf(partition);
+    const limit = waitFor === undefined ? undefined : trimLimit(partition);
+    let step = pass.start();
+    while (step.need !== 'nothing' && !this.#task.isClosed) {
+      if (step.need === 'trim') {
+        const counter = limit === undefined ? step.counter : await limit(step.counter);
+        if (counter < step.counter && counter <= store.trimmedTo(partition)) return false;
+        // @mutation former-limits-kept
+        await changes.expectCurrentOptions(partition);
+        if (catalog.optionsOf(partition).waitFor !== waitFor) break;
+        onTrim?.(counter);
+        await changes.trimReplicas(partition, counter);
+        if (counter < step.counter) return false;
+        step = pass.trimmed();
+      } else if (step.need === 'level' && waitFor !== undefined) {
+        // The trim needs every replica anyway, so the pass can count writes at ONE too.
+        const others = placement.oldReplicas(partition).filter((nodeId) => nodeId !== peers.self);
+        const areAllUp = others.every((nodeId) => peers.isAlive(nodeId));
+        if (!areAllUp || !(await this.#syncWith(partition, others))) return false;
+        step = pass.synced(true);
+      } else step = await this.#perform(partition, pass, step);
+    }
+    return true;
+  }
+
+  async #perform(
+    partition: string,
+    pass: RetentionPass,
+    step: Exclude<RetentionStep, { need: 'nothing' | 'trim' }>,
+  ): Promise<RetentionStep> {
+    const { store } = this.#options;
+    switch (step.need) {
+      case 'cleaned':
+        await this.#clean(partition);
+        return pass.cleaned();
+      case 'level':
+        return pass.synced(await this.#syncWith(partition, step.nodes));
+      case 'tombstones':
+        return pass.counted(await runCooperatively(this.#options.runtime, countTombstones(store, partition)));
+    }
+  }
+
+  /** When disk space is low, a trim takes many small steps, and each call waits for only one. */
+  async #clean(partition: string): Promise<void> {
+    for (let step = 0; step < TRIM_STEPS_MAX; step++) {
+      const { trimmedTo = 0, cleanedTo = 0 } = this.#options.store.summary(partition) ?? {};
+      if (cleanedTo >= trimmedTo) return;
+      await this.#options.store.trim(partition, trimmedTo);
+    }
+  }
+
+  async #syncWith(partition: string, nodeIds: readonly string[]): Promise<boolean> {
+    for (const nodeId of nodeIds) if (!(await this.#options.compare(partition, nodeId))) return false;
+    return true;
+  }
+}

@@ -1,0 +1,77 @@
+/** Turns a rule into what has expired in each of its partitions. Enforcement and previews share it. */
+import { type RetentionRule, sizeCuts } from '@mendlog/core/logs';
+import type { Expiry } from '../../protocol/retention-messages.js';
+import type { ConsumerHold } from '../consumers/consumer-hold.js';
+import type { RuleRegistry } from './rule-registry.js';
+import type { PartitionSize, UsageSurvey } from './usage-survey.js';
+
+export interface PlanParts {
+  readonly rules: RuleRegistry;
+  readonly usageSurvey: UsageSurvey;
+  readonly hold: Pick<ConsumerHold, 'estimateHandledTo'>;
+}
+
+export type HeldBy = 'key' | 'consumer';
+
+export interface PlannedExpiry {
+  readonly size: PartitionSize;
+  readonly expiry: Expiry;
+  /** Set if the partitions exceed the size limit, and this one has records that the limit cannot remove. */
+  readonly heldBy?: HeldBy | undefined;
+}
+
+/** A consumer that is at most this share of the size limit behind is only reading the latest records. */
+const LAG_SHARE_MAX = 0.1;
+
+export function groupByRule(
+  registry: RuleRegistry,
+  rules: readonly RetentionRule[],
+  sizes: readonly PartitionSize[],
+): Map<RetentionRule, PartitionSize[]> {
+  const groups = new Map<RetentionRule, PartitionSize[]>(rules.map((rule) => [rule, []]));
+  for (const size of sizes) {
+    const rule = registry.ruleOf(rules, size.partition);
+    if (rule !== undefined) groups.get(rule)?.push(size);
+  }
+  return groups;
+}
+
+/** Without `nowMs`, nothing expires by age. */
+export async function planRule(
+  { rules, usageSurvey, hold }: PlanParts,
+  [rule, matching]: readonly [RetentionRule, readonly PartitionSize[]],
+  nowMs: number | undefined,
+): Promise<PlannedExpiry[]> {
+  const { maxAgeMs, maxTotalBytes = Number.POSITIVE_INFINITY } = rule;
+  const beforeMs = maxAgeMs === undefined || nowMs === undefined ? undefined : nowMs - maxAgeMs;
+  const expiryOf = ({ partition, trimmedTo, head }: PartitionSize, sizeCut = 0): Expiry => ({
+    partition,
+    from: trimmedTo + 1,
+    to: head,
+    sizeCut,
+    beforeMs,
+  });
+  if (matching.reduce((sum, { storedBytes }) => sum + storedBytes, 0) <= maxTotalBytes)
+    return matching.map((size) => ({ size, expiry: expiryOf(size) }));
+
+  // A partition that has got retention of its own must not push out the others.
+  await rules.current(matching.map(({ partition }) => partition));
+  const sizes = matching.filter(({ partition }) => rules.ruleOf([rule], partition) !== undefined);
+  const heldBy = new Map<string, HeldBy>();
+  const ranges = [];
+  for (const { partition, trimmedTo, head, storedBytes } of sizes) {
+    const from = trimmedTo + 1;
+    const to = await hold.estimateHandledTo(partition, { from, to: head }).catch(() => trimmedTo);
+    if ((storedBytes * (head - to)) / (head - trimmedTo) > LAG_SHARE_MAX * maxTotalBytes)
+      heldBy.set(partition, 'consumer');
+    ranges.push({ partition, from, to });
+  }
+  const sliced = await usageSurvey.slices(ranges, maxTotalBytes);
+  for (const { partition, isHeldByKey } of sliced) if (isHeldByKey) heldBy.set(partition, 'key');
+  const cuts = sizeCuts(sliced, maxTotalBytes);
+  return sizes.map((size) => ({
+    size,
+    expiry: expiryOf(size, cuts.get(size.partition)),
+    heldBy: heldBy.get(size.partition),
+  }));
+}

@@ -1,0 +1,80 @@
+/** Tells what a change of a retention rule would delete now. */
+
+import { MendlogError } from '@mendlog/core';
+import { covers } from '@mendlog/core/cluster';
+import { changedRules, type RetentionRule, ruleFor } from '@mendlog/core/logs';
+import { majorityOf } from '@mendlog/core/quorum';
+import type { Catalog } from '../../cluster/catalog/catalog.js';
+import type { Clocks } from '../../peers/clocks.js';
+import type { Peers } from '../../peers/peers.js';
+import type { Placement } from '../../peers/placement.js';
+import { type Deletion, SURVEYED_MAX } from '../../protocol/retention-messages.js';
+import type { ReplicaUsage } from './replica-usage.js';
+import { groupByRule, type PlannedExpiry, type PlanParts, planRule } from './rule-planner.js';
+
+interface PreviewParts extends PlanParts {
+  readonly peers: Peers;
+  readonly placement: Placement;
+  readonly catalog: Catalog;
+  readonly clocks: Pick<Clocks, 'stampMs'>;
+  readonly usage: ReplicaUsage;
+}
+
+export interface PartitionDeletion extends Deletion {
+  readonly waitFor?: string | undefined;
+}
+
+/**
+ * Covers the partitions of the changed rule, as far as they match `within`. After a removal, those are the
+ * partitions of the broader rule that takes over. Rejects like the change.
+ */
+export async function previewChange(
+  parts: PreviewParts,
+  change: RetentionRule,
+  within: readonly string[],
+): Promise<{ partitions: PartitionDeletion[]; unreachable: string[] }> {
+  const { rules, usageSurvey, placement, clocks } = parts;
+  rules.expectSupport();
+  const changed = changedRules(await rules.current(), change);
+  const rule = ruleFor(changed, change.pattern);
+  if (rule === undefined) return { partitions: [], unreachable: [] };
+  const { partitions, unreachable } = await usageSurvey.all({ patterns: [rule.pattern], checkpoints: true });
+  if (unreachable.length > placement.replicationFactor - majorityOf(placement.replicationFactor))
+    throw new MendlogError(
+      'UNAVAILABLE',
+      `${unreachable.join(', ')} cannot be reached, so it is unknown what would be deleted`,
+      { details: { missing: unreachable } },
+    );
+  await rules.current(partitions.map(({ partition }) => partition));
+  // The trusted time may lag, but what has expired by the clock is deleted soon.
+  const plans = await planRule(
+    parts,
+    [rule, groupByRule(rules, changed, partitions).get(rule) ?? []],
+    clocks.stampMs(),
+  );
+  const visible = plans.filter(({ size }) => within.some((pattern) => covers(pattern, size.partition)));
+  const deletions = await Promise.all(
+    parts.peers.nodeIds.map((nodeId) => deletionsOn(parts, nodeId, visible)),
+  );
+  return { partitions: deletions.flat(), unreachable };
+}
+
+async function deletionsOn(
+  { peers, usage, catalog }: PreviewParts,
+  nodeId: string,
+  plans: readonly PlannedExpiry[],
+): Promise<PartitionDeletion[]> {
+  const left = plans.filter(({ size }) => size.nodeId === nodeId).map(({ expiry }) => expiry);
+  const all: PartitionDeletion[] = [];
+  while (left.length > 0) {
+    const expiries = left.splice(0, SURVEYED_MAX);
+    const deletions = await (nodeId === peers.self
+      ? usage.deletions(expiries)
+      : peers.connectionTo(nodeId).call.peer.deletions.query({ expiries }));
+    for (const deletion of deletions) {
+      const { waitFor } = catalog.optionsOf(deletion.partitionId);
+      all.push({ ...deletion, ...(waitFor !== undefined && { waitFor }) });
+    }
+  }
+  return all;
+}

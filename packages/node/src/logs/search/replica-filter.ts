@@ -1,0 +1,154 @@
+/** Runs this node's share of all searches in small slices, one per iteration of the event loop. */
+
+import { type CompressedRange, MendlogError, type Store } from '@mendlog/core';
+import { type Caller, requestAbandoned } from '@mendlog/core/quorum';
+import {
+  type ColumnScanner,
+  type FilterRequest,
+  type FilterResponse,
+  filterCompressed,
+  filterSegments,
+  type Matcher,
+  type PartitionSearch,
+  SEARCH_RULES,
+  type SearchDefinition,
+  type SearchSteps,
+  scanColumns,
+  withTimesOf,
+} from '@mendlog/query';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { ReplicationMetrics } from '../../ports/metrics.js';
+import type { ScanHelper, ScanResult } from '../../ports/scan-helper.js';
+import type { ForegroundLoad } from '../../quorum/foreground-load.js';
+
+export interface ReplicaFilterOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly matcher: Matcher;
+  readonly scanHelper?: ScanHelper | undefined;
+  readonly load: Pick<ForegroundLoad, 'isIdle'>;
+  readonly metrics: Pick<ReplicationMetrics, 'filtered'>;
+}
+
+type SearchText = Pick<SearchDefinition, 'query' | 'detection'>;
+
+/** A request starts no further segment after this time, so that it ends well within the read timeout. */
+const REQUEST_MS = 50;
+/** A slice lasts as long as it has waited for other work, within these bounds. So writes cannot starve a search. */
+const SLICE_MS_MIN = 1;
+const SLICE_MS_MAX = 20;
+/** While writes are in flight, slices are this far apart, which leaves the CPU to the writes. */
+const PAUSE_MS = 1;
+/** The pauses continue this long after a write, because its writer is likely to send the next. */
+const AFTER_WRITE_MS = 5;
+
+export class ReplicaFilter {
+  readonly #options: ReplicaFilterOptions;
+  #lastTurn = Promise.resolve();
+  #sliceEndMs = 0;
+  /** When the last step ended. */
+  #workedMs = 0;
+  #pausesUntilMs = 0;
+
+  constructor(options: ReplicaFilterOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves when the caller may do one slice of work. Rejects with REQUEST_TIMEOUT if it has cancelled. */
+  async turn(caller: Caller): Promise<void> {
+    const { runtime, load } = this.#options;
+    this.#lastTurn = this.#lastTurn.then(async () => {
+      const askedMs = runtime.now();
+      if (!load.isIdle()) this.#pausesUntilMs = runtime.now() + AFTER_WRITE_MS;
+      await (askedMs < this.#pausesUntilMs && this.#isSliceOver
+        ? runtime.pause(PAUSE_MS)
+        : runtime.nextIteration());
+      const waitedMs = runtime.now() - Math.max(askedMs, this.#workedMs);
+      if (this.#isSliceOver)
+        this.#sliceEndMs = runtime.now() + Math.min(SLICE_MS_MAX, Math.max(SLICE_MS_MIN, waitedMs));
+    });
+    await this.#lastTurn;
+
+    if (caller.isCancelled) throw requestAbandoned();
+  }
+
+  /** Rejects with BAD_REQUEST, TOO_LARGE or REQUEST_TIMEOUT. */
+  filter(request: FilterRequest, caller: Caller): Promise<FilterResponse> {
+    const { runtime, store, matcher } = this.#options;
+    const endMs = runtime.now() + REQUEST_MS;
+    const work = filterSegments(
+      { store, matcher, scanner: this.#scannerFor(request), isTimeUp: () => runtime.now() >= endMs },
+      request,
+    );
+    return this.#run(work, caller);
+  }
+
+  filterForPeer(
+    request: FilterRequest & { readonly rules?: number | undefined },
+    caller: Caller,
+  ): Promise<FilterResponse> {
+    if (request.rules === SEARCH_RULES) return this.filter(request, caller);
+    throw new MendlogError('UNAVAILABLE', 'this node searches by the rules of another release');
+  }
+
+  /** The compressed ranges of a span, if this node holds exactly the records of its digest. */
+  rangesOf(
+    { partition, compiled }: PartitionSearch,
+    span: { index: number; digest: Uint8Array },
+  ): CompressedRange[] {
+    return withTimesOf(
+      compiled,
+      this.#options.store.compressedRanges?.(partition, { ...span, level: 1 }, compiled.requiredTokens()),
+    );
+  }
+
+  /** Filters the ranges in order, and resolves to those that could be read. Rejects like filter(). */
+  async filterRanges(
+    search: PartitionSearch & SearchText,
+    ranges: readonly CompressedRange[],
+    caller: Caller,
+  ): Promise<readonly CompressedRange[]> {
+    if (!this.#isSliceOver && ranges.every(({ blocks }) => blocks.length === 0)) return ranges;
+    const scanner = this.#scannerFor(search);
+    function* work(): SearchSteps<CompressedRange[]> {
+      const done: CompressedRange[] = [];
+      for (const range of ranges) if (yield* filterCompressed(search, range, scanner)) done.push(range);
+      return done;
+    }
+    return await this.#run(work(), caller);
+  }
+
+  get #isSliceOver(): boolean {
+    return this.#options.runtime.now() >= this.#sliceEndMs;
+  }
+
+  /** Shares the blocks with the helper. While writes are in flight, it gets all of them. */
+  #scannerFor({ query, detection }: SearchText): ColumnScanner {
+    const { runtime, scanHelper } = this.#options;
+    const isBusy = (): boolean => runtime.now() < this.#pausesUntilMs;
+    return function* (search, blocks) {
+      const [{ partition, collector }, bytes] = [search, blocks.bytes.length];
+      const helping = scanHelper?.offer(
+        { definition: { partition, query, detection, goal: collector.goal }, blocks },
+        isBusy(),
+      );
+      if (helping === undefined) return yield* scanColumns(search, blocks);
+      const result: ScanResult | undefined = yield helping;
+      if (result !== undefined) collector.merge(result.collected);
+      yield bytes;
+      return result?.wanted;
+    };
+  }
+
+  async #run<Result>(work: SearchSteps<Result>, caller: Caller): Promise<Result> {
+    await this.turn(caller);
+    for (let awaited: unknown; ; ) {
+      const step = work.next(awaited);
+      this.#workedMs = this.#options.runtime.now();
+      if (step.done === true) return step.value;
+      if (typeof step.value === 'number') this.#options.metrics.filtered('replica', step.value);
+      else awaited = await step.value;
+      if (this.#isSliceOver || caller.isCancelled) await this.turn(caller);
+    }
+  }
+}

@@ -1,0 +1,47 @@
+/** Scans column blocks in a worker thread, beside the thread of the nodes that share it. */
+import { availableParallelism } from 'node:os';
+import { codeOf } from '@mendlog/core';
+import { HelperThread } from '@mendlog/transport/threads';
+import type { ScanHelper, ScanJob, ScanResult } from '../../ports/scan-helper.js';
+
+/** Sending a smaller job takes as long as doing it. */
+const JOB_BYTES_MIN = 4 * 1024;
+/** The thread starts once this much has been scanned without it. */
+const START_BYTES = 2 * 1024 * 1024;
+/** Jobs wait while one runs, so that the thread is not idle while the caller works. */
+const JOBS_MAX = 3;
+
+export class ScanThread implements ScanHelper {
+  readonly #thread: HelperThread<{ scan(job: ScanJob): ScanResult; start(input: undefined): void }>;
+  #declinedBytes = 0;
+
+  constructor(main: URL) {
+    this.#thread = new HelperThread(main, 'mendlog-scan');
+  }
+
+  offer(job: ScanJob, isCallerBusy: boolean): Promise<ScanResult | undefined> | undefined {
+    const [thread, { buffer, length }] = [this.#thread, job.blocks.bytes];
+    if (!thread.isReady) return this.#decline(length);
+    if (length < JOB_BYTES_MIN || (thread.jobs >= JOBS_MAX && !isCallerBusy)) return undefined;
+    return thread
+      .send((calls) => calls.call('scan', job, [buffer as ArrayBuffer]))
+      .catch((thrown: unknown) => {
+        if (codeOf(thrown) === 'CLOSED') return undefined;
+        throw thrown;
+      });
+  }
+
+  #decline(bytes: number): undefined {
+    this.#declinedBytes += bytes;
+    if (this.#declinedBytes < START_BYTES) return;
+    this.#declinedBytes = 0;
+    // Without the thread, searches are only slower.
+    this.#thread.send((calls) => calls.call('start', undefined)).catch(() => {});
+  }
+}
+
+/** The path also holds from `src`, where a thread could not load TypeScript. */
+export const scanThread =
+  availableParallelism() > 1
+    ? new ScanThread(new URL('../../../dist/logs/search/scan-thread-main.js', import.meta.url))
+    : undefined;

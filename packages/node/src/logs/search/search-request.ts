@@ -1,0 +1,50 @@
+/** What a coordinator is asked to search for, and what that means on each partition. */
+
+import {
+  type Collector,
+  type CompiledQuery,
+  compileSearch,
+  type Detection,
+  type Matcher,
+  type PlanOptions,
+  planQuery,
+  timeZoneNamed,
+} from '@mendlog/query';
+import type { RequestedLevel } from '../../protocol/record-service.js';
+import type { RequestCaller } from '../../protocol/request-caller.js';
+import type { PartitionZones } from './partition-zones.js';
+
+export interface SearchRequest {
+  readonly query: string;
+  readonly collector: Collector;
+  readonly level: RequestedLevel;
+  readonly caller: RequestCaller;
+  /** Set for `query`. */
+  readonly detection?: QueryContext;
+}
+
+interface QueryContext {
+  readonly options: PlanOptions;
+  readonly zones: PartitionZones;
+  readonly shownName: (partition: string) => string;
+}
+
+export function detectionOn(partition: string, { options, zones, shownName }: QueryContext): Detection {
+  return { ...options, name: shownName(partition), partitionZone: zones.of(partition) };
+}
+
+/** Throws BAD_REQUEST. */
+export function compilerOf(
+  matcher: Matcher,
+  { query, collector, detection }: SearchRequest,
+): (partition: string) => CompiledQuery {
+  if (detection === undefined) {
+    const compiled = compileSearch(matcher, query, collector.goal);
+    return () => compiled;
+  }
+  const plan = matcher.compilePlan(planQuery(query, detection.options));
+  return (partition) => {
+    const { name, partitionZone } = detectionOn(partition, detection);
+    return plan.on(name, timeZoneNamed(partitionZone));
+  };
+}

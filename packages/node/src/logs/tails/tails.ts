@@ -1,0 +1,99 @@
+/** Serves tails at a replica, and reports the state by which clients compare replicas. */
+
+import {
+  type ArrivalCursor,
+  type FingerprintSource,
+  MendlogError,
+  ROW_BYTES,
+  type Store,
+  type StoreIntegrity,
+} from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Clocks } from '../../peers/clocks.js';
+import { isMajorityAlive } from '../../peers/live-majority.js';
+import type { Peers } from '../../peers/peers.js';
+import type { Placement } from '../../peers/placement.js';
+import type { RecordService } from '../../protocol/record-service.js';
+import { HandoffLag, type HandoffLagOptions } from '../../repair/hints/handoff-lag.js';
+import { tailNodesOf } from './tail-nodes.js';
+import { type TailSource, tailPages } from './tail-pages.js';
+
+export interface TailsOptions extends HandoffLagOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly integrity: StoreIntegrity;
+  readonly corruptRecords: TailSource['corruptRecords'];
+  readonly fingerprints: FingerprintSource | undefined;
+  readonly placement: Placement;
+  readonly peers: Peers;
+  readonly recovery: { isInSyncHere(partition: string): boolean };
+  readonly clocks: Pick<Clocks, 'stampMs'>;
+  readonly writeTimeoutMs: number;
+}
+
+const NOTHING = new Uint8Array(ROW_BYTES);
+
+export function createTails(options: TailsOptions): Pick<RecordService, 'tail' | 'tailEnd' | 'tailNodes'> {
+  const { store, integrity, placement, peers, recovery, clocks, writeTimeoutMs } = options;
+  const source = store.changeTracking?.fingerprints ?? options.fingerprints;
+  const handoff = new HandoffLag(options);
+
+  const replicaSetOf = (partition: string): readonly string[] => {
+    const primaries = placement.oldReplicas(partition);
+    if (!primaries.includes(peers.self)) throw notReplica(`node ${peers.self}`, partition, primaries);
+    return primaries;
+  };
+
+  const isBehindAll = (partition: string, after: ArrivalCursor): boolean => {
+    const page = store.tail({ after, partitions: new Set([partition]), recordsMax: 1, bytesMax: 1 });
+    return page.atEnd && page.records.length === 0 && page.unreadable === undefined;
+  };
+
+  const local: Pick<RecordService, 'tail' | 'tailEnd'> = {
+    async *tail(query, signal) {
+      replicaSetOf(query.partition);
+      const isInSync = () => recovery.isInSyncHere(query.partition);
+      const { epoch } = peers.view;
+      for await (const page of tailPages({ ...options, isInSync }, query, signal)) {
+        if (peers.view.epoch !== epoch) replicaSetOf(query.partition);
+        yield page;
+      }
+    },
+
+    async tailEnd({ partition, after, fingerprints = [] }) {
+      const primaries = replicaSetOf(partition);
+      const { head = 0, root = NOTHING } = store.summary(partition) ?? {};
+      const fingerprint = source?.current(partition);
+      const unknown = source?.unknown(fingerprints.filter((one) => one !== fingerprint));
+      const timeMs = clocks.stampMs();
+      const lagMs = handoff.currentMs();
+      return {
+        primaries,
+        end: store.arrivalEnd(),
+        head,
+        root,
+        isAllSeen: after !== undefined && isBehindAll(partition, after),
+        status: {
+          fingerprint,
+          passed: fingerprints.filter((one) => unknown?.has(one) === false),
+          isCurrent: recovery.isInSyncHere(partition) && isMajorityAlive(peers, primaries),
+          isIntact: !integrity.damaged().some((found) => found.partition === partition),
+          rewrites: integrity.rewrites?.(partition),
+          timeMs,
+          settledMs: lagMs === undefined ? undefined : timeMs - lagMs - writeTimeoutMs,
+        },
+      };
+    },
+  };
+  return { ...local, tailNodes: (partition) => tailNodesOf(options, local, partition) };
+}
+
+export function notReplica(who: string, partition: string, primaries: readonly string[]): MendlogError {
+  return new MendlogError(
+    'NOT_REPLICA',
+    `${who} holds no replica of ${partition}: use one of ${primaries.join(', ')}`,
+    {
+      details: { primaries },
+    },
+  );
+}

@@ -1,0 +1,155 @@
+/**
+ * Compares this node's clock with those that peers report in heartbeats. Core derives the trusted time; this
+ * class reads the clocks, logs skew once, and persists the trusted time for the next start.
+ */
+
+import { toMendlogError } from '@mendlog/core';
+import { type ClockReading, type ClockReport, type ClocksApart, ClusterClock } from '@mendlog/core/cluster';
+import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { Log } from '../common/log.js';
+import type { MembershipView } from './membership-view.js';
+import type { Peers } from './peers.js';
+
+export interface ClocksOptions {
+  readonly runtime: Runtime;
+  readonly peers: Pick<Peers, 'self' | 'voters' | 'onHeartbeat'>;
+  /** Without it, the nodes never change. */
+  readonly view?: Pick<MembershipView, 'onChange'>;
+  readonly log: Log;
+  /** The last trusted time of this node, if known. */
+  readonly sureMs?: number | undefined;
+  /** Persists the trusted time. */
+  readonly keep?: (sureMs: number) => Promise<void>;
+}
+
+const BEAT_MS = 250;
+const PERSIST_MS = 60_000;
+const ROUND_TRIP_MAX_MS = 2000;
+/** A warning is logged when the trusted time is this far behind the wall clock. */
+const BEHIND_WARN_MS = 3_600_000;
+
+export class Clocks {
+  readonly #runtime: Runtime;
+  readonly #options: ClocksOptions;
+  readonly #clock: ClusterClock;
+  readonly #timer: Timer;
+  #persistedAtMs: number;
+  #persisting: Promise<void> = Promise.resolve();
+  /** The last skew that was logged, to avoid repeating it. */
+  #loggedSkew = '';
+  #hasLoggedBehind = false;
+
+  constructor(options: ClocksOptions) {
+    const { peers, sureMs } = options;
+    this.#options = options;
+    this.#runtime = options.runtime;
+    this.#persistedAtMs = this.#runtime.now();
+    this.#clock = new ClusterClock({ self: peers.self, nodes: peers.voters, sureMs }, this.#reading());
+    options.view?.onChange(() => this.#clock.setNodes(peers.voters));
+    peers.onHeartbeat((nodeId, { clock }, sentMs) => {
+      const receivedMs = this.#runtime.now();
+      // Assume the peer read its clock halfway. A long round trip, as in a process pause, is too imprecise.
+      const isKnown = receivedMs - sentMs <= ROUND_TRIP_MAX_MS;
+      if (clock !== undefined && isKnown && peers.voters.includes(nodeId))
+        this.#clock.observe(nodeId, clock, (sentMs + receivedMs) / 2);
+    });
+    this.#timer = this.#runtime.setInterval(() => this.#beat(), BEAT_MS);
+  }
+
+  /** The clock readings sent to peers. `sureMs` is the trusted time. */
+  get note(): ClockReport {
+    const now = this.#reading();
+    return { timeMs: now.wallMs, sureMs: Math.floor(this.#clock.ownTrustedMs(now)) };
+  }
+
+  /** The time for record timestamps. */
+  stampMs(): number {
+    return this.#clock.stampMs(this.#reading());
+  }
+
+  /** The trusted time: one that a majority of the nodes has reached. Undefined without a majority. */
+  sureMs(): number | undefined {
+    return this.#clock.sureMs(this.#reading());
+  }
+
+  /** This node's own trusted time, which is available even while it is isolated. */
+  ownTrustedMs(): number {
+    return Math.floor(this.#clock.ownTrustedMs(this.#reading()));
+  }
+
+  /** How far the trusted time is behind this node's clock. */
+  get behindMs(): number {
+    const now = this.#reading();
+    return Math.max(0, now.wallMs - (this.#clock.sureMs(now) ?? this.#clock.ownTrustedMs(now)));
+  }
+
+  /** How far a node's clock is ahead of the others; 0 if it is not skewed, or if that is unknown. */
+  aheadMs(nodeId: string): number {
+    return Math.round(this.#clock.apart?.aheadMs.get(nodeId) ?? 0);
+  }
+
+  async close(): Promise<void> {
+    this.#runtime.clearInterval(this.#timer);
+    await this.#persist();
+  }
+
+  #beat(): void {
+    this.#clock.beat(this.#reading());
+    const { apart } = this.#clock;
+    if (apart !== undefined) {
+      this.#logSkew(apart);
+      this.#logBehind(apart);
+    }
+    if (this.#runtime.now() - this.#persistedAtMs >= PERSIST_MS) void this.#persist();
+  }
+
+  #logSkew({ aheadMs, isDecided }: ClocksApart): void {
+    const nodes = [...aheadMs.keys()].sort();
+    const skew = `${nodes.join(' ')}${isDecided ? '' : '?'}`;
+    if (skew === this.#loggedSkew || (nodes.length === 0 && this.#loggedSkew === '')) return;
+    this.#loggedSkew = nodes.length === 0 ? '' : skew;
+    const { log } = this.#options;
+    const aheadSeconds = Object.fromEntries(
+      nodes.map((node) => [node, Math.round(this.aheadMs(node) / 1000)]),
+    );
+    if (nodes.length === 0) log.info('the clocks of the nodes agree again');
+    else if (isDecided)
+      log.warn('the clock of a node is wrong; using the time of the other nodes', { aheadSeconds });
+    else
+      log.warn(
+        'node clocks disagree and too few nodes are up to tell which is wrong; using the earlier time',
+        {
+          aheadSeconds,
+        },
+      );
+  }
+
+  /** Only logs if the clocks agree or there is a single node; otherwise the skew warning covers it. */
+  #logBehind({ aheadMs }: ClocksApart): void {
+    const { behindMs } = this;
+    if (behindMs < BEHIND_WARN_MS / 2) this.#hasLoggedBehind = false;
+    if (behindMs < BEHIND_WARN_MS || aheadMs.size > 0 || this.#hasLoggedBehind) return;
+    this.#hasLoggedBehind = true;
+    this.#options.log.warn(
+      'the clock is ahead of trusted time (the node was stopped, or the clock is wrong); retention by age catches up gradually',
+      { seconds: Math.round(behindMs / 1000) },
+    );
+  }
+
+  #persist(): Promise<void> {
+    const { keep, log } = this.#options;
+    this.#persistedAtMs = this.#runtime.now();
+    const sureMs = this.ownTrustedMs();
+    this.#persisting = this.#persisting
+      .then(() => keep?.(sureMs))
+      .catch((thrown: unknown) => {
+        // The previously stored time is still safe: it only retains records longer.
+        log.debug('could not persist the trusted time', { error: toMendlogError(thrown).message });
+      });
+    return this.#persisting;
+  }
+
+  #reading(): ClockReading {
+    return { wallMs: this.#runtime.wallMs(), elapsedMs: this.#runtime.now() };
+  }
+}

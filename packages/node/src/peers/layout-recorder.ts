@@ -1,0 +1,129 @@
+/**
+ * A store remembers the layout that placed its records: the node IDs and the replication factor. It opens
+ * under a different layout only if every acknowledged record can still be found.
+ *
+ *   safe:    one node replaced or added, while every node holds everything --> recorded once all are in sync
+ *   unsafe:  rejected if the store has records; an empty store recovers from all other nodes first
+ */
+
+import type { NodeNotes } from '@mendlog/core';
+import { MendlogError, toMendlogError } from '@mendlog/core';
+import {
+  type ClusterLayout,
+  canForgetLayout,
+  type KnownLayout,
+  type LayoutFacts,
+  layoutAfter,
+  layoutChange,
+  layoutText,
+} from '@mendlog/core/cluster';
+import type { Log } from '../common/log.js';
+import type { StoragePorts } from '../ports/ports.js';
+import type { Peers } from './peers.js';
+
+/** Rejects with BAD_CONFIG if acknowledged records would not be found. */
+export async function checkLayout(
+  { store, notes, place, lineage }: StoragePorts,
+  layout: ClusterLayout,
+): Promise<void> {
+  const before = notes.layout();
+  // Restoring is a way to change the layout. A rollback or a repair is not.
+  const isNew = store.voteNote()?.storeId !== store.storeId && lineage?.isRenewed !== true;
+  // A node can always restart with a layout that was accepted before.
+  if (before !== undefined && layoutText(before.running ?? before) === layoutText(layout)) return;
+  let known: KnownLayout = layout;
+  if (before !== undefined) {
+    const own = store.catalog().filter(({ exists }) => exists);
+    const ownFactors = own.flatMap(({ options }) => options.replicationFactor ?? []);
+    const facts = { ownFactors, isNew };
+    const { running } = before;
+    const fromOlder = layoutChange(before, layout, facts);
+    const isUnsafeForNewer =
+      fromOlder !== 'unsafe' && running !== undefined && layoutChange(running, layout, facts) === 'unsafe';
+    const change = isUnsafeForNewer ? 'unsafe' : fromOlder;
+    // A new store recovers from its peers before it counts towards quorums, so it needs no other guard.
+    if (change === 'safe' && !isNew) known = { ...before, running: layout };
+    if (change === 'none') known = { ...before, ...layout, running: undefined };
+    if (change === 'unsafe') {
+      if (store.partitions().some(({ records }) => records > 0))
+        throw refusal(place, [isUnsafeForNewer ? running : before, layout], facts);
+      // Peers may hold records of partitions for which this store is a new replica.
+      if (!isNew) await store.putVoteNote({ storeId: '', known: {} });
+    }
+  }
+
+  await notes.putLayout(known).catch((cause: unknown) => {
+    // With a full disk the node still serves what it has, and records the layout at a later start.
+    if (toMendlogError(cause).code !== 'DISK_FULL') throw cause;
+  });
+}
+
+function refusal(
+  place: string,
+  [before, after]: readonly [KnownLayout, ClusterLayout],
+  facts: LayoutFacts,
+): MendlogError {
+  const { nodes, former = [] } = before;
+  const returned = after.nodes.find((id) => former.includes(id));
+  if (returned !== undefined)
+    return new MendlogError(
+      'BAD_CONFIG',
+      `${returned} was replaced by another node, and its data directory lacks the writes made since: start it with ` +
+        'a new ID and an empty data directory',
+    );
+  const isSafe = (changed: readonly string[]) =>
+    layoutChange(before, { ...before, nodes: changed }, facts) === 'safe';
+  const newNode = `not ${nodes.join(' ')}`;
+  const allowed = [
+    'addresses may change',
+    'a lost node may rejoin with an empty data directory',
+    ...(isSafe([...nodes.slice(1), newNode]) ? ['one node may be replaced by a new one'] : []),
+    ...(isSafe([...nodes, newNode]) ? ['one may be added'] : []),
+  ];
+  return new MendlogError(
+    'BAD_CONFIG',
+    `the records in ${place} were placed on ${layoutText(before)}, and acknowledged ones would not be found on ` +
+      `${layoutText(after)}: start the node with the previous layout (${allowed.join(', ')})`,
+  );
+}
+
+export interface LayoutRecorderOptions {
+  readonly notes: NodeNotes;
+  readonly layout: ClusterLayout;
+  readonly peers: Peers;
+  readonly isInSync: () => boolean;
+  readonly log: Log;
+}
+
+/** Records a store's new layout as soon as records are as safe under it as under the old one. */
+export class LayoutRecorder {
+  /** The peers that are in sync and have the same layout. */
+  readonly #settled = new Set<string>();
+  #persisting: Promise<void> | undefined;
+
+  constructor({ notes, layout, peers, isInSync, log }: LayoutRecorderOptions) {
+    const before = notes.layout();
+    if (before === undefined || layoutChange(before, layout) === 'none' || !canForgetLayout(before, layout))
+      return;
+    peers.onHeartbeat((nodeId, { votes, layout: theirs }) => {
+      if (this.#persisting !== undefined) return;
+      if (votes && theirs !== undefined && layoutChange(theirs, layout) === 'none') this.#settled.add(nodeId);
+      else this.#settled.delete(nodeId);
+      if (!isInSync() || this.#settled.size < layout.nodes.length - 1) return;
+      this.#persisting = notes.putLayout(layoutAfter(before, layout)).then(
+        () => log.info('the store has adopted the new node list', { ...layout }),
+        (thrown: unknown) => {
+          this.#persisting = undefined;
+          log.debug('could not persist the new node list', {
+            error: toMendlogError(thrown).message,
+          });
+        },
+      );
+    });
+  }
+
+  /** Resolves when nothing is being written. */
+  async settled(): Promise<void> {
+    await this.#persisting;
+  }
+}

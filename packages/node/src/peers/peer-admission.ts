@@ -1,0 +1,126 @@
+/**
+ * Decides whether the sender of a heartbeat may be a peer: it must be in the peer list, be the only process
+ * with its ID, and have a compatible layout. A rejected node sees this one as down, so they form no quorum.
+ *
+ * Two processes with one ID (a typo or a copied data directory) look like one node whose store changes with
+ * each heartbeat. The one at the configured address wins. That address is probed when a different process
+ * sends a heartbeat: after a restart or replacement the old one is gone, so the new one is admitted at once.
+ */
+
+import { MendlogError } from '@mendlog/core';
+import { type ClusterLayout, layoutChange, layoutText } from '@mendlog/core/cluster';
+import type { Log } from '../common/log.js';
+import type { HeartbeatRequest } from '../protocol/heartbeat.js';
+import type { Peers } from './peers.js';
+
+export interface PeerAdmissionOptions {
+  readonly peers: Peers;
+  /** The process ID that this node reports in heartbeats. */
+  readonly process: string;
+  readonly layout: ClusterLayout;
+  readonly secretCheck?: string;
+  readonly log: Log;
+}
+
+/** A process that does not respond within this time is assumed to have exited. */
+const PROBE_TIMEOUT_MS = 250;
+const LINES_MAX = 100;
+
+export class PeerAdmission {
+  readonly #options: PeerAdmissionOptions;
+  /** The process that last responded at each peer's address. */
+  readonly #processes = new Map<string, string | undefined>();
+  /** Warnings already logged, to avoid repeating them. */
+  readonly #logged = new Set<string>();
+
+  constructor(options: PeerAdmissionOptions) {
+    this.#options = options;
+    options.peers.onHeartbeat((nodeId, { process }) => this.#processes.set(nodeId, process));
+  }
+
+  /** Throws BAD_CONFIG for a node that could not replicate with this one in any epoch. */
+  expectCompatible({ node, hasEpochs, secretCheck }: HeartbeatRequest): void {
+    const { peers, secretCheck: own = secretCheck } = this.#options;
+    if (secretCheck !== undefined && secretCheck !== own)
+      throw this.#refusal(
+        'secret',
+        `the records of ${node} and ${peers.self} are keyed with different first secrets: restart the newer node while the ` +
+          'other is up, with --join if it has no peers. If it has taken writes, move its data directory aside first',
+      );
+    if (hasEpochs || peers.view.epoch === 0) return;
+    throw this.#refusal(
+      'layout',
+      `${node} runs a release that cannot follow the membership changes of this cluster: upgrade it`,
+    );
+  }
+
+  /** Rejects with BAD_CONFIG; `details.refused` gives the reason. */
+  async expectPeer(request: HeartbeatRequest): Promise<void> {
+    const { peers, process } = this.#options;
+    const { node } = request;
+    if (node === peers.self) {
+      // A peer's address may point to this node itself. The sender detects that from the response.
+      if (request.process === undefined || request.process === process) return;
+      throw this.#duplicateId(request);
+    }
+    // A single-node cluster serves an unlisted second node: both read what it acknowledges.
+    if (!peers.nodeIds.includes(node) && peers.nodeIds.length > 1)
+      throw this.#refusal(
+        'stranger',
+        `${node} is not in the peer list of ${peers.self}: add it to that list, or stop ${node}`,
+      );
+    if (peers.view.epoch === 0) this.#compareLayouts(request);
+    await this.#expectOnlyOne(request);
+  }
+
+  #compareLayouts({ node, layout }: HeartbeatRequest): void {
+    const own = this.#options.layout;
+    const change = layout === undefined ? 'none' : layoutChange(layout, own);
+    if (layout === undefined || change === 'none') return;
+    const { self } = this.#options.peers;
+    const what = `${node} was started with ${layoutText(layout)}, and ${self} with ${layoutText(own)}`;
+    if (change === 'unsafe')
+      throw this.#refusal('layout', `${what}: they would look for records in different places`);
+    this.warnOnce(`${what}: use the same settings on all nodes`);
+  }
+
+  async #expectOnlyOne(request: HeartbeatRequest): Promise<void> {
+    const { peers } = this.#options;
+    const { node, process } = request;
+    const known = this.#processes.get(node);
+    if (process === undefined || known === undefined || known === process || !peers.isAlive(node)) return;
+    const other = await this.#processAt(node);
+    if (other !== undefined && other !== process) throw this.#duplicateId(request);
+  }
+
+  #duplicateId({ node, at = 'an unknown address' }: HeartbeatRequest): MendlogError {
+    const { peers } = this.#options;
+    const message =
+      `duplicate node ID ${node}: it runs at ${peers.urlOf(node)} and at ${at}, and ${peers.self} rejects the latter; ` +
+      'stop one of them, or give it its own ID and data directory';
+    return this.#refusal('twin', message);
+  }
+
+  async #processAt(nodeId: string): Promise<string | undefined> {
+    try {
+      const { heartbeat } = this.#options.peers.connectionTo(nodeId).call.peer;
+      return (await heartbeat.query({}, { timeoutMs: PROBE_TIMEOUT_MS })).process;
+    } catch {
+      return undefined;
+    }
+  }
+
+  #refusal(refused: RefusedFor, message: string): MendlogError {
+    this.warnOnce(message);
+    return new MendlogError('BAD_CONFIG', message, { details: { refused } });
+  }
+
+  warnOnce(line: string): void {
+    if (this.#logged.has(line) || this.#logged.size >= LINES_MAX) return;
+    this.#logged.add(line);
+    this.#options.log.warn(line);
+  }
+}
+
+/** Why a peer is rejected: it is not in the peer list, or has an incompatible layout or secret, or a duplicate ID. */
+export type RefusedFor = 'stranger' | 'layout' | 'secret' | 'twin';

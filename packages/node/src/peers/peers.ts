@@ -1,0 +1,416 @@
+/**
+ * Maintains a connection to each other node of the cluster, and tracks which nodes are alive.
+ *
+ * A peer is alive while its connection is open and it has recently responded to a heartbeat. The response
+ * names the responder, so a peer whose address leads to another node is never alive. The request names the
+ * sender once it is listening, so a peer that is waiting to reconnect does so immediately.
+ */
+
+import { MendlogError, toMendlogError } from '@mendlog/core';
+import { idsOf, type Membership, membersOf } from '@mendlog/core/cluster';
+import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
+import type { Timer } from '@mendlog/transport/runtime';
+import type { NetworkPorts } from '@mendlog/transport/socket';
+import type { TailCalls } from '@mendlog/transport/tail';
+import type { Log } from '../common/log.js';
+import type { CallsOf } from '../protocol/handler-types.js';
+import type { Heartbeat, HeartbeatRequest } from '../protocol/heartbeat.js';
+import type { peer as peerProcedures } from '../protocol/peer-procedures.js';
+import { callsInEpoch } from './epoch-calls.js';
+import { epochRequestFor, isUsableUrl } from './epoch-gossip.js';
+import { MembershipView } from './membership-view.js';
+
+export interface PeersOptions extends NetworkPorts {
+  readonly self: string;
+  /** URL by node id, this node's own included. */
+  readonly nodes: ReadonlyMap<string, string>;
+  /** Defaults to these nodes in epoch 0. */
+  readonly view?: MembershipView;
+  readonly token: string;
+  /** The pre-shared key for connections to non-loopback peers. */
+  readonly psk: Uint8Array;
+  /** Fallback keys, for a process that does not know yet how the nodes parse the secret. */
+  readonly otherKeys?: readonly ConnectionKey[];
+  readonly log: Log;
+  /** Builds the handshake request for a peer. A gateway sends none. */
+  readonly greeting?: (nodeId: string) => HeartbeatRequest;
+  /** Checks a response before its peer counts as alive. Throws to refuse the peer. */
+  readonly admit?: (heartbeat: Heartbeat) => void;
+  /** Checks that a response with a new epoch comes from this cluster. Throws to refuse the peer. */
+  readonly admitEpoch?: (heartbeat: Heartbeat, membership: Membership) => void;
+  /** Called with each response, in any epoch. */
+  readonly onResponse?: (heartbeat: Heartbeat) => void;
+  readonly heartbeatMs?: number;
+  readonly deadAfterMs?: number;
+}
+
+const SECRETS_DIFFER = 'a peer rejected this node: their cluster secrets differ';
+
+export type PeerCalls = CallsOf<{ peer: typeof peerProcedures }> & { readonly batches: TailCalls };
+export type PeerConnection<Calls extends PeerCalls = PeerCalls> = Pick<Connection<Calls>, 'call'>;
+
+/** Calls that were forwarded to a node can finish after it is removed. */
+const LINGER_MS = 10_000;
+/** Heartbeats that a peer sends from an address before it replaces a configured one that does not work. */
+const STRAY_BEATS_MAX = 8;
+
+/** `sentMs` is when the request was sent, on the monotonic clock. */
+type HeartbeatListener = (nodeId: string, heartbeat: Heartbeat, sentMs: number) => void;
+
+interface Peer<Calls extends PeerCalls = PeerCalls> {
+  readonly id: string;
+  readonly connection: Connection<Calls>;
+  /** Its calls in the current epoch. */
+  bound: PeerConnection<Calls> | undefined;
+  /** The epoch that it last reported on this connection. */
+  epoch: number | undefined;
+  /** Another heartbeat follows the one in flight at once. */
+  isDue: boolean;
+  strayBeats: number;
+  /** Resolves when the first connection attempt has succeeded or failed. */
+  readonly firstAttempt: Promise<void>;
+  readonly endFirstAttempt: () => void;
+  /** Ticks since the peer last responded. */
+  silentTicks: number;
+  beating: boolean;
+  /** It has sent this node a heartbeat, and so sees it as alive. */
+  hasCalled: boolean;
+  alive: boolean;
+  /** The error with which the peer rejects this node. */
+  refusal: MendlogError | undefined;
+  /** The last warning logged about the peer, to avoid repeating it with every heartbeat. */
+  lastWarning: string;
+}
+
+/** Replication makes peer calls only. The API layer names a wider type, to forward requests. */
+export class Peers<Calls extends PeerCalls = PeerCalls> {
+  readonly self: string;
+  readonly view: MembershipView;
+  readonly #options: PeersOptions;
+  #nodeIds: readonly string[] = [];
+  #voters: readonly string[] = [];
+  /** The connections to former peers, with the timers that close them. */
+  readonly #lingering = new Map<Connection<Calls>, Timer>();
+  #isClosed = false;
+  readonly #peers = new Map<string, Peer<Calls>>();
+  readonly #timer: Timer;
+  readonly #aliveListeners: ((nodeId: string) => void)[] = [];
+  readonly #heartbeatListeners: HeartbeatListener[] = [];
+  #announced = false;
+  #ticksSinceAnnounced = 0;
+  readonly #heartbeatMs: number;
+  readonly #deadAfterMs: number;
+
+  constructor(options: PeersOptions) {
+    this.self = options.self;
+    this.#options = options;
+    this.#heartbeatMs = options.heartbeatMs ?? 250;
+    this.#deadAfterMs = options.deadAfterMs ?? 1500;
+    this.view = options.view ?? new MembershipView({ ...options, replicationFactor: 1 });
+    this.view.fetch = () => this.#beatSoon();
+    this.view.onChange(() => {
+      this.#follow();
+      // After the other parts have switched.
+      options.runtime.queueMicrotask(() => this.#beatSoon());
+    });
+    this.view.onAddress(() => this.#follow());
+    this.#follow();
+    this.#timer = options.runtime.setInterval(() => this.#tick(), this.#heartbeatMs);
+  }
+
+  /** All members, including those that are joining. */
+  get nodeIds(): readonly string[] {
+    return this.#nodeIds;
+  }
+
+  /** The members whose majority decides about the whole cluster: during a move, the old ones. */
+  get voters(): readonly string[] {
+    return this.#voters;
+  }
+
+  urlOf(nodeId: string): string {
+    return this.view.urlOf(nodeId);
+  }
+
+  /** This node is always alive to itself. */
+  isAlive(nodeId: string): boolean {
+    return nodeId === this.self || (this.#peers.get(nodeId)?.alive ?? false);
+  }
+
+  /** For a replica set, this is the node that coordinates and leads the partition. */
+  firstAlive(nodeIds: readonly string[]): string | undefined {
+    return nodeIds.find((nodeId) => this.isAlive(nodeId));
+  }
+
+  /** The connection to a live peer, bound to the current epoch. Throws UNREACHABLE for any other. */
+  connectionTo(nodeId: string): PeerConnection<Calls> {
+    const peer = this.#peers.get(nodeId);
+    if (peer?.alive) {
+      peer.bound ??=
+        this.view.epoch === 0 ? peer.connection : { call: callsInEpoch(peer.connection.call, this.view) };
+      return peer.bound;
+    }
+    throw new MendlogError('UNREACHABLE', `node ${nodeId} is not alive`, { details: { node: nodeId } });
+  }
+
+  /** Calls back each time a peer has become alive. */
+  onAlive(listener: (nodeId: string) => void): void {
+    this.#aliveListeners.push(listener);
+  }
+
+  onHeartbeat(listener: HeartbeatListener): void {
+    this.#heartbeatListeners.push(listener);
+  }
+
+  /** Resolves when each peer has responded to a heartbeat, or was unreachable at the first attempt. */
+  async firstContact(): Promise<void> {
+    await Promise.all([...this.#peers.values()].map(({ firstAttempt }) => firstAttempt));
+  }
+
+  /** Resolves when `count` voters are alive, including this one, or on timeout. */
+  async untilAlive(count: number, timeoutMs: number): Promise<void> {
+    const isEnough = () => this.voters.filter((nodeId) => this.isAlive(nodeId)).length >= count;
+    if (isEnough()) return;
+    await new Promise<void>((resolve) => {
+      const timer = this.#options.runtime.setTimeout(resolve, timeoutMs);
+      this.onAlive(() => {
+        if (!isEnough()) return;
+        this.#options.runtime.clearTimeout(timer);
+        resolve();
+      });
+    });
+  }
+
+  /** Announces in all further heartbeats that this node is listening. */
+  announce(): void {
+    this.#announced = true;
+    this.beatAll();
+  }
+
+  /** Sends a heartbeat to all connected peers immediately. */
+  beatAll(): void {
+    for (const peer of this.#peers.values()) if (peer.connection.isOpen) void this.#beat(peer);
+  }
+
+  /** Reconnects immediately to a peer that has announced that it is listening. */
+  heardFrom(nodeId: string): void {
+    const peer = this.#peers.get(nodeId);
+    if (peer !== undefined) peer.hasCalled = true;
+    peer?.connection.connectNow();
+  }
+
+  /** A member says that it listens at this URL. That counts only while it cannot be reached at the known one. */
+  advertised(nodeId: string, url: string): void {
+    const peer = this.#peers.get(nodeId);
+    if (peer === undefined || peer.alive || url === peer.connection.url || !isUsableUrl(url)) return;
+    // This node may be configured to reach it through a proxy.
+    if (url === this.view.advertisedBy(nodeId) && ++peer.strayBeats < STRAY_BEATS_MAX) return;
+    this.#options.log.info('a peer has a new address', { peer: nodeId, url });
+    this.view.setUrl(nodeId, url);
+  }
+
+  /** This node has just started, and a live peer may still consider it down. */
+  get isAwaitingPeers(): boolean {
+    if (this.#ticksSinceAnnounced * this.#heartbeatMs > 2 * this.#deadAfterMs) return false;
+    return [...this.#peers.values()].some(({ alive, hasCalled }) => alive && !hasCalled);
+  }
+
+  /** The errors with which peers reject this node. `details.refused` gives the reason (peer-admission.ts). */
+  get refusals(): readonly MendlogError[] {
+    return [...this.#peers.values()].flatMap(({ refusal }) => refusal ?? []);
+  }
+
+  /** A peer reports another process with this node's ID. No peer counts as alive while that lasts. */
+  get #hasDuplicateId(): boolean {
+    return [...this.#peers.values()].some(({ refusal }) => refusal?.details.refused === 'twin');
+  }
+
+  close(): void {
+    this.#options.runtime.clearInterval(this.#timer);
+    for (const peer of this.#peers.values()) peer.connection.close();
+    this.#isClosed = true;
+    for (const connection of this.#lingering.keys()) this.#endLingering(connection);
+  }
+
+  /** Connects to the members of the current epoch, at their current addresses. */
+  #follow(): void {
+    const { view, self } = this;
+    this.#nodeIds = membersOf(view.current).map(({ id }) => id);
+    this.#voters = idsOf(view.current.roster);
+    const wanted =
+      view.standing === 'member' && !this.#isClosed ? this.#nodeIds.filter((id) => id !== self) : [];
+    for (const [id, peer] of this.#peers) {
+      const { connection } = peer;
+      peer.bound = undefined;
+      if (wanted.includes(id) && (peer.alive || connection.url === view.urlOf(id))) continue;
+      this.#peers.delete(id);
+      if (!peer.alive) connection.close();
+      else
+        this.#lingering.set(
+          connection,
+          this.#options.runtime.setTimeout(() => this.#endLingering(connection), LINGER_MS),
+        );
+      peer.alive = false;
+    }
+    for (const id of wanted) if (!this.#peers.has(id)) this.#peers.set(id, this.#connect(id, view.urlOf(id)));
+  }
+
+  #endLingering(connection: Connection<Calls>): void {
+    this.#options.runtime.clearTimeout(this.#lingering.get(connection));
+    this.#lingering.delete(connection);
+    connection.close();
+  }
+
+  /** Like beatAll(), but a heartbeat in flight does not count. */
+  #beatSoon(): void {
+    for (const peer of this.#peers.values()) peer.isDue = peer.beating;
+    this.beatAll();
+  }
+
+  #connect(id: string, url: string): Peer<Calls> {
+    let endFirstAttempt = () => {};
+    const firstAttempt = new Promise<void>((resolve) => {
+      endFirstAttempt = resolve;
+    });
+    const peer: Peer<Calls> = {
+      id,
+      firstAttempt,
+      endFirstAttempt,
+      connection: new Connection<Calls>(
+        {
+          url,
+          token: this.#options.token,
+          psk: this.#options.psk,
+          otherKeys: this.#options.otherKeys ?? [],
+          onOpen: () => void this.#beat(peer),
+          onNotice: () => this.#beatSoon(),
+          onClose: () => {
+            endFirstAttempt();
+            peer.refusal = undefined;
+            peer.epoch = undefined;
+            this.#setAlive(peer, false);
+            const { refusal } = peer.connection;
+            if (refusal !== undefined) this.#warnOnce(peer, warningOf(refusal));
+          },
+        },
+        this.#options,
+      ),
+      bound: undefined,
+      epoch: undefined,
+      isDue: false,
+      strayBeats: 0,
+      silentTicks: 0,
+      beating: false,
+      hasCalled: false,
+      alive: false,
+      refusal: undefined,
+      lastWarning: '',
+    };
+    return peer;
+  }
+
+  /**
+   * Silence is counted in ticks rather than time: after this process was paused, only one tick fires before
+   * the responses that arrived in the meantime are read.
+   */
+  #tick(): void {
+    if (this.#announced) this.#ticksSinceAnnounced++;
+    for (const peer of this.#peers.values()) {
+      if (!peer.connection.isOpen) continue;
+      peer.silentTicks++;
+      if (peer.alive && peer.silentTicks * this.#heartbeatMs > this.#deadAfterMs) {
+        this.#setAlive(peer, false);
+        peer.connection.reset();
+      } else {
+        void this.#beat(peer);
+      }
+    }
+  }
+
+  async #beat(peer: Peer): Promise<void> {
+    if (peer.beating || this.#peers.get(peer.id) !== peer) return;
+    peer.beating = true;
+    peer.isDue = false;
+    try {
+      const handshake = this.#options.greeting?.(peer.id);
+      const greeting = handshake === undefined ? {} : { store: handshake };
+      const { epoch } = this.view;
+      const input = {
+        ...(this.#announced && { from: this.self }),
+        ...greeting,
+        ...(epoch > 0 && { membership: epochRequestFor(this, peer.epoch, this.#announced) }),
+      };
+      const sentMs = this.#options.runtime.now();
+      const heartbeat = await peer.connection.call.peer.heartbeat.query(input, {
+        timeoutMs: this.#deadAfterMs,
+      });
+      peer.refusal = undefined;
+      if (heartbeat.node === peer.id) {
+        this.#options.onResponse?.(heartbeat);
+        if (!this.#sharesEpoch(peer, heartbeat, epoch)) return;
+        this.#options.admit?.(heartbeat);
+        peer.silentTicks = 0;
+        this.#setAlive(peer, peer.connection.isOpen && !this.#hasDuplicateId);
+        for (const listener of this.#heartbeatListeners) listener(peer.id, heartbeat, sentMs);
+      } else {
+        const what =
+          heartbeat.node === this.self ? 'a node with the same ID as this one' : `node ${heartbeat.node}`;
+        this.#warnOnce(peer, `the address of a peer leads to ${what}`);
+      }
+    } catch (error) {
+      // Rejections must be logged. Timeouts are handled by deadAfterMs.
+      const refusal = toMendlogError(error);
+      const { code, message } = refusal;
+      if (code === 'UNAUTHORIZED') this.#warnOnce(peer, SECRETS_DIFFER);
+      else if (code === 'BAD_CONFIG') this.#refused(peer, refusal);
+      else this.#options.log.debug('a heartbeat failed', { peer: peer.id, code, message });
+    } finally {
+      peer.beating = false;
+      if (peer.isDue && peer.connection.isOpen) void this.#beat(peer).then(peer.endFirstAttempt);
+      else peer.endFirstAttempt();
+    }
+  }
+
+  /** Adopts a later epoch. A handshake counts only if both nodes were in one epoch throughout. */
+  #sharesEpoch(peer: Peer, heartbeat: Heartbeat, sentEpoch: number): boolean {
+    const { view } = this;
+    const { epoch = 0, state, urls = {}, isOutside = false } = heartbeat.membership ?? {};
+    // A peer that has fallen back, for example on a new disk, gets the epoch with the next heartbeat.
+    if (epoch < sentEpoch && peer.epoch === sentEpoch) peer.isDue = true;
+    peer.epoch = epoch;
+    if (state !== undefined && view.isNews(state)) {
+      this.#options.admitEpoch?.(heartbeat, state);
+      view.adopt(state);
+      peer.isDue = true;
+    }
+    if (isOutside) this.#setAlive(peer, false);
+    if (isOutside || epoch !== sentEpoch || epoch !== view.epoch || this.#peers.get(peer.id) !== peer)
+      return false;
+    for (const [nodeId, url] of Object.entries(urls)) this.advertised(nodeId, url);
+    return true;
+  }
+
+  #refused(peer: Peer, refusal: MendlogError): void {
+    peer.refusal = refusal;
+    this.#warnOnce(peer, refusal.message);
+    for (const other of this.#hasDuplicateId ? this.#peers.values() : [peer]) this.#setAlive(other, false);
+  }
+
+  #warnOnce(peer: Peer, warning: string): void {
+    if (peer.lastWarning === warning) return;
+    peer.lastWarning = warning;
+    this.#options.log.warn(warning, { peer: peer.id });
+  }
+
+  #setAlive(peer: Peer, alive: boolean): void {
+    if (alive) Object.assign(peer, { lastWarning: '', strayBeats: 0 });
+    if (peer.alive === alive) return;
+    peer.alive = alive;
+    this.#options.log.info(alive ? 'peer is up' : 'peer is down', { peer: peer.id });
+    if (alive) for (const listener of this.#aliveListeners) listener(peer.id);
+  }
+}
+
+function warningOf(refusal: MendlogError): string {
+  return refusal.code === 'UNAUTHORIZED' ? SECRETS_DIFFER : refusal.message;
+}

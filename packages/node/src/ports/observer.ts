@@ -1,0 +1,19 @@
+/** Decisions that leave no trace in messages or on disk. The simulator checks them against its invariants. */
+import type { CatalogEntry, CatalogPromise, ChangeStep } from '@mendlog/core/cluster';
+
+export interface ReplicationObserver {
+  /** A change of a partition's catalog entry begins. */
+  catalogChange(partition: string): CatalogChangeObserver;
+  /** A retention pass begins. The result is called before each of its trims. */
+  retentionPass(partition: string): (counter: number) => void;
+  /** The same for the retention rules. */
+  rulePass(): (partition: string, counter: number) => void;
+}
+
+export interface CatalogChangeObserver {
+  /** `committed` is the entry that this node has when the step begins. */
+  step(step: ChangeStep, committed: CatalogEntry | undefined): void;
+  promised(promises: Iterable<CatalogPromise | 'older'>): void;
+  /** The change ends before its last step. */
+  abandoned(isInDoubt: boolean): void;
+}

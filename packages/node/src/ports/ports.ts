@@ -1,0 +1,27 @@
+/** Replication's interfaces to the outside world. `createNode` supplies real ports, the simulator fakes. */
+
+import type { DigestKernel, Lineage, NodeNotes, Store } from '@mendlog/core';
+import type { Matcher } from '@mendlog/query';
+import type { NetworkPorts } from '@mendlog/transport/socket';
+import type { Log } from '../common/log.js';
+import type { ReplicationMetrics } from './metrics.js';
+import type { ReplicationObserver } from './observer.js';
+import type { ScanHelper } from './scan-helper.js';
+
+export interface StoragePorts {
+  readonly store: Store;
+  readonly notes: NodeNotes;
+  /** Missing for a custom engine. */
+  readonly lineage?: Lineage | undefined;
+  /** Where the records are, for error messages. */
+  readonly place: string;
+}
+
+export interface ReplicationPorts extends NetworkPorts, StoragePorts {
+  readonly kernel: DigestKernel;
+  readonly matcher: Matcher;
+  readonly scanHelper?: ScanHelper | undefined;
+  readonly log: Log;
+  readonly metrics: ReplicationMetrics;
+  readonly observer?: ReplicationObserver | undefined;
+}

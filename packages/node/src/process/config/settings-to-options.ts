@@ -1,0 +1,65 @@
+/** Converts settings to the options of createNode and createGateway. */
+import { MendlogError } from '@mendlog/core';
+import type { CertificateFiles } from '../../api/http/tls-certificates.js';
+import { NODE_SETTINGS } from '../../settings/node-settings.js';
+import { SERVER_SETTINGS } from '../../settings/server-settings.js';
+import { mapSettings, type SettingTable, type ValuesOf } from '../../settings/setting.js';
+import type { GatewayOptions } from '../gateway/gateway.js';
+import type { NodeOptions } from './node-options.js';
+import { optionOf, variableOf } from './read-config.js';
+import { type Config, keyOf, type SettingKey } from './setting-keys.js';
+
+/** Omits the secret and the logger. Throws BAD_CONFIG if a required setting is missing. */
+export function nodeOptionsOf(config: Config): NodeOptions {
+  const id = required(config, 'id');
+  const dataDir = required(config, 'dataDir');
+  const [listen, ...more] = [required(config, 'listen')].flat();
+  if (listen === undefined || more.length > 0)
+    throw new MendlogError('BAD_CONFIG', 'listen has several addresses, but a node listens on only one');
+  return {
+    id,
+    dataDir,
+    listen,
+    peers: config.peers ?? {},
+    ...optionsIn(config, NODE_SETTINGS),
+    tls: tlsOf(config),
+  };
+}
+
+/** Omits the secret and the logger. Throws BAD_CONFIG if a required setting is missing. */
+export function gatewayOptionsOf(config: Config): GatewayOptions {
+  return {
+    listen: [required(config, 'listen')].flat(),
+    nodes: required(config, 'peers'),
+    ...optionsIn(config, SERVER_SETTINGS),
+    tls: tlsOf(config),
+  };
+}
+
+function optionsIn<Table extends SettingTable>(config: Config, table: Table): ValuesOf<Table> {
+  return mapSettings(table, (setting, path) => config[keyOf(setting, path)]);
+}
+
+/** Throws BAD_CONFIG if only one of the certificate and the key is set. */
+function tlsOf(config: Config): CertificateFiles | undefined {
+  if (config['tls.certFile'] === undefined && config['tls.keyFile'] === undefined) return undefined;
+  return {
+    certFile: required(config, 'tls.certFile'),
+    keyFile: required(config, 'tls.keyFile'),
+    clientCaFile: config['tls.clientCaFile'],
+  };
+}
+
+/** Throws BAD_CONFIG if it is not set. */
+export function dataDirOf(config: Config): string {
+  return required(config, 'dataDir');
+}
+
+function required<Key extends SettingKey>(config: Config, key: Key): NonNullable<Config[Key]> {
+  const value = config[key];
+  if (value !== undefined && value !== null) return value;
+  throw new MendlogError(
+    'BAD_CONFIG',
+    `${key} is not set: give ${optionOf(key)}, ${variableOf(key)}, or ${key} in mendlog.json`,
+  );
+}

@@ -1,0 +1,80 @@
+/** A gateway's record service, which forwards each call to a replica of the partition. */
+import { decodeItems, encodePacked, formatVersion } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Nodes } from '../../api/calls/cluster-nodes.js';
+import { tailNodesOf } from '../../logs/tails/tail-nodes.js';
+import { notReplica } from '../../logs/tails/tails.js';
+import type { Placement } from '../../peers/placement.js';
+import { unpackKeyOutcomes, unpackOutcomes } from '../../protocol/packed-outcomes.js';
+import type { RecordService } from '../../protocol/record-service.js';
+import { forwardedFor, LOCAL_CALLER } from '../../protocol/request-caller.js';
+import { readKeysByNode } from '../../quorum/route-key-reads.js';
+import { routeWrites } from '../../quorum/route-writes.js';
+
+export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placement): RecordService {
+  const coordinatorOf = (partition: string): string => nodes.coordinatorOf(partition);
+  return {
+    isStandalone: false,
+    write: (groups, options, caller = LOCAL_CALLER) =>
+      routeWrites(groups, {
+        coordinatorOf,
+        async send(nodeId, part) {
+          const input = {
+            packed: encodePacked(part),
+            consistency: options.level,
+            order: options.order,
+            byToken: options.byToken,
+          };
+          const { write } = nodes.callTo(nodeId).batches;
+          return unpackOutcomes(await write.mutate(input, forwardedFor(caller)));
+        },
+      }),
+
+    readKeys: (requests, consistency, caller = LOCAL_CALLER) =>
+      readKeysByNode(requests, {
+        nodeOf: coordinatorOf,
+        async ask(_nodeId, groups) {
+          const input = { packed: encodePacked(groups), consistency };
+          // The groups share a coordinator, and any other node can take its place.
+          const outcomes = await nodes.forwardRead(groups[0]?.partition ?? '', ({ batches }) =>
+            batches.get.query(input, forwardedFor(caller)),
+          );
+          return unpackKeyOutcomes(outcomes);
+        },
+      }),
+
+    async read(partition, ids, consistency, caller = LOCAL_CALLER) {
+      const texts = ids.map(({ counter, origin }) =>
+        origin === undefined ? String(counter) : formatVersion({ counter, origin }),
+      );
+      const input = { partition, ids: texts, consistency };
+      const { records } = await nodes.forwardRead(partition, ({ batches }) =>
+        batches.read.query(input, forwardedFor(caller)),
+      );
+      return records.map(({ frames, repaired }) => ({ frames, repaired, isKnown: true }));
+    },
+
+    async scan(partition, { time, ...range }, consistency, caller = LOCAL_CALLER) {
+      const input = { partition, range, time, consistency };
+      const { packed, ...page } = await nodes.forwardRead(partition, ({ batches }) =>
+        batches.scan.query(input, forwardedFor(caller)),
+      );
+      return { ...page, frames: decodeItems(packed) };
+    },
+
+    async entries(partition, range, consistency, caller = LOCAL_CALLER) {
+      const { packed, next } = await nodes.forwardRead(partition, ({ batches }) =>
+        batches.entries.query({ partition, range, consistency }, forwardedFor(caller)),
+      );
+      return { frames: decodeItems(packed), next };
+    },
+
+    tail({ partition }) {
+      throw notReplica('a gateway', partition, placement.replicaSet(partition));
+    },
+    tailNodes: (partition) => tailNodesOf({ runtime, peers: nodes.peers, placement }, undefined, partition),
+    tailEnd: async ({ partition }) => {
+      throw notReplica('a gateway', partition, placement.replicaSet(partition));
+    },
+  };
+}

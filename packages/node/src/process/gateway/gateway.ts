@@ -1,0 +1,216 @@
+/** A gateway: a separate process that serves the cluster's API and stores nothing. */
+
+import { type ClusterLayout, layoutChange, layoutText } from '@mendlog/core/cluster';
+import { loadKernel } from '@mendlog/merkle';
+import { unsealSecret } from '@mendlog/storage/formats';
+import { systemNetwork } from '@mendlog/transport/websocket';
+import { Authenticator, accessMode } from '../../api/access/authentication.js';
+import { credentialsOf } from '../../api/access/credentials.js';
+import type { NodeCalls } from '../../api/calls/all-calls.js';
+import { authorizedHandlers } from '../../api/calls/authorization/authorized-handlers.js';
+import { batchHandlers } from '../../api/calls/batches/handlers.js';
+import { clusterOnGateway } from '../../api/calls/cluster/handlers.js';
+import { Nodes } from '../../api/calls/cluster-nodes.js';
+import { routedOnGateway } from '../../api/calls/forwarding.js';
+import { hintsOnGateway } from '../../api/calls/hints/handlers.js';
+import { jobsOnGateway } from '../../api/calls/jobs/handlers.js';
+import { membershipHandlers } from '../../api/calls/membership/handlers.js';
+import { merkleOnGateway } from '../../api/calls/merkle/handlers.js';
+import { partitionsOnGateway } from '../../api/calls/partitions/handlers.js';
+import { processHandlers, type Supervisor } from '../../api/calls/processes/handlers.js';
+import { recordHandlers } from '../../api/calls/records/handlers.js';
+import { searchOnGateway } from '../../api/calls/search/gateway-handlers.js';
+import { tokenHandlers } from '../../api/calls/tokens/handlers.js';
+import { drainServer } from '../../api/http/graceful-shutdown.js';
+import { readinessOf } from '../../api/http/livez-readyz.js';
+import { OriginGuard } from '../../api/http/origin-guard.js';
+import { createApiServer, type HttpTimeouts } from '../../api/http/server.js';
+import type { CertificateFiles } from '../../api/http/tls-certificates.js';
+import { TrustedProxies } from '../../api/http/trusted-proxies.js';
+import { AdmissionControl } from '../../api/overload/admission-control.js';
+import { AppendKeyBinding } from '../../cluster/tokens/append-key-binding.js';
+import { TokenStore } from '../../cluster/tokens/token-store.js';
+import { TokenSync } from '../../cluster/tokens/token-sync.js';
+import { clusterSecrets, connectionKey, previousSecrets } from '../../common/cluster-secret.js';
+import { type Log, logOf } from '../../common/log.js';
+import { parseListen } from '../../common/parse-listen.js';
+import { checkPeers } from '../../common/peer-list.js';
+import { Clocks } from '../../peers/clocks.js';
+import { MembershipView } from '../../peers/membership-view.js';
+import { Peers } from '../../peers/peers.js';
+import { Placement } from '../../peers/placement.js';
+import { SERVER_DEFAULTS, SERVER_SETTINGS, type ServerOptions } from '../../settings/server-settings.js';
+import { checkedOption } from '../../settings/setting.js';
+import { chooseGatewaySecrets } from '../startup/choose-secret.js';
+import { followReplacement } from './follow-replacement.js';
+import { gatewayRecords } from './gateway-records.js';
+
+/** The options of `createGateway()`. */
+export interface GatewayOptions extends ServerOptions {
+  /** One or more `host:port` addresses, each of which serves the full API. */
+  readonly listen: readonly string[];
+  /** Node URLs by node ID. The gateway follows membership changes from any of them. */
+  readonly nodes: Readonly<Record<string, string>>;
+  /** The cluster secret, as text or the bytes of its file. */
+  readonly secret?: string | Uint8Array | undefined;
+  /** The secret that is being rotated out. The gateway accepts both. */
+  readonly previousSecret?: string | Uint8Array | undefined;
+  /** Certificate files for HTTPS, on the same port. */
+  readonly tls?: CertificateFiles | undefined;
+  /** How long a caller may take to send a request. */
+  readonly httpTimeouts?: Partial<HttpTimeouts>;
+  /** A logger, such as pino or `console`. By default, nothing is logged. */
+  readonly log?: Log;
+  /** Lets callers kill and restart nodes, to demonstrate recovery. */
+  readonly supervisor?: Supervisor | undefined;
+}
+
+/** A running gateway, returned by `createGateway()`. */
+export interface Gateway extends AsyncDisposable {
+  /** The URLs of the addresses in `listen`. */
+  readonly urls: readonly string[];
+  /** Rejects new calls, answers those in flight and releases the ports. */
+  close(): Promise<void>;
+}
+
+/** A gateway is not a cluster member, so its ID matches no node. */
+const NO_NODE = '';
+
+/**
+ * Starts a gateway, which serves the cluster's API but stores no data. Resolves once the gateway is
+ * listening. Rejects with BAD_CONFIG, leaving nothing running.
+ */
+export async function createGateway(options: GatewayOptions): Promise<Gateway> {
+  checkPeers(options.nodes, 'nodes');
+  const addresses = options.listen.map(parseListen);
+  const [secrets] = addresses.map(({ host }) => clusterSecrets(options.secret, host));
+  if (secrets === undefined) throw new TypeError('listen is empty: give at least one host:port');
+  const mode = accessMode(options.access, options.secret);
+  const tokenLeaseMs = checkedOption('tokenLeaseMs', options.tokenLeaseMs, SERVER_SETTINGS.tokenLeaseMs);
+  const kernel = loadKernel();
+  const log = logOf(options.log);
+  const nodes = new Map(Object.entries(options.nodes));
+  const sites = new OriginGuard(options.http ?? {}, nodes.values());
+  const proxies = new TrustedProxies(options.http?.trustedProxies);
+  const layout = {
+    nodes: [...nodes.keys()].sort(),
+    replicationFactor: options.replicationFactor ?? SERVER_DEFAULTS.replicationFactor,
+  };
+  const { runtime } = systemNetwork;
+  const view = new MembershipView({
+    runtime,
+    self: NO_NODE,
+    nodes,
+    replicationFactor: layout.replicationFactor,
+  });
+  const placement = new Placement(layout.nodes, layout.replicationFactor).follow(view);
+  const previous = previousSecrets(options);
+  const { accepted, others } = await chooseGatewaySecrets([...nodes.values()], { kernel, secrets, previous });
+  const credentials = credentialsOf(kernel, accepted);
+  const [key, ...older] = credentials.keys;
+  const otherKeys = [...older, ...others.map((other) => connectionKey(kernel, other))];
+  const peers = new Peers<NodeCalls>({
+    ...systemNetwork,
+    self: NO_NODE,
+    nodes,
+    view,
+    ...key,
+    otherKeys,
+    log,
+    onResponse: followReplacement(runtime, view, log),
+  });
+  const clocks = new Clocks({ runtime, peers, view, log });
+  warnOfOtherLayouts(peers, layout, log);
+  const clusterNodes = new Nodes(peers, placement);
+  const records = gatewayRecords(runtime, clusterNodes, placement);
+  const tokens = new TokenStore({ clocks });
+  const tokenSync = new TokenSync({ runtime, peers, tokens, log });
+  const appendKeys = new AppendKeyBinding({ runtime, peers, kernel, secret: accepted.at(-1) ?? accepted[0] });
+  followHashSecret(peers, accepted, appendKeys);
+  const handlers = routedOnGateway(clusterNodes, {
+    records: recordHandlers(runtime, records),
+    batches: batchHandlers(records),
+    partitions: partitionsOnGateway(clusterNodes),
+    cluster: clusterOnGateway(clusterNodes, { runtime, placement, clocks }),
+    membership: membershipHandlers({ peers, hasSecret: options.secret !== undefined }),
+    search: searchOnGateway(clusterNodes),
+    merkle: merkleOnGateway(clusterNodes),
+    hints: hintsOnGateway(clusterNodes),
+    antiEntropy: jobsOnGateway(clusterNodes),
+    tokens: tokenHandlers({ runtime, peers, tokens, tokenSync }),
+    processes: processHandlers(options.supervisor),
+  });
+  let closing: Promise<void> | undefined;
+  const access = new Authenticator({ mode, tokens, tokenSync, tokenLeaseMs, ...credentials.access });
+  const server = createApiServer({
+    readiness: () =>
+      readinessOf({ phase: closing === undefined ? 'running' : 'shutting down' }, peers, access),
+    answers: handlers,
+    answersFor: (identity) => authorizedHandlers(identity, { runtime, handlers, records, appendKeys }),
+    access,
+    limits: options.limits,
+    certificates: options.tls,
+    // The nodes apply their own admission control to forwarded calls.
+    gate: new AdmissionControl({ isBusy: () => false }),
+    ...credentials.server,
+    hasNotice: () => view.epoch > 0,
+    plaintext: options.plaintext,
+    sites,
+    proxies,
+    keepAliveMs: options.http?.keepAliveMs,
+    log,
+    timeouts: options.httpTimeouts,
+  });
+  view.onChange(server.notify);
+  view.onAddress(server.notify);
+  const stop = async () => {
+    await server.close();
+    await clocks.close();
+    peers.close();
+  };
+  const close = (): Promise<void> => {
+    closing ??= drainServer(runtime, server, options.shutdown).then(stop);
+    return closing;
+  };
+  try {
+    await peers.firstContact();
+    // The first contact may have brought other members.
+    await peers.firstContact();
+    await tokenSync.settled();
+    const urls: string[] = [];
+    // Gateways are interchangeable, so workers of node:cluster may share a port that they name.
+    for (const address of addresses)
+      urls.push(await server.listen({ ...address, isShared: address.port > 0 }));
+    return { urls, close, [Symbol.asyncDispose]: close };
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+}
+
+/** A gateway with a different layout omits unknown nodes or misjudges health by the wrong factor. */
+function warnOfOtherLayouts(peers: Peers, own: ClusterLayout, log: Log): void {
+  const warned = new Set<string>();
+  peers.onHeartbeat((nodeId, { layout, membership }) => {
+    if (
+      layout === undefined ||
+      membership !== undefined ||
+      warned.has(nodeId) ||
+      layoutChange(layout, own) === 'none'
+    )
+      return;
+    warned.add(nodeId);
+    log.warn(`${nodeId} was started with ${layoutText(layout)}, but this gateway with ${layoutText(own)}`);
+  });
+}
+
+/** Append keys are bound with the hash secret, so that a retry has the same key on every process. */
+function followHashSecret(peers: Peers, accepted: readonly Uint8Array[], appendKeys: AppendKeyBinding): void {
+  let isKnown = false;
+  peers.onHeartbeat((_, { sealedSecret }) => {
+    if (isKnown || sealedSecret === undefined) return;
+    const [hashSecret] = accepted.flatMap((secret) => unsealSecret(sealedSecret, secret) ?? []);
+    if (hashSecret !== undefined) appendKeys.rekey(hashSecret);
+    isKnown = hashSecret !== undefined;
+  });
+}

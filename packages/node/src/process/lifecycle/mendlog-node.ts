@@ -1,0 +1,28 @@
+/** The interface of a running node, whichever thread it is in. */
+import type { Duplex } from 'node:stream';
+import type { BackupManifest, BackupOptions } from '@mendlog/storage/backup';
+import type { NodeHandler } from '../../api/http/mounted-handler.js';
+import type { Service } from '../../api/service.js';
+
+export interface MendlogNode extends AsyncDisposable {
+  /** The ID of this node, which is unique in its cluster. */
+  readonly id: string;
+  /** The URL of this node, for clients and REST calls. */
+  readonly url: string;
+  /** The low-level operations behind the node's routes. Applications use a client instead. */
+  readonly service: Service;
+  /**
+   * Returns a handler that mounts REST, tRPC and WebSockets under `path` on an existing HTTP server. The node
+   * also keeps serving its own address. Throws BAD_CONFIG.
+   */
+  handler(path: string): NodeHandler;
+  /** Opens an in-process connection for `createClient({ nodes: [node] })`. Undefined after close(). */
+  connect(): Duplex | undefined;
+  /**
+   * Writes an online backup of this node's data to an empty or missing directory. Rejects with BAD_CONFIG,
+   * DISK_FULL, LOG_DAMAGED or CLOSED, leaving nothing behind.
+   */
+  backup(folder: string, options?: BackupOptions): Promise<BackupManifest>;
+  /** Rejects new calls, answers those in flight, flushes the store and releases the port. */
+  close(): Promise<void>;
+}

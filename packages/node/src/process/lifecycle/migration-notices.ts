@@ -1,0 +1,64 @@
+/** What a node shows while it migrates its store, before it can serve: its progress in the log, and its probes. */
+
+import { createServer } from 'node:http';
+import type { MigrationOptions } from '@mendlog/storage';
+import { STORE_FORMAT } from '@mendlog/storage/data-dir';
+import { ConnectionFaults } from '@mendlog/transport/connection-faults';
+import type { ServerPsk } from '@mendlog/transport/psk';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { serveProbe } from '../../api/http/livez-readyz.js';
+import { serveTlsToo } from '../../api/http/tls-detection.js';
+import type { Log } from '../../common/log.js';
+import { parseListen } from '../../common/parse-listen.js';
+import type { NodeOptions } from '../config/node-options.js';
+
+const PROGRESS_MS = 5000;
+const TIMEOUT_MS = 10_000;
+
+export function migrationNotices(
+  options: NodeOptions,
+  psk: ServerPsk,
+  log: Log,
+): Required<Pick<MigrationOptions, 'onMigration' | 'onProgress'>> {
+  let loggedMs = systemRuntime.now();
+  return {
+    async onMigration(format) {
+      log.info('migrating the store', { folder: options.dataDir, from: format, to: STORE_FORMAT });
+      return await serveProbes(options, psk, log);
+    },
+    onProgress({ step, share }) {
+      if (systemRuntime.now() < loggedMs + PROGRESS_MS) return;
+      loggedMs = systemRuntime.now();
+      log.info('migrating the store', { step, percent: Math.floor(100 * share) });
+    },
+  };
+}
+
+/** Other connections are closed, so that peers and clients treat the node as down. */
+async function serveProbes({ listen, tls }: NodeOptions, psk: ServerPsk, log: Log): Promise<AsyncDisposable> {
+  const server = createServer((request, response) => {
+    response.setHeader('connection', 'close');
+    if (!serveProbe(request, response, () => 'migrating its store')) request.socket.destroy();
+  });
+  const connections = serveTlsToo(server, {
+    psk,
+    certificates: tls,
+    timeoutMs: TIMEOUT_MS,
+    faults: new ConnectionFaults({ warn: () => {} }),
+    log,
+  });
+  // If the address cannot be bound, the node's own server reports why.
+  await new Promise<unknown>((resolve) =>
+    server
+      .on('error', resolve)
+      .on('listening', resolve)
+      .listen({ ...parseListen(listen), exclusive: true }),
+  );
+  return {
+    [Symbol.asyncDispose]: () =>
+      new Promise((resolve) => {
+        server.close(() => resolve());
+        connections.close();
+      }),
+  };
+}

@@ -1,0 +1,215 @@
+/** Starts and stops a node: storage, then replication, then the API. The simulator runs it on fake ports. */
+
+import { type DigestKernel, RELEASE_VERSION } from '@mendlog/core';
+import type { Matcher } from '@mendlog/query';
+import { secretCheckText } from '@mendlog/storage/formats';
+import { isLoopback } from '@mendlog/transport/psk';
+import type { NetworkPorts } from '@mendlog/transport/socket';
+import { Authenticator, accessMode } from '../../api/access/authentication.js';
+import { credentialsOf } from '../../api/access/credentials.js';
+import type { NodeCalls } from '../../api/calls/all-calls.js';
+import { authorizedHandlers } from '../../api/calls/authorization/authorized-handlers.js';
+import { expectServed } from '../../api/calls/member-calls.js';
+import { nodeHandlers } from '../../api/calls/node-handlers.js';
+import { drainServer } from '../../api/http/graceful-shutdown.js';
+import { type ProcessPhase, readinessOf } from '../../api/http/livez-readyz.js';
+import { OriginGuard } from '../../api/http/origin-guard.js';
+import type { ApiServer, ApiServerOptions } from '../../api/http/server.js';
+import { TrustedProxies } from '../../api/http/trusted-proxies.js';
+import { DiskForecast, diskSpaceOf } from '../../api/metrics/disk-forecast.js';
+import { machineLoad } from '../../api/metrics/machine-load.js';
+import { metricSourcesOf } from '../../api/metrics/metric-sources.js';
+import { Metrics } from '../../api/metrics/metrics.js';
+import { AdmissionControl } from '../../api/overload/admission-control.js';
+import { type Service, serviceOf } from '../../api/service.js';
+import { clusterSecrets, previousSecrets } from '../../common/cluster-secret.js';
+import { logOf } from '../../common/log.js';
+import { parseListen } from '../../common/parse-listen.js';
+import type { ReplicationObserver } from '../../ports/observer.js';
+import type { ScanHelper } from '../../ports/scan-helper.js';
+import type { NodeTotals } from '../../protocol/node-status.js';
+import {
+  drainWrites,
+  joinCluster,
+  type Replica,
+  startReplica,
+  stopReplica,
+  syncMetadata,
+} from '../../replica/replica-lifecycle.js';
+import type { NodeOptions } from '../config/node-options.js';
+import { replicationConfigOf } from '../config/replication-config.js';
+import type { NodeStore, StorageContext } from './node-store.js';
+
+export type NodeServer = Pick<ApiServer, 'listen' | 'drain' | 'close' | 'faults' | 'notify'>;
+
+export interface NodePorts<Server extends NodeServer> extends NetworkPorts {
+  readonly hostname: string;
+  readonly kernel: DigestKernel;
+  readonly matcher: Matcher;
+  readonly scanHelper?: ScanHelper | undefined;
+  readonly observer?: ReplicationObserver;
+  openStorage(context: StorageContext): Promise<NodeStore>;
+  createServer(options: ApiServerOptions): Server;
+}
+
+export interface RunningNode<Server extends NodeServer = NodeServer> {
+  readonly url: string;
+  readonly replica: Replica;
+  readonly service: Service;
+  readonly server: Server;
+  readonly storage: NodeStore;
+  close(): Promise<void>;
+}
+
+/** Leaves nothing running if it rejects. */
+export async function startNode<Server extends NodeServer>(
+  options: NodeOptions,
+  ports: NodePorts<Server>,
+): Promise<RunningNode<Server>> {
+  const { runtime, kernel } = ports;
+  const listen = parseListen(options.listen);
+  const secrets = clusterSecrets(options.secret, listen.host);
+  const mode = accessMode(options.access, options.secret);
+  const isOpen = mode === 'open' && !isLoopback(listen.host);
+  const log = logOf(options.log);
+  const config = replicationConfigOf(options, ports.hostname);
+  const nodes = new Map(config.nodes);
+  const peerUrls = [...nodes].flatMap(([id, url]) => (id === options.id ? [] : url));
+  const address = nodes.get(options.id) || (listen.port > 0 ? options.listen : undefined);
+
+  const previous = previousSecrets(options);
+  const storage = await ports.openStorage({
+    kernel,
+    secrets,
+    previous,
+    peerUrls,
+    seeds: config.seeds,
+    address,
+    log,
+  });
+  const { disk } = storage;
+  const { hashSecret, accepted, sealed } = storage.secrets;
+  const credentials = credentialsOf(kernel, accepted);
+  const metrics = new Metrics(options.id);
+  const replica = await startReplica<NodeCalls>({
+    ...config,
+    ...ports,
+    ...storage,
+    secret: hashSecret,
+    secretCheck: secretCheckText(kernel, hashSecret),
+    sealedSecret: sealed.length === 0 ? undefined : sealed,
+    keys: credentials.keys,
+    nodes,
+    log,
+    metrics,
+  }).catch(async (cause: unknown) => {
+    await storage.close();
+    throw cause;
+  });
+
+  const { records, tokens, tokenSync, appendKeys, view } = replica;
+  const totals = (): NodeTotals => ({
+    ...replica.ledger.totals(),
+    withoutVote: replica.recovery.withoutVote(),
+    disk: disk.diskTrouble,
+    lostRecords: replica.corruptRecords.lost,
+    heldBack: replica.retention.heldBack,
+    heldByKeys: replica.retention.heldByKeys,
+    isIndexCorrupt: disk.isIndexCorrupt || undefined,
+    ...(isOpen ? { isOpen } : {}),
+  });
+  const startedAt = new Date(runtime.wallMs()).toISOString();
+  const load = machineLoad();
+  const forecast = new DiskForecast(runtime, () => diskSpaceOf(options.dataDir));
+  const history = () => ({
+    node: options.id,
+    version: RELEASE_VERSION,
+    startedAt,
+    ...load(),
+    ...forecast.current,
+    ...metrics.history,
+  });
+  const handlers = nodeHandlers(replica, {
+    metrics,
+    totals,
+    history,
+    hasSecret: options.secret !== undefined,
+  });
+  const gate = new AdmissionControl({
+    isBusy: replica.load.isBusy,
+    expectServed: ({ servedBy }) => expectServed(view, servedBy),
+  });
+  let phase: ProcessPhase = 'starting';
+  const access = new Authenticator({
+    mode,
+    tokens,
+    tokenSync,
+    tokenLeaseMs: options.tokenLeaseMs,
+    ...credentials.access,
+  });
+  const server = ports.createServer({
+    readiness: () =>
+      readinessOf(
+        { phase, isAwaitingPeers: replica.peers.isAwaitingPeers, isInSync: replica.recovery.isInSync },
+        replica.peers,
+        access,
+      ),
+    answers: handlers,
+    answersFor: (identity) => authorizedHandlers(identity, { runtime, handlers, records, appendKeys }),
+    access,
+    limits: options.limits,
+    certificates: options.tls,
+    gate,
+    ...credentials.server,
+    plaintext: options.plaintext,
+    sites: new OriginGuard(options.http ?? {}, nodes.values()),
+    proxies: new TrustedProxies(options.http?.trustedProxies),
+    keepAliveMs: options.http?.keepAliveMs,
+    log,
+    timeouts: options.httpTimeouts,
+    hasNotice: () => view.epoch > 0,
+  });
+  const notify = (): void => server.notify();
+  view.onChange(notify);
+  view.onAddress(notify);
+  metrics.observe(metricSourcesOf(replica, { totals, disk, forecast, gate, faults: server.faults }));
+
+  let closing: Promise<void> | undefined;
+  const close = (): Promise<void> => {
+    // No load balancer sends calls to a node that failed to start.
+    const shutdown = phase === 'starting' ? {} : options.shutdown;
+    phase = 'shutting down';
+    forecast.close();
+    closing ??= drainServer(runtime, server, shutdown).then(() => shutDown({ replica, server, storage }));
+    return closing;
+  };
+  try {
+    forecast.start();
+    await syncMetadata(replica);
+    const url = await server.listen(listen);
+    if (nodes.get(options.id) === '') nodes.set(options.id, url);
+    await joinCluster(replica);
+    if (mode === 'tokens' && !tokenSync.hasSynced && view.standing === 'member') await tokenSync.refresh();
+    phase = 'running';
+    log.info('node listens', { node: options.id, url });
+    if (isOpen)
+      log.warn(
+        'access is open: anyone who can reach this node can read and change all data: see docs/access.md',
+      );
+    return { url, replica, service: serviceOf(records, handlers), server, storage, close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+async function shutDown({
+  replica,
+  server,
+  storage,
+}: Pick<RunningNode, 'replica' | 'server' | 'storage'>): Promise<void> {
+  await drainWrites(replica);
+  await server.close();
+  await stopReplica(replica);
+  await storage.close();
+}

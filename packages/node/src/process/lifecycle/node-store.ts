@@ -1,0 +1,170 @@
+/**
+ * Opens a node's store: LMDB in its data directory, or a custom store that the caller creates and closes.
+ *
+ * Replication uses only core's Store port. A custom engine need not provide the disk features in StoreDisk.
+ */
+
+import type { DiskTrouble } from '@mendlog/core';
+import {
+  type DecodedSecret,
+  type DigestKernel,
+  MendlogError,
+  NO_NOTES,
+  type NodeNotes,
+  type Store,
+} from '@mendlog/core';
+import { isUnused, openStore, setAsideUnused } from '@mendlog/storage';
+import type { BackupManifest, BackupOptions } from '@mendlog/storage/backup';
+import { loadTokens, loadTrustedTime, saveTokens, saveTrustedTime } from '@mendlog/storage/data-dir';
+import { credentialsOf } from '../../api/access/credentials.js';
+import { connectionKey, longEnough } from '../../common/cluster-secret.js';
+import type { Log } from '../../common/log.js';
+import type { StoragePorts } from '../../ports/ports.js';
+import type { NodeOptions } from '../config/node-options.js';
+import { type ChosenSecrets, chooseSecrets, correctGuess } from '../startup/choose-secret.js';
+import { expectSameCluster } from '../startup/cluster-probe.js';
+import { checkStoreTags } from './custom-engine-check.js';
+import { migrationNotices } from './migration-notices.js';
+
+interface StoreDisk {
+  readonly isIndexCorrupt: boolean;
+  /** Why the disk rejects writes, or undefined while it is writable. */
+  readonly diskTrouble: DiskTrouble | undefined;
+  /** Bytes that are in the journal, and not in blocks yet. */
+  readonly indexLagBytes: number;
+  /** The disk space that records take, by form: compressed or uncompressed. */
+  readonly storedBytes: Readonly<Record<string, number>>;
+
+  backup(folder: string, options?: BackupOptions): Promise<BackupManifest>;
+}
+
+export interface NodeStore extends StoragePorts {
+  readonly disk: StoreDisk;
+  readonly secrets: ChosenSecrets;
+  /** Call only after the rest of the node has stopped using the store. */
+  close(): Promise<void>;
+}
+
+export interface StorageContext {
+  readonly kernel: DigestKernel;
+  readonly secrets: DecodedSecret;
+  readonly previous: DecodedSecret | undefined;
+  readonly peerUrls: readonly string[];
+  /** The URLs of the `join` option, if the node needs it. */
+  readonly seeds: readonly string[];
+  /** The node's listen address, reported to any process that finds the data directory locked. */
+  readonly address: string | undefined;
+  readonly log: Log;
+}
+
+/** Rejects with BAD_CONFIG, or with any error from opening the data directory. */
+export async function openNodeStore(options: NodeOptions, context: StorageContext): Promise<NodeStore> {
+  const { store, dataDir } = options;
+  if (store !== undefined) return customStore(store, options, context);
+  if (dataDir !== undefined) return await storeInFolder(dataDir, options, context);
+  throw new MendlogError('BAD_CONFIG', 'no storage is configured: set dataDir or store');
+}
+
+async function storeInFolder(
+  dataDir: string,
+  options: NodeOptions,
+  { kernel, secrets: given, previous, peerUrls, seeds, address, log }: StorageContext,
+): Promise<NodeStore> {
+  const { id, recover, compression } = options;
+  const readings = { kernel, secrets: given, previous };
+  let secrets = await chooseSecrets({ dataDir, peerUrls, seeds }, readings);
+  await expectSameCluster(dataDir, peerUrls, connectionKey(kernel, secrets.accepted[0]));
+  const onDamage = (what: string): void => log.warn('detected corruption in the store', { what });
+  const open = ({ hashSecret, sealed, accepted }: ChosenSecrets) =>
+    openStore({
+      dataDir,
+      nodeId: id,
+      kernel,
+      secret: hashSecret,
+      sealedSecret: sealed,
+      address,
+      recover,
+      compresses: compression !== 'none',
+      onDamage,
+      ...migrationNotices(options, credentialsOf(kernel, accepted).server.psk, log),
+      onFailure: (error) =>
+        log.warn('storage maintenance failed; it will be tried again', { error, folder: dataDir }),
+      onDiskTrouble: (reason) => {
+        if (reason === undefined) log.info('the disk accepts writes again');
+        else log.warn('the disk refuses writes', { reason, folder: dataDir });
+      },
+    });
+  let store = await open(secrets);
+  if (isUnused(store)) {
+    const corrected = await correctGuess(secrets, [...peerUrls, ...seeds], readings).catch(() => undefined);
+    if (corrected !== undefined) {
+      await store.close();
+      const place = setAsideUnused(dataDir, id);
+      log.warn('the empty store was keyed differently from those of its peers, and is replaced', { place });
+      [store, secrets] = [await open(corrected), corrected];
+    }
+  }
+  await store.ready();
+  const storedTokens = () => loadTokens(dataDir, onDamage);
+  const notes: NodeNotes = {
+    layout: () => store.layout(),
+    putLayout: (layout) => store.putLayout(layout),
+    membership: () => store.membership(),
+    putMembership: (note) => store.putMembership(note),
+    sureMs: () => loadTrustedTime(dataDir, onDamage),
+    putSureMs: (sureMs) => saveTrustedTime(dataDir, sureMs),
+    tokens: () => storedTokens().tokens,
+    areTokensPartial: () => storedTokens().isPartial,
+    putTokens: (tokens, isPartial = false) => saveTokens(dataDir, { tokens, isPartial }),
+  };
+  return {
+    store,
+    disk: store,
+    lineage: store.lineage,
+    notes,
+    place: dataDir,
+    secrets,
+    close: () => store.close(),
+  };
+}
+
+/** The ID of the node that is using each custom store. */
+const owners = new WeakMap<Store, string>();
+
+export const NO_DISK: StoreDisk = {
+  diskTrouble: undefined,
+  indexLagBytes: 0,
+  storedBytes: {},
+  isIndexCorrupt: false,
+  backup: async () => {
+    throw new MendlogError('BAD_CONFIG', 'backups require a dataDir, but this node uses a custom store');
+  },
+};
+
+function customStore(
+  store: Store,
+  { id, notes = NO_NOTES }: NodeOptions,
+  { kernel, secrets, log }: StorageContext,
+): NodeStore {
+  const owner = owners.get(store);
+  if (owner !== undefined)
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `store is already in use by node ${owner}; each node needs its own store`,
+    );
+  const secret = longEnough(secrets.meant);
+  const unwatch = checkStoreTags(store, { kernel, secret, log });
+  owners.set(store, id);
+  const close = async () => {
+    unwatch();
+    owners.delete(store);
+  };
+  return {
+    store,
+    disk: NO_DISK,
+    notes,
+    place: 'the custom store',
+    secrets: { hashSecret: secret, accepted: [secret], sealed: [] },
+    close,
+  };
+}

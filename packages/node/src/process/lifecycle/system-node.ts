@@ -1,0 +1,21 @@
+/** Runs a node in this thread, on the production ports (LMDB, HTTP, WebSockets and the system clock). */
+import { hostname } from 'node:os';
+import { loadKernel, loadMatcher } from '@mendlog/merkle';
+import { systemNetwork } from '@mendlog/transport/websocket';
+import { type ApiServer, createApiServer } from '../../api/http/server.js';
+import { scanThread } from '../../logs/search/scan-thread.js';
+import type { NodeOptions } from '../config/node-options.js';
+import { type RunningNode, startNode } from './node-lifecycle.js';
+import { openNodeStore } from './node-store.js';
+
+export function startSystemNode(options: NodeOptions): Promise<RunningNode<ApiServer>> {
+  return startNode(options, {
+    ...systemNetwork,
+    hostname: hostname(),
+    kernel: loadKernel(),
+    matcher: loadMatcher(),
+    scanHelper: scanThread,
+    openStorage: (context) => openNodeStore(options, context),
+    createServer: createApiServer,
+  });
+}

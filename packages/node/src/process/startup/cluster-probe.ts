@@ -1,0 +1,43 @@
+import { majorityOf } from '@mendlog/core/quorum';
+import { clusterRelation } from '@mendlog/core/repair';
+import { readMeta, type StoreMeta } from '@mendlog/storage/data-dir';
+import type { ConnectionKey } from '@mendlog/transport/connection';
+import { clusterMismatch, storeHash } from '../../repair/recovery/cluster-guard.js';
+import { probeNode } from './probe-node.js';
+
+/** A slower peer is checked later, on its first heartbeat. */
+const PROBE_MS = 2000;
+
+/** Rejects with BAD_CONFIG if a majority of the nodes has another history. Only reads meta.json. */
+export async function expectSameCluster(
+  dataDir: string,
+  peerUrls: readonly string[],
+  key: ConnectionKey,
+): Promise<void> {
+  const meta = metaIfAny(dataDir);
+  // After a change of members, the peer list names no majority. The node then checks its members on contact.
+  if (meta?.cluster === undefined || meta.hasData !== true || meta.hasEpochs === true) return;
+  const own = {
+    identity: meta.cluster,
+    store: storeHash(meta.storeId),
+    stateMs: meta.restoredFrom?.madeAtMs,
+  };
+  const probes = await Promise.all(peerUrls.map((url) => probeNode(url, key, PROBE_MS)));
+  const refusals = probes.flatMap(({ heartbeat }) => {
+    if (heartbeat?.cluster === undefined) return [];
+    const relation = clusterRelation(own, heartbeat.cluster);
+    return relation === 'foreign' || relation === 'undone'
+      ? clusterMismatch(meta.nodeId, heartbeat.node, relation)
+      : [];
+  });
+  if (refusals.length >= majorityOf(peerUrls.length + 1)) throw refusals[0];
+}
+
+function metaIfAny(dataDir: string): StoreMeta | undefined {
+  try {
+    return readMeta(dataDir);
+  } catch {
+    // Opening the store reports what is wrong.
+    return undefined;
+  }
+}

@@ -1,0 +1,34 @@
+/** Sends one heartbeat to a node on a connection of its own, before this process has joined its cluster. */
+import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import type { NodeCalls } from '../../api/calls/all-calls.js';
+import type { Heartbeat } from '../../protocol/heartbeat.js';
+
+/** `accepted` without a heartbeat is a gateway. */
+export interface Probed {
+  readonly outcome: 'accepted' | 'rejected' | 'unreachable';
+  readonly heartbeat?: Heartbeat;
+}
+
+export function probeNode(url: string, key: ConnectionKey, timeoutMs: number): Promise<Probed> {
+  return new Promise((resolve) => {
+    const end = (probed: Probed): void => {
+      resolve(probed);
+      systemRuntime.clearTimeout(timer);
+      connection.close();
+    };
+    const fail = (): void =>
+      end({ outcome: connection.failure?.code === 'UNAUTHORIZED' ? 'rejected' : 'unreachable' });
+    const timer = systemRuntime.setTimeout(fail, timeoutMs);
+    const connection: Connection<NodeCalls> = new Connection({
+      url,
+      ...key,
+      onOpen: () =>
+        void connection.call.peer.heartbeat.query({}).then(
+          (heartbeat) => end({ outcome: 'accepted', heartbeat }),
+          () => end({ outcome: 'accepted' }),
+        ),
+      onClose: () => systemRuntime.queueMicrotask(fail),
+    });
+  });
+}

@@ -1,0 +1,46 @@
+/** The log of a node in a worker thread, which sends its lines to the application's logger. */
+import { MendlogError } from '@mendlog/core';
+import type { Log } from '../../common/log.js';
+
+/** While the application's thread is blocked, further lines are counted and dropped. */
+export const LINES_IN_FLIGHT_MAX = 1000;
+
+export interface LogLine {
+  readonly level: keyof Log;
+  readonly message: string;
+  readonly fields: Parameters<Log['info']>[1];
+}
+
+export function forwardedLog(send: (line: LogLine) => Promise<void>): Log {
+  let inFlight = 0;
+  let dropped = 0;
+  const onSettled = () => {
+    inFlight--;
+    if (dropped === 0) return;
+    const fields = { dropped };
+    dropped = 0;
+    forward({ level: 'warn', message: 'log lines were dropped while the application was busy', fields });
+  };
+  const forward = (line: LogLine) => {
+    inFlight++;
+    // A line is lost if it cannot be cloned, or if the application's logger throws.
+    send(line).then(onSettled, onSettled);
+  };
+  const at =
+    (level: keyof Log): Log['info'] =>
+    (message, fields) => {
+      if (inFlight >= LINES_IN_FLIGHT_MAX) dropped++;
+      else forward({ level, message, fields: fields && cloneable(fields) });
+    };
+  return { debug: at('debug'), info: at('info'), warn: at('warn') };
+}
+
+/** A structured clone would drop the code of an error. */
+function cloneable(fields: object): Record<string, unknown> {
+  return Object.fromEntries(
+    Object.entries(fields).map(([name, value]) => [
+      name,
+      value instanceof MendlogError ? value.toJSON() : value,
+    ]),
+  );
+}

@@ -1,0 +1,73 @@
+/** The entry point of a node's worker thread. It serves the calls of worker-node.ts. */
+import { type MessagePort, parentPort } from 'node:worker_threads';
+import type { BackupProgress } from '@mendlog/storage/backup';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { ThreadCalls } from '@mendlog/transport/threads';
+import { flushSpans } from '@mendlog/transport/tracing';
+import type { CallerSocket } from '../../api/http/local-connections.js';
+import type { NodeOptions } from '../config/node-options.js';
+import { startSystemNode } from '../lifecycle/system-node.js';
+import { forwardedLog, type LogLine } from './forwarded-log.js';
+import { halt } from './halt-at-exit.js';
+import { PortStream } from './port-stream.js';
+
+/** How long closing waits for the export of this thread's spans. */
+const FLUSH_MS_MAX = 2000;
+
+export type HostMethods = {
+  log(line: LogLine): void;
+  backupProgress(input: { id: number; progress: BackupProgress }): void;
+};
+
+export type WorkerMethods = typeof methods;
+
+let running: Awaited<ReturnType<typeof startSystemNode>>;
+const operations = new Map<number, AbortController>();
+const tails = new Map<number, ReturnType<typeof running.service.tail>>();
+
+function signalOf(id: number): AbortSignal {
+  const controller = new AbortController();
+  operations.set(id, controller);
+  return controller.signal;
+}
+
+const methods = {
+  async start({ options, hasLog }: { options: NodeOptions; hasLog: boolean }) {
+    running = await startSystemNode(
+      hasLog ? { ...options, log: forwardedLog((line) => host.call('log', line)) } : options,
+    );
+    const { url, service } = running;
+    const calls = Object.entries(service).flatMap(([name, value]) =>
+      typeof value === 'function' ? name : [],
+    );
+    return { url, calls, isStandalone: service.isStandalone };
+  },
+  connect({ port, caller }: { port: MessagePort; caller: CallerSocket }) {
+    running.server.accept(new PortStream(port), caller);
+  },
+  service: ({ name, args }: { name: string; args: unknown[] }): unknown =>
+    Reflect.apply(Reflect.get(running.service, name), undefined, args),
+  openTail({ id, query }: { id: number; query: Parameters<typeof running.service.tail>[0] }) {
+    tails.set(id, running.service.tail(query, signalOf(id)));
+  },
+  nextTailPage: (id: number) => tails.get(id)?.next(),
+  backup({ id, folder }: { id: number; folder: string }) {
+    const onProgress = (progress: BackupProgress) => void host.call('backupProgress', { id, progress });
+    return running.storage.disk.backup(folder, { signal: signalOf(id), onProgress });
+  },
+  /** Ends a tail or a backup, or forgets one that has ended. */
+  async cancel(id: number) {
+    const tail = tails.get(id);
+    operations.get(id)?.abort();
+    operations.delete(id);
+    tails.delete(id);
+    await tail?.return();
+  },
+  halt,
+  async close() {
+    await running.close();
+    await Promise.race([flushSpans(), systemRuntime.pause(FLUSH_MS_MAX)]);
+  },
+};
+
+const host: ThreadCalls<HostMethods> = new ThreadCalls(parentPort as MessagePort, methods);

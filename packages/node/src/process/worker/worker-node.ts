@@ -1,0 +1,163 @@
+/** The application's side of a node in a worker thread: the same interface, over messages. */
+import { resolve } from 'node:path';
+import { MessageChannel, Worker } from 'node:worker_threads';
+import { MendlogError, messageOf } from '@mendlog/core';
+import type { BackupOptions } from '@mendlog/storage/backup';
+import { ThreadCalls } from '@mendlog/transport/threads';
+import { type CallerSocket, LOCAL_SOCKET } from '../../api/http/local-connections.js';
+import { mountedHandler } from '../../api/http/mounted-handler.js';
+import type { Service } from '../../api/service.js';
+import { logOf } from '../../common/log.js';
+import type { NodeOptions } from '../config/node-options.js';
+import type { MendlogNode } from '../lifecycle/mendlog-node.js';
+import { forwardHttp } from './forward-http.js';
+import { haltAtExit } from './halt-at-exit.js';
+import { PortStream } from './port-stream.js';
+import type { HostMethods, WorkerMethods } from './worker-main.js';
+
+type Calls = ThreadCalls<WorkerMethods>;
+
+/** Identifies tails and backups. */
+let lastId = 0;
+
+export async function startWorkerNode({ log: given, ...options }: NodeOptions): Promise<MendlogNode> {
+  const log = logOf(given);
+  const backups = new Map<
+    number,
+    (progress: Parameters<HostMethods['backupProgress']>[0]['progress']) => void
+  >();
+  // A file as the entry point would fail with an inherited --input-type.
+  const main = `import ${JSON.stringify(new URL('./worker-main.js', import.meta.url))}`;
+  const worker = new Worker(new URL(`data:text/javascript,${encodeURIComponent(main)}`), {
+    name: options.id,
+  });
+  const calls: Calls = new ThreadCalls(worker, {
+    log: ({ level, message, fields }) => log[level](message, fields),
+    backupProgress: ({ id, progress }) => backups.get(id)?.(progress),
+  } satisfies HostMethods);
+
+  worker.once(
+    'exit',
+    haltAtExit((state) => void calls.call('halt', state).catch(() => {})),
+  );
+
+  let stopped: MendlogError | undefined;
+  const stop = (reason: MendlogError) => {
+    stopped ??= reason;
+    calls.fail(stopped);
+  };
+  let crash: unknown;
+  worker.on('error', (error) => {
+    crash = error;
+  });
+  worker.once('exit', (status) => {
+    if (stopped !== undefined) return;
+    const reason = crash === undefined ? `it exited with status ${status}` : messageOf(crash);
+    const message = `the worker thread of node ${options.id} died: ${reason}; create the node again`;
+    stop(new MendlogError('CLOSED', message, { cause: crash }));
+    log.warn('the worker thread of the node died', { node: options.id, error: crash ?? reason });
+    process.emitWarning(message, { code: 'MENDLOG_WORKER_DIED' });
+  });
+  const terminate = async () => {
+    stop(new MendlogError('CLOSED', `the node ${options.id} is closed`));
+    await worker.terminate();
+  };
+
+  const started = await calls
+    .call('start', { options: { ...options, worker: false }, hasLog: Boolean(given) })
+    .catch(async (error: MendlogError) => {
+      await terminate();
+      throw error.code === 'BAD_REQUEST'
+        ? new MendlogError('BAD_CONFIG', `invalid options: ${error.message}`)
+        : error;
+    });
+
+  const connect = (caller: CallerSocket) => {
+    if (stopped !== undefined) return undefined;
+    const { port1, port2: port } = new MessageChannel();
+    calls.call('connect', { port, caller }, [port]).catch(() => port1.close());
+    return new PortStream(port1);
+  };
+  const requests = forwardHttp({
+    connect,
+    failure: () => stopped ?? new MendlogError('CONNECTION_LOST', 'the node closed the connection'),
+  });
+  let closing: Promise<void> | undefined;
+  const close = () => {
+    closing ??= stopped === undefined ? calls.call('close', undefined).finally(terminate) : Promise.resolve();
+    return closing;
+  };
+
+  async function backup(folder: string, { signal, onProgress }: BackupOptions = {}) {
+    signal?.throwIfAborted();
+    using operation = cancellable(calls, signal);
+    const { id, cancel } = operation;
+    let failure: { readonly thrown: unknown } | undefined;
+    backups.set(id, (progress) => {
+      try {
+        onProgress?.(progress);
+      } catch (thrown) {
+        failure ??= { thrown };
+        cancel();
+      }
+    });
+    try {
+      return await calls.call('backup', { id, folder: resolve(folder) });
+    } catch (thrown) {
+      signal?.throwIfAborted();
+      throw failure === undefined ? thrown : failure.thrown;
+    } finally {
+      backups.delete(id);
+    }
+  }
+
+  return {
+    id: options.id,
+    url: started.url,
+    service: serviceOver(calls, started),
+    handler: (path) => mountedHandler(path, requests),
+    connect: () => connect(LOCAL_SOCKET),
+    backup,
+    close,
+    [Symbol.asyncDispose]: close,
+  };
+}
+
+/** An operation in the worker that is cancelled by the signal, and when it is disposed. */
+function cancellable(calls: Calls, signal: AbortSignal | undefined) {
+  const id = ++lastId;
+  const cancel = () => void calls.call('cancel', id).catch(() => {});
+  signal?.addEventListener('abort', cancel);
+  const dispose = () => {
+    signal?.removeEventListener('abort', cancel);
+    cancel();
+  };
+  return { id, cancel, [Symbol.dispose]: dispose };
+}
+
+function serviceOver(
+  calls: Calls,
+  { calls: names, isStandalone }: Awaited<ReturnType<WorkerMethods['start']>>,
+): Service {
+  const forwarded = names.map((name) => [
+    name,
+    (...args: unknown[]) => calls.call('service', { name, args }),
+  ]);
+  const special: Pick<Service, 'isStandalone' | 'tail' | 'tailNodes'> = {
+    isStandalone,
+    async *tail(query, signal) {
+      if (signal?.aborted) return;
+      using operation = cancellable(calls, signal);
+      await calls.call('openTail', { id: operation.id, query });
+      for (;;) {
+        const next = await calls.call('nextTailPage', operation.id);
+        if (next === undefined || next.done === true) return;
+        yield next.value;
+      }
+    },
+    tailNodes() {
+      throw new MendlogError('BAD_REQUEST', 'connections cannot cross threads: use node.client() to tail');
+    },
+  };
+  return { ...Object.fromEntries(forwarded), ...special };
+}

@@ -1,0 +1,75 @@
+/** Heartbeat messages. In both directions, `votes` means that the sender is in sync on all partitions. */
+
+import type { ApplyResult } from '@mendlog/core';
+import type { ClockReport, ClusterLayout } from '@mendlog/core/cluster';
+import type { ClusterClaim, HandshakeRequest, HandshakeResponse, StorePosition } from '@mendlog/core/repair';
+import type { EpochResponse } from './membership-messages.js';
+
+/** Missing from earlier releases, and from nodes with a custom engine. */
+export interface HistoryFields {
+  readonly cluster?: ClusterClaim | undefined;
+  readonly position?: StorePosition | undefined;
+  /** The last position that the sender saw of the receiver's store. */
+  readonly seen?: StorePosition | undefined;
+}
+
+export type RunPosition = Pick<StorePosition, 'run' | 'number'>;
+
+/** A replica's response to a write. */
+export interface Acknowledgement extends ApplyResult {
+  readonly position?: RunPosition | undefined;
+}
+
+/** Describes the sender. Earlier releases omit the optional fields. */
+export interface HeartbeatRequest extends HandshakeRequest, HistoryFields {
+  readonly node: string;
+  /** A random process ID, different after each start. */
+  readonly process?: string | undefined;
+  /** The sender's listen address, for error messages. */
+  readonly at?: string | undefined;
+  readonly layout?: ClusterLayout | undefined;
+  /** The sender can follow membership changes. */
+  readonly hasEpochs?: true | undefined;
+  /** Identifies the secret that keys its record hashes. */
+  readonly secretCheck?: string | undefined;
+}
+
+/** The response to a heartbeat. */
+export interface Heartbeat extends HandshakeResponse, HistoryFields {
+  readonly node: string;
+  /** The digest of the responder's catalog, one row of 24 bytes. */
+  readonly catalog: Uint8Array;
+  /** The responder's wall clock and trusted time (`sureMs`). Missing from earlier releases. */
+  readonly clock?: ClockReport;
+  /** The digest of the responder's access tokens. */
+  readonly tokens?: string;
+  /** The responder holds every token change that it has acknowledged. If present, it sends tokens in pages. */
+  readonly hasAllTokens?: boolean;
+  /** How much longer tokens' append keys must stay unbound. Missing from releases that never bind them. */
+  readonly unboundKeysMs?: number;
+  /** As in HeartbeatRequest. */
+  readonly process?: string;
+  readonly layout?: ClusterLayout;
+  /** The responder supports `sides`, `wholes`, `fill` and `stretch`. Earlier releases do not. */
+  readonly exchanges?: true;
+  /** The responder supports `ballots` and `placeholders`, and fetches before it raises a purge watermark. */
+  readonly hasSafeRecovery?: true;
+  /** The responder runs the divergence detector and supports `verify`. */
+  readonly hasFingerprints?: boolean;
+  /** The responder supports `listKeys`, `handled` and the partition option `waitFor`. */
+  readonly hasConsumers?: true;
+  /** The responder enforces the restriction of a consumer to certain tokens. */
+  readonly hasRestrictions?: true;
+  /** The responder supports `evaluate` and the partition option `timeZone`, and orders search results within a millisecond. */
+  readonly hasQueries?: true;
+  /** The responder stores and applies retention rules. */
+  readonly hasRules?: true;
+  /** The nodes for which the responder has pending hints. */
+  readonly hintsFor?: readonly string[];
+  /** Some of those hints hold writes at ANY, which no replica may have yet. */
+  readonly hasPayloads?: true;
+  /** Missing in epoch 0, except from a node that waits to be added. */
+  readonly membership?: EpochResponse | undefined;
+  /** The hash secret, encrypted under each accepted secret. Missing while the two are the same. */
+  readonly sealedSecret?: readonly string[] | undefined;
+}

@@ -1,0 +1,85 @@
+/** A caller's identity and permissions. */
+
+import { MendlogError } from '@mendlog/core';
+import {
+  ALL_GRANTS,
+  allowsCluster,
+  allowsPartition,
+  type ClusterOperation,
+  type Grants,
+  PARTITION_OPERATIONS,
+  type PartitionOperation,
+  type TokenEntry,
+} from '@mendlog/core/cluster';
+
+export interface Identity {
+  readonly name: string;
+  /** The caller is another node or a gateway. */
+  readonly isPeer: boolean;
+  readonly grants: Grants;
+  /** Prepended to the partition names that the caller uses. */
+  readonly prefix: string;
+  /** Absent if the caller presented no token. */
+  readonly token?: TokenEntry | undefined;
+  /** Throws UNAUTHORIZED once the token has ended, and UNAVAILABLE while this process has no token lease. */
+  readonly expectServed?: (() => void) | undefined;
+  /** A cache of the caller's write permissions, by partition. */
+  readonly writes: Map<string, number>;
+}
+
+/** What an RPC requires of its caller: a permission, any valid token, or nothing. */
+export type Needs = PartitionOperation | ClusterOperation | 'token' | 'nothing';
+
+const EVERYTHING = { grants: ALL_GRANTS, prefix: '', writes: new Map<string, number>() };
+export const PEER: Identity = { name: 'a node', isPeer: true, ...EVERYTHING };
+export const OWNER: Identity = { name: 'the cluster secret', isPeer: false, ...EVERYTHING };
+/** An anonymous caller when tokens are not required. */
+export const ANYONE: Identity = { name: 'anyone', isPeer: false, ...EVERYTHING };
+/** An anonymous caller when tokens are required. */
+export const NOBODY: Identity = { name: 'nobody', isPeer: false, grants: {}, prefix: '', writes: new Map() };
+
+export function identityOf(token: TokenEntry): Identity {
+  const { name, grants, prefix } = token;
+  return { name, isPeer: false, grants, prefix, token, writes: new Map() };
+}
+
+/** Throws UNAUTHORIZED without a token, and FORBIDDEN if the token does not grant the operation at all. */
+export function expectAllowed(identity: Identity, needs: Needs): void {
+  if (needs === 'nothing' || identity.grants === ALL_GRANTS) return;
+  if (identity.token === undefined)
+    throw new MendlogError('UNAUTHORIZED', 'this cluster needs a token: Authorization: Bearer mendlog_...');
+  if (needs === 'token') return;
+  const { grants } = identity;
+  const isAllowed = isOfPartitions(needs) ? (grants[needs]?.length ?? 0) > 0 : allowsCluster(grants, needs);
+  if (!isAllowed) throw forbidden(identity, needs);
+}
+
+/** Throws FORBIDDEN. `partition` is the name without the token's prefix. */
+export function expectPartition(identity: Identity, operation: PartitionOperation, partition: string): void {
+  if (!allowsPartition(identity.grants, operation, partition))
+    throw forbidden(identity, operation, partition);
+}
+
+export function forbidden(identity: Identity, operation: string, partition?: string): MendlogError {
+  const where = partition === undefined ? '' : ` on partition ${partition}`;
+  return new MendlogError(
+    'FORBIDDEN',
+    `the token ${identity.name} has no permission to ${operation}${where}`,
+    {
+      details: { operation, ...(partition === undefined ? {} : { partition }) },
+    },
+  );
+}
+
+export function isOfPartitions(needs: string): needs is PartitionOperation {
+  return PARTITION_OPERATIONS.some((operation) => operation === needs);
+}
+
+export interface ForwardedToken {
+  readonly callerToken?: string | null | undefined;
+}
+
+/** The ID of the original caller's token; null if it needs none, and undefined if an earlier release has forwarded the call. */
+export function callerTokenOf({ isPeer, token }: Identity, input: ForwardedToken): string | null | undefined {
+  return isPeer ? input.callerToken : (token?.id ?? null);
+}

@@ -1,0 +1,86 @@
+/** Looks up keys in the local store, and defines the wire format of the responses. */
+import {
+  KEY_CLAIM_BYTES,
+  type KeyRange,
+  type KeyState,
+  LIMITS,
+  MendlogError,
+  type PackedGroup,
+  packKeyStates,
+  type RecordKey,
+  type Store,
+  unpackKeyStates,
+} from '@mendlog/core';
+import type { KeyQuery, KeyResponses } from '@mendlog/core/quorum';
+
+/** Watermarks are per group. A missing record is an empty frame. */
+export interface PackedKeyResponses {
+  readonly states: Uint8Array;
+  readonly trimmedTo: readonly number[];
+  readonly purgedTo: readonly number[];
+  readonly frames: readonly Uint8Array[];
+}
+
+/** Looks up keys that are grouped by partition. */
+export function lookUpKeys(
+  {
+    store,
+    isInSyncOn,
+  }: { readonly store: Store; readonly isInSyncOn: (partition: string, group: number) => boolean },
+  groups: readonly PackedGroup[],
+  withRecords: boolean,
+): PackedKeyResponses {
+  const keyCount = groups.reduce((sum, { ends }) => sum + ends.length, 0);
+  if (keyCount > LIMITS.rangesMax)
+    throw new MendlogError('TOO_LARGE', `${keyCount} keys are over the limit of ${LIMITS.rangesMax}`);
+  const trimmedTo = groups.map(({ partition }) => store.trimmedTo(partition));
+  const purgedTo = groups.map(({ partition }) => store.purgedTo(partition));
+  const bytesMax = withRecords ? FRAMES_BYTES_MAX : 0;
+  const inSync = groups.map(({ partition }, g) => isInSyncOn(partition, g));
+  if (inSync.every(Boolean)) {
+    const { states, frames } = store.keyHoldings(groups, bytesMax);
+    return { states, trimmedTo, purgedTo, frames: frames.map((frame) => frame ?? NO_FRAME) };
+  }
+  const held = store.keyHoldings(
+    groups.filter((_, g) => inSync[g]),
+    bytesMax,
+  );
+  const states: Uint8Array[] = [];
+  const frames: Uint8Array[] = [];
+  let at = 0;
+  for (const [g, { ends }] of groups.entries()) {
+    if (inSync[g] !== true) states.push(packKeyStates(Array.from(ends, (): KeyState => 'no vote')));
+    else states.push(held.states.subarray(at * KEY_CLAIM_BYTES, (at + ends.length) * KEY_CLAIM_BYTES));
+    for (let i = 0; withRecords && i < ends.length; i++)
+      frames.push((inSync[g] === true ? held.frames[at + i] : undefined) ?? NO_FRAME);
+    if (inSync[g] === true) at += ends.length;
+  }
+  return { states: Buffer.concat(states), trimmedTo, purgedTo, frames };
+}
+
+/** Throws BAD_REQUEST if the engine cannot list keys. */
+export function keysIn(store: Store, partition: string, range: KeyRange): RecordKey[] {
+  if (store.listKeys !== undefined) return store.listKeys(partition, range);
+  throw new MendlogError('BAD_REQUEST', 'the storage engine cannot list keys: it lacks listKeys()');
+}
+
+const NO_FRAME = new Uint8Array(0);
+/** Frames beyond this limit are omitted and requested again. */
+const FRAMES_BYTES_MAX = LIMITS.messageBytesMax / 4;
+
+/** Throws MALFORMED if the responses do not match the queries. */
+export function unpackKeyResponses(queries: readonly KeyQuery[], packed: PackedKeyResponses): KeyResponses {
+  const states = unpackKeyStates(packed.states, queries.length);
+  let group = -1;
+  const groupOf = queries.map(({ partition }, i) => {
+    if (i === 0 || queries[i - 1]?.partition !== partition) group++;
+    return group;
+  });
+  const trimmedTo = groupOf.map((of) => packed.trimmedTo[of] ?? 0);
+  const purgedTo = groupOf.map((of) => packed.purgedTo[of] ?? 0);
+  const frames = queries.map((_, i) => {
+    const frame = packed.frames[i];
+    return frame === undefined || frame.length === 0 ? undefined : frame;
+  });
+  return { states, trimmedTo, purgedTo, frames };
+}

@@ -1,0 +1,97 @@
+/** The record operations of a process. A node coordinates them; a gateway forwards them to nodes. */
+
+import type { PackedGroup, RecordId, TailPage, Version, VersionRange } from '@mendlog/core';
+import type { KeyOutcome, KeyQuery, Level, WriteOptions, WriteOutcome } from '@mendlog/core/quorum';
+import type { TailEnd, TailEndQuery, TailItem, TailNodes, TailQuery } from '@mendlog/transport/tail';
+import type { RequestCaller } from './request-caller.js';
+
+/** The records of one range, in its order. */
+export interface ReadOutcome {
+  readonly frames: readonly Uint8Array[];
+  /** Where the rest of the range begins; absent if the range is complete. */
+  readonly next?: Version | undefined;
+  /** A queried replica holds records of the partition, or the partition has a catalog entry. */
+  readonly isKnown: boolean;
+  /** A replica was missing one of the records and has been repaired. */
+  readonly repaired: boolean;
+}
+
+/** A window of coordinator timestamps, both ends included. */
+interface TimeRange {
+  readonly fromMs?: number | undefined;
+  readonly toMs?: number | undefined;
+}
+
+export interface EntriesRange {
+  readonly prefix: string;
+  /** Exclusive. */
+  readonly after?: string | undefined;
+  /** How many keys to examine, including deleted ones. */
+  readonly limit: number;
+  /** Keys that are not read, because they are known to be lost. */
+  readonly except?: readonly string[] | undefined;
+  /** Keeps only the records above this counter or written after this time. */
+  readonly since?: { readonly counter: number; readonly timeMs: number } | undefined;
+}
+
+export interface EntriesPage {
+  /** The records of live keys, in the order of the keys' UTF-8 bytes. */
+  readonly frames: readonly Uint8Array[];
+  /** The `after` of the next page; absent on the last. */
+  readonly next?: string | undefined;
+}
+
+/** Defaults to the partition's level, then to that of the coordinating node. */
+export type RequestedLevel = Level | undefined;
+
+/** A page with the partition's watermarks at the time it was read. */
+export interface TailedPage extends Omit<TailPage, 'unreadable'>, Pick<TailItem, 'lost' | 'rewrites'> {
+  readonly trimmedTo: number;
+  readonly purgedTo: number;
+}
+
+export interface RecordService {
+  /** True if the cluster consists of this process, so that no other node can fail during a write. */
+  readonly isStandalone: boolean;
+  /** Groups of drafts; one outcome for each, in order. */
+  write(
+    groups: readonly PackedGroup[],
+    options: WriteOptions,
+    caller?: RequestCaller,
+  ): Promise<WriteOutcome[]>;
+  /** One outcome for each key, in order. */
+  readKeys(
+    queries: readonly KeyQuery[],
+    level: RequestedLevel,
+    caller?: RequestCaller,
+  ): Promise<KeyOutcome[]>;
+  /** One outcome for each id, in order; it has no frame if the record does not exist. */
+  read(
+    partition: string,
+    ids: readonly RecordId[],
+    level: RequestedLevel,
+    caller?: RequestCaller,
+  ): Promise<ReadOutcome[]>;
+  scan(
+    partition: string,
+    range: VersionRange & { time?: TimeRange | undefined },
+    level: RequestedLevel,
+    caller?: RequestCaller,
+  ): Promise<ReadOutcome>;
+  entries(
+    partition: string,
+    range: EntriesRange,
+    level: RequestedLevel,
+    caller?: RequestCaller,
+  ): Promise<EntriesPage>;
+
+  /**
+   * Yields pages of records in their order of arrival at this node, until the signal aborts. Throws
+   * NOT_REPLICA, OVERLOADED, or BAD_REQUEST for a cursor from another store.
+   */
+  tail(query: TailQuery, signal: AbortSignal | undefined): AsyncGenerator<TailedPage, void, undefined>;
+  /** Rejects with NOT_REPLICA. */
+  tailEnd(query: TailEndQuery): Promise<TailEnd>;
+  /** The nodes through which this process follows a partition for a subscriber. */
+  tailNodes(partition: string): TailNodes;
+}

@@ -1,0 +1,119 @@
+/** The caller of a request: its identity, its cancellation, and the deadline for calls made on its behalf. */
+
+import { setMaxListeners } from 'node:events';
+import { type Caller, requestAbandoned } from '@mendlog/core/quorum';
+import type { Clock } from '@mendlog/transport/runtime';
+import type { TailItem, TailQuery } from '@mendlog/transport/tail';
+import { type Identity, OWNER } from './identity.js';
+
+/** How a transport reports that the caller has stopped waiting. */
+export interface CallerAbandonment {
+  readonly isAbandoned: boolean;
+  /** Aborts when the caller stops waiting, if the transport can detect that. May be created lazily. */
+  readonly signal: AbortSignal | undefined;
+}
+
+export type OpenPages = (query: TailQuery, signal: AbortSignal | undefined) => AsyncIterable<TailItem>;
+
+/** Reads a tail's pages as fast as the caller's connection takes them. It may open the tail repeatedly. */
+export type TailPacing = (
+  open: OpenPages,
+  query: TailQuery,
+  signal: AbortSignal | undefined,
+) => AsyncIterable<TailItem>;
+
+const UNPACED: TailPacing = (open, query, signal) => open(query, signal);
+
+export class RequestCaller implements Caller {
+  /** The clock that the deadline refers to. */
+  readonly clock: Clock;
+  readonly abandonment: CallerAbandonment | undefined;
+  readonly deadlineMs: number;
+  /** Defaults to this process itself. */
+  readonly identity: Identity;
+  /** The parent span of the request. */
+  readonly traceparent: string | undefined;
+  readonly paced: TailPacing;
+
+  /**
+   * `abandonment` is undefined if cancellation cannot be detected. The deadline is a time on `clock`, or
+   * Infinity if the caller waits as long as the node allows.
+   */
+  constructor(
+    abandonment: CallerAbandonment | undefined,
+    deadlineMs: number,
+    {
+      clock,
+      identity = OWNER,
+      traceparent,
+      paced = UNPACED,
+    }: {
+      clock: Clock;
+      identity?: Identity;
+      traceparent?: string | undefined;
+      paced?: TailPacing | undefined;
+    },
+  ) {
+    this.clock = clock;
+    this.abandonment = abandonment;
+    this.deadlineMs = deadlineMs;
+    this.identity = identity;
+    this.traceparent = traceparent;
+    this.paced = paced;
+  }
+
+  /** Aborts when the caller stops waiting, if detectable. May be created lazily: read it only if needed. */
+  get signal(): AbortSignal | undefined {
+    return this.abandonment?.signal;
+  }
+
+  get isCancelled(): boolean {
+    return this.abandonment?.isAbandoned === true || this.clock.now() >= this.deadlineMs;
+  }
+}
+
+/** For a request that already has an abort signal. */
+export function abandonmentOf(signal: AbortSignal): CallerAbandonment {
+  // The calls of a batch or a WebSocket share the signal.
+  setMaxListeners(0, signal);
+  return {
+    signal,
+    get isAbandoned() {
+      return signal.aborted;
+    },
+  };
+}
+
+/** A caller inside this process that neither cancels nor has a deadline. */
+export const LOCAL_CALLER = new RequestCaller(undefined, Number.POSITIVE_INFINITY, {
+  clock: { now: () => 0 },
+});
+
+/** The time until the deadline, capped at `mostMs`. Throws REQUEST_TIMEOUT if the deadline has passed. */
+export function timeLeftMs(clock: Clock, deadlineMs: number, mostMs: number): number {
+  const leftMs = deadlineMs - clock.now();
+  if (leftMs <= 0) throw requestAbandoned();
+  return Math.min(leftMs, mostMs);
+}
+
+interface ForwardOptions {
+  readonly signal?: AbortSignal;
+  /** If omitted, the connection's own timeout applies. */
+  readonly timeoutMs?: number;
+  readonly traceparent?: string | undefined;
+}
+
+/** Propagates a caller's deadline, signal and trace to an RPC. Throws REQUEST_TIMEOUT if it has cancelled. */
+export function forwardedFor(caller: RequestCaller): ForwardOptions {
+  if (caller.isCancelled) throw requestAbandoned();
+  const { signal, deadlineMs, traceparent } = caller;
+  // Each forwarded call adds a listener. Their number is bounded, but Node.js would warn of a leak.
+  if (signal !== undefined) setMaxListeners(0, signal);
+  return {
+    traceparent,
+    ...(signal === undefined ? {} : { signal }),
+    ...(deadlineMs === Number.POSITIVE_INFINITY
+      ? {}
+      : { timeoutMs: timeLeftMs(caller.clock, deadlineMs, Number.POSITIVE_INFINITY) }),
+  };
+}

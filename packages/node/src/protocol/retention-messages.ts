@@ -1,0 +1,83 @@
+/** Retention rules, and what nodes ask each other in order to apply them. */
+
+import { LIMITS } from '@mendlog/core';
+import { isPartitionPattern } from '@mendlog/core/cluster';
+import type { Slice } from '@mendlog/core/logs';
+import { z } from 'zod';
+import { Counter, PartitionId } from './schemas.js';
+
+export const RulePattern = z
+  .string()
+  .refine(isPartitionPattern, { error: 'expected a partition name, or a prefix followed by *, such as app*' })
+  .meta({ pattern: '^(\\*|[A-Za-z0-9._-]{1,200}\\*?)$', examples: ['app*'] });
+
+export const RuleShape = z.strictObject({
+  pattern: RulePattern,
+  /** Records that were written longer ago than this are trimmed. */
+  maxAgeMs: z.int().min(1).optional(),
+  /** The compressed size of one copy of all the rule's partitions together. */
+  maxTotalBytes: z.int().min(1).optional(),
+});
+
+export const SIZES_PAGE_MAX = 1000;
+/** Partitions per request for slices or deletions. */
+export const SURVEYED_MAX = 32;
+
+export const SizesRequest = z.object({
+  patterns: z.array(RulePattern).max(LIMITS.retentionRulesMax),
+  after: z.string().max(500),
+  limit: z.int().min(1).max(SIZES_PAGE_MAX),
+  /** Compresses the latest records first, so that they are counted. */
+  checkpoints: z.boolean(),
+});
+export type SizesRequest = z.infer<typeof SizesRequest>;
+
+export interface ReplicaSize {
+  readonly partition: string;
+  readonly storedBytes: number;
+  readonly trimmedTo: number;
+  readonly head: number;
+}
+
+const PartitionRange = z.object({ partition: PartitionId, from: Counter, to: Counter });
+
+export const SlicesRequest = z.object({
+  ranges: z.array(PartitionRange).max(SURVEYED_MAX),
+  limitBytes: z.int().min(1),
+  slicesMin: z.int().min(1).max(256),
+});
+export type SlicesRequest = z.infer<typeof SlicesRequest>;
+
+export interface ReplicaSlices {
+  readonly slices: Slice[];
+  /** The slices end before a live key. */
+  readonly isHeldByKey: boolean;
+}
+
+/** Within these counters, a record has expired if it is at or below `sizeCut`, or was written before `beforeMs`. */
+export const Expiry = PartitionRange.extend({ sizeCut: Counter, beforeMs: z.number().optional() });
+export type Expiry = z.infer<typeof Expiry>;
+
+/** With `fence`, the replica first refuses further writes up to `to`. See Store.fence(). */
+export const ClearanceRequest = Expiry.extend({ fence: z.object({ purgedTo: Counter }).optional() });
+export type ClearanceRequest = z.infer<typeof ClearanceRequest>;
+
+export interface Clearance {
+  /** The replica has nothing up to here that must be kept. */
+  readonly to: number;
+  /** The next record has expired, but is the current value of a key. */
+  readonly isHeldByKey: boolean;
+  readonly hasKeys: boolean;
+  readonly purgedTo: number;
+  readonly isFenced: boolean;
+}
+
+export interface Deletion {
+  readonly partitionId: string;
+  readonly records: number;
+  readonly storedBytes: number;
+  readonly deletedRecords: number;
+  readonly deletedBytes: number;
+  /** The records from the oldest live key on, which no rule deletes. */
+  readonly heldBackRecords: number;
+}

@@ -1,0 +1,120 @@
+/** Schemas shared by several groups of RPCs. */
+
+import { LIMITS, ORIGIN_PATTERN, PARTITION_NAME_PATTERN } from '@mendlog/core';
+import { CONSUMER_NAME_PATTERN, CONSUMER_NAME_RULE } from '@mendlog/core/logs';
+import { CONSISTENCY_LEVELS, WRITE_LEVELS, WRITE_ORDERS } from '@mendlog/core/quorum';
+import { z } from 'zod';
+
+/** For RPCs without input: any value is ignored. */
+export const NoInput = z.custom<void>();
+
+export const PartitionId = z
+  .string()
+  .regex(
+    PARTITION_NAME_PATTERN,
+    'a partition name must have 1 to 200 of the characters A-Z a-z 0-9 . _ - and cannot be . or ..',
+  )
+  .meta({ examples: ['partition-1'] });
+export const ConsumerName = z
+  .string()
+  .regex(CONSUMER_NAME_PATTERN, CONSUMER_NAME_RULE)
+  .meta({ examples: ['billing'] });
+export const PartitionInput = z.strictObject({ partitionId: PartitionId });
+export const Level = z.enum(CONSISTENCY_LEVELS);
+export const WriteLevel = z.enum(WRITE_LEVELS);
+/** A counter or version, parsed by core, which also accepts 16 digits up to 2^53 - 1, unlike the pattern. */
+export const RecordIdText = z
+  .string()
+  .max(40)
+  .meta({ pattern: '^(0|[1-9][0-9]{0,14})(-[0-9a-f][0-9a-hjkmnp-tv-z]{12})?$', examples: ['1'] });
+export const NodeId = z.string().min(1).max(100);
+/** Nodes that could not be reached, so their data is missing from the response. */
+export const Unreachable = z.array(NodeId).optional();
+export const Counter = z.int().min(0);
+export const VersionText = z.string();
+export const ReplicationFactor = z.int().min(1).max(100);
+
+const LIMIT_WANTED = 'expected a whole number from 1 to 1000';
+/** A query string must give decimal digits only, so that '' is not read as 0, nor '0x10' as 16. */
+export const PageLimit = z.preprocess(
+  (value) => (typeof value === 'string' && /^[1-9][0-9]{0,3}$/.test(value) ? Number(value) : value),
+  z.int(LIMIT_WANTED).min(1, LIMIT_WANTED).max(1000, LIMIT_WANTED),
+);
+export const PageInput = z.strictObject({
+  limit: PageLimit.default(100),
+  cursor: z.string().max(500).optional(),
+});
+
+/** For binary RPCs: packed groups, listings and rows as core encodes them. */
+export const Bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array, {
+  error: 'expected bytes: this procedure requires a binary connection',
+});
+export const VersionShape = z.object({ counter: Counter, origin: z.string().regex(ORIGIN_PATTERN) });
+export const RangeShape = z.object({
+  from: VersionShape,
+  to: VersionShape,
+  limit: z.int().min(1).max(LIMITS.batchRecordsMax),
+  descending: z.boolean().default(false),
+});
+
+const Replicas = z.int().min(1).max(100);
+
+/** A named level, or how many replicas must respond to a read (`r`) and flush a write (`w`). */
+export const AnyLevel = z.union([Level, z.strictObject({ r: Replicas, w: Replicas })], {
+  error: `expected one of ${CONSISTENCY_LEVELS.join(', ')}, or { r, w } with numbers of replicas`,
+});
+
+const AnyWriteLevel = z.union([WriteLevel, z.strictObject({ r: Replicas, w: Replicas })], {
+  error: `expected one of ${WRITE_LEVELS.join(', ')}, or { r, w } with numbers of replicas`,
+});
+
+/** Groups of drafts, which are frames without a version. */
+export const BatchWriteInput = z.object({
+  packed: Bytes,
+  consistency: AnyWriteLevel.optional(),
+  order: z.enum(WRITE_ORDERS).optional(),
+  /** Set by a gateway or node that forwards a token's write. */
+  byToken: z.boolean().optional(),
+});
+
+export const RetentionShape = z
+  .strictObject({
+    /** Records older than this are trimmed, by the timestamp of the coordinator that wrote them. */
+    maxAgeMs: z.int().min(1).optional(),
+    maxRecords: z.int().min(0).optional(),
+    maxBytes: z.int().min(0).optional(),
+  })
+  .refine((limits) => Object.keys(limits).length > 0, { error: 'specify at least one limit' })
+  .meta({ minProperties: 1 });
+
+/** Whether the zone exists is checked where it is set, because the nodes' zone databases may differ. */
+export const TimeZoneName = z
+  .string()
+  .refine(({ length }) => length > 0 && length <= 64, 'expected a time zone such as Europe/Berlin')
+  .meta({ format: 'time-zone', examples: ['Europe/Berlin'] });
+
+/** Omitted settings use the cluster's default. */
+export const partitionSettings = {
+  consistency: Level.optional(),
+  retention: RetentionShape.optional(),
+  /** Retention and purges remove only what this consumer has handled. */
+  waitFor: ConsumerName.optional(),
+  /** The zone of log times that state none. It stays if it is omitted. */
+  timeZone: TimeZoneName.optional(),
+};
+
+const { maxAgeMs, maxRecords, maxBytes } = RetentionShape.shape;
+
+/** Omitted settings and limits stay as they are, and null removes one. */
+export const SettingsPatchShape = z.strictObject({
+  consistency: Level.nullish(),
+  retention: z
+    .strictObject({
+      maxAgeMs: maxAgeMs.nullable(),
+      maxRecords: maxRecords.nullable(),
+      maxBytes: maxBytes.nullable(),
+    })
+    .nullish(),
+  waitFor: ConsumerName.nullish(),
+  timeZone: TimeZoneName.nullish(),
+});

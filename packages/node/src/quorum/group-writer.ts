@@ -1,0 +1,137 @@
+/**
+ * Writes groups of records for callers that have no append keys of their own, such as HTTP senders. Appends
+ * get their keys here, and a group whose outcome is unknown is sent again under the same keys, so that one
+ * copy remains (core/src/coordination/append-deduplication.ts).
+ */
+import {
+  appendKeyOf,
+  type Backoff,
+  backoffMs,
+  type Draft,
+  decodePacked,
+  draftOf,
+  type ErrorCode,
+  encodeDrafts,
+  LIMITS,
+  MendlogError,
+  newAppendDrafts,
+  toMendlogError,
+} from '@mendlog/core';
+import type { WriteLevel, WriteOutcome } from '@mendlog/core/quorum';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { RecordService } from '../protocol/record-service.js';
+import type { RequestCaller } from '../protocol/request-caller.js';
+
+export type WrittenGroup = Extract<WriteOutcome, { ok: true }>;
+
+export interface GroupOptions {
+  readonly partition: string;
+  readonly level: WriteLevel | undefined;
+  readonly caller: RequestCaller;
+  /** Also retries OVERLOADED. A log sender would drop its body, or repeat the part that is stored. */
+  readonly waitsForCapacity?: boolean;
+}
+
+export const SENDS_MAX = 8;
+/** No attempt starts later than this after the first. Common senders give up after 10 s. */
+const RETRY_WINDOW_MS = 6000;
+/** Batches of more records than this wait for one another. */
+const SMALL_BATCH_RECORDS = 256;
+const BATCH_WAIT_MS_MAX = 10_000;
+const PAUSE: Backoff = { firstMs: 50, maxMs: 1000 };
+/** The attempt may have been stored. */
+const UNKNOWN: readonly ErrorCode[] = ['WRITE_TIMEOUT', 'CONNECTION_LOST'];
+/** Nothing was stored, and the next attempt gets another coordinator or a higher version. */
+const TRANSIENT: readonly ErrorCode[] = ['UNREACHABLE', 'CLOSED', 'TRIMMED', 'FENCED'];
+
+export class GroupWriter {
+  readonly #runtime: Runtime;
+  readonly #service: Pick<RecordService, 'write' | 'isStandalone'>;
+  /** By partition, the ends of its latest large batches. */
+  readonly #batches = new Map<string, Promise<unknown>[]>();
+
+  constructor(runtime: Runtime, service: Pick<RecordService, 'write' | 'isStandalone'>) {
+    this.#runtime = runtime;
+    this.#service = service;
+  }
+
+  /** Writes all drafts or none, in one attempt. */
+  async write(drafts: readonly Draft[], { partition, level, caller }: GroupOptions): Promise<WrittenGroup> {
+    const groups = decodePacked(encodeDrafts([{ partition, drafts, floor: 0 }]));
+    const [outcome] = await this.#service.write(groups, { level }, caller);
+    if (outcome === undefined) throw new MendlogError('INTERNAL', 'a write had no outcome');
+    if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
+    return outcome;
+  }
+
+  /**
+   * Like append(), but a partition has only as many large batches in flight as its coordinator commits at once.
+   * More would all be in doubt if it died, and a retried key that later keys have overtaken is slow to index.
+   */
+  appendBatch(values: readonly Uint8Array[], options: GroupOptions): Promise<WrittenGroup> {
+    if (values.length <= SMALL_BATCH_RECORDS || this.#service.isStandalone)
+      return this.append(values, options);
+    const { partition } = options;
+    const latest = this.#batches.get(partition) ?? [];
+    const endMs = this.#runtime.now() + BATCH_WAIT_MS_MAX;
+    const written = Promise.resolve(latest.length < LIMITS.groupCommitsMax ? undefined : latest.shift()).then(
+      () => {
+        if (this.#runtime.now() < endMs) return this.append(values, options);
+        throw new MendlogError('OVERLOADED', `too many batches are waiting for ${partition}; retry later`);
+      },
+    );
+    const ended = Promise.allSettled([written, ...latest]).then(() => {
+      if (latest.at(-1) === ended) this.#batches.delete(partition);
+    });
+    latest.push(ended);
+    this.#batches.set(partition, latest);
+    return written;
+  }
+
+  /** Appends all values or none. Rejects with WRITE_TIMEOUT or CONNECTION_LOST if it remains unknown which. */
+  async append(values: readonly Uint8Array[], options: GroupOptions): Promise<WrittenGroup> {
+    const runtime = this.#runtime;
+    // Keys cost disk space, and a lone node has no other node's failure to recover from.
+    const hasKeys = !this.#service.isStandalone;
+    const first = hasKeys
+      ? newAppendDrafts(runtime, options.partition, values)
+      : values.map((value) => draftOf({ value }));
+    const endMs = runtime.now() + RETRY_WINDOW_MS;
+    let unknown: MendlogError | undefined;
+    let attempts = 0;
+    let attempt = 0;
+    for (let sends = 1; ; sends++) {
+      const drafts =
+        attempt === 0
+          ? first
+          : first.map((draft) =>
+              draftOf({ value: draft.value, append: { id: appendKeyOf(draft), attempt } }),
+            );
+      try {
+        return await this.write(drafts, options);
+      } catch (thrown) {
+        const error = toMendlogError(thrown);
+        const { lookupError } = error.details;
+        if (UNKNOWN.includes(error.code)) {
+          unknown = error;
+          if (lookupError === undefined) attempts++;
+        }
+        // Without a majority there is no lookup, but a level below it can still be met. Attempt 0 needs no
+        // lookup, and its keys still leave one copy.
+        attempt = lookupError === 'UNAVAILABLE' ? 0 : attempts;
+        const mayRetry = unknown === undefined ? isTransient(error, options) : hasKeys;
+        if (!mayRetry || sends >= SENDS_MAX || runtime.now() >= endMs || options.caller.isCancelled)
+          throw unknown ?? error;
+        await runtime.pause(backoffMs(PAUSE, sends, runtime.random()));
+      }
+    }
+  }
+}
+
+function isTransient({ code, details }: MendlogError, { waitsForCapacity = false }: GroupOptions): boolean {
+  if (code === 'OVERLOADED') return waitsForCapacity;
+  if (code !== 'UNAVAILABLE') return TRANSIENT.includes(code);
+  // A counter round lists the recovering replicas. If there are none, it failed for want of a response.
+  const { withoutVote, missing } = details;
+  return Array.isArray(withoutVote) ? withoutVote.length === 0 : missing === undefined;
+}

@@ -1,0 +1,111 @@
+/** The I/O ports of core's key reads: requests to replicas, read repair and timers. */
+
+import { encodePacked, type Store } from '@mendlog/core';
+import {
+  type Coordinator,
+  type KeyReadPorts,
+  type KeyRequest,
+  type KeyResponses,
+  packKeyQueries,
+} from '@mendlog/core/quorum';
+import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { Log } from '../common/log.js';
+import type { Peers } from '../peers/peers.js';
+import type { Placement } from '../peers/placement.js';
+import type { ReplicationMetrics } from '../ports/metrics.js';
+import { lookUpKeys, unpackKeyResponses } from '../protocol/key-lookup.js';
+import { timeLeftMs } from '../protocol/request-caller.js';
+import { sendReadRepair } from '../repair/read-repair.js';
+import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
+import type { TracedWork } from './traced-work.js';
+
+export interface KeyReadAdapterOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo' | 'view'>;
+  readonly placement: Pick<Placement, 'replicaSet' | 'counted'>;
+  readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn' | 'isInSyncHere'>;
+  readonly metrics: Pick<ReplicationMetrics, 'readRepair'>;
+  readonly log: Log;
+  readonly readTimeoutMs: number;
+  readonly traced: TracedWork;
+}
+
+/** The interval at which a slow read is checked again. */
+const RECHECK_MS = 50;
+
+type Reads = Coordinator['reads'];
+
+/** `reads` is a getter, because the state machine is created after its ports. */
+export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads): KeyReadPorts {
+  const { store, peers, runtime, placement, recovery, metrics, log, readTimeoutMs, traced } = options;
+  const running = new Map<number, Timer>();
+  const opts = { timeoutMs: readTimeoutMs };
+
+  const fetchKeys = async (
+    node: string,
+    { questions, withRecords, replicas, deadlineMs }: KeyRequest,
+    traceparent: string | undefined,
+  ): Promise<KeyResponses> => {
+    const groups = packKeyQueries(questions);
+    const counted = placement.counted(replicas);
+    if (node === peers.self) {
+      const here = { store, isInSyncOn: (partition: string) => recovery.isInSyncHere(partition, counted) };
+      return unpackKeyResponses(questions, lookUpKeys(here, groups, withRecords));
+    }
+    const { keys } = peers.connectionTo(node).call.peer;
+    const input = { packed: encodePacked(groups), withRecords, replicas: groups.map(() => counted) };
+    const timeoutMs = timeLeftMs(runtime, deadlineMs, readTimeoutMs);
+    return unpackKeyResponses(questions, await keys.query(input, { timeoutMs, traceparent }));
+  };
+  const failed = (ask: number, node: string, error: unknown) => {
+    log.debug('a replica failed during a key read', { node, error });
+    reads().failed(ask);
+  };
+
+  return {
+    self: peers.self,
+    replicaSet: (partition) => placement.replicaSet(partition),
+    isAlive: (node) => peers.isAlive(node),
+    isInSyncOn: (partition, node) => recovery.isInSyncOn(partition, node),
+    elapsedMs: () => runtime.now(),
+    schedule: () => void runtime.setImmediate(() => reads().pump()),
+    startTimers(round, { lateAfterMs, deadlineMs }) {
+      const endMs = Math.min(runtime.now() + readTimeoutMs, deadlineMs);
+      const set = (ms: number, run: () => void) => running.set(round, runtime.setTimeout(run, ms));
+      const wait = (lateMs: number) => {
+        const leftMs = endMs - runtime.now();
+        if (leftMs <= lateMs) set(leftMs, () => reads().timeUp(round));
+        else
+          set(lateMs, () => {
+            wait(RECHECK_MS);
+            reads().isSlow(round);
+          });
+      };
+      wait(Math.min(lateAfterMs, readTimeoutMs / 2));
+    },
+    stopTimers(round) {
+      runtime.clearTimeout(running.get(round));
+      running.delete(round);
+    },
+    ask(ask, node, what) {
+      const work = { node, parts: () => what.questions };
+      traced
+        .run('read', work, (traceparent) => fetchKeys(node, what, traceparent))
+        .then(
+          (responses) => reads().answered(ask, responses),
+          (error: unknown) => failed(ask, node, error),
+        );
+    },
+    give(ask, node, groups, found) {
+      metrics.readRepair();
+      const work = { node, parts: () => found.map(({ question }) => question) };
+      traced
+        .run('repair', work, () => sendReadRepair(options, { node, groups }, opts))
+        .then(
+          () => reads().given(ask),
+          (error: unknown) => failed(ask, node, error),
+        );
+    },
+  };
+}

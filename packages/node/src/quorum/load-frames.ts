@@ -1,0 +1,65 @@
+/**
+ * Stores records that already have versions, from a backup or an export. They obey trims and fences like any write.
+ * A replica that misses them gets them by anti-entropy.
+ */
+import {
+  type ApplyResult,
+  encodePacked,
+  MendlogError,
+  type PackedGroup,
+  packItems,
+  type Store,
+} from '@mendlog/core';
+import { majorityOf } from '@mendlog/core/quorum';
+import type { Peers } from '../peers/peers.js';
+import type { Placement } from '../peers/placement.js';
+
+interface LoadParts {
+  readonly store: Store;
+  readonly peers: Peers;
+  readonly placement: Placement;
+  readonly placedWrites: { apply(groups: readonly PackedGroup[], hints: []): Promise<ApplyResult> };
+}
+
+/** Safe to repeat. Rejects with UNAVAILABLE, or with a replica's error if fewer than a majority have flushed them. */
+export function loadFrames(
+  { store, peers, placement, placedWrites }: LoadParts,
+  partition: string,
+  frames: readonly Uint8Array[],
+): Promise<{ added: number; trimmedTo: number; fencedTo: number }> {
+  const groups = [packItems(partition, frames)];
+  const storeAt = async (node: string, epoch: number): Promise<ApplyResult> => {
+    const peer = node === peers.self ? undefined : peers.connectionTo(node).call.peer;
+    const result = await (peer === undefined
+      ? peers.view.within(epoch, () => placedWrites.apply(groups, []))
+      : peer.store.mutate({
+          packed: encodePacked(groups),
+          replicas: [placement.replicasCounted(partition)],
+        }));
+    const [refusal] = result.fenced;
+    if (refusal === undefined) return result;
+    // A replica that disagrees on the placement reports a fence that it does not have.
+    const { fencedTo = 0 } =
+      (peer === undefined ? store.summary(partition) : await peer.purgeDigest.query({ partition })) ?? {};
+    if (fencedTo >= refusal.fencedTo) return result;
+    throw new MendlogError('UNAVAILABLE', `the replicas of ${partition} are still being decided`);
+  };
+  return peers.view.retried(async (epoch) => {
+    const replicas = placement.replicaSet(partition);
+    const live = replicas.filter((node) => peers.isAlive(node));
+    const needed = majorityOf(replicas);
+    if (live.length < needed)
+      throw new MendlogError('UNAVAILABLE', `too few replicas of ${partition} are up`);
+    const outcomes = await Promise.allSettled(live.map((node) => storeAt(node, epoch)));
+    const results = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []));
+    if (results.length < needed) throw outcomes.find((outcome) => outcome.status === 'rejected')?.reason;
+    peers.view.expect(epoch);
+    const highest = (of: (result: ApplyResult) => number | undefined) =>
+      Math.max(...results.map((result) => of(result) ?? 0));
+    return {
+      added: highest(({ added }) => added),
+      trimmedTo: highest(({ trimmed }) => trimmed[0]?.trimmedTo),
+      fencedTo: highest(({ fenced, purged }) => fenced[0]?.fencedTo ?? purged[0]?.purgedTo),
+    };
+  });
+}

@@ -1,0 +1,200 @@
+/** Queries a partition's replicas for metadata, without reading or repairing records. */
+
+import {
+  type ErrorCode,
+  type KeyPage,
+  type KeyRange,
+  LIMITS,
+  type Listing,
+  MendlogError,
+  mergeKeyPages,
+  type RecordKey,
+  type Store,
+  type TimeWindow,
+  toMendlogError,
+  VERSION_HIGHEST,
+  VERSION_LOWEST,
+  type VersionRange,
+} from '@mendlog/core';
+import { type Level, type ReplicaSet, requestAbandoned, responsesNeeded } from '@mendlog/core/quorum';
+import { type Confirmations, type Outline, type OutlineRequest, outlineOf } from '@mendlog/query';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { PeerConnection, Peers } from '../peers/peers.js';
+import type { Placement } from '../peers/placement.js';
+import { keysIn } from '../protocol/key-lookup.js';
+import type { RequestedLevel } from '../protocol/record-service.js';
+import { LOCAL_CALLER, type RequestCaller, timeLeftMs } from '../protocol/request-caller.js';
+import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
+import { mergeTimeRanges, type ReplicaTimeRanges, timeRangesOf } from './time-ranges.js';
+
+export interface PartitionSurveyOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo' | 'view'>;
+  readonly placement: Pick<Placement, 'replicaSet' | 'replicasCounted'>;
+  readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;
+  readonly levelOf: (partition: string, level: RequestedLevel) => Level;
+  readonly readTimeoutMs: number;
+}
+
+interface CallOptions {
+  readonly timeoutMs: number;
+}
+
+interface SurveyRequest<Result> {
+  readonly here: () => Result;
+  readonly there: (call: PeerConnection['call'], replicas: number, opts: CallOptions) => Promise<Result>;
+  /** The number of responses needed, given the number of usable replicas. */
+  readonly needed: (replicas: ReplicaSet, usable: number) => number;
+  readonly caller?: RequestCaller;
+}
+
+const ANY_RECORD: VersionRange = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1 };
+
+export class PartitionSurvey {
+  readonly #options: PartitionSurveyOptions;
+
+  constructor(options: PartitionSurveyOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Returns counter ranges that cover all records in a time window, on as many replicas as the level
+   * requires. Rejects with UNAVAILABLE or READ_TIMEOUT.
+   */
+  async timeRanges(
+    partition: string,
+    { time, from }: { time: TimeWindow; from: number },
+    level: RequestedLevel,
+    caller: RequestCaller = LOCAL_CALLER,
+  ): Promise<ReplicaTimeRanges> {
+    const { store, levelOf } = this.#options;
+    const limit = LIMITS.rangesMax;
+    const responses = await this.#collect<ReplicaTimeRanges>(partition, {
+      here: () => timeRangesOf(store, partition, { time, from, limit }),
+      there: ({ peer }, replicas, opts) =>
+        peer.timeRanges.query({ partition, replicas, ...time, from, limit }, opts),
+      needed: (replicas) => responsesNeeded(levelOf(partition, level), replicas),
+      caller,
+    });
+    return mergeTimeRanges([...responses.values()]);
+  }
+
+  /** The outlines of as many replicas as the level requires, by node. Rejects like timeRanges(). */
+  outlines(
+    request: OutlineRequest,
+    level: RequestedLevel,
+    caller: RequestCaller,
+  ): Promise<Map<string, Outline>> {
+    const { store, levelOf } = this.#options;
+    const { partition } = request;
+    return this.#collect<Outline>(partition, {
+      here: () => outlineOf(store, request),
+      there: ({ peer }, replicas, opts) => peer.outline.query({ ...request, replicas }, opts),
+      needed: (replicas) => responsesNeeded(levelOf(partition, level), replicas),
+      caller,
+    });
+  }
+
+  /** How many replicas have responded to a read that succeeds at this level. */
+  confirmations(partition: string, level: RequestedLevel): Confirmations {
+    const { placement, levelOf } = this.#options;
+    const replicas = placement.replicaSet(partition);
+    return { confirmed: responsesNeeded(levelOf(partition, level), replicas), total: replicas.length };
+  }
+
+  /** The first put keys that any of as many replicas as the level requires knows. Rejects like timeRanges(). */
+  async keys(
+    partition: string,
+    range: KeyRange,
+    level: RequestedLevel,
+    caller: RequestCaller,
+  ): Promise<KeyPage> {
+    const { store, levelOf } = this.#options;
+    // An engine that cannot list keys must not pass for a slow replica.
+    if (store.listKeys === undefined) keysIn(store, partition, range);
+    const responses = await this.#collect<readonly RecordKey[]>(partition, {
+      here: () => keysIn(store, partition, range),
+      there: async ({ peer }, replicas, opts) =>
+        (await peer.listKeys.query({ partition, replicas, range }, opts)).keys,
+      needed: (replicas) => responsesNeeded(levelOf(partition, level), replicas),
+      caller,
+    });
+    return mergeKeyPages([...responses.values()], range.limit);
+  }
+
+  /** Whether any live replica has records (needs a quorum). Rejects with UNAVAILABLE or READ_TIMEOUT. */
+  async isKnown(partition: string): Promise<boolean> {
+    const { store } = this.#options;
+    const responses = await this.#collect<Listing | undefined>(partition, {
+      here: () => store.list(partition, ANY_RECORD),
+      there: async ({ peer }, replicas, opts) =>
+        (await peer.list.query({ ranges: [{ partition, range: ANY_RECORD }], asVote: true, replicas }, opts))
+          .listings[0],
+      needed: (replicas, usable) => Math.max(responsesNeeded('QUORUM', replicas), usable),
+    });
+    const listings = [...responses.values()];
+    const heads = listings.map((listing) => listing?.head ?? 0);
+    return Math.max(...heads) > Math.max(...listings.map((listing) => listing?.trimmedTo ?? 0));
+  }
+
+  #collect<Result>(partition: string, request: SurveyRequest<Result>): Promise<Map<string, Result>> {
+    return this.#options.peers.view.retried((epoch) => this.#collectIn(epoch, partition, request));
+  }
+
+  /** Retries without the replicas that failed. Each round excludes at least one more, so it terminates. */
+  async #collectIn<Result>(
+    epoch: number,
+    partition: string,
+    { here, there, needed, caller = LOCAL_CALLER }: SurveyRequest<Result>,
+  ): Promise<Map<string, Result>> {
+    const { peers, placement, recovery, readTimeoutMs } = this.#options;
+    const replicaSet = placement.replicaSet(partition);
+    const replicas = placement.replicasCounted(partition);
+    const failed = new Map<string, ErrorCode>();
+    if (!recovery.isInSyncOn(partition, peers.self)) failed.set(peers.self, 'NO_VOTE');
+    const responses = new Map<string, Result>();
+    const callOne = async (nodeId: string): Promise<void> => {
+      const opts = { timeoutMs: timeLeftMs(this.#options.runtime, caller.deadlineMs, readTimeoutMs) };
+      responses.set(
+        nodeId,
+        nodeId === peers.self ? here() : await there(peers.connectionTo(nodeId).call, replicas, opts),
+      );
+    };
+    // Replicas that may be recovering come last; they reject with NO_VOTE if they are.
+    const rank = (nodeId: string) =>
+      responses.has(nodeId) ? 0 : nodeId === peers.self ? 1 : recovery.isInSyncOn(partition, nodeId) ? 2 : 3;
+    for (;;) {
+      if (caller.isCancelled) throw requestAbandoned();
+      peers.view.expect(epoch);
+      const usable = replicaSet.filter((nodeId) => peers.isAlive(nodeId) && !failed.has(nodeId));
+      const required = needed(replicaSet, usable.length);
+      if (usable.length < required) throw tooFew(replicaSet, { usable, needed: required, failed });
+      const left = usable
+        .sort((a, b) => rank(a) - rank(b))
+        .slice(0, required)
+        .filter((nodeId) => !responses.has(nodeId));
+      if (left.length === 0) return responses;
+      const callOrFail = (nodeId: string) =>
+        callOne(nodeId).catch((thrown: unknown) => void failed.set(nodeId, toMendlogError(thrown).code));
+      await Promise.all(left.map(callOrFail));
+    }
+  }
+}
+
+function tooFew(
+  replicaSet: readonly string[],
+  {
+    usable,
+    needed,
+    failed,
+  }: { usable: readonly string[]; needed: number; failed: ReadonlyMap<string, ErrorCode> },
+): MendlogError {
+  const missing = replicaSet.filter((nodeId) => !usable.includes(nodeId));
+  const withoutVote = missing.filter((nodeId) => failed.get(nodeId) === 'NO_VOTE');
+  const details = { needed, missing, withoutVote };
+  if ([...failed.values()].some((code) => code !== 'NO_VOTE'))
+    return new MendlogError('READ_TIMEOUT', `${missing.join(', ')} did not respond in time`, { details });
+  const message = `${needed} replicas are needed and ${missing.join(', ')} cannot be reached or are still recovering`;
+  return new MendlogError('UNAVAILABLE', message, { details });
+}

@@ -1,0 +1,125 @@
+/** The I/O ports of core's range reads: requests to replicas, read repair and timers. */
+
+import { type DigestKernel, decodeItems, type Store, toMendlogError } from '@mendlog/core';
+import type { RangeQuery, RangeReadCoordinator, RangeReadPorts, RangeResponse } from '@mendlog/core/quorum';
+import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { Log } from '../common/log.js';
+import type { Peers } from '../peers/peers.js';
+import type { Placement } from '../peers/placement.js';
+import type { ReplicationMetrics } from '../ports/metrics.js';
+import { unpackPages } from '../protocol/packed-pages.js';
+import { serveRanges } from '../protocol/range-server.js';
+import { timeLeftMs } from '../protocol/request-caller.js';
+import { sendReadRepair } from '../repair/read-repair.js';
+import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
+import type { RequestSettings } from '../settings/node-settings.js';
+
+export interface RangeReadAdapterOptions extends Pick<RequestSettings, 'readTimeoutMs' | 'readRepairChance'> {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly kernel: DigestKernel;
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo' | 'view'>;
+  readonly placement: Pick<Placement, 'replicaSet' | 'counted'>;
+  readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn' | 'expectInSync'>;
+  readonly metrics: Pick<ReplicationMetrics, 'readRepair'>;
+  readonly log: Log;
+  /** Optional comparisons are skipped while this node is overloaded. */
+  readonly isBusy: () => boolean;
+}
+
+/** Each time this passes without enough responses, the read is also sent to one more replica. */
+const SLOW_MS = 50;
+
+/** `reads` is a getter, because the state machine is created after its ports. */
+export function rangeReadPorts(
+  options: RangeReadAdapterOptions,
+  reads: () => RangeReadCoordinator,
+): RangeReadPorts {
+  const { runtime, peers, placement, recovery, metrics, log, readTimeoutMs, readRepairChance, isBusy } =
+    options;
+  const running = new Map<number, { readonly slow: Timer; readonly end: Timer }>();
+  const calls = new Map<number, AbortController>();
+
+  const fetchRanges = async (
+    node: string,
+    { question, deadlineMs, ...request }: RangeQuery,
+    signal: AbortSignal,
+  ): Promise<RangeResponse> => {
+    const { ask, partition } = question;
+    const replicas = placement.counted(request.replicas);
+    if (node === peers.self)
+      return serveRanges(
+        options,
+        question,
+        () => ask !== 'frames' && recovery.expectInSync(partition, replicas),
+      );
+    const { pages, digests, list, frames } = peers.connectionTo(node).call.peer;
+    const opts = { signal, timeoutMs: timeLeftMs(runtime, deadlineMs, readTimeoutMs) };
+    switch (ask) {
+      case 'pages': {
+        const input = { partition, replicas, ranges: [...question.ranges] };
+        return { ask, pages: unpackPages(await pages.query(input, opts)) };
+      }
+      case 'digests':
+        return { ask, ...(await digests.query({ partition, replicas, ranges: [...question.ranges] }, opts)) };
+      case 'listings': {
+        const ranges = question.ranges.map((range) => ({ partition, range }));
+        const input = { ranges, asVote: true, replicas, ...(question.withFrames && { withFrames: true }) };
+        const { listings, packed } = await list.query(input, opts);
+        return packed === undefined ? { ask, listings } : { ask, listings, frames: decodeItems(packed) };
+      }
+      case 'frames': {
+        const input = { partition, versions: [...question.versions] };
+        const { packed, ...rest } = await frames.query(input, opts);
+        return { ask, frames: decodeItems(packed), ...rest };
+      }
+    }
+  };
+  /** Starts a call that `drop` can abort until it ends. */
+  const call = <Value>(
+    ask: number,
+    node: string,
+    { start, done }: { start: (signal: AbortSignal) => Promise<Value>; done: (value: Value) => void },
+  ): void => {
+    const controller = new AbortController();
+    calls.set(ask, controller);
+    start(controller.signal)
+      .finally(() => calls.delete(ask))
+      .then(done, (error: unknown) => {
+        log.debug('a replica failed during a range read', { node, error });
+        reads().failed(ask, toMendlogError(error).code === 'NO_VOTE' ? 'no vote' : 'failed');
+      });
+  };
+
+  return {
+    self: peers.self,
+    replicaSet: (partition) => placement.replicaSet(partition),
+    isAlive: (node) => peers.isAlive(node),
+    isInSyncOn: (partition, node) => recovery.isInSyncOn(partition, node),
+    startTimers(read, deadlineMs) {
+      const slow = runtime.setInterval(() => reads().isSlow(read), SLOW_MS);
+      const leftMs = Math.min(readTimeoutMs, deadlineMs - runtime.now());
+      const end = runtime.setTimeout(() => reads().timeUp(read), leftMs);
+      running.set(read, { slow, end });
+    },
+    stopTimers(read) {
+      const { slow, end } = running.get(read) ?? {};
+      runtime.clearInterval(slow);
+      runtime.clearTimeout(end);
+      running.delete(read);
+    },
+    ask: (ask, node, what) =>
+      call(ask, node, {
+        start: (signal) => fetchRanges(node, what, signal),
+        done: (response) => reads().answered(ask, response),
+      }),
+    give: (ask, node, groups) =>
+      call(ask, node, {
+        start: (signal) => sendReadRepair(options, { node, groups }, { signal, timeoutMs: readTimeoutMs }),
+        done: () => reads().given(ask),
+      }),
+    drop: (ask) => calls.get(ask)?.abort(),
+    repairs: () => metrics.readRepair(),
+    comparesAll: () => runtime.random() < readRepairChance && !isBusy(),
+  };
+}

@@ -1,0 +1,195 @@
+/** The I/O ports of core's write coordination: requests to peers, the local store and timers. */
+
+import {
+  type ApplyResult,
+  encodePacked,
+  type HintBatch,
+  type PackedGroup,
+  type Store,
+  toMendlogError,
+} from '@mendlog/core';
+import type { Coordinator, WritePorts } from '@mendlog/core/quorum';
+import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { Log } from '../common/log.js';
+import type { Peers } from '../peers/peers.js';
+import type { Placement } from '../peers/placement.js';
+import type { Acknowledgement, RunPosition } from '../protocol/heartbeat.js';
+import { timeLeftMs } from '../protocol/request-caller.js';
+import { adoptTrim } from '../repair/anti-entropy/adopt-trim.js';
+import type { HintedHandoff } from '../repair/hints/hinted-handoff.js';
+import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
+import type { TracedWork } from './traced-work.js';
+
+export interface WriteAdapterOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  /** Stores the writes coordinated by this node. */
+  readonly placedWrites: {
+    apply(groups: readonly PackedGroup[], hints: readonly HintBatch[]): Promise<ApplyResult>;
+  };
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo' | 'view'>;
+  readonly placement: Pick<Placement, 'replicaSet' | 'replicasCounted'>;
+  readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;
+  readonly hints: Pick<HintedHandoff, 'keep' | 'noteStored' | 'reserve' | 'release'>;
+  readonly log: Log;
+  readonly incarnation: string;
+  /** The clock for record timestamps. */
+  readonly nowMs: () => number;
+  readonly writeTimeoutMs: number;
+  /** Schedules a comparison of these partitions' replicas. */
+  readonly mayDiffer: (partitions: readonly string[]) => void;
+  readonly traced: TracedWork;
+  /** Receives the position that a peer reports with an acknowledgement. */
+  readonly onAcknowledged?: (nodeId: string, position: RunPosition | undefined) => void;
+}
+
+/** After this long, counters are requested from all replicas, and the next group commit may begin. */
+const SLOW_MS = 100;
+
+type Writes = Coordinator['writes'];
+type PeerCalls = ReturnType<WriteAdapterOptions['peers']['connectionTo']>['call']['peer'];
+
+/** `writes` is a getter, because the state machine is created after its ports. */
+export function writePorts(
+  options: WriteAdapterOptions,
+  writes: () => Writes,
+  afterEvent: () => void,
+): WritePorts {
+  const {
+    store,
+    placedWrites,
+    runtime,
+    peers,
+    placement,
+    recovery,
+    hints,
+    log,
+    incarnation,
+    nowMs,
+    writeTimeoutMs,
+    mayDiffer,
+    traced,
+  } = options;
+  const running = new Map<number, Timer[]>();
+
+  /**
+   * All peers usually get the same groups in a row, so they are encoded once. Not a WeakMap, whose values
+   * would survive minor collections and become old-generation garbage.
+   */
+  let last:
+    | { readonly groups: readonly PackedGroup[]; readonly input: { packed: Uint8Array; replicas: number[] } }
+    | undefined;
+  const packedOnce = (groups: readonly PackedGroup[]) => {
+    if (last?.groups === groups) return last.input;
+    const replicas = groups.map(({ partition }) => placement.replicasCounted(partition));
+    const input = { packed: encodePacked(groups), replicas };
+    last = { groups, input };
+    runtime.queueMicrotask(() => {
+      last = undefined;
+    });
+    return input;
+  };
+  const buffersOf = (groups: readonly PackedGroup[]) => groups.map(({ bytes }) => bytes.buffer);
+  /** Stores groups on a peer. `send` resolves to undefined if the peer refuses a fast-path write. */
+  const sendTo = async (
+    node: string,
+    commit: number,
+    groups: readonly PackedGroup[],
+    send: (
+      peer: PeerCalls,
+      opts: { readonly timeoutMs: number; readonly traceparent: string | undefined },
+    ) => Promise<Acknowledgement | undefined>,
+  ) => {
+    try {
+      const stored = await traced.run('store', { node, parts: () => buffersOf(groups) }, (traceparent) =>
+        send(peers.connectionTo(node).call.peer, { timeoutMs: writeTimeoutMs, traceparent }),
+      );
+      options.onAcknowledged?.(node, stored?.position);
+      if (stored === undefined) writes().fastPathRefused(commit, node);
+      else writes().stored(commit, node, stored);
+    } catch (thrown) {
+      writes().notStored(commit, node, toMendlogError(thrown));
+    }
+    afterEvent();
+  };
+  /** Always rejects asynchronously, so core never gets a response while it is still making the request. */
+  const applyWith = async (groups: readonly PackedGroup[], kept: readonly HintBatch[]) => {
+    hints.reserve(kept);
+    try {
+      return await placedWrites.apply(groups, kept);
+    } catch (thrown) {
+      hints.release(kept);
+      throw thrown;
+    }
+  };
+  const storeHere = async (commit: number, groups: readonly PackedGroup[], kept: readonly HintBatch[]) => {
+    try {
+      // Requests to peers are sent at the end of this iteration. Yield first, so they work in parallel.
+      await runtime.nextIteration();
+      const work = { node: peers.self, parts: () => buffersOf(groups) };
+      const refused = await traced.run('store', work, () => applyWith(groups, kept));
+      hints.noteStored(kept);
+      writes().stored(commit, peers.self, refused);
+    } catch (thrown) {
+      writes().notStored(commit, peers.self, toMendlogError(thrown));
+    }
+    afterEvent();
+  };
+
+  return {
+    self: peers.self,
+    incarnation,
+    replicaSet: (partition) => placement.replicaSet(partition),
+    isAlive: (node) => peers.isAlive(node),
+    isInSyncOn: (partition, node) => recovery.isInSyncOn(partition, node),
+    storedHead: (partition) => store.head(partition),
+    nowMs,
+    elapsedMs: () => runtime.now(),
+    schedule: () => void runtime.setImmediate(() => writes().pump()),
+    startTimer(commit, what) {
+      const end = () => {
+        if (what === 'slow') writes().isSlow(commit);
+        else writes().timeUp(commit);
+        afterEvent();
+      };
+      const timer = runtime.setTimeout(end, what === 'slow' ? SLOW_MS : writeTimeoutMs);
+      const ofCommit = running.get(commit);
+      if (ofCommit === undefined) running.set(commit, [timer]);
+      else ofCommit.push(timer);
+    },
+    stopTimers(commit) {
+      for (const timer of running.get(commit) ?? []) runtime.clearTimeout(timer);
+      running.delete(commit);
+    },
+    askHeads(commit, request, deadlineMs) {
+      const fetchHeads = async () => {
+        const { heads } = peers.connectionTo(request.node).call.peer;
+        const timeoutMs = timeLeftMs(runtime, deadlineMs, writeTimeoutMs);
+        const input = { partitions: [...request.partitions] };
+        return (await heads.query(input, { timeoutMs })).heads;
+      };
+      // A round without a majority ends its commit, which may leave the coordinator idle.
+      fetchHeads()
+        .then(
+          (heads) => writes().headsReceived(commit, request, heads),
+          () => writes().headsFailed(commit, request),
+        )
+        .then(afterEvent);
+    },
+    storeHere: (commit, groups, kept) => void storeHere(commit, groups, kept),
+    storeAt: (commit, node, groups) =>
+      void sendTo(node, commit, groups, ({ store }, opts) => store.mutate(packedOnce(groups), opts)),
+    sendFastPath: (commit, node, groups) =>
+      void sendTo(node, commit, groups, async ({ propose }, opts) => {
+        const { stored } = await propose.mutate(packedOnce(groups), opts);
+        return stored;
+      }),
+    mayDiffer,
+    keepHint: (hint) => void hints.keep(hint),
+    takeOverTrim({ partition, trimmedTo }) {
+      adoptTrim(store, { partition, counter: trimmedTo }).catch((error: unknown) => {
+        log.warn('could not adopt a trim watermark', { partition, error });
+      });
+    },
+  };
+}

@@ -1,0 +1,181 @@
+/**
+ * Detects divergence that no hint accounts for, within seconds and under load.
+ *
+ * A partition's leader sends its fingerprint to the other replicas after each change, at most once a second.
+ * The request follows the leader's writes on their connection, so a healthy replica has passed through that
+ * fingerprint. Followers also compare with the leader. A node that is recovering or has pending hints is
+ * known to differ, and is skipped.
+ */
+
+import { type FingerprintSource, type Store, toMendlogError } from '@mendlog/core';
+import { type ReplicaVerdict, UnverifiedPartitions } from '@mendlog/core/repair';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import { PeriodicTask } from '../../common/periodic-task.js';
+import type { Peers } from '../../peers/peers.js';
+import type { Placement } from '../../peers/placement.js';
+import {
+  fingerprintRequest,
+  type Sample,
+  verdictsOf,
+  watermarksOf,
+} from '../../protocol/fingerprint-check.js';
+import type { Heartbeat } from '../../protocol/heartbeat.js';
+import type { ChangedPartitions } from './changed-partitions.js';
+
+export interface DivergenceDetectorOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly fingerprints: FingerprintSource;
+  readonly peers: Peers;
+  readonly ledger: ChangedPartitions;
+  readonly placement: Placement;
+  readonly log: Log;
+  /** What this node's heartbeats report. */
+  readonly status: () => DetectorStatus;
+  readonly isPaused: () => boolean;
+  /** `differing` are the peers that did not match. */
+  readonly repair: (partition: string, differing: readonly string[]) => Promise<unknown>;
+}
+
+type DetectorStatus = Pick<Heartbeat, 'votes' | 'hintsFor' | 'hasFingerprints'>;
+type NodeVerdict = ReplicaVerdict & { readonly nodeId: string };
+
+const ROUND_MS = 500;
+const TIMEOUT_MS = 1000;
+const LAG_MS_MAX = 30_000;
+const UNKNOWN: ReplicaVerdict = { is: 'unknown' };
+
+export class DivergenceDetector {
+  readonly #runtime: Runtime;
+  readonly #options: DivergenceDetectorOptions;
+  readonly #unverified = new UnverifiedPartitions();
+  readonly #heartbeats = new Map<string, Heartbeat>();
+  readonly #rounds: PeriodicTask;
+  #comparable: ReadonlySet<string> = new Set();
+  /** The epoch, the comparable nodes and their processes. When they change, all partitions are compared. */
+  #view = '';
+  /** The time since which at least one node has been skipped. */
+  #incompleteSinceMs: number | undefined;
+  /** The fingerprints that the previous round could not verify. */
+  readonly #previous = new Map<string, number>();
+  #revision = 0;
+
+  constructor(options: DivergenceDetectorOptions) {
+    this.#options = options;
+    this.#runtime = options.runtime;
+    options.peers.onHeartbeat((nodeId, heartbeat) => this.#heartbeats.set(nodeId, heartbeat));
+    this.#rounds = new PeriodicTask(this.#runtime, ROUND_MS, () => this.#round().catch(this.#failed));
+  }
+
+  /** The age of the oldest change that has not been verified against all other replicas. */
+  get unverifiedMs(): number {
+    const nowMs = this.#runtime.now();
+    return nowMs - Math.min(this.#unverified.oldestMs ?? nowMs, this.#incompleteSinceMs ?? nowMs);
+  }
+
+  /** Whether the detector keeps up with this peer, so that a scheduled comparison would find nothing more. */
+  isVerified(nodeId: string): boolean {
+    const lagMs = this.#runtime.now() - (this.#unverified.oldestMs ?? Number.POSITIVE_INFINITY);
+    return (
+      this.#comparable.has(nodeId) && this.#comparable.has(this.#options.peers.self) && lagMs < LAG_MS_MAX
+    );
+  }
+
+  async close(): Promise<void> {
+    await this.#rounds.close();
+  }
+
+  readonly #failed = (thrown: unknown): void =>
+    this.#options.log.debug('fingerprints could not be compared', { error: toMendlogError(thrown).message });
+
+  async #round(): Promise<void> {
+    const { ledger, peers, isPaused, repair } = this.#options;
+    this.#updateView();
+    const { revision, partitions } = ledger.changedSince(this.#revision);
+    this.#revision = revision;
+    this.#unverified.advance(partitions, this.#runtime.now());
+    if (isPaused() || !this.#comparable.has(peers.self)) return;
+    const { fresh, suspects } = this.#unverified.due((partition) => this.#leaderOf(partition) === peers.self);
+    const verdicts = await this.#compare([...fresh, ...suspects], new Set(suspects));
+    const nowMs = this.#runtime.now();
+    for (const [partition, ofReplicas] of verdicts) {
+      if (!this.#unverified.judge(partition, ofReplicas, nowMs) || this.#rounds.isClosed) continue;
+      const differing = ofReplicas.flatMap(({ is, nodeId }) => (is === 'different' ? nodeId : []));
+      // @mutation divergence-ignored
+      repair(partition, differing).catch(this.#failed);
+    }
+  }
+
+  #updateView(): void {
+    const { peers, status } = this.#options;
+    const statusOf = (nodeId: string) => (nodeId === peers.self ? status() : this.#heartbeats.get(nodeId));
+    const alive = peers.nodeIds.filter((nodeId) => peers.isAlive(nodeId));
+    const hinted = new Set(alive.flatMap((nodeId) => statusOf(nodeId)?.hintsFor ?? []));
+    const inSync = alive.filter((nodeId) => statusOf(nodeId)?.votes === true && !hinted.has(nodeId));
+    this.#incompleteSinceMs =
+      inSync.length === peers.nodeIds.length ? undefined : (this.#incompleteSinceMs ?? this.#runtime.now());
+    const comparable = inSync.filter((nodeId) => statusOf(nodeId)?.hasFingerprints === true);
+    const view = `${peers.view.epoch} ${comparable.map((nodeId) => `${nodeId} ${this.#heartbeats.get(nodeId)?.process}`)}`;
+    if (view === this.#view) return;
+    this.#view = view;
+    this.#comparable = new Set(comparable);
+    this.#revision = 0;
+  }
+
+  async #compare(
+    partitions: readonly string[],
+    suspects: ReadonlySet<string>,
+  ): Promise<Map<string, NodeVerdict[]>> {
+    const { store, fingerprints, peers } = this.#options;
+    const verdicts = new Map<string, NodeVerdict[]>();
+    const byPeer = new Map([...this.#comparable].map((nodeId): [string, Sample[]] => [nodeId, []]));
+    for (const partition of partitions) {
+      const fingerprint = fingerprints.current(partition);
+      verdicts.set(partition, fingerprint === undefined ? [{ is: 'unknown', nodeId: peers.self }] : []);
+      if (fingerprint === undefined) continue;
+      const sample = suspects.has(partition)
+        ? {
+            partition,
+            fingerprint,
+            suspect: { watermarks: watermarksOf(store, partition), previous: this.#previous.get(partition) },
+          }
+        : { partition, fingerprint };
+      for (const nodeId of this.#targetsOf(partition)) byPeer.get(nodeId)?.push(sample);
+    }
+    this.#previous.clear();
+    await Promise.all(
+      [...byPeer].map(async ([nodeId, samples]) => {
+        const found = await this.#verifyWith(nodeId, samples);
+        for (const [i, { partition, fingerprint }] of samples.entries()) {
+          verdicts.get(partition)?.push({ ...(found[i] ?? UNKNOWN), nodeId });
+          if (found[i]?.is !== 'equal') this.#previous.set(partition, fingerprint);
+        }
+      }),
+    );
+    return verdicts;
+  }
+
+  /** Returns no verdicts if the peer does not respond. */
+  async #verifyWith(nodeId: string, samples: readonly Sample[]): Promise<ReplicaVerdict[]> {
+    if (samples.length === 0) return [];
+    try {
+      const { verify } = this.#options.peers.connectionTo(nodeId).call.peer;
+      return verdictsOf(samples, await verify.query(fingerprintRequest(samples), { timeoutMs: TIMEOUT_MS }));
+    } catch (thrown) {
+      this.#failed(thrown);
+      return [];
+    }
+  }
+
+  #leaderOf(partition: string): string | undefined {
+    return this.#options.placement.replicaSet(partition).find((nodeId) => this.#comparable.has(nodeId));
+  }
+
+  #targetsOf(partition: string): readonly string[] {
+    const { peers, placement } = this.#options;
+    const replicas = placement.replicaSet(partition).filter((nodeId) => this.#comparable.has(nodeId));
+    if (!replicas.includes(peers.self)) return [];
+    return replicas[0] === peers.self ? replicas.slice(1) : replicas.slice(0, 1);
+  }
+}

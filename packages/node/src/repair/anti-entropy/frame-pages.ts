@@ -1,0 +1,20 @@
+/** Reads records from a peer by version, in as many responses as they need. */
+import { decodePacked, itemsOf, LIMITS, MendlogError, type Version } from '@mendlog/core';
+import type { FramesResponse } from '@mendlog/core/quorum';
+import type { PeerConnection } from '../../peers/peers.js';
+
+/** `unread` lists the versions that the peer holds but cannot read. */
+export async function* framePages(
+  peer: PeerConnection,
+  partition: string,
+  versions: readonly Version[],
+): AsyncGenerator<Pick<FramesResponse, 'frames' | 'unread'>> {
+  for (let at = 0; at < versions.length; ) {
+    const batch = versions.slice(at, at + LIMITS.fillPageRecords);
+    const { packed, unread, reached } = await peer.call.peer.frames.query({ partition, versions: batch });
+    if (!(reached >= 1))
+      throw new MendlogError('MALFORMED', 'a response covers none of the requested records');
+    yield { frames: decodePacked(packed).flatMap((group) => [...itemsOf(group)]), unread };
+    at += reached;
+  }
+}

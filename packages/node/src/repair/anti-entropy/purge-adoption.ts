@@ -1,0 +1,128 @@
+/**
+ * Raises purge watermarks. A watermark asserts that any record missing at or below it was deleted or
+ * replaced, so a replica that took no part in proving a purge must first make that true:
+ *
+ *   fetch all records of a peer with the watermark --> discard the keys it lacks --> raise the watermark
+ *
+ * If interrupted or backed up at any point, the replica has lost no live record and claims none it lacks.
+ */
+
+import { APPEND_NAMESPACE, frameKey, MendlogError, type Store, type Version } from '@mendlog/core';
+import type { Peers } from '../../peers/peers.js';
+import type { Placement } from '../../peers/placement.js';
+import type { CorruptionRepair } from './corruption-repair.js';
+import { type CopySource, copyByListing } from './listing-copy.js';
+
+export interface PurgeAdoptionOptions {
+  readonly store: Store;
+  readonly peers: Peers;
+  readonly placement: Pick<Placement, 'replicaSet'>;
+  readonly corruptRecords: CorruptionRepair;
+  /** Writes coordinated here during recovery may have low counters, but are newer than the purge. */
+  readonly recoveryOrigins: () => readonly string[];
+}
+
+export class PurgeAdoption {
+  readonly #options: PurgeAdoptionOptions;
+  /** Peers whose watermarks are evidence. An earlier release raises them early while it recovers. */
+  readonly #trusted = new Set<string>();
+  readonly #running = new Map<string, Promise<number>>();
+  #isClosed = false;
+
+  constructor(options: PurgeAdoptionOptions) {
+    this.#options = options;
+    options.peers.onHeartbeat((nodeId, { votes, hasSafeRecovery }) => {
+      if (votes || hasSafeRecovery) this.#trusted.add(nodeId);
+      else this.#trusted.delete(nodeId);
+    });
+  }
+
+  /** Returns the number of records fetched. Rejects with UNAVAILABLE if no live peer has the watermark. */
+  async raise(partition: string, counter: number): Promise<number> {
+    const { store } = this.#options;
+    // Up to its fence, this replica took part in the proof. Up to the trim watermark, it has nothing to lose.
+    const isSafe = () =>
+      counter <= Math.max(store.summary(partition)?.fencedTo ?? 0, store.trimmedTo(partition));
+    let fetched = 0;
+    // @mutation purge-without-fence
+    if (!isSafe()) {
+      const running =
+        this.#running.get(partition) ??
+        this.#adopt(partition, counter).finally(() => this.#running.delete(partition));
+      this.#running.set(partition, running);
+      fetched = await running;
+      if (!isSafe()) throw noSource(partition, counter);
+    }
+    await store.purge(partition, counter);
+    return fetched;
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.settled();
+  }
+
+  /** Resolves when the adoptions in flight have ended. */
+  async settled(): Promise<void> {
+    await Promise.allSettled(this.#running.values());
+  }
+
+  async #adopt(partition: string, counter: number): Promise<number> {
+    const { store, recoveryOrigins } = this.#options;
+    const source = await this.#sourceOf(partition, counter);
+    // @mutation dropped-before-fetched
+    if (store.adoptPurge === undefined) {
+      await store.purge(partition, source.purgedTo);
+      return await copyByListing(source);
+    }
+    let fetched = 0;
+    await store.adoptPurge(partition, source.purgedTo, async (discard) => {
+      let hasStale = false;
+      fetched += await copyByListing(source, async () => {
+        hasStale = true;
+      });
+      // A second pass, so that a record's replacement is stored before the record is discarded.
+      // @mutation watermark-before-removal
+      if (hasStale)
+        fetched += await copyByListing(source, (versions) =>
+          discard(
+            versions.filter(
+              (version) => !recoveryOrigins().includes(version.origin) && isDeletable(source, version),
+            ),
+          ),
+        );
+    });
+    return fetched;
+  }
+
+  async #sourceOf(partition: string, counter: number): Promise<CopySource> {
+    const { store, peers, placement, corruptRecords } = this.#options;
+    const checkOpen = (): void => {
+      if (this.#isClosed) throw new MendlogError('CLOSED', 'the node is closing');
+    };
+    for (const nodeId of placement.replicaSet(partition)) {
+      if (!this.#trusted.has(nodeId) || !peers.isAlive(nodeId)) continue;
+      const peer = peers.connectionTo(nodeId);
+      const { purgedTo } = await peer.call.peer.root.query({ partition });
+      if (purgedTo < counter) continue;
+
+      return { store, partition, peer, purgedTo, corruptRecords, checkOpen };
+    }
+    throw noSource(partition, counter);
+  }
+}
+
+/** Only keys can be deleted: an append that the peer lacks stays, as does a tombstone until the purge. */
+function isDeletable({ store, partition }: CopySource, version: Version): boolean {
+  const [frame] = store.readVersions(partition, [version], 1);
+  if (frame === undefined) return true;
+  const keyed = frameKey(frame);
+  return keyed !== undefined && keyed.key[0] !== APPEND_NAMESPACE && !keyed.isTombstone;
+}
+
+function noSource(partition: string, counter: number): MendlogError {
+  return new MendlogError(
+    'UNAVAILABLE',
+    `no live replica has a complete copy of ${partition} purged to ${counter}`,
+  );
+}

@@ -1,0 +1,75 @@
+/** Picks the next jobs: a batch that is compared together, or a single job that needs sessions. */
+import { type Job, type JobList, nextJobs } from '@mendlog/core/repair';
+
+const BATCH_JOBS_MAX = 256;
+
+export interface JobBatch {
+  readonly jobs: readonly Job[];
+  /** The batch is a single job whose partition needs a session with each node. */
+  readonly isAlone: boolean;
+}
+
+export class RepairScheduler {
+  readonly #jobs: JobList;
+  readonly #isAlive: (nodeId: string) => boolean;
+  readonly #leftOf: (job: Job) => readonly string[];
+  /** The IDs of the next jobs, in order. Cached, because finding them scans all jobs. */
+  #next: string[] = [];
+  /** Jobs whose partitions need a session each. */
+  readonly #alone = new Set<string>();
+
+  /** `leftOf` gives the nodes that a job still has to visit. */
+  constructor(jobs: JobList, isAlive: (nodeId: string) => boolean, leftOf = (job: Job) => job.left) {
+    this.#leftOf = leftOf;
+    this.#jobs = jobs;
+    this.#isAlive = isAlive;
+  }
+
+  /** Invalidates the cached order: a job was added, or may have become runnable. */
+  changed(): void {
+    this.#next = [];
+  }
+
+  /** Excludes this job from batches. */
+  leaveAlone(id: string): void {
+    this.#alone.add(id);
+  }
+
+  cancelled(id: string): void {
+    this.#alone.delete(id);
+  }
+
+  /** Returns an empty batch if no job is due. */
+  take(nowMs: number): JobBatch {
+    if (this.#waiting().length === 0)
+      this.#next = nextJobs(this.#runnable(), nowMs, BATCH_JOBS_MAX).map(({ id }) => id);
+    const [first, ...others] = this.#waiting();
+    if (first === undefined) return { jobs: [], isAlone: false };
+    if (this.#alone.delete(first.id)) {
+      this.#next = others.map(({ id }) => id);
+      return { jobs: [first], isAlone: true };
+    }
+    this.#next = [];
+    const byPartition = new Map([[first.partition, first]]);
+    for (const job of others)
+      if (!this.#alone.has(job.id) && !byPartition.has(job.partition)) byPartition.set(job.partition, job);
+    return { jobs: [...byPartition.values()], isAlone: false };
+  }
+
+  /** Reads the current state of the jobs: a pending job may have gained nodes. */
+  #waiting(): Job[] {
+    return this.#next.flatMap((id) => {
+      const job = this.#jobs.get(id);
+      return job?.status === 'PENDING' ? { ...job, left: this.#leftOf(job) } : [];
+    });
+  }
+
+  /** Manual jobs always run, so that they report failures. Other jobs wait until one of their nodes is up. */
+  *#runnable(): Generator<Job> {
+    for (const job of this.#jobs.all()) {
+      const { reason } = job;
+      const left = job.status === 'PENDING' ? this.#leftOf(job) : job.left;
+      if (reason === 'manual' || left.length === 0 || left.some(this.#isAlive)) yield job;
+    }
+  }
+}

@@ -1,0 +1,204 @@
+/**
+ * Purges tombstones in the background. Periodically runs one round of core's purge state machine, with all
+ * replicas, for each partition that this node leads. See docs/consistency.md for what is purged when.
+ */
+
+import { type DigestKernel, MendlogError, type Store, toMendlogError } from '@mendlog/core';
+import {
+  type PurgeDigest,
+  type PurgeOutcome,
+  type PurgeStep,
+  SettledHeads,
+  TombstonePurge,
+} from '@mendlog/core/repair';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import { PeriodicTask } from '../../common/periodic-task.js';
+import type { Peers } from '../../peers/peers.js';
+import type { Placement } from '../../peers/placement.js';
+import type { PurgeAdoption } from './purge-adoption.js';
+import { purgeDigest } from './purge-digest.js';
+
+export interface TombstonePurgerOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly kernel: DigestKernel;
+  readonly peers: Peers;
+  readonly purges: Pick<PurgeAdoption, 'raise'>;
+  readonly placement: Pick<Placement, 'replicaSet'>;
+  readonly log: Log;
+  /** The interval between passes; 0 disables purging. */
+  readonly intervalMs: number;
+  readonly writeTimeoutMs: number;
+  /** Runs an anti-entropy session immediately. */
+  readonly compare: (partition: string, nodeId: string) => Promise<void>;
+  /** Called with the outcome of each round. */
+  readonly ended: (outcome: PurgeOutcome | 'failed') => void;
+}
+
+/** Resolves to how far into these counters tombstones may be removed. */
+type PurgeLimit = (partition: string, counters: { from: number; to: number }) => Promise<number>;
+
+export class TombstonePurger {
+  readonly #options: TombstonePurgerOptions;
+  readonly #task: PeriodicTask;
+  readonly #heads: SettledHeads;
+  #limit: PurgeLimit = async (_, { to }) => to;
+
+  constructor(options: TombstonePurgerOptions) {
+    this.#options = options;
+    this.#heads = new SettledHeads(2 * options.writeTimeoutMs);
+    this.#task = new PeriodicTask(options.runtime, options.intervalMs, () => this.#runPass());
+  }
+
+  async close(): Promise<void> {
+    await this.#task.close();
+  }
+
+  limitWith(limit: PurgeLimit): void {
+    this.#limit = limit;
+  }
+
+  /** Fences all replicas at the counter, and resolves to whether they are identical up to it. Purges nothing new. */
+  async prove(partition: string, counter: number): Promise<boolean> {
+    const { peers, placement } = this.#options;
+    const areAllUp = placement.replicaSet(partition).every((nodeId) => peers.isAlive(nodeId));
+    if (!areAllUp || peers.view.current.move !== undefined) return false;
+    return (await this.#run(partition, counter, async () => 0)) !== 'unproven';
+  }
+
+  async #runPass(): Promise<void> {
+    const { store, peers, placement } = this.#options;
+    const { epoch, move } = peers.view.current;
+    // A new replica would miss the proof.
+    if (move !== undefined) return;
+    const placedHere = new Set<string>();
+    const due: { partition: string; settledHead: number }[] = [];
+    for (const { partition, head } of store.partitions()) {
+      const replicas = placement.replicaSet(partition);
+      if (!replicas.includes(peers.self)) continue;
+      placedHere.add(partition);
+      const settledHead = this.#heads.settled(partition, head, this.#options.runtime.now());
+      // A purge needs every replica: nothing is purged while one is down.
+      const areAllUp = replicas.every((nodeId) => peers.isAlive(nodeId));
+      if (settledHead !== undefined && areAllUp && peers.firstAlive(replicas) === peers.self)
+        due.push({ partition, settledHead });
+    }
+    this.#heads.keep(placedHere);
+    for (const { partition, settledHead } of due) {
+      if (this.#task.isClosed || peers.view.epoch !== epoch) return;
+      await this.#round(partition, settledHead);
+    }
+  }
+
+  async #round(partition: string, settledHead: number): Promise<void> {
+    const { store, log, ended } = this.#options;
+    const limit = (to: number) => {
+      const from = Math.max(store.purgedTo(partition), store.trimmedTo(partition)) + 1;
+      // @mutation purge-ignores-consumer
+      return this.#limit(partition, { from, to });
+    };
+    try {
+      const outcome = await this.#run(partition, settledHead, limit);
+      ended(outcome);
+      if (outcome === 'unproven')
+        log.info('tombstone purge postponed: the replicas still differ', { partition });
+    } catch (thrown) {
+      ended('failed');
+      const { code, message } = toMendlogError(thrown);
+      log.warn('tombstones could not be purged', { partition, code, error: message });
+    }
+  }
+
+  /** Once the replicas are proven identical up to a counter, `limit` says how much of that to purge. */
+  async #run(
+    partition: string,
+    settledHead: number,
+    limit: (counter: number) => Promise<number>,
+  ): Promise<PurgeOutcome> {
+    const { store, peers, placement } = this.#options;
+    const replicas = placement.replicaSet(partition);
+    const purge = new TombstonePurge({ self: peers.self, primaries: replicas, settledHead });
+    const { epoch } = peers.view;
+    let step = purge.start();
+    while (step.need !== 'nothing') {
+      if (step.need === 'purge' && purge.isProven) {
+        const counter: number = Math.min(step.counter, await limit(step.counter));
+        if (counter < step.counter && counter <= store.purgedTo(partition)) return 'idle';
+        step = { ...step, counter };
+      }
+      const next = step;
+      step = await peers.view.within(epoch, () => this.#perform(partition, purge, next));
+    }
+    return step.outcome;
+  }
+
+  async #perform(
+    partition: string,
+    purge: TombstonePurge,
+    step: Exclude<PurgeStep, { need: 'nothing' }>,
+  ): Promise<PurgeStep> {
+    const { compare, placement } = this.#options;
+    const replicas = placement.replicaSet(partition);
+    switch (step.need) {
+      case 'states':
+        return purge.states(await this.#digests(partition, undefined));
+      case 'fence': {
+        const { counter, purgedTo } = step;
+        const raised = await this.#callAll(replicas, (nodeId) =>
+          this.#fence(nodeId, { partition, counter, purgedTo }),
+        );
+        return purge.fenced(raised);
+      }
+      case 'digests':
+        return purge.digests(await this.#digests(partition, step.upTo));
+      case 'sessions':
+        for (const nodeId of step.nodes) await compare(partition, nodeId);
+        return purge.compared();
+      case 'purge':
+        await this.#callAll(step.nodes, (nodeId) =>
+          this.#purge(nodeId, { partition, counter: step.counter }),
+        );
+        return purge.purged();
+    }
+  }
+
+  #digests(partition: string, upTo: number | undefined): Promise<Map<string, PurgeDigest>> {
+    const { store, kernel, peers, placement } = this.#options;
+    return this.#callAll(placement.replicaSet(partition), async (nodeId) => {
+      if (nodeId === peers.self) return purgeDigest(store, kernel, { partition, upTo });
+      return await peers.connectionTo(nodeId).call.peer.purgeDigest.query({ partition, upTo });
+    });
+  }
+
+  async #fence(
+    nodeId: string,
+    fence: { partition: string; counter: number; purgedTo: number },
+  ): Promise<boolean> {
+    const { store, peers } = this.#options;
+    if (nodeId === peers.self) return await store.fence(fence.partition, fence.counter, fence.purgedTo);
+    return (await peers.connectionTo(nodeId).call.peer.fence.mutate(fence)).raised;
+  }
+
+  async #purge(nodeId: string, to: { partition: string; counter: number }): Promise<void> {
+    const { purges, peers } = this.#options;
+    if (nodeId === peers.self) await purges.raise(to.partition, to.counter);
+    else await peers.connectionTo(nodeId).call.peer.purge.mutate(to);
+  }
+
+  /** Calls all nodes and waits for all of them. Rejects if any call failed. */
+  async #callAll<Result>(
+    nodeIds: readonly string[],
+    call: (nodeId: string) => Promise<Result>,
+  ): Promise<Map<string, Result>> {
+    const results = await Promise.allSettled(nodeIds.map(call));
+    return new Map(
+      nodeIds.map((nodeId, i): [string, Result] => {
+        const result = results[i];
+        if (result?.status === 'fulfilled') return [nodeId, result.value];
+        const { code, message, details } = toMendlogError(result?.reason);
+        throw new MendlogError(code, `${nodeId}: ${message}`, { details, cause: result?.reason });
+      }),
+    );
+  }
+}

@@ -1,0 +1,67 @@
+/**
+ * Adopts the trim watermarks of a peer that has come up, since either node may have missed a trim. Until then
+ * this node would serve trimmed records, and assign counters below the watermark to writes that need no
+ * quorum. It would also serve earlier attempts of appends whose last attempt was trimmed, so it fetches the
+ * peer's list of those too.
+ */
+
+import { type Store, toMendlogError } from '@mendlog/core';
+import { type ReplicaSummary, rememberTheSame, replicaSummary } from '@mendlog/core/repair';
+import type { Log } from '../../common/log.js';
+import type { Peers } from '../../peers/peers.js';
+import { adoptTrim } from './adopt-trim.js';
+
+const PAGE = 10_000;
+
+export class WatermarkSync {
+  readonly #store: Store;
+  readonly #peers: Peers;
+  readonly #log: Log;
+  readonly #inFlight = new Set<Promise<void>>();
+
+  constructor(parts: { store: Store; peers: Peers; log: Log }) {
+    this.#store = parts.store;
+    this.#peers = parts.peers;
+    this.#log = parts.log;
+    parts.peers.onAlive((peerId) => {
+      const run = this.#adoptFrom(peerId)
+        .catch((thrown: unknown) => {
+          const error = toMendlogError(thrown).message;
+          this.#log.warn('could not adopt the trim watermarks of a peer', { peer: peerId, error });
+        })
+        .finally(() => this.#inFlight.delete(run));
+      this.#inFlight.add(run);
+    });
+  }
+
+  /** Resolves when the watermarks being adopted are flushed. */
+  async settled(): Promise<void> {
+    await Promise.all(this.#inFlight);
+  }
+
+  async #adoptFrom(peerId: string): Promise<void> {
+    for await (const [partition, there] of summariesOf(this.#peers, peerId)) {
+      const here = replicaSummary(this.#store, partition);
+      const hasOtherRetries = (there.retried?.length ?? 0) > 0 && !rememberTheSame(here, there);
+      if (there.trimmedTo <= here.trimmedTo && !hasOtherRetries) continue;
+      const { peer } = this.#peers.connectionTo(peerId).call;
+      const retried = hasOtherRetries ? (await peer.retriedAppends.query({ partition })).packed : undefined;
+      await adoptTrim(this.#store, { partition, counter: there.trimmedTo, retried });
+    }
+  }
+}
+
+/** Yields the root and watermarks of each partition on a live peer, fetched page by page. */
+export async function* summariesOf(
+  peers: Pick<Peers, 'connectionTo'>,
+  peerId: string,
+): AsyncGenerator<[partition: string, summary: ReplicaSummary], void, undefined> {
+  for (let after = ''; ; ) {
+    const { roots } = await peers.connectionTo(peerId).call.peer.roots.query({ after, limit: PAGE });
+    for (const { partition, ...summary } of roots) yield [partition, summary];
+    const last = roots.at(-1)?.partition;
+    // Names must ascend, so the loop also ends if a peer repeats a page.
+    if (last === undefined || last <= after || roots.length < PAGE) return;
+    after = last;
+  }
+}

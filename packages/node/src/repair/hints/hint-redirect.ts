@@ -1,0 +1,54 @@
+/** Finds a new way for hints whose target is no longer a replica, or will not be one if a move ends either way. */
+import { encodePacked, type PackedGroup, type Store, type StoredHintBatch } from '@mendlog/core';
+import type { Peers } from '../../peers/peers.js';
+import type { Placement } from '../../peers/placement.js';
+
+interface HintRedirectOptions {
+  readonly store: Store;
+  readonly peers: Peers;
+  readonly placement: Placement;
+}
+
+export class HintRedirect {
+  readonly #options: HintRedirectOptions;
+
+  constructor(options: HintRedirectOptions) {
+    this.#options = options;
+  }
+
+  isObsolete({ target, groups, payload, isDamaged }: StoredHintBatch): boolean {
+    const { peers, placement } = this.#options;
+    if (peers.view.epoch === 0 || isDamaged) return false;
+    // Only a payload can be the last copy, which must not end up on a node that the move then drops.
+    const needsBoth = payload !== undefined && peers.view.isJoint;
+    const isReplica = (partition: string): boolean =>
+      needsBoth
+        ? placement.oldReplicas(partition).includes(target) &&
+          placement.newReplicas(partition).includes(target)
+        : placement.replicaSet(partition).includes(target);
+    return !groups.every(({ partition }) => isReplica(partition));
+  }
+
+  /** Resolves to whether each group has reached one of its old and one of its new replicas. */
+  async deliver(groups: readonly PackedGroup[]): Promise<boolean> {
+    const { store, peers, placement } = this.#options;
+    const { view } = peers;
+    for (const group of groups) {
+      const { partition } = group;
+      const lists = [
+        placement.oldReplicas(partition),
+        ...(view.isJoint ? [placement.newReplicas(partition)] : []),
+      ];
+      const stored = new Set<string>();
+      await Promise.allSettled(
+        placement.replicaSet(partition).map(async (nodeId) => {
+          if (nodeId === peers.self) await view.within(view.epoch, () => store.apply([group], []));
+          else await peers.connectionTo(nodeId).call.peer.replay.mutate({ packed: encodePacked([group]) });
+          stored.add(nodeId);
+        }),
+      );
+      if (!lists.every((list) => list.some((nodeId) => stored.has(nodeId)))) return false;
+    }
+    return true;
+  }
+}

@@ -1,0 +1,193 @@
+/**
+ * Stores this coordinator's hints, and replays them when their target is up.
+ *
+ * A hint is a target and a list of versions. The payload is in this node's log or, if this node is not a
+ * replica, in the hint itself. Replays and drops are serialized per target.
+ */
+
+import type { HintBatch, StoredHintBatch } from '@mendlog/core';
+import { hintedPartitions, hintedRecords, hintWithout } from '@mendlog/core/repair';
+import type { Timer } from '@mendlog/transport/runtime';
+import { KeyedMutex } from '../../common/keyed-mutex.js';
+import type { Peers } from '../../peers/peers.js';
+import { HintCounts, type HintSummary } from './hint-counts.js';
+import { type HintPlace, hintPages, hintsOf, pendingHints } from './hint-pages.js';
+import { HintReplay, type HintReplayOptions } from './hint-replay.js';
+
+export interface HintedHandoffOptions extends HintReplayOptions {
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'onAlive'>;
+}
+
+const TICK_MS = 500;
+
+export class HintedHandoff {
+  readonly #options: HintedHandoffOptions;
+  readonly #counts = new HintCounts();
+  readonly #replay: HintReplay;
+  /** Keyed by target. */
+  readonly #work = new KeyedMutex();
+  readonly #storing = new Set<Promise<void>>();
+  readonly #timer: Timer;
+  #isClosed = false;
+
+  constructor(options: HintedHandoffOptions) {
+    const { store, peers } = options;
+    this.#options = options;
+    this.#replay = new HintReplay(options, this.#counts);
+    for (const target of store.hintTargets())
+      for (const hint of hintsOf(store, target)) this.#counts.found(hint);
+    this.#timer = options.runtime.setInterval(() => this.#tick(), TICK_MS);
+    peers.onAlive((target) => this.#replaySoon(target));
+  }
+
+  /** Reserves capacity for the payloads of hints before they are stored. Throws OVERLOADED if it is full. */
+  reserve(hints: readonly HintBatch[]): void {
+    this.#counts.reserve(hints);
+  }
+
+  /** Releases the reservation of hints that were not stored. */
+  release(hints: readonly HintBatch[]): void {
+    this.#counts.release(hints);
+  }
+
+  /** Counts hints that were stored together with their records. */
+  noteStored(hints: readonly HintBatch[]): void {
+    this.#counts.stored(hints);
+  }
+
+  /** Stores a hint on its own, for a target that seemed alive but did not acknowledge. Never rejects. */
+  async keep(hint: HintBatch): Promise<void> {
+    const storing = this.#persist(hint).finally(() => this.#storing.delete(storing));
+    this.#storing.add(storing);
+    await storing;
+  }
+
+  async #persist(hint: HintBatch): Promise<void> {
+    try {
+      this.reserve([hint]);
+      await this.#options.store.apply([], [hint]).catch((error: unknown) => {
+        this.release([hint]);
+        throw error;
+      });
+      this.noteStored([hint]);
+    } catch (error) {
+      this.#options.log.warn('a hint could not be stored', { target: hint.target, error });
+      this.#options.onLost(hint.target, hintedPartitions([hint]));
+    }
+  }
+
+  /** Whether some hints hold records, of which they may be the only copy. */
+  get hasPayloads(): boolean {
+    return this.#counts.hasPayloads;
+  }
+
+  get targets(): readonly string[] {
+    return this.#counts.targets;
+  }
+
+  stats(): HintSummary {
+    // A target's last hints leave the store before their deletion is flushed and counted.
+    const inProgress = this.#counts.targets.filter((target) => this.#work.count(target) > 0);
+    const waiting = [...this.#options.store.hintTargets(), ...inProgress].map(
+      (target) => [target, this.#counts.pendingFor(target)] as const,
+    );
+    const byTarget = Object.fromEntries(waiting.filter(([, count]) => count > 0));
+    const agesMs = Object.values(this.agesMs());
+    return {
+      pending: Object.values(byTarget).reduce((sum, count) => sum + count, 0),
+      byTarget,
+      ...this.#counts.totals,
+      oldestAgeMs: agesMs.length > 0 ? Math.max(...agesMs) : null,
+    };
+  }
+
+  /** The age of the oldest pending hint of each target that has any. */
+  agesMs(): Record<string, number> {
+    const { store, nowMs } = this.#options;
+    const ages: Record<string, number> = {};
+    for (const target of store.hintTargets()) {
+      const [oldest] = store.hints({ target, limit: 1 });
+      if (oldest !== undefined) ages[target] = Math.max(0, nowMs() - oldest.createdAtMs);
+    }
+    return ages;
+  }
+
+  /** Yields hints from a position, ordered by target and sequence number. */
+  pending(from: HintPlace | undefined): Generator<StoredHintBatch> {
+    return pendingHints(this.#options.store, from);
+  }
+
+  get expiryMs(): number {
+    return this.#options.policy.expiryMs;
+  }
+
+  /** Discards an evenly spread fraction of the pending hints. Returns the number of records affected. */
+  async drop(target: string | undefined, fraction: number): Promise<number> {
+    let owed = 0;
+    const isDropped = () => {
+      owed += fraction;
+      if (owed < 1) return false;
+      owed -= 1;
+      return true;
+    };
+    const { store } = this.#options;
+    let dropped = 0;
+    for (const one of target === undefined ? store.hintTargets() : [target])
+      dropped += await this.#work.run(one, () => this.#dropFor(one, isDropped));
+    return dropped;
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#options.runtime.clearInterval(this.#timer);
+    await Promise.all([this.#work.settled(), ...this.#storing]);
+  }
+
+  async #dropFor(target: string, isDropped: () => boolean): Promise<number> {
+    let dropped = 0;
+    for (const page of hintPages(this.#options.store, target)) {
+      const lost = new Set<string>();
+      // One flush per page, so that drops outpace the writes that add hints.
+      const ended = await Promise.allSettled(
+        page.map(async (hint) => {
+          const count = await this.#dropOf(hint, isDropped);
+          dropped += count;
+          if (count > 0) for (const partition of hintedPartitions([hint])) lost.add(partition);
+        }),
+      );
+      if (lost.size > 0) this.#options.onLost(target, [...lost]);
+      for (const outcome of ended) if (outcome.status === 'rejected') throw outcome.reason;
+    }
+    return dropped;
+  }
+
+  async #dropOf(hint: StoredHintBatch, isDropped: () => boolean): Promise<number> {
+    if (hint.isDamaged === true) return 0;
+    const { store } = this.#options;
+    const rest = hintWithout(hint, isDropped);
+    const count = hintedRecords(hint) - hintedRecords(rest);
+    if (count === 0) return 0;
+    if (rest.groups.length === 0) await store.deleteHints([hint]);
+    else await store.putHint(rest);
+    this.#counts.shrunk(hint, rest);
+    return count;
+  }
+
+  /** Hints cannot be read while the disk is failing; the next tick retries. */
+  #tick(): void {
+    const { log, store } = this.#options;
+    try {
+      for (const target of store.hintTargets()) this.#replaySoon(target);
+    } catch (error) {
+      log.debug('the hints cannot be read now', { error });
+    }
+  }
+
+  #replaySoon(target: string): void {
+    if (this.#isClosed || this.#work.count(target) > 0) return;
+    const isOver = () => this.#isClosed || this.#work.count(target) > 1;
+    this.#work
+      .run(target, () => this.#replay.run(target, isOver))
+      .catch((error: unknown) => this.#options.log.warn('hint replay ended early', { target, error }));
+  }
+}

@@ -1,0 +1,186 @@
+/** Stores the cluster identity (core/recovery/cluster-identity.ts) and rejects foreign peers. */
+
+import { createHash } from 'node:crypto';
+import type { Lineage } from '@mendlog/core';
+import { MendlogError, type Store } from '@mendlog/core';
+import {
+  type ClusterClaim,
+  type ClusterIdentity,
+  type ClusterRelation,
+  clusterRelation,
+  FOUNDERS_MAX,
+  isSameIdentity,
+  mergeIdentities,
+  type VoteNote,
+} from '@mendlog/core/repair';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import { newestRecordMs } from '../../peers/newest-record.js';
+import type { Peers } from '../../peers/peers.js';
+import type { HeartbeatRequest } from '../../protocol/heartbeat.js';
+
+export interface ClusterGuardOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly lineage: Lineage;
+  readonly peers: Pick<Peers, 'self' | 'nodeIds' | 'isAlive' | 'beatAll'>;
+  readonly log: Log;
+  /** The origin of the versions that this process assigns. */
+  readonly incarnation: string;
+  readonly isInSync: () => boolean;
+  /** The catalog is empty and no write is in flight. */
+  readonly isUnused: () => boolean;
+  /** Makes the store recover like a lost disk. */
+  readonly recover: () => void;
+}
+
+type PeerClaim = Pick<HeartbeatRequest, 'node' | 'votes' | 'cluster'>;
+
+export class ClusterGuard {
+  readonly #options: ClusterGuardOptions;
+  /** The last claim of each admitted peer. */
+  readonly #claims = new Map<string, PeerClaim>();
+  /** See ClusterClaim. */
+  #stateMs: number | undefined;
+  /** Every heartbeat needs the hash several times. */
+  #hashed: { readonly storeId: string; readonly hash: string } | undefined;
+  #hasUndone = false;
+
+  constructor(options: ClusterGuardOptions) {
+    const { store, lineage } = options;
+    this.#options = options;
+    if (!lineage.hasData) {
+      // Peers that hold no partition must learn at once that their cluster is no longer blank.
+      const stop = store.onArrival(() => {
+        stop();
+        options.peers.beatAll();
+      });
+    }
+    const marker = store.voteNote();
+    const isInSync = marker?.storeId === store.storeId;
+    if (isInSync) this.#stateMs = this.#timeOfState();
+    else this.beginRecovery();
+    if (lineage.cluster === undefined && marker !== undefined && marker.storeId !== '')
+      this.#persist(identityOf(marker, isInSync ? 'upgraded' : 'unknown'));
+  }
+
+  beginRecovery(): void {
+    this.#stateMs = this.#timeOfState();
+    this.#hasUndone = false;
+    this.#options.lineage.addRecoveryOrigin(this.#options.incarnation);
+  }
+
+  /** The store has joined a cluster that others founded, so it must not found another one. */
+  get hasJoined(): boolean {
+    const { cluster, storeId } = this.#options.lineage;
+    return cluster !== undefined && !cluster.founders.includes(storeHash(storeId));
+  }
+
+  get claim(): ClusterClaim {
+    const { lineage, isInSync, isUnused } = this.#options;
+    const isBlank = !lineage.hasData && isUnused() && (isInSync() || !this.hasJoined);
+    const { storeId } = lineage;
+    if (this.#hashed?.storeId !== storeId) this.#hashed = { storeId, hash: storeHash(storeId) };
+    return {
+      identity: lineage.cluster,
+      store: this.#hashed.hash,
+      ...(isBlank && { isBlank }),
+      ...(this.#stateMs !== undefined && { stateMs: this.#stateMs }),
+    };
+  }
+
+  /** Throws BAD_CONFIG. Returns false for a peer that must give way, which is let through to read this node's claim. */
+  admit(peer: PeerClaim, as: 'request' | 'response'): boolean {
+    const { lineage, peers, log, recover } = this.#options;
+    const relation = peer.cluster === undefined ? 'same' : clusterRelation(this.claim, peer.cluster);
+    if (relation === 'absorb' && as === 'request') return false;
+    const identity = peer.cluster?.identity;
+    if (relation === 'join' && identity !== undefined) {
+      log.warn('this node had formed an empty cluster, and joins the existing cluster of a peer', {
+        peer: peer.node,
+      });
+      recover();
+      this.#persist(identity);
+    } else if (relation !== 'same') {
+      this.#claims.delete(peer.node);
+      throw as === 'request'
+        ? clusterMismatch(peer.node, peers.self, relation)
+        : clusterMismatch(peers.self, peer.node, relation);
+    } else if (identity !== undefined) this.#persist(mergeIdentities(lineage.cluster ?? identity, identity));
+    if (peer.votes && peer.cluster?.isBlank !== true) lineage.markHasData();
+    if (!peers.nodeIds.includes(peer.node)) return true;
+    this.#claims.set(peer.node, peer);
+    this.#noteFullRestore(peer.node);
+    return true;
+  }
+
+  /** The store is about to be in sync for the first time: it has founded a cluster, or recovered. */
+  inSync(marker: VoteNote): void {
+    this.#noteFullRestore(this.#options.peers.self);
+    const { lineage } = this.#options;
+    const { cluster = identityOf(marker, this.#hasOlderPeer ? 'upgraded' : 'founded') } = lineage;
+    this.#persist(cluster.origin === 'unknown' ? { ...cluster, origin: 'upgraded' } : cluster);
+    lineage.endRecovery();
+    this.#stateMs = undefined;
+  }
+
+  get #hasOlderPeer(): boolean {
+    return [...this.#claims.values()].some(({ cluster }) => cluster === undefined);
+  }
+
+  #timeOfState(): number {
+    const { lineage, store } = this.#options;
+    return lineage.backupMs ?? Math.max(lineage.partitionChangedMs, newestRecordMs(store) ?? 0);
+  }
+
+  /** If all nodes are recovering at once, everything after the newest of their states is undone. */
+  #noteFullRestore(admitted: string): void {
+    const {
+      lineage: { cluster },
+      peers,
+    } = this.#options;
+    if (this.#hasUndone || this.#stateMs === undefined || cluster === undefined) return;
+    const recovering = [...this.#claims.values()].filter(
+      ({ node, votes }) => !votes && (node === admitted || peers.isAlive(node)),
+    );
+    const times = [this.#stateMs, ...recovering.flatMap((peer) => peer.cluster?.stateMs ?? [])];
+    const fromMs = Math.max(...times);
+    if (times.length < peers.nodeIds.length || fromMs === 0 || this.#options.isInSync()) return;
+    this.#persist(
+      mergeIdentities(cluster, { ...cluster, undone: [{ fromMs, toMs: this.#options.runtime.wallMs() }] }),
+    );
+    this.#hasUndone = true;
+  }
+
+  #persist(identity: ClusterIdentity): void {
+    const { lineage, log } = this.#options;
+    if (lineage.cluster !== undefined && isSameIdentity(identity, lineage.cluster)) return;
+    try {
+      lineage.putCluster(identity);
+    } catch (error) {
+      log.warn('the identity of the cluster could not be stored', { error });
+    }
+  }
+}
+
+function identityOf({ storeId, known }: VoteNote, origin: ClusterIdentity['origin']): ClusterIdentity {
+  const founders = [storeId, ...Object.values(known)].map(storeHash).sort().slice(0, FOUNDERS_MAX);
+  return { founders, origin, undone: [] };
+}
+
+export function storeHash(storeId: string): string {
+  return createHash('sha256').update(storeId).digest('base64url').slice(0, 12);
+}
+
+export function clusterMismatch(node: string, peer: string, relation: ClusterRelation): MendlogError {
+  const problem =
+    relation === 'undone'
+      ? `one of ${node} and ${peer} has a snapshot or backup that is newer than the state which the whole cluster was restored to`
+      : `the data directories of ${node} and ${peer} belong to different clusters`;
+  return new MendlogError(
+    'BAD_CONFIG',
+    `${problem}, and merging them would lose records. On the node that differs from the majority, move the directory aside, start with an ` +
+      'empty one, and bring the records in with "mendlog export" and "mendlog import --into" (docs/recovery.md)',
+    { details: { refused: 'cluster' } },
+  );
+}

@@ -1,0 +1,55 @@
+/** Heartbeat checks that a store belongs to this cluster and was not rolled back. */
+
+import type { Lineage } from '@mendlog/core';
+import type { Heartbeat, HeartbeatRequest, HistoryFields, RunPosition } from '../../protocol/heartbeat.js';
+import { ClusterGuard, type ClusterGuardOptions } from './cluster-guard.js';
+import { RollbackDetector } from './rollback-detector.js';
+
+interface HistoryChecksOptions extends Omit<ClusterGuardOptions, 'recover'> {
+  /** The store has taken a new id. */
+  readonly onRenewed: () => void;
+}
+
+export class HistoryChecks {
+  readonly cluster: ClusterGuard;
+  readonly rollback: RollbackDetector;
+  readonly #lineage: Lineage;
+
+  constructor(options: HistoryChecksOptions) {
+    const { lineage, log, onRenewed } = options;
+    const recover = (): void => {
+      try {
+        lineage.renew();
+      } catch (error) {
+        // Peers remember the new id, so the old one is recognised as rolled back after a restart.
+        log.warn('the new store id could not be stored', { error });
+      }
+      this.cluster.beginRecovery();
+      onRenewed();
+    };
+    this.#lineage = lineage;
+    this.cluster = new ClusterGuard({ ...options, recover });
+    this.rollback = new RollbackDetector({ ...options, recover });
+  }
+
+  /** For acknowledgements. */
+  get position(): RunPosition | undefined {
+    return this.#lineage.position;
+  }
+
+  fieldsFor(nodeId: string | undefined): HistoryFields {
+    return { cluster: this.cluster.claim, ...(nodeId !== undefined && this.rollback.fieldsFor(nodeId)) };
+  }
+
+  /** Throws BAD_CONFIG. */
+  onRequest(request: HeartbeatRequest): void {
+    this.cluster.admit(request, 'request');
+    this.rollback.onRequest(request.node, request);
+  }
+
+  /** Throws BAD_CONFIG. */
+  onResponse(heartbeat: Heartbeat): void {
+    this.cluster.admit(heartbeat, 'response');
+    this.rollback.onResponse(heartbeat.node, heartbeat);
+  }
+}

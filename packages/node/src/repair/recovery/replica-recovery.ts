@@ -1,0 +1,374 @@
+/**
+ * Drives core's recovery state machine, which decides whether this store is in sync. Persists the recovery
+ * marker, compares partitions with peers, queues the needed sessions, and logs which nodes it is waiting for.
+ */
+
+import type { Lineage } from '@mendlog/core';
+import { MendlogError, type Store, toMendlogError } from '@mendlog/core';
+import {
+  COMPARED_PAGE_MAX,
+  type ComparedPage,
+  type CompareWork,
+  type HandshakeRequest,
+  type HandshakeResponse,
+  type MarkerReason,
+  RecoveryState,
+  replicaSummary,
+  type SessionOutcome,
+  summariesAreEqual,
+  type VoteNote,
+} from '@mendlog/core/repair';
+import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import type { MembershipView } from '../../peers/membership-view.js';
+import type { Peers } from '../../peers/peers.js';
+import type { Placement } from '../../peers/placement.js';
+import type { RecoveryStatus } from '../../protocol/node-status.js';
+import type { ClusterGuard } from './cluster-guard.js';
+
+export interface ReplicaRecoveryOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly peers: Peers;
+  readonly view: MembershipView;
+  readonly placement: Placement;
+  readonly log: Log;
+  readonly lineage?: Pick<Lineage, 'backupMs'> | undefined;
+  /** Fetches a peer's catalog, which determines placement. */
+  readonly fetchCatalog: (nodeId: string) => Promise<void>;
+  /** Copies a peer's promises and accepted entries. */
+  readonly inheritCatalog: (nodeId: string) => Promise<void>;
+  /** Stores a peer's tokens and revocations. */
+  readonly inheritTokens: (nodeId: string) => Promise<void>;
+  readonly cluster: Pick<ClusterGuard, 'hasJoined' | 'inSync'> | undefined;
+  /** Whether the partition is placed here, and its replica count matches the one that a caller assumes. */
+  readonly isPlacedHere: (partition: string, counted?: number) => boolean;
+}
+
+/** Queues a job on this node that compares a partition with these peers. */
+type QueueSession = (partition: string, nodes: string[]) => Promise<unknown>;
+
+const BEAT_MS = 250;
+/** The maximum number of sessions queued at a time. */
+const SESSIONS_MAX = 2048;
+const NAMES_SHOWN_MAX = 10;
+
+export class ReplicaRecovery {
+  readonly #runtime: Runtime;
+  readonly #options: ReplicaRecoveryOptions;
+  #state: RecoveryState;
+  readonly #timer: Timer;
+  readonly #listeners = new Set<() => void>();
+  readonly #onStoreReplaced: ((nodeId: string) => void)[] = [];
+  readonly #inFlight = new Set<Promise<void>>();
+  #queueSession: QueueSession | undefined;
+  #restartedMs = 0;
+  #isQueueing = false;
+  #isClosed = false;
+  /** The last state that was logged, to avoid repeating it. */
+  #lastLogged = '';
+
+  constructor(options: ReplicaRecoveryOptions) {
+    this.#options = options;
+    this.#runtime = options.runtime;
+    this.#state = this.#newState();
+    options.peers.onHeartbeat((nodeId, response, sentMs) => {
+      // An earlier heartbeat announced the previous store id.
+      if (sentMs >= this.#restartedMs) this.#state.onHandshakeResponse(nodeId, response);
+      this.#notify();
+    });
+    this.#timer = this.#runtime.setInterval(() => this.#beat(), BEAT_MS);
+    options.view.onChange(() => {
+      // The replica sets have changed, so a recovery starts over.
+      this.#restartedMs = this.#runtime.now();
+      this.#state = this.#newState();
+      this.#join();
+    });
+    this.#state.beat();
+    this.#join();
+  }
+
+  /** A store that the current move has added is in sync, and holds nothing yet. */
+  #join(): void {
+    const { view, store } = this.#options;
+    if (view.standing === 'member' && view.current.move?.stores.includes(store.storeId)) this.#state.joined();
+  }
+
+  /** Restarts recovery after the store took a new ID. Work in flight still reports to the old state. */
+  restart(): void {
+    this.#restartedMs = this.#runtime.now();
+    const { peers } = this.#options;
+    this.#state = this.#newState();
+    for (const listener of this.#onStoreReplaced) listener(peers.self);
+    this.#runtime.queueMicrotask(() => peers.beatAll());
+  }
+
+  /** Until the joint phase, joining nodes are in no quorum. Waiting for one that is lost would block the abort. */
+  get #others(): string[] {
+    const { peers, view } = this.#options;
+    return (view.isJoint ? peers.nodeIds : peers.voters).filter((nodeId) => nodeId !== peers.self);
+  }
+
+  #newState(): RecoveryState {
+    const { store, peers, view, placement, cluster, log } = this.#options;
+    // @mutation joiners-found-a-cluster
+    const state: RecoveryState = new RecoveryState(
+      {
+        self: peers.self,
+        storeId: store.storeId,
+        others: this.#others,
+        isWaiting: view.standing !== 'member',
+        isRestored: this.#options.lineage?.backupMs !== undefined && view.epoch === 0,
+        // Any recovery marker means that a cluster existed, which may have records that are not here.
+        wasEmpty:
+          view.epoch === 0 &&
+          store.voteNote() === undefined &&
+          cluster?.hasJoined !== true &&
+          store.partitions().every(({ records }) => records === 0),
+        replicaSet: (partition) => placement.replicaSet(partition),
+        isAlive: (nodeId) => peers.isAlive(nodeId),
+        keep: (marker, occasion) => this.#track(this.#persistMarker(state, marker, occasion)),
+        learn: (nodeId) => this.#track(this.#learn(state, nodeId)),
+        compare: (nodeId, work) => this.#track(this.#compare(state, nodeId, work)),
+        storeReplaced: (nodeId) => {
+          log.warn(
+            'a peer now runs on another store; the new store counts towards quorums once it has caught up',
+            { peer: nodeId },
+          );
+          for (const listener of this.#onStoreReplaced) listener(nodeId);
+        },
+      },
+      store.voteNote(),
+    );
+    return state;
+  }
+
+  /** Anti-entropy registers here: it starts after recovery, whose state it needs. */
+  repairWith(queueSession: QueueSession): void {
+    this.#queueSession = queueSession;
+  }
+
+  onStoreReplaced(listener: (nodeId: string) => void): void {
+    this.#onStoreReplaced.push(listener);
+  }
+
+  /** Whether this node is in sync on all partitions. */
+  get isInSync(): boolean {
+    return this.#state.isInSync;
+  }
+
+  /** This node's handshake request. `votes` means that it is in sync on all partitions. */
+  get greeting(): HandshakeRequest {
+    return { storeId: this.#options.store.storeId, votes: this.#state.isInSync };
+  }
+
+  onHandshakeRequest(nodeId: string, request: HandshakeRequest): HandshakeResponse {
+    const response = this.#state.onHandshakeRequest(nodeId, request);
+    this.#notify();
+    return response;
+  }
+
+  /** `replicas` is the replica count that a remote caller assumes. */
+  isInSyncHere(partition: string, replicas?: number): boolean {
+    // @mutation read-while-undecided
+    return this.#state.isInSyncOn(partition) && this.#options.isPlacedHere(partition, replicas);
+  }
+
+  /** Exact for this node. For a peer, whether it has reported being in sync on all partitions. */
+  isInSyncOn(partition: string, nodeId: string): boolean {
+    return nodeId === this.#options.peers.self
+      ? this.isInSyncHere(partition)
+      : this.#state.isNodeInSync(nodeId);
+  }
+
+  /** Whether this node is about to fetch the partition from that node. */
+  brings(partition: string, nodeId: string): boolean {
+    return this.#state.brings(partition, nodeId);
+  }
+
+  /** Throws NO_VOTE if this node is not in sync on the partition, or the caller's replica count differs. */
+  expectInSync(partition: string, replicas?: number): void {
+    const { peers, isPlacedHere } = this.#options;
+    // @mutation read-by-former-replicas
+    if (!isPlacedHere(partition, replicas)) {
+      const why = `${partition} is not placed on ${peers.self}, or its placement is still being decided`;
+      throw new MendlogError('NO_VOTE', why);
+    }
+    const missing = this.#state.waitsFor(partition);
+    if (missing.length === 0) return;
+    throw new MendlogError(
+      'NO_VOTE',
+      `${peers.self} is recovering ${partition} and is waiting for ${missing.join(', ')}`,
+      { details: { missing } },
+    );
+  }
+
+  /** The progress of recovery; undefined if this node is in sync on all partitions. */
+  withoutVote(): RecoveryStatus | undefined {
+    if (this.#state.isInSync) return undefined;
+    const { store, placement, peers } = this.#options;
+    const known = new Set(store.partitions().map(({ partition }) => partition));
+    for (const partition of this.#state.open) known.add(partition);
+    const names = [...known]
+      .filter((partition) => placement.replicaSet(partition).includes(peers.self))
+      .filter((partition) => !this.#state.isInSyncOn(partition))
+      .sort();
+    return {
+      partitions: names.length,
+      first: names.slice(0, NAMES_SHOWN_MAX),
+      waitsFor: [...this.#state.missing],
+    };
+  }
+
+  /** Call when a session begins, and call the returned function when it ends. */
+  sessionBegins(): (partition: string, nodeId: string, report: Pick<SessionOutcome, 'isWhole'>) => void {
+    const state = this.#state;
+    const { tick } = state;
+    return (partition, nodeId, { isWhole }) => {
+      if (!isWhole) return;
+      state.brought(partition, nodeId, tick);
+      this.#notify();
+    };
+  }
+
+  /** Waits until `count` nodes, including this one, are in sync. Returns on timeout, or if too few are up. */
+  async untilInSync(count: number, timeoutMs: number): Promise<void> {
+    const { peers } = this.#options;
+    const isEnough = () =>
+      this.#state.isInSync &&
+      peers.voters.filter((nodeId) => this.#state.isNodeInSync(nodeId)).length >= count;
+    const alive = peers.voters.filter((nodeId) => peers.isAlive(nodeId)).length;
+    if (alive < count || isEnough()) return;
+    await new Promise<void>((resolve) => {
+      const end = () => {
+        this.#runtime.clearTimeout(timer);
+        this.#listeners.delete(check);
+        resolve();
+      };
+      const check = () => {
+        if (isEnough()) end();
+      };
+      const timer = this.#runtime.setTimeout(end, timeoutMs);
+      this.#listeners.add(check);
+    });
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#runtime.clearInterval(this.#timer);
+    await Promise.all(this.#inFlight);
+  }
+
+  #beat(): void {
+    if (this.#options.view.standing !== 'member') return;
+    this.#join();
+    this.#state.beat();
+    this.#logState();
+    if (this.#state.isInSync || this.#isQueueing) return;
+    this.#isQueueing = true;
+    this.#track(
+      this.#queueOpen().finally(() => {
+        this.#isQueueing = false;
+      }),
+    );
+  }
+
+  async #queueOpen(): Promise<void> {
+    if (this.#isClosed) return;
+    // Concurrently, so one flush persists many jobs, and a rejected one (a dropped partition) blocks none.
+    await Promise.all(
+      this.#state
+        .nextSessions(SESSIONS_MAX)
+        .map(({ partition, nodes }) => this.#queueSession?.(partition, [...nodes]).catch(this.#logFailure)),
+    );
+  }
+
+  async #persistMarker(state: RecoveryState, marker: VoteNote, occasion: MarkerReason): Promise<void> {
+    const { store, peers, view, cluster, inheritCatalog, inheritTokens } = this.#options;
+    try {
+      if (view.cannotRejoin) view.expectMember();
+      const others = this.#others;
+      if (occasion === 'recovered')
+        await Promise.all([...others.map(inheritCatalog), ...others.map(inheritTokens)]);
+      // A state of an earlier epoch has not caught up with the current replicas.
+      if (marker.storeId !== store.storeId || state !== this.#state) return;
+      if (occasion !== 'peer changed') cluster?.inSync(marker);
+      await store.putVoteNote(marker);
+    } catch (thrown) {
+      state.notKept();
+      throw thrown;
+    }
+    const becomesInSync = !state.isInSync;
+    state.kept(marker);
+    if (becomesInSync) peers.beatAll();
+    this.#logState();
+    this.#notify();
+  }
+
+  async #learn(state: RecoveryState, nodeId: string): Promise<void> {
+    try {
+      await this.#options.fetchCatalog(nodeId);
+      state.learned(nodeId);
+    } catch (thrown) {
+      state.notLearned(nodeId);
+      throw thrown;
+    }
+  }
+
+  async #compare(state: RecoveryState, nodeId: string, { tick, after }: CompareWork): Promise<void> {
+    try {
+      state.compared(nodeId, tick, await this.#pageOf(nodeId, after));
+      this.#notify();
+    } catch (thrown) {
+      state.notCompared(nodeId, tick);
+      throw thrown;
+    }
+    if (!this.#isClosed) this.#beat();
+  }
+
+  async #pageOf(nodeId: string, after: string): Promise<ComparedPage> {
+    const { store, peers, placement } = this.#options;
+    const query = { after, limit: COMPARED_PAGE_MAX };
+    const { roots } = await peers.connectionTo(nodeId).call.peer.roots.query(query);
+    const last = roots.at(-1)?.partition ?? after;
+    const isLast = roots.length < COMPARED_PAGE_MAX;
+    if (!isLast && last <= after) throw new MendlogError('MALFORMED', `${nodeId} repeats its partitions`);
+    const differing = roots
+      .filter(({ partition }) => {
+        const replicas = placement.replicaSet(partition);
+        return replicas.includes(nodeId) && replicas.includes(peers.self);
+      })
+      .filter((there) => !summariesAreEqual(replicaSummary(store, there.partition), there));
+    return { differing: differing.map(({ partition }) => partition), last, isLast };
+  }
+
+  #track(work: Promise<void>): void {
+    const tracked = work.catch(this.#logFailure).finally(() => this.#inFlight.delete(tracked));
+    this.#inFlight.add(tracked);
+  }
+
+  readonly #logFailure = (thrown: unknown): void => {
+    const { code, message } = toMendlogError(thrown);
+    this.#options.log.debug('a recovery step was not done and will be retried', { code, message });
+  };
+
+  #notify(): void {
+    for (const listener of this.#listeners) listener();
+  }
+
+  #logState(): void {
+    const { missing } = this.#state;
+    const summary = this.#state.isInSync ? 'in sync' : `waits for ${missing.join(', ')}`;
+    if (summary === this.#lastLogged) return;
+    // Being in sync is only logged after a recovery.
+    const isUsual = this.#lastLogged === '' && this.#state.isInSync;
+    this.#lastLogged = summary;
+    if (isUsual) return;
+    const { log } = this.#options;
+    if (this.#state.isInSync) log.info('recovery finished: the new store is in sync on all partitions');
+    else
+      log.info('recovering a new store; it counts towards the quorums of a partition once it has caught up', {
+        waitsFor: [...missing],
+      });
+  }
+}

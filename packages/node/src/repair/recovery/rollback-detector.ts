@@ -1,0 +1,135 @@
+/**
+ * Tracks each peer's store position, and checks the position that peers remember for this store
+ * (core/recovery/store-history.ts). A heartbeat carries the sender's memory of the receiver, which checks it
+ * before responding. Only that response replaces the memory, so a rolled-back store cannot erase the
+ * evidence. A peer does not count as alive before either check.
+ */
+
+import type { Lineage } from '@mendlog/core';
+import type { StorePosition } from '@mendlog/core/repair';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import { PeriodicTask } from '../../common/periodic-task.js';
+import type { HistoryFields, RunPosition } from '../../protocol/heartbeat.js';
+
+export interface RollbackDetectorOptions {
+  readonly runtime: Runtime;
+  readonly lineage: Lineage;
+  readonly log: Log;
+  readonly isInSync: () => boolean;
+  /** Makes the store recover like a lost disk. */
+  readonly recover: () => void;
+}
+
+const SAVE_MS = 1000;
+
+export class RollbackDetector {
+  readonly #options: RollbackDetectorOptions;
+  readonly #seen: Map<string, StorePosition>;
+  readonly #saves: PeriodicTask;
+  /** The store that had taken its generation before this process started. */
+  readonly #establishedStore: string | undefined;
+  #generation: number;
+  #isDirty = false;
+
+  constructor(options: RollbackDetectorOptions) {
+    const { lineage } = options;
+    const stored = lineage.seenPositions();
+    this.#options = options;
+    this.#seen = new Map(Object.entries(stored?.peers ?? {}));
+    this.#generation = stored?.generation ?? 0;
+    this.#establishedStore = stored?.storeId;
+    this.#saves = new PeriodicTask(options.runtime, SAVE_MS, () => this.#save());
+  }
+
+  /** What a heartbeat to this peer carries, in either direction. */
+  fieldsFor(nodeId: string): HistoryFields {
+    const { position, storeId } = this.#options.lineage;
+    return {
+      position: position && { storeId, generation: this.#generation, ...position },
+      seen: this.#seen.get(nodeId),
+    };
+  }
+
+  onRequest(nodeId: string, { position, seen }: HistoryFields): void {
+    this.#check(nodeId, seen);
+    this.advance(nodeId, position);
+  }
+
+  onResponse(nodeId: string, { position, seen }: HistoryFields): void {
+    this.#check(nodeId, seen);
+    const known = this.#seen.get(nodeId);
+    if (
+      known?.run === position?.run &&
+      known?.storeId === position?.storeId &&
+      known?.generation === position?.generation
+    ) {
+      this.advance(nodeId, position);
+      return;
+    }
+    if (position === undefined) this.#seen.delete(nodeId);
+    else this.#seen.set(nodeId, position);
+    this.#saveNow();
+  }
+
+  /** Records a peer's progress within its known run. */
+  advance(nodeId: string, position: RunPosition | undefined): void {
+    const known = this.#seen.get(nodeId);
+    if (known === undefined || known.run !== position?.run || position.number <= known.number) return;
+    const { storeId, generation, run } = known;
+    this.#seen.set(nodeId, { storeId, generation, run, number: position.number });
+    this.#isDirty = true;
+  }
+
+  async close(): Promise<void> {
+    await this.#saves.close();
+    await this.#save();
+  }
+
+  #check(peer: string, seen: StorePosition | undefined): void {
+    const { lineage, log, isInSync, recover } = this.#options;
+    if (seen === undefined) return;
+    const isOwn = seen.storeId === lineage.storeId;
+    // @mutation rollback-not-detected
+    if (isOwn && lineage.hasPassed(seen)) {
+      // A store that has lost its own record of its generation must stay above its predecessors.
+      // @mutation generation-forgotten
+      if (seen.generation > this.#generation) this.#raiseGeneration(seen.generation);
+      return;
+    }
+    if (!isOwn && seen.generation < this.#generation) return;
+    // A store passes its predecessors at first contact, so any store it has not passed since is a successor.
+    if (isOwn || isInSync() || this.#establishedStore === lineage.storeId) {
+      log.warn('the data directory was rolled back or copied; recovering from the other replicas', { peer });
+      recover();
+    }
+    this.#raiseGeneration(seen.generation + 1);
+  }
+
+  #raiseGeneration(generation: number): void {
+    this.#generation = Math.max(this.#generation, generation);
+    this.#saveNow();
+  }
+
+  #saveNow(): void {
+    this.#isDirty = true;
+    void this.#save();
+  }
+
+  /** Never rejects. */
+  async #save(): Promise<void> {
+    if (!this.#isDirty) return;
+    const { lineage, log } = this.#options;
+    this.#isDirty = false;
+    try {
+      await lineage.putSeenPositions({
+        peers: Object.fromEntries(this.#seen),
+        generation: this.#generation,
+        storeId: lineage.storeId,
+      });
+    } catch (error) {
+      this.#isDirty = true;
+      log.debug('the positions of the peers could not be stored', { error });
+    }
+  }
+}

@@ -1,0 +1,29 @@
+/** The settings of replication, with defaults applied. See docs/configuration.md. */
+
+import type { ClusterLayout } from '@mendlog/core/cluster';
+import type { PeerKey } from '../../common/cluster-secret.js';
+import type { ReplicationPorts } from '../../ports/ports.js';
+import type { NodeSettings, RequestSettings } from '../../settings/node-settings.js';
+
+export interface ReplicationConfig extends RequestSettings {
+  readonly self: string;
+  /** URL by node id, including this node. */
+  readonly nodes: ReadonlyMap<string, string>;
+  /** Where this node listens, for error messages. */
+  readonly address: string;
+  readonly layout: ClusterLayout;
+  /** The URLs to which a node that waits to be added announces itself. Empty for any other node. */
+  readonly seeds: readonly string[];
+  readonly zone: string | undefined;
+  readonly settings: NodeSettings;
+}
+
+export interface ReplicationContext extends ReplicationConfig, ReplicationPorts {
+  /** Keys the record hashes. */
+  readonly secret: Uint8Array;
+  /** The credentials for other nodes, in the order in which they are tried. */
+  readonly keys: readonly [PeerKey, ...PeerKey[]];
+  readonly secretCheck: string;
+  /** See Heartbeat. */
+  readonly sealedSecret?: readonly string[] | undefined;
+}

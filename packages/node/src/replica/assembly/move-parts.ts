@@ -1,0 +1,150 @@
+/** The last stage of a replica: it changes the members of the cluster. Its timers start with the first change. */
+
+import { MendlogError, toMendlogError } from '@mendlog/core';
+import { layoutText, type NodeFacts } from '@mendlog/core/cluster';
+import { EpochProposer } from '../../cluster/moves/epoch-proposer.js';
+import { MembershipAdmin } from '../../cluster/moves/membership-admin.js';
+import { MoveDriver } from '../../cluster/moves/move-driver.js';
+import { transfersFrom } from '../../cluster/moves/move-sources.js';
+import { MoveWorker } from '../../cluster/moves/move-worker.js';
+import { Announcer, WaitingNodes } from '../../cluster/moves/waiting-nodes.js';
+import { PeriodicTask } from '../../common/periodic-task.js';
+import type { MemberReport } from '../../protocol/membership-messages.js';
+import type { ClusterParts } from './cluster-parts.js';
+import type { ReplicationContext } from './config.js';
+import type { RepairParts } from './repair-parts.js';
+import type { ServingParts } from './serving-parts.js';
+
+export interface MoveParts {
+  readonly membershipAdmin: MembershipAdmin;
+  readonly ownReport: () => MemberReport;
+  /** Handles the announcement of a node that was started with `join`. Throws BAD_CONFIG. */
+  onAnnounced(node: NodeFacts): void;
+  /** Call when this node may have an epoch to act on or a proposal to finish. */
+  watchMoves(): void;
+  /** Call once the node listens. A node that waits to be added keeps announcing itself from then on. */
+  announce(): Promise<void>;
+  closeMoves(): Promise<void>;
+}
+
+const STEP_MS = 100;
+const ANNOUNCE_MS = 250;
+
+export function startMoveParts(
+  parts: ReplicationContext & ClusterParts & RepairParts & ServingParts,
+): MoveParts {
+  const { runtime, self, store, notes, view, peers, catalog, recovery, membershipLedger, log } = parts;
+  const isInSync = (): boolean => recovery.greeting.votes;
+  let isClosed = false;
+  const waiting = new WaitingNodes(runtime);
+  const proposer = new EpochProposer(parts);
+  recovery.onStoreReplaced(() => proposer.storeReplaced());
+  const worker = new MoveWorker({ ...parts, isInSync }, () => isClosed);
+
+  const obstacleOf = (): string | undefined => {
+    if (store.handover === undefined || notes.putMembership === undefined)
+      return 'has a custom store that does not support membership changes (docs/engines.md)';
+    if (view.standing !== 'waiting') return isInSync() ? undefined : 'is still recovering';
+    const hasData = store.partitions().length + catalog.size + parts.tokens.entries.length > 0;
+    return hasData ? 'has data of its own: start it with an empty data directory' : undefined;
+  };
+  const ownFacts = (): NodeFacts => {
+    const { zone, consistency } = parts;
+    return {
+      id: self,
+      url: view.advertisedBy(self),
+      zone,
+      storeId: store.storeId,
+      consistency,
+      obstacle: obstacleOf(),
+    };
+  };
+  const ownReport = (): MemberReport => {
+    const layout = layoutText(parts.layout);
+    return { facts: ownFacts(), waiting: waiting.all, layout, catalog: catalog.digest, ...worker.state };
+  };
+  const membershipAdmin = new MembershipAdmin({
+    ...parts,
+    proposer,
+    ownReport,
+    hasRestrictions: async () => (await parts.consumers.stored.restricted('', 1)).length > 0,
+    ownTransfers: (move) => transfersFrom(parts, view.current, move),
+  });
+  const driver = new MoveDriver({
+    ...parts,
+    proposer,
+    isNodeInSync: (nodeId) => (nodeId === self ? isInSync() : recovery.isInSyncOn('', nodeId)),
+    reportsOf: (nodeIds) => membershipAdmin.reportsOf(nodeIds),
+  });
+
+  let tasks: PeriodicTask[] = [];
+  const watchMoves = (): void => {
+    if (tasks.length > 0 || isClosed) return;
+    const drive = () =>
+      driver.step().catch((thrown: unknown) => {
+        log.debug('the next epoch was not chosen', { error: toMendlogError(thrown).message });
+      });
+    tasks = [
+      new PeriodicTask(runtime, STEP_MS, () => worker.step()),
+      new PeriodicTask(runtime, STEP_MS, drive),
+    ];
+  };
+  let announcer: Announcer | undefined;
+  let announcements: PeriodicTask | undefined;
+  const stopAnnouncing = async (): Promise<void> => {
+    announcer?.close();
+    await announcements?.close();
+  };
+  const warnWithoutSeeds = (): void => {
+    if (view.isServing && peers.nodeIds.length > 1 && parts.seeds.length === 0 && parts.nodes.size === 1)
+      log.warn(
+        'add --join with the URL of another member to the options of this node, to find the cluster after a disk loss',
+      );
+  };
+  warnWithoutSeeds();
+  view.onChange(() => {
+    const { epoch, move } = view.current;
+    if (view.standing === 'removed')
+      log.warn('this node was removed from the cluster, and can be stopped', { epoch });
+    else
+      log.info('the cluster is in a new epoch', {
+        epoch,
+        phase: move?.phase ?? 'stable',
+        nodes: peers.nodeIds,
+      });
+    if (move === undefined) warnWithoutSeeds();
+    // The worker reports a failure when it tries again.
+    membershipLedger.flush().catch(() => {});
+    void stopAnnouncing();
+    watchMoves();
+  });
+  if (view.epoch > 0 || membershipLedger.ballots.accepted !== undefined) watchMoves();
+
+  return {
+    membershipAdmin,
+    ownReport,
+    watchMoves,
+    onAnnounced(node) {
+      view.expectMember();
+      if (!peers.nodeIds.includes(node.id)) waiting.announced(node);
+      else if (view.epoch > 0 && !peers.isAlive(node.id)) peers.advertised(node.id, node.url);
+      else if (view.epoch === 0 || node.url !== view.advertisedBy(node.id))
+        throw new MendlogError(
+          'BAD_CONFIG',
+          `${node.id} is the ID of a member: choose another, or start that member with its original options`,
+        );
+    },
+    async announce() {
+      if (view.standing !== 'waiting') return;
+      const started = new Announcer(parts);
+      announcer = started;
+      announcements = new PeriodicTask(runtime, ANNOUNCE_MS, () => started.announce(ownFacts()));
+      await started.announce(ownFacts());
+    },
+    async closeMoves() {
+      isClosed = true;
+      await Promise.all([stopAnnouncing(), ...tasks.map((task) => task.close())]);
+      await membershipLedger.settled();
+    },
+  };
+}

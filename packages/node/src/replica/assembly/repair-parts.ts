@@ -1,0 +1,128 @@
+/** The second stage of a replica: everything that finds and repairs differences in the background. */
+
+import type { FingerprintSource, StoreIntegrity } from '@mendlog/core';
+import { AntiEntropy } from '../../repair/anti-entropy/anti-entropy.js';
+import { ChangedPartitions } from '../../repair/anti-entropy/changed-partitions.js';
+import { CorruptionRepair } from '../../repair/anti-entropy/corruption-repair.js';
+import { DivergenceDetector } from '../../repair/anti-entropy/divergence-detector.js';
+import { PurgeAdoption } from '../../repair/anti-entropy/purge-adoption.js';
+import { SummaryFingerprints } from '../../repair/anti-entropy/summary-fingerprints.js';
+import { TombstonePurger } from '../../repair/anti-entropy/tombstone-purger.js';
+import { WatermarkSync } from '../../repair/anti-entropy/watermark-sync.js';
+import { HintRedirect } from '../../repair/hints/hint-redirect.js';
+import { HintedHandoff } from '../../repair/hints/hinted-handoff.js';
+import { createMerkleService, type MerkleService } from '../../repair/merkle-view/merkle-service.js';
+import { MerkleTrees } from '../../repair/merkle-view/merkle-trees.js';
+import { Scrubber } from '../../repair/scrubber.js';
+import type { ClusterParts } from './cluster-parts.js';
+import type { ReplicationContext } from './config.js';
+
+export interface RepairParts {
+  readonly integrity: StoreIntegrity;
+  /** Set if this node runs the divergence detector. */
+  readonly fingerprints: FingerprintSource | undefined;
+  readonly detector: DivergenceDetector | undefined;
+  readonly ledger: ChangedPartitions;
+  readonly watermarkSync: WatermarkSync;
+  readonly corruptRecords: CorruptionRepair;
+  readonly purges: PurgeAdoption;
+  readonly purger: TombstonePurger;
+  readonly antiEntropy: AntiEntropy;
+  readonly hints: HintedHandoff;
+  readonly scrubber: Scrubber;
+  readonly trees: MerkleTrees;
+  readonly merkle: MerkleService;
+  closeRepair(): Promise<void>;
+}
+
+const UNCHECKED: StoreIntegrity = {
+  checkSteps: () => [].values(),
+  damaged: () => [],
+  rememberDamaged: async () => {},
+  placeholders: () => [],
+  applyPlaceholders: async () => {},
+};
+
+export function startRepairParts(parts: ReplicationContext & ClusterParts): RepairParts {
+  const { store, peers, catalog, recovery, survey, clocks, lineage, metrics, settings } = parts;
+  const { integrity = UNCHECKED, changeTracking } = store;
+  const { isBusy } = parts.load;
+  const watermarkSync = new WatermarkSync(parts);
+  const ledger = new ChangedPartitions(store, changeTracking && (() => changeTracking.takeChanged()));
+  const corruptRecords = new CorruptionRepair({ ...parts, integrity });
+  const purges = new PurgeAdoption({
+    ...parts,
+    corruptRecords,
+    recoveryOrigins: () => lineage?.recoveryOrigins ?? [],
+  });
+  const antiEntropy: AntiEntropy = new AntiEntropy({
+    ...parts,
+    isBusy,
+    purges,
+    corruptRecords,
+    intervalMs: settings.reconciliation.intervalMs,
+    hasLeftovers: () => parts.membershipLedger.sweptTo < peers.view.current.base,
+    isVerified: (nodeId) => detector?.isVerified(nodeId) ?? false,
+    isKnown: async (partition) => catalog.exists(partition) || (await survey.isKnown(partition)),
+    sessionBegins: () => recovery.sessionBegins(),
+    brings: (partition, nodeId) => recovery.brings(partition, nodeId),
+  });
+  recovery.repairWith((partition, nodes) => antiEntropy.queue(partition, 'new-store', { nodes }));
+  const hints = new HintedHandoff({
+    ...parts,
+    isBusy,
+    policy: settings.hints,
+    redirect: new HintRedirect(parts),
+    give: (target, packed) => peers.connectionTo(target).call.peer.replay.mutate({ packed }),
+    nowMs: () => clocks.ownTrustedMs(),
+    onLost: (target, partitions) => antiEntropy.repairSoon(partitions, 'hint-lost', { target }),
+    onUnreadable: () => void antiEntropy.compareAll(),
+  });
+  const fingerprints =
+    settings.reconciliation.intervalMs === 0
+      ? undefined
+      : changeTracking && (changeTracking.fingerprints ?? new SummaryFingerprints(store));
+  const detector =
+    fingerprints &&
+    new DivergenceDetector({
+      ...parts,
+      fingerprints,
+      ledger,
+      status: () => ({ votes: recovery.greeting.votes, hintsFor: hints.targets, hasFingerprints: true }),
+      // New replicas copy by themselves in the joint phase.
+      isPaused: () => antiEntropy.isPaused || peers.view.isJoint,
+      repair: (partition, differing) => antiEntropy.diverged(partition, differing),
+    });
+  const purger = new TombstonePurger({
+    ...parts,
+    purges,
+    intervalMs: settings.tombstones.purgeIntervalMs,
+    compare: async (partition, nodeId) => void (await antiEntropy.compareNow(partition, nodeId)),
+    ended: (outcome) => metrics.purgeEnded(outcome),
+  });
+  const scrubber = new Scrubber({ ...parts, ...settings.scrub, store: integrity });
+  const trees = new MerkleTrees({ ...parts, options: settings.merkle });
+  const merkle = createMerkleService({ ...parts, trees, exists: (partition) => catalog.exists(partition) });
+  const closeRepair = async (): Promise<void> => {
+    scrubber.close();
+    if (fingerprints instanceof SummaryFingerprints) fingerprints.close();
+    await Promise.all([purger.close(), purges.close(), detector?.close()]);
+    await Promise.all([hints.close(), antiEntropy.close(), corruptRecords.close()]);
+  };
+  return {
+    integrity,
+    fingerprints,
+    detector,
+    ledger,
+    watermarkSync,
+    corruptRecords,
+    purges,
+    purger,
+    antiEntropy,
+    hints,
+    scrubber,
+    trees,
+    merkle,
+    closeRepair,
+  };
+}

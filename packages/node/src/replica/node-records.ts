@@ -1,0 +1,90 @@
+/** A node's record service: coordinates writes to the partitions it leads, and forwards the rest. */
+
+import {
+  encodePacked,
+  MendlogError,
+  ORIGIN_HIGHEST,
+  ORIGIN_LOWEST,
+  type RecordId,
+  type VersionRange,
+} from '@mendlog/core';
+import type { Catalog } from '../cluster/catalog/catalog.js';
+import { createTails, type TailsOptions } from '../logs/tails/tails.js';
+import { KEYS_BYTES_MAX, unpackOutcomes } from '../protocol/packed-outcomes.js';
+import type { RecordService } from '../protocol/record-service.js';
+import { forwardedFor, LOCAL_CALLER } from '../protocol/request-caller.js';
+import { coordinatorOf } from '../quorum/choose-coordinator.js';
+import { listEntries } from '../quorum/list-entries.js';
+import type { NodeCoordinator } from '../quorum/node-coordinator.js';
+import type { PartitionSurvey } from '../quorum/partition-survey.js';
+import type { RangeCoordinator } from '../quorum/range-coordinator.js';
+import { routeWrites } from '../quorum/route-writes.js';
+import { scanTime } from '../quorum/scan-time.js';
+
+export interface NodeRecordsOptions extends TailsOptions {
+  readonly catalog: Catalog;
+  readonly coordinator: NodeCoordinator;
+  readonly ranges: RangeCoordinator;
+  readonly survey: PartitionSurvey;
+}
+
+/** Several records share a counter if several coordinators assigned it concurrently. */
+const SAME_COUNTER_MAX = 64;
+
+export function nodeRecords(options: NodeRecordsOptions): RecordService {
+  const { peers, placement, catalog, coordinator, ranges, survey } = options;
+  return {
+    get isStandalone() {
+      return peers.nodeIds.length === 1;
+    },
+    write: (groups, how, caller = LOCAL_CALLER) =>
+      routeWrites(groups, {
+        coordinatorOf(partition) {
+          peers.view.expectMember();
+          if (how.level !== 'ANY') return coordinatorOf(options, partition);
+          // This node stores the write as a hint if no replica is alive.
+          return peers.firstAlive(placement.replicaSet(partition)) ?? peers.self;
+        },
+        async send(nodeId, part) {
+          if (nodeId === peers.self) return await coordinator.write(part, how, caller);
+          const input = {
+            packed: encodePacked(part),
+            consistency: how.level,
+            order: how.order,
+            byToken: how.byToken,
+          };
+          const { write } = peers.connectionTo(nodeId).call.peer;
+          return unpackOutcomes(await write.mutate(input, forwardedFor(caller)));
+        },
+      }),
+
+    readKeys: (queries, level, caller) =>
+      coordinator.readKeys(queries, level, { caller, bytesMax: KEYS_BYTES_MAX }),
+
+    read: (partition, ids, level, caller) => ranges.read(partition, ids.map(rangeOfId), level, caller),
+
+    async scan(partition, { time, ...range }, level, caller) {
+      const isTimed = time?.fromMs !== undefined || time?.toMs !== undefined;
+      const window = { fromMs: time?.fromMs ?? 0, toMs: time?.toMs ?? Number.MAX_SAFE_INTEGER };
+      const [outcome] = isTimed
+        ? [await scanTime({ ranges, survey }, partition, { range, window, level, caller })]
+        : await ranges.read(partition, [range], level, caller);
+      if (outcome === undefined) throw new MendlogError('INTERNAL', 'a scan had no outcome');
+      return { ...outcome, isKnown: outcome.isKnown || catalog.exists(partition) };
+    },
+
+    entries: (partition, range, level, caller = LOCAL_CALLER) =>
+      listEntries(options, partition, { range, level, caller }),
+
+    ...createTails(options),
+  };
+}
+
+function rangeOfId(id: RecordId): VersionRange {
+  const { counter, origin } = id;
+  return {
+    from: { counter, origin: origin ?? ORIGIN_LOWEST },
+    to: { counter, origin: origin ?? ORIGIN_HIGHEST },
+    limit: SAME_COUNTER_MAX,
+  };
+}

@@ -1,0 +1,27 @@
+/** Reports the local state of changed partitions, for a caller that maintains a table of all replicas. */
+
+import type { Store } from '@mendlog/core';
+import type { HeldChanges, HeldCursor } from '../protocol/node-status.js';
+import type { ChangedPartitions } from '../repair/anti-entropy/changed-partitions.js';
+
+export function partitionUpdates(
+  { store, ledger, incarnation: process }: { store: Store; ledger: ChangedPartitions; incarnation: string },
+  after: HeldCursor | undefined,
+): HeldChanges {
+  const since = after?.process === process ? after.revision : 0;
+  const { revision, partitions } = ledger.changedSince(since);
+  const held = partitions.map((partitionId) => {
+    const summary = store.summary(partitionId);
+    return {
+      partitionId,
+      records: summary?.records ?? 0,
+      root: Buffer.from(summary?.root ?? []).toString('hex'),
+    };
+  });
+  const isAll = since === 0;
+  return {
+    cursor: { process, revision },
+    isAll,
+    partitions: held.filter(({ records }) => records > 0 || !isAll),
+  };
+}

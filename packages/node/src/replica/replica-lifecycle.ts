@@ -1,0 +1,92 @@
+/** Starts a replica, joins it to its cluster, and shuts it down. Each stage uses only earlier stages. */
+
+import { majorityOf } from '@mendlog/core/quorum';
+import { awaitAdmission, removedError } from '../peers/await-admission.js';
+import { checkLayout } from '../peers/layout-recorder.js';
+import type { PeerCalls } from '../peers/peers.js';
+import { type ClusterParts, startClusterParts } from './assembly/cluster-parts.js';
+import type { ReplicationContext } from './assembly/config.js';
+import { type MoveParts, startMoveParts } from './assembly/move-parts.js';
+import { type RepairParts, startRepairParts } from './assembly/repair-parts.js';
+import { type ServingParts, startServingParts } from './assembly/serving-parts.js';
+
+export type Replica<Calls extends PeerCalls = PeerCalls> = ReplicationContext &
+  ClusterParts<Calls> &
+  RepairParts &
+  ServingParts &
+  MoveParts;
+
+/** How long a starting node waits for a majority to be up. */
+const JOIN_TIMEOUT_MS = 1000;
+/** How long it then waits for a majority to be in sync. */
+const IN_SYNC_TIMEOUT_MS = 2000;
+/** A restored single node first gives the members of a later epoch time to call. */
+const ALONE_TIMEOUT_MS = 6000;
+
+/** Rejects with BAD_CONFIG if the node was removed, or its store was written under an incompatible layout. */
+export async function startReplica<Calls extends PeerCalls>(
+  context: ReplicationContext,
+): Promise<Replica<Calls>> {
+  const { membership, isRemoved } = context.notes.membership?.() ?? {};
+  if (isRemoved) throw removedError(context.self);
+  if (membership === undefined && context.seeds.length === 0) await checkLayout(context, context.layout);
+  const cluster = { ...context, ...startClusterParts<Calls>(context) };
+  const repair = { ...cluster, ...startRepairParts(cluster) };
+  const serving = { ...repair, ...startServingParts(repair) };
+  return { ...serving, ...startMoveParts(serving) };
+}
+
+/** Fetches catalog, watermarks and tokens from live peers before serving. Rejects with BAD_CONFIG. */
+export async function syncMetadata(replica: Replica): Promise<void> {
+  const { catalog, peers, catalogSync, watermarkSync, tokenSync, corruptRecords } = replica;
+  await catalog.applyFloors();
+  await peers.firstContact();
+  await awaitAdmission(replica);
+  await Promise.all([
+    catalogSync.settled(),
+    watermarkSync.settled(),
+    tokenSync.settled(),
+    corruptRecords.repair(),
+  ]);
+}
+
+/** Announces the node and waits briefly for a majority, so the first write works. Rejects with BAD_CONFIG. */
+export async function joinCluster(replica: Replica): Promise<void> {
+  const { view, peers, recovery, announce, log } = replica;
+  const majority = majorityOf(peers.voters.length);
+  peers.announce();
+  if (view.standing === 'waiting') {
+    await announce();
+    log.info('this node waits to be added with "mendlog cluster add"');
+    return;
+  }
+  await peers.untilAlive(majority, JOIN_TIMEOUT_MS);
+  await awaitAdmission(replica);
+  await recovery.untilInSync(majority, peers.nodeIds.length === 1 ? ALONE_TIMEOUT_MS : IN_SYNC_TIMEOUT_MS);
+  const absent = peers.nodeIds.filter((nodeId) => !peers.isAlive(nodeId));
+  if (absent.length > 0) log.info('some peers are not up yet', { absent });
+}
+
+/** Rejects new writes, and waits for those in flight. */
+export async function drainWrites({ coordinator, peers }: Replica): Promise<void> {
+  await coordinator.close();
+  // Peers learn the position of the last writes.
+  peers.beatAll();
+}
+
+/** Resolves when nothing uses the store any more. Call it after the server has closed. */
+export async function stopReplica(replica: Replica): Promise<void> {
+  const { recovery, catalogSync, tokenSync, watermarkSync, layoutRecorder, clocks, peers, historyChecks } =
+    replica;
+  await Promise.all([recovery.close(), replica.closeMoves()]);
+  await Promise.all([replica.closeRepair(), replica.closeTasks()]);
+  await Promise.all([
+    catalogSync.settled(),
+    tokenSync.settled(),
+    watermarkSync.settled(),
+    layoutRecorder.settled(),
+    clocks.close(),
+  ]);
+  peers.close();
+  await historyChecks?.rollback.close();
+}

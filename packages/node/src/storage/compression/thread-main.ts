@@ -1,6 +1,0 @@
-/** The entry point of the thread that compresses blocks. */
-import { parentPort } from 'node:worker_threads';
-import { ThreadCalls } from '../../common/thread-calls.js';
-import { compressBlocks } from '../engine/encoding/compress-blocks.js';
-
-if (parentPort !== null) new ThreadCalls(parentPort, { compressBlocks });

@@ -1,0 +1,109 @@
+// HTTPS from certificate files, beside TLS with the cluster secret on the same port.
+import { cpSync, readFileSync } from 'node:fs';
+import { request } from 'node:https';
+import { join } from 'node:path';
+import { connect } from 'node:tls';
+import { fileURLToPath } from 'node:url';
+import { createNode } from '@mendlog/node';
+import { pskClientOptions, pskOf } from '@mendlog/transport/psk';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
+import { eventually } from '../../../../storage/test/support/eventually.js';
+
+const secret = 'a secret for tests of TLS';
+
+/** They are good for a hundred years; the issuer has signed the client's. */
+const certificateOf = (name: 'first' | 'second' | 'issuer' | 'client') => {
+  const file = fileURLToPath(new URL(`../../fixtures/certificates/${name}`, import.meta.url));
+  return { certFile: `${file}.pem`, keyFile: `${file}.key` };
+};
+
+interface Shown {
+  readonly cert?: Buffer;
+  readonly key?: Buffer;
+}
+
+/** Resolves to the name in the server's certificate and the status of its answer, or to why there is none. */
+async function ask(url: string, shown: Shown = {}): Promise<string> {
+  return await new Promise((resolve) => {
+    const asked = request(`${url.replace('http:', 'https:')}/api/health`, {
+      rejectUnauthorized: false,
+      agent: false,
+      ...shown,
+    });
+    asked.on('response', (response) => {
+      const { socket } = response as unknown as { socket: import('node:tls').TLSSocket };
+      resolve(`${String(socket.getPeerCertificate().subject.CN)} ${response.statusCode}`);
+      response.resume();
+    });
+    asked.on('error', (error) => resolve('code' in error ? String(error.code) : error.message));
+    asked.end();
+  });
+}
+
+test('certificates: one port serves HTTPS and TLS-PSK, and a new certificate is loaded without a restart', async () => {
+  using folder = temporaryFolder();
+  const [first, next] = [certificateOf('first'), certificateOf('second')];
+  const files = { certFile: join(folder.path, 'cert.pem'), keyFile: join(folder.path, 'key.pem') };
+  cpSync(first.certFile, files.certFile);
+  cpSync(first.keyFile, files.keyFile);
+  const log: string[] = [];
+  await using node = await createNode({
+    dataDir: join(folder.path, 'data'),
+    secret,
+    tls: files,
+    log: { debug() {}, info: (message) => log.push(message), warn: (message) => log.push(message) },
+  });
+  expect(await ask(node.url)).toBe('first 200');
+  const socket = connect({
+    port: Number(new URL(node.url).port),
+    host: '127.0.0.1',
+    ...pskClientOptions(pskOf(Buffer.from(secret))),
+  });
+  await new Promise((resolve) => socket.once('secureConnect', resolve));
+  expect(socket.getCipher().name).toBe('ECDHE-PSK-CHACHA20-POLY1305');
+  socket.destroy();
+  // A mismatched pair is invalid, so the current certificate stays in use.
+  cpSync(next.certFile, files.certFile);
+  await eventually(
+    { for: 'the file to be looked at', deadlineMs: 20_000 },
+    () => log.join(),
+    (said) => said.includes('is invalid'),
+  );
+  expect(await ask(node.url)).toBe('first 200');
+  cpSync(next.keyFile, files.keyFile);
+  await eventually(
+    { for: 'the new certificate', deadlineMs: 20_000 },
+    () => ask(node.url),
+    (outcome) => outcome === 'second 200',
+  );
+});
+
+test('certificates: when client certificates are required, clients without a valid one are rejected', async () => {
+  using folder = temporaryFolder();
+  const [server, client] = [certificateOf('first'), certificateOf('client')];
+  const shown = ({ certFile, keyFile }: typeof client) => ({
+    cert: readFileSync(certFile),
+    key: readFileSync(keyFile),
+  });
+  await using node = await createNode({
+    dataDir: join(folder.path, 'data'),
+    secret,
+    tls: { ...server, clientCaFile: certificateOf('issuer').certFile },
+  });
+  expect(await ask(node.url, shown(client))).toBe('first 200');
+  expect(await ask(node.url)).not.toContain('200');
+  expect(await ask(node.url, shown(server))).not.toContain('200');
+});
+
+test.each([
+  { what: 'a missing file', files: { certFile: 'nowhere.pem', keyFile: 'nowhere.key' } },
+  { what: 'an invalid certificate file', files: { certFile: 'package.json', keyFile: 'package.json' } },
+])('certificates: $what is refused before the node starts', async ({ files }) => {
+  using folder = temporaryFolder();
+  const started = createNode({ dataDir: join(folder.path, 'data'), secret, tls: files });
+  await expect(started).rejects.toMatchObject({
+    code: 'BAD_CONFIG',
+    message: expect.stringContaining(files.certFile),
+  });
+});

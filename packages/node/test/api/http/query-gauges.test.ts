@@ -1,0 +1,90 @@
+// `format=prometheus`, through a gateway. tests/system/log-alerts.test.ts has a real Prometheus.
+import { createGateway, createNode } from '@mendlog/node';
+import { afterAll, expect, test } from 'vitest';
+import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
+import { post } from '../../support/log-bodies.js';
+
+const folder = temporaryFolder();
+const node = await createNode({ id: 'n1', dataDir: folder.path });
+const gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: { n1: node.url ?? '' } });
+afterAll(async () => {
+  await gateway.close();
+  await node.close();
+  folder[Symbol.dispose]();
+});
+
+const ingest = (partition: string, body: string | Buffer) =>
+  post(`${node.url}/api/ingest/${partition}`, body);
+const minutesAgo = (minutes: number) => Date.now() - minutes * 60_000;
+await ingest(
+  'api',
+  JSON.stringify([
+    { time: minutesAgo(1), req: { method: 'GET' }, took: '1.5s', msg: 'a"} 1\nup 0\\' },
+    { time: minutesAgo(1), took: '20ms', __name__: 'up' },
+    { time: minutesAgo(60) },
+    { time: minutesAgo(-60) },
+  ]),
+);
+
+async function scrape(parameters: Record<string, string>) {
+  const defaults = { partition: 'api', q: '* | stats count()', fromTime: '30m', format: 'prometheus' };
+  const response = await fetch(
+    `${gateway.urls[0]}/api/query?${new URLSearchParams({ ...defaults, ...parameters })}`,
+  );
+  const text = await response.text();
+  return {
+    status: response.status,
+    text,
+    samples: text.replaceAll('mendlog_query_', '').match(/^[^#\n].*/gm) ?? [],
+  };
+}
+
+test.each([
+  ['* | stats count()', ['count 2']],
+  ['nothing | stats count() as n, avg(took)', ['n 0']],
+  ['nothing | stats by (took) count()', []],
+  ['* | stats by (req.method) sum(took) as ms | sort by (ms)', ['ms 20', 'ms{req_method="GET"} 1500']],
+  ['* | stats max(took), quantile(1, took)', ['max_took NaN', 'quantile_1_took 1500']],
+  ['msg:* | top by (msg)', [String.raw`hits{msg="a\"} 1\nup 0\\"} 1`]],
+  ['__name__:* | top by (__name__, constructor)', ['hits{_name="up"} 1']],
+  ['* | patterns from took | filter pattern:nothing', []],
+])('gauges: a query returns the expected series (%s)', async (q, samples) => {
+  expect(await scrape({ q })).toMatchObject({ status: 200, samples });
+});
+
+test('gauges: both ends of the time range can be relative, also for JSON output', async () => {
+  const range = { fromTime: '2h', toTime: '30m' };
+  expect((await scrape(range)).samples).toEqual(['count 1']);
+  expect(JSON.parse((await scrape({ ...range, format: 'json' })).text).rows).toEqual([{ 'count(*)': 1 }]);
+});
+
+test('gauges: values that differ only in invalid bytes are one series', async () => {
+  await ingest(
+    'latin',
+    Buffer.from('{"a":"\xfc"}\n{"a":"\xe4"}\n{"a":"\\udcfc"}\n{"a":"\\u0000"}', 'latin1'),
+  );
+  expect((await scrape({ partition: 'latin', q: '* | top by (a)' })).samples).toEqual(['hits{a="\ufffd"} 4']);
+});
+
+test.each<[Record<string, string>, number, string]>([
+  [{ q: 'error' }, 400, 'needs a query such as'],
+  [{ q: '* | stats by (took) count() as n | fields n' }, 400, 'only filter, sort or limit'],
+  [{ q: '* | stats by (_time:1m) count()' }, 400, 'cannot group by _time'],
+  [{ q: '* | stats by (a.b, a_b) count()' }, 400, 'both a.b and a_b'],
+  [{ fromTime: '2026-01-01T00:00:00Z' }, 400, 'relative time range'],
+  [{ toTime: '1h' }, 400, 'relative time range'],
+  [{ format: 'xml' }, 400, 'json or prometheus'],
+  [{ partition: 'apj' }, 404, 'no partition matches'],
+])('gauges: an invalid request returns an error instead of zero (%j)', async (parameters, status, text) => {
+  expect(await scrape(parameters)).toMatchObject({ status, text: expect.stringContaining(text) });
+});
+
+test('gauges: the series and their text are bounded', async () => {
+  await ingest('many', Array.from({ length: 10_001 }, (_, n) => `{"n":${n}}`).join('\n'));
+  const many = (q: string) => scrape({ partition: 'many', q });
+  expect((await many('n:>0 | stats by (n) count()')).samples).toHaveLength(10_000);
+  expect((await many('* | stats by (n) count()')).text).toContain('10000 series');
+  await ingest('many', JSON.stringify({ long: 'x'.repeat(500_000) }));
+  const counts = Array.from({ length: 17 }, (_, i) => `count() as c${i}`);
+  expect((await many(`* | stats by (long) ${counts}`)).text).toContain('8000000 characters');
+});

@@ -1,0 +1,50 @@
+// Deflate and zstd bodies. tests/system/zstd.test.ts has the output of the zstd command.
+import { deflateRawSync, deflateSync } from 'node:zlib';
+import { createNode } from '@mendlog/node';
+import { afterAll, expect, test } from 'vitest';
+import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
+import { countIn, JSON_TYPE, MIB, post, storedIn, zstdOfRuns } from '../../support/log-bodies.js';
+
+const folder = temporaryFolder();
+const node = await createNode({ dataDir: folder.path });
+const url = node.url ?? '';
+afterAll(async () => {
+  await node.close();
+  folder[Symbol.dispose]();
+});
+
+const zstd = (text: string) => zstdOfRuns([...text].map((character) => [character, 1]));
+
+test.each([
+  ['zlib', 'deflate', deflateSync],
+  ['raw', 'Deflate', deflateRawSync],
+  ['zstd', 'zstd', zstd],
+  ['undeclared', '', zstd],
+])('encodings: every route accepts a compressed body (%s)', async (partition, encoding, compress) => {
+  const headers = { ...JSON_TYPE, 'content-encoding': encoding, 'x-mendlog-partition': partition };
+  const bodies = {
+    [`/api/ingest/${partition}`]: 'ready',
+    [`/api/write/${partition}`]: 'ready',
+    [`/elasticsearch/${partition}/_bulk`]: '{"index":{}}\n{"msg":"ready"}\n',
+    '/v1/logs': '{"resourceLogs":[{"scopeLogs":[{"logRecords":[{"body":{"stringValue":"ready"}}]}]}]}',
+    '/loki/api/v1/push': '{"streams":[{"values":[["1798019020000000000","ready"]]}]}',
+  };
+  for (const [path, body] of Object.entries(bodies)) await post(url + path, compress(body), headers);
+  expect(await storedIn(url, partition)).toEqual(Array(5).fill(expect.stringContaining('ready')));
+});
+
+test.each([
+  ['deflate', 'cut short', deflateSync('one\ntwo').subarray(0, -5), 400],
+  ['deflate', 'two streams', Buffer.concat([deflateSync('one\n'), deflateSync('two\n')]), 400],
+  ['deflate', 'too large', deflateSync(Buffer.alloc(32 * MIB + 1, 'a')), 413],
+  ['zstd', 'cut short', zstd('one\ntwo').subarray(0, -4), 400],
+  ['zstd', 'followed by text', Buffer.concat([zstd('one\n'), Buffer.from('two\n')]), 400],
+  ['zstd', 'too large', zstdOfRuns([...Array(256).fill(['a', MIB / 8]), ['a', 1]]), 413],
+])('encodings: an invalid body stores nothing (%s, %s)', async (encoding, _, body, status) => {
+  const detail = expect.stringContaining(status === 400 ? `not valid ${encoding}` : 'exceeds the limit');
+  expect(await post(`${url}/api/ingest/bad`, body, { 'content-encoding': encoding })).toMatchObject({
+    status,
+    answer: { detail },
+  });
+  expect(await countIn(url, 'bad')).toBe(0);
+});

@@ -1,0 +1,55 @@
+// Admission control: limits on work in flight, and the order in which calls are shed.
+
+import { describe, expect, test } from 'vitest';
+import { declaredCalls } from '../../../src/api/calls/all-calls.js';
+import { AdmissionControl } from '../../../src/api/overload/admission-control.js';
+
+const OVERLOADED = expect.objectContaining({ code: 'OVERLOADED', details: { retryAfterMs: 50 } });
+
+const declarationOf = (path: string) => declaredCalls.get(path) ?? expect.unreachable(path);
+
+function gateOf({ isBusy = false } = {}) {
+  return new AdmissionControl({ isBusy: () => isBusy, callsMax: 8, bytesMax: 800 });
+}
+
+/** How many calls of the path are let in. */
+function fill(gate: AdmissionControl, path: string, bytes = 1): number {
+  for (let calls = 0; ; calls++) {
+    try {
+      gate.enter(declarationOf(path), bytes);
+    } catch (thrown) {
+      expect(thrown).toEqual(OVERLOADED);
+      return calls;
+    }
+  }
+}
+
+describe('admission control', () => {
+  test('admission control: sheds replay first, then clients, then peers, and never heartbeats (calls)', () => {
+    const gate = gateOf();
+    expect(fill(gate, 'peer.replay')).toBe(4);
+    expect(fill(gate, 'batches.write')).toBe(2);
+    expect(fill(gate, 'peer.store')).toBe(2);
+    gate.enter(declarationOf('peer.heartbeat'), 1);
+    expect([gate.calls, gate.refused]).toEqual([9, 3]);
+    gate.leave(1);
+    gate.leave(1);
+    expect(fill(gate, 'peer.store')).toBe(1);
+  });
+
+  test('admission control: the same order applies to request bytes', () => {
+    const gate = gateOf();
+    expect(fill(gate, 'peer.replay', 200)).toBe(2);
+    expect(fill(gate, 'records.append', 100)).toBe(2);
+    expect(fill(gate, 'peer.keys', 100)).toBe(2);
+    gate.leave(100);
+    expect(fill(gate, 'peer.keys', 101)).toBe(0);
+    expect(fill(gate, 'peer.keys', 100)).toBe(1);
+  });
+
+  test('admission control: a busy node rejects only hint replay', () => {
+    const gate = gateOf({ isBusy: true });
+    expect(fill(gate, 'peer.replay')).toBe(0);
+    expect(fill(gate, 'batches.write')).toBe(6);
+  });
+});

@@ -1,0 +1,41 @@
+// Which callers share a limit. They come through a server on loopback, whose sockets report the addresses of each case.
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { createNode } from '@mendlog/node';
+import { expect, onTestFinished, test } from 'vitest';
+import { WebSocket } from 'ws';
+import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
+
+test.each([
+  ['2001:db8:1:2::1', '2001:db8:1:2:a:b:c:d', true],
+  ['2001:db8::1', '2001:db8:0:0:1::', true],
+  ['2001::2:a:b:c:d', '2001:0:0:2::1', true],
+  ['::ffff:192.0.2.1', '192.0.2.1', true],
+  ['2001:db8:1:2::1', '2001:db8:1:3::1', false],
+  ['::ffff:192.0.2.1', '::ffff:192.0.2.2', false],
+  ['fe80::1%eth0', 'fe80::1%eth1', false],
+])('limits: an IPv6 /64 is one address (%s, %s, shared=%s)', async (first, second, isShared) => {
+  using folder = temporaryFolder();
+  const limits = { bytesPerSecond: 1000, connectionsPerAddress: 1 };
+  await using node = await createNode({ dataDir: folder.path, limits });
+  const handler = node.handler('/logs');
+  let address = first;
+  const server = createServer((request, response) => handler(request, response))
+    .on('upgrade', handler.upgrade)
+    .on('connection', (socket) => Object.defineProperty(socket, 'remoteAddress', { get: () => address }));
+  onTestFinished(() => server.close().closeAllConnections());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/logs`;
+  const call = async () => {
+    const socket = new WebSocket(`${url}/trpc`);
+    onTestFinished(() => socket.terminate());
+    const connection = await once(socket, 'open').then(() => 'open', String);
+    const body = JSON.stringify({ partitionId: 'a', message: 'x'.repeat(100_000) });
+    return [connection, (await fetch(`${url}/api/write`, { method: 'POST', body })).status];
+  };
+
+  expect(await call()).toEqual(['open', 201]);
+  address = second;
+  expect(await call()).toEqual(isShared ? [expect.stringContaining('429'), 429] : ['open', 201]);
+});

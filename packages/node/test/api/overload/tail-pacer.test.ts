@@ -1,0 +1,76 @@
+// The pages that the tails of one process hold and send.
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import type { TailItem } from '@mendlog/transport/tail';
+import { expect, test } from 'vitest';
+import { eventually } from '../../../../storage/test/support/eventually.js';
+import { ResponseBudget } from '../../../src/api/overload/response-budget.js';
+import { TailPacer } from '../../../src/api/overload/tail-pacer.js';
+
+const MB = 1_000_000;
+const PAGES = [1, 2, 3, 4, 5];
+
+/** Room for two unsent pages, and for the sources of two waiting tails. */
+function server() {
+  const state = { nowMs: 0, openSources: 0, sentPages: 0, disconnected: 0 };
+  const budget = new ResponseBudget({ now: () => state.nowMs }, 4 * MB);
+  const pacer = new TailPacer(systemRuntime, 4 * MB);
+  const packed = new Uint8Array(MB);
+  async function* pagesAfter(last: number): AsyncGenerator<TailItem> {
+    state.openSources++;
+    try {
+      for (const arrival of PAGES.slice(last))
+        yield { packed, arrivals: [arrival], ordinals: [0], cursor: { storeId: 's', arrival, ordinal: 0 } };
+    } finally {
+      state.openSources--;
+    }
+  }
+  const follow = async (isReading: boolean): Promise<number[]> => {
+    const closed = new AbortController();
+    const disconnect = () => {
+      state.disconnected++;
+      closed.abort();
+    };
+    const account = budget.open(disconnect, () => pacer.wake());
+    const hold = (bytes: number) => {
+      state.sentPages++;
+      account.hold(bytes);
+      if (isReading) setImmediate(() => account.release(bytes));
+    };
+    const paced = pacer.pacingOf({ account, sink: { hold }, format: 'binary' });
+    const received: number[] = [];
+    for await (const page of paced(
+      ({ after }) => pagesAfter(after?.arrival ?? 0),
+      { partition: 'p' },
+      closed.signal,
+    )) {
+      expect(page.packed.length).toBe(MB);
+      received.push(...page.arrivals);
+    }
+    return received;
+  };
+  return { state, follow };
+}
+
+test('tail pacer: parked tails get every page once, in order', async () => {
+  const { state, follow } = server();
+  const received = await Promise.all(Array.from({ length: 40 }, () => follow(true)));
+  expect(received).toEqual(Array(40).fill(PAGES));
+  expect(state.openSources).toBe(0);
+});
+
+test('tail pacer: waiting tails hold few pages, and stalled tails yield to active ones', async () => {
+  const { state, follow } = server();
+  const stalled = [follow(false), follow(false)];
+  const reading = Array.from({ length: 10 }, () => follow(true));
+  await eventually(
+    { for: 'a full budget' },
+    () => state.sentPages,
+    (pages) => pages === 2,
+  );
+  await systemRuntime.nextIteration();
+  expect(state).toMatchObject({ sentPages: 2, openSources: 2, disconnected: 0 });
+  state.nowMs = 5000;
+  expect(await Promise.all(stalled)).toEqual([[1], [1]]);
+  expect(await Promise.all(reading)).toEqual(Array(10).fill(PAGES));
+  expect(state).toMatchObject({ openSources: 0, disconnected: 2 });
+});

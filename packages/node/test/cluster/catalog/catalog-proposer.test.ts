@@ -1,0 +1,32 @@
+// The outcome reported for a partition change that only some nodes have accepted.
+import { afterEach, expect, test, vi } from 'vitest';
+import { Catalog } from '../../../src/cluster/catalog/catalog.js';
+import { PartitionChanges } from '../../../src/cluster/catalog/partition-changes.js';
+import { createNode } from '../../../src/process/create-node.js';
+import type { CatalogRequest, CatalogResponse } from '../../../src/protocol/catalog-messages.js';
+import { TestCluster } from '../../support/test-cluster.js';
+
+afterEach(() => {
+  vi.restoreAllMocks();
+});
+
+test('catalog: a change that may still be committed is not reported as failed', async () => {
+  await using cluster = await TestCluster.start(3, {}, createNode);
+  const { answer } = Catalog.prototype;
+  let accepting = 0;
+  vi.spyOn(Catalog.prototype, 'answer').mockImplementation(async function (
+    this: Catalog,
+    question: CatalogRequest,
+  ): Promise<CatalogResponse> {
+    // The first of the three accepts.
+    if (question.accept !== undefined && [2, 3].includes(++accepting))
+      return { entries: [], acceptance: 'outdated' };
+    return await answer.call(this, question);
+  });
+  const isKnown = vi.spyOn(PartitionChanges.prototype, 'isKnown');
+  isKnown.mockResolvedValueOnce(false).mockResolvedValueOnce(true);
+
+  const created = cluster.node('n1').service.createPartition('orders', { retention: { maxRecords: 10 } });
+  await expect(created).rejects.toMatchObject({ code: 'WRITE_TIMEOUT' });
+  expect(isKnown).toHaveBeenCalledTimes(2);
+});

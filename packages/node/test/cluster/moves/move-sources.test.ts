@@ -1,0 +1,24 @@
+import { LIMITS } from '@mendlog/core';
+import { expect, test, vi } from 'vitest';
+import { frame, groupOf } from '../../../../storage/test/support/records.js';
+import { TestStore } from '../../../../storage/test/support/test-store.js';
+import { trimmedKeysOf } from '../../../src/cluster/moves/move-sources.js';
+
+test('move: a source finishes a long trim although its store never becomes idle', async () => {
+  await using opened = new TestStore();
+  const { store } = opened;
+  const counter = 3 * LIMITS.trimStepRecords;
+  for (let first = 1; first <= counter; first += 1000)
+    await store.apply(
+      [
+        groupOf(
+          'logs',
+          Array.from({ length: 1000 }, (_, i) => frame(first + i)),
+        ),
+      ],
+      [],
+    );
+  vi.spyOn(store, 'cleaned').mockRejectedValue(new Error('under steady writes, this would not resolve'));
+  await trimmedKeysOf(store, [{ partition: 'logs', counter }]);
+  expect(store.summary('logs')).toMatchObject({ cleanedTo: counter });
+});

@@ -1,0 +1,51 @@
+// The same answers from records in memory and in compressed blocks.
+import type { Client, SearchOptions } from '@mendlog/client';
+import { expect, test } from 'vitest';
+import { lineFrame } from '../../../../storage/test/support/log-lines.js';
+import { counters, frame, groupOf } from '../../../../storage/test/support/records.js';
+import { TestCluster } from '../../support/test-cluster.js';
+
+const APP_LINE = String.raw`{"msg":"no depot\nLookupError"}`;
+const LINES = ['\x1b[31mfailure\x1b[39m: unpaid', JSON.stringify({ log: APP_LINE }), `stderr F ${APP_LINE}`];
+const step = (n: number) => JSON.stringify({ time: `2027-01-01T00:00:00.000${n}Z`, step: n });
+const filler = counters(10, 1000).map((n) => lineFrame(n));
+
+async function hitsOf(client: Client, options: SearchOptions<{ step: number }>) {
+  const hits = [];
+  for await (const hit of client.search('*', 'step:*', options)) hits.push(hit);
+  return hits;
+}
+
+async function expectAnswers(client: Client) {
+  const totals = ['failure', '"failure: unpaid"', 'LookupError', 'log:LookupError'].map(
+    async (query) => (await client.count('*', query)).total,
+  );
+  expect(await Promise.all(totals)).toEqual([1, 1, 2, 1]);
+  const hits = await hitsOf(client, {});
+  expect(hits.map(({ value }) => value.step)).toEqual([4, 3, 2, 1, 0]);
+  for (const [i, hit] of hits.entries())
+    expect(await hitsOf(client, { limit: 1, after: hits[i - 1]?.cursor })).toEqual([hit]);
+  expect(await client.count('*', 'level:<warn OR *', { by: 'msg', limit: 1 })).toMatchObject({
+    total: 1990,
+    groups: [{ value: '"request completed"', count: 1970 }],
+    warnings: [expect.stringContaining('alphabetical')],
+  });
+}
+
+test('search: finds coloured and wrapped words, and orders timestamps within a millisecond', async () => {
+  await using cluster = await TestCluster.start();
+  const groups = Object.entries({ a: [step(3), step(0), step(1), ...LINES], b: [step(4), step(2)] }).map(
+    ([name, lines]) => groupOf(name, [...lines.map((line, i) => frame(i + 1, line)), ...filler]),
+  );
+  await Promise.all(cluster.ids.map((id) => cluster.storeOnlyOn(id, groups)));
+  await cluster.withClient(expectAnswers);
+  await cluster.stopAll();
+  await cluster.startAll();
+  await cluster.withClient(expectAnswers);
+  await cluster.withClient(async (client) => {
+    const [first, ...rest] = await hitsOf(client, {});
+    expect(await hitsOf(client, { after: first?.cursor.replace(/\.\d+/, '') })).toEqual(rest);
+    await client.partition('b').trim(1);
+    expect(await hitsOf(client, { after: first?.cursor })).toEqual(rest);
+  });
+});

@@ -1,0 +1,59 @@
+// Search where the coordinator holds no replica, and where a node stops in the middle of a call.
+import { createClient } from '@mendlog/client';
+import { LIMITS, preferenceList } from '@mendlog/core';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../../../storage/test/support/eventually.js';
+import { frame, groupOf } from '../../../../storage/test/support/records.js';
+import { TestCluster } from '../../support/test-cluster.js';
+
+let cluster: TestCluster;
+beforeAll(async () => {
+  cluster = await TestCluster.start(4, { shutdown: { timeoutMs: 1 } });
+});
+afterAll(() => cluster[Symbol.asyncDispose]());
+
+const metrics = async () => (await Promise.all(cluster.services.map((one) => one.metrics()))).join('');
+
+test('search: every node can search partitions stored on other nodes, which do the filtering', async () => {
+  const names = Array.from({ length: 20 }, (_, i) => `spread-${i}`);
+  await cluster.withClient((client) =>
+    Promise.all(names.map((name) => client.partition(name).append({ name }, { consistency: 'ALL' }))),
+  );
+  for (const id of cluster.ids) {
+    const input = { partition: 'spread-*', q: 'name:spread' };
+    const { records } = await cluster.ask(id, ({ search }) => search.records.query(input));
+    expect(records.map(({ partitionId }) => partitionId).sort()).toEqual(names.toSorted());
+    const { groups } = await cluster.ask(id, ({ search }) => search.count.query({ ...input, by: 'name' }));
+    expect(groups).toEqual(names.toSorted().map((name) => ({ value: `"${name}"`, count: 1 })));
+  }
+  expect(await metrics()).not.toMatch(/^mendlog_search_bytes_total\{source="merged".* [1-9]/m);
+});
+
+test('search: a pattern that matches too many partitions is refused', async () => {
+  const { searchPartitionsMax } = LIMITS;
+  Object.assign(LIMITS, { searchPartitionsMax: 19 });
+  const counting = cluster.withClient((client) => client.count('spread-*', ''));
+  await expect(counting.finally(() => Object.assign(LIMITS, { searchPartitionsMax }))).rejects.toMatchObject({
+    code: 'TOO_LARGE',
+  });
+});
+
+test("count: completes despite exceeding the client's timeout and losing its coordinator", async () => {
+  const { primaries: replicas } = preferenceList('long', cluster.ids, 3);
+  // One record per segment, each of which takes a turn of the event loop.
+  const group = groupOf(
+    'long',
+    Array.from({ length: 4000 }, (_, i) => frame(1 + i * 250, 'slow')),
+  );
+  await Promise.all(replicas.map((id) => cluster.storeOnlyOn(id, [group])));
+  await using client = createClient({ nodes: Object.values(cluster.urls), timeoutMs: 300 });
+  const counts = Promise.all(Array.from({ length: 4 }, () => client.count('long', 'slow')));
+  const [coordinator = ''] = replicas;
+  await eventually(
+    { for: 'the counts to start' },
+    () => cluster.node(coordinator).service.metrics(),
+    (text) => /^mendlog_calls\{.* 4$/m.test(text),
+  );
+  await cluster.stop(coordinator);
+  expect((await counts).map(({ total }) => total)).toEqual([4000, 4000, 4000, 4000]);
+});

@@ -1,0 +1,244 @@
+// Search and count on three real nodes and a gateway.
+import { bytesCodec, type Client, createClient, type SearchHit } from '@mendlog/client';
+import { LIMITS } from '@mendlog/core';
+import { createGateway, type Gateway } from '@mendlog/node';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../../../storage/test/support/eventually.js';
+import { frame, groupOf } from '../../../../storage/test/support/records.js';
+import { TestCluster } from '../../support/test-cluster.js';
+
+const START_MS = 1_798_000_000_000;
+const RECORDS = 12_000;
+/** Spreads the records over three spans of the digest tree. */
+const STRIDE = 15;
+const events = Array.from({ length: RECORDS }, (_, n) => ({
+  // One record is backfilled: it has a high version and the earliest time.
+  time: n === 11_000 ? START_MS - 1000 : START_MS + n * 10,
+  level: n % 10 === 0 ? 50 : 30,
+  host: `h${n % 3}`,
+  n,
+}));
+const frames = events.map((event) => frame(1 + event.n * STRIDE, JSON.stringify(event)));
+const BYTES = frames.reduce((sum, { length }) => sum + length, 0);
+
+let cluster: TestCluster;
+let gateway: Gateway;
+let client: Client;
+
+beforeAll(async () => {
+  cluster = await TestCluster.start();
+  gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
+  client = createClient({ nodes: Object.values(cluster.urls) });
+  const groups = [0, 4000, 8000].map((at) => groupOf('app', frames.slice(at, at + 4000)));
+  await Promise.all(cluster.ids.map((id) => cluster.storeOnlyOn(id, groups)));
+});
+
+afterAll(async () => {
+  await client.close();
+  await gateway.close();
+  await cluster[Symbol.asyncDispose]();
+});
+
+async function all<T>(hits: AsyncIterable<SearchHit<T>>): Promise<SearchHit<T>[]> {
+  const found: SearchHit<T>[] = [];
+  for await (const hit of hits) found.push(hit);
+  return found;
+}
+
+async function valuesOf(hits: AsyncIterable<SearchHit>): Promise<unknown[]> {
+  return (await all(hits)).map(({ value }) => value);
+}
+
+async function get(path: string, { url = gateway.urls[0], token = '' } = {}) {
+  const response = await fetch(`${url}/api/search${path}`, {
+    headers: token === '' ? {} : { authorization: `Bearer ${token}` },
+  });
+  return { status: response.status, ...JSON.parse(await response.text()) };
+}
+
+/** The sum over all running nodes. */
+async function metric(name: string): Promise<number> {
+  const lines = (await Promise.all(cluster.services.map((service) => service.metrics())))
+    .join('')
+    .split('\n');
+  const samples = lines.filter((line) => line.startsWith(name));
+  expect(samples).not.toEqual([]);
+  return samples.reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
+}
+
+async function bytesFiltered(run: () => Promise<unknown>, labels = ''): Promise<number> {
+  const before = await metric(`mendlog_search_bytes_total{${labels}`);
+  await run();
+  return (await metric(`mendlog_search_bytes_total{${labels}`)) - before;
+}
+
+test('search: all pages are in order of event time, and together read the records about twice', async () => {
+  const bytes = await bytesFiltered(async () => {
+    expect(await valuesOf(client.search('app', ''))).toEqual(events.toSorted((a, b) => b.time - a.time));
+  });
+  expect(bytes).toBeLessThan(2.5 * BYTES);
+});
+
+test('search: a time range finds a backfilled record, and skips the rest', async () => {
+  await all(client.search('app', 'nothing'));
+  const bytes = await bytesFiltered(async () => {
+    const hits = await all(client.search('app', 'level:>=50', { toTimeMs: START_MS }));
+    expect(hits).toMatchObject([
+      { partition: 'app', id: 1, timeMs: 1000, eventTimeMs: START_MS },
+      { value: events[11_000], eventTimeMs: START_MS - 1000 },
+    ]);
+  });
+  expect(bytes).toBeLessThan(BYTES / 100);
+});
+
+test('search: a record that arrives inside a searched range is not skipped by its cached times', async () => {
+  const store = (counter: number, time: number) =>
+    Promise.all(
+      cluster.ids.map((id) =>
+        cluster.storeOnlyOn(id, [groupOf('late', [frame(counter, `{"time":${time}}`)])]),
+      ),
+    );
+  await store(2, START_MS);
+  expect(await all(client.search('late', '', { toTimeMs: START_MS - 1 }))).toEqual([]);
+  await store(1, START_MS - 5);
+  expect(await all(client.search('late', '', { toTimeMs: START_MS - 1 }))).toMatchObject([{ id: 1 }]);
+});
+
+test('search: records with equal timestamps are paged by partition and version, without rereading them all', async () => {
+  const same = Array.from({ length: 2000 }, (_, i) => frame(i + 1, 'same'));
+  const groups = [groupOf('tie-a', same), groupOf('tie-b', same)];
+  await Promise.all(cluster.ids.map((id) => cluster.storeOnlyOn(id, groups)));
+  const hits = await all(client.search('tie-*', 'same'));
+  expect(hits.map(({ partition, id }) => `${partition} ${id}`)).toEqual(
+    ['tie-a', 'tie-b'].flatMap((name) => same.map((_, i) => `${name} ${2000 - i}`)),
+  );
+  const bytes = await bytesFiltered(async () => {
+    const resumed = await all(client.search('tie-*', 'same', { after: hits[1998]?.cursor, limit: 2 }));
+    expect(resumed).toEqual(hits.slice(1999, 2001));
+  });
+  expect(bytes).toBeLessThan(1000 * (same[0]?.length ?? 0));
+});
+
+test('count: groups by field and interval, over REST and the client', async () => {
+  expect(await client.count('app', 'level:>=50')).toEqual({
+    partitions: ['app'],
+    total: 1200,
+    firstTimeMs: START_MS - 1000,
+    lastTimeMs: START_MS + 119_900,
+    groups: [],
+  });
+  const counts = await get(`/count?partition=app,none&q=n:<4&by=host&every=20ms`);
+  expect(counts).toMatchObject({ partitions: ['app'], total: 4 });
+  expect(counts.groups).toEqual([
+    { timeMs: START_MS, value: '"h0"', count: 1 },
+    { timeMs: START_MS, value: '"h1"', count: 1 },
+    { timeMs: START_MS + 20, value: '"h0"', count: 1 },
+    { timeMs: START_MS + 20, value: '"h2"', count: 1 },
+  ]);
+  expect((await client.count('app', '', { by: 'absent' })).groups).toStrictEqual([{ count: RECORDS }]);
+  await expect(client.count('app', '', { by: 'n' })).rejects.toMatchObject({
+    code: 'TOO_LARGE',
+    message: expect.stringContaining('more than 10000 groups'),
+  });
+});
+
+test('search: values are returned as stored, and deleted, replaced and trimmed ones are not', async () => {
+  const stored = client.partition('stored', { codec: bytesCodec });
+  const { id } = await stored.append(Buffer.from('found but trimmed'));
+  await stored.put('k', Buffer.from('found but replaced'));
+  await stored.put('k', Buffer.from('{"found": 12345678901234567890}'));
+  await stored.put('gone', Buffer.from('found but deleted'));
+  await stored.delete('gone');
+  await stored.append(Buffer.from('found \xff', 'latin1'));
+  await stored.trim(id);
+  expect((await get('?partition=stored&q=found')).records).toMatchObject([
+    { messageBase64: 'Zm91bmQg/w==' },
+    { key: 'k', message: '{"found": 12345678901234567890}' },
+  ]);
+  const [hit] = await all(client.search('stored', 'found', { codec: bytesCodec, limit: 1 }));
+  expect(hit?.value).toEqual(Buffer.from('found \xff', 'latin1'));
+});
+
+test('search: a page of large records ends at its size limit', async () => {
+  const large = client.partition('large');
+  await large.appendMany(Array.from({ length: 5 }, (_, i) => `${i} ${'x'.repeat(800_000)}`));
+  const page = await get('?partition=large');
+  expect(page.records).toHaveLength(3);
+  const rest = await get(`?partition=large&cursor=${page.next}`);
+  expect([rest.records.length, rest.next]).toEqual([2, undefined]);
+});
+
+test.each([
+  ['?partition=app&q=(a', /position/],
+  ['?partition=none&q=/(/', /position/],
+  ['?q=a', /partition/],
+  ['?partition=a*b', /may end in \*/],
+  ['?partition=app&cursor=7', /cursor/],
+  ['/count?partition=app&every=0s', /interval/],
+])('search: bad input is refused with its cause (%s)', async (path, detail) => {
+  expect(await get(path)).toMatchObject({ status: 400, detail: expect.stringMatching(detail) });
+});
+
+test('search: a token searches only the partitions it may read, with names relative to its prefix', async () => {
+  for (const name of ['t1.web', 't1.web-secret', 't1.work', 't2.web'])
+    await client.partition(name).append('tenant', { consistency: 'ALL' });
+  const { token } = await client.createToken('tenant', { prefix: 't1.', read: ['web', 'wo*'] });
+  for (const url of [gateway.urls[0], cluster.urlOf('n2')]) {
+    const first = await get('?partition=*&limit=1', { url, token });
+    const second = await get(`?partition=w*&cursor=${first.next}`, { url, token });
+    const hits = [...first.records, ...second.records];
+    expect(hits.map(({ partitionId }) => partitionId).sort()).toEqual(['web', 'work']);
+    const counts = await get('/count?partition=*', { url, token });
+    expect(counts).toMatchObject({ partitions: ['web', 'work'], total: 2 });
+    expect(JSON.stringify([first, second, counts])).not.toMatch(/t[12]\.|secret/);
+    expect(await get('?partition=web-*', { url, token })).toEqual({
+      status: 200,
+      partitions: [],
+      records: [],
+    });
+    expect(await get('?partition=web-secret', { url, token })).toMatchObject({ status: 403 });
+  }
+});
+
+test('search: searches beyond the limit are refused, and cancelled ones stop', async () => {
+  const stop = new AbortController();
+  const admitted = LIMITS.searchesMax + LIMITS.searchesWaitingMax;
+  const bytes = await bytesFiltered(async () => {
+    const counts = Array.from({ length: admitted + 1 }, () =>
+      client.count('app', '', { signal: stop.signal }).catch((thrown: unknown) => thrown),
+    );
+    expect(await Promise.race(counts)).toMatchObject({ code: 'OVERLOADED' });
+    stop.abort(new Error('enough'));
+    expect(await counts[0]).toBe(stop.signal.reason);
+    await eventually(
+      { for: 'the searches to end' },
+      () => metric('mendlog_calls{'),
+      (calls) => calls === 0,
+    );
+  });
+  expect(bytes).toBeLessThan(LIMITS.searchesMax * BYTES);
+});
+
+test('search: no match is missed when the coordinator is behind and a node is down', async () => {
+  const held = [frame(1, 'old'), frame(300, 'old')];
+  await Promise.all(cluster.ids.map((id) => cluster.storeOnlyOn(id, [groupOf('behind', held)])));
+  const missed = [
+    groupOf('behind', [frame(2, 'new'), frame(70_000, 'new')]),
+    groupOf('behind-too', [frame(1, 'new')]),
+  ];
+  await Promise.all(['n2', 'n3'].map((id) => cluster.storeOnlyOn(id, missed)));
+  await cluster.stop('n3');
+  const url = cluster.urlOf('n1');
+  expect(await get('/count?partition=behind&q=new&consistency=ONE', { url })).toMatchObject({ total: 0 });
+  expect(await get('/count?partition=behind*&q=new', { url })).toMatchObject({ total: 3 });
+  const merged = await bytesFiltered(async () => {
+    expect(await client.count('app', 'level:>=50')).toMatchObject({ total: 1200 });
+    expect(await get('/count?partition=a*&q=level:>=50')).toMatchObject({ total: 1200 });
+  }, 'source="merged"');
+  expect(merged).toBe(0);
+
+  await cluster.stop('n2');
+  for (const partition of ['app', 'none*'])
+    await expect(client.count(partition, '')).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+  expect(await client.count('a*', '', { consistency: 'ONE' })).toMatchObject({ total: RECORDS });
+});

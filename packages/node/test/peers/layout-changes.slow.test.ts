@@ -1,0 +1,158 @@
+// Nodes that are started with another list of nodes, or another factor, than their records were placed by.
+import { cpSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { decodeFrame, encodeDraft, packItems, preferenceList, putKey } from '@mendlog/core';
+import { createGateway, createNode, type NodeOptions, type Service } from '@mendlog/node';
+import { restoreBackup } from '@mendlog/node/backup';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
+import { eventually } from '../../../storage/test/support/eventually.js';
+import { TestCluster } from '../support/test-cluster.js';
+
+const PARTITION = 'settings';
+
+async function put(service: Service, value: string): Promise<void> {
+  const group = packItems(PARTITION, [encodeDraft({ key: 'k', value: Buffer.from(value) })]);
+  expect(await service.write([group], {})).toMatchObject([{ ok: true }]);
+}
+
+async function get(service: Service): Promise<string | undefined> {
+  const [outcome] = await service.readKeys([{ partition: PARTITION, key: putKey('k') }], 'QUORUM');
+  if (outcome?.ok !== true) return outcome?.error.code;
+  return outcome.frame && Buffer.from(decodeFrame(outcome.frame).value).toString();
+}
+
+const badConfig = (message: RegExp) => ({ code: 'BAD_CONFIG', message: expect.stringMatching(message) });
+
+async function stopAll(cluster: TestCluster): Promise<void> {
+  for (const { id } of cluster.running) await cluster.stop(id);
+}
+
+test('layout: raising the replication factor is refused if records exist, and the old factor still works (1 to 3)', async () => {
+  await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
+  const [lead = ''] = preferenceList(PARTITION, cluster.ids, 1).primaries;
+  const others = cluster.ids.filter((id) => id !== lead);
+  await put(cluster.node(others[0] ?? '').service, 'blue');
+  await stopAll(cluster);
+  await expect(cluster.start(lead, { replicationFactor: 3 })).rejects.toMatchObject(
+    badConfig(/ were placed on n1, n2, n3 with replication\.factor 1, .* with replication\.factor 3: start /),
+  );
+  // Those without records do not know what others have: they wait for it.
+  await Promise.all(others.map((id) => cluster.start(id, { replicationFactor: 3 })));
+  for (const { service } of cluster.running) expect(await get(service)).toBe('UNAVAILABLE');
+  await stopAll(cluster);
+  await Promise.all(cluster.ids.map((id) => cluster.start(id)));
+  await cluster.allSeen();
+  for (const { service } of cluster.running) expect(await get(service)).toBe('blue');
+});
+
+test('layout: directories restored from a backup accept a higher replication factor and lose no records (1 to 3)', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
+  const [lead = ''] = preferenceList(PARTITION, cluster.ids, 1).primaries;
+  await put(cluster.node(lead).service, 'blue');
+  const dataDirs = new Map(cluster.ids.map((id) => [id, join(folder.path, id)]));
+  for (const [id, dataDir] of dataDirs) {
+    const backup = join(folder.path, `backup-${id}`);
+    await cluster.node(id).backup(backup);
+    await restoreBackup({ from: backup, to: dataDir });
+  }
+  await stopAll(cluster);
+  const start = (id: string) => cluster.start(id, { replicationFactor: 3, dataDir: dataDirs.get(id) ?? '' });
+  await Promise.all(cluster.ids.map(start));
+  await cluster.allSeen();
+  await cluster.stop(lead);
+  for (const { service } of cluster.running) expect(await get(service)).toBe('blue');
+});
+
+test('layout: a dead node is replaced, and the next one after the first is in sync (n=3)', async () => {
+  await using cluster = await TestCluster.start(3);
+  await cluster.stop('n3');
+  await put(cluster.node('n1').service, 'on n1 and n2');
+  await stopAll(cluster);
+  const { n1 = '', n2 = '', n3 = '' } = cluster.urls;
+  const first = { peers: { n1, n2, n4: n3 } };
+  const second = { peers: { n1, n5: n2, n4: n3 } };
+  const asNew = (id: string, url: string) => ({ listen: new URL(url).host, dataDir: cluster.dataDirOf(id) });
+  await Promise.all(['n1', 'n2'].map((id) => cluster.start(id, first)));
+  await cluster.stop('n1');
+  // n4 has not been there yet, so n1 may be the only one that has some record.
+  await expect(cluster.start('n1', second)).rejects.toMatchObject(badConfig(/ were placed on n1, n2, n3 /));
+  await Promise.all([cluster.start('n1', first), cluster.start('n4', { ...first, ...asNew('n4', n3) })]);
+  await cluster.allSeen();
+  expect(await get(cluster.node('n4').service)).toBe('on n1 and n2');
+  await eventually(
+    { for: 'n1 to take the next change' },
+    async () => {
+      await cluster.stop('n1');
+      return await cluster.start('n1', second).then(
+        () => 'started',
+        async () => await cluster.start('n1', first),
+      );
+    },
+    (outcome) => outcome === 'started',
+  );
+  await cluster.stop('n1');
+  await expect(cluster.start('n1', { peers: { n1, n2, n3 } })).rejects.toMatchObject(
+    badConfig(/^n3 was replaced by another node, .*: start it with a new ID/),
+  );
+});
+
+test('layout: nodes with incompatible peer lists reject each other and report why', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await TestCluster.start(2);
+  const listen = '127.0.0.1:0';
+  const { n1 = '', n2 = '' } = cluster.urls;
+  const options: NodeOptions = { id: 'n2', dataDir: join(folder.path, 'n2'), listen, peers: { n1, n2 } };
+  await cluster.stop('n2');
+  await expect(createNode({ ...options, replicationFactor: 1 })).rejects.toMatchObject(
+    badConfig(/^n2 was started with n1, n2 with replication\.factor 1, and n1 with n1, n2 /),
+  );
+  const lines: string[] = [];
+  const log = { debug() {}, info() {}, warn: (line: string) => void lines.push(line) };
+  await using _stranger = await createNode({
+    ...options,
+    id: 'n3',
+    dataDir: join(folder.path, 'n3'),
+    log,
+  });
+  expect(lines).toContain('n3 is not in the peer list of n1: add it to that list, or stop n3');
+  await using _gateway = await createGateway({ listen: [listen], nodes: { n1 }, log });
+  expect(lines.join('\n')).toMatch(/^n1 was started with n1, n2 .*, but this gateway with n1 with/m);
+});
+
+test.each(['a folder of its own', 'a copy of the folder'])(
+  'duplicate node ID: the second process is refused with both addresses, and the others keep running (%s)',
+  async (what) => {
+    using folder = temporaryFolder();
+    await using cluster = await TestCluster.start(2);
+    const dataDir = join(folder.path, 'n2');
+    if (what === 'a copy of the folder') {
+      await cluster.stop('n2');
+      mkdirSync(dataDir);
+      cpSync(cluster.dataDirOf('n2'), dataDir, { recursive: true });
+      await cluster.start('n2');
+      await cluster.allSeen();
+    }
+    const second = { id: 'n2', dataDir, listen: '127.0.0.1:0', peers: cluster.urls };
+    await expect(createNode(second)).rejects.toMatchObject(
+      badConfig(
+        new RegExp(
+          `^duplicate node ID n2: it runs at ${cluster.urls.n2} and at 127\\.0\\.0\\.1:0 on .+, and n1 `,
+        ),
+      ),
+    );
+    await cluster.allSeen();
+    for (const { service } of cluster.running) await put(service, 'x');
+
+    // Where the first one comes later, the second one is let in, and then left alone.
+    await cluster.stop('n2');
+    await using twin = await createNode(second);
+    const seenByTwin = async () => (await twin.service.health()).nodes.find(({ id }) => id === 'n1')?.status;
+    expect(await seenByTwin()).toBe('UP');
+    await cluster.start('n2');
+    await cluster.allSeen();
+    await eventually({ for: 'the second to be left alone' }, seenByTwin, (status) => status === 'DOWN');
+    for (const { service } of cluster.running) await put(service, 'y');
+  },
+);

@@ -1,0 +1,57 @@
+// Who is alive, as one process sees it.
+
+import { LIMITS } from '@mendlog/core';
+import { loadKernel } from '@mendlog/merkle';
+import { clusterSecret, peerToken } from '@mendlog/node';
+import { Connection } from '@mendlog/transport/connection';
+import { pskOf } from '@mendlog/transport/psk';
+import { systemNetwork } from '@mendlog/transport/websocket';
+import { expect, test } from 'vitest';
+import { eventually } from '../../../storage/test/support/eventually.js';
+import { Peers } from '../../src/peers/peers.js';
+import { TestCluster } from '../support/test-cluster.js';
+
+const secret = clusterSecret(undefined, '127.0.0.1');
+
+test('peers: a process that resumes after a pause does not mark its peers as dead (n=1)', async () => {
+  await using cluster = await TestCluster.start(1);
+  const lines: string[] = [];
+  const log = { debug() {}, info: (line: string) => void lines.push(line), warn() {} };
+  const peers = new Peers({
+    ...systemNetwork,
+    self: '',
+    nodes: new Map([['n1', cluster.urlOf('n1')]]),
+    token: peerToken(loadKernel(), secret),
+    psk: pskOf(secret),
+    log,
+    heartbeatMs: 10,
+    deadAfterMs: 50,
+  });
+  const beats = new Set<object>();
+  peers.onHeartbeat((_, heartbeat) => beats.add(heartbeat));
+  const beatsAgain = async () => {
+    beats.clear();
+    await eventually(
+      { for: 'heartbeats' },
+      () => beats.size,
+      (size) => size > 3,
+    );
+  };
+  await beatsAgain();
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
+  await beatsAgain();
+  expect(lines).toEqual(['peer is up']);
+  peers.close();
+});
+
+test('peers: a restarted node reconnects even when clients have reached the connection limit (limit=1)', async () => {
+  const most = LIMITS.connectionsMax;
+  Reflect.set(LIMITS, 'connectionsMax', 1);
+  await using cluster = await TestCluster.start(2).finally(() => Reflect.set(LIMITS, 'connectionsMax', most));
+  await cluster.stop('n2');
+  const client = new Connection({ url: cluster.urlOf('n1') });
+  expect(await client.waitUntilOpen(5000)).toBe(true);
+  await cluster.start('n2');
+  await cluster.allSeen();
+  client.close();
+});

@@ -1,0 +1,101 @@
+// A cluster that an earlier version has begun goes on with the secret as that version read it.
+import { join } from 'node:path';
+import { loadKernel } from '@mendlog/merkle';
+import { createGateway, createNode } from '@mendlog/node';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
+import { LmdbStore } from '../../../../storage/src/store/lmdb-store.js';
+import { eventually } from '../../../../storage/test/support/eventually.js';
+import { frame, groupOf } from '../../../../storage/test/support/records.js';
+import { clusterSecrets } from '../../../src/common/cluster-secret.js';
+import { chooseSecrets } from '../../../src/process/startup/choose-secret.js';
+
+const RANDOM = Buffer.from('8091b89990a1b5bc8baab4808681868abca492adbab2998db793a2bf8ab59da0', 'hex');
+const REPLACED = '\ufffd'.repeat(RANDOM.length);
+/** What was given, and as what earlier versions took it. */
+const GIVEN: readonly (readonly [what: string, given: string | Uint8Array, before: string])[] = [
+  ['random bytes', RANDOM, REPLACED],
+  ['six bytes formerly counted as eighteen', RANDOM.subarray(0, 6), REPLACED.slice(0, 6)],
+  ['a variable with a trailing newline', 'a secret of the cluster\n', 'a secret of the cluster\n'],
+];
+
+/** A data folder with one record, as an earlier version made it. */
+async function oldFolder(dataDir: string, nodeId: string, secret: string): Promise<void> {
+  const store = LmdbStore.open({ dataDir, nodeId, kernel: loadKernel(), secret: Buffer.from(secret) });
+  await store.apply([groupOf('orders', [frame(1)])], []);
+  await store.close();
+}
+
+test.each(GIVEN)(
+  'secret: a data directory from an earlier release still opens (%s)',
+  async (_, secret, before) => {
+    using folder = temporaryFolder();
+    await oldFolder(folder.path, 'n1', before);
+    await using node = await createNode({ id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0', secret });
+    expect((await fetch(`${node.url}/api/read/orders/1`)).status).toBe(200);
+  },
+);
+
+test.each(GIVEN)(
+  'secret: a gateway and a node with a new disk adopt the form of the secret that existing nodes use (%s)',
+  async (_, secret, before) => {
+    using folder = temporaryFolder();
+    const [old, fresh] = [join(folder.path, 'old'), join(folder.path, 'new')];
+    await oldFolder(old, 'n1', before);
+    await using node = await createNode({ id: 'n1', dataDir: old, listen: '127.0.0.1:0', secret });
+    const readings = { kernel: loadKernel(), secrets: clusterSecrets(secret, '127.0.0.1') };
+    const chosen = await chooseSecrets({ dataDir: fresh, peerUrls: [node.url], seeds: [] }, readings);
+    expect(Buffer.from(chosen.hashSecret)).toEqual(Buffer.from(before));
+
+    await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: { n1: node.url }, secret });
+    await eventually(
+      { for: 'the gateway to see the node' },
+      async () => (await fetch(`${gateway.urls[0]}/api/health`)).status,
+      (status) => status === 200,
+    );
+  },
+);
+
+test('secret: a gateway that starts first connects to nodes with data from an earlier release', async () => {
+  using folder = temporaryFolder();
+  const [, secret = '', before = ''] = GIVEN[0] ?? [];
+  await oldFolder(folder.path, 'n1', before);
+  const node = () => createNode({ id: 'n1', dataDir: folder.path, listen, secret });
+  let listen = '127.0.0.1:0';
+  const first = await node();
+  listen = new URL(first.url).host;
+  await first.close();
+  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: { n1: first.url }, secret });
+  await using _node = await node();
+  await eventually(
+    { for: 'the gateway to see the node' },
+    async () => (await fetch(`${gateway.urls[0]}/api/health`)).status,
+    (status) => status === 200,
+  );
+});
+
+test('secret: a new node with the right secret causes no warning about a wrong one', async () => {
+  using folder = temporaryFolder();
+  const secret = 'a secret of the cluster\n';
+  await using node = await createNode({ id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0', secret });
+  const probe = (given: string) =>
+    chooseSecrets(
+      { dataDir: join(folder.path, 'new'), peerUrls: [node.url], seeds: [] },
+      { kernel: loadKernel(), secrets: clusterSecrets(given, '127.0.0.1') },
+    );
+  await probe(secret);
+  await probe('another secret of a cluster\n');
+  const metrics = await (await fetch(`${node.url}/metrics`)).text();
+  // One for each interpretation of the other secret.
+  expect(metrics).toMatch(/reason="wrong-secret".* 2\n/);
+});
+
+test('secret: a new node rejects a six-byte secret', async () => {
+  using folder = temporaryFolder();
+  const secret = RANDOM.subarray(0, 6);
+  const options = { id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0', secret };
+  await expect(createNode(options)).rejects.toMatchObject({
+    code: 'BAD_CONFIG',
+    message: 'the cluster secret has 6 bytes, and at least 16 are needed',
+  });
+});

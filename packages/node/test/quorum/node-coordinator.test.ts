@@ -1,0 +1,77 @@
+// The coordinator in isolation: requests in flight settle, even if the node closes meanwhile.
+
+import { encodeDraft, MemoryStore, MendlogError, packItems } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { describe, expect, test } from 'vitest';
+import { version } from '../../../storage/test/support/records.js';
+import { kernel, tagKeyOf } from '../../../storage/test/support/test-store.js';
+import { silentLog } from '../../src/common/log.js';
+import { NodeCoordinator } from '../../src/quorum/node-coordinator.js';
+import { staticView } from '../support/static-view.js';
+
+/** Two peers that appear alive but refuse connections. */
+function coordinatorOf({ onConnect = () => {} }: { onConnect?: () => void } = {}): NodeCoordinator {
+  const store = new MemoryStore({ storeId: 'in memory', kernel, tagKeyOf });
+  return new NodeCoordinator({
+    store,
+    placedWrites: store,
+    peers: {
+      self: 'n1',
+      view: staticView(),
+      isAlive: () => true,
+      connectionTo() {
+        onConnect();
+        throw new MendlogError('UNREACHABLE', 'the peer has died');
+      },
+    },
+    runtime: systemRuntime,
+    recovery: { isInSyncOn: () => true, isInSyncHere: () => true },
+    placement: { replicaSet: () => PRIMARIES, replicasCounted: () => 0, counted: () => 0 },
+    hints: { keep: async () => {}, reserve() {}, release() {}, noteStored() {} },
+    metrics: { wrote() {}, read() {}, readRepair() {} },
+    log: silentLog,
+    incarnation: version(1, 9).origin,
+    nowMs: () => Date.now(),
+    writeTimeoutMs: 5000,
+    readTimeoutMs: 5000,
+    levelOf: (_, level) => level ?? 'QUORUM',
+    readRepair: 'blocking',
+    readRepairChance: 0,
+    mayDiffer() {},
+  });
+}
+
+const PRIMARIES = ['n1', 'n2', 'n3'];
+const group = () => packItems('p', [encodeDraft({ value: Buffer.from('x') })]);
+
+describe('node coordinator', () => {
+  test('node coordinator: a write fails with UNAVAILABLE if peers die between the liveness check and the request', async () => {
+    const coordinator = coordinatorOf();
+    expect(await coordinator.write([group()], {})).toMatchObject([
+      { ok: false, error: { code: 'UNAVAILABLE' } },
+    ]);
+    await coordinator.close();
+  });
+
+  test('node coordinator: close() completes when the counter round in flight finds no majority', async () => {
+    let closed: Promise<void> | undefined;
+    const coordinator = coordinatorOf({
+      onConnect() {
+        closed ??= coordinator.close();
+      },
+    });
+    const outcomes = await coordinator.write([group()], {});
+    expect(outcomes).toMatchObject([{ ok: false, error: { code: 'UNAVAILABLE' } }]);
+    await closed;
+    expect(await coordinator.write([group()], {})).toMatchObject([{ ok: false, error: { code: 'CLOSED' } }]);
+  });
+
+  test('node coordinator: if peers die after a write is sent, it is kept locally and its outcome is unknown', async () => {
+    const coordinator = coordinatorOf();
+    const outcomes = await coordinator.write([group()], { order: 'causal' });
+    expect(outcomes).toMatchObject([
+      { ok: false, error: { code: 'WRITE_TIMEOUT', details: { acks: 1, needed: 2 } } },
+    ]);
+    await coordinator.close();
+  });
+});

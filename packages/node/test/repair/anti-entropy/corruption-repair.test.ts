@@ -1,0 +1,35 @@
+// When a corrupt record counts as lost. recovery.slow.test.ts covers the repair on real nodes.
+import { expect, test } from 'vitest';
+import { version } from '../../../../storage/test/support/records.js';
+import { CorruptionRepair } from '../../../src/repair/anti-entropy/corruption-repair.js';
+
+test.each([
+  { trimmedTo: 0, lost: 2 },
+  { trimmedTo: 5, lost: 1 },
+  { trimmedTo: 9, lost: 0 },
+])(
+  'corrupt records: a record trimmed right after a failed repair is not reported as lost (%o)',
+  async (expected) => {
+    const state = { nowMs: 1, trimmedTo: 0 };
+    const warnings: number[] = [];
+    const records = new CorruptionRepair({
+      runtime: { now: () => state.nowMs, setInterval() {} },
+      store: { trimmedTo: () => state.trimmedTo },
+      integrity: {
+        damaged: () => [{ partition: 'p', versions: [version(5), version(9)] }],
+        rememberDamaged: async () => {},
+      },
+      peers: { self: 'a', onAlive() {} },
+      placement: { replicaSet: () => ['a'] },
+      log: { warn: (_: string, { records }: { records: number }) => warnings.push(records) },
+    } as unknown as ConstructorParameters<typeof CorruptionRepair>[0]);
+    await records.repair();
+    await records.repair();
+    expect(records.lost).toBeUndefined();
+
+    Object.assign(state, { nowMs: 1001, trimmedTo: expected.trimmedTo });
+    await records.repair();
+    expect(records.lost?.count ?? 0).toBe(expected.lost);
+    expect(warnings).toEqual(expected.lost > 0 ? [expected.lost] : []);
+  },
+);

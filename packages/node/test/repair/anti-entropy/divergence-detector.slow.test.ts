@@ -1,0 +1,88 @@
+import { createClient } from '@mendlog/client';
+import { expect, test } from 'vitest';
+import { eventually } from '../../../../storage/test/support/eventually.js';
+import { counters, frame, groupOf } from '../../../../storage/test/support/records.js';
+import { TestCluster } from '../../support/test-cluster.js';
+
+const HOURLY = { reconciliation: { intervalMs: 3_600_000 } };
+const ALL = { consistency: 'ALL' } as const;
+
+async function jobsOf(cluster: TestCluster): Promise<string[]> {
+  const lists = await Promise.all(cluster.services.map((service) => service.jobs({ limit: 100 })));
+  const jobs = lists.flatMap(({ jobs }) => jobs.map(({ partitionId, reason }) => `${reason} ${partitionId}`));
+  return [...new Set(jobs)].sort();
+}
+
+test.concurrent('divergence: extra records, lost records and a missed trim are detected on any replica of an idle partition', async () => {
+  await using cluster = await TestCluster.start(3, HOURLY);
+  for (const id of cluster.ids) {
+    const names = [
+      'equal',
+      `only-${id}`,
+      ...cluster.ids.filter((other) => other !== id).map((other) => `not-${other}`),
+      'trimmed',
+    ];
+    await cluster.storeOnlyOn(
+      id,
+      names.map((name) => groupOf(name, [frame(1), frame(2)])),
+    );
+  }
+  await cluster.ask('n2', ({ peer }) => peer.trim.mutate({ partition: 'trimmed', counter: 1 }));
+  await cluster.converged();
+  expect(await jobsOf(cluster)).toEqual(
+    expect.arrayContaining(['divergence not-n1', 'divergence only-n3', 'divergence trimmed']),
+  );
+  await eventually(
+    { for: 'everything to be verified' },
+    () => unverifiedSeconds(cluster),
+    (seconds) => seconds === 0,
+  );
+  await cluster.stop('n3');
+  await eventually(
+    { for: 'the age to grow' },
+    () => unverifiedSeconds(cluster),
+    (seconds) => seconds > 0.5,
+  );
+});
+
+async function unverifiedSeconds(cluster: TestCluster): Promise<number> {
+  return Number(
+    /^mendlog_unverified_age_seconds\S* (.*)$/m.exec(await cluster.node('n1').service.metrics())?.[1],
+  );
+}
+
+test.concurrent('divergence: a loss is found under overwrites and trims, while hints wait for another node', async () => {
+  await using cluster = await TestCluster.start(3, HOURLY);
+  await cluster.stop('n3');
+  await using client = createClient({ nodes: [cluster.urlOf('n1')] });
+  await cluster.storeOnlyOn('n1', [groupOf('holed', [frame(10_000, 'lost')])]);
+  let round = 0;
+  await eventually(
+    { for: 'the record on n2', deadlineMs: 40_000 },
+    async () => {
+      round++;
+      for (const partition of ['holed', 'sound'].map((name) => client.partition(name))) {
+        await Promise.all(counters(1, 8).map((i) => partition.put(`k${i % 3}`, round)));
+        if (round % 10 === 0) await partition.trim(round);
+      }
+      return await cluster.node('n2').service.read('holed', [{ counter: 10_000 }], 'ONE');
+    },
+    ([found]) => found?.frames.length === 1,
+  );
+  expect(await jobsOf(cluster)).toEqual(['divergence holed']);
+});
+
+test.concurrent('divergence: data loss is detected in a partition under continuous writes', async () => {
+  await using cluster = await TestCluster.start(3, HOURLY);
+  await using client = createClient({ nodes: Object.values(cluster.urls) });
+  for (const id of ['n1', 'n2']) await cluster.storeOnlyOn(id, [groupOf('holed', [frame(1, 'lost')])]);
+  await eventually(
+    { for: 'the record on n3', deadlineMs: 40_000 },
+    async () => {
+      for (const name of ['holed', 'sound']) await client.partition(name).append('x', ALL);
+      return await cluster.node('n3').service.read('holed', [{ counter: 1 }], 'ONE');
+    },
+    ([found]) => found?.frames.length === 1,
+  );
+  expect(await jobsOf(cluster)).toEqual(['divergence holed']);
+});

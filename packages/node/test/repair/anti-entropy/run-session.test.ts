@@ -1,0 +1,75 @@
+// A session as a node runs it, with a peer that does not answer as it should.
+import { encodePacked, itemsOf, MemoryStore, packItems, unpackRecordItems } from '@mendlog/core';
+import { replicaSummary, serveItems } from '@mendlog/core/repair';
+import { expect, test } from 'vitest';
+import { counters, frame, groupOf } from '../../../../storage/test/support/records.js';
+import { framesOf, hex } from '../../../../storage/test/support/store-digests.js';
+import { kernel, tagKeyOf } from '../../../../storage/test/support/test-store.js';
+import { runSession, type SessionPeers } from '../../../src/repair/anti-entropy/run-session.js';
+
+const RECORDS = 2000;
+/** In eight segments. */
+const ALL = counters(1, RECORDS).map((counter) => frame(counter));
+
+interface Items {
+  readonly frames: readonly Uint8Array[];
+  readonly answered: number;
+  readonly vanished: number;
+}
+
+/** What gives items otherwise than its store does. */
+function sidesWith(change: (items: Items) => Items): { sides: SessionPeers; here: MemoryStore } {
+  const [here, there] = ['here', 'there'].map((storeId) => new MemoryStore({ storeId, kernel, tagKeyOf }));
+  if (here === undefined || there === undefined) throw new Error('there are two');
+  there.applyNow([groupOf('p', ALL)], []);
+  const peer = {
+    root: { query: async () => replicaSummary(there, 'p') },
+    rows: {
+      query: async ({ level, ranges }: { level: number; ranges: Parameters<MemoryStore['rows']>[2] }) => ({
+        rows: there.rows('p', level, ranges),
+      }),
+    },
+    symbols: { query: async () => ({ answer: undefined }) },
+    list: {
+      query: async ({ ranges }: { ranges: { range: Parameters<MemoryStore['list']>[1] }[] }) => ({
+        listings: ranges.map(({ range }) => there.list('p', range)),
+      }),
+    },
+    items: {
+      query: async ({ items }: { items: Uint8Array }) => {
+        const { frames, ...rest } = change(serveItems(there, 'p', unpackRecordItems(items)));
+        return { packed: encodePacked([packItems('p', frames)]), ...rest };
+      },
+    },
+  };
+  // Of a connection the session calls nothing else here.
+  const sides = { store: here, kernel, peer: { call: { peer } } } as unknown as SessionPeers;
+  return { sides, here };
+}
+
+const counterOf = (bytes: Uint8Array) => new DataView(bytes.buffer, bytes.byteOffset).getUint32(6);
+
+test('session: records after one that the peer cannot read are still transferred', async () => {
+  const without = (items: Items): Items => ({
+    ...items,
+    frames: items.frames.filter((bytes) => counterOf(bytes) !== 3),
+  });
+  const { sides, here } = sidesWith(without);
+  await expect(runSession(sides, 'p', { preview: false })).rejects.toMatchObject({ code: 'NOT_FOUND' });
+  expect(framesOf(here, 'p').map(hex)).toEqual(ALL.filter((_, i) => i !== 2).map(hex));
+});
+
+test('session: a duplicate record does not hide a missing one', async () => {
+  const twice = (items: Items): Items => ({
+    ...items,
+    frames: items.frames.map((bytes) => (counterOf(bytes) === 3 ? frame(2) : bytes)),
+  });
+  const { sides } = sidesWith(twice);
+  await expect(runSession(sides, 'p', { preview: false })).rejects.toMatchObject({ code: 'NOT_FOUND' });
+});
+
+test('session: all records are transferred from a healthy peer', async () => {
+  const { sides, here } = sidesWith((items) => items);
+  expect(await runSession(sides, 'p', { preview: false })).toMatchObject({ equal: true, isWhole: true });
+  expect([...itemsOf(groupOf('p', framesOf(here, 'p')))]).toHaveLength(RECORDS);
+});

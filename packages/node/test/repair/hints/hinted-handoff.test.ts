@@ -1,0 +1,166 @@
+// Hint replay pauses without loss while this node or the target is busy. A corrupt, rejected or manually
+// dropped hint does not affect the others.
+
+import { decodePacked, itemsOf, MemoryStore, MendlogError, readCounter } from '@mendlog/core';
+import { HINT_POLICY_DEFAULT } from '@mendlog/core/repair';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { counters, frame, groupOf, hintFor } from '../../../../storage/test/support/records.js';
+import { kernel, tagKeyOf } from '../../../../storage/test/support/test-store.js';
+import { fakeTimersOf } from '../../../../transport/test/fake-timers.js';
+import { silentLog } from '../../../src/common/log.js';
+import { HintedHandoff, type HintedHandoffOptions } from '../../../src/repair/hints/hinted-handoff.js';
+
+const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
+
+/** Hints of a record each for n2, which seems to be alive; `give` is asked with the counters that are brought. */
+async function setUp({
+  hints = 1,
+  give = async () => {},
+  ...options
+}: { hints?: number; give?: (counters: readonly number[]) => Promise<void> } & Partial<
+  Omit<HintedHandoffOptions, 'give'>
+> = {}) {
+  const store = new MemoryStore({ storeId: 'in memory', kernel, tagKeyOf });
+  const write = (counter: number) => {
+    const group = groupOf('p', [frame(counter)]);
+    return store.apply([group], [hintFor('n2', group)]);
+  };
+  for (const counter of counters(1, hints)) await write(counter);
+  const asked: number[][] = [];
+  const lost: string[] = [];
+  const handoff = new HintedHandoff({
+    runtime: systemRuntime,
+    store,
+    isBusy: () => false,
+    policy: HINT_POLICY_DEFAULT,
+    log: silentLog,
+    nowMs: () => Date.now(),
+    onLost: (target, partitions) => lost.push(`${target} ${partitions.join()}`),
+    onUnreadable: (target) => lost.push(target),
+    peers: { self: 'n1', isAlive: () => true, onAlive() {} },
+    async give(_, packed) {
+      const brought = decodePacked(packed)
+        .flatMap((group) => [...itemsOf(group)])
+        .map((item) => readCounter(new DataView(item.buffer, item.byteOffset), 2));
+      asked.push(brought);
+      await give(brought);
+      return { fenced: [] };
+    },
+    ...options,
+  });
+  const attempts = () => store.hints({ limit: 100 }).map((hint) => hint.attempts);
+  return { store, write, handoff, asked, lost, attempts };
+}
+
+const refusing = (code: 'OVERLOADED' | 'DISK_FULL') => async () => {
+  throw new MendlogError(code, `it says ${code}`);
+};
+
+describe('hinted handoff', () => {
+  beforeEach(() => {
+    useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'Date'] });
+  });
+  afterEach(() => {
+    useRealTimers();
+  });
+
+  test('hinted handoff: a busy node pauses replay until it is no longer busy', async () => {
+    let isBusy = true;
+    const { handoff, asked } = await setUp({ isBusy: () => isBusy, give: refusing('DISK_FULL') });
+    await vi.advanceTimersByTimeAsync(5000);
+    expect(asked).toEqual([]);
+    isBusy = false;
+    await vi.advanceTimersByTimeAsync(500);
+    expect(asked).toEqual([[1]]);
+    await handoff.close();
+  });
+
+  test('hinted handoff: a busy target does not count as a failed attempt, but other errors do', async () => {
+    const busy = await setUp({ give: refusing('OVERLOADED') });
+    await vi.advanceTimersByTimeAsync(1500);
+    expect([busy.asked.length, busy.attempts()]).toEqual([3, [0]]);
+    const full = await setUp({ give: refusing('DISK_FULL') });
+    await vi.advanceTimersByTimeAsync(500);
+    expect(full.attempts()).toEqual([1]);
+    await Promise.all([busy.handoff.close(), full.handoff.close()]);
+  });
+
+  test('hinted handoff: hints stay pending until they are counted as replayed (hints=3)', async () => {
+    const { handoff, store } = await setUp({ hints: 3 });
+    const deleteHints = store.deleteHints.bind(store);
+    const duringFlush: unknown[] = [];
+    store.deleteHints = async (hints) => {
+      await deleteHints(hints);
+      duringFlush.push(handoff.stats());
+    };
+    await vi.advanceTimersByTimeAsync(500);
+    expect(duringFlush).toMatchObject([{ pending: 3, replayed: 0 }]);
+    expect(handoff.stats()).toMatchObject({ pending: 0, replayed: 3 });
+    await handoff.close();
+  });
+
+  test('hinted handoff: a permanently rejected hint is discarded, and all others arrive (hints=20)', async () => {
+    const arrived = new Set<number>();
+    const { handoff, lost, store } = await setUp({
+      hints: 20,
+      give: async (brought) => {
+        if (brought.includes(5)) throw new MendlogError('CLOCK_JUMP', 'too far ahead');
+        for (const counter of brought) arrived.add(counter);
+      },
+    });
+    await vi.advanceTimersByTimeAsync(30_000);
+    expect([...arrived].sort((a, b) => a - b)).toEqual(counters(1, 20).filter((counter) => counter !== 5));
+    expect([store.hints({ limit: 1 }), lost]).toEqual([[], ['n2 p']]);
+    expect(handoff.stats()).toMatchObject({ pending: 0, replayed: 19, failed: 1 });
+    await handoff.close();
+  });
+
+  test('hinted handoff: corrupt hints are reported once and discarded, and do not block others', async () => {
+    const warnings: string[] = [];
+    const log = { ...silentLog, warn: (message: string) => warnings.push(message) };
+    const { handoff, store, asked, lost } = await setUp({ hints: 3, log });
+    const [first, second] = store.hints({ limit: 2 });
+    if (first === undefined || second === undefined) throw new Error('there are no hints');
+    await store.putHint({ ...first, groups: [], isDamaged: true });
+    await store.putHint({ ...second, isDamaged: true });
+    await vi.advanceTimersByTimeAsync(2000);
+    expect(asked).toEqual([[3]]);
+    expect(lost).toEqual(['n2', 'n2 p']);
+    expect(warnings).toEqual([
+      expect.stringContaining('discarded a corrupt hint'),
+      expect.stringContaining('records in a hint'),
+    ]);
+    expect(store.hintTargets()).toEqual([]);
+    await handoff.close();
+  });
+
+  test('hinted handoff: a drop during replay removes only the remaining hints, and later ones are replayed (hints=40)', async () => {
+    let proceed = () => {};
+    const held = new Promise<void>((resolve) => {
+      proceed = resolve;
+    });
+    const { handoff, asked, write, store } = await setUp({ hints: 40, give: () => held });
+    await vi.advanceTimersByTimeAsync(500);
+    expect(asked).toEqual([counters(1, 16)]);
+    const dropped = handoff.drop('n2', 1);
+    proceed();
+    expect(await dropped).toBe(24);
+    expect(handoff.stats()).toMatchObject({ pending: 0, replayed: 16, dropped: 24 });
+    await write(41);
+    await vi.advanceTimersByTimeAsync(500);
+    expect([asked.at(-1), store.hintTargets()]).toEqual([[41], []]);
+    await handoff.close();
+  });
+
+  test('hinted handoff: hints for a removed node expire', async () => {
+    const isAlive = () => false;
+    const { handoff, store } = await setUp({ hints: 100, peers: { self: 'n1', isAlive, onAlive() {} } });
+    await vi.advanceTimersByTimeAsync(1000);
+    expect(store.hintTargets()).toEqual(['n2']);
+    vi.setSystemTime(Date.now() + HINT_POLICY_DEFAULT.expiryMs);
+    await vi.advanceTimersByTimeAsync(1000);
+    expect([store.hintTargets(), handoff.stats().expired]).toEqual([[], 100]);
+    await handoff.close();
+  });
+});

@@ -1,0 +1,20 @@
+// All partitions that were there when the first page was asked for, each once and in order.
+import { MemoryStore } from '@mendlog/core';
+import { expect, test } from 'vitest';
+import { frame, groupOf } from '../../../storage/test/support/records.js';
+import { kernel, tagKeyOf } from '../../../storage/test/support/test-store.js';
+import { RootPages } from '../../src/replica/root-pages.js';
+
+test('root pages: list partitions by name after a cursor, with their current root digests', () => {
+  const store = new MemoryStore({ storeId: 'here', kernel, tagKeyOf });
+  for (const name of ['c', 'a', 'd', 'b']) store.applyNow([groupOf(name, [frame(1)])], []);
+  const pages = new RootPages(store);
+  const names = (after: string, limit: number) => pages.page(after, limit).map(({ partition }) => partition);
+  expect(names('b', 1)).toEqual(['c']);
+  expect(names('', 3)).toEqual(['a', 'b', 'c']);
+  store.applyNow([groupOf('d', [frame(2)]), groupOf('aa', [frame(1)])], []);
+  expect(names('c', 3)).toEqual(['d']);
+  expect(pages.page('c', 1)[0]?.root).toEqual(store.summary('d')?.root);
+  expect(names('d', 3)).toEqual([]);
+  expect(names('', 9)).toEqual(['a', 'aa', 'b', 'c', 'd']);
+});

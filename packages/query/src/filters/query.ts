@@ -1,0 +1,75 @@
+/**
+ * The syntax tree of a search query. parse-query.ts builds it, and a Matcher runs it.
+ */
+import { MendlogError } from '@mendlog/core';
+
+export const QUERY_LIMITS = {
+  /** Characters in a query. */
+  lengthMax: 4096,
+  /** Nested parentheses and negations. */
+  depthMax: 32,
+  /** Words, phrases, comparisons and regular expressions in a query. */
+  termsMax: 128,
+  /** Regular expressions in a query. */
+  regexesMax: 8,
+  pipesMax: 16,
+  /** Fields, keys or functions in one list of a pipe. */
+  listMax: 32,
+  /** Fields whose values one search returns. */
+  fieldsMax: 8,
+  /** Characters in the name of such a field. */
+  fieldLengthMax: 1024,
+} as const;
+
+/** An `and` without operands matches every record. */
+export type Query =
+  | { readonly kind: 'and' | 'or'; readonly operands: readonly Query[] }
+  | { readonly kind: 'not'; readonly operand: Query }
+  | TextTerm
+  | RegexTerm
+  | {
+      readonly kind: 'compare';
+      readonly field: string;
+      readonly operator: Operator;
+      readonly value: string;
+      /** `="1.10"` is not the string 1.1. */
+      readonly isQuoted?: boolean;
+    }
+  | { readonly kind: 'exists'; readonly field: string };
+
+export type Operator = '<' | '<=' | '=' | '>=' | '>';
+
+/** A word or phrase: this text in any case, neither starting nor ending inside a token. */
+export interface TextTerm {
+  readonly kind: 'text';
+  /** A dotted path. Without it, the whole record is searched. */
+  readonly field?: string;
+  readonly text: string;
+  /** `*text`: the match may start inside a token. */
+  readonly isOpenStart: boolean;
+  /** `text*`: the match may end inside a token. */
+  readonly isOpenEnd: boolean;
+}
+
+export interface RegexTerm {
+  readonly kind: 'regex';
+  readonly field?: string;
+  readonly source: string;
+  readonly ignoresCase: boolean;
+  /** The offset of `source` in the query, for errors that only compiling finds. */
+  readonly offset: number;
+}
+
+/** BAD_REQUEST for the character at `offset`. `details.position` counts from 1, in UTF-16 code units. */
+export function queryError(offset: number, problem: string): MendlogError {
+  const position = offset + 1;
+  return new MendlogError('BAD_REQUEST', `invalid query at position ${position}: ${problem}`, {
+    details: { position },
+  });
+}
+
+/** Its terms and negations, in order. */
+export function partsOf(query: Query): Query[] {
+  if (query.kind === 'not') return [query, ...partsOf(query.operand)];
+  return 'operands' in query ? query.operands.flatMap(partsOf) : [query];
+}

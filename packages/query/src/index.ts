@@ -1,0 +1,81 @@
+/** The query language, its plans, and the steps of a distributed search. It does no I/O, and runs in browsers. */
+
+export { highlightPattern, highlightTerms } from './filters/highlight.js';
+export { noMatchHint } from './filters/no-match-hint.js';
+export { ALL_RECORDS, parseQuery } from './filters/parse-query.js';
+export { QUERY_LIMITS, type Query, queryError, type TextTerm } from './filters/query.js';
+export { fieldEquals, quote, quotedName, unquote } from './filters/query-reader.js';
+export { queryWarnings } from './filters/query-warnings.js';
+export type {
+  BlockSummary,
+  ColumnMatches,
+  CompiledPlan,
+  CompiledQuery,
+  Matcher,
+  MatchOptions,
+} from './matcher/compiled-query.js';
+export type { Matches } from './matcher/matches.js';
+export { emptyResultHint } from './pipes/filter-hints.js';
+export { type PipeName, parsePipeline, splitPipeline } from './pipes/parse-pipeline.js';
+export { FUNCTIONS as STATS_FUNCTIONS } from './pipes/parse-stats.js';
+export {
+  BUILT_IN_FIELDS,
+  type GroupKey,
+  NO_LIMIT,
+  type Pipe,
+  type Pipeline,
+  type QueryRow,
+  type StatsFunction,
+} from './pipes/pipe.js';
+export { escapePipes } from './pipes/pipe-reader.js';
+export { coversField, fieldUse, hasField, termsIn, unknownField } from './pipes/pipeline-fields.js';
+export { type Plan, type PlanOptions, planQuery } from './pipes/plan.js';
+export type { Confirmations, QueryPageOptions, QueryResult } from './pipes/query-call.js';
+export { Aggregation } from './search/aggregation.js';
+export {
+  ALL_TIME,
+  type Collected,
+  type Collector,
+  type CountGroup,
+  type Extent,
+  type Hit,
+  joinTimes,
+  NO_TIME,
+  type SearchGoal,
+} from './search/collector.js';
+export {
+  compileSearch,
+  type Detection,
+  prepareSearch,
+  type SearchDefinition,
+} from './search/compile-search.js';
+export { SPREADSHEET_CSV } from './search/csv-options.js';
+export { EventTimeCache } from './search/event-time-cache.js';
+export { filterCompressed, withTimesOf } from './search/filter-compressed.js';
+export {
+  type FilterRequest,
+  type FilterResponse,
+  filterSegments,
+  SEARCH_RULES,
+} from './search/filter-segments.js';
+export { GroupCounts } from './search/group-counts.js';
+export { compareHits, formatSearchCursor, parseSearchCursor } from './search/hit-order.js';
+export {
+  compareOutlines,
+  isSameDigest,
+  type Outline,
+  type OutlineRequest,
+  outlineOf,
+} from './search/outline.js';
+export {
+  type ColumnScanner,
+  type PackedBlocks,
+  type PartitionSearch,
+  packColumnParts,
+  type SearchSteps,
+  scanColumns,
+} from './search/scan-blocks.js';
+export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.js';
+export { type TimeZone, timeZoneNamed } from './search/time-zone.js';
+export { firstPositionOf, TopHits } from './search/top-hits.js';
+export { zoneWarning } from './search/zone-warning.js';

@@ -1,0 +1,99 @@
+/** Wraps the search functions of a compiled module, WASM or native, as a matcher. */
+import { randomInt } from 'node:crypto';
+import type { PackedGroup } from '@mendlog/core';
+import type * as glue from '../../wasm/search.js';
+import { ALL_RECORDS } from '../filters/parse-query.js';
+import type { QueryRow } from '../pipes/pipe.js';
+import type { Plan } from '../pipes/plan.js';
+import type { TimeZone } from '../search/time-zone.js';
+import type { CompiledPlan, CompiledQuery, Matcher, MatchOptions } from './compiled-query.js';
+import {
+  checked,
+  parseLines,
+  unpack,
+  unpackFrames,
+  unpackRequired,
+  unpackScan,
+  unpackSummary,
+} from './matcher-results.js';
+import { encodePlan } from './plan-program.js';
+import { encodeProgram } from './query-program.js';
+
+export type Search = Pick<
+  typeof glue,
+  'search' | 'mergePartials' | 'requiredTokens' | 'summarize' | 'decodeColumns' | 'scanColumns' | 'seedHashes'
+>;
+
+export function matcherOf(load: () => Search): Matcher {
+  let loaded: Search | undefined;
+  const module = (): Search => {
+    if (loaded === undefined) {
+      loaded = load();
+      loaded.seedHashes(randomInt(2 ** 47));
+    }
+    return loaded;
+  };
+  return {
+    compile: (query, fields = []) => compiledQuery(module(), encodeProgram(query, fields), fields.length)(),
+    compilePlan: (plan) => compiledPlan(module(), plan),
+    summarize: ({ bytes, ends }, { wantsColumns = false } = {}) =>
+      unpackSummary(checked(module().summarize(bytes, ends, wantsColumns)), ends.length),
+    decodeColumns: (block, start = 0, end = 2 ** 31) =>
+      unpackFrames(module().decodeColumns(block, start, end)),
+  };
+}
+
+function compiledQuery(
+  module: Search,
+  program: Uint8Array,
+  fieldCount = 0,
+): (name?: string, zone?: TimeZone) => CompiledQuery {
+  // This compiles the regular expressions, which may fail.
+  const required = unpackRequired(checked(module.requiredTokens(program)));
+  return (name = '', zone = undefined) => ({
+    ...(zone && { zone }),
+    requiredTokens: () => required,
+    match({ bytes, ends }: PackedGroup, { window, wantsSpan = false }: MatchOptions = {}) {
+      const { fromMs = -Infinity, toMs = Infinity } = window ?? {};
+      const times = new Float64Array([fromMs, toMs].concat(zone?.changes ?? []));
+      return unpack(checked(module.search(program, name, bytes, ends, times, wantsSpan)), fieldCount);
+    },
+    scan(blocks, goal) {
+      const { fromMs, toMs } = goal.window;
+      const [limit, everyMs = 0] = [
+        goal.kind === 'hits' ? goal.limit : 0,
+        goal.kind === 'count' ? goal.everyMs : 0,
+      ];
+      const numbers = new Float64Array([fromMs, toMs, limit, everyMs].concat(zone?.changes ?? []));
+      return unpackScan(module.scanColumns(program, name, blocks, numbers), goal);
+    },
+  });
+}
+
+function compiledPlan(module: Search, plan: Plan): CompiledPlan {
+  const program = encodePlan(plan, { wantsRows: false });
+  const pipes = plan.paging?.pipes ?? [];
+  let rendering: ReturnType<typeof compiledQuery> | undefined;
+  const compileRendering = () =>
+    compiledQuery(module, encodePlan({ ...plan, filter: ALL_RECORDS, pipes }, { wantsRows: true }));
+  // Replicas do not run the pipes after a limit, whose errors must not wait for a match.
+  if (pipes.length > plan.pipes.length) rendering = compileRendering();
+  const merge = (partials: readonly Uint8Array[], finishes = false): Buffer =>
+    checked(module.mergePartials(program, Buffer.concat(partials), finishes)).subarray(4);
+  return {
+    on: compiledQuery(module, program),
+    merge,
+    rows(frames, zone) {
+      rendering ??= compileRendering();
+      const { partial: lines = new Uint8Array() } = rendering(frames.partition, zone).match(frames);
+      return { rows: parseLines<QueryRow>(lines), bytes: lines.length };
+    },
+    finish(partials) {
+      const lines = parseLines<QueryRow | string>(merge(partials, true));
+      return {
+        rows: lines.filter((line) => typeof line !== 'string'),
+        warnings: lines.filter((line) => typeof line === 'string'),
+      };
+    },
+  };
+}

@@ -1,0 +1,79 @@
+/** Encodes the pipes of a query. crates/search/src/pipe/decode.rs describes the format. */
+
+import { BUILT_IN_FIELDS, type GroupKey, type Pipe, type StatsFunction } from '../pipes/pipe.js';
+import { fieldUse, hasField } from '../pipes/pipeline-fields.js';
+import type { Plan } from '../pipes/plan.js';
+import type { TimeZone } from '../search/time-zone.js';
+import { encodeParts, type Part, partsOf } from './query-program.js';
+
+const KEEPS = { nothing: 0, unlessFound: 1, original: 2 } as const;
+const KEYS = { value: 0, pattern: 1, fieldName: 2, number: 3, time: 4 } as const;
+const FUNCTIONS = {
+  count: 0,
+  count_uniq: 1,
+  sum: 2,
+  avg: 3,
+  min: 4,
+  max: 5,
+  example: 6,
+  quantile: 7,
+} as const;
+
+export function encodePlan(plan: Plan, { wantsRows }: { readonly wantsRows: boolean }): Uint8Array {
+  const { read, columns } = fieldUse(plan);
+  const needsAll = columns === undefined && (wantsRows || plan.paging === undefined);
+  const builtIn = BUILT_IN_FIELDS.reduce(
+    (bits, name, i) => (needsAll || hasField(read, name) ? bits | (1 << i) : bits),
+    0,
+  );
+  const pipes = list(plan.pipes, (pipe) => pipeParts(pipe, plan.bucketZone));
+  return encodeParts([1, ...partsOf(plan.filter), Number(wantsRows), builtIn, ...pipes]);
+}
+
+function list<Item>(items: readonly Item[], encode: (item: Item) => Part | Part[] = String): Part[] {
+  return [items.length, ...items.flatMap((item) => encode(item))];
+}
+
+function pipeParts(pipe: Pipe, zone: TimeZone): Part[] {
+  switch (pipe.kind) {
+    case 'filter':
+      return [0, ...partsOf(pipe.filter)];
+    case 'fields':
+      return [1, ...list(pipe.fields)];
+    case 'extract': {
+      const placeholders = list(pipe.placeholders, ({ name, unquotes, suffix }) => [
+        name,
+        Number(unquotes),
+        suffix,
+      ]);
+      return [2, ...partsOf(pipe.condition), pipe.from, KEEPS[pipe.keeps], pipe.prefix, ...placeholders];
+    }
+    case 'sort':
+      return [3, ...list(pipe.keys, (key) => [key.field, Number(key.isDescending)]), pipe.offset, pipe.limit];
+    case 'stats':
+      return [
+        4,
+        pipe.ranked ?? 0,
+        ...list(pipe.keys, (key) => keyParts(key, zone)),
+        ...list(pipe.functions, functionParts),
+      ];
+  }
+}
+
+function keyParts(key: GroupKey, zone: TimeZone): Part[] {
+  const parts: Part[] = [key.name, key.field, KEYS[key.kind]];
+  if ('step' in key) parts.push(String(key.step), String(key.offset ?? 0));
+  // An offset replaces the zone.
+  if (key.kind === 'time') parts.push(...list(key.offset === undefined ? zone.changes : []));
+  return parts;
+}
+
+function functionParts({ kind, name, fields, condition, share }: StatsFunction): Part[] {
+  return [
+    name,
+    ...list(fields),
+    ...partsOf(condition),
+    FUNCTIONS[kind],
+    ...(share === undefined ? [] : [String(share)]),
+  ];
+}

@@ -1,0 +1,53 @@
+/**
+ * Encodes a query for the Rust matcher. crates/search/src/program.rs describes the format.
+ */
+import { MendlogError } from '@mendlog/core';
+import { QUERY_LIMITS, type Query } from '../filters/query.js';
+
+const KINDS = { and: 0, or: 1, not: 2, exists: 3, text: 4, regex: 5, compare: 6 } as const;
+const ORDERINGS = { '<': 1, '<=': 3, '=': 2, '>=': 6, '>': 4 } as const;
+const QUOTED = 8;
+
+/** Throws BAD_REQUEST if `fields` exceeds a limit. */
+export function encodeProgram(query: Query, fields: readonly string[]): Uint8Array {
+  const { fieldsMax, fieldLengthMax } = QUERY_LIMITS;
+  if (fields.length > fieldsMax || fields.some(({ length }) => length === 0 || length > fieldLengthMax))
+    throw new MendlogError(
+      'BAD_REQUEST',
+      `a search can group by at most ${fieldsMax} fields, with names of 1 to ${fieldLengthMax} characters`,
+    );
+  return encodeParts([0, fields.length, ...fields, ...partsOf(query)]);
+}
+
+export type Part = number | string;
+
+export function encodeParts(parts: readonly Part[]): Uint8Array {
+  return Buffer.concat(parts.map(encodePart));
+}
+
+export function partsOf(query: Query): Part[] {
+  const kind = KINDS[query.kind];
+  switch (query.kind) {
+    case 'and':
+    case 'or':
+      return [kind, query.operands.length, ...query.operands.flatMap(partsOf)];
+    case 'not':
+      return [kind, ...partsOf(query.operand)];
+    case 'exists':
+      return [kind, query.field];
+    case 'text':
+      return [kind, query.field ?? '', query.text, Number(query.isOpenStart) + 2 * Number(query.isOpenEnd)];
+    case 'regex':
+      return [kind, query.field ?? '', query.source, Number(query.ignoresCase), query.offset];
+    case 'compare':
+      return [kind, query.field, query.value, ORDERINGS[query.operator] + (query.isQuoted ? QUOTED : 0)];
+  }
+}
+
+function encodePart(part: Part): Uint8Array {
+  if (typeof part === 'string')
+    return Buffer.concat([encodePart(Buffer.byteLength(part)), Buffer.from(part)]);
+  const bytes = Buffer.alloc(4);
+  bytes.writeUInt32LE(part);
+  return bytes;
+}

@@ -1,0 +1,132 @@
+/** Parses the pipes that form groups. */
+
+import { ALL_RECORDS } from '../filters/parse-query.js';
+import { queryError } from '../filters/query.js';
+import { type GroupKey, NO_LIMIT, type StatsFunction, type StatsPipe } from './pipe.js';
+import type { PipeReader } from './pipe-reader.js';
+
+export const FUNCTIONS = ['count', 'count_uniq', 'sum', 'avg', 'min', 'max', 'quantile', 'median'] as const;
+
+const DAY_MS = 86_400_000;
+const UNITS: Readonly<Record<string, number>> = {
+  ms: 1,
+  s: 1000,
+  m: 60_000,
+  h: 3_600_000,
+  d: DAY_MS,
+  w: 7 * DAY_MS,
+  KB: 1e3,
+  MB: 1e6,
+  GB: 1e9,
+  KiB: 2 ** 10,
+  MiB: 2 ** 20,
+  GiB: 2 ** 30,
+};
+const INTERVAL = /-?(?:\d+(?:\.\d+)?(?:ms|[smhdw]))+(?!\w)/y;
+const NUMBER = /-?\d+(?:\.\d+)?(?:[KMG]i?B)?(?![\w.])/y;
+const STEP_MAX = 1e14;
+
+/** `stats [by] (key, …) function(field) [if (filter)] [as] name, …` */
+export function parseStats(reader: PipeReader): StatsPipe {
+  const keys = reader.keyword('by') || reader.peek(/\(/y) ? reader.list(() => groupKey(reader)) : [];
+  const functions = reader.list(() => statsFunction(reader));
+  return checked(reader, { kind: 'stats', keys, functions });
+}
+
+/** `top [N] [by] (key, …) [hits as name]` */
+export function parseTop(reader: PipeReader): StatsPipe {
+  const ranked = reader.optionalCount() ?? 10;
+  reader.keyword('by');
+  const keys = reader.list(() => groupKey(reader));
+  const name = reader.keyword('hits') ? alias(reader) : undefined;
+  return checked(reader, { kind: 'stats', ranked, keys, functions: [countAs(name ?? 'hits')] });
+}
+
+/** `patterns [N] [by (key, …)] [from field]` */
+export function parsePatterns(reader: PipeReader): StatsPipe {
+  const ranked = reader.optionalCount() ?? NO_LIMIT;
+  const keys = reader.keyword('by') ? reader.list(() => groupKey(reader)) : [];
+  const field = reader.keyword('from') ? reader.name() : '_message';
+  return checked(reader, {
+    kind: 'stats',
+    ranked,
+    keys: [...keys, { kind: 'pattern', name: 'pattern', field }],
+    functions: [
+      countAs('count'),
+      { kind: 'example', name: 'example', fields: [field], condition: ALL_RECORDS },
+    ],
+  });
+}
+
+export function parseFieldNames(reader: PipeReader): StatsPipe {
+  const keys: GroupKey[] = [{ kind: 'fieldName', name: alias(reader) ?? 'name', field: '*' }];
+  return checked(reader, { kind: 'stats', ranked: NO_LIMIT, keys, functions: [countAs('hits')] });
+}
+
+function countAs(name: string): StatsFunction {
+  return { kind: 'count', name, fields: [], condition: ALL_RECORDS };
+}
+
+function checked(reader: PipeReader, pipe: StatsPipe): StatsPipe {
+  const names = [...pipe.keys, ...pipe.functions].map(({ name }) => name);
+  const repeated = names.find((name, i) => names.indexOf(name) < i);
+  if (repeated !== undefined)
+    throw queryError(reader.next(), `two results are named ${repeated}; rename one with as`);
+  if (pipe.ranked === 0) throw queryError(reader.next(), 'the number of groups must be at least 1');
+  return pipe;
+}
+
+function alias(reader: PipeReader): string | undefined {
+  return reader.keyword('as') || !reader.peek(/[,|]|by\b|$/iy) ? reader.name() : undefined;
+}
+
+function groupKey(reader: PipeReader): GroupKey {
+  const field = reader.name();
+  if (!reader.take(/:/y)) return { kind: 'value', name: field, field };
+  const kind = field === '_time' ? 'time' : 'number';
+  const start = reader.next();
+  const step = amount(reader, kind);
+  const offset = reader.keyword('offset') ? amount(reader, kind) : undefined;
+  if (step < (kind === 'time' ? 1 : 1e-9) || Math.max(step, Math.abs(offset ?? 0)) > STEP_MAX)
+    throw queryError(start, 'the size or offset of this bucket is out of range');
+  return { kind, name: field, field, step, offset };
+}
+
+/** In milliseconds or bytes, if it has a unit. */
+function amount(reader: PipeReader, kind: 'time' | 'number'): number {
+  const initial = reader.take(/(?:second|minute|hour|day|week)\b/y)?.[0][0];
+  const number = kind === 'number' ? reader.take(NUMBER)?.[0] : undefined;
+  const text = initial
+    ? `1${initial}`
+    : (number ??
+      reader.expect(
+        INTERVAL,
+        `${kind === 'number' ? 'a number, or ' : ''}an interval such as 30s, 5m, 1h, 1d or 1w`,
+      ));
+  let total = 0;
+  for (const [, digits, unit = ''] of text.matchAll(/([\d.]+)([a-z]*)/gi))
+    total += Number(digits) * (UNITS[unit] ?? 1);
+  return text.startsWith('-') ? -total : total;
+}
+
+function statsFunction(reader: PipeReader): StatsFunction {
+  const start = reader.next();
+  const kind = reader.oneOf(FUNCTIONS, 'function', '. Write a percentile as quantile(0.99, field)');
+  reader.expect(/(?=\()/y, `parentheses after ${kind}`);
+  const given = reader.list(() => reader.name());
+  const fields = given.slice(kind === 'quantile' ? 1 : 0).filter((field) => field !== '*');
+  const share = kind === 'quantile' ? Number(given[0]) : 0.5;
+  if (!(share >= 0 && share <= 1))
+    throw queryError(start, 'a quantile is between 0 and 1, as in quantile(0.99, took)');
+  if ((kind !== 'count' && fields.length === 0) || fields.some((field) => field.endsWith('*')))
+    throw queryError(start, `${kind} needs the whole name of a field`);
+  const conditionAt = reader.next();
+  const condition = reader.condition();
+  const ownName =
+    `${kind}(${given.join(', ') || '*'}) ${reader.text.slice(conditionAt, reader.next())}`.trim();
+  const name = alias(reader) ?? ownName;
+  if (reader.peek(/by\b/iy)) throw queryError(reader.next(), 'by comes first, as in stats by (path) count()');
+  return kind === 'quantile' || kind === 'median'
+    ? { kind: 'quantile', name, fields, condition, share }
+    : { kind, name, fields, condition };
+}

@@ -1,0 +1,101 @@
+/** Reads the parts that pipes share: keywords, names, lists, numbers and filters. */
+
+import { nearestName } from '@mendlog/core';
+import { ALL_RECORDS, parseQuery } from '../filters/parse-query.js';
+import { QUERY_LIMITS, type Query, queryError } from '../filters/query.js';
+import { QueryReader, REGEX_BODY, unquote } from '../filters/query-reader.js';
+import { NO_LIMIT } from './pipe.js';
+
+const STRING = /"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|`([^`]*)`/sy;
+const WORD = /[^\s,():|"'`]+/y;
+/** What can hide a `|` or a parenthesis in a filter, or else one character. */
+const FILTER_PART = new RegExp(
+  String.raw`"(?:[^"\\]|\\.)*"?|(?<=^|[\s(:!-])/${REGEX_BODY}/i?(?=[\s)|]|$)|\\.|\|\||.`,
+  'sy',
+);
+
+/** Turns the filter of a `search`, in which `|` is text, into that of a `query`. */
+export function escapePipes(filter: string): string {
+  return filter.replace(new RegExp(FILTER_PART, 'gs'), (part) => (part === '|' ? '\\|' : part));
+}
+
+export class PipeReader extends QueryReader {
+  isAtPipeEnd(): boolean {
+    return this.peek(/\||$/y) !== null;
+  }
+
+  keyword(word: string): boolean {
+    return this.take(new RegExp(String.raw`${word}(?=[\s,()|"'\`]|$)`, 'iy')) !== null;
+  }
+
+  expect(pattern: RegExp, what: string): string {
+    const found = this.take(pattern);
+    if (found === null) throw queryError(this.next(), `expected ${what}`);
+    return found[0];
+  }
+
+  /** A word in any case. The error names the nearest known one. */
+  oneOf<Name extends string>(names: readonly Name[], what: string, advice = ''): Name {
+    const start = this.next();
+    const word = this.expect(WORD, `a ${what}: ${names.join(', ')}`);
+    const name = names.find((known) => known === word.toLowerCase());
+    if (name !== undefined) return name;
+    throw queryError(
+      start,
+      `unknown ${what} ${word}; did you mean ${nearestName(word, names)}? The ${what}s are ${names.join(', ')}${advice}`,
+    );
+  }
+
+  string(): string | undefined {
+    const [, double, single = double, raw] = this.take(STRING) ?? [];
+    return single === undefined ? raw : unquote(single);
+  }
+
+  name(): string {
+    return this.string() || this.expect(WORD, 'the name of a field');
+  }
+
+  count(): number {
+    return Math.min(Number(this.expect(/\d+(?![\w.])/y, 'a whole number')), NO_LIMIT);
+  }
+
+  optionalCount(): number | undefined {
+    return this.peek(/-?\d/y) ? this.count() : undefined;
+  }
+
+  /** Items between commas, with or without parentheses. */
+  list<Item>(read: () => Item): Item[] {
+    const isEnclosed = this.take(/\(/y) !== null;
+    const items: Item[] = [];
+    const { listMax } = QUERY_LIMITS;
+    do {
+      if (isEnclosed && this.peek(/\)/y)) break;
+      if (items.length === listMax) throw queryError(this.next(), `a list is limited to ${listMax} items`);
+      items.push(read());
+    } while (this.take(/,/y));
+    if (isEnclosed) this.expect(/\)/y, 'a comma or a closing parenthesis');
+    return items;
+  }
+
+  /** A filter ends at a lone `|`, or at a parenthesis that it did not open. */
+  filter(): Query {
+    const start = this.next();
+    for (let depth = 0; !this.peek(/\|(?!\|)|$/y) && !(depth === 0 && this.peek(/\)/y)); ) {
+      const part = this.take(FILTER_PART)?.[0];
+      if (part === '(') depth++;
+      if (part === ')') depth--;
+      if (depth > 0 && this.peek(/\|(?!\|)/y))
+        throw queryError(this.next(), 'a pipe cannot be inside parentheses; for alternatives, write OR');
+    }
+    // The padding keeps the positions in errors.
+    return parseQuery(' '.repeat(start) + this.text.slice(start, this.next()));
+  }
+
+  /** An optional `if (filter)`. */
+  condition(): Query {
+    if (!this.take(/if\s*\(/iy)) return ALL_RECORDS;
+    const filter = this.filter();
+    this.expect(/\)/y, 'a closing parenthesis');
+    return filter;
+  }
+}

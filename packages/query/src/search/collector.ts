@@ -1,0 +1,95 @@
+/**
+ * What a search accumulates. Replicas collect the matches of the segments they filter, and the coordinator
+ * merges their results into a collector of the same kind.
+ */
+import type { IndexRange, PackedGroup, TimeWindow } from '@mendlog/core';
+import type { Matches } from '../matcher/matches.js';
+import type { HitPosition } from './hit-order.js';
+
+/** Finite, so that it is valid in messages. */
+export const ALL_TIME: TimeWindow = { fromMs: Number.MIN_SAFE_INTEGER, toMs: Number.MAX_SAFE_INTEGER };
+/** The event times of no records: it overlaps no window. */
+export const NO_TIME: TimeWindow = { fromMs: Number.MAX_SAFE_INTEGER, toMs: Number.MIN_SAFE_INTEGER };
+
+export function joinTimes(a: TimeWindow, b: TimeWindow): TimeWindow {
+  return { fromMs: Math.min(a.fromMs, b.fromMs), toMs: Math.max(a.toMs, b.toMs) };
+}
+
+export function timesOverlap(a: TimeWindow, b: TimeWindow): boolean {
+  return Math.max(a.fromMs, b.fromMs) <= Math.min(a.toMs, b.toMs);
+}
+
+/** Consecutive records of a partition, and bounds on their event times. */
+export interface Extent {
+  readonly partition: string;
+  readonly counters: IndexRange;
+  readonly times: TimeWindow;
+}
+
+export interface HitsGoal {
+  readonly kind: 'hits';
+  readonly window: TimeWindow;
+  readonly limit: number;
+  /** Orders by whole milliseconds, so that a node of an earlier release can serve the next page. */
+  readonly ignoresNanos?: boolean | undefined;
+  /** Only hits between these two positions are wanted. */
+  readonly after?: HitPosition | undefined;
+  readonly before?: HitPosition | undefined;
+}
+
+export interface CountGoal {
+  readonly kind: 'count';
+  readonly window: TimeWindow;
+  /** The path of the field to group by. */
+  readonly by?: string | undefined;
+  readonly everyMs?: number | undefined;
+  /** When there are too many groups, the smallest are dropped. */
+  readonly dropsRare?: boolean | undefined;
+}
+
+export interface AggregateGoal {
+  readonly kind: 'aggregate';
+  readonly window: TimeWindow;
+}
+
+export type SearchGoal = HitsGoal | CountGoal | AggregateGoal;
+
+export interface Hit extends HitPosition {
+  readonly frame: Uint8Array;
+}
+
+/** The number of matches in one time bucket, with one value of a field, or both. */
+export interface CountGroup {
+  /** The start of the time bucket. */
+  readonly timeMs?: number | undefined;
+  /** The field's JSON text; absent for records without the field. */
+  readonly value?: string | undefined;
+  readonly count: number;
+}
+
+/** `weight` is its count, less what was subtracted from all groups to make room. */
+export type WeightedGroup = CountGroup & { readonly weight: number };
+
+export type Collected =
+  | { readonly kind: 'aggregate'; readonly partial: Uint8Array | undefined }
+  | { readonly kind: 'hits'; readonly hits: readonly Hit[] }
+  | {
+      readonly kind: 'count';
+      readonly groups: readonly WeightedGroup[];
+      readonly times: TimeWindow;
+      readonly total: number;
+      readonly undercountMax: number;
+    };
+
+export interface Collector {
+  /** What is still wanted. It narrows as a page fills. */
+  readonly goal: SearchGoal;
+  readonly collected: Collected;
+  /** An empty collector for what is still wanted, whose result may be merged or discarded. */
+  fork(): Collector;
+  /** False if no record of the extent can change the result. */
+  wants(extent: Extent): boolean;
+  /** `matches` must be within the window of the goal. */
+  add(frames: PackedGroup, matches: Matches): void;
+  merge(collected: Collected): void;
+}

@@ -1,0 +1,51 @@
+/** Turns the text and goal of a search into what runs on a partition. */
+
+import { MendlogError } from '@mendlog/core';
+import { parseQuery } from '../filters/parse-query.js';
+import type { CompiledPlan, CompiledQuery, Matcher } from '../matcher/compiled-query.js';
+import { type PlanOptions, planQuery } from '../pipes/plan.js';
+import { Aggregation } from './aggregation.js';
+import type { Collector, SearchGoal } from './collector.js';
+import { GroupCounts } from './group-counts.js';
+import type { PartitionSearch } from './scan-blocks.js';
+import { timeZoneNamed } from './time-zone.js';
+import { TopHits } from './top-hits.js';
+
+export interface SearchDefinition {
+  readonly partition: string;
+  readonly query: string;
+  readonly goal: SearchGoal;
+  /** Set for `query`, which detects fields and times, and has pipes. */
+  readonly detection?: Detection | undefined;
+}
+
+export interface Detection extends PlanOptions {
+  /** The partition's name as the caller knows it. */
+  readonly name: string;
+  /** The coordinator's view of the partition's `timeZone`, so that all replicas use the same. */
+  readonly partitionZone?: string | undefined;
+}
+
+/** For `search` and `count`. Throws BAD_REQUEST. */
+export function compileSearch(matcher: Matcher, query: string, goal: SearchGoal): CompiledQuery {
+  return matcher.compile(parseQuery(query), goal.kind === 'count' && goal.by !== undefined ? [goal.by] : []);
+}
+
+/** Returns a function that starts the search for its goal, or for a narrower one. Both throw BAD_REQUEST. */
+export function prepareSearch(
+  matcher: Matcher,
+  definition: SearchDefinition,
+): (goal: SearchGoal) => PartitionSearch {
+  const { partition, query, detection } = definition;
+  const plan = detection && matcher.compilePlan(planQuery(query, detection));
+  const compiled =
+    plan?.on(detection?.name ?? partition, timeZoneNamed(detection?.partitionZone)) ??
+    compileSearch(matcher, query, definition.goal);
+  return (goal) => ({ partition, compiled, collector: collectorFor(goal, plan) });
+}
+
+function collectorFor(goal: SearchGoal, plan: CompiledPlan | undefined): Collector {
+  if (goal.kind !== 'aggregate') return goal.kind === 'hits' ? new TopHits(goal) : new GroupCounts(goal);
+  if (plan === undefined) throw new MendlogError('BAD_REQUEST', 'an aggregate needs a query with pipes');
+  return new Aggregation(goal, plan);
+}

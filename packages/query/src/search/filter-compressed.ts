@@ -1,0 +1,110 @@
+/** Filters a store's compressed ranges. It reads only the blocks whose tokens and times can give a result. */
+
+import type { ColumnParts, CompressedBlock, CompressedRange, DetectedTimes, TimeWindow } from '@mendlog/core';
+import type { CompiledQuery } from '../matcher/compiled-query.js';
+import { ALL_TIME, joinTimes } from './collector.js';
+import {
+  type ColumnScanner,
+  type PartitionSearch,
+  packColumnParts,
+  packedBytesOf,
+  type SearchSteps,
+  scanColumns,
+  scanFrames,
+} from './scan-blocks.js';
+import { instantsOf, type TimeZone } from './time-zone.js';
+
+/** A block that is not done, and the extents of its body to supply next. */
+interface Pending {
+  readonly block: CompressedBlock;
+  readonly extents: readonly number[];
+  readonly attempts: number;
+}
+
+/** Column blocks are scanned together up to this size. */
+const BATCH_BYTES = 1024 * 1024;
+/** With the head, with the query's columns, and with the whole block. */
+const ATTEMPTS_MAX = 3;
+
+/** Gives compressed ranges the times that the search goes by. */
+export function withTimesOf({ zone }: CompiledQuery, ranges: CompressedRange[] = []): CompressedRange[] {
+  if (zone === undefined) return ranges;
+  return ranges.map((range) => {
+    const blocks = range.blocks.map(({ counters, detectedTimes, read, readColumns }) => ({
+      counters,
+      times: timesIn(zone, detectedTimes),
+      read,
+      readColumns,
+    }));
+    return {
+      ...range,
+      times: timesIn(zone, range.detectedTimes),
+      blocks: blocks.sort((a, b) => b.times.toMs - a.times.toMs),
+    };
+  });
+}
+
+function timesIn(zone: TimeZone, detected: DetectedTimes | undefined): TimeWindow {
+  if (detected === undefined) return ALL_TIME;
+  const { absolute, local } = detected;
+  return local.fromMs > local.toMs ? absolute : joinTimes(absolute, instantsOf(zone, local));
+}
+
+/** Returns false, having collected nothing, if a block cannot be read. */
+export function* filterCompressed(
+  search: PartitionSearch,
+  { blocks }: CompressedRange,
+  scanner: ColumnScanner = scanColumns,
+): SearchSteps<boolean> {
+  if (blocks.length === 0) return true;
+  const part = { ...search, collector: search.collector.fork() };
+  // The next block is last.
+  const stack = blocks.map((block): Pending => ({ block, extents: [], attempts: 0 })).reverse();
+  for (let next = nextWanted(part, stack); next !== undefined; next = nextWanted(part, stack)) {
+    if (next.block.readColumns !== undefined) {
+      if (!(yield* filterColumns(part, stack, scanner))) return false;
+      continue;
+    }
+    const frames = stack.pop()?.block.read();
+    if (frames === undefined) return false;
+    yield* scanFrames(part, frames);
+  }
+  search.collector.merge(part.collector.collected);
+  return true;
+}
+
+/** Scans the next column blocks, and puts back those that need more of their bodies. */
+function* filterColumns(
+  search: PartitionSearch,
+  stack: Pending[],
+  scanner: ColumnScanner,
+): SearchSteps<boolean> {
+  const batch: Pending[] = [];
+  const parts: ColumnParts[] = [];
+  for (let bytes = 0; bytes < BATCH_BYTES; stack.pop()) {
+    const next = nextWanted(search, stack);
+    if (next?.block.readColumns === undefined) break;
+    const read = next.block.readColumns(next.extents);
+    if (read === undefined || next.attempts === ATTEMPTS_MAX) return false;
+    batch.push(next);
+    parts.push(read);
+    bytes += packedBytesOf(read);
+  }
+  const wanted = yield* scanner(search, packColumnParts(parts));
+  if (wanted === undefined) return false;
+  const retried = batch.map(({ block, attempts }, i) => ({
+    block,
+    extents: wanted[i] ?? [],
+    attempts: attempts + 1,
+  }));
+  stack.push(...retried.filter(({ extents }) => extents.length > 0).reverse());
+  return true;
+}
+
+/** Drops blocks until the next one can change the result. */
+function nextWanted({ partition, collector }: PartitionSearch, stack: Pending[]): Pending | undefined {
+  stack.length =
+    1 +
+    stack.findLastIndex(({ block: { counters, times } }) => collector.wants({ partition, counters, times }));
+  return stack.at(-1);
+}

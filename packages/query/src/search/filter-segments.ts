@@ -1,0 +1,158 @@
+/**
+ * Filters segments on a replica. A segment counts only if the records read are exactly those of the digest
+ * that the quorum agreed on, so a replica that is behind, corrupt or changing cannot hide a match.
+ */
+
+import type { CompressedRange, RangeScan, Store, TimeWindow } from '@mendlog/core';
+import {
+  frameVersion,
+  packItems,
+  rangeOfCounters,
+  rowCount,
+  rowIndexOf,
+  segmentCounters,
+  unpackIndexedRows,
+  type VersionRange,
+  versionAfter,
+} from '@mendlog/core';
+import type { Matcher } from '../matcher/compiled-query.js';
+import { type Collected, joinTimes, NO_TIME } from './collector.js';
+import { prepareSearch, type SearchDefinition } from './compile-search.js';
+import { filterCompressed, withTimesOf } from './filter-compressed.js';
+import { isSameDigest } from './outline.js';
+import { type ColumnScanner, type PartitionSearch, type SearchSteps, STEP_BYTES } from './scan-blocks.js';
+
+/** Raise it when a query matches, orders or merges differently. Only nodes with the same rules filter for each other. */
+export const SEARCH_RULES = 3;
+
+export interface FilterRequest extends SearchDefinition {
+  readonly segments: readonly {
+    readonly index: number;
+    readonly digest: Uint8Array;
+    /** Bounds on its event times, by which it may be skipped once a page is full. */
+    readonly times: TimeWindow;
+    /** Requests the event times of all its records, matching or not. */
+    readonly wantsTimes: boolean;
+  }[];
+}
+
+interface SegmentOutcome {
+  /** If false, the segment is not part of the result. */
+  readonly isConfirmed: boolean;
+  readonly times?: TimeWindow | undefined;
+}
+
+export interface FilterResponse {
+  /** Earlier releases omit it. */
+  readonly rules?: number;
+  /** For as many of the segments as there was time for, from the first; at least one. */
+  readonly segments: readonly SegmentOutcome[];
+  readonly collected: Collected;
+}
+
+export interface FilterPorts {
+  readonly store: Pick<Store, 'readRange' | 'scanRange' | 'compressedWithin' | 'rows'>;
+  readonly matcher: Matcher;
+  readonly scanner?: ColumnScanner;
+  /** Whether to respond now, and leave the remaining segments to another request. */
+  readonly isTimeUp: () => boolean;
+}
+
+type Segment = FilterRequest['segments'][number];
+
+/** Consecutive segments are filtered together while they have at most this many blocks. */
+const RUN_BLOCKS_MAX = 16;
+
+/** Throws BAD_REQUEST and TOO_LARGE. */
+export function* filterSegments(
+  { store, matcher, scanner, isTimeUp }: FilterPorts,
+  request: FilterRequest,
+): SearchSteps<FilterResponse> {
+  const search = prepareSearch(matcher, request)(request.goal);
+  const { partition, collector } = search;
+  const outcomes: SegmentOutcome[] = [];
+  // After a block has failed, this many of the segments are filtered one by one.
+  let alone = 0;
+  for (const [i, segment] of request.segments.entries()) {
+    if (i < outcomes.length) continue;
+    if (i > 0 && isTimeUp()) break;
+    if (!collector.wants({ partition, counters: segmentCounters(segment.index), times: segment.times })) {
+      outcomes.push({ isConfirmed: true });
+      continue;
+    }
+    const run = compressedRun(store, search, request.segments.slice(i, i < alone ? i + 1 : undefined));
+    if (run !== undefined && (yield* filterCompressed(search, run.range, scanner))) {
+      outcomes.push(...run.segments.map(() => ({ isConfirmed: true, times: run.range.times })));
+      continue;
+    }
+    alone = Math.max(alone, i + (run?.segments.length ?? 0));
+    outcomes.push(yield* filterRecords(store, search, segment));
+  }
+  return { rules: SEARCH_RULES, segments: outcomes, collected: collector.collected };
+}
+
+/** As many of the first segments as are compressed, descend one by one, and have their agreed digests. */
+function compressedRun(
+  store: FilterPorts['store'],
+  { partition, compiled }: PartitionSearch,
+  wanted: readonly Segment[],
+): { range: CompressedRange; segments: readonly Segment[] } | undefined {
+  const top = wanted[0]?.index ?? 0;
+  const rangeOf = (count: number): CompressedRange | undefined => {
+    const counters = { from: segmentCounters(top - count + 1).from, to: segmentCounters(top).to };
+    return withTimesOf(compiled, store.compressedWithin?.(partition, counters, compiled.requiredTokens())).at(
+      -1,
+    );
+  };
+  if (rangeOf(1) === undefined) return undefined;
+  const held = unpackIndexedRows(
+    store.rows(partition, 0, [{ from: Math.max(0, top - wanted.length + 1), to: top }]),
+  );
+  const end = wanted.findIndex(
+    ({ index, digest }, i) => index !== top - i || !isSameDigest(digest, held.get(index)),
+  );
+  for (let count = end < 0 ? wanted.length : end; count > 0; count >>= 1) {
+    const range = rangeOf(count);
+    if (range !== undefined && (count === 1 || range.blocks.length <= RUN_BLOCKS_MAX))
+      return { range, segments: wanted.slice(0, top - rowIndexOf(range.counters.from, 0) + 1) };
+  }
+  return undefined;
+}
+
+function* filterRecords(
+  store: FilterPorts['store'],
+  { partition, compiled, collector: all }: PartitionSearch,
+  { index, digest, wantsTimes }: Segment,
+): SearchSteps<SegmentOutcome> {
+  const part = all.fork();
+  let range: VersionRange | undefined = rangeOfCounters(segmentCounters(index));
+  let times = NO_TIME;
+  let records = 0;
+  let isIntact = true;
+  while (range !== undefined && isIntact) {
+    isIntact = isSameDigest(
+      digest,
+      unpackIndexedRows(store.rows(partition, 0, [{ from: index, to: index }])).get(index),
+    );
+    const { frames, next } = readSlice(store, partition, range);
+    const matches = compiled.match(frames, { window: part.goal.window, wantsSpan: wantsTimes });
+    part.add(frames, matches);
+    times = joinTimes(times, matches.span ?? NO_TIME);
+    records += frames.ends.length;
+    range = next && { ...range, from: next };
+    yield frames.bytes.length;
+  }
+  // The store omits corrupt and trimmed records, which the digest still counts.
+  // @mutation search-skips-corrupt-records
+  const isConfirmed = isIntact && records === rowCount(digest);
+  if (isConfirmed) all.merge(part.collected);
+  return { isConfirmed, times: isConfirmed && wantsTimes ? times : undefined };
+}
+
+function readSlice(store: FilterPorts['store'], partition: string, range: VersionRange): RangeScan {
+  const scanned = store.scanRange?.(partition, range, STEP_BYTES);
+  if (scanned !== undefined) return scanned;
+  const { frames, truncated } = store.readRange(partition, range, STEP_BYTES);
+  const last = truncated ? frames.at(-1) : undefined;
+  return { frames: packItems(partition, frames), next: last && versionAfter(frameVersion(last)) };
+}

@@ -1,0 +1,69 @@
+/**
+ * An outline is a replica's digest rows for part of a partition. Where the outlines of a read quorum agree,
+ * each of those replicas holds every acknowledged record, so any one of them can filter for all.
+ */
+
+import type { Store } from '@mendlog/core';
+import { type IndexRange, isSameRow, rowSpan, unpackIndexedRows } from '@mendlog/core';
+import type { CatalogEntry } from '@mendlog/core/cluster';
+
+export interface OutlineRequest {
+  readonly partition: string;
+  readonly level: number;
+  readonly range: IndexRange;
+  readonly wantsEntry?: boolean | undefined;
+}
+
+export interface Outline {
+  /** In packIndexedRows() format. */
+  readonly rows: Uint8Array;
+  readonly head: number;
+  readonly trimmedTo: number;
+  readonly purgedTo?: number | undefined;
+  /** The partition's committed catalog entry, if a peer has requested it. */
+  readonly entry?: CatalogEntry | undefined;
+}
+
+export interface OutlineRow {
+  readonly index: number;
+  /** The counters of the row that are not trimmed. */
+  readonly counters: IndexRange;
+  /** Undefined if the replicas differ, or if the row may still include trimmed records. */
+  readonly digest: Uint8Array | undefined;
+}
+
+export function outlineOf(
+  store: Pick<Store, 'rows' | 'head' | 'trimmedTo' | 'purgedTo'>,
+  { partition, level, range }: OutlineRequest,
+): Outline {
+  const rows = store.rows(partition, level, [range]);
+  return {
+    rows,
+    head: store.head(partition),
+    trimmedTo: store.trimmedTo(partition),
+    purgedTo: store.purgedTo(partition),
+  };
+}
+
+/** The rows of which any replica holds untrimmed records. */
+export function compareOutlines(outlines: readonly Outline[], level: number): OutlineRow[] {
+  const trimmedTo = Math.max(...outlines.map((outline) => outline.trimmedTo));
+  const replicas = outlines.map(({ rows }) => unpackIndexedRows(rows));
+  const span = rowSpan(level);
+  const compared: OutlineRow[] = [];
+  for (const index of new Set(replicas.flatMap((rows) => [...rows.keys()]))) {
+    const first = Math.max(1, index * span);
+    const to = Math.min((index + 1) * span - 1, Number.MAX_SAFE_INTEGER);
+    if (to <= trimmedTo) continue;
+    const [digest, ...others] = replicas.map((rows) => rows.get(index));
+    // @mutation search-not-confirmed
+    const isAgreed = others.every((other) => isSameDigest(digest, other));
+    const counters = { from: Math.max(first, trimmedTo + 1), to };
+    compared.push({ index, counters, digest: isAgreed && first > trimmedTo ? digest : undefined });
+  }
+  return compared;
+}
+
+export function isSameDigest(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
+  return a !== undefined && b !== undefined && isSameRow(a, b);
+}

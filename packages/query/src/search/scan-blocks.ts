@@ -1,0 +1,91 @@
+/** Collects the matches in blocks that have been read. It needs no store, so another thread can do it. */
+import type { ColumnParts } from '@mendlog/core';
+import { itemStart, type PackedGroup } from '@mendlog/core';
+import type { ColumnMatches, CompiledQuery } from '../matcher/compiled-query.js';
+import type { Collector } from './collector.js';
+
+export interface PartitionSearch {
+  readonly partition: string;
+  readonly compiled: CompiledQuery;
+  readonly collector: Collector;
+}
+
+/** Yields the bytes that it has read after each step, or a promise whose result it needs for the next. */
+export type SearchSteps<Result> = Generator<number | Promise<unknown>, Result>;
+
+export type PackedBlocks = Pick<PackedGroup, 'bytes' | 'ends'>;
+
+/** Returns what each block still needs, or undefined if one is corrupt. */
+export type ColumnScanner = (
+  search: PartitionSearch,
+  blocks: PackedBlocks,
+) => SearchSteps<ColumnMatches['wanted'] | undefined>;
+
+/** Bytes of records filtered in one step. One record may exceed it. */
+export const STEP_BYTES = 128 * 1024;
+
+export function* scanColumns(search: PartitionSearch, blocks: PackedBlocks): ReturnType<ColumnScanner> {
+  const { compiled, collector } = search;
+  const wanted: (readonly number[])[] = [];
+  while (wanted.length < blocks.ends.length) {
+    const start = itemStart(blocks, wanted.length);
+    const found = compiled.scan(blocks.bytes.subarray(start), collector.goal);
+    if (found === undefined) return undefined;
+    collector.merge(found.collected);
+    wanted.push(...found.wanted);
+    yield itemStart(blocks, wanted.length) - start;
+    yield* scanFrames(search, found.rebuilt);
+  }
+  return wanted;
+}
+
+/** From the last to the first, because the newest records narrow a page. */
+export function* scanFrames(
+  { partition, compiled, collector }: PartitionSearch,
+  all: PackedBlocks,
+): SearchSteps<void> {
+  for (let to = all.ends.length, from = to - 1; to > 0; to = from--) {
+    const end = itemStart(all, to);
+    while (from > 0 && end - itemStart(all, from) < STEP_BYTES) from--;
+    const start = itemStart(all, from);
+    const frames = {
+      partition,
+      bytes: all.bytes.subarray(start, end),
+      ends: all.ends.subarray(from, to).map((own) => own - start),
+    };
+    collector.add(frames, compiled.match(frames, { window: collector.goal.window }));
+    yield end - start;
+  }
+}
+
+export function packedBytesOf({ head, places, body }: ColumnParts): number {
+  return body.reduce((sum, { bytes }) => sum + 8 + bytes.length, 12 + head.length + 4 * places.length);
+}
+
+/** crates/merkle/search/src/column_scan.rs describes the format. The bytes have a buffer of their own. */
+export function packColumnParts(blocks: readonly ColumnParts[]): PackedBlocks {
+  const bytes = new Uint8Array(blocks.reduce((sum, block) => sum + packedBytesOf(block), 0));
+  const [view, ends] = [new DataView(bytes.buffer), new Uint32Array(blocks.length)];
+  let at = 0;
+  const putNumber = (number: number): void => {
+    view.setUint32(at, number, true);
+    at += 4;
+  };
+  const putBytes = (part: Uint8Array): void => {
+    putNumber(part.length);
+    bytes.set(part, at);
+    at += part.length;
+  };
+  for (const [i, { head, places, body }] of blocks.entries()) {
+    putBytes(head);
+    putNumber(places.length / 2);
+    places.forEach(putNumber);
+    putNumber(body.length);
+    for (const extent of body) {
+      putNumber(extent.offset);
+      putBytes(extent.bytes);
+    }
+    ends[i] = at;
+  }
+  return { bytes, ends };
+}

@@ -1,0 +1,42 @@
+/** How clients and gateways send a search: any node can coordinate it, and it has no effects. */
+import { type ErrorCode, MendlogError, toMendlogError } from '@mendlog/core';
+
+/** A search lasts as long as its data takes, but a call must state a timeout. */
+export const SEARCH_TIMEOUT_MS = 7 * 24 * 3600 * 1000;
+
+const ELSEWHERE: ReadonlySet<ErrorCode> = new Set([
+  'UNREACHABLE',
+  'UNAVAILABLE',
+  'CONNECTION_LOST',
+  'CLOSED',
+]);
+
+/** Tries each node at most once, while the failure may be that of the node. */
+export async function onAnyNode<Node, Result>(
+  first: Node,
+  pickOther: (tried: readonly Node[]) => Node | undefined,
+  send: (node: Node) => Promise<Result>,
+): Promise<Result> {
+  const tried: Node[] = [];
+  let failure: unknown;
+  for (
+    let node: Node | undefined = first;
+    node !== undefined && !tried.includes(node);
+    node = pickOther(tried)
+  ) {
+    tried.push(node);
+    try {
+      return await send(node);
+    } catch (thrown) {
+      const { code } = toMendlogError(thrown);
+      // Only a node that does not know the call responds with NOT_FOUND.
+      if (code === 'NOT_FOUND') continue;
+      if (!ELSEWHERE.has(code)) throw thrown;
+      failure = thrown;
+    }
+  }
+  throw (
+    failure ??
+    new MendlogError('UNAVAILABLE', 'no reachable node supports this search or query; upgrade the nodes')
+  );
+}

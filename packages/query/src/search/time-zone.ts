@@ -1,0 +1,76 @@
+/** Time zones as tables of offsets, which the matcher can use without a zone database of its own. */
+
+import type { TimeWindow } from '@mendlog/core';
+import { LruCache, MendlogError } from '@mendlog/core';
+
+export interface TimeZone {
+  readonly name: string;
+  /** Ascending pairs of an instant and the offset from then on, in milliseconds. */
+  readonly changes: readonly number[];
+}
+
+const MINUTE_MS = 60_000;
+const DAY_MS = 86_400_000;
+/** An offset that lasted less than this can be missed. */
+const STEP_MS = 14 * DAY_MS;
+/** The year 2070. Later times keep the last offset. */
+const END_MS = 36_525 * DAY_MS;
+const FIXED = /^(?:[+-](?:0\d|1[01]):[0-5]\d|\+1[23]:[0-5]\d|\+14:00|-12:00)$/;
+/** Abbreviations are refused: to `Intl`, BST is Bangladesh. */
+const NAMED = /^(?:UTC|GMT|[a-z]{2,12}(?:\/[\w+-]{1,20}){1,2})$/i;
+
+const zones = /* @__PURE__ */ new LruCache<string, TimeZone>(1024);
+
+/** Throws BAD_REQUEST. */
+export function timeZoneNamed(name = 'UTC'): TimeZone {
+  if (name === 'UTC' || FIXED.test(name)) return { name, changes: [0, offsetIn(name)] };
+  const zone = zones.get(name) ?? { name, changes: changesOf(name) };
+  zones.set(name, zone, 1);
+  return zone;
+}
+
+/** Bounds on the instants at which the zone's clocks show these times. */
+export function instantsOf({ changes }: TimeZone, local: TimeWindow): TimeWindow {
+  const offsets: number[] = [];
+  for (let i = 0; i < changes.length; i += 2) {
+    const endMs = changes[i + 2] ?? Number.POSITIVE_INFINITY;
+    if (endMs >= local.fromMs - DAY_MS) offsets.push(changes[i + 1] as number);
+    if (endMs > local.toMs + DAY_MS) break;
+  }
+  return { fromMs: local.fromMs - Math.max(...offsets), toMs: local.toMs - Math.min(...offsets) };
+}
+
+function formatIn(timeZone: string): Intl.DateTimeFormat | undefined {
+  if (!NAMED.test(timeZone)) return undefined;
+  try {
+    return new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset', year: 'numeric' });
+  } catch {
+    return undefined;
+  }
+}
+
+function offsetIn(text: string): number {
+  const [, sign, hours = 0, minutes = 0] = /([+-])(\d\d):(\d\d)/.exec(text) ?? [];
+  return (sign === '-' ? -1 : 1) * (60 * Number(hours) + Number(minutes)) * MINUTE_MS;
+}
+
+function changesOf(name: string): number[] {
+  const format = formatIn(name);
+  if (format === undefined)
+    throw new MendlogError(
+      'BAD_REQUEST',
+      `unknown time zone ${name}: expected one such as Europe/Berlin, UTC or +05:30`,
+    );
+  const offsetAt = (timeMs: number): number => offsetIn(format.format(timeMs));
+  const changes = [0, offsetAt(0)];
+  for (let timeMs = STEP_MS; timeMs < END_MS; timeMs += STEP_MS) {
+    if (offsetAt(timeMs) === changes.at(-1)) continue;
+    for (let beforeMs = timeMs - STEP_MS; timeMs - beforeMs > MINUTE_MS; ) {
+      const middleMs = Math.floor((beforeMs + timeMs) / 2 / MINUTE_MS) * MINUTE_MS;
+      if (offsetAt(middleMs) === changes.at(-1)) beforeMs = middleMs;
+      else timeMs = middleMs;
+    }
+    changes.push(timeMs, offsetAt(timeMs));
+  }
+  return changes;
+}

@@ -1,0 +1,66 @@
+// Runs a search on frames, and on their column block.
+
+import type { PackedGroup } from '@mendlog/core';
+import {
+  Aggregation,
+  ALL_TIME,
+  type Collector,
+  filterCompressed,
+  GroupCounts,
+  type Matcher,
+  type PartitionSearch,
+  type TopHits,
+} from '@mendlog/query';
+
+export function columnsOf(matcher: Matcher, frames: PackedGroup) {
+  const { columns } = matcher.summarize(frames, { wantsColumns: true });
+  if (columns === undefined) throw new Error('the frames did not come back');
+  return { ...columns, places: [[0, frames.ends.length]] };
+}
+
+function answerOf(collector: Collector) {
+  if (collector instanceof Aggregation) return collector.finish();
+  if (collector instanceof GroupCounts)
+    return { groups: collector.groups(), total: collector.total, times: collector.times };
+  return (collector as TopHits).hits.map((hit) => ({
+    ...hit,
+    frame: Buffer.from(hit.frame).toString('latin1'),
+  }));
+}
+
+export function onRows({ compiled, collector }: PartitionSearch, frames: PackedGroup) {
+  collector.add(frames, compiled.match(frames, { window: collector.goal.window }));
+  return answerOf(collector);
+}
+
+/** Each list of places is searched like a block of its own. Also reports how many bytes of the body it has read, and how many records it has rebuilt. */
+export function onColumns(
+  search: PartitionSearch,
+  { bytes, headBytes, places }: ReturnType<typeof columnsOf>,
+) {
+  const cost = { read: 0, rebuilt: 0 };
+  const readerOf = (places: number[]) => (extents: readonly number[]) => {
+    const body = extents.flatMap((offset, i) =>
+      i % 2 ? [] : { offset, bytes: bytes.subarray(headBytes).subarray(offset, extents[i + 1]) },
+    );
+    for (const extent of body) cost.read += extent.bytes.length;
+    return { head: bytes.subarray(0, headBytes), places, body };
+  };
+  const match: typeof search.compiled.match = (frames, options) => {
+    cost.rebuilt += frames.ends.length;
+    return search.compiled.match(frames, options);
+  };
+  const extent = { counters: { from: 0, to: Number.MAX_SAFE_INTEGER }, times: ALL_TIME };
+  const steps = filterCompressed(
+    { ...search, compiled: { ...search.compiled, match } },
+    {
+      ...extent,
+      records: 0,
+      blocks: places.map((own) => ({ ...extent, read: () => undefined, readColumns: readerOf(own) })),
+    },
+  );
+  for (;;) {
+    const { done, value } = steps.next();
+    if (done) return { answer: value ? answerOf(search.collector) : 'corrupt', ...cost };
+  }
+}

@@ -1,0 +1,98 @@
+import { packItems } from '@mendlog/core';
+import { ALL_TIME, planQuery, prepareSearch } from '@mendlog/query';
+import { describe, expect, test } from 'vitest';
+import { columnsOf, onColumns, onRows } from './column-search.js';
+import { ARRIVAL_MS, frameOf, MATCHERS } from './matchers.js';
+
+const hash = (n: number) => Math.imul(n + 1, 0x9e3779b1) >>> 0;
+const eventOf = (n: number) => ({
+  time: new Date(ARRIVAL_MS + 10 * n).toISOString(),
+  level: n % 50 === 0 ? 'error' : 'info',
+  took_ms: (hash(n) % 9000) / 8,
+  id: [1, 2, 3, 4, 5, 6, 7]
+    .map((part) =>
+      hash(hash(n) ** 0.7 * part)
+        .toString(16)
+        .padStart(8, '0'),
+    )
+    .join('-'),
+  msg: n % 3 === 0 ? 'cache miss' : 'cache hit',
+});
+const json = (n: number) => JSON.stringify(eventOf(n));
+const FORMATS = {
+  json,
+  appended: (n: number) => JSON.stringify(json(n)),
+  docker: (n: number) => JSON.stringify({ log: `${json(n)}\n`, stream: 'stdout' }),
+  logfmt: (n: number) =>
+    Object.entries(eventOf(n))
+      .map(([key, value]) => `${key}=${JSON.stringify(value)}`)
+      .join(' '),
+};
+const framesOf = (length: number, lineOf: (n: number) => string) =>
+  packItems(
+    'p',
+    Array.from({ length }, (_, n) =>
+      frameOf(lineOf(n), { version: { counter: n + 1, origin: '0123456789abc' } }),
+    ),
+  );
+
+describe.for(MATCHERS)('columns ($kind)', ({ matcher }) => {
+  const searchOf = (query: string) => {
+    const limit = planQuery(query).paging?.limit;
+    const goal =
+      limit === undefined
+        ? ({ kind: 'aggregate', window: ALL_TIME } as const)
+        : ({ kind: 'hits', window: ALL_TIME, limit } as const);
+    return prepareSearch(matcher, { partition: 'p', query, goal, detection: { name: 'p' } })(goal);
+  };
+
+  test.for(Object.entries(FORMATS))('a query reads and rebuilds only what it needs (%s)', ([, lineOf]) => {
+    const frames = framesOf(2000, lineOf);
+    const columns = columnsOf(matcher, frames);
+    const costOf = (query: string) => {
+      const { answer, read, rebuilt } = onColumns(searchOf(query), columns);
+      expect(answer).toEqual(onRows(searchOf(query), frames));
+      return `${read === 0 ? 'head' : read < columns.bytes.length / 4 ? 'part' : 'all'} ${rebuilt}`;
+    };
+    const costs = {
+      '_level:error | stats by (_time:1h, _message) count()': 'head 0',
+      'took_ms:>2s | stats count()': 'head 0',
+      '_time:<2020-01-01 | stats count()': 'head 0',
+      'took_ms:>1s | stats by (_time:1s, level) sum(took_ms), avg(took_ms), quantile(0.9, took_ms)': 'part 0',
+      '"cache miss" | stats count()': 'head 0',
+      [`${eventOf(7).id} | limit 10`]: 'all 1',
+      'level:info | limit 10': 'all 10',
+      '* | sort by (id) | limit 3': 'all 3',
+    };
+    expect(Object.fromEntries(Object.keys(costs).map((query) => [query, costOf(query)]))).toEqual(costs);
+  });
+
+  test('a flipped bit in a stream fails the queries that read it, and never causes a wrong result', () => {
+    const frames = framesOf(600, json);
+    const [columns, query] = [columnsOf(matcher, frames), '* | stats sum(took_ms)'];
+    const answers = new Set();
+    for (let at = columns.headBytes; at < columns.bytes.length; at += 97) {
+      const bytes = Buffer.from(columns.bytes);
+      bytes.writeUInt8(bytes.readUInt8(at) ^ 4, at);
+      answers.add(JSON.stringify(onColumns(searchOf(query), { ...columns, bytes }).answer));
+    }
+    expect(answers).toEqual(new Set(['"corrupt"', JSON.stringify(onRows(searchOf(query), frames))]));
+  });
+
+  test.for(
+    Object.entries({
+      'ids as keys': framesOf(3000, (n) => `{"a":${n},"user${n}":1}`),
+      'many fields': framesOf(
+        20,
+        (n) => `{${Array.from({ length: 60 * n }, (_, i) => `"k${n}_${i}":1,`).join('')}"a":${n}}`,
+      ),
+      'long names': framesOf(10, (n) => `{"${String(n).repeat(100_000)}":1,"a":${n}}`),
+    }),
+  )('records that exceed the column limits are stored unsplit (%s)', ([, frames]) => {
+    const query = 'a:>1 | stats sum(a)';
+    const { answer, rebuilt } = onColumns(searchOf(query), columnsOf(matcher, frames));
+    expect(answer).toEqual(onRows(searchOf(query), frames));
+    expect(rebuilt).toBeGreaterThan(0);
+    expect(rebuilt).toBeLessThan(frames.ends.length - 2);
+  });
+});

@@ -1,0 +1,141 @@
+// On random records and queries, the compiled matchers agree with the oracle.
+import { candidatesFor, packItems } from '@mendlog/core';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { combined, damaged, intact, joined, of, RUNS, search, term } from '../../merkle/test/arbitraries.js';
+import { ARRIVAL_MS, frameOf, MATCHERS } from './matchers.js';
+import { OracleRecord } from './search-oracle.js';
+
+test.for(MATCHERS)('matcher: agrees with the oracle ($kind, random records and queries)', ({ matcher }) => {
+  const values = fc.array(fc.oneof(intact, intact, damaged), { minLength: 1, maxLength: 30, size: 'max' });
+  let [matched, tried] = [0, 0];
+  fc.assert(
+    fc.property(
+      values,
+      fc.array(search, { minLength: 1, maxLength: 12, size: 'max' }),
+      (values, searches) => {
+        const frames = values.map((value) => frameOf(value));
+        const records = values.map((value, position) => {
+          const record = new OracleRecord(value);
+          return { record, position, timeMs: ARRIVAL_MS, nanos: 0, ...record.time() };
+        });
+        const times = records.flatMap(({ timeMs, nanos }) => [timeMs, timeMs + Math.sign(nanos)]);
+        for (const { query, fields, window, wantsSpan } of searches) {
+          const expected = records
+            .filter(
+              ({ timeMs }) => window === undefined || (timeMs >= window.fromMs && timeMs <= window.toMs),
+            )
+            .filter(({ record }) => record.matches(query));
+          const found = matcher.compile(query, fields).match(packItems('p', frames), { window, wantsSpan });
+          expect({
+            ...found,
+            positions: [...found.positions],
+            timesMs: [...found.timesMs],
+            nanos: [...found.nanos],
+          }).toEqual({
+            positions: expected.map(({ position }) => position),
+            timesMs: expected.map(({ timeMs }) => timeMs),
+            nanos: expected.map(({ nanos }) => nanos),
+            values: fields.map((name) => expected.map(({ record }) => record.field(name))),
+            span: wantsSpan ? { fromMs: Math.min(...times), toMs: Math.max(...times) } : undefined,
+          });
+          matched += expected.length;
+          tried += records.length;
+        }
+      },
+    ),
+    RUNS,
+  );
+  expect(matched / tried).toBeGreaterThan(0.1);
+  expect(matched / tried).toBeLessThan(0.9);
+});
+
+test.for(MATCHERS)('matcher: a match has the tokens that its query requires ($kind)', ({ matcher }) => {
+  const values = fc.array(fc.oneof(intact, intact, damaged), { minLength: 1, maxLength: 30, size: 'max' });
+  const queries = fc.array(combined(term), { minLength: 1, maxLength: 60, size: 'max' });
+  let [kept, skipped] = [0, 0];
+  fc.assert(
+    fc.property(values, queries, (values, queries) => {
+      const frames = values.map((value) => frameOf(value));
+      const tokens = frames.map((frame) => matcher.summarize(packItems('p', [frame])).tokens);
+      for (const query of queries) {
+        const compiled = matcher.compile(query);
+        const passes = (has: Uint32Array) =>
+          candidatesFor(compiled.requiredTokens(), [has], (hash, left) => (has.includes(hash) ? left : []))
+            .length > 0;
+        const { positions } = compiled.match(packItems('p', frames));
+        expect([...positions].filter((position) => !passes(tokens[position] as Uint32Array))).toEqual([]);
+        if (!passes(new Uint32Array())) kept += positions.length;
+        skipped += tokens.filter((has) => !passes(has)).length;
+      }
+    }),
+    RUNS,
+  );
+  expect(Math.min(kept, skipped)).toBeGreaterThan(20);
+});
+
+test.for(MATCHERS)(
+  'matcher: the hashes of tokens, which filters store, never change ($kind)',
+  ({ matcher }) => {
+    const frames = packItems('p', [frameOf('{"time":1700000000000,"msg":"Upstream_TIMEOUT at\\nline 42"}')]);
+    const { tokens, times } = matcher.summarize(frames);
+    expect(times).toEqual({ fromMs: 1_700_000_000_000, toMs: 1_700_000_000_000 });
+    expect([...tokens]).toMatchInlineSnapshot(`
+      [
+        2644701275,
+        988594894,
+        632778809,
+        3754905917,
+        2591369611,
+      ]
+    `);
+  },
+);
+
+const atom = of([
+  ...[
+    'a',
+    'b',
+    'B',
+    'é',
+    'Я',
+    '😀',
+    ' ',
+    '.',
+    '\\.',
+    '\\n',
+    '\\x61',
+    '\\u00e9',
+    '\\d',
+    '\\D',
+    '\\w',
+    '\\W',
+    '\\s',
+    '\\S',
+  ],
+  ...['[ab]', '[^a]', '[^B\\d]', '[A-Z]', '[А-Я]', '[^а-я]', '[a-]', '[\\W1]'],
+]);
+const repeated = (part: fc.Arbitrary<string>) =>
+  fc
+    .tuple(part, of(['', '', '', '*', '+', '?', '+?', '{2}', '{0,2}', '{2,}', '{0}']))
+    .map((parts) => parts.join(''));
+const choice = (part: fc.Arbitrary<string>) =>
+  joined(joined(fc.oneof(repeated(part), repeated(atom), of(['^', '$', '\\b', 'a\\B'])), 1, 4), 1, 2, '|');
+const expression = choice(choice(atom).map((inner) => `(?:${inner})`));
+
+test.for(MATCHERS)('matcher: regular expressions agree with those of JavaScript ($kind)', ({ matcher }) => {
+  const lines = fc.sample(joined(of([...'aaabAB1 .\n-éÉяЯ😀']), 0, 7), { ...RUNS, numRuns: 100 });
+  const frames = lines.map((line) => frameOf(line));
+  fc.assert(
+    fc.property(expression, fc.boolean(), (source, ignoresCase) => {
+      const { positions } = matcher
+        .compile({ kind: 'regex', source, ignoresCase, offset: 0 })
+        .match(packItems('p', frames));
+      const regex = new RegExp(source, ignoresCase ? 'iu' : 'u');
+      expect([...positions].map((position) => lines[position])).toEqual(
+        lines.filter((line) => regex.test(line)),
+      );
+    }),
+    { ...RUNS, numRuns: 4 * RUNS.numRuns },
+  );
+});

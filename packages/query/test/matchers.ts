@@ -1,0 +1,16 @@
+// The matchers of this process, and frames to run them on.
+import { encodeFrame, type LogRecord } from '@mendlog/core';
+import { loadMatcher } from '../../merkle/src/index.js';
+import { nativeBuild } from '../../merkle/test/native-build.js';
+
+export const ARRIVAL_MS = 1_700_000_000_123;
+
+/** The addon exists only if it was built. */
+export const MATCHERS = (
+  nativeBuild().files.length > 0 ? (['wasm', 'native'] as const) : (['wasm'] as const)
+).map((kind) => ({ kind, matcher: loadMatcher({ kind }) }));
+
+export function frameOf(value: string | Uint8Array, rest: Partial<LogRecord> = {}): Uint8Array {
+  const version = { counter: 1, origin: '0123456789abc' };
+  return encodeFrame({ version, timeMs: ARRIVAL_MS, value: Buffer.from(value), ...rest });
+}

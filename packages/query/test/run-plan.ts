@@ -1,0 +1,34 @@
+// Runs a query as a cluster does: each batch on its own, and then merged.
+
+import { itemAt, packItems } from '@mendlog/core';
+import { Aggregation, ALL_TIME, type Matcher, planQuery, timeZoneNamed } from '@mendlog/query';
+import { WRITTEN_MS } from './log-formats.js';
+import { frameOf } from './matchers.js';
+
+export function runnerOf(matcher: Matcher) {
+  return (
+    query: string,
+    events: readonly unknown[],
+    { zone = 'UTC', timeZone = 'UTC', timeMs = WRITTEN_MS, batch = 2 } = {},
+  ) => {
+    const plan = planQuery(query, { timeZone });
+    const compiled = matcher.compilePlan(plan);
+    const aggregation = new Aggregation({ kind: 'aggregate', window: ALL_TIME }, compiled);
+    const hits: Uint8Array[] = [];
+    for (let at = 0; at < events.length; at += batch) {
+      const lines = events
+        .slice(at, at + batch)
+        .map((event) => (typeof event === 'string' ? event : JSON.stringify(event)));
+      const frames = packItems(
+        'p',
+        lines.map((line) => frameOf(line, { timeMs })),
+      );
+      const matches = compiled.on('p', timeZoneNamed(zone)).match(frames);
+      aggregation.add(frames, matches);
+      hits.push(...Array.from(matches.positions, (position) => itemAt(frames, position)));
+    }
+    return plan.paging
+      ? { rows: compiled.rows(packItems('p', hits), timeZoneNamed(zone)).rows, warnings: [] }
+      : aggregation.finish();
+  };
+}

@@ -1,0 +1,206 @@
+// What a query means, written for reading and not for speed. The Rust matcher must agree with it.
+import type { Query, TextTerm } from '@mendlog/query';
+
+/** A member of an object, or an element of an array, under its dotted path. */
+interface Value {
+  readonly path: string;
+  readonly kind: 'string' | 'bare' | 'container';
+  readonly isTopLevel: boolean;
+  /** Undefined for a container that does not end. */
+  raw: string | undefined;
+}
+
+const STRING = /"(?:[^"\\]|\\.)*"/sy;
+const ESCAPES = /(?:\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))+/g;
+const NUMBER = /^(-?\d+)(?:\.(\d+))?(?:[eE]([+-]?\d{1,9}))?$/;
+const ISO =
+  /^(\d{4}-\d\d-\d\d)(?:[Tt ]([01]\d|2[0-3]):([0-5]\d)(?::([0-5]\d|60)(?:[.,](\d+))?)? ?(?:[Zz]|([+-])([01]\d|2[0-3])(?::?([0-5]\d))?)?)?$/;
+const ESCAPE = '\x1b';
+const COLOUR = new RegExp(`${ESCAPE}[[(][0-?]*[a-zA-Z]`, 'g');
+const TOKEN = /[\p{Alphabetic}\p{N}_]/u;
+
+export class OracleRecord {
+  /** Its text, and the readable forms of its parts. */
+  readonly #texts: readonly string[];
+  readonly #values: readonly Value[];
+
+  constructor(value: Uint8Array) {
+    const stored = Buffer.from(value).toString();
+    const inner = /^[ \t\n\f\r]*"((?:[^"\\]|\\.)*)"[ \t\n\f\r]*$/s.exec(stored)?.[1];
+    const line = (inner === undefined ? stored : decoded(inner)).replace(/^\uFEFF/, '');
+    const { values, isWhole } = read(line);
+    const isJson = /^[ \t\n\r]*\{[ \t\n\r]*"/.test(line) || (/^[ \t\n\r]*\[/.test(line) && isWhole);
+    const text = isJson ? decoded(line) : line;
+    const strings = isJson ? values.filter(({ kind }) => kind === 'string').map(textOf) : [];
+    const parts =
+      text.includes('\\') || text.includes(ESCAPE) ? [...strings, ...(isJson && isWhole ? [] : [line])] : [];
+    this.#texts = [text, ...parts.filter((part) => readable(part) !== part).map(readable)];
+    this.#values = /^[ \t\n\r]*\{/.test(line) ? values : [];
+  }
+
+  time(): { timeMs: number; nanos: number } | undefined {
+    return this.#values
+      .filter(({ isTopLevel, kind }) => isTopLevel && kind !== 'container')
+      .filter(({ path }) => ['time', 'timestamp', '@timestamp'].includes(path))
+      .map(textOf)
+      .flatMap((text) => {
+        const timeMs = timeOf(text);
+        const digits = NUMBER.test(text)
+          ? String(scaled(text)).slice(String(timeMs).length)
+          : (ISO.exec(text)?.[5] ?? '').slice(3);
+        return timeMs === undefined ? [] : { timeMs, nanos: Number(digits.padEnd(6, '0').slice(0, 6)) };
+      })[0];
+  }
+
+  field(name: string): string | undefined {
+    return this.#values.find(({ path }) => path === name)?.raw;
+  }
+
+  matches(query: Query): boolean {
+    if (query.kind === 'not') return !this.matches(query.operand);
+    if ('operands' in query)
+      return query.operands[query.kind === 'and' ? 'every' : 'some']((operand) => this.matches(operand));
+    const { field } = query;
+    if (field === undefined) return this.#texts.some((text) => holds(query, text, false));
+    const isOrder = query.kind === 'compare' && query.operator !== '=';
+    return this.#values
+      .filter(({ path, kind }) => kind !== 'container' && `${path}.`.startsWith(`${field}.`))
+      .some((value) =>
+        [readable(textOf(value)), ...(isOrder ? [] : [textOf(value)])].some((text) =>
+          holds(query, text, value.kind === 'bare'),
+        ),
+      );
+  }
+}
+
+function holds(term: Exclude<Query, { kind: 'and' | 'or' | 'not' }>, text: string, isBare: boolean): boolean {
+  const isNull = isBare && text === 'null';
+  switch (term.kind) {
+    case 'exists':
+      return !isNull;
+    case 'regex':
+      // In JavaScript the Kelvin sign folds to k. Its neighbour stands in for it.
+      return new RegExp(term.source, term.ignoresCase ? 'iu' : 'u').test(text.replaceAll('\u212a', '\u212b'));
+    case 'text': {
+      const isExact = isBare && !term.isOpenStart && !term.isOpenEnd;
+      const order = isExact ? compareNumbers(text, term.text) : undefined;
+      return order === undefined ? hasPhrase(text, term) : order === 0;
+    }
+    case 'compare': {
+      if (term.isQuoted && term.operator === '=' && !isBare) return text === term.value;
+      const order = compare(text, term.value, term.operator === '=');
+      if (order === undefined || (isNull && term.operator !== '=')) return false;
+      return term.operator.includes(order < 0 ? '<' : order > 0 ? '>' : '=');
+    }
+  }
+}
+
+function hasPhrase(text: string, term: TextTerm): boolean {
+  const [characters, phrase] = [[...text].map(fold), [...term.text].map(fold)];
+  const isInsideToken = (at: number) =>
+    TOKEN.test(characters[at - 1] ?? '') && TOKEN.test(characters[at] ?? '');
+  return characters.some(
+    (_, start) =>
+      phrase.every((character, i) => characters[start + i] === character) &&
+      (term.isOpenStart || !isInsideToken(start)) &&
+      (term.isOpenEnd || !isInsideToken(start + phrase.length)),
+  );
+}
+
+function fold(character: string): string {
+  const [lower = character] = character.toLowerCase().replace('ς', 'σ');
+  return character > '\x7f' && lower <= '\x7f' ? character : lower;
+}
+
+function compare(text: string, bound: string, isEquality: boolean): number | undefined {
+  if (NUMBER.test(bound)) return compareNumbers(text, bound);
+  const boundMs = isEquality ? undefined : timeOf(bound);
+  if (boundMs === undefined) return Buffer.compare(Buffer.from(text), Buffer.from(bound));
+  const timeMs = timeOf(text);
+  return timeMs === undefined ? undefined : timeMs - boundMs;
+}
+
+/** The number times 10^SCALE. Tests use no exponent that is large enough to matter. */
+const SCALE = 500n;
+function scaled(text: string): bigint | undefined {
+  const [, whole, fraction = '', exponent = '0'] = NUMBER.exec(text) ?? [];
+  if (whole === undefined) return undefined;
+  return BigInt(whole + fraction) * 10n ** (SCALE + BigInt(exponent) - BigInt(fraction.length));
+}
+
+function compareNumbers(left: string, right: string): number | undefined {
+  const [a, b] = [scaled(left), scaled(right)];
+  return a === undefined || b === undefined ? undefined : Math.sign(Number(a - b));
+}
+
+function timeOf(text: string): number | undefined {
+  const number = scaled(text);
+  if (number !== undefined)
+    return [-3n, 0n, 3n, 6n]
+      .map((unit) => Number(number / 10n ** (SCALE + unit)))
+      .find((timeMs) => timeMs >= 1e11 && timeMs < 1e14);
+  const [, date, hours = 0, minutes = 0, seconds = 0, fraction = '', sign, zoneHours = 0, zoneMinutes = 0] =
+    ISO.exec(text) ?? [];
+  const midnight = new Date(`${date}T00:00:00Z`);
+  if (!(midnight.getTime() >= 0) || midnight.toISOString().slice(0, 10) !== date) return undefined;
+  const zone = (sign === '-' ? -1 : 1) * (+zoneHours * 60 + +zoneMinutes);
+  const timeMs = midnight.setUTCHours(
+    +hours,
+    +minutes - zone,
+    +seconds,
+    +fraction.padEnd(3, '0').slice(0, 3),
+  );
+  return timeMs >= 0 ? timeMs : undefined;
+}
+
+function textOf({ kind, raw = '' }: Value): string {
+  return kind === 'string' ? decoded(raw.slice(1, -1)) : raw;
+}
+
+function readable(text: string): string {
+  const unescaped = (part: string, levels: number): string =>
+    levels === 0
+      ? part
+      : part.replace(
+          /(\{[ \t\n\f\r]*".*?)(\{[ \t\n\f\r]*\\".*)?$/s,
+          (_, outer, inner = '') => decoded(outer) + unescaped(decoded(inner), levels - 1),
+        );
+  return unescaped(text, 3).replace(COLOUR, '');
+}
+
+function decoded(text: string): string {
+  return text.replace(ESCAPES, (run) => Buffer.from(JSON.parse(`"${run}"`)).toString());
+}
+
+/** The values up to the first syntax error, in order. */
+function read(line: string): { values: Value[]; isWhole: boolean } {
+  const values: Value[] = [];
+  let at = 0;
+  const take = (pattern: RegExp): string | undefined => {
+    while (/[ \t\n\r]/.test(line.charAt(at))) at++;
+    pattern.lastIndex = at;
+    const token = pattern.exec(line)?.[0];
+    at += token?.length ?? 0;
+    return token;
+  };
+  const value = (keys: readonly string[], depth: number): boolean => {
+    const token = take(STRING) ?? take(/[a-zA-Z0-9+.-]+|[[{]/y);
+    if (token === undefined) return false;
+    const kind = token.startsWith('"') ? 'string' : /[[{]/.test(token) ? 'container' : 'bare';
+    const entry: Value = { path: keys.join('.'), kind, isTopLevel: depth === 1, raw: undefined };
+    values.push(entry);
+    const start = at - token.length;
+    const closer = token === '{' ? /\}/y : /\]/y;
+    if (kind === 'container' && !take(closer)) {
+      do {
+        const key = token === '{' ? take(STRING) : undefined;
+        if (token === '{' && (key === undefined || !take(/:/y))) return false;
+        if (!value(key === undefined ? keys : [...keys, decoded(key.slice(1, -1))], depth + 1)) return false;
+      } while (take(/,/y));
+      if (!take(closer)) return false;
+    }
+    entry.raw = line.slice(start, at);
+    return true;
+  };
+  return { values, isWhole: value([], 0) && take(/$/y) !== undefined };
+}

@@ -1,0 +1,66 @@
+/** Compresses blocks in a worker thread, so that this does not compete with requests. The stores of a process share it. */
+import { availableParallelism } from 'node:os';
+import { messageOf } from '@mendlog/core';
+import { HelperThread } from '@mendlog/transport/threads';
+import type { EncodedBlock } from '../engine/encoding/block-encoding.js';
+import { compressBlocks } from '../engine/encoding/compress-blocks.js';
+import type { Frames } from '../engine/encoding/frames.js';
+
+/** A smaller job takes a few milliseconds, which is not worth a thread. */
+const THREAD_BYTES_MIN = 256 * 1024;
+const THREAD_BLOCKS_MIN = 32;
+/** Once it runs, it takes all but the smallest. */
+const JOB_BYTES_MIN = 16 * 1024;
+/** A second thread helps when the first is this far behind. Two keep up with all that a node can receive. */
+const BACKLOG_JOBS = 4;
+const THREADS_MAX = 2;
+
+export class CompressionThread {
+  /** Jobs that the thread has finished. */
+  finished = 0;
+  readonly #threads: HelperThread<{ compressBlocks: typeof compressBlocks }>[];
+  #hasWarned = false;
+
+  constructor(main: URL) {
+    const length = Math.min(THREADS_MAX, availableParallelism());
+    this.#threads = Array.from({ length }, () => new HelperThread(main, 'mendlog-compression'));
+  }
+
+  /** Uses the calling thread if the other cannot run, as under Node.js's permission model. */
+  async compress(blocks: readonly Frames[]): Promise<EncodedBlock[]> {
+    const size = blocks.reduce((sum, { bytes }) => sum + bytes.length, 0);
+    const thread = this.#threads.reduce((best, next) =>
+      best.jobs - next.jobs >= BACKLOG_JOBS ? next : best,
+    );
+    if (size < (thread.isReady ? JOB_BYTES_MIN : THREAD_BYTES_MIN) && blocks.length < THREAD_BLOCKS_MIN)
+      return compressBlocks(blocks);
+    // Sending a view would copy all of its buffer.
+    const copies = blocks.map(({ bytes, ends }) => ({ bytes: new Uint8Array(bytes), ends }));
+    try {
+      const encoded = await thread.send((calls) =>
+        calls.call(
+          'compressBlocks',
+          copies,
+          copies.map(({ bytes }) => bytes.buffer),
+        ),
+      );
+      this.finished++;
+      return encoded;
+    } catch (cause) {
+      this.#warnOnce(cause);
+      return compressBlocks(blocks);
+    }
+  }
+
+  #warnOnce(cause: unknown): void {
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
+    const message = `the compression thread cannot run, so compression now delays requests: ${messageOf(cause)}`;
+    process.emitWarning(message, { code: 'MENDLOG_COMPRESSION_THREAD' });
+  }
+}
+
+/** The path also holds from `src`, where a thread could not load TypeScript. */
+export const compressionThread = new CompressionThread(
+  new URL('../../dist/compression/thread-main.js', import.meta.url),
+);

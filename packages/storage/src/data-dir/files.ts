@@ -1,0 +1,6 @@
+/** Locks and durable writes, also for commands that keep a directory of their own. */
+
+export { flushNames, flushToDisk, writeDurably } from './durable-file.js';
+export { tryLockFile } from './file-lock.js';
+export { dataDirError, makeDataDir } from './make-data-dir.js';
+export { WORKER_REMEDY } from './worker-conflict-advice.js';

@@ -1,0 +1,172 @@
+/**
+ * meta.json identifies a data directory. It is written first, so that a directory with another format or of
+ * another node is rejected before anything is modified.
+ */
+
+import { randomUUID } from 'node:crypto';
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { type DigestKernel, MendlogError } from '@mendlog/core';
+import { z } from 'zod';
+import { ClusterIdentityShape } from '../formats/cluster-identity-schema.js';
+import { secretCheckText } from '../formats/secret-check.js';
+import { checkedJson, parseCheckedJson } from './checked-json.js';
+import { writeDurably } from './durable-file.js';
+
+export const STORE_FORMAT = 11;
+/** Earlier formats are migrated: see storage/conversion. */
+export const OLDEST_FORMAT = 8;
+/** The first format with checksums on all metadata. */
+export const CHECKED_FORMAT = 10;
+const FILE = 'meta.json';
+const REMEDY = 'start the node once with --recover (createNode: recover) to rewrite that file';
+
+const Meta = z.object({
+  format: z.int(),
+  nodeId: z.string(),
+  storeId: z.string(),
+  /** The log that the store ID refers to. Missing until the log exists. */
+  logId: z.string().optional(),
+  /** Identifies the cluster secret that keys the record hashes, without revealing it. */
+  secretCheck: z.string().optional(),
+  /** That secret, encrypted under each one that the node accepts, if they differ from it. */
+  sealedSecret: z.array(z.string()).readonly().optional(),
+  /** Why no store may open the directory: it is a backup, or incomplete. */
+  refusal: z.string().optional(),
+  /** The log in `log/next` is complete and has this format. It replaces the current one. */
+  switchingTo: z.int().optional(),
+  /** A hint for the recovery of the journal, which comes before the members can be read. */
+  hasPeers: z.boolean().optional(),
+  /** The node runs with `compression: 'none'`, which offline commands follow. */
+  isUncompressed: z.boolean().optional(),
+  /** Only in format 10. */
+  hasJournal: z.boolean().optional(),
+  /** Set some time after the first write to any node: the cluster has data that it must not lose. */
+  hasData: z.boolean().optional(),
+  cluster: ClusterIdentityShape.optional(),
+  /** The log holds the members of the cluster, which replace the peer list. */
+  hasEpochs: z.boolean().optional(),
+  /** This file was lost, and the log has not confirmed the node ID yet. */
+  isRewritten: z.boolean().optional(),
+  /** The store has taken a new id in place, after a loss or a rollback. */
+  isRenewed: z.boolean().optional(),
+  /** The version origins of the processes that have run since recovery began. */
+  recoveryOrigins: z.array(z.string()).optional(),
+  /** See Lineage. */
+  importedInto: z.array(z.string()).optional(),
+  /** The backup that this store was restored from. */
+  restoredFrom: z.object({ storeId: z.string(), madeAtMs: z.number() }).optional(),
+});
+const UncheckedMeta = Meta.refine(({ format }) => format < CHECKED_FORMAT || format > STORE_FORMAT);
+
+export type StoreMeta = z.infer<typeof Meta>;
+
+/** Reads meta.json, or creates it with a new store ID. Throws FORMAT_UNKNOWN or BAD_CONFIG. */
+export function ensureMeta(dataDir: string, nodeId: string): StoreMeta {
+  if (!existsSync(join(dataDir, FILE))) {
+    // meta.json is written before the log is created, so this log's format is unknown.
+    if (existsSync(join(dataDir, 'log', 'data.mdb'))) {
+      throw new MendlogError(
+        'FORMAT_UNKNOWN',
+        `${dataDir} has a log and no meta.json, which identifies it: if this is the right directory, ${REMEDY}`,
+      );
+    }
+    const meta: StoreMeta = { format: STORE_FORMAT, nodeId, storeId: randomUUID() };
+    writeMeta(dataDir, meta);
+    return meta;
+  }
+  const meta = readMeta(dataDir);
+  checkNode(dataDir, meta, nodeId);
+  return meta;
+}
+
+/** Throws BAD_CONFIG if the directory belongs to another node. */
+export function checkNode(dataDir: string, meta: StoreMeta, nodeId: string): void {
+  if (meta.nodeId !== nodeId)
+    throw new MendlogError('BAD_CONFIG', `${dataDir} belongs to node ${meta.nodeId}, not to ${nodeId}`);
+}
+
+/** Replaces a missing or corrupt meta.json. The log supplies the rest. */
+export function rewriteLostMeta(dataDir: string, nodeId: string, formatOfLog: () => number): void {
+  try {
+    peekMeta(dataDir);
+  } catch {
+    writeMeta(dataDir, {
+      format: formatOfLog(),
+      nodeId,
+      storeId: randomUUID(),
+      isRewritten: true,
+      isRenewed: true,
+    });
+  }
+}
+
+/** Reads meta.json to open a store. Throws FORMAT_UNKNOWN, or BAD_CONFIG if it is missing or forbids that. */
+export function readMeta(dataDir: string): StoreMeta {
+  const path = join(dataDir, FILE);
+  if (!existsSync(path))
+    throw new MendlogError('BAD_CONFIG', `${dataDir} is not a data directory: it has no meta.json`);
+  const meta = parse(path);
+  if (meta.format < OLDEST_FORMAT || meta.format > STORE_FORMAT) {
+    throw new MendlogError(
+      'FORMAT_UNKNOWN',
+      `${dataDir} has store format ${meta.format}, but this version of Mendlog supports formats ${OLDEST_FORMAT} to ${STORE_FORMAT}`,
+    );
+  }
+  if (meta.refusal !== undefined) throw new MendlogError('BAD_CONFIG', `${dataDir} ${meta.refusal}`);
+  return meta;
+}
+
+/**
+ * Returns the check value of the secret. Throws BAD_CONFIG if the directory was written with another one:
+ * every stored record would look corrupt, and new records would look corrupt to all other nodes.
+ */
+export function checkSecret(
+  dataDir: string,
+  known: string | undefined,
+  { kernel, secret }: { kernel: DigestKernel; secret: Uint8Array },
+): string {
+  const secretCheck = secretCheckText(kernel, secret);
+  if (known !== undefined && known !== secretCheck)
+    throw new MendlogError('BAD_CONFIG', `${dataDir} was written under another cluster secret: use that one`);
+  return secretCheck;
+}
+
+/** Throws LOG_DAMAGED if the directory had a log that is now missing. */
+export function checkLogIsThere(dataDir: string, { logId }: StoreMeta): void {
+  const folder = join(dataDir, 'log');
+  const path = join(folder, 'data.mdb');
+  if (logId === undefined || (existsSync(path) && statSync(path).size > 0)) return;
+  // If `log` is not a directory, the problem is a different one, and opening the log reports it.
+  if (existsSync(folder) && !statSync(folder).isDirectory()) return;
+  throw new MendlogError('LOG_DAMAGED', `the log in ${dataDir} is gone: ${path} is missing or empty`);
+}
+
+/** Throws LOG_DAMAGED if the log is not the one recorded in meta.json. */
+export function checkLogIsSame(dataDir: string, meta: StoreMeta, logId: string | undefined): void {
+  if (meta.logId === undefined || meta.logId === logId) return;
+  throw new MendlogError('LOG_DAMAGED', `the log in ${dataDir} belongs to a different store`);
+}
+
+/** Reads the meta.json of any directory, including a backup. Throws FORMAT_UNKNOWN. */
+export function peekMeta(folder: string): StoreMeta {
+  return parse(join(folder, FILE));
+}
+
+export function writeMeta(dataDir: string, meta: StoreMeta): void {
+  writeDurably(join(dataDir, FILE), checkedJson(FILE, meta));
+}
+
+function parse(path: string): StoreMeta {
+  try {
+    return Meta.parse(parseCheckedJson(FILE, readFileSync(path, 'utf8'), UncheckedMeta));
+  } catch (cause) {
+    throw new MendlogError(
+      'FORMAT_UNKNOWN',
+      `${path} is corrupt or does not describe a Mendlog data directory: if this is the right directory, ${REMEDY}`,
+      {
+        cause,
+      },
+    );
+  }
+}

@@ -1,0 +1,70 @@
+/** Finds the hash secret of a directory: the secret that its records are keyed with. */
+
+import { readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { type DecodedSecret, type DigestKernel, MendlogError } from '@mendlog/core';
+import { z } from 'zod';
+import { unsealSecret } from '../formats/sealed-secret.js';
+import { secretCheckText } from '../formats/secret-check.js';
+import { checkedJson, parseCheckedJson } from './checked-json.js';
+import { writeDurably } from './durable-file.js';
+import { peekMeta, type StoreMeta } from './meta-file.js';
+
+/** Repeats two fields of meta.json, since the records cannot be opened without them. */
+const COPY_FILE = 'secret.json';
+const Copy = z.object({ secretCheck: z.string(), sealedSecret: z.array(z.string()).readonly() });
+
+export interface OpenedSecret {
+  readonly hashSecret: Uint8Array;
+  /** The candidate that the directory accepts. */
+  readonly by: Uint8Array;
+}
+
+/** Returns undefined if the directory has no data yet. Throws BAD_CONFIG if it accepts none of the candidates. */
+export function openSecret(
+  folder: string,
+  kernel: DigestKernel,
+  candidates: readonly Uint8Array[],
+): OpenedSecret | undefined {
+  const meta = metaOf(folder);
+  const { secretCheck, sealedSecret } = (meta?.secretCheck === undefined ? copyIn(folder) : meta) ?? {};
+  if (secretCheck === undefined) return undefined;
+  for (const by of candidates) {
+    const hashSecret = sealedSecret === undefined ? by : unsealSecret(sealedSecret, by);
+    if (hashSecret !== undefined && secretCheckText(kernel, hashSecret) === secretCheck)
+      return { hashSecret, by };
+  }
+  throw new MendlogError('BAD_CONFIG', `${folder} was written under another cluster secret: use that one`);
+}
+
+/** Like openSecret(), for the interpretations of one secret. */
+export function secretOfFolder(
+  folder: string,
+  { kernel, secrets: { meant, earlier } }: { kernel: DigestKernel; secrets: DecodedSecret },
+): Uint8Array | undefined {
+  return openSecret(folder, kernel, [meant, ...earlier])?.hashSecret;
+}
+
+export function copySealedSecret(folder: string, { secretCheck, sealedSecret }: StoreMeta): void {
+  const path = join(folder, COPY_FILE);
+  if (`${copyIn(folder)?.sealedSecret}` === `${sealedSecret}`) return;
+  if (sealedSecret === undefined) rmSync(path);
+  else writeDurably(path, checkedJson(COPY_FILE, { secretCheck, sealedSecret }));
+}
+
+function copyIn(folder: string): z.infer<typeof Copy> | undefined {
+  try {
+    return Copy.parse(parseCheckedJson(COPY_FILE, readFileSync(join(folder, COPY_FILE), 'utf8'), z.never()));
+  } catch {
+    return undefined;
+  }
+}
+
+export function metaOf(folder: string): StoreMeta | undefined {
+  try {
+    return peekMeta(folder);
+  } catch {
+    // Opening the store reports the problem.
+    return undefined;
+  }
+}

@@ -1,0 +1,59 @@
+/** Persists the node's access tokens. */
+import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
+import type { TokenEntry } from '@mendlog/core/cluster';
+import { z } from 'zod';
+import { TokenEntryShape } from '../formats/token-schemas.js';
+import { checkedJson, parseCheckedJson } from './checked-json.js';
+import { writeDurably } from './durable-file.js';
+
+const TOKENS_FILE = 'tokens.json';
+const TokenFile = z.object({ tokens: TokenEntryShape.array(), isPartial: z.boolean().default(false) });
+const LegacyFile = z.array(z.unknown()).transform((tokens) => ({ tokens }));
+
+export interface StoredTokens {
+  readonly tokens: readonly TokenEntry[];
+  /** Tokens were lost, and have not all been fetched from the peers yet. */
+  readonly isPartial: boolean;
+}
+
+/** A corrupt file is reported, set aside and grants nothing; the node fetches the tokens from its peers. */
+export function loadTokens(dataDir: string, onDamage: (what: string) => void): StoredTokens {
+  const path = join(dataDir, TOKENS_FILE);
+  const setAside = join(dataDir, 'set-aside', TOKENS_FILE);
+  if (!existsSync(path)) return { tokens: [], isPartial: existsSync(setAside) };
+  const text = readFileSync(path, 'utf8');
+  const stored = parsed(text);
+  if (stored === undefined) {
+    mkdirSync(join(dataDir, 'set-aside'), { recursive: true });
+    renameSync(path, setAside);
+    onDamage(`${TOKENS_FILE} is corrupt and was set aside; the node fetches the tokens from its peers`);
+    return { tokens: [], isPartial: true };
+  }
+  if (text.startsWith('[')) saveTokens(dataDir, stored);
+  return stored;
+}
+
+/** Read-only. Undefined if the file is missing or corrupt. */
+export function peekTokens(dataDir: string): StoredTokens | undefined {
+  const path = join(dataDir, TOKENS_FILE);
+  return existsSync(path) ? parsed(readFileSync(path, 'utf8')) : undefined;
+}
+
+function parsed(text: string): StoredTokens | undefined {
+  try {
+    return TokenFile.parse(parseCheckedJson(TOKENS_FILE, text, LegacyFile));
+  } catch {
+    return undefined;
+  }
+}
+
+export function saveTokens(dataDir: string, { tokens, isPartial }: StoredTokens): void {
+  const content = { tokens, ...(isPartial ? { isPartial } : {}) };
+  writeDurably(join(dataDir, TOKENS_FILE), checkedJson(TOKENS_FILE, content));
+}
+
+/** Writes the file in store format 8. */
+export function saveLegacyTokens(dataDir: string, tokens: readonly TokenEntry[]): void {
+  writeDurably(join(dataDir, TOKENS_FILE), `${JSON.stringify(tokens)}\n`);
+}

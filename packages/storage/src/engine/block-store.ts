@@ -1,0 +1,392 @@
+/**
+ * A store of immutable blocks. docs/internals/storage.md describes it.
+ *
+ *   command --> journal --flush--> memtable and rows in memory --checkpoint--> segment files, one database commit
+ *                                  (acknowledged)
+ */
+
+import {
+  APPEND_NAMESPACE,
+  type ApplyResult,
+  ArrivalListeners,
+  type Arrived,
+  type BlockShipping,
+  type ChangeTracking,
+  checkCounterJump,
+  type DiscardRecords,
+  type HintBatch,
+  type IntegrityStep,
+  MendlogError,
+  type PackedGroup,
+  type PartitionHandover,
+  packItems,
+  type RecordSource,
+  type Store,
+  type StoredHintBatch,
+  type StoreIntegrity,
+  type StoreUsage,
+  TAG_BYTES,
+  unpackAppendClaims,
+} from '@mendlog/core';
+import type { CatalogSlot } from '@mendlog/core/cluster';
+import type { Job, VoteNote } from '@mendlog/core/repair';
+import { versionOf } from './blocks/block.js';
+import { checkFrames, type Frames } from './encoding/frames.js';
+import { higherKey } from './index/append-index.js';
+import type { Partition } from './index/partition.js';
+import { corruptPositions } from './index/records.js';
+import type { StoreState } from './index/store-state.js';
+import type { ApplyCommand, Command, CommandGroup, DocumentKind } from './journal/commands.js';
+import { checkNames, NO_CHANGE } from './journal/commands.js';
+import { scrubSteps } from './maintenance/scrub.js';
+import { RootFingerprints } from './reads/fingerprints.js';
+import { recordKeyOf } from './reads/key-reads.js';
+import { placeholdersOf } from './reads/placeholders.js';
+import { readShipment, SHIPMENT_FORMAT, unpackShipment } from './reads/shipments.js';
+import { StoreReads, VOTE_NOTE } from './reads/store-reads.js';
+import { usageReads } from './reads/usage-reads.js';
+import { RunningEngine } from './running-engine.js';
+import type { BlockStoreOptions } from './store-options.js';
+import type { Applied } from './writes/apply-records.js';
+import type { Outcome } from './writes/execute.js';
+import { purgeStepEnd } from './writes/purges.js';
+
+const NO_CLAIMS = new Uint8Array(0);
+/** A reload reads every row, so a disk that keeps failing gets a pause. */
+const RELOAD_MS = 5000;
+
+export class BlockStore extends StoreReads implements Store {
+  readonly #options: BlockStoreOptions;
+  readonly #listeners = new ArrivalListeners();
+  readonly #fingerprints = new RootFingerprints(() => this.lastState.partitions);
+  /** Purge watermarks that are being adopted, by partition. */
+  readonly #adopting = new Map<string, number>();
+  readonly #closing = new AbortController();
+  #engine: RunningEngine;
+  #reloading: Promise<void> | undefined;
+  #reloadedMs = Number.NEGATIVE_INFINITY;
+  #closed: Promise<void> | undefined;
+
+  /** Throws LOG_DAMAGED if it is unknown what the store has held. */
+  constructor(options: BlockStoreOptions) {
+    super();
+    this.#options = options;
+    this.#engine = this.#start();
+  }
+
+  get storeId(): string {
+    return this.#options.storeId();
+  }
+
+  protected get lastState(): StoreState {
+    return this.#engine.state;
+  }
+
+  protected get state(): StoreState {
+    this.#closing.signal.throwIfAborted();
+    if (this.#engine.failure !== undefined) throw this.#engine.failure;
+    return this.#engine.state;
+  }
+
+  readonly changeTracking: Required<ChangeTracking> = {
+    fingerprints: this.#fingerprints,
+    takeChanged: () => {
+      const names = [...this.lastState.changedNames];
+      this.lastState.changedNames.clear();
+      return names;
+    },
+  };
+
+  readonly handover: PartitionHandover = {
+    discard: (partition) => this.run({ kind: 'discard', partition }),
+    forgetKeys: (partition, upTo) => this.run({ kind: 'forgetKeys', partition, upTo }),
+    highestTrimmedKey: (name) => {
+      const { highest = '', forgottenTo = '' } = this.state.partitions.get(name)?.row.trimmedKeys ?? {};
+      const key = higherKey(highest, forgottenTo);
+      return key === '' ? undefined : recordKeyOf(APPEND_NAMESPACE, key);
+    },
+  };
+
+  readonly usage: StoreUsage = {
+    ...usageReads((name) => this.state.partitions.get(name)),
+    extents: (name) => this.lastState.partitions.get(name)?.extents.values() ?? [],
+    checkpoint: () => this.compress(),
+  };
+
+  get shipping(): BlockShipping | undefined {
+    const { compress, settings } = this.#options;
+    return (
+      compress && {
+        format: SHIPMENT_FORMAT,
+        read: (name, counters) => {
+          const partition = this.state.partitions.get(name);
+          return partition && readShipment(partition, counters, settings);
+        },
+        unpack: unpackShipment,
+      }
+    );
+  }
+
+  readonly integrity: Required<StoreIntegrity> = {
+    checkSteps: () => this.checkSteps(),
+    damaged: () =>
+      [...this.lastState.damaged]
+        .filter(({ corrupt, row }) => corrupt.size > 0 && !row.isDiscarded)
+        .map(({ corrupt, row }) => ({ partition: row.name, versions: corrupt.versions() })),
+    rewrites: (name) => this.lastState.partitions.get(name)?.rewrites ?? 0,
+    rememberDamaged: () => this.putDocuments('corrupt', [['all', this.integrity.damaged()]]),
+    placeholders: (name, versions) => {
+      const partition = this.state.partitions.get(name);
+      return partition === undefined ? [] : placeholdersOf(partition, versions);
+    },
+    applyPlaceholders: async (partition, placeholders, source) => {
+      const group = packItems(
+        partition,
+        placeholders.map(({ frame }) => frame),
+      );
+      if (placeholders.some(({ tag }) => tag.length !== TAG_BYTES))
+        throw new MendlogError('MALFORMED', `the hash of a placeholder must have ${TAG_BYTES} bytes`);
+      await this.#apply([group], {
+        hints: [],
+        source,
+        tags: Buffer.concat(placeholders.map(({ tag }) => tag)),
+      });
+    },
+  };
+
+  apply(
+    groups: readonly PackedGroup[],
+    hints: readonly HintBatch[],
+    source: RecordSource = 'write',
+  ): Promise<ApplyResult> {
+    return this.#apply(groups, { hints, source });
+  }
+
+  async trim(partition: string, counter: number, retried: Uint8Array = NO_CLAIMS): Promise<void> {
+    checkCounterJump(this.head(partition), counter);
+    unpackAppendClaims(retried);
+    await this.run({ kind: 'trim', partition, counter, retried });
+  }
+
+  async fence(partition: string, counter: number, purgedTo: number): Promise<boolean> {
+    checkCounterJump(this.head(partition), counter);
+    return (await this.#submit({ kind: 'fence', partition, counter, purgedTo })) === true;
+  }
+
+  async purge(name: string, counter: number): Promise<void> {
+    checkCounterJump(this.head(name), counter);
+    for (let reached = -1; reached < counter; ) {
+      const partition = this.state.partitions.get(name);
+      reached =
+        partition === undefined ? counter : purgeStepEnd(partition, counter, this.#options.settings.stepRows);
+      await this.run({ kind: 'purge', partition: name, counter: reached });
+    }
+  }
+
+  async adoptPurge(
+    partition: string,
+    counter: number,
+    reconcile: (discard: DiscardRecords) => Promise<void>,
+  ): Promise<void> {
+    this.#closing.signal.throwIfAborted();
+    if (counter <= this.purgedTo(partition)) return;
+    if (this.#adopting.has(partition))
+      throw new MendlogError('OVERLOADED', `${partition} is already adopting a purge watermark`);
+    this.#adopting.set(partition, counter);
+    try {
+      // Waits for the writes that were queued before.
+      await this.run(NO_CHANGE);
+      await reconcile((versions) =>
+        this.run({ kind: 'remove', partition, versions: versions.map(versionOf) }),
+      );
+      await this.run({ kind: 'fence', partition, counter });
+      await this.purge(partition, counter);
+    } finally {
+      this.#adopting.delete(partition);
+    }
+  }
+
+  async cleaned(): Promise<void> {
+    while (
+      !this.#closing.signal.aborted &&
+      (this.#reloading !== undefined || this.lastState.uncleaned.size > 0)
+    )
+      await (this.#reloading ?? this.#engine.cleaner.run());
+  }
+
+  /** Resolves when everything written so far is in blocks. */
+  async checkpoint(): Promise<void> {
+    const { checkpointer } = this.#engine;
+    if (checkpointer.isRunning) await checkpointer.run();
+    await checkpointer.run();
+  }
+
+  /** Like `checkpoint`, but also compresses the small blocks that would wait for more. */
+  async compress(): Promise<void> {
+    await this.checkpoint();
+    this.state.storage.emptyDatabase();
+    await this.checkpoint();
+  }
+
+  /** A corrupt row was found, and the store has not reloaded yet. */
+  get isIndexCorrupt(): boolean {
+    return this.#engine.failure !== undefined;
+  }
+
+  /** Stores records from another store format. With `tags`, they are placeholders. */
+  async restoreRecords(
+    groups: readonly PackedGroup[],
+    fields: Pick<ApplyCommand, 'positions' | 'tags'>,
+  ): Promise<void> {
+    await this.#apply(groups, { hints: [], source: 'repair', ...fields });
+  }
+
+  /** A value of null deletes the document. */
+  putDocuments(of: DocumentKind, entries: readonly (readonly [string, unknown])[]): Promise<void> {
+    return this.run({ kind: 'documents', of, entries });
+  }
+
+  /** Resolves when the command is flushed and executed. */
+  async run(command: Command): Promise<void> {
+    await this.#submit(command);
+  }
+
+  onArrival(listener: (arrived: Arrived) => void): () => void {
+    return this.#listeners.add(listener);
+  }
+
+  putHint(hint: StoredHintBatch): Promise<void> {
+    return this.run({ kind: 'putHint', hint });
+  }
+
+  deleteHints(hints: readonly StoredHintBatch[]): Promise<void> {
+    return this.run({
+      kind: 'deleteHints',
+      hints: hints.map(({ target, sequence }) => ({ target, sequence })),
+    });
+  }
+
+  putJob(job: Job): Promise<void> {
+    return this.putDocuments('jobs', [[job.id, job]]);
+  }
+
+  deleteJobs(ids: readonly string[]): Promise<void> {
+    return this.putDocuments(
+      'jobs',
+      ids.map((id) => [id, null]),
+    );
+  }
+
+  putVoteNote(note: VoteNote): Promise<void> {
+    return this.putDocuments('votes', [[VOTE_NOTE, note]]);
+  }
+
+  putCatalogEntries(entries: readonly CatalogSlot[]): Promise<void> {
+    return this.putDocuments(
+      'catalog',
+      entries.map((entry) => [entry.partition, entry]),
+    );
+  }
+
+  deleteCatalogEntries(partitions: readonly string[]): Promise<void> {
+    return this.putDocuments(
+      'catalog',
+      partitions.map((partition) => [partition, null]),
+    );
+  }
+
+  close(): Promise<void> {
+    this.#closed ??= this.#close();
+    return this.#closed;
+  }
+
+  async #close(): Promise<void> {
+    this.#closing.abort(new MendlogError('CLOSED', 'the store is closed'));
+    await this.#reloading;
+    await this.#engine.stop();
+    this.#options.files.close();
+    await this.#options.database.close();
+  }
+
+  async #apply(
+    all: readonly PackedGroup[],
+    fields: Omit<ApplyCommand, 'kind' | 'groups' | 'repairs'>,
+  ): Promise<ApplyResult> {
+    const packed = all.filter(({ ends }) => ends.length > 0);
+    let to = 0;
+    const groups = packed.map((group): CommandGroup => {
+      const [{ partition, ends }, highest] = [group, checkFrames(group)];
+      // Records from another replica were checked when first written, however far behind this one is.
+      if (fields.source === 'write') checkCounterJump(this.head(partition), highest);
+      to += ends.length;
+      return [partition, to, this.#adopting.get(partition) ?? 0];
+    });
+    const { partitions, damaged } = this.state;
+    const repairs =
+      damaged.size === 0
+        ? []
+        : packed.flatMap((group) => corruptPositions(partitions.get(group.partition), group));
+    return ((await this.#submit({ kind: 'apply', groups, repairs, ...fields }, packed)) as Applied).result;
+  }
+
+  #submit(command: Command, groups?: readonly Frames[]): Promise<Outcome> {
+    this.#closing.signal.throwIfAborted();
+    checkNames(command);
+    return this.#engine.queue.submit(
+      'partition' in command ? { ...command, atMs: this.#options.runtime.wallMs() } : command,
+      groups,
+    );
+  }
+
+  /** See StoreIntegrity. */
+  *checkSteps(): Generator<IntegrityStep> {
+    const engine = this.#engine;
+    for (const step of scrubSteps(this.state)) {
+      yield step;
+      this.#closing.signal.throwIfAborted();
+      if (engine.failure !== undefined) return;
+    }
+  }
+
+  #start(previous?: StoreState): RunningEngine {
+    return new RunningEngine(
+      this.#options,
+      {
+        onApplied: ({ partitions }) => this.#announce(partitions),
+        onBroken: (cause) => {
+          this.#options.onFailure?.(cause);
+          this.#reloading = this.#reload();
+        },
+      },
+      previous,
+    );
+  }
+
+  #announce(partitions: readonly Partition[]): void {
+    this.#fingerprints.committed(partitions);
+    if (partitions.length > 0 && !this.#listeners.isEmpty)
+      this.#listeners.tell({
+        partitions: new Set(partitions.map(({ row }) => row.name)),
+        end: this.arrivalEnd(),
+      });
+  }
+
+  /** Recovers from a corrupt row as a restart would. Calls fail meanwhile. */
+  async #reload(): Promise<void> {
+    const { runtime, onFailure } = this.#options;
+    const { signal } = this.#closing;
+    await this.#engine.stop();
+    while (this.#engine.failure !== undefined) {
+      await runtime.pause(Math.max(0, this.#reloadedMs + RELOAD_MS - runtime.now()), signal);
+      if (signal.aborted) return;
+      try {
+        this.#engine = this.#start(this.lastState);
+      } catch (cause) {
+        onFailure?.(cause);
+      }
+      this.#reloadedMs = runtime.now();
+    }
+    this.#reloading = undefined;
+    this.#announce([...this.lastState.partitions.values()]);
+  }
+}

@@ -1,0 +1,137 @@
+/** Where the contents of all blocks are: in the memtable, the database or a segment file. */
+
+import type { BlockContents } from '../encoding/block-encoding.js';
+import { storedBytesOf } from '../encoding/block-encoding.js';
+import { type Frames, joinFrames } from '../encoding/frames.js';
+import { RAW_ENCODING } from '../encoding/raw-encoding.js';
+import { SUMMARY_RULES } from '../encoding/token-filter.js';
+import type { Files } from '../ports/files.js';
+import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.js';
+import { type Block, countersOf, IN_DATABASE, isMostlyDead, type StoredBlock } from './block.js';
+import type { BlockOwner } from './block-owner.js';
+import { type Access, BlockReader } from './block-reader.js';
+import { Memtable } from './memtable.js';
+import { SegmentFiles } from './segment-files.js';
+
+/** A partition's small blocks are merged when it has this many in a row. */
+const SMALL_BLOCKS_MAX = 8;
+
+export class Blocks<Owner extends BlockOwner> {
+  readonly memtable: Memtable<Owner>;
+  readonly segments: SegmentFiles<Owner>;
+  readonly reader: BlockReader;
+  /** The blocks that compaction should write again, by ID. */
+  readonly toRewrite = new Map<number, Owner>();
+  /** The first of several compressed blocks that would fill one. They are merged when there is time. */
+  readonly toMerge = new Map<number, Owner>();
+  /** The size of the stored blocks that have live records. */
+  readonly storedBytes = { compressed: 0, uncompressed: 0 };
+  readonly compresses: boolean;
+  readonly #settings: EngineSettings;
+  readonly #inDatabase = new Map<number, Owner>();
+  /** Each partition's latest underfilled blocks: the ID of the first, and their frame bytes. */
+  readonly #underfilled = new WeakMap<Owner, { readonly id: number; readonly bytes: number }>();
+  #databaseBytes = 0;
+  #isEmptyingDatabase = false;
+
+  constructor(files: Files, settings: EngineSettings, isHeld: () => boolean, compresses: boolean) {
+    this.compresses = compresses;
+    const { blockBytes, cacheBytes, checkpointBytes } = settings;
+    this.#settings = settings;
+    this.memtable = new Memtable(blockBytes, compresses ? settings.compressedBlockBytes : undefined);
+    this.segments = new SegmentFiles(files.list(), checkpointBytes / 16, isHeld);
+    this.reader = new BlockReader(files, cacheBytes, (id) => this.memtable.blocks.get(id)?.encoded);
+  }
+
+  contents(owner: Owner, block: Readonly<Block>, access: Access): BlockContents {
+    return this.memtable.blocks.get(block.id) ?? this.reader.contents(owner, block, access);
+  }
+
+  /** All frames of a block. Undefined if any is corrupt. */
+  frames(owner: Owner, block: Readonly<Block>): Frames | undefined {
+    const slices = this.memtable.blocks.get(block.id)?.slices;
+    return slices === undefined ? this.reader.contents(owner, block, 'scan').all : joinFrames(slices);
+  }
+
+  /** Counts the space that a stored block takes, and notes what is worth rewriting. */
+  register(owner: Owner, block: Readonly<Block>): void {
+    const { id, stored } = block;
+    if (stored === undefined) return;
+    const { from, to } = countersOf(block);
+    owner.extents.set(id, { from, to, bytes: storedBytesOf(stored) });
+    this.#count(stored, 1);
+    if (stored.file !== IN_DATABASE) this.segments.add(owner, id, stored);
+    else {
+      this.#inDatabase.set(id, owner);
+      this.#databaseBytes += storedBytesOf(stored);
+    }
+    const isOutdated = this.compresses && (stored.summary?.rules ?? SUMMARY_RULES) < SUMMARY_RULES;
+    if (isOutdated || isMostlyDead(block)) this.toRewrite.set(id, owner);
+    this.#trackSmall(owner, block);
+    this.#trackUnderfilled(owner, block);
+  }
+
+  /** Gives up a block's contents. Space on disk is reclaimed after the next checkpoint. */
+  release(owner: Owner, block: Readonly<Block>): void {
+    const { id, stored } = block;
+    this.reader.evict(id);
+    owner.extents.delete(id);
+    owner.smallBlocks.delete(id);
+    if (stored === undefined) this.memtable.delete(owner, block);
+    else if (stored.file !== IN_DATABASE) {
+      if (this.segments.release(id, stored)) this.#count(stored, -1);
+    } else if (this.#inDatabase.delete(id)) {
+      this.#count(stored, -1);
+      owner.contents.delete(id);
+      this.#databaseBytes -= storedBytesOf(stored);
+    }
+  }
+
+  /** Blocks in the database are not compressed, so they move to a file once they would fill one. */
+  limitDatabase(): void {
+    if (this.#databaseBytes >= this.#settings.checkpointBytes / 4) this.emptyDatabase();
+  }
+
+  emptyDatabase(): void {
+    this.#isEmptyingDatabase = true;
+    for (const [id, owner] of this.#inDatabase) this.toRewrite.set(id, owner);
+  }
+
+  /** Whether the memtable goes to the database. Call once per checkpoint. */
+  takeInlineChoice(): boolean {
+    const isInline = !this.#isEmptyingDatabase && this.memtable.bytes < this.#settings.inlineBytes;
+    this.#isEmptyingDatabase = false;
+    return isInline;
+  }
+
+  #count(stored: StoredBlock, sign: 1 | -1): void {
+    const form = stored.encoding === RAW_ENCODING.version ? 'uncompressed' : 'compressed';
+    this.storedBytes[form] += sign * storedBytesOf(stored);
+  }
+
+  /** As a partition that gets few records per checkpoint has them. A query pays for each block. */
+  isUnderfilled({ stored, frameBytes }: Readonly<Block>): boolean {
+    return (
+      this.compresses && stored?.summary !== undefined && frameBytes < this.#settings.compressedBlockBytes / 4
+    );
+  }
+
+  #trackUnderfilled(owner: Owner, block: Readonly<Block>): void {
+    const { id, bytes } = this.#underfilled.get(owner) ?? { id: block.id, bytes: 0 };
+    if (block.id < id || block.frameBytes < this.#settings.smallBytes) return;
+    this.#underfilled.delete(owner);
+    if (!this.isUnderfilled(block)) return;
+    if (bytes + block.frameBytes > 0.75 * this.#settings.compressedBlockBytes) this.toMerge.set(id, owner);
+    else this.#underfilled.set(owner, { id, bytes: bytes + block.frameBytes });
+  }
+
+  #trackSmall(owner: Owner, { id, frameBytes }: Readonly<Block>): void {
+    const { smallBlocks } = owner;
+    if (frameBytes < this.#settings.smallBytes) smallBlocks.add(id);
+    else for (const earlier of smallBlocks) if (earlier < id) smallBlocks.delete(earlier);
+    if (smallBlocks.size < SMALL_BLOCKS_MAX) return;
+    // A rewrite takes the small blocks that follow.
+    this.toRewrite.set(Math.min(...smallBlocks), owner);
+    smallBlocks.clear();
+  }
+}

@@ -1,0 +1,59 @@
+/** The scopes of the metadata table, and the documents that replication keeps in it. */
+
+import type { CorruptVersions } from '@mendlog/core';
+import type { CatalogSlot } from '@mendlog/core/cluster';
+import type { Job, VoteNote } from '@mendlog/core/repair';
+import { objectFormat, TEXT_KEYS } from '../tables/row-format.js';
+import { Rows } from '../tables/rows.js';
+import { TABLES } from '../tables/schema.js';
+import type { Tables } from '../tables/tables.js';
+
+export const METADATA_SCOPES = {
+  store: 0,
+  partitions: 1,
+  retried: 2,
+  hints: 3,
+  jobs: 4,
+  catalog: 5,
+  votes: 6,
+  corrupt: 7,
+  notes: 8,
+  history: 9,
+} as const;
+
+export function namedRows<Value>(tables: Tables, scope: keyof typeof METADATA_SCOPES): Rows<string, Value> {
+  const format = { table: TABLES.metadata, keys: TEXT_KEYS, values: objectFormat<Value>() };
+  return new Rows(tables, format, METADATA_SCOPES[scope]);
+}
+
+/** The key for any text. */
+export function rowName(text: string): string {
+  return Buffer.from(text).toString('latin1');
+}
+
+export interface Documents {
+  readonly jobs: Rows<string, Job>;
+  readonly catalog: Rows<string, CatalogSlot>;
+  readonly votes: Rows<string, VoteNote>;
+  /** Records to check when the store opens. */
+  readonly corrupt: Rows<string, readonly CorruptVersions[]>;
+  /** The node's layout and membership. */
+  readonly notes: Rows<string, unknown>;
+  /** The store's runs, and the positions of its peers. */
+  readonly history: Rows<string, unknown>;
+}
+
+export function openDocuments(tables: Tables): Documents {
+  return {
+    jobs: namedRows(tables, 'jobs'),
+    catalog: namedRows(tables, 'catalog'),
+    votes: namedRows(tables, 'votes'),
+    corrupt: namedRows(tables, 'corrupt'),
+    notes: namedRows(tables, 'notes'),
+    history: namedRows(tables, 'history'),
+  };
+}
+
+export function allValues<Value>(rows: Rows<string, Value>): Value[] {
+  return Array.from(rows.entries(''), ([, value]) => value);
+}

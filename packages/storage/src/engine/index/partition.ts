@@ -1,0 +1,165 @@
+/** A partition: its watermarks, its rows in each table, and what is known about its corruption. */
+
+import { type BlockExtent, type DigestKernel, type IndexRange, TAG_BYTES } from '@mendlog/core';
+import type { Block } from '../blocks/block.js';
+import type { BlockOwner } from '../blocks/block-owner.js';
+import { BLOCK_ROWS, CONTENT_ROWS } from '../blocks/block-rows.js';
+import type { Blocks } from '../blocks/blocks.js';
+import type { Frames } from '../encoding/frames.js';
+import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.js';
+import { NUMBER_KEYS, tupleFormat } from '../tables/row-format.js';
+import { Rows, type RowsFormat } from '../tables/rows.js';
+import { TABLES } from '../tables/schema.js';
+import type { Tables } from '../tables/tables.js';
+import { AppendIndex, type TrimmedKeys } from './append-index.js';
+import { CorruptRecordSet } from './corrupt-record-set.js';
+import { type DigestSum, emptySum } from './digest-sum.js';
+import { DigestTree } from './digest-tree.js';
+import { PUT_ROWS, type PutRow } from './put-rows.js';
+
+/** What a checkpoint stores about a partition. PartitionSummary describes the watermarks. */
+export interface PartitionRow {
+  readonly name: string;
+  head: number;
+  trimmedTo: number;
+  cleanedTo: number;
+  fencedTo: number;
+  purgedTo: number;
+  /** The position of the most recently stored record. */
+  lastPosition: number;
+  /** It has given up its name, and goes once its records are gone. */
+  isDiscarded: boolean;
+  readonly root: DigestSum;
+  readonly trimmedKeys: TrimmedKeys;
+}
+
+export const PARTITION_ROWS: RowsFormat<number, PartitionRow> = {
+  table: TABLES.metadata,
+  keys: NUMBER_KEYS,
+  values: tupleFormat(
+    ({
+      name,
+      head,
+      trimmedTo,
+      cleanedTo,
+      fencedTo,
+      purgedTo,
+      lastPosition,
+      isDiscarded,
+      root,
+      trimmedKeys: keys,
+    }: PartitionRow) =>
+      [
+        name,
+        [head, trimmedTo, cleanedTo, fencedTo, purgedTo],
+        lastPosition,
+        isDiscarded,
+        root,
+        [keys.count, keys.highest, keys.forgottenTo, keys.sweptTo],
+      ] as const,
+    ([name, watermarks, lastPosition, isDiscarded, root, [count, highest, forgottenTo, sweptTo]]) => {
+      const [head, trimmedTo, cleanedTo, fencedTo, purgedTo] = watermarks;
+      const trimmedKeys = { count, highest, forgottenTo, sweptTo };
+      return {
+        name,
+        head,
+        trimmedTo,
+        cleanedTo,
+        fencedTo,
+        purgedTo,
+        lastPosition,
+        isDiscarded,
+        root,
+        trimmedKeys,
+      };
+    },
+  ),
+};
+
+export function emptyPartitionRow(name: string): PartitionRow {
+  const trimmedKeys = { count: 0, highest: '', forgottenTo: '', sweptTo: '' };
+  return {
+    name,
+    head: 0,
+    trimmedTo: 0,
+    cleanedTo: 0,
+    fencedTo: 0,
+    purgedTo: 0,
+    lastPosition: 0,
+    isDiscarded: false,
+    root: emptySum(),
+    trimmedKeys,
+  };
+}
+
+export interface PartitionContext {
+  readonly tables: Tables;
+  readonly storage: Blocks<Partition>;
+  readonly settings: EngineSettings;
+  readonly kernel: DigestKernel;
+  readonly tagKeyOf: (partition: string) => Uint8Array;
+  /** Collects the partitions in which corrupt records were found. */
+  readonly damaged: Set<Partition>;
+}
+
+export class Partition implements BlockOwner {
+  readonly id: number;
+  readonly row: PartitionRow;
+  readonly tagKey: Uint8Array;
+  readonly storage: Blocks<Partition>;
+  readonly blocks: Rows<number, Block>;
+  readonly contents: Rows<number, Uint8Array>;
+  readonly smallBlocks = new Set<number>();
+  readonly extents = new Map<number, BlockExtent>();
+  readonly digests: DigestTree;
+  readonly appends: AppendIndex;
+  readonly puts: Rows<string, PutRow>;
+  readonly corrupt: CorruptRecordSet;
+  /** Segments whose sums have to be recomputed, because the hash of a record is or was unknown. */
+  readonly staleSegments = new Set<number>();
+  /** The spans of the digest tree whose compressed blocks have not changed since a search listed them. */
+  readonly listedSpans = new Set<number>();
+  /** The hash of `appends.retried`. */
+  retriedTag: Uint8Array = new Uint8Array(0);
+  /** See StoreIntegrity.rewrites(). */
+  rewrites = 0;
+  readonly #kernel: DigestKernel;
+
+  constructor(
+    id: number,
+    row: PartitionRow,
+    { tables, storage, settings, kernel, tagKeyOf, damaged }: PartitionContext,
+  ) {
+    this.id = id;
+    this.row = row;
+    this.tagKey = tagKeyOf(row.name);
+    this.storage = storage;
+    this.blocks = new Rows(tables, BLOCK_ROWS, id);
+    this.contents = new Rows(tables, CONTENT_ROWS, id);
+    this.digests = new DigestTree(tables, id, row.root);
+    this.appends = new AppendIndex(tables, {
+      partitionId: id,
+      trimmed: row.trimmedKeys,
+      runsMax: settings.bucketRunsMax,
+    });
+    this.puts = new Rows(tables, PUT_ROWS, id);
+    this.corrupt = new CorruptRecordSet(() => damaged.add(this));
+    this.#kernel = kernel;
+  }
+
+  /** The counters that reads may return. */
+  get visible(): IndexRange {
+    return { from: this.row.trimmedTo + 1, to: this.row.head };
+  }
+
+  readonly hash = ({ bytes, ends }: Frames): Uint8Array => {
+    const tags = new Uint8Array(ends.length * TAG_BYTES);
+    this.#kernel.tags(this.tagKey, bytes, ends, tags);
+    return tags;
+  };
+
+  setRetried(packed: Uint8Array): void {
+    this.appends.retried = packed;
+    this.retriedTag = this.hash({ bytes: packed, ends: Uint32Array.of(packed.length) });
+  }
+}

@@ -1,0 +1,169 @@
+/** The state of a store after its last command: the last checkpoint, and the changes since then. */
+
+import { type AppendClaim, type DigestKernel, packAppendClaims, unpackAppendClaims } from '@mendlog/core';
+import { BLOCK_ROWS, CONTENT_ROWS } from '../blocks/block-rows.js';
+import { Blocks } from '../blocks/blocks.js';
+import type { PositionCounter } from '../blocks/positions.js';
+import type { Files } from '../ports/files.js';
+import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.js';
+import { scopeOf } from '../tables/row-format.js';
+import { Rows } from '../tables/rows.js';
+import { TABLES } from '../tables/schema.js';
+import type { FrozenRows, Tables } from '../tables/tables.js';
+import { HintRows } from './hint-rows.js';
+import { type Documents, METADATA_SCOPES, namedRows, openDocuments } from './metadata.js';
+import {
+  emptyPartitionRow,
+  PARTITION_ROWS,
+  Partition,
+  type PartitionContext,
+  type PartitionRow,
+} from './partition.js';
+
+/** A second copy of these fields of meta.json, which ties the two together. */
+export interface StoreIdentity {
+  readonly logId: string;
+  readonly nodeId: string | undefined;
+  readonly secretCheck: string | undefined;
+}
+
+export interface StoreRow extends PositionCounter {
+  identity: StoreIdentity | undefined;
+  /** Counts the commands that peers may rely on. */
+  changes: number;
+  /** When a watermark last moved. */
+  partitionChangedMs: number;
+  /** The random number that identifies this store's journal commits. */
+  readonly salt: number;
+  /** The last journal commit that was executed. */
+  sequence: number;
+  /** The position of the most recently stored record. */
+  lastPosition: number;
+  nextPartition: number;
+  nextHint: number;
+  /** The store that has set the fences. */
+  storeId: string;
+  /** The tables that a rebuild has emptied, until it is complete. */
+  rebuilding: readonly string[];
+}
+
+interface StateOptions extends Pick<PartitionContext, 'tables' | 'settings' | 'kernel' | 'tagKeyOf'> {
+  readonly files: Files;
+  readonly compresses: boolean;
+  readonly areFilesHeld?: () => boolean;
+}
+
+export const STORE_ROW_KEY = 'store';
+
+export class StoreState implements PartitionContext {
+  readonly tables: Tables;
+  readonly settings: EngineSettings;
+  readonly kernel: DigestKernel;
+  readonly tagKeyOf: PartitionContext['tagKeyOf'];
+  readonly row: StoreRow;
+  readonly storage: Blocks<Partition>;
+  readonly documents: Documents;
+  readonly hints: HintRows;
+  /** Without the discarded ones. */
+  readonly partitions = new Map<string, Partition>();
+  readonly partitionsById = new Map<number, Partition>();
+  readonly damaged = new Set<Partition>();
+  /** The partitions with trimmed records that await removal. */
+  readonly uncleaned = new Set<Partition>();
+  /** For ChangeTracking. */
+  readonly changedNames = new Set<string>();
+  /** The index is wrong, although its rows are intact. */
+  needsRebuild = false;
+  readonly #unsaved = new Set<Partition>();
+  readonly #storeRows: Rows<string, StoreRow>;
+  readonly #partitionRows: Rows<number, PartitionRow>;
+  readonly #retriedRows: Rows<number, Uint8Array>;
+
+  constructor(
+    row: StoreRow,
+    { tables, files, settings, kernel, tagKeyOf, compresses, areFilesHeld = () => false }: StateOptions,
+  ) {
+    this.row = row;
+    this.tables = tables;
+    this.settings = settings;
+    this.kernel = kernel;
+    this.tagKeyOf = tagKeyOf;
+    this.storage = new Blocks(files, settings, areFilesHeld, compresses);
+    this.documents = openDocuments(tables);
+    this.hints = new HintRows(tables);
+    this.#storeRows = namedRows(tables, 'store');
+    this.#partitionRows = new Rows(tables, PARTITION_ROWS, METADATA_SCOPES.partitions);
+    this.#retriedRows = new Rows(
+      tables,
+      { ...CONTENT_ROWS, table: TABLES.metadata },
+      METADATA_SCOPES.retried,
+    );
+    this.#load();
+  }
+
+  /** Creates the partition if necessary, and notes that it changes. */
+  change(name: string): Partition {
+    const partition =
+      this.partitions.get(name) ?? this.#add(this.row.nextPartition++, emptyPartitionRow(name));
+    this.changed(partition);
+    return partition;
+  }
+
+  changed(partition: Partition): void {
+    this.#unsaved.add(partition);
+    this.changedNames.add(partition.row.name);
+  }
+
+  addRetried(partition: Partition, claims: readonly AppendClaim[]): void {
+    if (claims.length === 0) return;
+    partition.setRetried(packAppendClaims([...unpackAppendClaims(partition.appends.retried), ...claims]));
+    this.#retriedRows.set(partition.id, partition.appends.retried);
+  }
+
+  /** For a discarded partition that has no other rows left. */
+  forget(partition: Partition): void {
+    this.partitionsById.delete(partition.id);
+    this.damaged.delete(partition);
+    this.#unsaved.delete(partition);
+    this.#partitionRows.delete(partition.id);
+    this.#retriedRows.delete(partition.id);
+  }
+
+  /** Takes all changes for a checkpoint. */
+  freeze(): FrozenRows {
+    this.storage.memtable.seal();
+    for (const { id, row } of this.#unsaved)
+      this.#partitionRows.set(id, { ...row, root: [...row.root], trimmedKeys: { ...row.trimmedKeys } });
+    this.#unsaved.clear();
+    this.#storeRows.set(STORE_ROW_KEY, { ...this.row });
+    return this.tables.freeze();
+  }
+
+  /** A checkpoint for a store that is opening, and has no blocks in memory. */
+  saveSync(cleared: readonly string[] = []): void {
+    const frozen = this.freeze();
+    this.tables.database.commitSync([...frozen.changes()], cleared);
+    frozen.end(true);
+  }
+
+  #load(): void {
+    for (const [id, row] of this.#partitionRows.entries(0)) this.#add(id, row);
+    for (const [id, retried] of this.#retriedRows.entries(0))
+      this.partitionsById.get(id)?.setRetried(retried);
+    const { table, values } = BLOCK_ROWS;
+    for (const { key, value } of this.tables.database.rows(table.copies[0])) {
+      const [owner, intact] = [this.partitionsById.get(scopeOf(key)), table.unseal(key, value)];
+      if (owner === undefined || intact === undefined) throw this.tables.corruption(table.copies[0]);
+      this.storage.register(owner, values.decode(intact));
+    }
+  }
+
+  #add(id: number, row: PartitionRow): Partition {
+    const partition = new Partition(id, row, this);
+    this.partitionsById.set(id, partition);
+    this.changedNames.add(row.name);
+    if (!row.isDiscarded) this.partitions.set(row.name, partition);
+    if (row.isDiscarded || row.cleanedTo < row.trimmedTo) this.uncleaned.add(partition);
+    return partition;
+  }
+}

@@ -1,0 +1,57 @@
+/** Divides the blocks of a checkpoint among files. */
+
+import type { Block } from '../blocks/block.js';
+import { type EncodedBlock, storedBytesOf } from '../encoding/block-encoding.js';
+import type { Partition } from '../index/partition.js';
+import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.js';
+
+export interface PendingBlock {
+  readonly partition: Partition;
+  readonly block: Readonly<Block>;
+}
+
+export type EncodedPending = PendingBlock & EncodedBlock;
+
+/** A partition with this share of a checkpoint gets files of its own, which a trim deletes without copying. */
+const OWN_FILE_SHARE = 1 / 8;
+
+export function placeBlocks(
+  blocks: readonly EncodedPending[],
+  { checkpointBytes }: EngineSettings,
+): EncodedPending[][] {
+  const byPartition = new Map<Partition, EncodedPending[]>();
+  for (const one of blocks) {
+    const own = byPartition.get(one.partition) ?? [];
+    byPartition.set(one.partition, own);
+    own.push(one);
+  }
+  const bytesOf = (own: readonly EncodedPending[]): number =>
+    own.reduce((sum, { format }) => sum + storedBytesOf(format), 0);
+  const isLarge = (own: readonly EncodedPending[]): boolean =>
+    bytesOf(own) >= OWN_FILE_SHARE * checkpointBytes;
+  const streams = [...byPartition.values()].filter(isLarge);
+  const shared = [...byPartition.values()].filter((own) => !isLarge(own)).flat();
+  // The reserve has to cover copying any one file.
+  return [...streams, shared].flatMap((stream) =>
+    inParts(stream, checkpointBytes / 2, ({ format }) => storedBytesOf(format)),
+  );
+}
+
+/** Cuts a list after each item that brings a part to `partSize`. */
+export function inParts<Item>(
+  items: readonly Item[],
+  partSize: number,
+  sizeOf: (item: Item) => number,
+): Item[][] {
+  const parts: Item[][] = [];
+  let size = partSize;
+  for (const item of items) {
+    if (size >= partSize) {
+      parts.push([]);
+      size = 0;
+    }
+    parts.at(-1)?.push(item);
+    size += sizeOf(item);
+  }
+  return parts;
+}

@@ -1,0 +1,47 @@
+/** Partition fingerprints, taken from the root digests. */
+
+import type { FingerprintSource } from '@mendlog/core';
+import { add48, RecentFingerprints, watermarkHash } from '../../formats/fingerprint.js';
+import type { Partition } from '../index/partition.js';
+
+export class RootFingerprints implements FingerprintSource {
+  readonly #partitions: () => ReadonlyMap<string, Partition>;
+  readonly #recent = new RecentFingerprints();
+  /** Watermarks change far less often than records. */
+  readonly #hashed = new WeakMap<Partition, Parameters<typeof watermarkHash>[0] & { hash: number }>();
+
+  constructor(partitions: () => ReadonlyMap<string, Partition>) {
+    this.#partitions = partitions;
+  }
+
+  committed(partitions: readonly Partition[]): void {
+    for (const partition of partitions) this.#recent.add(this.#of(partition) ?? 0);
+  }
+
+  current(name: string): number | undefined {
+    const partition = this.#partitions().get(name);
+    return partition === undefined ? 0 : this.#of(partition);
+  }
+
+  unknown(fingerprints: Iterable<number>): Set<number> {
+    const unknown = this.#recent.unknown(fingerprints);
+    if (unknown.size > 0)
+      for (const partition of this.#partitions().values()) unknown.delete(this.#of(partition) ?? 0);
+    return unknown;
+  }
+
+  #of(partition: Partition): number | undefined {
+    const { row, retriedTag } = partition;
+    const { name, root, trimmedTo, cleanedTo, purgedTo } = row;
+    if (cleanedTo < trimmedTo) return undefined;
+    const sum = root[0] + (root[1] & 0xffff) * 2 ** 32;
+    if (trimmedTo === 0 && purgedTo === 0) return sum;
+    let hashed = this.#hashed.get(partition);
+    if (hashed?.trimmedTo !== trimmedTo || hashed.purgedTo !== purgedTo || hashed.retriedTag !== retriedTag) {
+      const watermarks = { name, trimmedTo, purgedTo, retriedTag };
+      hashed = { ...watermarks, hash: watermarkHash(watermarks) };
+      this.#hashed.set(partition, hashed);
+    }
+    return add48(sum, hashed.hash);
+  }
+}

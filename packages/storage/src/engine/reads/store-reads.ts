@@ -1,0 +1,261 @@
+/** The read-only half of the storage port. See Store for each method. */
+
+import {
+  type AgreedRow,
+  type ArrivalCursor,
+  type CompressedRange,
+  type IndexRange,
+  itemsOf,
+  type KeyHoldings,
+  type KeyRange,
+  type KeyState,
+  LIMITS,
+  type Listing,
+  type PackedGroup,
+  type Page,
+  type PartitionSummary,
+  packIndexedRows,
+  packItems,
+  packKeyStates,
+  type RangeScan,
+  type RecordArrivals,
+  type RecordId,
+  type RecordKey,
+  type RequiredTokens,
+  rangeOfCounters,
+  type SegmentTotals,
+  type StoredHintBatch,
+  type TailPage,
+  type TailRange,
+  type TimeRanges,
+  type TimeWindow,
+  type TombstoneTotals,
+  unpackKeyStates,
+  type Version,
+  type VersionRange,
+} from '@mendlog/core';
+import type { CatalogSlot } from '@mendlog/core/cluster';
+import type { Job, VoteNote } from '@mendlog/core/repair';
+import { arrivalAt, cursorAt } from '../blocks/positions.js';
+import { copyFrame, copyFrames } from '../encoding/frames.js';
+import { digestOf, emptySum, SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.js';
+import { allValues, rowName } from '../index/metadata.js';
+import type { Partition } from '../index/partition.js';
+import { findRecord } from '../index/records.js';
+import type { StoreState } from '../index/store-state.js';
+import type { DocumentKind, StoreCounters } from '../journal/commands.js';
+import { digestRows, oldestSegments, rangesOfTime } from './digest-reads.js';
+import { type DumpedBlock, dumpBlocks } from './dump.js';
+import { ABSENT_KEY, listPutKeys, readKey } from './key-reads.js';
+import { arrivalsWithin, countTombstones, framesOfVersions, framesWithin, listRange } from './range-reads.js';
+import { rangesWithin, SearchReads } from './search-reads.js';
+import { readTail } from './tail-reads.js';
+
+const EMPTY_LISTING: Listing = { entries: new Uint8Array(0), truncated: false, trimmedTo: 0, head: 0 };
+export const VOTE_NOTE = 'vote';
+
+export abstract class StoreReads {
+  abstract readonly storeId: string;
+  /** Throws if the tables cannot be read. */
+  protected abstract readonly state: StoreState;
+  /** The same without that check, for what is held in memory. */
+  protected abstract readonly lastState: StoreState;
+  #search: { readonly state: StoreState; readonly reads: SearchReads } | undefined;
+
+  head(name: string): number {
+    return this.lastState.partitions.get(name)?.row.head ?? 0;
+  }
+
+  trimmedTo(name: string): number {
+    return this.lastState.partitions.get(name)?.row.trimmedTo ?? 0;
+  }
+
+  purgedTo(name: string): number {
+    return this.lastState.partitions.get(name)?.row.purgedTo ?? 0;
+  }
+
+  retriedAppends(name: string): Uint8Array {
+    return this.lastState.partitions.get(name)?.appends.retried ?? new Uint8Array(0);
+  }
+
+  partitions(): PartitionSummary[] {
+    return Array.from(this.lastState.partitions.values(), (partition) => this.#summaryOf(partition));
+  }
+
+  summary(name: string): PartitionSummary | undefined {
+    const partition = this.lastState.partitions.get(name);
+    return partition && this.#summaryOf(partition);
+  }
+
+  read(name: string, { counter, origin }: RecordId): Uint8Array[] {
+    if (origin !== undefined) return this.readVersions(name, [{ counter, origin }], 1);
+    return [
+      ...this.readRange(name, rangeOfCounters({ from: counter, to: counter }), LIMITS.messageBytesMax).frames,
+    ];
+  }
+
+  readVersions(name: string, versions: readonly Version[], bytesMax: number): Uint8Array[] {
+    const partition = this.state.partitions.get(name);
+    return partition === undefined ? [] : framesOfVersions(partition, versions, bytesMax);
+  }
+
+  readRange(name: string, range: VersionRange, bytesMax: number): Page {
+    const partition = this.state.partitions.get(name);
+    const { frames = [], next } = (partition && framesWithin(partition, range, bytesMax)) ?? {};
+    return { frames: copyFrames(frames), truncated: next !== undefined };
+  }
+
+  scanRange(name: string, range: VersionRange, bytesMax: number): RangeScan | undefined {
+    const partition = this.state.partitions.get(name);
+    const { frames = [], next, hasCorrupt } = (partition && framesWithin(partition, range, bytesMax)) ?? {};
+    return hasCorrupt === true ? undefined : { frames: packItems(name, frames), next };
+  }
+
+  compressedRanges(name: string, row: AgreedRow, tokens: RequiredTokens): CompressedRange[] {
+    const partition = this.state.partitions.get(name);
+    if (this.#search?.state !== this.state)
+      this.#search = { state: this.state, reads: new SearchReads(this.state.settings.cacheBytes) };
+    return partition === undefined ? [] : this.#search.reads.ranges(partition, row, tokens);
+  }
+
+  compressedWithin(name: string, counters: IndexRange, tokens: RequiredTokens): CompressedRange[] {
+    const partition = this.state.partitions.get(name);
+    return partition === undefined ? [] : rangesWithin(partition, counters, tokens);
+  }
+
+  list(name: string, range: VersionRange): Listing {
+    const partition = this.state.partitions.get(name);
+    return partition === undefined ? EMPTY_LISTING : listRange(partition, range);
+  }
+
+  arrivalsOf(name: string, range: VersionRange): RecordArrivals {
+    const partition = this.state.partitions.get(name);
+    return partition === undefined ? { arrivals: [], next: undefined } : arrivalsWithin(partition, range);
+  }
+
+  oldestSegments(name: string, limit: number): Iterable<SegmentTotals> {
+    const partition = this.state.partitions.get(name);
+    return partition === undefined ? [] : oldestSegments(partition, limit);
+  }
+
+  tombstones(name: string, range: VersionRange): TombstoneTotals {
+    const partition = this.state.partitions.get(name);
+    return partition === undefined
+      ? { records: 0, bytes: 0, next: undefined }
+      : countTombstones(partition, range);
+  }
+
+  timeRanges(name: string, time: TimeWindow, options: { from: number; limit: number }): TimeRanges {
+    const partition = this.state.partitions.get(name);
+    return partition === undefined ? { ranges: [], next: undefined } : rangesOfTime(partition, time, options);
+  }
+
+  rows(name: string, level: number, ranges: readonly IndexRange[]): Uint8Array {
+    const partition = this.state.partitions.get(name);
+    return packIndexedRows(partition === undefined ? new Map() : digestRows(partition, level, ranges));
+  }
+
+  keyHoldings(groups: readonly PackedGroup[], bytesMax: number): KeyHoldings {
+    const states: KeyState[] = [];
+    const frames: (Uint8Array | undefined)[] = [];
+    let bytes = 0;
+    for (const group of groups) {
+      const partition = this.state.partitions.get(group.partition);
+      for (const key of itemsOf(group)) {
+        const { state, frame } =
+          partition === undefined ? ABSENT_KEY : readKey(partition, key, bytes < bytesMax);
+        states.push(state);
+        if (bytesMax > 0) frames.push(frame && bytes < bytesMax ? copyFrame(frame) : undefined);
+        bytes += frame?.length ?? 0;
+      }
+    }
+    return { states: packKeyStates(states), frames };
+  }
+
+  readKeys(name: string, keys: readonly RecordKey[], bytesMax: number): Uint8Array[] {
+    return this.keyHoldings([packItems(name, keys)], bytesMax).frames.filter((frame) => frame !== undefined);
+  }
+
+  keyStates(name: string, keys: readonly RecordKey[]): KeyState[] {
+    return unpackKeyStates(this.keyHoldings([packItems(name, keys)], 0).states, keys.length);
+  }
+
+  listKeys(name: string, range: KeyRange): RecordKey[] {
+    const partition = this.state.partitions.get(name);
+    return partition === undefined ? [] : listPutKeys(partition, range);
+  }
+
+  tail(range: TailRange): TailPage {
+    return readTail(this.state, this.storeId, range);
+  }
+
+  arrivalEnd(): ArrivalCursor {
+    return cursorAt(this.storeId, this.lastState.row.lastPosition);
+  }
+
+  hintTargets(): string[] {
+    return this.lastState.hints.targets();
+  }
+
+  hints(options: { target?: string; after?: number; limit: number }): StoredHintBatch[] {
+    return this.lastState.hints.read(options);
+  }
+
+  jobs(): Job[] {
+    return allValues(this.lastState.documents.jobs);
+  }
+
+  catalog(): CatalogSlot[] {
+    return allValues(this.lastState.documents.catalog);
+  }
+
+  voteNote(): VoteNote | undefined {
+    return this.lastState.documents.votes.get(VOTE_NOTE);
+  }
+
+  document<Value>(kind: DocumentKind, name: string): Value | undefined {
+    return this.lastState.documents[kind].get(rowName(name)) as Value | undefined;
+  }
+
+  get counters(): StoreCounters {
+    const { nextPosition, changes, nextHint, partitionChangedMs } = this.lastState.row;
+    return { lastArrival: arrivalAt(nextPosition - 1), changes, nextHint, partitionChangedMs };
+  }
+
+  /** Records up to here were stored or rejected. */
+  get lastTakenPosition(): number {
+    return this.lastState.row.nextPosition - 1;
+  }
+
+  isPlaceholder(name: string, version: Version): boolean {
+    const partition = this.state.partitions.get(name);
+    return partition !== undefined && findRecord(partition, version)?.run.placeholder !== undefined;
+  }
+
+  get isEmpty(): boolean {
+    return this.lastState.partitionsById.size === 0;
+  }
+
+  get storedBytes(): Readonly<Record<string, number>> {
+    const { compressed, uncompressed } = this.lastState.storage.storedBytes;
+    return { compressed, uncompressed: uncompressed + this.indexLagBytes };
+  }
+
+  /** Bytes that only the journal has on disk. */
+  get indexLagBytes(): number {
+    return this.lastState.storage.memtable.bytes;
+  }
+
+  /** All live records, a block at a time. It must be consumed in one turn of the event loop. */
+  dump(): Iterable<DumpedBlock> {
+    return dumpBlocks(this.state);
+  }
+
+  #summaryOf({ row, retriedTag: retried }: Partition): PartitionSummary {
+    const { name: partition, head, trimmedTo, cleanedTo, purgedTo } = row;
+    const fencedTo = this.lastState.row.storeId === this.storeId ? row.fencedTo : purgedTo;
+    const sum = trimmedTo >= head ? emptySum() : row.root;
+    const [records, bytes, root] = [sum[SUM_RECORDS], sum[SUM_BYTES], digestOf(sum)];
+    return { partition, records, bytes, head, trimmedTo, cleanedTo, fencedTo, purgedTo, root, retried };
+  }
+}

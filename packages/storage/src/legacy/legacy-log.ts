@@ -1,0 +1,156 @@
+/** Reads the log of store formats 8 to 10, without changing it. */
+
+import { randomUUID } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { MembershipNote } from '@mendlog/core';
+import { codeOf, type DigestKernel, MendlogError, messageOf, type StoredHintBatch } from '@mendlog/core';
+import type { KnownLayout } from '@mendlog/core/cluster';
+import type { RootDatabase } from 'lmdb';
+import { CHECKED_FORMAT, OLDEST_FORMAT, type StoreMeta } from '../data-dir/meta-file.js';
+import { ORDINALS } from '../engine/blocks/positions.js';
+import type { StoreIdentity } from '../engine/index/store-state.js';
+import { openLmdb } from '../lmdb/open-lmdb.js';
+import { makeLmdbFileSafe } from '../lmdb/validate-file.js';
+import { hasPeersIn } from '../store/store-identity.js';
+import { readJournal } from './journal-batch.js';
+import {
+  type BinaryTable,
+  binaryTable,
+  LEGACY_SCHEMA,
+  LegacyMetadata,
+  readableRows,
+  storedRowCount,
+} from './legacy-tables.js';
+import { type Checksum, decodeEntry, type EntryRecord, logChecksum, numberKey } from './log-entry.js';
+import { PACK_SLOTS } from './pack-block.js';
+import { type Pack, readPack } from './packs.js';
+import { hintOf } from './stored-hint.js';
+
+export class LegacyLog {
+  readonly metadata: LegacyMetadata;
+  readonly identity: StoreIdentity;
+  /** The journal may have lost acknowledged entries. */
+  readonly hasLoss: boolean;
+  readonly lastArrival: number;
+  /** Differs once an earlier release has written to the log again. */
+  readonly revision: string;
+  readonly #root: RootDatabase;
+  readonly #checksum: Checksum;
+  readonly #entries: BinaryTable | undefined;
+  readonly #packs: BinaryTable | undefined;
+  readonly #journaled: ReadonlyMap<number, Uint8Array>;
+
+  /** Throws LOG_DAMAGED only for recognized corruption. */
+  static open(path: string, meta: StoreMeta, kernel: DigestKernel): LegacyLog {
+    let root: RootDatabase | undefined;
+    try {
+      makeLmdbFileSafe(path, LEGACY_SCHEMA);
+      root = openLmdb(path, { readOnly: true });
+      const journal = join(path, 'journal');
+      return new LegacyLog(root, {
+        meta,
+        kernel,
+        journal: existsSync(journal) ? readFileSync(journal) : Buffer.alloc(0),
+      });
+    } catch (cause) {
+      void root?.close();
+      if (codeOf(cause) !== 'MALFORMED') throw cause;
+      throw new MendlogError('LOG_DAMAGED', `the log in ${path} is damaged: ${messageOf(cause)}`, { cause });
+    }
+  }
+
+  private constructor(
+    root: RootDatabase,
+    { meta, kernel, journal }: { meta: StoreMeta; kernel: DigestKernel; journal: Buffer },
+  ) {
+    const metadata = new LegacyMetadata(root);
+    const texts = metadata.rows<string>('meta');
+    this.#root = root;
+    this.metadata = metadata;
+    this.identity = {
+      logId: texts.get('id') ?? randomUUID(),
+      nodeId: texts.get('node'),
+      secretCheck: texts.get('secret check'),
+    };
+    this.#checksum = logChecksum(kernel, this.identity.logId);
+    this.#entries = binaryTable(root, 'entries');
+    this.#packs = binaryTable(root, 'packs');
+    const facts = {
+      start: metadata.number('journal start'),
+      end: metadata.number('journal end'),
+      // Format 9 is format 8 with a journal.
+      isExpected: meta.format === CHECKED_FORMAT ? meta.hasJournal === true : meta.format > OLDEST_FORMAT,
+      hasPeers: hasPeersIn(
+        metadata.rows<MembershipNote>('layout').get('membership'),
+        metadata.rows<KnownLayout>('layout').get('layout'),
+      ),
+    };
+    const { entries, hasLoss } = readJournal(journal, facts, this.#checksum);
+    this.#journaled = entries;
+    this.hasLoss = hasLoss;
+    // A corrupt key must not push the positions out of range.
+    const [last] =
+      this.#entries
+        ?.getKeys({ reverse: true })
+        .map(numberOfKey)
+        .filter((arrival) => isArrival(arrival) && this.entry(arrival) !== undefined) ?? [];
+    this.lastArrival = Math.max(
+      last ?? 0,
+      metadata.number('last arrival'),
+      metadata.number('packed to'),
+      ...entries.keys(),
+    );
+    this.revision = `${Reflect.get(root.getStats(), 'lastTxnId')} ${this.lastArrival}`;
+  }
+
+  /** The arrival numbers of the entries that are not in a pack. They may be corrupt. */
+  *entryArrivals(): Generator<number> {
+    yield* this.#entries?.getKeys().map(numberOfKey) ?? [];
+    yield* this.#journaled.keys();
+  }
+
+  /** Undefined if it is missing, corrupt or in a pack. */
+  entry(arrival: number): EntryRecord[] | undefined {
+    if (!isArrival(arrival)) return undefined;
+    const bytes = this.#journaled.get(arrival) ?? this.#entries?.getBinary(numberKey(arrival));
+    return bytes && decodeEntry(bytes, arrival, this.#checksum);
+  }
+
+  packNumbers(): Set<number> {
+    return new Set(
+      this.#packs
+        ?.getKeys()
+        .map(numberOfKey)
+        .filter((number) => number * PACK_SLOTS <= this.lastArrival),
+    );
+  }
+
+  pack(number: number): Pack | undefined {
+    return this.#packs && readPack(this.#packs, number, this.#checksum);
+  }
+
+  /** A hint whose key is corrupt gets an empty target and sequence 0. */
+  *hints(): Generator<StoredHintBatch> {
+    let left = storedRowCount(this.#root, 'hints');
+    for (const { key, value } of readableRows(this.#root, 'hints')) {
+      const [target, sequence] = Array.isArray(key) ? key : [];
+      if (typeof target !== 'string' || typeof sequence !== 'number' || !isArrival(sequence)) continue;
+      left--;
+      yield hintOf([target, sequence], value, this.#checksum);
+    }
+    if (left > 0) yield hintOf(['', 0], Buffer.of(0), this.#checksum);
+  }
+
+  close(): Promise<void> {
+    return this.#root.close();
+  }
+}
+
+function numberOfKey(key: Buffer): number {
+  return key.length < 8 ? Number.POSITIVE_INFINITY : Number(key.readBigUInt64BE());
+}
+
+function isArrival(number: number): boolean {
+  return number > 0 && Number.isInteger(number) && Number.isSafeInteger(2 * number * ORDINALS);
+}

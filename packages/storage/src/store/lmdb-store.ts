@@ -1,0 +1,199 @@
+/** The store of a data directory: the engine on real files, with the directory's lock, identity and backups. */
+
+import { join } from 'node:path';
+import type { DiskTrouble, MembershipNote } from '@mendlog/core';
+import { type ApplyResult, MendlogError } from '@mendlog/core';
+import type { KnownLayout } from '@mendlog/core/cluster';
+import { type BackupOptions, type BackupSource, backUpStore } from '../backup/create-backup.js';
+import type { BackupManifest } from '../backup/manifest.js';
+import { type DataDirLock, lockDataDir } from '../data-dir/data-dir-lock.js';
+import { chownToDirOwner } from '../data-dir/dir-owner.js';
+import { dataDirError, makeDataDir } from '../data-dir/make-data-dir.js';
+import { STORE_FORMAT } from '../data-dir/meta-file.js';
+import { discardNextLog } from '../data-dir/next-log.js';
+import type { OpenMeta } from '../data-dir/open-meta.js';
+import { BlockStore } from '../engine/block-store.js';
+import { JOURNAL_FILES } from '../engine/journal/recover-journal.js';
+import { DiskWatch } from '../system/disk-watch.js';
+import { type IntegrityReport, reportOf } from './integrity-report.js';
+import { confirmIdentity, hasPeersIn, openMeta, recordIdentity, setJournalAside } from './store-identity.js';
+import { StoreLineage } from './store-lineage.js';
+import type { LmdbStoreOptions } from './store-options.js';
+import { type SystemPorts, withSystemPorts } from './system-ports.js';
+
+/** Receives LOG_DAMAGED while the directory is locked, and must clear the way for an empty store. */
+export type ReplaceStore = (damage: MendlogError) => void;
+
+interface StoreParts {
+  readonly lock: DataDirLock;
+  readonly meta: OpenMeta;
+  readonly watch: DiskWatch;
+  readonly ports: SystemPorts;
+}
+
+export class LmdbStore extends BlockStore {
+  readonly lineage: StoreLineage;
+  readonly #options: LmdbStoreOptions;
+  readonly #parts: StoreParts;
+  readonly #backups: Set<Promise<unknown>>;
+  readonly #closing = new AbortController();
+  #closed: Promise<void> | undefined;
+
+  /** Opens a directory that is new or has the current format. Throws LOG_DAMAGED only for recognized corruption. */
+  static open(options: LmdbStoreOptions, replace?: ReplaceStore): LmdbStore {
+    const { dataDir, nodeId, address } = options;
+    makeDataDir(dataDir);
+    let lock: DataDirLock | undefined;
+    try {
+      lock = lockDataDir(dataDir, { node: nodeId, address });
+      return LmdbStore.openLocked(options, lock, replace);
+    } catch (cause) {
+      lock?.release();
+      throw dataDirError(dataDir, cause);
+    }
+  }
+
+  /** Closing the store releases the lock. */
+  static openLocked(given: LmdbStoreOptions, lock: DataDirLock, replace?: ReplaceStore): LmdbStore {
+    const { dataDir } = given;
+    try {
+      const meta = openMeta(given);
+      if (meta.current.format !== STORE_FORMAT || meta.current.switchingTo !== undefined)
+        throw new MendlogError('FORMAT_UNKNOWN', `${dataDir} has to be migrated first`);
+      // What an interrupted downgrade has left.
+      discardNextLog(dataDir);
+      const options = { compresses: meta.current.isUncompressed !== true, ...given };
+      const watch = new DiskWatch(options.onDiskTrouble);
+      return withSystemPorts(
+        join(dataDir, 'log'),
+        { ...options, watch },
+        (ports) => new LmdbStore(options, { lock, meta, watch, ports }),
+      );
+    } catch (cause) {
+      if (replace === undefined || !(cause instanceof MendlogError) || cause.code !== 'LOG_DAMAGED')
+        throw cause;
+      replace(cause);
+      return LmdbStore.openLocked(given, lock);
+    }
+  }
+
+  private constructor(options: LmdbStoreOptions, parts: StoreParts) {
+    const { dataDir, onDamage = () => {}, onFailure = () => {} } = options;
+    const { meta, watch, ports } = parts;
+    const backups = new Set<Promise<unknown>>();
+    super({
+      ...ports,
+      watch,
+      storeId: () => meta.current.storeId,
+      identify: (stored) => confirmIdentity(meta, stored, options),
+      onIdentified: (identity) => recordIdentity(meta, identity, options),
+      areFilesHeld: () => backups.size > 0,
+      hasPeers: meta.current.hasPeers === true,
+      onLoss(what) {
+        meta.renewStoreId();
+        setJournalAside(dataDir, JOURNAL_FILES);
+        onDamage(what);
+      },
+      onRepair: onDamage,
+      onFailure,
+    });
+    this.#options = options;
+    this.#parts = parts;
+    this.#backups = backups;
+    this.lineage = new StoreLineage(this, meta);
+    this.#notePeers();
+    chownToDirOwner(dataDir);
+  }
+
+  /** A node must not serve before this resolves. */
+  ready(): Promise<void> {
+    return this.lineage.begun;
+  }
+
+  override apply(...given: Parameters<BlockStore['apply']>): Promise<ApplyResult> {
+    if (this.#closed === undefined) this.lineage.markHasData();
+    return super.apply(...given);
+  }
+
+  /** Why the disk rejects writes, or undefined if it accepts them. */
+  get diskTrouble(): DiskTrouble | undefined {
+    return this.#parts.watch.trouble;
+  }
+
+  /** The cluster layout that the records were placed by; undefined for data from earlier releases. */
+  layout(): KnownLayout | undefined {
+    return this.document('notes', 'layout');
+  }
+
+  async putLayout(layout: KnownLayout): Promise<void> {
+    await this.putDocuments('notes', [['layout', layout]]);
+    this.#notePeers();
+  }
+
+  membership(): MembershipNote | undefined {
+    return this.document('notes', 'membership');
+  }
+
+  async putMembership(note: MembershipNote): Promise<void> {
+    await this.putDocuments('notes', [['membership', note]]);
+    if (note.membership !== undefined) this.lineage.markHasEpochs();
+    this.#notePeers();
+  }
+
+  /** Runs a whole scrub, yielding to the event loop between its steps. */
+  async verify(
+    options: { signal?: AbortSignal; onProgress?: (records: number) => void } = {},
+  ): Promise<IntegrityReport> {
+    await this.cleaned();
+    const report = await reportOf(this.checkSteps(), options);
+    // A corrupt index is being rebuilt.
+    await this.cleaned();
+    return { ...report, bytes: this.partitions().reduce((sum, { bytes }) => sum + bytes, 0) };
+  }
+
+  /**
+   * Takes an online backup into an empty or missing directory. It contains every write acknowledged so far,
+   * and possibly some concurrent ones. Rejects with BAD_CONFIG, DISK_FULL, LOG_DAMAGED or CLOSED, leaving no
+   * files behind. See docs/backup.md.
+   */
+  async backup(folder: string, options: BackupOptions = {}): Promise<BackupManifest> {
+    const { dataDir, nodeId, kernel, secret, compresses = true } = this.#options;
+    const { meta, ports } = this.#parts;
+    const signal = AbortSignal.any([this.#closing.signal, options.signal ?? []].flat());
+    signal.throwIfAborted();
+    const source: BackupSource = {
+      ...meta.current,
+      dataDir,
+      logId: meta.current.logId ?? '',
+      complete: this.voteNote()?.storeId === this.storeId,
+      changes: this.counters.changes,
+      copyDatabase: (to) => ports.database.copyTo(to, signal),
+      openCopy: (onDamage) =>
+        LmdbStore.open({ dataDir: folder, nodeId, kernel, secret, compresses, onDamage }),
+    };
+    const backup = this.checkpoint()
+      .catch(() => {})
+      .then(() => backUpStore(source, folder, { ...options, signal }));
+    this.#backups.add(backup);
+    return await backup.finally(() => this.#backups.delete(backup));
+  }
+
+  override close(): Promise<void> {
+    this.#closed ??= this.#close();
+    return this.#closed;
+  }
+
+  async #close(): Promise<void> {
+    this.#closing.abort(new MendlogError('CLOSED', 'the store is closed'));
+    if (this.#backups.size > 0) await Promise.allSettled(this.#backups);
+    await super.close();
+    this.lineage.close();
+    chownToDirOwner(this.#options.dataDir);
+    this.#parts.watch.close();
+    this.#parts.lock.release();
+  }
+
+  #notePeers(): void {
+    this.lineage.markHasPeers(hasPeersIn(this.membership(), this.layout()));
+  }
+}

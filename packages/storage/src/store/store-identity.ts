@@ -1,0 +1,83 @@
+/** Checks that meta.json, the log and the options all describe the same store. */
+
+import { randomUUID } from 'node:crypto';
+import { copyFileSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { MembershipNote } from '@mendlog/core';
+import type { KnownLayout } from '@mendlog/core/cluster';
+import { flushNames } from '../data-dir/durable-file.js';
+import {
+  checkLogIsSame,
+  checkLogIsThere,
+  checkNode,
+  checkSecret,
+  ensureMeta,
+} from '../data-dir/meta-file.js';
+import { OpenMeta } from '../data-dir/open-meta.js';
+import { copySealedSecret } from '../data-dir/stored-secret.js';
+import type { StoreIdentity } from '../engine/index/store-state.js';
+import type { LmdbStoreOptions } from './store-options.js';
+
+/** Creates meta.json in a new directory. Throws FORMAT_UNKNOWN, BAD_CONFIG or LOG_DAMAGED. */
+export function openMeta(options: LmdbStoreOptions): OpenMeta {
+  const { dataDir, nodeId } = options;
+  const found = ensureMeta(dataDir, nodeId);
+  checkSecret(dataDir, found.secretCheck, options);
+  checkLogIsThere(dataDir, found);
+  return new OpenMeta(dataDir, found);
+}
+
+/** Returns the identity for the log to keep. Throws BAD_CONFIG or LOG_DAMAGED. */
+export function confirmIdentity(
+  meta: OpenMeta,
+  stored: StoreIdentity | undefined,
+  options: LmdbStoreOptions,
+): StoreIdentity {
+  const { dataDir, nodeId } = options;
+  checkLogIsSame(dataDir, meta.current, stored?.logId);
+  if (meta.current.isRewritten === true)
+    meta.update({ nodeId: stored?.nodeId ?? nodeId, isRewritten: undefined });
+  checkNode(dataDir, meta.current, nodeId);
+  return {
+    logId: stored?.logId ?? randomUUID(),
+    nodeId,
+    secretCheck: checkSecret(dataDir, stored?.secretCheck, options),
+  };
+}
+
+/** Completes meta.json once the log is durable, and before any acknowledgement. */
+export function recordIdentity(
+  meta: OpenMeta,
+  { logId, secretCheck }: StoreIdentity,
+  options: LmdbStoreOptions,
+): void {
+  const found = meta.current;
+  const { dataDir, sealedSecret = found.sealedSecret ?? [], compresses } = options;
+  const fields = {
+    logId,
+    secretCheck,
+    sealedSecret: sealedSecret.length === 0 ? undefined : sealedSecret,
+    isUncompressed: compresses === false || undefined,
+  };
+  if (found.logId === undefined) flushNames(join(dataDir, 'log'));
+  // A full disk must not keep an unchanged store from opening.
+  if (JSON.stringify({ ...found, ...fields }) !== JSON.stringify(found)) meta.update(fields);
+  copySealedSecret(dataDir, meta.current);
+  if (options.recover === true) meta.renewStoreId();
+}
+
+export function hasPeersIn(membership: MembershipNote | undefined, layout: KnownLayout | undefined): boolean {
+  return (membership?.membership?.roster.members ?? layout?.nodes ?? []).length > 1;
+}
+
+/** Keeps the journal for inspection, if the disk has room. */
+export function setJournalAside(dataDir: string, names: readonly string[]): void {
+  for (const name of names) {
+    try {
+      mkdirSync(join(dataDir, 'set-aside'), { recursive: true });
+      copyFileSync(join(dataDir, 'log', name), join(dataDir, 'set-aside', name));
+    } catch {
+      // It may be missing. Nothing depends on the copy.
+    }
+  }
+}

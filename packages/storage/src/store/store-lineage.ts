@@ -1,0 +1,144 @@
+/** The identity and history of a store: its ID, its cluster, its runs, and the positions of its peers. */
+
+import { randomBytes } from 'node:crypto';
+import type { Lineage } from '@mendlog/core';
+import {
+  type ClusterIdentity,
+  hasPassed,
+  RUNS_MAX,
+  type SeenPositions,
+  type StorePosition,
+  type StoreRun,
+} from '@mendlog/core/repair';
+import type { StoreMeta } from '../data-dir/meta-file.js';
+import type { OpenMeta } from '../data-dir/open-meta.js';
+import type { BlockStore } from '../engine/block-store.js';
+
+export class StoreLineage implements Lineage {
+  readonly isReopened: boolean;
+  /** Resolves when the new run is stored, or cannot be. */
+  readonly begun: Promise<void>;
+  readonly #store: BlockStore;
+  readonly #meta: OpenMeta;
+  #runs: readonly StoreRun[];
+
+  /** Begins a run. */
+  constructor(store: BlockStore, meta: OpenMeta) {
+    this.#store = store;
+    this.#meta = meta;
+    this.#runs = store.document('history', 'runs') ?? [];
+    this.isReopened = this.#runs.length > 0;
+    const runs = [...this.#runs, { id: randomBytes(6).toString('hex'), start: this.number }].slice(-RUNS_MAX);
+    this.begun = store.putDocuments('history', [['runs', runs]]).then(
+      () => {
+        this.#runs = runs;
+      },
+      // A store on a full or failing disk must open for reads and trims. It continues its previous run.
+      () => {},
+    );
+  }
+
+  get storeId(): string {
+    return this.#meta.current.storeId;
+  }
+
+  /** Advances with every flushed change. */
+  get number(): number {
+    return this.#store.counters.changes;
+  }
+
+  get position(): Pick<StorePosition, 'run' | 'number'> | undefined {
+    const run = this.#runs.at(-1);
+    return run && { run: run.id, number: this.number };
+  }
+
+  hasPassed(position: StorePosition): boolean {
+    return hasPassed(this.#runs, this.number, position);
+  }
+
+  renew(): void {
+    this.#meta.renewStoreId();
+  }
+
+  get hasData(): boolean {
+    return !this.#store.isEmpty || this.#meta.current.hasData === true;
+  }
+
+  markHasData(): void {
+    if (this.#meta.current.hasData !== true) this.#note({ hasData: true });
+  }
+
+  markHasEpochs(): void {
+    if (this.#meta.current.hasEpochs !== true) this.#note({ hasEpochs: true });
+  }
+
+  markHasPeers(hasPeers: boolean): void {
+    if ((this.#meta.current.hasPeers ?? false) !== hasPeers) this.#note({ hasPeers });
+  }
+
+  get isRenewed(): boolean {
+    return this.#meta.current.isRenewed === true;
+  }
+
+  get partitionChangedMs(): number {
+    return this.#store.counters.partitionChangedMs;
+  }
+
+  get cluster(): ClusterIdentity | undefined {
+    return this.#meta.current.cluster;
+  }
+
+  putCluster(cluster: ClusterIdentity): void {
+    this.#meta.update({ cluster });
+  }
+
+  get backupMs(): number | undefined {
+    return this.#meta.current.restoredFrom?.madeAtMs;
+  }
+
+  get recoveryOrigins(): readonly string[] {
+    return this.#meta.current.recoveryOrigins ?? [];
+  }
+
+  addRecoveryOrigin(origin: string): void {
+    this.#note({ recoveryOrigins: [...this.recoveryOrigins, origin].slice(-RUNS_MAX) });
+  }
+
+  endRecovery(): void {
+    this.#note({ restoredFrom: undefined, recoveryOrigins: undefined });
+  }
+
+  get importedInto(): readonly string[] {
+    return this.#meta.current.importedInto ?? [];
+  }
+
+  /** Flushed on return. */
+  noteImport(partition: string): void {
+    this.#meta.update({ importedInto: [...new Set([...this.importedInto, partition])] });
+  }
+
+  forgetImport(partition: string): void {
+    const left = this.importedInto.filter((other) => other !== partition);
+    this.#note({ importedInto: left.length > 0 ? left : undefined });
+  }
+
+  close(): void {
+    if (this.hasData) this.markHasData();
+  }
+
+  #note(fields: Partial<StoreMeta>): void {
+    try {
+      this.#meta.update(fields);
+    } catch {
+      // A full disk must not stop the node. The fields stay in memory, and are written with the next change.
+    }
+  }
+
+  seenPositions(): SeenPositions | undefined {
+    return this.#store.document('history', 'peers');
+  }
+
+  putSeenPositions(seen: SeenPositions): Promise<void> {
+    return this.#store.putDocuments('history', [['peers', seen]]);
+  }
+}

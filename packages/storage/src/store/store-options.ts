@@ -1,0 +1,27 @@
+/** Options for LmdbStore. */
+
+import type { DigestKernel, DiskTrouble } from '@mendlog/core';
+import type { EngineSettings } from '../engine/settings/checkpoint-and-block-sizes.js';
+
+export interface LmdbStoreOptions {
+  readonly dataDir: string;
+  readonly nodeId: string;
+  readonly kernel: DigestKernel;
+  /** Keys the record hashes. */
+  readonly secret: Uint8Array;
+  /** Replaces the sealed copies of that secret in meta.json. By default they stay as they are. */
+  readonly sealedSecret?: readonly string[] | undefined;
+  /** The node's listen address, shown to any process that finds the data directory locked. */
+  readonly address?: string | undefined;
+  /** Whether new blocks are compressed. Defaults to what the directory was last opened with, or else true. */
+  readonly compresses?: boolean;
+  readonly settings?: Partial<EngineSettings>;
+  /** Called with a description of any corruption found while the store opens. */
+  readonly onDamage?: (what: string) => void;
+  /** Called when the disk starts rejecting writes, and with undefined when it recovers. */
+  readonly onDiskTrouble?: (trouble: DiskTrouble | undefined) => void;
+  /** Called when background work fails. Nothing is lost, and it is retried. */
+  readonly onFailure?: (cause: unknown) => void;
+  /** Takes a new store id. migrateStore() also replaces a meta.json that is missing or corrupt. */
+  readonly recover?: boolean | undefined;
+}

@@ -1,0 +1,55 @@
+/** The engine's ports on a real directory. */
+
+import { mkdirSync, statfsSync } from 'node:fs';
+import { partitionKey } from '@mendlog/merkle';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { compressionThread } from '../compression/compression-thread.js';
+import { settingsForDisk } from '../engine/settings/checkpoint-and-block-sizes.js';
+import type { BlockStoreOptions } from '../engine/store-options.js';
+import { ShrinkingDatabase } from '../engine/system/shrinking-database.js';
+import { SystemFiles } from '../engine/system/system-files.js';
+import type { DiskWatch } from '../system/disk-watch.js';
+import type { LmdbStoreOptions } from './store-options.js';
+
+export interface SystemPorts
+  extends Pick<BlockStoreOptions, 'runtime' | 'files' | 'settings' | 'compress' | 'kernel' | 'tagKeyOf'> {
+  readonly database: ShrinkingDatabase;
+}
+
+type PortOptions = Pick<
+  LmdbStoreOptions,
+  'kernel' | 'secret' | 'compresses' | 'settings' | 'onDamage' | 'onFailure'
+> & {
+  readonly watch?: DiskWatch;
+};
+
+/** Closes the ports if `create` throws. The caller has locked the directory. */
+export function withSystemPorts<Result>(
+  folder: string,
+  options: PortOptions,
+  create: (ports: SystemPorts) => Result,
+): Result {
+  const { kernel, secret, compresses = true, watch, onDamage, onFailure } = options;
+  mkdirSync(folder, { recursive: true });
+  const disk = statfsSync(folder);
+  const settings = { ...settingsForDisk(disk.blocks * disk.bsize), ...options.settings };
+  const [files, database] = [
+    new SystemFiles(folder),
+    new ShrinkingDatabase(folder, { settings, watch, onRepair: onDamage, onFailure }),
+  ];
+  try {
+    return create({
+      runtime: systemRuntime,
+      files,
+      database,
+      settings,
+      kernel,
+      tagKeyOf: (partition) => partitionKey(kernel, secret, partition),
+      compress: compresses ? (blocks) => compressionThread.compress(blocks) : undefined,
+    });
+  } catch (cause) {
+    files.close();
+    void database.close();
+    throw cause;
+  }
+}

@@ -1,0 +1,65 @@
+/** Tracks why a store's disk rejects writes. Reports each change of state, not each failed write. */
+
+import type { MendlogError } from '@mendlog/core';
+import { DISK_TROUBLES, type DiskTrouble } from '@mendlog/core';
+import type { Timer } from '@mendlog/transport/runtime';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+
+/** Interval between checks for recovery. */
+const POLL_MS = 1000;
+
+interface Refusal {
+  readonly trouble: DiskTrouble;
+  readonly isOver: () => boolean;
+}
+
+export class DiskWatch {
+  readonly #onChange: (trouble: DiskTrouble | undefined) => void;
+  /** By the part of the store that was refused. */
+  readonly #refusals = new Map<string, Refusal>();
+  #reported: DiskTrouble | undefined;
+  #timer: Timer | undefined;
+
+  constructor(onChange: (trouble: DiskTrouble | undefined) => void = () => {}) {
+    this.#onChange = onChange;
+  }
+
+  /** Undefined if all rejected writes would now be accepted. */
+  get trouble(): DiskTrouble | undefined {
+    this.#poll();
+    return this.#reported;
+  }
+
+  /** Records a rejected write of this part. `isOver` returns true once the disk has recovered. */
+  refused(part: string, error: MendlogError, isOver: () => boolean): void {
+    this.#refusals.set(part, { trouble: troubleOf(error), isOver });
+    this.#timer ??= systemRuntime.setInterval(() => this.#poll(), POLL_MS).unref();
+    this.#change();
+  }
+
+  close(): void {
+    systemRuntime.clearInterval(this.#timer);
+  }
+
+  #poll(): void {
+    for (const [part, { isOver }] of this.#refusals) if (isOver()) this.#refusals.delete(part);
+    this.#change();
+  }
+
+  #change(): void {
+    const troubles = [...this.#refusals.values()].map(({ trouble }) => trouble);
+    if (troubles.length === 0) {
+      systemRuntime.clearInterval(this.#timer);
+      this.#timer = undefined;
+    }
+    const gravest = DISK_TROUBLES.find((trouble) => troubles.includes(trouble));
+    if (gravest === this.#reported) return;
+    this.#reported = gravest;
+    this.#onChange(gravest);
+  }
+}
+
+function troubleOf({ code, details }: MendlogError): DiskTrouble {
+  if (code !== 'DISK_FULL') return 'failing';
+  return details.reason === 'quota' ? 'quota' : 'full';
+}

@@ -1,0 +1,84 @@
+// Which blocks become columns, and when.
+import { execFileSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
+import { compressBlocks } from '../../src/engine/encoding/compress-blocks.js';
+import type { LmdbStore } from '../../src/store/lmdb-store.js';
+import {
+  arrivedAfter,
+  joined,
+  keyedLineFrame,
+  lineFrame,
+  rangesOf,
+  requestOf,
+  writeLines,
+} from '../support/log-lines.js';
+import { counters, groupOf } from '../support/records.js';
+import { expectDigestsOf, framesOf } from '../support/store-digests.js';
+import { openStore, TestStore } from '../support/test-store.js';
+
+const WAIT = { timeout: 20_000 };
+const formsOf = (store: LmdbStore) =>
+  rangesOf(store, 'p').flatMap(({ blocks }) =>
+    blocks.map((block) => (block.readColumns ? 'columns' : 'rows')),
+  );
+
+test('column blocks: the row format is kept when it is smaller', () => {
+  const idAsKey = (n: number) => lineFrame(n, { value: Buffer.from(`{"${requestOf(n)}":{"a":1,"b":2}}`) });
+  const blocks = [counters(1, 900).map(keyedLineFrame), counters(1, 900).map(idAsKey), [lineFrame(1)]];
+  expect(
+    compressBlocks(blocks.map((frames) => groupOf('p', frames))).map(({ format }) => format.encoding),
+  ).toEqual([3, 2, 2]);
+});
+
+test('column blocks: a full block is searched by its columns before its checkpoint, and across it', async () => {
+  await using opened = new TestStore();
+  const { store } = opened;
+  await writeLines(store, 'p', 9000);
+  await expect.poll(() => formsOf(store), WAIT).toEqual(['columns']);
+  expect(store.storedBytes.compressed).toBe(0);
+  const [block] = rangesOf(store, 'p').flatMap(({ blocks }) => blocks);
+  const before = block?.readColumns?.([0, 100]);
+  expect(before?.body[0]?.bytes).toHaveLength(100);
+  await store.checkpoint();
+  expect(block?.readColumns?.([0, 100])).toEqual(before);
+});
+
+test('column blocks: blocks of a low-volume partition are merged and keep their arrival order', async () => {
+  await using opened = new TestStore({ settings: { checkpointMs: 3000 } });
+  const [{ store }, frames] = [opened, counters(1, 6000).map(keyedLineFrame)];
+  for (let at = 0; at < frames.length; at += 500) {
+    await store.apply([groupOf('p', frames.slice(at, at + 500))], []);
+    await store.checkpoint();
+  }
+  await expect.poll(() => formsOf(store), WAIT).toEqual(['columns']);
+  await opened.crash();
+  expect(joined(arrivedAfter(opened.store).map(({ frame }) => frame))).toBe(joined(frames));
+  expect((await opened.store.verify()).findings).toEqual([]);
+});
+
+// Both stores have the first 3,000 lines. The row blocks have their timeouts in a separate stream.
+test.for([
+  { fixture: 'row-blocks', before: [] },
+  { fixture: 'column-blocks', before: ['columns'] },
+])(
+  'column blocks: stored $fixture are readable, and are converted to the current column format',
+  async ({ fixture, before }) => {
+    using folder = temporaryFolder();
+    execFileSync(
+      'tar',
+      ['-xzf', fileURLToPath(new URL(`../../../node/test/fixtures/${fixture}.tar.gz`, import.meta.url))],
+      {
+        cwd: folder.path,
+      },
+    );
+    const store = openStore(folder.path, { settings: { checkpointMs: 100 } });
+    await using _ = { [Symbol.asyncDispose]: () => store.close() };
+    const frames = counters(1, 3000).map(keyedLineFrame);
+    expect([formsOf(store), joined(framesOf(store, 'p'))]).toEqual([before, joined(frames)]);
+    await expect.poll(() => formsOf(store), WAIT).toEqual(['columns']);
+    expectDigestsOf(store, 'p', frames);
+    expect((await store.verify()).findings).toEqual([]);
+  },
+);

@@ -1,0 +1,147 @@
+// Release 4378b67 and this one take turns on one directory. After each conversion, the store answers as before it.
+
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
+import { appendKey, formatVersion } from '@mendlog/core';
+import { Seeded } from '@mendlog/core/conformance';
+import { expect, test } from 'vitest';
+import { loadRelease } from '../../../../tests/support/releases.js';
+import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
+import { downgradeStore } from '../../src/conversion/downgrade-store.js';
+import { positionOfCursor } from '../../src/engine/blocks/positions.js';
+import { openMigrated } from '../../src/open-store.js';
+import type { LmdbStore } from '../../src/store/lmdb-store.js';
+import { copyAsCrashed } from '../support/crash-image.js';
+import { appendIdOf, arrivedAfter, joined, keyedLineFrame, lineFrame } from '../support/log-lines.js';
+import { counters, groupOf, hintFor, version } from '../support/records.js';
+import { framesOf, hex } from '../support/store-digests.js';
+import { kernel, secret } from '../support/test-store.js';
+
+const RUNS = Number(process.env.MENDLOG_CONVERSION_RUNS ?? 3);
+const SEED = Number(process.env.MENDLOG_CONVERSION_SEED ?? Date.now() % 2 ** 31);
+const NAMES = ['appends', 'puts', 'mixed'];
+const release = await loadRelease('4378b67');
+
+function change(store: LmdbStore, random: Seeded): Promise<unknown> {
+  const name = random.of(NAMES);
+  const head = store.head(name);
+  const old = random.between(store.trimmedTo(name) + 1, head + 1);
+  const put = (n: number) =>
+    lineFrame(n, {
+      key: `ключ ${random.below(40)}`,
+      ...(random.percent(20) && { tombstone: true, value: Buffer.of() }),
+    });
+  const fresh = (count: number) =>
+    counters(head + 1, head + count).map(
+      name === 'puts' || (name === 'mixed' && random.percent(30)) ? put : keyedLineFrame,
+    );
+  const write = (frames: Uint8Array[]) => store.apply([groupOf(name, frames)], [], 'repair');
+  const retry = (n: number, of: number) =>
+    lineFrame(n, {
+      version: version(n, 2 + random.below(1e6)),
+      append: { id: appendIdOf(of), attempt: 1 + random.below(3) },
+    });
+  return random.weighted<() => Promise<unknown>>([
+    [() => write(fresh(random.between(1, name === 'puts' ? 200 : 2500))), 6],
+    [() => Promise.all(fresh(40).map((one) => write([one]))), 2],
+    [() => write([retry(head + 1, old), retry(old, head)]), 3],
+    [() => write([lineFrame(head + 1, { value: Buffer.alloc(70_000, 'large') })]), 1],
+    [
+      () =>
+        store.apply(
+          [],
+          [hintFor(`n${random.between(2, 4)}`, groupOf(name, fresh(2)), { carried: random.percent(50) })],
+        ),
+      1,
+    ],
+    [() => store.trim(name, old), 2],
+    [
+      () =>
+        store
+          .fence(name, old, store.purgedTo(name))
+          .then(() => (random.percent(60) ? store.purge(name, old) : undefined)),
+      1,
+    ],
+    [() => (random.percent(70) ? store.purge(name, old) : store.handover.discard(name)), 1],
+    [() => store.compress(), 3],
+  ])();
+}
+
+async function answersOf(store: LmdbStore, { hasTrimmedKeys = false }) {
+  await store.ready();
+  await store.cleaned();
+  const partitions = NAMES.map((name) => {
+    const { root = [], retried: _, ...summary } = store.summary(name) ?? {};
+    const frames = framesOf(store, name);
+    const live = new Set(frames.map(hex));
+    const keys = counters(1, store.head(name))
+      .filter((n) => n % 7 === 0)
+      .map((n) => appendKey(appendIdOf(n)));
+    const claims = store
+      .keyStates(name, keys)
+      .flatMap((state) =>
+        typeof state !== 'string' && (hasTrimmedKeys || state.version.counter > store.trimmedTo(name))
+          ? formatVersion(state.version)
+          : [],
+      );
+    const cursors = arrivedAfter(store, { partitions: new Set([name]) }).filter(({ frame }) =>
+      live.has(hex(frame)),
+    );
+    return {
+      ...summary,
+      root: `${root}`,
+      retried: hex(store.retriedAppends(name)),
+      frames: crc32(joined(frames)),
+      claims: claims.join(),
+      cursors: crc32(cursors.map((record) => positionOfCursor({ ...record, storeId: '' })).join()),
+    };
+  });
+  return {
+    partitions,
+    storeId: store.storeId,
+    hints: store.hints({ limit: 100 }).map((hint) => ({
+      ...hint,
+      payload: hint.payload && hex(hint.payload),
+      groups: hint.groups.map(({ partition, versions }) => partition + hex(versions)),
+    })),
+  };
+}
+
+test.for(counters(SEED, SEED + RUNS - 1))(
+  'conversion: changes no read result, even after a crash (MENDLOG_CONVERSION_SEED=%i)',
+  { timeout: 120_000 },
+  async (seed) => {
+    using folder = temporaryFolder();
+    const random = new Seeded(seed);
+    const optionsOf = (turn: number) => ({
+      dataDir: join(folder.path, `${turn}`),
+      nodeId: 'n1',
+      kernel,
+      secret,
+      onDamage: (what: string) => expect.fail(what),
+    });
+    let store = release.LmdbStore.open(optionsOf(0));
+    try {
+      for (const turn of [1, 2, 3]) {
+        const [options, isUpgrade] = [optionsOf(turn), turn !== 2];
+        for (let step = 0; step < 14; step++) await change(store, random);
+        const [{ position }, end] = [store.lineage, store.arrivalEnd()];
+        copyAsCrashed(optionsOf(turn - 1).dataDir, options.dataDir);
+        const hasIndex = isUpgrade && random.percent(75);
+        if (!hasIndex) rmSync(join(options.dataDir, 'index'), { recursive: true, force: true });
+        const expected = await answersOf(store, { hasTrimmedKeys: hasIndex });
+        await store.close();
+        if (!isUpgrade) await downgradeStore({ ...options, format: random.of([8, 10] as const) });
+        store = isUpgrade ? await openMigrated(options) : release.LmdbStore.open(options);
+        expect(await answersOf(store, { hasTrimmedKeys: hasIndex }), `turn ${turn}`).toEqual(expected);
+        expect(store.lineage.hasPassed(position as never)).toBe(true);
+        await store.apply([groupOf('new', [lineFrame(turn)])], []);
+        expect(arrivedAfter(store, { after: end }).map(({ partition }) => partition)).toEqual(['new']);
+        expect((await store.verify()).findings).toEqual([]);
+      }
+    } finally {
+      await store.close();
+    }
+  },
+);

@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
+import { LmdbDatabase } from '../../src/engine/system/lmdb-database.js';
+import { repairTables } from '../../src/engine/tables/repair-tables.js';
+import { NUMBER_KEYS } from '../../src/engine/tables/row-format.js';
+import { TABLES } from '../../src/engine/tables/schema.js';
+
+test("a corrupt copy of a small block's key is restored, so that a later flip in the key loses nothing", async () => {
+  using folder = temporaryFolder();
+  const database = new LmdbDatabase(folder.path);
+  try {
+    const key = NUMBER_KEYS.encode(1, 7);
+    const value = TABLES.contents.seal(key, Buffer.from('block'));
+    database.commitSync([{ table: 'contents', key, value: Buffer.from(value).fill(0xff, 2, 3) }]);
+    expect(repairTables(database, () => {}, false)).toEqual([]);
+    expect([...database.rows('contents')]).toEqual([{ key, value }]);
+  } finally {
+    await database.close();
+  }
+});

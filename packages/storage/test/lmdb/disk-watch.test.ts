@@ -1,0 +1,49 @@
+import { MendlogError } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import type { DiskTrouble } from '../../../core/src/ports/disk-trouble.js';
+import { fakeTimersOf } from '../../../transport/test/fake-timers.js';
+import { DiskWatch } from '../../src/system/disk-watch.js';
+
+const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
+
+beforeEach(() => {
+  useFakeTimers();
+});
+afterEach(() => {
+  useRealTimers();
+});
+
+const FULL = new MendlogError('DISK_FULL', 'full');
+const QUOTA = new MendlogError('DISK_FULL', 'quota', { details: { reason: 'quota' } });
+const FAILED = new MendlogError('DISK_FAILED', 'failed');
+
+test('disk watch: a failure is reported once, and so is the recovery', () => {
+  const reports: (DiskTrouble | undefined)[] = [];
+  const watch = new DiskWatch((trouble) => reports.push(trouble));
+  let isOver = false;
+  for (let i = 0; i < 10; i++) {
+    watch.refused('/log', FULL, () => isOver);
+    vi.advanceTimersByTime(900);
+  }
+  expect(reports).toEqual(['full']);
+  expect(watch.trouble).toBe('full');
+  isOver = true;
+  // Without a question, too.
+  vi.advanceTimersByTime(1000);
+  expect(reports).toEqual(['full', undefined]);
+  expect(vi.getTimerCount()).toBe(0);
+});
+
+test('disk watch: the most serious of several problems is reported', () => {
+  const reports: (DiskTrouble | undefined)[] = [];
+  const watch = new DiskWatch((trouble) => reports.push(trouble));
+  let fails = true;
+  watch.refused('/log', QUOTA, () => false);
+  watch.refused('/index', FAILED, () => !fails);
+  fails = false;
+  expect(watch.trouble).toBe('quota');
+  expect(reports).toEqual(['quota', 'failing', 'quota']);
+  watch.close();
+  expect(vi.getTimerCount()).toBe(0);
+});

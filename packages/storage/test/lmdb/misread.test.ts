@@ -1,0 +1,15 @@
+import { expect, test, vi } from 'vitest';
+import { Table } from '../../src/lmdb/table.js';
+import { writeLines } from '../support/log-lines.js';
+import { TestStore } from '../support/test-store.js';
+
+test('store: an intact file that LMDB misreads is refused, and not treated as corrupt', async () => {
+  await using opened = new TestStore();
+  await writeLines(opened.store, 'p', 3);
+  const misread = () => void vi.spyOn(Table.prototype, 'getBinaryFast').mockReturnValue(undefined);
+  await expect(opened.reopen(misread).finally(() => vi.restoreAllMocks())).rejects.toMatchObject({
+    code: 'BAD_CONFIG',
+  });
+  await opened.reopen();
+  expect(opened.store.summary('p')?.records).toBe(3);
+});

@@ -1,0 +1,71 @@
+// A BlockStore on real files in a folder of its own.
+
+import { randomUUID } from 'node:crypto';
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
+import { BlockStore } from '../../src/engine/block-store.js';
+import type { BlockStoreOptions } from '../../src/engine/store-options.js';
+import type { LmdbStoreOptions } from '../../src/store/store-options.js';
+import { withSystemPorts } from '../../src/store/system-ports.js';
+import { kernel, secret } from './test-store.js';
+
+export class BlockDisk implements AsyncDisposable {
+  readonly folder = temporaryFolder();
+  readonly losses: string[] = [];
+  readonly repairs: string[] = [];
+  readonly failures: unknown[] = [];
+  storeId: string = randomUUID();
+  readonly #options: Partial<LmdbStoreOptions & Pick<BlockStoreOptions, 'hasPeers' | 'tagKeyOf'>>;
+  #store: BlockStore | undefined;
+
+  constructor(options: Partial<LmdbStoreOptions & Pick<BlockStoreOptions, 'hasPeers' | 'tagKeyOf'>> = {}) {
+    this.#options = options;
+  }
+
+  open(): BlockStore {
+    this.#store = withSystemPorts(
+      this.folder.path,
+      { kernel, secret, onFailure: (cause) => this.failures.push(cause), ...this.#options },
+      (ports) =>
+        new BlockStore({
+          hasPeers: false,
+          storeId: () => this.storeId,
+          onLoss: (what) => {
+            this.losses.push(what);
+            this.storeId = randomUUID();
+          },
+          onRepair: (what) => this.repairs.push(what),
+          onFailure: (cause) => this.failures.push(cause),
+          ...this.#options,
+          ...ports,
+          tagKeyOf: this.#options.tagKeyOf ?? ports.tagKeyOf,
+        }),
+    );
+    return this.#store;
+  }
+
+  segments(): string[] {
+    const blocks = this.folder.path;
+    return readdirSync(blocks)
+      .filter((name) => name.endsWith('.segment'))
+      .sort()
+      .map((name) => join(blocks, name));
+  }
+
+  segmentBytes(): number {
+    return this.segments().reduce(
+      (sum, path) => sum + (statSync(path, { throwIfNoEntry: false })?.size ?? 0),
+      0,
+    );
+  }
+
+  async remove(): Promise<void> {
+    await this.#store?.close();
+    this.folder[Symbol.dispose]();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.remove();
+  }
+}

@@ -1,0 +1,67 @@
+// Helpers that corrupt data on disk.
+
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'vitest';
+import { BLOCK_ROWS } from '../../src/engine/blocks/block-rows.js';
+import { isSegmentName, segmentName } from '../../src/engine/blocks/segment-files.js';
+import { LmdbDatabase } from '../../src/engine/system/lmdb-database.js';
+import { walkTable } from '../../src/lmdb/validate-file.js';
+
+/** Changes a byte of a frame in the blocks of a closed store. */
+export function spoilFrame(dataDir: string, bytes: Uint8Array, offset: number): void {
+  spoilFrames(dataDir, [bytes], offset);
+}
+
+/** The same byte of each of these frames. LMDB leaves older copies of a page in its file. */
+export function spoilFrames(dataDir: string, frames: readonly Uint8Array[], offset: number): void {
+  const missing = new Set(frames);
+  for (const path of [join(dataDir, 'log/data.mdb'), ...segmentPaths(dataDir)]) {
+    const file = readFileSync(path);
+    for (const bytes of frames)
+      for (let at = file.indexOf(bytes); at >= 0; at = file.indexOf(bytes, at + 1)) {
+        file[at + offset] = (file[at + offset] as number) ^ 0x40;
+        missing.delete(bytes);
+      }
+    writeFileSync(path, file);
+  }
+  expect(missing.size, 'frames that no uncompressed block has').toBe(0);
+}
+
+export function segmentPaths(dataDir: string): string[] {
+  const log = join(dataDir, 'log');
+  return readdirSync(log)
+    .filter(isSegmentName)
+    .sort()
+    .map((name) => join(log, name));
+}
+
+export function storedBlocks(dataDir: string) {
+  const rows: Buffer[] = [];
+  walkTable(join(dataDir, 'log'), 'blocks', (_, value) => rows.push(value.subarray(0, -4)));
+  return rows.map((row) => BLOCK_ROWS.values.decode(row).stored);
+}
+
+/** Flips a bit in the second block of a closed store. */
+export function spoilBlock(dataDir: string): void {
+  const { file = 0, offset = 0, bytes = 0 } = storedBlocks(dataDir)[1] ?? {};
+  const path = join(dataDir, 'log', segmentName(file));
+  const contents = readFileSync(path);
+  contents.writeUInt8(contents.readUInt8(offset + bytes - 100) ^ 0x10, offset + bytes - 100);
+  writeFileSync(path, contents);
+}
+
+export function loseSegments(dataDir: string): void {
+  expect(segmentPaths(dataDir)).not.toEqual([]);
+  for (const path of segmentPaths(dataDir)) rmSync(path);
+}
+
+/** Makes a closed store rebuild these tables from its blocks. */
+export function spoilIndex(dataDir: string, tables = ['segments', 'puts', 'appends']): void {
+  const database = new LmdbDatabase(join(dataDir, 'log'));
+  database.commitSync(
+    tables.map((table) => ({ table, key: Buffer.of(1), value: Buffer.from('corrupt') })),
+    tables,
+  );
+  void database.close();
+}

@@ -1,0 +1,54 @@
+import { loadKernel, partitionKey } from '@mendlog/merkle';
+import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
+import { LmdbStore } from '../../src/store/lmdb-store.js';
+import type { LmdbStoreOptions } from '../../src/store/store-options.js';
+import { copyAsCrashed } from './crash-image.js';
+
+export const kernel = loadKernel();
+export const secret = new TextEncoder().encode('a secret for tests only');
+/** The key of a partition's tags. */
+export const tagKeyOf = (partition: string) => partitionKey(kernel, secret, partition);
+
+export function openStore(dataDir: string, options: Partial<LmdbStoreOptions> = {}): LmdbStore {
+  return LmdbStore.open({ dataDir, nodeId: 'n1', kernel, secret, ...options });
+}
+
+export class TestStore implements AsyncDisposable {
+  #folder = temporaryFolder();
+  readonly #options: Partial<LmdbStoreOptions>;
+  #store: LmdbStore;
+
+  constructor(options: Partial<LmdbStoreOptions> = {}) {
+    this.#options = options;
+    this.#store = openStore(this.#folder.path, options);
+  }
+
+  get dataDir(): string {
+    return this.#folder.path;
+  }
+
+  get store(): LmdbStore {
+    return this.#store;
+  }
+
+  /** Closes the store and opens it again; `between` may do something to its folder. */
+  async reopen(between?: () => void): Promise<void> {
+    await this.#store.close();
+    between?.();
+    this.#store = openStore(this.#folder.path, this.#options);
+  }
+
+  /** Goes on with what a process that dies now would leave. */
+  async crash(): Promise<void> {
+    const image = temporaryFolder();
+    copyAsCrashed(this.dataDir, image.path);
+    await this[Symbol.asyncDispose]();
+    this.#folder = image;
+    this.#store = openStore(image.path, this.#options);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#store.close();
+    this.#folder[Symbol.dispose]();
+  }
+}

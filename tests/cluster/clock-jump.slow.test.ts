@@ -1,0 +1,92 @@
+// One of three nodes is on a machine whose clock is wrong by days for a while, in either direction.
+import { writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { createClient } from '@mendlog/client';
+import { preferenceList } from '@mendlog/core';
+import type { Health, Partitions } from '@mendlog/node';
+import { expect, test } from 'vitest';
+import { eventually } from '../support/eventually.js';
+import { NODE_IDS, Nodes } from '../support/nodes.js';
+import { freeBasePort } from '../support/ports.js';
+import { temporaryFolder } from '../support/temporary-folder.js';
+
+type PartitionDetails = Partitions['partitions'][number];
+
+const DAY_MS = 86_400_000;
+const SHIFTED_CLOCK = pathToFileURL(resolve(import.meta.dirname, 'support/shifted-clock.mjs')).href;
+
+/** Partitions that begin while a clock is wrong: one that each node leads. */
+function partitionsOf(prefix: string): string[] {
+  const names = Array.from({ length: 100 }, (_, i) => `${prefix}-${i}`);
+  return NODE_IDS.map((nodeId) => {
+    const led = names.find((name) => preferenceList(name, NODE_IDS, 3).primaries[0] === nodeId);
+    if (led === undefined) throw new Error(`${nodeId} leads none of 100 partitions`);
+    return led;
+  });
+}
+
+test('clock jump: retention keeps recent records with any coordinator, and the skewed node is reported (2 days ahead, behind)', async () => {
+  using folder = temporaryFolder();
+  const shiftFile = join(folder.path, 'shift');
+  const setClock = (aheadMs: number) => writeFileSync(shiftFile, String(aheadMs));
+  setClock(0);
+  await using nodes = new Nodes(folder.path, await freeBasePort(), (nodeId) => ({
+    MENDLOG_RETENTION_INTERVAL_MS: '20',
+    ...(nodeId === 'node2' && { NODE_OPTIONS: `--import ${SHIFTED_CLOCK}`, CLOCK_SHIFT_FILE: shiftFile }),
+  }));
+  await nodes.start();
+  await using client = createClient({ nodes: Object.values(nodes.urls) });
+  const partitions: string[] = [];
+  const write = async (prefix: string) => {
+    for (const partitionId of partitionsOf(prefix)) {
+      await nodes.post('node1', '/api/partitions', { partitionId, retention: { maxAgeMs: DAY_MS } });
+      await client.partition(partitionId).append('x');
+      partitions.push(partitionId);
+    }
+  };
+  const untilAll = (status: Health['status'], aheadMs: number | undefined) =>
+    eventually(
+      `all nodes to be ${status}`,
+      () => Promise.all(NODE_IDS.map((nodeId) => nodes.get<Health>(nodeId, '/api/health'))),
+      (views) =>
+        views.every(
+          (view) =>
+            view.status === status &&
+            view.nodes.every(({ id, clockAheadMs }) =>
+              id === 'node2' && aheadMs !== undefined
+                ? Math.abs((clockAheadMs ?? 0) - aheadMs) < 1000
+                : clockAheadMs === undefined,
+            ),
+        ),
+    );
+
+  await write('right');
+  for (const [direction, aheadMs] of [
+    ['ahead', 2 * DAY_MS],
+    ['behind', -2 * DAY_MS],
+  ] as const) {
+    setClock(aheadMs);
+    await untilAll('DEGRADED', aheadMs);
+    await write(direction);
+    setClock(0);
+    await untilAll('UP', undefined);
+  }
+  // Wait for a retention pass on each node, shown by its trimming those of these partitions that it leads.
+  for (const partitionId of partitionsOf('trimmed')) {
+    await nodes.post('node1', '/api/partitions', { partitionId, retention: { maxRecords: 1 } });
+    const { id } = await client.partition(partitionId).append('x');
+    await client.partition(partitionId).append('y');
+    await eventually(
+      `${partitionId} to be trimmed`,
+      () => nodes.get<PartitionDetails>('node1', `/api/partitions/${partitionId}`),
+      ({ trimmedTo }) => trimmedTo === id,
+    );
+  }
+  for (const partitionId of partitions) {
+    const held = await nodes.get<PartitionDetails>('node1', `/api/partitions/${partitionId}`);
+    expect(held).toMatchObject({ records: 1, trimmedTo: 0 });
+  }
+  for (const nodeId of NODE_IDS)
+    expect(nodes.logOf(nodeId).match(/the clock of a node is wrong/g)).toHaveLength(2);
+});

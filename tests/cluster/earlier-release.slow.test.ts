@@ -1,0 +1,383 @@
+// Nodes and clients of an earlier release beside those of this build: neighbouring releases work together.
+
+import { execFileSync } from 'node:child_process';
+import { resolve } from 'node:path';
+import { createClient } from '@mendlog/client';
+import { createGateway, createNode } from '@mendlog/node';
+import { readMeta } from '@mendlog/storage';
+import { expect, test } from 'vitest';
+import { type Create, TestCluster } from '../../packages/node/test/support/test-cluster.js';
+import { statusOf } from '../../packages/node/test/support/token-requests.js';
+import { LOG_FORMATS, WRITTEN_MS } from '../../packages/query/test/log-formats.js';
+import { frameOf } from '../../packages/query/test/matchers.js';
+import { copyAsCrashed } from '../../packages/storage/test/support/crash-image.js';
+import { eventually } from '../../packages/storage/test/support/eventually.js';
+import { groupOf, version } from '../../packages/storage/test/support/records.js';
+import { spoilFrame } from '../../packages/storage/test/support/spoil-frame.js';
+import { runMendlog } from '../support/command.js';
+import { loadRelease, type Release } from '../support/releases.js';
+import { temporaryFolder } from '../support/temporary-folder.js';
+
+const earlier = await loadRelease('1efed09');
+const previous = await loadRelease('84d24d0');
+const latest = await loadRelease('4378b67');
+const today: Release = { createClient, createNode };
+
+async function everyCall(release: Release, url: string, name: string): Promise<void> {
+  await using client = release.createClient({ nodes: [url] });
+  const partition = client.partition(name);
+  const all = { consistency: 'ALL' } as const;
+  const { id } = await partition.append('appended', all);
+  expect((await partition.appendMany(['one', 'two'], all)).map(({ ok }) => ok)).toEqual([true, true]);
+  await partition.put('key', 'put', all);
+  expect(await partition.get('key', all)).toMatchObject({ value: 'put' });
+  expect(await partition.read(id, all)).toMatchObject({ value: 'appended' });
+  await partition.delete('key', all);
+  const values = async (records: AsyncIterable<{ readonly value?: unknown }>): Promise<unknown[]> => {
+    const found: unknown[] = [];
+    for await (const { value } of records) if (found.push(value) === 3) break;
+    return found;
+  };
+  expect(await values(partition.scan(all))).toEqual(['appended', 'one', 'two']);
+  expect(await values(partition.tail({ from: 'start' }))).toEqual(['appended', 'one', 'two']);
+}
+
+/** Changes of partitions, which only today's client makes. */
+async function everyChange(url: string, name: string): Promise<void> {
+  await using client = createClient({ nodes: [url] });
+  await client.createPartition(name, { retention: { maxRecords: 1000 } });
+  const partition = client.partition(name);
+  await partition.append('x');
+  expect(await partition.configure({ consistency: 'ALL' })).toMatchObject({ name, consistency: 'ALL' });
+  expect(await partition.trim(1)).toMatchObject({ trimmedTo: 1 });
+  const names: string[] = [];
+  for await (const one of client.partitions()) names.push(one.name);
+  expect(names).toContain(name);
+  await partition.drop();
+  expect(await partition.details()).toBeUndefined();
+}
+
+test.each([
+  { nodes: 'one of three', old: ['n3'] },
+  { nodes: 'two of three', old: ['n1', 'n2'] },
+])('earlier release: old and new nodes and clients work together ($nodes are old)', async ({ old }) => {
+  const start: Create = (options) => (old.includes(options.id) ? earlier : today).createNode(options);
+  await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, start);
+  for (const id of cluster.ids) {
+    await everyCall(today, cluster.urlOf(id), `of-today-by-${id}`);
+    await everyCall(earlier, cluster.urlOf(id), `earlier-by-${id}`);
+    await everyChange(cluster.urlOf(id), `changed-by-${id}`);
+  }
+
+  // Earlier nodes can neither coordinate a search nor filter, but their records count.
+  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
+  await using searcher = createClient({ nodes: [cluster.urlOf('n1')] });
+  for (const id of cluster.ids)
+    expect(await searcher.count(`earlier-by-${id}`, 'two', { consistency: 'ALL' })).toMatchObject({
+      total: 1,
+    });
+  const found = await fetch(`${gateway.urls[0]}/api/search?partition=earlier-*,of-today-*&q=appended`);
+  expect(await found.json()).toMatchObject({ records: { length: 6 } });
+
+  // One node is down meanwhile, and catches up afterwards.
+  const { service } = cluster.node('n1');
+  await cluster.stop('n3');
+  await service.createPartition('created', { retention: { maxRecords: 1000 } });
+  await using client = createClient({ nodes: [cluster.urlOf('n1')] });
+  for (let i = 0; i < 20; i++) await client.partition('created').append(i);
+  await cluster.start('n3');
+  await eventually(
+    { for: 'three equal nodes' },
+    () => Promise.all(cluster.services.map(async (one) => (await one.summary())[0]?.root)),
+    (roots) => new Set(roots).size === 1,
+  );
+  expect(await service.health()).toMatchObject({ status: 'UP' });
+  const ofToday = cluster.ids.find((id) => !old.includes(id)) ?? '';
+  const compared = await cluster.ask(ofToday, (call) => call.cluster.replicas.query());
+  expect(compared).toEqual({ total: 7, differing: 0, partitions: expect.any(Array) });
+});
+
+function downgrade(dataDir: string): void {
+  execFileSync(process.execPath, [
+    resolve(import.meta.dirname, '../../packages/cli/dist/main.js'),
+    'downgrade',
+    '--data',
+    dataDir,
+  ]);
+}
+
+test.each([
+  ['84d24d0', previous],
+  ['4378b67', latest],
+])('release %s: a rolling upgrade and downgrade under writes lose nothing', async (_, old) => {
+  let release: Release = old;
+  await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, (options) =>
+    release.createNode(options),
+  );
+  await using client = createClient({ nodes: Object.values(cluster.urls) });
+  const { id: tokenId, token } = await client.createToken('kept', { read: ['*'] });
+  const metas = () => cluster.ids.map((id) => readMeta(cluster.dataDirOf(id)));
+  const storeIds = metas().map(({ storeId }) => storeId);
+  const acknowledged: string[] = [];
+  let isOver = false;
+  const writing = (async () => {
+    for (let i = 0; !isOver; i++)
+      await client
+        .partition('log')
+        .append(i)
+        .then(
+          () => acknowledged.push(`${i}`),
+          () => undefined,
+        );
+  })();
+  try {
+    for (const next of [today, old, today]) {
+      release = next;
+      for (const id of cluster.ids) {
+        await cluster.stop(id);
+        if (next === old) downgrade(cluster.dataDirOf(id));
+        await cluster.start(id);
+        await cluster.allSeen();
+        const before = acknowledged.length;
+        await eventually(
+          { for: 'more writes' },
+          () => acknowledged.length,
+          (count) => count > before + 20,
+        );
+        const { tokens } = await cluster.ask(id, ({ peer }) => peer.tokens.query(undefined));
+        expect(tokens).toMatchObject([{ id: tokenId }]);
+        expect(await statusOf(cluster.urlOf(id), token)).toBe(200);
+      }
+    }
+  } finally {
+    isOver = true;
+    await writing;
+  }
+  await cluster.converged();
+  const found = new Set(await cluster.contents('log', 'ALL'));
+  expect(acknowledged.filter((value) => !found.has(value))).toEqual([]);
+  const identity = metas()[0]?.cluster;
+  expect(identity?.founders).toHaveLength(3);
+  expect(metas()).toMatchObject(storeIds.map((storeId) => ({ format: 11, storeId, cluster: identity })));
+});
+
+test.each(['complete', 'half-filled'])(
+  'previous release: its backups can be restored, and only a complete backup counts as proof of a deletion (%s)',
+  async (third) => {
+    let release: Release = previous;
+    await using cluster = await TestCluster.start(3, {}, (options) => release.createNode(options));
+    await cluster.withClient((client) =>
+      client.partition('kv').putMany(
+        [
+          ['kept', 1],
+          ['deleted', 2],
+        ],
+        { consistency: 'ALL' },
+      ),
+    );
+    for (const id of ['n1', 'n2']) await cluster.backUp(id, `backup-${id}`);
+    await cluster.withClient((client) => client.partition('kv').delete('deleted', { consistency: 'ALL' }));
+    await cluster.purge('kv');
+    if (third === 'half-filled') {
+      await cluster.stopAll();
+      cluster.wipe('n3');
+      await cluster.start('n3');
+      // The first step of a refill in that release.
+      await cluster.ask('n3', ({ peer }) => peer.purge.mutate({ partition: 'kv', counter: 3 }));
+    }
+    expect(await cluster.backUp('n3', 'backup-n3')).not.toHaveProperty('complete');
+    await cluster.stopAll();
+    release = today;
+    for (const id of cluster.ids) await cluster.restore(`backup-${id}`, id);
+    await cluster.startAll();
+    await cluster.allSeen();
+    expect(await cluster.contents('kv', 'ALL')).toEqual(
+      third === 'complete' ? ['kept=1'] : ['deleted=2', 'kept=1'],
+    );
+  },
+);
+
+test('earlier release: opens a downgraded data directory, even one left by a crash', async () => {
+  using closed = temporaryFolder();
+  using crashed = temporaryFolder();
+  /** Appends two records. Resolves to the values of all. */
+  const visit = async (release: Release, dataDir: string, beforeClosing = () => {}) => {
+    await using node = await release.createNode({ id: 'n1', dataDir, listen: '127.0.0.1:0' });
+    await using client = createClient({ nodes: [node.url] });
+    const log = client.partition('log');
+    const values: unknown[] = [];
+    for await (const { value } of log.scan()) values.push(value);
+    for (let i = 0; i < 2; i++) await log.append(values.push(values.length + 1));
+    beforeClosing();
+    return values;
+  };
+  await visit(earlier, closed.path);
+  await visit(today, closed.path, () => copyAsCrashed(closed.path, crashed.path));
+  downgrade(closed.path);
+  expect(await visit(earlier, closed.path)).toEqual([1, 2, 3, 4, 5, 6]);
+  expect(await visit(today, closed.path)).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
+  await expect(visit(earlier, crashed.path)).rejects.toMatchObject({ code: 'FORMAT_UNKNOWN' });
+  downgrade(crashed.path);
+  expect(await visit(earlier, crashed.path)).toEqual([1, 2, 3, 4, 5, 6]);
+});
+
+test('earlier release: a downgrade is refused until the retention rules are removed', async () => {
+  using folder = temporaryFolder();
+  const options = { id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0' };
+  {
+    await using node = await today.createNode(options);
+    await node.service.setRetentionRule({ pattern: 'app*', maxAgeMs: 1000 });
+  }
+  expect(() => downgrade(folder.path)).toThrow('mendlog retention remove');
+  {
+    await using node = await today.createNode(options);
+    await node.service.removeRetentionRule('app*');
+  }
+  downgrade(folder.path);
+  await using node = await latest.createNode(options);
+  expect(await node.service.partitions({ limit: 10 })).toEqual({ partitions: [] });
+});
+
+test('earlier release: consumer restrictions cannot be combined with a node that would ignore them', async () => {
+  const create: Create = (options) => (options.id === 'old' ? latest : today).createNode(options);
+  await using cluster = await TestCluster.start(1, {}, create);
+  const client = cluster.client('n1');
+  await client.consumers.restrict('api', 'archive', { tokens: [] });
+  await cluster.start('old');
+  await expect(client.cluster.change({ add: ['old'] })).rejects.toThrow('upgrade old first');
+  await client.consumers.restrict('api', 'archive', { tokens: null });
+  await client.createPartition('local', { timeZone: '+01:00' });
+  await expect(client.cluster.change({ add: ['old'] })).rejects.toThrow('upgrade old first');
+  await client.partition('local').update({ timeZone: null });
+  await client.retention.set('app*', { maxAgeMs: 1000 });
+  await expect(client.cluster.change({ add: ['old'] })).rejects.toThrow('does not know retention rules');
+  await client.retention.remove('app*');
+  await client.cluster.change({ add: ['old'] });
+  await expect(cluster.node('n1').service.setRetentionRule({ pattern: '*', maxAgeMs: 1 })).rejects.toThrow(
+    'upgrade',
+  );
+  expect(await cluster.node('n1').service.retentionRules()).toEqual([]);
+  await expect(client.consumers.restrict('api', 'archive', { tokens: [] })).rejects.toThrow('upgrade');
+  for (const release of [latest, today])
+    await everyCall(release, cluster.urlOf('n1'), release === latest ? 'a' : 'b');
+});
+
+test('release 4378b67: a downgrade works after a membership change, a secret rotation and the use of waitFor', async () => {
+  let release = today;
+  await using cluster = await TestCluster.start(1, {}, (options) => release.createNode(options));
+  const client = cluster.client('n1');
+  await client.createPartition('log', { retention: { maxRecords: 1 }, waitFor: 'archive' });
+  await client.partition('log').appendMany(['a', 'b']);
+  await cluster.start('added');
+  await client.cluster.change({ add: ['added'] });
+  await cluster.stop('n1');
+  const [dataDir, secret] = [cluster.dataDirOf('n1'), 'a secret that was added to the directory later'];
+  await cluster.start('n1', { secret });
+  await cluster.stop('n1');
+  const run = (...args: string[]) =>
+    runMendlog(['downgrade', '--data', dataDir, ...args], { env: { MENDLOG_CLUSTER_SECRET: secret } });
+  expect((await run('--format', '8')).stderr).toContain('were changed online; use --format 10');
+  expect((await run()).stdout).toContain('has store format 10');
+  await cluster.stop('added');
+  await cluster.start('added', { secret });
+  release = latest;
+  const { url } = await cluster.start('n1', { secret });
+  await using reader = createClient({ nodes: [url], secret });
+  await expect.poll(() => reader.partition('log').read(1), { timeout: 30_000 }).toMatchObject({ value: 'a' });
+  expect(JSON.stringify(await reader.partition('log').details())).toContain('archive');
+  expect(readMeta(dataDir)).toMatchObject({ format: 10, hasEpochs: true, sealedSecret: expect.any(Array) });
+});
+
+test.each(['newest', 'overwritten'])(
+  'previous release: a corrupt put does not resurrect an older value (corrupt=%s)',
+  async (corrupt) => {
+    using folder = temporaryFolder();
+    const options = { id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0' };
+    // The last start indexes the last put.
+    for (const value of ['overwritten', 'newest', undefined]) {
+      await using node = await previous.createNode(options);
+      await using client = createClient({ nodes: [node.url] });
+      if (value !== undefined)
+        await client.partition('kv').putMany([
+          ['key', `${value} value`],
+          [value, 'x'.repeat(500)],
+        ]);
+    }
+    spoilFrame(folder.path, Buffer.from(`${corrupt} value`), 1);
+    await using node = await createNode(options);
+    await using client = createClient({ nodes: [node.url] });
+    const found = await client
+      .partition('kv')
+      .get('key')
+      .then(
+        (record) => record?.value,
+        ({ code }) => code,
+      );
+    expect(found).toBe(corrupt === 'newest' ? 'READ_TIMEOUT' : 'newest value');
+  },
+);
+
+test('release 4378b67: the pages of a search can come from nodes of both releases', async () => {
+  await using cluster = await TestCluster.start(2, {}, (options) =>
+    (options.id === 'n1' ? latest : today).createNode(options),
+  );
+  const events = [3, 1, 4, 2].map((n) => ({ time: `2026-01-01T00:00:00.000${n}Z` }));
+  await cluster.withClient((client) => client.partition('p').appendMany(events, { consistency: 'ALL' }));
+  const times: string[] = [];
+  let more = '';
+  for (const id of ['n2', 'n1', 'n2', 'n1']) {
+    const { records, next } = await (
+      await fetch(`${cluster.urls[id]}/api/search?partition=p&limit=1${more}`)
+    ).json();
+    times.push(JSON.parse(records[0].message).time);
+    more = `&cursor=${next}`;
+  }
+  expect(times.sort()).toEqual(events.map(({ time }) => time).sort());
+});
+
+test('release 4378b67: queries and searches return correct results during the upgrade and on migrated blocks', async () => {
+  const upgraded = new Set<string | undefined>();
+  await using cluster = await TestCluster.start(3, {}, (options) =>
+    (upgraded.has(options.id) ? today : latest).createNode(options),
+  );
+  const copies = 40;
+  const frames = LOG_FORMATS.flatMap(({ line }, i) =>
+    Array.from({ length: copies }, (_, n) =>
+      frameOf(line, { timeMs: WRITTEN_MS, version: version(1 + i * copies + n) }),
+    ),
+  );
+  await Promise.all(cluster.ids.map((id) => cluster.storeOnlyOn(id, [groupOf('logs', frames)])));
+  await using client = createClient({ nodes: Object.values(cluster.urls) });
+  await expect(client.query('logs', '*')).rejects.toThrow('upgrade');
+  // Some of these have their only replica on a node that is upgraded later.
+  for (const name of 'abcdef')
+    await client
+      .createPartition(`one-${name}`, { replicationFactor: 1 })
+      .then(() => client.partition(`one-${name}`).append('WARN n=1'));
+
+  for (const id of cluster.ids) {
+    await expect(client.partition('logs').update({ timeZone: '+01:00' })).rejects.toThrow();
+    await cluster.stop(id);
+    upgraded.add(id);
+    await cluster.start(id);
+    await cluster.allSeen();
+    const reader = cluster.client(id);
+    expect((await reader.query('one-*', '_level:warn | sum(n) n')).rows).toEqual([{ n: 6 }]);
+    for (const { name, line, time, level, fields } of LOG_FORMATS) {
+      const terms = Object.entries({ ...fields, ...(level && { _level: level }) }).map(
+        ([field, value]) => `${field}:${JSON.stringify(value)}`,
+      );
+      const { rows } = await reader.query('logs', `${terms.join(' ')} | top 100 (_raw)`, {
+        fromTimeMs: Date.parse(time),
+        toTimeMs: Date.parse(time),
+      });
+      expect(rows, name).toContainEqual({ _raw: line, hits: copies });
+    }
+  }
+  expect(await cluster.client('n1').count('logs', '"ERR failed"')).toMatchObject({ total: copies });
+  await cluster.client('n1').partition('logs').update({ timeZone: '+01:00' });
+  await cluster.stopAll();
+  expect((await runMendlog(['downgrade', '--data', cluster.dataDirOf('n1')])).stderr).toContain(
+    '--no-time-zone',
+  );
+});

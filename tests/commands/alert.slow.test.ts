@@ -1,0 +1,103 @@
+// `mendlog alert` as a process, with real nodes and a local webhook.
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { startCluster } from '../../packages/testing/dist/index.js';
+import { mendlog, runMendlog } from '../support/command.js';
+import { eventually } from '../support/eventually.js';
+import { temporaryFolder } from '../support/temporary-folder.js';
+import { startWebhook } from '../support/webhook.js';
+
+const TIMEOUT_MS = 120_000;
+const headingOf = (text: string) => text.split('*')[1];
+
+test(
+  'alert: each state change is posted once, even when a node or the majority is lost',
+  async () => {
+    await using cluster = await startCluster();
+    using webhook = await startWebhook();
+    const api = cluster.client.partition('api');
+    await api.appendMany([{ level: 30, msg: 'started' }]);
+    const args = ['alert', 'api', '_level:>=error', '--over', '4s', '--every', '100ms', '--above', '1'];
+    await using alert = mendlog([...args, '--webhook', webhook.url], {
+      env: { MENDLOG_CLUSTER: cluster.urls[0] },
+    });
+    await eventually(
+      'the first check',
+      () => alert.stdout,
+      (text) => text.includes('ok: 0 matches'),
+    );
+
+    await cluster.kill('node1');
+    await api.appendMany(Array.from({ length: 7 }, (_, n) => ({ level: 50, msg: `declined ${n}` })));
+    const [firing = ''] = await webhook.until(2);
+    expect(firing).toContain('7 matches in 4s (threshold 1)');
+    expect(firing.match(/(?<=declined )\d/g)?.join('')).toBe('65432');
+    expect(firing).toMatch(
+      /<http:\S+\/#\/search\?partition=api&amp;from=[^&]+&amp;to=[^&]+&amp;query=_level\S+\|/,
+    );
+
+    await cluster.kill('node2');
+    await webhook.until(3);
+    await cluster.restart('node1');
+    await webhook.until(4);
+    alert.kill('SIGTERM');
+    expect(await alert.ended).toMatchObject({ status: 143 });
+    expect((await webhook.until(4)).map(headingOf)).toEqual([
+      'Firing',
+      'Resolved',
+      'Cannot check',
+      'Resolved',
+    ]);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'alert: --once handles the threshold, a missing partition and an unresponsive cluster',
+  async () => {
+    await using cluster = await startCluster({ nodes: 1 });
+    using webhook = await startWebhook();
+    using folder = temporaryFolder();
+    const file = join(folder.path, 'webhook');
+    writeFileSync(file, `\ufeff${webhook.url}\r\n`, 'utf16le');
+    await cluster.client
+      .partition('api')
+      .appendMany([{ msg: 'failed' }, { msg: 'failed', time: Date.now() + 3_600_000 }]);
+    const once = (partition: string, ...args: string[]) =>
+      runMendlog(['alert', partition, 'failed', '--once', '--webhook-file', file, ...args], {
+        env: { MENDLOG_CLUSTER: cluster.urls[0] },
+      });
+
+    expect(JSON.parse((await once('api', '--above', '1', '--json')).stdout)).toMatchObject({
+      state: 'ok',
+      count: 1,
+    });
+    expect(await once('api', '--console-url', 'https://logs.example.com/m/')).toMatchObject({ status: 0 });
+    expect(await once('apj')).toMatchObject({ status: 2 });
+    await cluster.pause('node1');
+    expect(await once('api', '--timeout', '200ms')).toMatchObject({ status: 4 });
+    expect(await webhook.until(3)).toEqual([
+      expect.stringMatching(/Firing.*<https:\/\/logs.example.com\/m\/#\/search\?\S+query=failed\|/s),
+      expect.stringMatching(/Cannot check.*there is no partition apj/s),
+      expect.stringMatching(/Cannot check.*did not respond within 0.2 s/s),
+    ]);
+  },
+  TIMEOUT_MS,
+);
+
+test.each([
+  [['error'], 'specify --webhook'],
+  [['error', '--webhook', ''], 'must be one URL'],
+  [['error', '--once', '--every', '6m'], 'must not be longer than --over'],
+  [['error', '--once', '--timeout', '1y'], 'at most 1d'],
+  [['* | stats count()', '--once'], 'counts the matches itself'],
+  [['error', '--once'], '--cluster is empty'],
+])(
+  'alert: invalid arguments make the command exit with an error (%j)',
+  async (args, message) => {
+    const ending = await runMendlog(['alert', 'api', ...args, '--cluster', '']);
+    expect(ending).toMatchObject({ status: 1, stderr: expect.stringContaining(message) });
+  },
+  TIMEOUT_MS,
+);

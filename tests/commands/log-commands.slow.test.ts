@@ -1,0 +1,432 @@
+// Logs in and out, as a user runs them: `mendlog append`, the pino transport and `mendlog search`.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { bytesCodec, type Client, createClient } from '@mendlog/client';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { expectOneSentence } from '../support/account.js';
+import { type Command, type Ending, MAIN, runMendlog, startCommand } from '../support/command.js';
+import { eventually } from '../support/eventually.js';
+import { NODE_IDS, Nodes } from '../support/nodes.js';
+import { freeBasePort } from '../support/ports.js';
+import { temporaryFolder } from '../support/temporary-folder.js';
+
+const folder = temporaryFolder();
+let nodes: Nodes;
+let client: Client;
+let env: NodeJS.ProcessEnv;
+
+beforeAll(async () => {
+  nodes = new Nodes(folder.path, await freeBasePort());
+  await nodes.start();
+  client = createClient({ nodes: Object.values(nodes.urls) });
+  env = { MENDLOG_CLUSTER: Object.values(nodes.urls).join() };
+});
+
+afterAll(async () => {
+  await client.close();
+  await nodes[Symbol.asyncDispose]();
+  folder[Symbol.dispose]();
+});
+
+function startScript(script: string): Command {
+  const begin = `set -euo pipefail; mendlog() { '${process.execPath}' '${MAIN}' "$@"; }`;
+  return startCommand('bash', ['-c', `${begin}\n${script}`], { env, cwd: folder.path });
+}
+
+async function runScript(script: string): Promise<Ending> {
+  await using command = startScript(script);
+  return await command.ended;
+}
+
+function appendFile(partition: string, bytes: Uint8Array, flags = ''): Promise<Ending> {
+  writeFileSync(join(folder.path, partition), bytes);
+  return runScript(`mendlog append ${partition} ${flags} <${partition}`);
+}
+
+/** The stored bytes of each record, one character per byte. */
+async function storedIn(partition: string): Promise<string[]> {
+  const values: string[] = [];
+  for await (const { value } of client.partition(partition, { codec: bytesCodec }).scan())
+    values.push(Buffer.from(value).toString('latin1'));
+  return values;
+}
+
+function untilStored(partition: string, count: number): Promise<unknown> {
+  const details = () => client.partition(partition).details();
+  return eventually(`records in ${partition}`, details, (found) => (found?.records ?? 0) >= count);
+}
+
+/** Starts a program with a `logger`, next to the examples, where `mendlog` and pino are installed. */
+function startApp(transport: object, program: string): Command {
+  const file = join(folder.path, `app-${performance.now()}.cjs`);
+  const caller = JSON.stringify(resolve(import.meta.dirname, '../../examples/app.js'));
+  const begin = `const pino = require('node:module').createRequire(${caller})('pino');
+    const transport = { ...${JSON.stringify(transport)}, caller: ${caller} };
+    const logger = pino({ base: null, timestamp: false }, pino.transport(transport));`;
+  writeFileSync(file, `${begin}\n${program}`);
+  return startCommand(process.execPath, [file], { env });
+}
+
+const toMendlog = (options: object) => ({ target: 'mendlog/pino', options });
+const pinoLines = (count: number) => Array.from({ length: count }, (_, n) => `{"level":30,"n":${n}}`);
+
+describe('append', () => {
+  test.each([
+    ['utf16-gzip', gzipSync(Buffer.from('\ufeffstarted\r\nstopped\r\n', 'utf16le'))],
+    ['copytruncate', Buffer.concat([Buffer.alloc(2_000_000), Buffer.from('started\nstopped\n')])],
+  ])(
+    'append: an encoded or zero-padded log gives the same records as a plain log (%s)',
+    async (name, bytes) => {
+      expect(await appendFile(name, bytes)).toMatchObject({ status: 0 });
+      expect(await storedIn(name)).toEqual(['"started"', '"stopped"']);
+    },
+  );
+
+  test.each([
+    ['gzip', '\x1f\x8b\x08\x00'],
+    ['zstd', '\x28\xb5\x2f\xfd'],
+    ['utf16', '\xff\xfea\x00'],
+    ['zeros', '\x00\x00\x00\x00a'],
+  ])('append: --format bytes stores lines as they are, even if they start like %s', async (name, line) => {
+    const bytes = Buffer.from(`${line}\nsecond\n`, 'latin1');
+    expect(await appendFile(`bytes-${name}`, bytes, '--format bytes')).toMatchObject({ status: 0 });
+    expect(await storedIn(`bytes-${name}`)).toEqual([line, 'second']);
+  });
+
+  test('append: a truncated gzip file is an error that says how far it was read', async () => {
+    const { status, stderr } = await appendFile('cut', gzipSync('one\ntwo\n').subarray(0, -4));
+    expect(stderr).toMatch(/^mendlog: cannot read standard input after line 2: the gzip data is truncated/m);
+    expect({ status, stored: await storedIn('cut') }).toEqual({ status: 1, stored: ['"one"', '"two"'] });
+  });
+
+  test('append: --keep-going stores every usable line without losing digits, and counts the others', async () => {
+    const controls = '\x01'.repeat(200_000);
+    const lines = [
+      '{"id":12345678901234567890,"x":1.10}',
+      'J\xfcrgen',
+      'x'.repeat(3_000_000),
+      'plain',
+      controls,
+      '1',
+    ];
+    const ending = await appendFile(
+      'mixed',
+      Buffer.from(lines.join('\n'), 'latin1'),
+      '--keep-going --format json --json',
+    );
+    expect(await storedIn('mixed')).toEqual([lines[0], lines[1], '"plain"', controls, '1']);
+    expect(JSON.parse(ending.stdout)).toMatchObject({
+      written: 5,
+      storedAsText: 1,
+      storedAsBytes: 2,
+      skipped: 1,
+    });
+    expect(ending.stderr).toContain('line 3 is longer than 1048576 bytes: skipped\nline 4 is not JSON');
+    expect(ending.status).toBe(3);
+  });
+
+  test('append: --keep-going succeeds if every line is stored, and limits its warnings', async () => {
+    const { status, stderr } = await appendFile(
+      'latin',
+      Buffer.from('\xe4\n'.repeat(500), 'latin1'),
+      '--keep-going',
+    );
+    expect(stderr).toMatch(/; 500 lines stored as bytes\n$/);
+    expect({ status, lines: stderr.trimEnd().split('\n').length }).toEqual({ status: 0, lines: 12 });
+  });
+
+  test('append: --multiline stores a stack trace while the pipe stays open', async () => {
+    await using _ = startScript(
+      `{ printf '1 ok\\n2 failed\\n\\tat f\\n'; cat; } | mendlog append traces --multiline '^[0-9]'`,
+    );
+    await untilStored('traces', 2);
+    expect(await storedIn('traces')).toEqual(['"1 ok"', '"2 failed\\n\\tat f"']);
+  });
+
+  test('append: an error after joined lines names the line of the input', async () => {
+    const ending = await appendFile(
+      'numbered',
+      Buffer.from('1\n a\n b\n2 \xff\n3\n', 'latin1'),
+      "--multiline '^[0-9]'",
+    );
+    expect(ending.stderr).toMatch(/^mendlog: line 4: .* use --keep-going /m);
+    expect(await storedIn('numbered')).toEqual(['"1\\n a\\n b"']);
+  });
+
+  test('append: an invalid pattern is a usage error', async () => {
+    expectOneSentence(
+      await runMendlog(['append', 'x', '--multiline', '('], { env }),
+      /Invalid regular expression/,
+    );
+  });
+});
+
+test('--format bytes: every reading command returns exactly what is stored', async () => {
+  const lines = ['    4711', '"D:\\new\\reports"', '  {"user":\t"ann"}', 'J\xfcrgen'];
+  const partition = client.partition('exact', { codec: bytesCodec });
+  for (const [i, line] of lines.entries()) await partition.put(`k${i}`, Buffer.from(line, 'latin1'));
+  const commands = ['scan exact', 'tail exact', 'read exact 2', 'get exact k2'];
+  await runScript(
+    `{ ${commands.map((command) => `mendlog ${command} --format bytes;`).join(' ')} } >exact.out`,
+  );
+  const all = `${lines.join('\n')}\n`;
+  expect(readFileSync(join(folder.path, 'exact.out'), 'latin1')).toBe(all + all + lines[1] + lines[2]);
+});
+
+describe('pino', () => {
+  test.each([
+    ['ends', ''],
+    ['exits', 'process.exit(0);'],
+    [
+      'throws',
+      "setTimeout(() => { throw new Error('crash'); }, 300); process.on('exit', () => { process.exitCode = 0; });",
+    ],
+  ])('pino: every line is stored unchanged before the process terminates (it %s)', async (name, end) => {
+    const program = `for (let n = 0; n < 3000; n++) logger.info({ n }); logger.info({ id: 2n ** 64n }); ${end}`;
+    await using app = startApp(toMendlog({ partition: name }), program);
+    const { status, stderr } = await app.ended;
+    expect({ status, isQuiet: !stderr.includes('mendlog/pino') }, stderr).toEqual({
+      status: 0,
+      isQuiet: true,
+    });
+    expect(await storedIn(name)).toEqual([...pinoLines(3000), '{"level":30,"id":18446744073709551616}']);
+  });
+
+  test('pino: a burst larger than the buffer is not dropped, and logger.flush() waits for it', async () => {
+    const program =
+      "for (let n = 0; n < 3000; n++) logger.info({ n }); logger.flush(() => process.kill(process.pid, 'SIGKILL'));";
+    await using app = startApp(toMendlog({ partition: 'flushed', bufferBytesMax: 200_000 }), program);
+    expect(await app.ended).toMatchObject({ signal: 'SIGKILL' });
+    expect(await storedIn('flushed')).toEqual(pinoLines(3000));
+  });
+
+  test('pino: the transport is flushed when it is one of several targets', async () => {
+    const targets = [toMendlog({ partition: 'both' }), { target: 'pino/file' }];
+    await using app = startApp({ targets }, 'logger.info({ n: 0 });');
+    expect(await app.ended).toMatchObject({ status: 0, stdout: `${pinoLines(1)}\n`, stderr: '' });
+    expect(await storedIn('both')).toEqual(pinoLines(1));
+  });
+
+  test('pino: without a cluster the app runs and exits, and every lost line is counted', async () => {
+    const options = {
+      nodes: [`http://127.0.0.1:${await freeBasePort()}`],
+      bufferBytesMax: 100_000,
+      flushTimeoutMs: 200,
+    };
+    await using app = startApp(toMendlog(options), 'for (let n = 0; n < 5000; n++) logger.info({ n });');
+    const { status, stderr } = await app.ended;
+    const [, dropped, left] = /dropped so far: (\d+)\n.*not acknowledged at exit: (\d+)/.exec(stderr) ?? [];
+    expect({ status, lost: Number(dropped) + Number(left) }, stderr).toEqual({ status: 0, lost: 5000 });
+  });
+
+  test('pino: an invalid option is an error at startup', async () => {
+    await using app = startApp(toMendlog({ flushTimeoutMs: 60_000 }), '');
+    expect(await app.ended).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining('flushTimeoutMs is 60000'),
+    });
+  });
+});
+
+describe('search', () => {
+  const BEGIN_MS = Date.parse('2020-01-01T00:00:00Z');
+  const event = (second: number, fields: string) => `{"time":${BEGIN_MS + second * 1000},${fields}}`;
+  const EVENTS = [
+    event(0, '"level":50,"user":12345678901234567890'),
+    event(10, '"level":30,"user":"ann"'),
+    event(20, '"level":50,"user":"ann"'),
+    event(70, '"level":60'),
+  ] as const;
+  const search = async (args: string) => (await runScript(`mendlog search ${args}`)).stdout;
+
+  beforeAll(async () => {
+    const append = (name: string, lines: readonly string[]) =>
+      client.partition(name, { codec: bytesCodec }).appendMany(lines.map((line) => Buffer.from(line)));
+    await append('api-1', [EVENTS[3], EVENTS[0]]);
+    await append('api-2', [EVENTS[1], EVENTS[2]]);
+  });
+
+  test('search: matches come newest first by event time, across partitions', async () => {
+    expect(await search("'api*' 'level:>=50' --raw")).toBe(`${EVENTS[3]}\n${EVENTS[2]}\n${EVENTS[0]}\n`);
+    expect(
+      await search('api-1,api-2 --from-time 2020-01-01T00:00:10Z --to-time 2020-01-01T00:01Z --format bytes'),
+    ).toBe(`${EVENTS[2]}\n${EVENTS[1]}\n`);
+  });
+
+  test('search: a hit has its partition and event time', async () => {
+    const eventTime = '2020-01-01T00:00:20.000Z';
+    expect(JSON.parse(await search("'api*' ann --limit 1 --json"))).toMatchObject({
+      partition: 'api-2',
+      eventTime,
+      value: { level: 50 },
+    });
+    expect((await search("'api*' ann --limit 1")).split('\t').slice(3)).toEqual([
+      EVENTS[2],
+      'api-2',
+      `${eventTime}\n`,
+    ]);
+  });
+
+  test('search: counts are grouped by field and interval, and values keep their digits', async () => {
+    expect(await search("'api*' 'level:>=50' --count")).toBe('3\n');
+    expect(await search("'api*' 'NOT user:1*' --count --by user --every 1m")).toBe(
+      '2020-01-01T00:00:00.000Z\t"ann"\t2\n2020-01-01T00:01:00.000Z\t\t1\n',
+    );
+    expect(await search('api-1 level:50 --by user --json')).toBe(
+      '{"value":12345678901234567890,"count":1}\n',
+    );
+  });
+
+  test('search: an invalid search gives an error instead of an empty result', async () => {
+    expectOneSentence(
+      await runMendlog(['search', 'api-1', 'a AND (b'], { env }),
+      /^invalid query at position \d+: /,
+    );
+    expectOneSentence(await runMendlog(['search', '', 'a'], { env }), /^no partition is given/);
+    expect(await runMendlog(['search', 'ap', 'a'], { env })).toMatchObject({
+      status: 2,
+      stderr: 'mendlog: there is no partition ap\n',
+    });
+    expect(await runMendlog(['search', 'ap,api-1', 'none'], { env })).toMatchObject({
+      status: 0,
+      stdout: '',
+      stderr: 'there is no partition ap\n',
+    });
+  });
+
+  test.each([
+    [['search', 'api-1', 'n=7'], 0, 'no matches: n=7 was searched as text; for a JSON field, write n:7'],
+    [['search', 'api-1', 'n=7', '--count'], 0, 'no matches: n=7 was searched as text'],
+    [['search', 'api-1', 'db:5432'], 0, 'text with a colon'],
+    [['search', 'api-1', 'user:>=warn'], 0, 'alphabetical order'],
+    [['search', 'api-1', '--count', '--limit', '1'], 1, 'unless it groups'],
+    [['delete', 'named', '2-8xm5243e99292'], 0, 'was taken as a key'],
+    [['search', 'reqId:r42'], 1, 'the partitions come before the query'],
+    [['search', 'api-1', 'timed', 'out'], 1, 'put the whole query in quotes'],
+    [['append', 'named', import.meta.filename], 0, "to store the file's lines, use <"],
+  ])('a common mistake prints a hint: %j', async (args, status, remedy) => {
+    expect(await runMendlog(args, { env })).toMatchObject({
+      status,
+      stderr: expect.stringContaining(remedy),
+    });
+  });
+
+  test('search: --limit keeps the largest groups', async () => {
+    expect(await search("'api*' --by level --limit 1")).toBe('50\t2\n');
+  });
+
+  test.for([
+    [String.raw`[\n {"a": 1}\n]\n`, 'indented JSON'],
+    [String.raw`a\rb\r`, 'carriage returns'],
+  ] as const)(
+    'append: warns when the input %s does not have one event per line',
+    async ([input, warning]) => {
+      expect((await runScript(`printf '${input}' | mendlog append misread`)).stderr).toContain(warning);
+    },
+  );
+
+  test('search -f: starts with at most 10,000 matches, and follows at most 256 partitions', async () => {
+    await client.partition('long').appendMany(
+      Array.from({ length: 10_005 }, (_, i) => i),
+      { pipeline: 'ordered' },
+    );
+    await using follower = startScript('mendlog search long -f --raw');
+    await expect.poll(() => follower.stdout.endsWith('\n10004\n'), { timeout: 30_000 }).toBe(true);
+    expect(follower.stdout.trimEnd().split('\n')).toHaveLength(10_000);
+    follower.killGroup('SIGINT');
+    expect((await follower.ended).stderr).toContain('starting with the latest 10000 matches');
+
+    await Promise.all(Array.from({ length: 257 }, (_, i) => client.partition(`many-${i}`).append(i)));
+    expect(await runMendlog(['search', 'many-*', '-f'], { env })).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining('257 partitions match, but at most 256 can be followed'),
+    });
+  });
+
+  test('search -f: a pattern skips a partition that the token may only append to', async () => {
+    await client.partition('shop-audit').append('hidden');
+    await client.partition('shop').append('before');
+    const { token } = await client.createToken('shop', { read: ['shop'], append: ['shop*'] });
+    await using follower = startScript(`MENDLOG_TOKEN=${token} mendlog search 'shop*' -f --raw`);
+    await expect.poll(() => follower.stdout, { timeout: 30_000 }).toBe('before\n');
+    await client.partition('shop').append('after');
+    await expect.poll(() => follower.stdout, { timeout: 30_000 }).toBe('before\nafter\n');
+  });
+});
+
+test('query: prints columns, safe CSV and every page, and follows a filter', async () => {
+  await client.createPartition('asked', { timeZone: '+01:00' });
+  const lines = [
+    '2026-01-01 13:00:00 ERROR =cmd(), "x" n=-5',
+    ...Array.from({ length: 1500 }, (_, n) => `id=${n}`),
+  ];
+  await client.partition('asked').appendMany(lines);
+  const { stdout } = await runScript(`mendlog query asked _level:error
+    mendlog query asked '_level:error | fields _message, n' --csv
+    mendlog query asked 'id:*' --raw | sort -u | wc -l | tr -d ' '`);
+  expect(stdout.split('\n')).toEqual([
+    '2026-01-01T12:00:00.000Z\terror\tasked\t=cmd(), "x" n=-5',
+    '_message,n',
+    `"'=cmd(), ""x"" n=-5",-5`,
+    '1500',
+    '',
+  ]);
+  expect((await runScript("mendlog query asked '* | count()' -f")).stderr).toContain(
+    '--follow takes a filter',
+  );
+
+  await using follower = startScript("mendlog query asked '_level:>=warn' -f --json");
+  const printed = () => expect.poll(() => follower.stdout, { timeout: 30_000 });
+  await printed().toContain('cmd');
+  await client.partition('asked').append('INFO skipped');
+  const { version } = await client.partition('asked').append('2026-01-01 14:00:00 WARN later');
+  await printed().toContain('later"}\n');
+  expect(
+    follower.stdout
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line)),
+  ).toMatchObject([{ n: -5 }, { _time: '2026-01-01T13:00:00.000Z', _version: version }]);
+});
+
+test('node kill: a pino app stores each line once, and search -f prints each match once', async () => {
+  const { primaries } = await client.createPartition('steady');
+  const coordinator = NODE_IDS.find((id) => id === primaries[0]) ?? 'node1';
+  const program = `let n = 0;
+    const log = () => { for (let i = 0; i < 10; i++) logger.info({ n: n++ }); };
+    setInterval(log, 5);
+    process.on('SIGTERM', () => { log(); require('node:fs').writeSync(1, String(n)); process.exit(0); });`;
+  await using app = startApp(toMendlog({ partition: 'steady' }), program);
+  await untilStored('steady', 500);
+  // The app keeps logging while the command changes from the history to the tails.
+  await using follower = startScript("mendlog search 'stead*' '/00[}]/ OR last' -f --raw");
+  const printed = (text: string) =>
+    eventually(
+      text,
+      () => follower.stdout,
+      (stdout) => stdout.includes(text),
+    );
+  await printed('"n":3000}');
+  await nodes.kill([coordinator]);
+  await untilStored('steady', 3500);
+  app.kill('SIGTERM');
+  const { status, stdout, stderr } = await app.ended;
+  expect(status, stderr).toBe(0);
+  const logged = pinoLines(Number(stdout));
+  expect(await storedIn('steady')).toEqual(logged);
+
+  await client.partition('steady').append('last of steady');
+  await printed('last of steady');
+  await client.partition('steadier').append('last of a new partition');
+  await printed('last of a new partition');
+  follower.killGroup('SIGINT');
+  const ending = await follower.ended;
+  expect(ending).toMatchObject({ status: 130, stderr: '' });
+  const matches = [
+    ...logged.filter((line) => line.endsWith('00}')),
+    'last of steady',
+    'last of a new partition',
+  ];
+  expect(ending.stdout.trimEnd().split('\n').sort()).toEqual(matches.sort());
+});

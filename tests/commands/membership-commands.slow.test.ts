@@ -1,0 +1,58 @@
+// `mendlog serve --join` and `mendlog cluster`, as an operator runs them.
+import { join } from 'node:path';
+import { createClient } from '@mendlog/client';
+import { expect, test } from 'vitest';
+import { type Command, mendlog, runMendlog } from '../support/command.js';
+import { eventually } from '../support/eventually.js';
+import { freeBasePort } from '../support/ports.js';
+import { temporaryFolder } from '../support/temporary-folder.js';
+
+test('cluster: a node is added, and the first node is removed and cannot rejoin', {
+  timeout: 180_000,
+}, async () => {
+  using folder = temporaryFolder();
+  const base = await freeBasePort();
+  const urlOf = (n: number) => `http://127.0.0.1:${base + n}`;
+  const serve = (n: number, ...more: string[]): Command => {
+    const place = [
+      '--id',
+      `node${n}`,
+      '--data',
+      join(folder.path, `d${n}`),
+      '--listen',
+      new URL(urlOf(n)).host,
+    ];
+    return mendlog(['serve', ...place, '--stop-with-stdin', ...more]);
+  };
+  const listening = (node: Command) =>
+    eventually(
+      'the node to listen',
+      () => node.stdout,
+      (said) => said.includes(' listens on '),
+    );
+  const cluster = (...args: string[]) => runMendlog(['cluster', ...args, '--cluster', urlOf(1)]);
+
+  await using first = serve(1);
+  await listening(first);
+  await using client = createClient({ nodes: [urlOf(1)] });
+  await client.partition('settings').put('colour', 'green');
+  await using second = serve(2, '--join', urlOf(1), '--zone', 'west');
+  await listening(second);
+  const waiting = await eventually(
+    'node2 to wait',
+    () => cluster('status'),
+    ({ stdout }) => stdout.includes('node2'),
+  );
+  expect(waiting.stdout).toMatch(/node2\s+waiting.*west/);
+  expect((await cluster('add', 'node2', '--dry-run')).stdout).toMatch(/node2 receives 1 partition/);
+  expect(await cluster('add', 'node2')).toMatchObject({ stderr: expect.stringContaining('pass --yes') });
+  expect(await cluster('add', 'node2', '--yes')).toMatchObject({ status: 0 });
+  expect((await cluster('remove', 'node1', '--yes')).stderr).toMatch(/lower the factor/);
+  expect(await cluster('remove', 'node1', '--factor', '1', '--yes')).toMatchObject({ status: 0 });
+
+  first.kill('SIGTERM');
+  await first.ended;
+  expect(await client.partition('settings').get('colour')).toMatchObject({ value: 'green' });
+  await using again = serve(1);
+  expect((await again.ended).stderr).toMatch(/node1 is not a member of this cluster, or was removed/);
+});

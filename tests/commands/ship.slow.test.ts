@@ -1,0 +1,174 @@
+// `mendlog ship` against real nodes: stops, kills, outages, tokens and mistakes.
+import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { connect } from 'node:tls';
+import { type Client, createClient } from '@mendlog/client';
+import { createNode, type MendlogNode } from '@mendlog/node';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expectOneSentence } from '../support/account.js';
+import { type Command, mendlog, runMendlog } from '../support/command.js';
+import { NODE_IDS, Nodes } from '../support/nodes.js';
+import { freeBasePort } from '../support/ports.js';
+import {
+  certificateFile,
+  numbered,
+  portOf,
+  stopCleanly,
+  storedLines,
+  TLS_FLAGS,
+  untilReported,
+  untilStored,
+} from '../support/shipper.js';
+import { temporaryFolder } from '../support/temporary-folder.js';
+
+const secret = 'a secret for the tests of the shipper';
+const folder = temporaryFolder();
+const at = (name: string): string => join(folder.path, name);
+const log = (name: string, lines: string[]): void =>
+  appendFileSync(at(`${name}.log`), `${lines.join('\n')}\n`);
+const filesOf = (name: string): string[] => [name, `${name}.log`, '--state', `${name}.state`];
+let node: MendlogNode;
+let client: Client;
+let token: string;
+
+function ship(...args: string[]): Command {
+  return mendlog(['ship', ...args], {
+    cwd: folder.path,
+    env: { MENDLOG_CLUSTER: node.url, MENDLOG_TOKEN: token },
+  });
+}
+
+beforeAll(async () => {
+  node = await createNode({ dataDir: at('data'), listen: '127.0.0.1:0', access: 'tokens', secret });
+  client = createClient({ nodes: [node.url], secret });
+  const env = { MENDLOG_CLUSTER: node.url, MENDLOG_CLUSTER_SECRET: secret };
+  token = (
+    await runMendlog(['token', 'create', '--name', 'ship', '--append', 'app*'], { env })
+  ).stdout.trim();
+});
+
+afterAll(async () => {
+  await client.close();
+  await node.close();
+  folder[Symbol.dispose]();
+});
+
+test.each([
+  ['SIGTERM', 0],
+  ['SIGKILL', 4000],
+] as const)(
+  'ship: after %s during a backlog, at most %i lines are duplicated',
+  async (signal, repeatsMax) => {
+    const [name, lines] = [`app-${signal}`, numbered('line', 150_000)];
+    log(name, lines);
+    await using first = ship(...filesOf(name));
+    await untilStored(client, name, 10_000);
+    first.kill(signal);
+    await first.ended;
+    const { status, stdout } = await ship(...filesOf(name), '--once', '--json').ended;
+    expect([status, JSON.parse(stdout).written > 0]).toEqual([0, true]);
+    const stored = await storedLines(client, name);
+    expect([...new Set(stored)].join() === lines.join()).toBe(true);
+    expect(stored.length - lines.length).toBeLessThanOrEqual(repeatsMax);
+  },
+);
+
+test('ship: lines are stored once and in order, although all nodes die during a write', async () => {
+  await using nodes = new Nodes(folder.path, await freeBasePort());
+  const urls = Object.values(nodes.urls);
+  const lines = numbered('line', 100_000);
+  log('outage', lines);
+  const start = (): Command =>
+    mendlog(['ship', ...filesOf('outage'), '--cluster', urls.join()], { cwd: folder.path });
+  await using early = start();
+  await untilReported(early, /waiting for the cluster/);
+  await stopCleanly(early);
+  await using shipper = start();
+  await untilReported(shipper, /waiting for the cluster/);
+  await nodes.start();
+  await using reader = createClient({ nodes: urls });
+  await untilStored(reader, 'outage', 1);
+  await nodes.kill(NODE_IDS);
+  renameSync(at('outage.log'), at('outage.log.1'));
+  log('outage', ['last']);
+  await untilReported(shipper, /available again\nwaiting for the cluster[^\n]*\n$/);
+  await nodes.start();
+  await untilStored(reader, 'outage', lines.length + 1);
+  await stopCleanly(shipper);
+  await using later = createClient({ nodes: urls });
+  const stored = await storedLines(later, 'outage');
+  expect([stored.length, stored.join() === `${lines},last`]).toEqual([lines.length + 1, true]);
+});
+
+test('ship: stopping during an outage reports the unacknowledged records', async () => {
+  const listen = `127.0.0.1:${await freeBasePort()}`;
+  await using shipper = ship('app', '--syslog', 'tls://:0', ...TLS_FLAGS, '--json', '--cluster', listen);
+  await sendOverTls(await portOf(shipper, 'tls'), 'client');
+  shipper.kill('SIGTERM');
+  const { status, stdout, stderr } = await shipper.ended;
+  expect([status, JSON.parse(stdout)]).toEqual([3, { written: 0, droppedDatagrams: 0, unacknowledged: 1 }]);
+  expect(stderr).toContain('possible loss: stopped before 1 message could be acknowledged');
+});
+
+test('ship: a state directory is rejected if it is in use, belongs to another partition, or is corrupt', async () => {
+  log('app', ['one']);
+  await using first = ship(...filesOf('app'));
+  await untilStored(client, 'app', 1);
+  expectOneSentence(await ship(...filesOf('app')).ended, /another shipper is using app.state/);
+  await stopCleanly(first);
+  expectOneSentence(await ship('app2', ...filesOf('app').slice(1)).ended, /belongs to partition app;/);
+  const file = at('app.state/ship.positions');
+  writeFileSync(file, readFileSync(file, 'utf8').replace('"acknowledged":4', '"acknowledged":2'));
+  expectOneSentence(await ship(...filesOf('app')).ended, /ship.positions is corrupt; delete it/);
+});
+
+test('ship: a rejected write stops the shipper without saving its position', async () => {
+  log('closed', ['one']);
+  expect(await ship(...filesOf('closed')).ended).toMatchObject({
+    status: 1,
+    stderr: expect.stringMatching(/mendlog: .*token/),
+  });
+  const env = { MENDLOG_CLUSTER: node.url, MENDLOG_CLUSTER_SECRET: secret };
+  await runMendlog(['ship', ...filesOf('closed'), '--once'], { cwd: folder.path, env });
+  expect(await storedLines(client, 'closed')).toEqual(['one']);
+});
+
+async function sendOverTls(port: number, name?: string): Promise<void> {
+  const read = (file: string): Buffer => readFileSync(certificateFile(file));
+  const own = name === undefined ? {} : { cert: read(`${name}.pem`), key: read(`${name}.key`) };
+  const socket = connect({ host: '127.0.0.1', port, ca: read('first.pem'), ...own });
+  await new Promise((resolve) =>
+    socket.on('error', resolve).on('close', resolve).resume().end(`<14>${name}\n`),
+  );
+}
+
+test('ship: the TLS listener accepts only senders with a certificate from the configured CA', async () => {
+  await using shipper = ship('app-tls', '--syslog', 'tcp://:0,tls://:0', ...TLS_FLAGS);
+  for (const name of [undefined, 'second', 'client']) await sendOverTls(await portOf(shipper, 'tls'), name);
+  await sendOverTls(await portOf(shipper, 'tcp'), 'client');
+  await stopCleanly(shipper);
+  expect(await storedLines(client, 'app-tls')).toEqual(['<14>client']);
+  expect(shipper.stderr).toMatch(/TLS handshake failed.*needs a tls:\/\/ listener/s);
+});
+
+test('ship: invalid options are reported', async () => {
+  writeFileSync(at('empty'), '');
+  const mistakes: [string[], RegExp][] = [
+    [[], /expected files such as/],
+    [['a.log'], /--state is missing/],
+    [['a.log', '--syslog', 'tcp://:0'], /cannot be combined/],
+    [['--syslog', '5514'], /expected udp:/],
+    [['--syslog', 'tls://:0'], /needs --tls-cert and --tls-key/],
+    [['--syslog', 'tcp://:0', ...TLS_FLAGS], /need a listener such as/],
+    [['--syslog', 'tls://:0', ...TLS_FLAGS, '--tls-client-ca', 'empty'], /empty: it is not in PEM format/],
+    [['--syslog', node.url.replace('http', 'tcp')], /cannot listen on .* in use/],
+  ];
+  for (const [args, message] of mistakes) expectOneSentence(await ship('app', ...args).ended, message);
+});
+
+test('ship: --once fails if there is no file', async () => {
+  expect(await ship(...filesOf('mistyped'), '--once').ended).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('no file to ship'),
+  });
+});

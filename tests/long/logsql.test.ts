@@ -1,0 +1,148 @@
+// Random queries against a real VictoriaLogs, which needs Go. docs/query.md lists the intended differences; the
+// generator avoids those of meaning, and `comparable` removes those of presentation.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { answerOf, victoriaLogs } from '../../bench/src/logs/stores.js';
+import { install } from '../../bench/src/peers/kits.js';
+import { TestCluster } from '../../packages/node/test/support/test-cluster.js';
+import { Random } from '../../packages/sim/src/world/random.js';
+import { freeBasePort } from '../support/ports.js';
+import { temporaryFolder } from '../support/temporary-folder.js';
+
+const SEED = Number(process.env.MENDLOG_QUERY_SEED ?? 1);
+const random = new Random(SEED);
+const sometimes = <Value>(value: Value) => (random.chance(0.7) ? value : undefined);
+const optional = (text: string) => (random.chance(0.5) ? text : '');
+
+const EVENTS = Array.from({ length: 5000 }, (_, id) => ({
+  time: new Date(1_798_000_000_000 + id * 61_237).toISOString(),
+  id,
+  hostname: random.of(['alpha', 'beta', 'gamma']),
+  req: sometimes({ method: random.of(['GET', 'PUT', '']), path: `/${random.of([...'abcdefgh'])}` }),
+  status: random.of([200, 200, 404, '500', 502]),
+  took: sometimes(random.below(100_000) / 100),
+  delta: random.below(200) - 100,
+  msg: random
+    .of([
+      `user ${random.below(30)} from host ${random.of([...'xyz'])} done`,
+      'user "a from b" from cache',
+      'user 7',
+      'cache miss',
+    ])
+    .concat(`.${id}`),
+}));
+
+const group = () => random.of(['hostname', 'req.method', 'req.path', 'status', 'absent']);
+const number = () => random.of(['took', 'delta', 'id', 'status']);
+const term = () =>
+  random.of([
+    'cache',
+    '"from host"',
+    `status:>=${200 + random.below(300)}`,
+    `took:<${random.below(1000)}`,
+    'req.method:=GET',
+    'took:*',
+    'hostname:al*',
+  ]);
+const filter = () =>
+  random.of(['*', term(), `${term()} ${term()}`, `(${term()} OR ${term()})`, `NOT ${term()}`]);
+const bucket = () =>
+  random.of([
+    '_time:1h',
+    '_time:90m',
+    '_time:1d',
+    '_time:week',
+    `_time:1d offset ${random.below(20) - 9}h`,
+    'took:100',
+    'delta:25',
+    'delta:40 offset 15',
+  ]);
+const aggregate = () =>
+  random.of([
+    'count()',
+    `count(${group()})`,
+    `count_uniq(${number()})`,
+    `count_uniq(req.path, took)`,
+    `sum(${number()})`,
+    `avg(${number()})`,
+    'min(delta)',
+    'max(took)',
+    'max(hostname)',
+  ]) + optional(` if (${term()})`);
+const extract = () =>
+  `extract ${optional(`if (${term()})`)} ${random.of(['"user <u> from <status>"', '"user <u> <_> host <status> "', '"<u> <plain:status> "'])} ${random.of(['', 'keep_original_fields', 'skip_empty_results'])}`;
+
+/** Each returns pipes, and whether they define the order. */
+const PIPES: (() => [string, boolean])[] = [
+  () => [`stats ${aggregate()} as a, ${aggregate()} b, count()`, true],
+  () => [`stats by (${group()}${optional(`, ${bucket()}`)}) ${aggregate()} a, ${aggregate()} b`, false],
+  () => [
+    `stats by (${bucket()}) count() n | filter n:>${random.below(40)} | stats sum(n) a, count() b`,
+    true,
+  ],
+  () => [`stats by (delta) count() n | sort by (n desc, delta) | limit ${1 + random.below(20)}`, true],
+  () => [`top ${1 + random.below(8)} by (${group()})`, true],
+  () => [`top 1000 by (delta, hostname)${optional(' hits as n')}`, false],
+  () => [
+    `sort by (${random.of([group(), number(), '_time'])}${optional(' desc')}, id)${optional(' desc')}${optional(' offset 3')} limit ${1 + random.below(30)} | fields id, _time, req*`,
+    true,
+  ],
+  () => [`filter ${term()} | sort by (_time desc) | limit ${1 + random.below(300)} | fields id, took`, true],
+  () => [`${extract()} | stats by (u, status) count() n`, false],
+  () => ['fields id, hostname, delta | field_names', false],
+];
+
+function comparable(rows: Record<string, unknown>[], isOrdered: boolean): string[] {
+  const textOf = (name: string, value: unknown) => {
+    if (name === '_time') return new Date(String(value)).toISOString();
+    return Number.isNaN(Number(value)) ? value : Math.round(Number(value) * 1e4 + 0.123);
+  };
+  const lines = rows.map((row) =>
+    Object.entries(row)
+      .filter(([, value]) => value !== null && value !== '' && value !== 'NaN')
+      .map(([name, value]) => `${name}=${textOf(name, value)}`)
+      .sort()
+      .join(' '),
+  );
+  return isOrdered ? lines : lines.sort();
+}
+
+test(`500 queries agree with VictoriaLogs (replay with MENDLOG_QUERY_SEED=${SEED})`, async () => {
+  install('victorialogs');
+  const folder = temporaryFolder();
+  const address = `127.0.0.1:${await freeBasePort()}`;
+  const other = spawn(...victoriaLogs.command(join(folder.path, 'data'), address), { stdio: 'ignore' });
+  const exited = once(other, 'exit');
+  onTestFinished(async () => {
+    other.kill('SIGKILL');
+    await exited;
+    folder[Symbol.dispose]();
+  });
+  const theirs = async (query: string) => {
+    const lines = await answerOf(`http://${address}/select/logsql/query?${new URLSearchParams({ query })}`);
+    return lines
+      .split('\n')
+      .filter(Boolean)
+      .map((line) => JSON.parse(line));
+  };
+  await using cluster = await TestCluster.start();
+  const client = cluster.client('n1');
+  const body = EVENTS.map((event) => `${JSON.stringify(event)}\n`).join('');
+  await expect.poll(() => theirs('*'), { timeout: 30_000 }).toEqual([]);
+  for (const url of [`http://${address}${victoriaLogs.ingestPath}`, `${cluster.urlOf('n1')}/api/ingest/logs`])
+    await answerOf(url, { method: 'POST', body });
+  await expect.poll(() => theirs('* | count() n'), { timeout: 30_000 }).toEqual([{ n: '5000' }]);
+
+  let withRows = 0;
+  for (let n = 0; n < 500; n++) {
+    if (n === 250) await cluster.stop('n3');
+    const [pipes, isOrdered] = random.of(PIPES)();
+    const query = `${filter()} | ${pipes}`;
+    const { rows } = await client.query('logs', query);
+    expect.soft(comparable(rows, isOrdered), query).toEqual(comparable(await theirs(query), isOrdered));
+    if (rows.length > 0) withRows++;
+  }
+  expect(withRows).toBeGreaterThan(450);
+}, 900_000);

@@ -1,0 +1,64 @@
+// Root inspects the data directory of a service that runs as another user. Needs root.
+import { chmodSync, chownSync, lstatSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { loadKernel } from '@mendlog/merkle';
+import { LmdbStore } from '@mendlog/storage';
+import { expect, test } from 'vitest';
+import { frame, groupOf } from '../../packages/storage/test/support/records.js';
+import { type TemporaryFolder, temporaryFolder } from '../support/temporary-folder.js';
+
+const SERVICE = 65_534;
+
+const open = (dataDir: string) =>
+  LmdbStore.open({ dataDir, nodeId: 'n1', kernel: loadKernel(), secret: Buffer.from('for tests only') });
+
+function asService<Result>(run: () => Result): Result {
+  process.setegid?.(SERVICE);
+  process.seteuid?.(SERVICE);
+  try {
+    return run();
+  } finally {
+    process.seteuid?.(0);
+    process.setegid?.(0);
+  }
+}
+
+/** A folder that the service has stored one record in. */
+async function folderOfService(): Promise<TemporaryFolder> {
+  const folder = temporaryFolder();
+  chownSync(folder.path, SERVICE, SERVICE);
+  const store = asService(() => open(folder.path));
+  await store.apply([groupOf('orders', [frame(1)])], []);
+  await store.close();
+  return folder;
+}
+
+test.each(['log/lock.mdb', 'log/journal-1'])(
+  'data directory: files that root creates are owned by the service user (created=%s)',
+  async (name) => {
+    using folder = await folderOfService();
+    rmSync(join(folder.path, name), { recursive: true });
+    await open(folder.path).close();
+    const names = readdirSync(folder.path, { recursive: true, encoding: 'utf8' });
+    expect(names).toContain(name);
+    expect(new Set(names.map((made) => lstatSync(join(folder.path, made)).uid))).toEqual(new Set([SERVICE]));
+    const store = asService(() => open(folder.path));
+    expect(store.head('orders')).toBe(1);
+    await store.close();
+  },
+);
+
+test('data directory: a file owned by root is recreated if possible, and reported otherwise', async () => {
+  using folder = await folderOfService();
+  chownSync(join(folder.path, 'log/lock.mdb'), 0, 0);
+  await asService(() => open(folder.path)).close();
+  const path = join(folder.path, 'log/data.mdb');
+  chownSync(path, 0, 0);
+  chmodSync(path, 0o644);
+  expect(() => asService(() => open(folder.path))).toThrow(
+    expect.objectContaining({
+      code: 'BAD_CONFIG',
+      message: expect.stringContaining(`${path} belongs to root, and this process runs as user ${SERVICE}`),
+    }),
+  );
+});

@@ -1,0 +1,189 @@
+// A disk that is really full: a small file system, mounted for the test.
+import { randomBytes } from 'node:crypto';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { bytesCodec, createClient } from '@mendlog/client';
+import { createNode } from '@mendlog/node';
+import { describe, expect, test } from 'vitest';
+import { GatewayApi } from '../../packages/cli/src/local-cluster/gateway-api.js';
+import { TestCluster } from '../../packages/node/test/support/test-cluster.js';
+import { expectNothingRuns, expectOneSentence } from '../support/account.js';
+import { type Command, mendlog, runMendlog } from '../support/command.js';
+import { eventually } from '../support/eventually.js';
+import { awkwardLog } from '../support/logs.js';
+import { freeBasePort } from '../support/ports.js';
+import { temporaryFolder } from '../support/temporary-folder.js';
+import { type SmallDisk, smallDisk } from './support/small-disk.js';
+
+const MIB = 1024 * 1024;
+const VALUE_BYTES = 16 * 1024;
+/** More than the capacity of the disk. */
+const APPENDS_MAX = 2000;
+
+describe('full disk', () => {
+  test('full disk: a lagging node with a full disk does not block the recovery of a peer, and can be replaced', async () => {
+    using disk = smallDisk(8 * MIB);
+    await using cluster = await TestCluster.start(3, {}, (options) =>
+      createNode(options.id === 'n3' ? { ...options, dataDir: join(disk.path, 'data') } : options),
+    );
+    const client = cluster.client('n1');
+    const blobs = client.partition('blobs', { codec: bytesCodec });
+    await blobs.append(randomBytes(VALUE_BYTES), { consistency: 'ALL' });
+    disk.fill();
+    for (let i = 1; i < 300; i++) await blobs.append(randomBytes(VALUE_BYTES));
+    expect(await cluster.recordsOn('n3')).toBeLessThan(300);
+    // The demo waits like this, and a disk can fill up after its last write.
+    const api = new GatewayApi(cluster.urlOf('n1'), new AbortController().signal);
+    await expect(api.waitForHealth('UP')).rejects.toThrow('the disk is full on n3');
+    await cluster.stop('n2');
+    cluster.wipe('n2');
+    await cluster.start('n2');
+    await cluster.allSeen();
+    await cluster.start('n4');
+    await client.cluster.change({ add: ['n4'], remove: ['n3'] });
+    expect(await cluster.recordsOn('n4')).toBe(300);
+  });
+
+  test('full disk: the demo reports the error and cleans up (disk=3 MiB, data=kept)', async () => {
+    using folder = temporaryFolder();
+    using disk = smallDisk(3 * MIB);
+    const basePort = await freeBasePort();
+    const inputs = Array.from({ length: 8 }, (_, i) => awkwardLog(folder.path, `made-${i}.log`));
+    const data = join(disk.path, 'data');
+    const args = ['--exit', '--base-port', String(basePort), '--data', data, '--input', ...inputs];
+    expectOneSentence(await runMendlog(['demo', ...args]), /the disk is full/);
+    await expectNothingRuns(basePort);
+  });
+
+  test('full disk: the demo reports the error and cleans up (disk=3 MiB, data=temporary)', async () => {
+    using folder = temporaryFolder();
+    using disk = smallDisk(3 * MIB);
+    const basePort = await freeBasePort();
+    const inputs = Array.from({ length: 8 }, (_, i) => awkwardLog(folder.path, `made-${i}.log`));
+    const args = ['demo', '--exit', '--base-port', String(basePort), '--input', ...inputs];
+    const ending = await runMendlog(args, { env: { TMPDIR: disk.path } });
+    expectOneSentence(ending, /the disk is full/);
+    await expectNothingRuns(basePort);
+    expect(readdirSync(disk.path)).toEqual([]);
+  });
+
+  test('full disk: a node that cannot create its store reports the error (free=0)', async () => {
+    using disk = smallDisk(MIB);
+    disk.fill();
+    const data = join(disk.path, 'data');
+    const args = ['serve', '--id', 'node1', '--listen', '127.0.0.1:0', '--data', data];
+    expectOneSentence(await runMendlog(args), `cannot use the data directory ${data}: the disk is full`);
+  });
+
+  test('full disk: writes are refused, reads continue, and freed space is enough to write again (disk=8 MiB)', async () => {
+    using disk = smallDisk(8 * MIB);
+    await using node = await servedFrom(disk);
+    await using orders = ordersOf(node.url);
+    await orders.append();
+    await orders.append();
+    disk.fill();
+    expect(await orders.appendUntilRefused()).toMatchObject({ code: 'DISK_FULL' });
+    await expect(orders.append()).rejects.toMatchObject({ code: 'DISK_FULL' });
+    await orders.expectAll();
+
+    disk.free();
+    for (let i = 0; i < 10; i++) await orders.append();
+    await orders.expectAll();
+  });
+
+  test.each([{ others: 'fill the disk' }, { others: 'use no space' }])(
+    'full disk: writes succeed again after a trim frees space (disk=8 MiB, others=$others)',
+    async ({ others }) => {
+      using disk = smallDisk(8 * MIB);
+      await using node = await servedFrom(disk);
+      await using orders = ordersOf(node.url);
+      for (let i = 0; i < 100; i++) await orders.append();
+      if (others === 'fill the disk') disk.fill();
+      // The same space is free after each round.
+      for (let round = 0; round < 3; round++) {
+        expect(await orders.appendUntilRefused()).toMatchObject({ code: 'DISK_FULL' });
+        await orders.trim();
+        for (let i = 0; i < 50; i++) await orders.append();
+        await orders.expectAll();
+      }
+    },
+  );
+
+  test('full disk: a killed node restarts, serves reads and accepts a trim (free=0)', async () => {
+    using disk = smallDisk(8 * MIB);
+    const stored: Stored = new Map();
+    for (let round = 0; round < 3; round++) {
+      {
+        await using node = await servedFrom(disk);
+        await using orders = ordersOf(node.url, stored);
+        await orders.expectAll();
+        if (round > 0) {
+          await orders.trim();
+        }
+        for (let i = 0; i < (round === 0 ? 100 : 50); i++) await orders.append();
+        if (round === 0) disk.fill();
+        expect(await orders.appendUntilRefused()).toMatchObject({ code: 'DISK_FULL' });
+        node.kill('SIGKILL');
+      }
+      // It may have left a file that went with it.
+      disk.fill();
+    }
+  });
+});
+
+type Served = Command & { readonly url: string };
+
+/** A node whose data directory is on this disk. */
+async function servedFrom(disk: SmallDisk): Promise<Served> {
+  const url = `http://127.0.0.1:${await freeBasePort()}`;
+  const listen = ['--id', 'node1', '--listen', new URL(url).host];
+  const node = mendlog(['serve', ...listen, '--data', join(disk.path, 'data')]);
+  await eventually(
+    'the node to listen',
+    () => node,
+    ({ stdout }) => stdout.includes('listens on'),
+  );
+  return Object.assign(node, { url });
+}
+
+/** Acknowledged records, by version. */
+type Stored = Map<string, string>;
+
+/** Returns helpers for the `orders` partition, which is expected to hold `stored`. */
+function ordersOf(url: string, stored: Stored = new Map()) {
+  const client = createClient({ nodes: [url] });
+  const partition = client.partition('orders', { codec: bytesCodec });
+  const append = async () => {
+    const value = randomBytes(VALUE_BYTES);
+    const { version } = await partition.append(value);
+    stored.set(version, value.toString('base64'));
+  };
+  return {
+    append,
+    /** Resolves to the error that rejects the write. */
+    appendUntilRefused: async (): Promise<unknown> => {
+      try {
+        for (let i = 0; i < APPENDS_MAX; i++) await append();
+        return undefined;
+      } catch (error) {
+        return error;
+      }
+    },
+    expectAll: async () => {
+      const found: [string, string][] = [];
+      for await (const { version, value } of partition.scan())
+        found.push([version, Buffer.from(value).toString('base64')]);
+      expect(found).toEqual([...stored]);
+    },
+    /** Removes all records. Resolves once writes are accepted again. */
+    trim: async () => {
+      const body = JSON.stringify({ to: Number.MAX_SAFE_INTEGER });
+      const headers = { 'content-type': 'application/json' };
+      const response = await fetch(`${url}/api/partitions/orders/trim`, { method: 'POST', headers, body });
+      expect({ status: response.status, said: await response.text() }).toMatchObject({ status: 200 });
+      stored.clear();
+      await eventually('the first write', append, () => true);
+    },
+    [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
+  };
+}

@@ -1,0 +1,25 @@
+// Runs the public API and CLI tests against the package installed in INSTALLED_PACKAGE. Used by
+// tests/system/installed.test.ts.
+import { join } from 'node:path';
+import { defineConfig } from 'vitest/config';
+import { COMMON } from '../../vitest.config.js';
+
+const built = `${process.env.INSTALLED_PACKAGE}/dist`;
+
+export default defineConfig({
+  root: join(import.meta.dirname, '../..'),
+  resolve: {
+    alias: [
+      { find: /^@mendlog\/(client|node)$/, replacement: `${built}/index.js` },
+      { find: /^@mendlog\/testing$/, replacement: `${built}/testing/index.js` },
+    ],
+  },
+  test: {
+    ...COMMON,
+    include: [
+      'tests/commands/cluster-commands.slow.test.ts',
+      'tests/embedding/mounted-handler.slow.test.ts',
+      'packages/testing/test/cluster.test.ts',
+    ],
+  },
+});

@@ -720,6 +720,9 @@ importers:
       express:
         specifier: 5.3.0
         version: 5.3.0
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
       fastify:
         specifier: 5.12.10
         version: 5.12.10
@@ -738,6 +741,9 @@ importers:
       playwright-core:
         specifier: 1.65.1
         version: 1.65.1
+      tinyglobby:
+        specifier: 0.2.17
+        version: 0.2.17
       typescript:
         specifier: 6.0.3
         version: 6.0.3

@@ -1,26 +1,26 @@
 // Unit tests import a package's sources ('../src/x.js'); imports of another package resolve to its built dist.
 //
-// `npm test` runs the quick projects. A file that takes four seconds or more is named *.slow.test.ts, unless it
-// covers a core guarantee. Files share a process and its loaded modules, unless they change or measure those.
-import { existsSync, readFileSync } from 'node:fs';
+// VITEST_TIER selects the files of one tier of tests/tiers.ts. Files share a process and its loaded modules, unless
+// they change or measure those.
+import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { join, resolve, sep } from 'node:path';
-import { globSync } from 'tinyglobby';
+import { resolve, sep } from 'node:path';
 import {
   defineConfig,
   type Plugin,
   type TestProjectInlineConfiguration,
   type TestUserConfig,
 } from 'vitest/config';
+import { sourceOf, testFiles, tiersOf } from './tests/tiers.js';
 
-const root = import.meta.dirname;
 const NEEDS_OWN_PROCESS =
   /vi\.(mock|doMock|resetModules)\(|setGlobal|setFlagsFromString|runSeed|syncBuiltinESMExports|memoryUsage|getActiveResourcesInfo/;
 
+/** Node.js loads built packages faster than Vite transforms them. vi.mock() does not reach into them. */
+const SERVER = { deps: { external: [/\/packages\/[^/]+\/dist\//] } };
+
 export const COMMON: TestUserConfig = {
   pool: 'forks',
-  // Most tests wait for processes and disks part of the time: two files share even a single core.
-  maxWorkers: Math.max(2, availableParallelism() - 1),
   // Little test code runs long enough to repay the optimizer's most expensive step.
   execArgv: ['--no-turbo-inlining'],
   // Tests bring their own certificates, and Node.js 20 takes longer to load the machine's than to start.
@@ -28,11 +28,8 @@ export const COMMON: TestUserConfig = {
   // Generous, because a test that starts nodes shares a small machine with the others.
   testTimeout: 60_000,
   hookTimeout: 60_000,
-  // A test that is focused by mistake hides all others.
-  allowOnly: false,
-  setupFiles: ['tests/support/restore-globals.ts'],
-  // Node.js loads built packages faster than Vite transforms them. vi.mock() does not reach into them.
-  server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
+  setupFiles: ['tests/support/restore-globals.ts', 'tests/support/seed-properties.ts'],
+  server: SERVER,
 };
 
 /**
@@ -50,30 +47,34 @@ const compiledSources: Plugin = {
   },
 };
 
-function projectsOf(name: string, files: string[]): TestProjectInlineConfiguration[] {
-  const isolated = files.filter((file) => NEEDS_OWN_PROCESS.test(readFileSync(join(root, file), 'utf8')));
-  const shared = files.filter((file) => !isolated.includes(file));
-  // Projects run in the order of their names. The longest files are isolated, and would leave a core idle if they came last.
-  return [
-    { extends: true, test: { name: `${name}-isolated`, include: isolated } },
-    {
-      extends: true,
-      plugins: [compiledSources],
-      test: { name: `${name}-shared`, include: shared, isolate: false },
-    },
-  ];
-}
+const tier = process.env.VITEST_TIER;
+const files = testFiles().filter((file) => tiersOf(file).some((one) => tier === undefined || one === tier));
+const long = files.filter((file) => file.startsWith('tests/long/'));
+const system = files.filter((file) => file.startsWith('tests/system/'));
+const plain = files.filter((file) => !long.includes(file) && !system.includes(file));
+const isolated = plain.filter((file) => NEEDS_OWN_PROCESS.test(sourceOf(file)));
+const shared = plain.filter((file) => !isolated.includes(file));
 
-const all = globSync('{packages/*/test,bench/test,tests}/**/*.test.ts', {
-  cwd: root,
-  ignore: '**/node_modules',
-});
-const slow = all.filter((file) => file.endsWith('.slow.test.ts'));
-const quick = all.filter((file) => !slow.includes(file));
+/** These need root or other programs, and fail without them. scripts/install-tools.sh installs the programs. */
+const EXTERNAL: TestUserConfig = { pool: 'forks', server: SERVER, hookTimeout: 60_000 };
+
+// Projects run in the order of their names. The longest files would leave a core idle if they came last.
+const projects: TestProjectInlineConfiguration[] = [
+  { test: { ...EXTERNAL, name: 'external', include: system, testTimeout: 180_000 } },
+  { test: { ...COMMON, name: 'isolated', include: isolated } },
+  { test: { ...EXTERNAL, name: 'long', include: long, testTimeout: 600_000 } },
+  { test: { ...COMMON, name: 'shared', include: shared, isolate: false }, plugins: [compiledSources] },
+];
 
 export default defineConfig({
   test: {
-    ...COMMON,
-    projects: [...projectsOf('quick', quick), ...projectsOf('slow', slow)],
+    // Most tests wait for processes and disks part of the time: two files share even a single core. An external
+    // one starts a cluster, and some a browser or a JVM too.
+    maxWorkers: system.length + long.length > 0 ? 2 : Math.max(2, availableParallelism() - 1),
+    // A test that is focused by mistake hides all others.
+    allowOnly: false,
+    projects: projects
+      .filter(({ test }) => test?.include?.length)
+      .map((project) => ({ ...project, extends: true })),
   },
 });

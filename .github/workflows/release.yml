@@ -65,7 +65,9 @@ jobs:
       - name: The tag names the version
         if: github.event_name == 'push'
         run: test "$GITHUB_REF_NAME" = "v$(jq --raw-output .version package.json)"
-      - run: npm run test:all
+      # The other shards need root. The nightly workflow runs them.
+      - run: npm run check && npm test && node scripts/test.mjs --gate
+      - run: npm run test:all -- simulation commands && node scripts/check-packed.mjs
       - uses: actions/download-artifact@v7
         with: { pattern: kernel-*, merge-multiple: true, path: packages/merkle/native }
       - run: |

@@ -8,14 +8,15 @@ permissions:
   contents: read
 
 jobs:
-  lint:
+  gate:
     runs-on: ubuntu-24.04
-    timeout-minutes: 15
+    timeout-minutes: 45
+    container: { image: "rust:1.95-bookworm", options: --init }
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
-        with: { node-version: 24 }
-      - run: npm run check
+        with: { node-version: 20 }
+      - run: .ci/run
 
   test:
     strategy:

@@ -356,7 +356,9 @@ test('release 4378b67: queries and searches return correct results during the up
       .then(() => client.partition(`one-${name}`).append('WARN n=1'));
 
   for (const id of cluster.ids) {
-    await expect(client.partition('logs').update({ timeZone: '+01:00' })).rejects.toThrow();
+    await expect(client.partition('logs').update({ timeZone: '+01:00' })).rejects.toMatchObject({
+      code: 'X',
+    });
     await cluster.stop(id);
     upgraded.add(id);
     await cluster.start(id);

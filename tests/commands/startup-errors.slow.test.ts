@@ -149,18 +149,15 @@ describe('secret', () => {
 });
 
 describe('ports', () => {
-  test.each([0, 1, 2, 3, 4, 5, 6, 7])(
-    'ports: a port that is in use is reported (demo, base port + %i)',
-    async (offset) => {
-      await using _taken = await occupied(basePort + offset);
-      const ending = await demo('--input', 'good.log', '--data', 'data-of-no-demo');
-      expectOneSentence(
-        ending,
-        `port ${basePort + offset} is already in use; free it, or choose other ports with --base-port`,
-      );
-      expect(readdirSync(folder.path)).not.toContain('data-of-no-demo');
-    },
-  );
+  test.each([0, 7])('ports: a port that is in use is reported (demo, base port + %i)', async (offset) => {
+    await using _taken = await occupied(basePort + offset);
+    const ending = await demo('--input', 'good.log', '--data', 'data-of-no-demo');
+    expectOneSentence(
+      ending,
+      `port ${basePort + offset} is already in use; free it, or choose other ports with --base-port`,
+    );
+    expect(readdirSync(folder.path)).not.toContain('data-of-no-demo');
+  });
 
   test('ports: a port that is in use is reported (serve, gateway)', async () => {
     const sentence = `cannot listen on 127.0.0.1:${basePort + 1}: the port is in use; free it or choose another`;

@@ -1,5 +1,6 @@
 // Random queries against a real VictoriaLogs, which needs Go. docs/query.md lists the intended differences; the
 // generator avoids those of meaning, and `comparable` removes those of presentation.
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
@@ -9,9 +10,9 @@ import { install } from '../../bench/src/peers/kits.js';
 import { TestCluster } from '../../packages/node/test/support/test-cluster.js';
 import { Random } from '../../packages/sim/src/world/random.js';
 import { freeBasePort } from '../support/ports.js';
+import { SEED } from '../support/seed.js';
 import { temporaryFolder } from '../support/temporary-folder.js';
 
-const SEED = Number(process.env.MENDLOG_QUERY_SEED ?? 1);
 const random = new Random(SEED);
 const sometimes = <Value>(value: Value) => (random.chance(0.7) ? value : undefined);
 const optional = (text: string) => (random.chance(0.5) ? text : '');
@@ -109,7 +110,7 @@ function comparable(rows: Record<string, unknown>[], isOrdered: boolean): string
   return isOrdered ? lines : lines.sort();
 }
 
-test(`500 queries agree with VictoriaLogs (replay with MENDLOG_QUERY_SEED=${SEED})`, async () => {
+test(`500 queries agree with VictoriaLogs (replay with MENDLOG_TEST_SEED=${SEED})`, async () => {
   install('victorialogs');
   const folder = temporaryFolder();
   const address = `127.0.0.1:${await freeBasePort()}`;

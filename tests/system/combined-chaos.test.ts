@@ -1,15 +1,17 @@
 // One round of all features at once, under kills, a full disk and flipped bits.
+
 import { readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { startCommand } from '../support/command.js';
+import { SEED } from '../support/seed.js';
 import { temporaryFolder } from '../support/temporary-folder.js';
 
 const CHAOS = resolve(import.meta.dirname, '../../packages/chaos/dist/main.js');
 
-test('combined chaos: every record is scanned, found, consumed and restored (seed=1)', async () => {
+test(`combined chaos: every record is scanned, found, consumed and restored (seed=${SEED})`, async () => {
   using folder = temporaryFolder();
-  const args = [CHAOS, '--combined', '--seconds', '5', '--seed', '1', '--clients', '1'];
+  const args = [CHAOS, '--combined', '--seconds', '5', '--seed', `${SEED}`, '--clients', '1'];
   await using command = startCommand(process.execPath, args, { env: { TMPDIR: folder.path } });
   const { status, stdout, stderr } = await command.ended;
   expect(status, stdout + stderr).toBe(0);

@@ -24,7 +24,9 @@ beforeAll(async () => {
 afterAll(() => packed[Symbol.dispose]());
 
 async function expectProgramsToRun(project: Project, node: string): Promise<void> {
-  expect(await project.run('node --version'), 'of NODE_VERSIONS, which .ci/run sets').toContain(`v${node}.`);
+  expect(await project.run('node --version'), 'of NODE_VERSIONS, which npm run test:all sets').toContain(
+    `v${node}.`,
+  );
   // Before Node.js 24 the compiler has to rewrite `await using`.
   await project.run(`
     cp '${ROOT}'/scripts/packed-app/{app.ts,common.cjs} .

@@ -1,6 +1,5 @@
 // Mirrors and backups against a real Kafka broker and a real S3 server, both on loopback.
-//
-// MENDLOG_MIRROR_KILLS sets the number of kills (`npm run test:long` makes 100), and MENDLOG_MIRROR_SEED replays their order.
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -19,6 +18,7 @@ import { mendlog, runMendlog, startCommand } from '../support/command.js';
 import { eventually } from '../support/eventually.js';
 import { NODE_IDS, Nodes } from '../support/nodes.js';
 import { freeBasePort } from '../support/ports.js';
+import { SEED, scaled } from '../support/seed.js';
 import { temporaryFolder } from '../support/temporary-folder.js';
 import { inArchive, inTopic } from './support/targets.js';
 
@@ -335,10 +335,9 @@ test('S3: a cluster is backed up, verified and restored by the commands', async 
   });
 });
 
-const kills = Number(process.env.MENDLOG_MIRROR_KILLS ?? 3);
-const seed = Number(process.env.MENDLOG_MIRROR_SEED ?? 1);
+const kills = scaled(3);
 
-test(`every acknowledged record arrives through ${kills} kills, retention and a membership change (MENDLOG_MIRROR_SEED=${seed})`, {
+test(`every acknowledged record arrives through ${kills} kills, retention and a membership change (MENDLOG_TEST_SEED=${SEED})`, {
   timeout: 300_000 + kills * 30_000,
 }, async () => {
   using data = temporaryFolder();
@@ -407,7 +406,7 @@ test(`every acknowledged record arrives through ${kills} kills, retention and a 
     `127.0.0.1:${basePort + 4}`,
   ];
   await using _added = mendlog(['serve', ...place, '--join', urls.join(), '--stop-with-stdin']);
-  let state = seed;
+  let state = SEED;
   let round: typeof faults = [];
   for (let kill = 0; kill < kills; kill++) {
     // Each fault once per round, in an order from the seed.

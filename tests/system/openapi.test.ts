@@ -1,4 +1,5 @@
 // The OpenAPI document is valid, and real processes conform to it when fuzzed by schemathesis.
+
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Health } from '@mendlog/node';
@@ -9,6 +10,7 @@ import { eventually } from '../support/eventually.js';
 import { startGateway } from '../support/gateway.js';
 import { NODE_IDS, Nodes } from '../support/nodes.js';
 import { freeBasePort } from '../support/ports.js';
+import { SEED } from '../support/seed.js';
 import { temporaryFolder } from '../support/temporary-folder.js';
 import { runTool } from './support/tool.js';
 
@@ -19,8 +21,7 @@ const FORMATS = resolve(import.meta.dirname, 'schemathesis_formats.py');
 const FUZZ_TIMEOUT_MS = 600_000;
 const SECRET = 'a secret for the tests of the document';
 const OWNER = ownerProof(Buffer.from(SECRET));
-const seed = Number(process.env.MENDLOG_FUZZ_SEED ?? Math.floor(Math.random() * 2 ** 31));
-const replay = `MENDLOG_FUZZ_SEED=${seed} node_modules/.bin/vitest run --config tests/system/vitest.config.ts openapi`;
+const replay = `MENDLOG_TEST_SEED=${SEED} node_modules/.bin/vitest run openapi`;
 
 describe('openapi', () => {
   const folder = temporaryFolder();
@@ -66,16 +67,16 @@ describe('openapi', () => {
   });
 
   test.each(['node', 'gateway'] as const)(
-    `openapi: every response conforms to the document (%s, seed=${seed})`,
+    `openapi: every response conforms to the document (%s, seed=${SEED})`,
     async (kind) => {
       const headers = kind === 'node' ? ['--header', `Authorization: Bearer ${OWNER}`] : [];
       const args = ['--config-file', CONFIG, 'run', `${urls[kind]}/openapi.json`, '--no-color', ...headers];
-      const { status, output } = await runTool('schemathesis', [...args, '--seed', String(seed)], {
+      const { status, output } = await runTool('schemathesis', [...args, '--seed', String(SEED)], {
         cwd: folder.path,
         env: { ...process.env, SCHEMATHESIS_HOOKS: FORMATS, PYTHONDONTWRITEBYTECODE: '1' },
       });
       const counted = /^ +[0-9]+ generated, .*$/m.exec(output)?.[0].trim();
-      console.log(status === 0 ? `${kind}: ${counted}, seed ${seed}` : `${output}\nReplay with: ${replay}`);
+      console.log(status === 0 ? `${kind}: ${counted}, seed ${SEED}` : `${output}\nReplay with: ${replay}`);
       expect(status).toBe(0);
       expect(counted).toMatch(/^[0-9]{3,} generated, [0-9]{3,} passed/);
       for (const id of NODE_IDS)

@@ -1,6 +1,7 @@
 // Simulates power loss during writes: flushed data survives, and any part of the rest may. Acknowledged
 // writes must be readable, batches atomic and the store intact. The files are rebuilt from a journal of the
 // process's writes and flushes. Whether a disk honours flushes is not tested.
+
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,11 +23,11 @@ import { loadKernel } from '@mendlog/merkle';
 import { LmdbStore } from '@mendlog/storage';
 import { expect, test } from 'vitest';
 import { seededNumbers } from '../../packages/storage/test/support/seeded-bytes.js';
+import { SEED, scaled } from '../support/seed.js';
 import { temporaryFolder } from '../support/temporary-folder.js';
 import { afterPowerCut, readJournal } from './support/journal.js';
 
-const CUTS = Number(process.env.MENDLOG_POWER_CUTS ?? 60);
-const SEED = Number(process.env.MENDLOG_POWER_SEED ?? Date.now() % 2 ** 31);
+const CUTS = scaled(60);
 const BATCHES = 400;
 const SECRET = 'a secret for tests only';
 const PARTITIONS = 6;

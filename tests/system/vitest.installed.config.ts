@@ -1,12 +1,11 @@
 // Runs the public API and CLI tests against the package installed in INSTALLED_PACKAGE. Used by
 // tests/system/installed.test.ts.
 import { join } from 'node:path';
-import { defineConfig } from 'vitest/config';
 import { COMMON } from '../../vitest.config.js';
 
 const built = `${process.env.INSTALLED_PACKAGE}/dist`;
 
-export default defineConfig({
+export default {
   root: join(import.meta.dirname, '../..'),
   resolve: {
     alias: [
@@ -16,10 +15,11 @@ export default defineConfig({
   },
   test: {
     ...COMMON,
+    maxWorkers: 2,
     include: [
       'tests/commands/cluster-commands.slow.test.ts',
       'tests/embedding/mounted-handler.slow.test.ts',
       'packages/testing/test/cluster.test.ts',
     ],
   },
-});
+};

@@ -4,6 +4,7 @@ import { type Draft, LIMITS, MendlogError } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
+import { SEED } from '../../../tests/support/seed.js';
 import { OrderedAppends } from '../src/writes/ordered-appends.js';
 import type { WriteBatcher } from '../src/writes/write-batcher.js';
 import type { WriteHow, WriteResult } from '../src/writes/write-run.js';
@@ -82,9 +83,8 @@ test('ordered appends: calls made while a batch is in flight form the next batch
   expect(results.map(({ id }) => id)).toEqual(Array.from({ length: 100 }, (_, i) => i + 1));
 });
 
-const seeds = Array.from({ length: 8 }, () => Math.floor(Math.random() * 2 ** 31));
-test.each(process.env.MENDLOG_SEED === undefined ? seeds : [Number(process.env.MENDLOG_SEED)])(
-  'ordered appends: acknowledged appends are stored exactly once, in call order (MENDLOG_SEED=%s)',
+test.each(Array.from({ length: 8 }, (_, i) => SEED + i))(
+  'ordered appends: acknowledged appends are stored exactly once, in call order (MENDLOG_TEST_SEED=%s)',
   async (seed) => {
     const seeded = new Seeded(seed);
     const fates: readonly Fate[] = ['refused', 'overtaken', 'stored, answer lost', 'lost'];

@@ -19,8 +19,7 @@ test(`native loader: returns a single instance, or throws KERNEL_UNAVAILABLE (bu
   } else expect(load).toThrow(expect.objectContaining({ code: 'KERNEL_UNAVAILABLE' }));
 });
 
-test(`native kernel: a buffer that is passed twice is refused and not written (built=${built})`, () => {
-  if (!built) return;
+test.runIf(built)('native kernel: a buffer that is passed twice is refused and not written', () => {
   const kernel = loadKernel({ kind: 'native' });
   const bytes = new Uint8Array(96).fill(7);
   const none = new Uint8Array(0);

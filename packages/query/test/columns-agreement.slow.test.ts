@@ -26,7 +26,7 @@ import {
   scalar,
   term,
   WORDS,
-} from '../../merkle/test/arbitraries.js';
+} from './arbitraries.js';
 import { columnsOf, onColumns, onRows } from './column-search.js';
 import { LOG_FORMATS, WRITTEN_MS } from './log-formats.js';
 import { frameOf, MATCHERS } from './matchers.js';

@@ -2,7 +2,7 @@
 import { candidatesFor, packItems } from '@mendlog/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { combined, damaged, intact, joined, of, RUNS, search, term } from '../../merkle/test/arbitraries.js';
+import { combined, damaged, intact, joined, of, RUNS, search, term } from './arbitraries.js';
 import { ARRIVAL_MS, frameOf, MATCHERS } from './matchers.js';
 import { OracleRecord } from './search-oracle.js';
 

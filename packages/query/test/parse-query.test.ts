@@ -88,7 +88,7 @@ test('query: any text is parsed into terms that are not empty, or refused at a p
     }
     return !/"(text|field|source)":""/.test(JSON.stringify(query));
   });
-  fc.assert(property, { seed: 1, numRuns: 5000 });
+  fc.assert(property, { numRuns: 5000 });
 });
 
 test('query: fieldEquals quotes any name and value', () => {
@@ -102,7 +102,7 @@ test('query: fieldEquals quotes any name and value', () => {
       isQuoted: term.endsWith('"') || undefined,
     });
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  fc.assert(property, { numRuns: 500 });
 });
 
 test('highlight: finds whole words, phrases and prefixes, but nothing negated', () => {

@@ -118,6 +118,6 @@ test('top hits: the page does not depend on the order or batching of hits, and r
       expect(page.last?.version).toEqual(isFull ? expected.at(-1)?.version : undefined);
       expect(page.hits.filter(({ frame }) => frame.buffer === memory.buffer)).toEqual([]);
     }),
-    { seed: 1, numRuns: 200 },
+    { numRuns: 200 },
   );
 });

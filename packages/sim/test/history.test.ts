@@ -1,14 +1,15 @@
 // The history format: lines round-trip, and invalid lines are rejected with their line number.
+
 import { LIMITS } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
 import { describe, expect, test } from 'vitest';
+import { replay, SEED } from '../../../tests/support/seed.js';
 import { encodeLine } from '../src/history/encode-line.js';
 import { HistoryCollector } from '../src/history/history.js';
 import { HISTORY_LIMITS, type HistoryLine } from '../src/history/history-line.js';
 import { parseLine } from '../src/history/parse-line.js';
 import { type ReadOptions, readHistory } from '../src/history/read-history.js';
 import { finalOf, madeHistory, operationOf, trimOf } from './made-operations.js';
-import { seedOf } from './seed-of.js';
 import { simulatedHistory } from './simulated-register.js';
 
 const PUT = {
@@ -143,7 +144,7 @@ describe('history line', () => {
 });
 
 describe('history', () => {
-  const { seed, replay } = seedOf('history.test.ts');
+  const [seed, command] = [SEED, replay('history.test.ts')];
 
   test(`history: lines round-trip in chunks of any size (seed=${seed})`, async () => {
     const random = new Seeded(seed);
@@ -159,7 +160,7 @@ describe('history', () => {
     const lines = [trim, ...simulatedHistory(random, options), { ...finalOf('ü@1'), partition: 'p2' }];
     for (const chunkBytes of [1, 2 + random.below(100), 1_000_000]) {
       const { operations, trims, finals } = await read(linesOf(lines), { chunkBytes });
-      expect([...trims, ...operations, ...finals.values()], replay).toEqual(lines);
+      expect([...trims, ...operations, ...finals.values()], command).toEqual(lines);
     }
   });
 

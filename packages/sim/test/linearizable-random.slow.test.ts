@@ -2,6 +2,7 @@
 
 import { Seeded } from '@mendlog/core/conformance';
 import { describe, expect, test } from 'vitest';
+import { replay, SEED, scaled } from '../../../tests/support/seed.js';
 import { checkHistory } from '../src/checkers/check-history.js';
 import { checkLinearizable } from '../src/checkers/linearizable.js';
 import { orderRegister } from '../src/checkers/register-order.js';
@@ -10,11 +11,10 @@ import { historyOf } from '../src/history/history.js';
 import type { HistoryLine, Operation } from '../src/history/history-line.js';
 import { hasSomeOrder } from './every-order.js';
 import { searchOrder } from './just-in-time-search.js';
-import { seedOf } from './seed-of.js';
 import { simulatedHistory } from './simulated-register.js';
 
-const { seed, replay } = seedOf('linearizable-random.slow.test.ts');
-const SMALL_HISTORIES = Number(process.env.MENDLOG_SIM_HISTORIES ?? 4000);
+const [seed, command] = [SEED, replay('linearizable-random.slow.test.ts')];
+const SMALL_HISTORIES = scaled(4000);
 const LONGER_HISTORIES = Math.ceil(SMALL_HISTORIES / 40);
 const STEPS_MAX = 20_000;
 
@@ -58,15 +58,15 @@ function expectLinearization(operations: readonly Operation[]): void {
   const { order } = orderRegister(intervals);
   const placed = new Set(order);
   const missing = intervals.filter((one) => one.end !== Number.POSITIVE_INFINITY && !placed.has(one));
-  expect(missing, replay).toEqual([]);
-  expect(placed.size, replay).toBe(order.length);
+  expect(missing, command).toEqual([]);
+  expect(placed.size, command).toBe(order.length);
   let value: string | null = null;
   let latestStart = 0;
   for (const { operation, start, end } of order) {
-    if (operation.op === 'get') expect(operation.value, replay).toBe(value);
+    if (operation.op === 'get') expect(operation.value, command).toBe(value);
     else value = operation.value;
     // No earlier operation in the order started after this one ended.
-    expect(end, replay).toBeGreaterThanOrEqual(latestStart);
+    expect(end, command).toBeGreaterThanOrEqual(latestStart);
     latestStart = Math.max(latestStart, start);
   }
 }
@@ -79,12 +79,12 @@ describe('linearizable', () => {
       const operations = anyOperations(random);
       const expected = hasSomeOrder(operations);
       const { linearizable } = orderRegister(intervalsOf(operations));
-      expect({ linearizable, operations }, replay).toEqual({ linearizable: expected, operations });
+      expect({ linearizable, operations }, command).toEqual({ linearizable: expected, operations });
       verdicts[expected ? 'right' : 'wrong'] += 1;
       if (expected) expectLinearization(operations);
     }
     // Neither verdict is rare among them.
-    expect(Math.min(verdicts.right, verdicts.wrong), replay).toBeGreaterThan(SMALL_HISTORIES / 20);
+    expect(Math.min(verdicts.right, verdicts.wrong), command).toBeGreaterThan(SMALL_HISTORIES / 20);
   });
 
   test(`linearizable: the operations reported for a violation are not linearizable, but the reported prefix is (histories=${SMALL_HISTORIES}, seed=${seed})`, () => {
@@ -92,8 +92,8 @@ describe('linearizable', () => {
     for (let round = 0; round < SMALL_HISTORIES; round++) {
       const operations = anyOperations(random);
       for (const { operations: core, prefix } of checkLinearizable(historyOf(operations)).violations) {
-        expect({ ordered: hasSomeOrder(core), core }, replay).toEqual({ ordered: false, core });
-        expect(hasSomeOrder(prefix), replay).toBe(true);
+        expect({ ordered: hasSomeOrder(core), core }, command).toEqual({ ordered: false, core });
+        expect(hasSomeOrder(prefix), command).toBe(true);
       }
     }
   });
@@ -112,15 +112,15 @@ describe('linearizable', () => {
           deletePercent: random.of([5, 25, 60]),
         }),
       );
-      expect(searchOrder(right, STEPS_MAX), replay).not.toBe('not linearizable');
+      expect(searchOrder(right, STEPS_MAX), command).not.toBe('not linearizable');
       const operations = random.percent(20) ? right : disturbed(random, right);
       const verdict = searchOrder(operations, STEPS_MAX);
       verdicts[verdict] += 1;
       if (verdict === 'undecided') continue;
       const { linearizable } = orderRegister(intervalsOf(operations));
-      expect(linearizable, replay).toBe(verdict === 'linearizable');
+      expect(linearizable, command).toBe(verdict === 'linearizable');
     }
-    expect(Math.min(verdicts.linearizable, verdicts['not linearizable']), replay).toBeGreaterThan(0);
+    expect(Math.min(verdicts.linearizable, verdicts['not linearizable']), command).toBeGreaterThan(0);
   });
 
   test.each([
@@ -131,7 +131,7 @@ describe('linearizable', () => {
     (options) => {
       const lines = simulatedHistory(new Seeded(seed), options);
       for (const report of checkHistory(historyOf(lines))) {
-        expect(report, replay).toMatchObject({ violationCount: 0, violations: [] });
+        expect(report, command).toMatchObject({ violationCount: 0, violations: [] });
       }
       for (const key of ['k0', 'k1', 'k2']) {
         expectLinearization(operationsOf(lines).filter((operation) => operation.key === key));
@@ -160,9 +160,9 @@ describe('linearizable', () => {
       const stale = { ...get, value: random.of(overwritten).value };
       const wrong = right.map((operation) => (operation === get ? stale : operation));
       const { violations } = checkLinearizable(historyOf(wrong));
-      expect(violations, replay).toHaveLength(1);
-      expect(searchOrder(violations[0]?.operations ?? [], STEPS_MAX), replay).toBe('not linearizable');
-      expect(checkLinearizable(historyOf(right)).violations, replay).toEqual([]);
+      expect(violations, command).toHaveLength(1);
+      expect(searchOrder(violations[0]?.operations ?? [], STEPS_MAX), command).toBe('not linearizable');
+      expect(checkLinearizable(historyOf(right)).violations, command).toEqual([]);
     }
   });
 });

@@ -7,7 +7,7 @@ import { mutated } from '../src/mutations/apply-mutation.js';
 import type { Change } from '../src/mutations/mutation.js';
 import { MUTATIONS } from '../src/mutations/mutation-list.js';
 
-const modules = ['client', 'core', 'node', 'transport'].flatMap((name) => {
+const modules = ['client', 'core', 'node', 'query', 'storage', 'transport'].flatMap((name) => {
   const dist = join(import.meta.dirname, '../..', name, 'dist');
   return readdirSync(dist, { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.js'))

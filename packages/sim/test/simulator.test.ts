@@ -1,10 +1,20 @@
-// A quick sample of seeds. sweeps.slow.test.ts runs more.
+// A few seeds of every simulation. sweeps.slow.test.ts runs more.
 import { expect, test } from 'vitest';
-import { runSeeds } from './run-seeds.js';
+import { runSeed } from '../src/run.js';
+import { SIMULATIONS } from '../src/scenario.js';
 
-test('simulator: all invariants hold', {
-  timeout: 600_000,
-}, async () => {
-  const perRun = await runSeeds('records', 20);
-  expect(perRun('append ok', 'put ok', 'get ok')).toBeGreaterThan(100);
-});
+test.each(SIMULATIONS)(
+  'simulator: all invariants hold (simulation=%s, seeds=3)',
+  { timeout: 600_000 },
+  async (simulation) => {
+    let successes = 0;
+    for (const seed of [1, 2, 3]) {
+      const { violations, counts } = await runSeed(seed, { simulation });
+      expect(violations, `npm run sim -- --simulation ${simulation} --first-seed ${seed} --seeds 1`).toEqual(
+        [],
+      );
+      for (const name of ['append ok', 'put ok', 'get ok', 'write ok']) successes += counts[name] ?? 0;
+    }
+    expect(successes).toBeGreaterThan(simulation === 'records' ? 300 : 10);
+  },
+);

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { FAULT_KINDS } from '../src/faults/fault-kinds.js';
 import { runSeed } from '../src/run.js';
 import { HEALINGS } from '../src/scenario.js';
-import { runSeeds } from './run-seeds.js';
+import { sweep } from './run-seeds.js';
 
 /** These wait until all other faults have ended, or all other nodes are in sync. */
 const RARE_FAULTS = ['rollback', 'restore'];
@@ -12,103 +12,131 @@ const of = (outcome: string) => ['append', 'put', 'delete', 'get'].map((op) => `
 
 describe('simulator', { timeout: 1_200_000 }, () => {
   test('simulator: invariants for records, tails and tokens hold under all faults', async () => {
-    const perRun = await runSeeds('records', 200);
-    expect(perRun(...of('ok'))).toBeGreaterThan(200);
-    expect(perRun(...of('ok')) / perRun(...of('ok'), ...of('fail'), ...of('unknown'))).toBeGreaterThan(0.6);
-    expect(perRun(...of('unknown'))).toBeGreaterThan(1);
-    expect(perRun('scan ok')).toBeGreaterThan(10);
-    expect(perRun('scan ok') / perRun('scan ok', 'scan fail')).toBeGreaterThan(0.6);
-    expect(perRun('tailed')).toBeGreaterThan(10);
-    for (const name of [...COMMON_FAULTS, ...HEALINGS, 'purge', 'token revoked', 'minority down'])
-      expect(perRun(name), name).toBeGreaterThan(0.1);
-    for (const name of [
-      ...RARE_FAULTS,
-      'second cluster',
-      'lost record',
-      ...[1, 2, 3, 4, 5].map((n) => `${n} replicas`),
-    ])
-      expect(perRun(name), name).toBeGreaterThan(0.02);
-    expect(perRun('rollback without --recover')).toBeGreaterThan(0);
+    await sweep('records', 200, (perRun) => {
+      expect(perRun(...of('ok'))).toBeGreaterThan(200);
+      expect(perRun(...of('ok')) / perRun(...of('ok'), ...of('fail'), ...of('unknown'))).toBeGreaterThan(0.6);
+      expect(perRun(...of('unknown'))).toBeGreaterThan(1);
+      expect(perRun('scan ok')).toBeGreaterThan(10);
+      expect(perRun('scan ok') / perRun('scan ok', 'scan fail')).toBeGreaterThan(0.6);
+      expect(perRun('tailed')).toBeGreaterThan(10);
+      for (const name of [...COMMON_FAULTS, ...HEALINGS, 'purge', 'token revoked', 'minority down'])
+        expect(perRun(name), name).toBeGreaterThan(0.1);
+      for (const name of [
+        ...RARE_FAULTS,
+        'second cluster',
+        'lost record',
+        ...[1, 2, 3, 4, 5].map((n) => `${n} replicas`),
+      ])
+        expect(perRun(name), name).toBeGreaterThan(0.02);
+      expect(perRun('rollback without --recover')).toBeGreaterThan(0);
+    });
   });
 
   test('simulator: partition changes are serialized', async () => {
-    const perRun = await runSeeds('partitions', 200);
-    expect(perRun('catalog change: changed')).toBeGreaterThan(10);
-    expect(perRun('catalog change: unknown')).toBeGreaterThan(0.1);
-    expect(perRun('change completed by another')).toBeGreaterThan(0.03);
-    expect(perRun(...of('ok'))).toBeGreaterThan(15);
-    expect(perRun('scan ok')).toBeGreaterThan(10);
-    for (const kind of COMMON_FAULTS.filter((one) => one !== 'corrupt records'))
-      expect(perRun(kind), kind).toBeGreaterThan(0.05);
-    for (const kind of RARE_FAULTS) expect(perRun(kind), kind).toBeGreaterThan(0.01);
+    await sweep('partitions', 200, (perRun) => {
+      expect(perRun('catalog change: changed')).toBeGreaterThan(10);
+      expect(perRun('catalog change: unknown')).toBeGreaterThan(0.1);
+      expect(perRun('change completed by another')).toBeGreaterThan(0.03);
+      expect(perRun(...of('ok'))).toBeGreaterThan(15);
+      expect(perRun('scan ok')).toBeGreaterThan(10);
+      for (const kind of COMMON_FAULTS.filter((one) => one !== 'corrupt records'))
+        expect(perRun(kind), kind).toBeGreaterThan(0.05);
+      for (const kind of RARE_FAULTS) expect(perRun(kind), kind).toBeGreaterThan(0.01);
+    });
   });
 
   test('simulator: retention never removes a record early', async () => {
-    const perRun = await runSeeds('retention', 30);
-    expect(perRun('retention trim')).toBeGreaterThan(2);
-    expect(perRun('catalog change: changed')).toBeGreaterThan(1);
-    expect(perRun(...of('ok'))).toBeGreaterThan(100);
+    await sweep('retention', 30, (perRun) => {
+      expect(perRun('retention trim')).toBeGreaterThan(2);
+      expect(perRun('catalog change: changed')).toBeGreaterThan(1);
+      expect(perRun(...of('ok'))).toBeGreaterThan(100);
+    });
   });
 
   test('simulator: retention rules remove only records that exceed a current rule', async () => {
-    const perRun = await runSeeds('rules', 20);
-    expect(perRun('rule trim')).toBeGreaterThan(2);
-    expect(perRun('catalog change: changed')).toBeGreaterThan(3);
+    await sweep('rules', 20, (perRun) => {
+      expect(perRun('rule trim')).toBeGreaterThan(2);
+      expect(perRun('catalog change: changed')).toBeGreaterThan(3);
+    });
   });
 
   test('simulator: a search misses no acknowledged match', async () => {
-    const perRun = await runSeeds('search', 20);
-    expect(perRun('search ok')).toBeGreaterThan(10);
-    expect(perRun('query ok')).toBeGreaterThan(5);
-    expect(perRun('count ok')).toBeGreaterThan(5);
-    expect(perRun('search ok') / perRun('search ok', 'search fail')).toBeGreaterThan(0.6);
-    expect(perRun('search hit')).toBeGreaterThan(100);
+    await sweep('search', 20, (perRun) => {
+      expect(perRun('search ok')).toBeGreaterThan(10);
+      expect(perRun('query ok')).toBeGreaterThan(5);
+      expect(perRun('count ok')).toBeGreaterThan(5);
+      expect(perRun('search ok') / perRun('search ok', 'search fail')).toBeGreaterThan(0.6);
+      expect(perRun('search hit')).toBeGreaterThan(100);
+    });
   });
 
   test('simulator: invariants hold during membership changes under all faults', async () => {
-    const perRun = await runSeeds('members', 40);
-    expect(perRun('epoch: committed')).toBeGreaterThan(1);
-    for (const name of ['epoch: aborted', 'partition discarded', 'removed node refused', 'purge'])
-      expect(perRun(name), name).toBeGreaterThan(0.1);
-    expect(perRun(...of('ok')) / perRun(...of('ok'), ...of('fail'), ...of('unknown'))).toBeGreaterThan(0.6);
+    await sweep('members', 40, (perRun) => {
+      expect(perRun('epoch: committed')).toBeGreaterThan(1);
+      for (const name of ['epoch: aborted', 'partition discarded', 'removed node refused', 'purge'])
+        expect(perRun(name), name).toBeGreaterThan(0.1);
+      expect(perRun(...of('ok')) / perRun(...of('ok'), ...of('fail'), ...of('unknown'))).toBeGreaterThan(0.6);
+    });
+  });
+
+  test('simulator: retried appends are stored once while the members change', async () => {
+    await sweep('retries', 20, (perRun) => {
+      expect(perRun('append ok')).toBeGreaterThan(50);
+      expect(perRun('append unknown')).toBeGreaterThan(0.5);
+      expect(perRun('epoch: committed')).toBeGreaterThan(0.5);
+    });
+  });
+
+  test('simulator: tiny clusters lose nothing while nodes are removed under crashes', async () => {
+    await sweep('removals', 20, (perRun) => {
+      expect(perRun(...of('ok'))).toBeGreaterThan(10);
+      expect(perRun('epoch: committed')).toBeGreaterThan(1);
+      expect(perRun('crash', 'power cut')).toBeGreaterThan(1);
+    });
   });
 
   test('simulator: a consumer handles every record, and retention waits for it', async () => {
-    const perRun = await runSeeds('consumers', 20);
-    expect(perRun('batch consumed')).toBeGreaterThan(10);
-    expect(perRun('retention trim')).toBeGreaterThan(1);
-    expect(perRun('keys listed')).toBeGreaterThan(2);
+    await sweep('consumers', 20, (perRun) => {
+      expect(perRun('batch consumed')).toBeGreaterThan(10);
+      expect(perRun('retention trim')).toBeGreaterThan(1);
+      expect(perRun('keys listed')).toBeGreaterThan(2);
+    });
   });
 
   test('simulator: a block store keeps acknowledged writes on a faulty drive', async () => {
-    const perRun = await runSeeds('storage', 40);
-    for (const name of ['write ok', 'checkpoint', 'file deleted'])
-      expect(perRun(name), name).toBeGreaterThan(10);
-    for (const name of [
-      'power cut',
-      'call failed: DISK_FULL',
-      'record repaired',
-      'table repaired',
-      'space reclaimed',
-    ])
-      expect(perRun(name), name).toBeGreaterThan(0.2);
-    expect(perRun('journal loss reported')).toBeGreaterThan(0);
+    await sweep('storage', 40, (perRun) => {
+      for (const name of ['write ok', 'checkpoint', 'file deleted'])
+        expect(perRun(name), name).toBeGreaterThan(10);
+      for (const name of [
+        'power cut',
+        'call failed: DISK_FULL',
+        'record repaired',
+        'table repaired',
+        'space reclaimed',
+      ])
+        expect(perRun(name), name).toBeGreaterThan(0.2);
+      expect(perRun('journal loss reported')).toBeGreaterThan(0);
+    });
   });
 
   test('simulator: invariants hold for clusters that use the block store', async () => {
-    const perRun = await runSeeds('blocks', 10);
-    expect(perRun(...of('ok'))).toBeGreaterThan(50);
-    expect(perRun('checkpoint')).toBeGreaterThan(10);
+    await sweep('blocks', 10, (perRun) => {
+      expect(perRun(...of('ok'))).toBeGreaterThan(50);
+      expect(perRun('checkpoint')).toBeGreaterThan(10);
+    });
   });
 
   test('simulator: empty replicas recover by copying compressed blocks', async () => {
-    const perRun = await runSeeds('refills', 6);
-    expect(perRun('blocks shipped')).toBeGreaterThan(1);
+    await sweep('refills', 6, (perRun) => {
+      expect(perRun('blocks shipped')).toBeGreaterThan(1);
+    });
   });
 
   test('simulator: searches and queries of column blocks miss no acknowledged match', async () => {
-    const perRun = await runSeeds('columns', 4);
-    for (const name of ['search ok', 'query ok', 'checkpoint']) expect(perRun(name), name).toBeGreaterThan(5);
+    await sweep('columns', 4, (perRun) => {
+      for (const name of ['search ok', 'query ok', 'checkpoint'])
+        expect(perRun(name), name).toBeGreaterThan(5);
+    });
   });
 
   test('simulator: a lost node is not removed while a partition change needs it', async () => {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { Store } from '@mendlog/core';
 import { MendlogError } from '@mendlog/core';
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import { SEED } from '../../../tests/support/seed.js';
 import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { readMeta } from '../src/data-dir/meta-file.js';
 import { LmdbDatabase } from '../src/engine/system/lmdb-database.js';
@@ -15,8 +16,6 @@ import { counters, frame, groupOf, hintFor } from './support/records.js';
 import { seededNumbers } from './support/seeded-bytes.js';
 import { expectDigestsOf } from './support/store-digests.js';
 import { kernel, secret, TestStore } from './support/test-store.js';
-
-const SEED = Number(process.env.MENDLOG_JOURNAL_SEED ?? Date.now() % 2 ** 31);
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -150,7 +149,7 @@ describe('journal', () => {
     expect(opened.store.summary('orders')).toMatchObject({ records: 0, head: 5, fencedTo: 0, purgedTo: 0 });
   });
 
-  test(`crashes over several wraparounds leave a prefix of the commits that includes all acknowledged ones (MENDLOG_JOURNAL_SEED=${SEED})`, async () => {
+  test(`crashes over several wraparounds leave a prefix of the commits that includes all acknowledged ones (MENDLOG_TEST_SEED=${SEED})`, async () => {
     const numbers = seededNumbers(SEED);
     const draw = (below: number) => Math.floor((numbers() / 2 ** 32) * below);
     await using opened = new TestStore({ settings: { checkpointBytes: 1024 ** 2 } });

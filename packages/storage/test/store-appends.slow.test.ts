@@ -7,6 +7,7 @@ import {
   type Store,
 } from '@mendlog/core';
 import { expect, test } from 'vitest';
+import { SEED } from '../../../tests/support/seed.js';
 import { counters, groupOf, version } from './support/records.js';
 import { seededNumbers } from './support/seeded-bytes.js';
 import { spoilIndex } from './support/spoil-frame.js';
@@ -15,7 +16,6 @@ import { kernel, TestStore, tagKeyOf } from './support/test-store.js';
 
 const ROUNDS = 15;
 const BATCHES = 25;
-const seed = Number(process.env.MENDLOG_SEED ?? Math.floor(Math.random() * 2 ** 31));
 
 const idOf = (number: number) => {
   const id = Buffer.alloc(16);
@@ -31,8 +31,8 @@ function holdersOf(store: Store, keys: readonly RecordKey[]): unknown[] {
   });
 }
 
-test.for(counters(seed, seed + ROUNDS - 1))(
-  `appends: ascending, repeated and late keys behave as in the in-memory store (MENDLOG_SEED=%i npx vitest run packages/storage/test/store-appends.slow.test.ts)`,
+test.for(counters(SEED, SEED + ROUNDS - 1))(
+  `appends: ascending, repeated and late keys behave as in the in-memory store (MENDLOG_TEST_SEED=%i npx vitest run packages/storage/test/store-appends.slow.test.ts)`,
   async (own) => {
     const numbers = seededNumbers(own);
     const random = () => numbers() / 2 ** 32;

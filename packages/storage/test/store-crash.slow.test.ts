@@ -1,8 +1,10 @@
 // A process dies by SIGKILL while it stores: what it acknowledged is there after that, no batch is there in part, and
-// digests are those of the records. MENDLOG_CRASH_ROUNDS says how many deaths.
+// digests are those of the records.
+
 import { once } from 'node:events';
 import { frameVersion, itemsOf, type PackedGroup } from '@mendlog/core';
 import { expect, test } from 'vitest';
+import { replay, SEED, scaled } from '../../../tests/support/seed.js';
 import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { frame, groupOf } from './support/records.js';
 import { seededNumbers } from './support/seeded-bytes.js';
@@ -10,9 +12,8 @@ import { forkStore } from './support/store-child.js';
 import { expectDigestsOf, framesOf } from './support/store-digests.js';
 import { openStore } from './support/test-store.js';
 
-const ROUNDS = Number(process.env.MENDLOG_CRASH_ROUNDS ?? 20);
-const SEED = Number(process.env.MENDLOG_CRASH_SEED ?? Date.now() % 2 ** 31);
-const REPLAY = `MENDLOG_CRASH_SEED=${SEED} MENDLOG_CRASH_ROUNDS=${ROUNDS} npx vitest run packages/storage/test/store-crash.slow.test.ts`;
+const ROUNDS = scaled(20);
+const REPLAY = replay('store-crash.slow.test.ts');
 const OUTSTANDING = 8;
 const PARTITIONS = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
 /** A trim leaves so many of a partition's newest records; now and then one is made. */

@@ -1,14 +1,15 @@
 // Model test: the LMDB engine and its in-memory oracle return the same results, whether data is in the
 // journal, in blocks or moving between them, and after restarts, crashes and index rebuilds.
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { replay, SEED, scaled } from '../../../tests/support/seed.js';
 import { anyCommands, anyManner } from './support/store-commands.js';
 import { Oracle } from './support/store-oracle.js';
 import { TestStore } from './support/test-store.js';
 
-const RUNS = Number(process.env.MENDLOG_MODEL_RUNS ?? 60);
-const SEED = Number(process.env.MENDLOG_MODEL_SEED ?? Date.now() % 2 ** 31);
-const REPLAY = `MENDLOG_MODEL_SEED=${SEED} MENDLOG_MODEL_RUNS=${RUNS} npx vitest run packages/storage/test/store-model.slow.test.ts`;
+const RUNS = scaled(60);
+const REPLAY = replay('store-model.slow.test.ts');
 
 test(`store: the LMDB and in-memory engines return the same results, even across crashes (runs=${RUNS}; ${REPLAY})`, async () => {
   await fc.assert(

@@ -1,5 +1,6 @@
 import { DIGEST_LAYOUT, encodeFrame, listingEntries, ROW_BYTES } from '@mendlog/core';
 import { expect, test } from 'vitest';
+import { replay, SEED, scaled } from '../../../tests/support/seed.js';
 import type { LmdbStore } from '../src/store/lmdb-store.js';
 import { fillDiskWhere } from './support/full-disk.js';
 import { groupOf, version } from './support/records.js';
@@ -8,9 +9,8 @@ import { spoilIndex } from './support/spoil-frame.js';
 import { EVERYTHING, expectDigestsOf, framesOf, hex } from './support/store-digests.js';
 import { TestStore } from './support/test-store.js';
 
-const ROUNDS = Number(process.env.MENDLOG_RACE_ROUNDS ?? 30);
-const SEED = Number(process.env.MENDLOG_RACE_SEED ?? Date.now() % 2 ** 31);
-const REPLAY = `MENDLOG_RACE_SEED=${SEED} MENDLOG_RACE_ROUNDS=${ROUNDS} npx vitest run packages/storage/test/store-races.slow.test.ts`;
+const ROUNDS = scaled(30);
+const REPLAY = replay('store-races.slow.test.ts');
 const MANNERS = [
   { partitions: 3, steps: 150, rounds: ROUNDS },
   { partitions: 80, steps: 60, rounds: Math.ceil(ROUNDS / 15) },

@@ -1,7 +1,9 @@
 // The storage port's conformance suite, over the engine on LMDB and the one in memory.
+
 import { MemoryStore } from '@mendlog/core';
 import { type StoreEngine, storeConformance } from '@mendlog/core/conformance';
 import { describe, test } from 'vitest';
+import { SEED } from '../../../tests/support/seed.js';
 import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { kernel, openStore, tagKeyOf } from './support/test-store.js';
 
@@ -29,11 +31,9 @@ const memory: StoreEngine = {
   },
 };
 
-const seed = Number(process.env.MENDLOG_TEST_SEED ?? Math.floor(Math.random() * 2 ** 31));
-
 describe.each([
   { name: 'LMDB', engine: lmdb },
   { name: 'memory', engine: memory },
-])(`store (engine=$name, MENDLOG_TEST_SEED=${seed})`, ({ engine }) => {
-  for (const { name, run } of storeConformance(engine, { seed })) test(name, run);
+])(`store (engine=$name, MENDLOG_TEST_SEED=${SEED})`, ({ engine }) => {
+  for (const { name, run } of storeConformance(engine, { seed: SEED })) test(name, run);
 });

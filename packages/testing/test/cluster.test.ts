@@ -58,7 +58,7 @@ describe('cluster', () => {
       message: 'lost',
     });
     const killed = cluster.kill(coordinator);
-    await expect(answer).rejects.toThrow();
+    await expect(answer).rejects.toThrow('fetch failed');
     await killed;
     await visits.append('meanwhile');
     await cluster.restart(coordinator);

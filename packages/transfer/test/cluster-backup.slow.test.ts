@@ -1,4 +1,4 @@
-// Backups, restores, exports and imports of running clusters, in a directory. tests-ci has the same on S3.
+// Backups, restores, exports and imports of running clusters, in a directory. tests/system has the same on S3.
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';

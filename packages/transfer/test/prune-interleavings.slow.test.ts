@@ -1,8 +1,8 @@
 // Backups and prunes that are paused or killed at any operation on their store.
-//
-// MENDLOG_PRUNE_SEEDS sets the number of seeds, and MENDLOG_PRUNE_SEED the first.
+
 import { encodeFrame, originFromBits } from '@mendlog/core';
 import { expect, test, vi } from 'vitest';
+import { SEED, scaled } from '../../../tests/support/seed.js';
 import { Seeded } from '../../core/src/conformance/seeded.js';
 import { CHUNKS, type Chunk, ChunkWriter } from '../src/backup/chunks.js';
 import { backupsIn } from '../src/backup/list-backups.js';
@@ -149,15 +149,14 @@ test('backup and prune: both give up if other backups keep finishing first', asy
     await expect(run(busy)).rejects.toMatchObject({ code: 'OVERLOADED' });
 });
 
-const first = Number(process.env.MENDLOG_PRUNE_SEED ?? 1);
-const seeds = Number(process.env.MENDLOG_PRUNE_SEEDS ?? 20);
+const seeds = scaled(20);
 
 test(`prune: the newest backups stay complete through pauses, kills and wrong clocks (${seeds} seeds)`, {
   timeout: seeds * 5000,
 }, async () => {
   using _clock = { [Symbol.dispose]: () => void vi.useRealTimers() };
-  for (let seed = first; seed < first + seeds; seed++) {
-    const where = `MENDLOG_PRUNE_SEED=${seed}`;
+  for (let seed = SEED; seed < SEED + seeds; seed++) {
+    const where = `MENDLOG_TEST_SEED=${seed}`;
     const random = new Seeded(seed);
     const keep = random.between(1, 2);
     const kinds = random.percent(50) ? [backup] : [backup, earlierBackup];

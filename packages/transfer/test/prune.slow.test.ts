@@ -1,4 +1,4 @@
-// Listing and pruning the backups of real clusters, in a directory. tests-ci has the same on S3.
+// Listing and pruning the backups of real clusters, in a directory. tests/system has the same on S3.
 import {
   copyFileSync,
   existsSync,

@@ -12,7 +12,7 @@ export class Project implements Disposable {
   readonly path = this.#folder.path;
   readonly #env: NodeJS.ProcessEnv;
 
-  /** `node` is a directory in NODE_VERSIONS, installed by .ci/run. Defaults to the current Node.js. */
+  /** `node` is a directory in NODE_VERSIONS, installed by scripts/install-tools.sh. Defaults to the current Node.js. */
   constructor(node?: string) {
     const { NODE_VERSIONS, PATH } = process.env;
     this.#env = {

@@ -1,4 +1,5 @@
 // Reads back what a mirror has written to Kafka or S3, with the targets' own clients.
+import { randomUUID } from 'node:crypto';
 import { gunzipSync } from 'node:zlib';
 import { GetObjectCommand, paginateListObjectsV2, S3Client } from '@aws-sdk/client-s3';
 import { Consumer } from '@platformatic/kafka';
@@ -16,7 +17,7 @@ export interface Mirrored {
 export async function inTopic({ address }: KafkaBroker, topic: string): Promise<Mirrored[]> {
   const consumer = new Consumer({
     clientId: 'test',
-    groupId: `test-${Math.random()}`,
+    groupId: `test-${randomUUID()}`,
     bootstrapBrokers: [address],
   });
   try {

@@ -1,4 +1,4 @@
-// Tools that are not npm packages. .ci/run installs them and puts them on the PATH.
+// Tools that are not npm packages. scripts/install-tools.sh installs them, and the shards put them on the PATH.
 import { spawn } from 'node:child_process';
 
 export interface ToolEnding {
@@ -21,7 +21,7 @@ export async function runTool(
   return await new Promise((resolve, reject) => {
     child.once('error', (cause) =>
       reject(
-        new Error(`${name} is missing: .ci/run installs it, and tests/system/requirements.txt names it`, {
+        new Error(`${name} is missing: scripts/install-tools.sh installs it, and npm run test:all finds it`, {
           cause,
         }),
       ),

@@ -1,12 +1,8 @@
-// The storage port's conformance suite: the store in memory passes it, and engines that break one promise do not.
+// The storage port's conformance suite: engines that break one promise fail it. store.test.ts runs it on the real ones.
 import { describe, expect, test } from 'vitest';
 import { storeConformance } from '../../src/conformance/index.js';
 import { memoryEngine } from '../support/memory-engine.js';
 import { BROKEN_ENGINES, engineWith } from './broken-engines.js';
-
-describe('store (engine=memory)', () => {
-  for (const { name, run } of storeConformance(memoryEngine)) test(name, run);
-});
 
 describe('conformance', () => {
   test('conformance: case names are unique', () => {

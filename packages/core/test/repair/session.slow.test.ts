@@ -415,7 +415,9 @@ describe('session: malicious responses', () => {
     ['records outside the range', { list: () => listing([entry(version(2 ** 50), 3)]) }],
     ['an invalid counter', { list: () => ({ ...listing([]), entries: new Uint8Array(32).fill(255) }) }],
   ])('session: fails with an error when the peer sends %s', (_, answers) => {
-    expect(() => runSession(new MemoryReplica(), answering(answers), REPAIR)).toThrow();
+    expect(() => runSession(new MemoryReplica(), answering(answers), REPAIR)).toThrow(
+      expect.objectContaining({ code: 'MALFORMED' }),
+    );
   });
 
   test.each<[string, Partial<Peer>]>([

@@ -1,4 +1,4 @@
-/** Both ends of the request that compares fingerprints (common/fingerprint.ts) with a peer. */
+/** Both ends of the request that compares fingerprints (formats/fingerprint.ts) with a peer. */
 
 import type { FingerprintSource, Store } from '@mendlog/core';
 import type { ReplicaVerdict } from '@mendlog/core/repair';

@@ -7,7 +7,7 @@ import { Counter } from './schemas.js';
 interface PeerPolicy extends Partial<Pick<PolicyOptions, 'priority' | 'servedBy'>> {
   /**
    * For calls that forward a request or only report, or whose responses carry their own proof. The others take an
-   * object, which gains the caller's epoch unless that is 0 (membership/epoch-calls.ts).
+   * object, which gains the caller's epoch unless that is 0 (peers/epoch-calls.ts).
    */
   readonly inAnyEpoch?: boolean;
 }

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { frameVersion, putKey, type Store } from '@mendlog/core';
 import { expect, test } from 'vitest';
+import { scaled } from '../../../../tests/support/seed.js';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { readMeta, writeMeta } from '../../../storage/src/data-dir/meta-file.js';
 import { counters, frame, groupOf } from '../../../storage/test/support/records.js';
@@ -15,7 +16,7 @@ import { createNode } from '../../src/process/create-node.js';
 import { BackedUp, held, keyed, summariesOf } from '../support/backed-up.js';
 
 const BAD_CONFIG = expect.objectContaining({ code: 'BAD_CONFIG' });
-const HOT_SECONDS = Number(process.env.MENDLOG_BACKUP_SECONDS ?? 1);
+const HOT_SECONDS = scaled(1);
 
 /** Writes, supersedes keys and trims without a pause, and knows what is acknowledged. */
 class Busy {

@@ -2,11 +2,11 @@
 
 import { Seeded } from '@mendlog/core/conformance';
 import { expect, test, vi } from 'vitest';
+import { SEED, scaled } from '../../../../tests/support/seed.js';
 import { counters } from '../../../storage/test/support/records.js';
 import { TestCluster } from '../support/test-cluster.js';
 
-const SEED = Number(process.env.MENDLOG_SWEEP_SEED ?? 1);
-const ROUNDS = Number(process.env.MENDLOG_SWEEP_ROUNDS ?? 2);
+const ROUNDS = scaled(2);
 const ALL = { consistency: 'ALL' } as const;
 const KEYS = 1500;
 const STEPS = 8;
@@ -66,7 +66,7 @@ async function write(cluster: TestCluster, model: Model, random: Seeded): Promis
 }
 
 test.each(counters(SEED, SEED + ROUNDS - 1))(
-  'restore sweep: nothing is lost or revived (MENDLOG_SWEEP_SEED=%d MENDLOG_SWEEP_ROUNDS=1)',
+  'restore sweep: nothing is lost or revived (MENDLOG_TEST_SEED=%d)',
   { timeout: 180_000 },
   async (seed) => {
     const random = new Seeded(seed);

@@ -6,6 +6,7 @@ import { listingEntries, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
 import { catalogEntryText } from '@mendlog/core/cluster';
 import { Seeded } from '@mendlog/core/conformance';
 import { expect, test, vi } from 'vitest';
+import { replay, SEED, scaled } from '../../../../tests/support/seed.js';
 import { copyAsCrashed } from '../../../storage/test/support/crash-image.js';
 import { eventually } from '../../../storage/test/support/eventually.js';
 import { filesOf } from '../../../storage/test/support/files-of.js';
@@ -15,8 +16,7 @@ import { counters, frame, frameOf, groupOf } from '../../../storage/test/support
 import { storedBlocks } from '../../../storage/test/support/spoil-frame.js';
 import { contentsOf, TestCluster } from '../support/test-cluster.js';
 
-const SEED = Number(process.env.MENDLOG_SWEEP_SEED ?? 1);
-const ROUNDS = Number(process.env.MENDLOG_SWEEP_ROUNDS ?? 24);
+const ROUNDS = scaled(24);
 const ALL = { consistency: 'ALL' } as const;
 const PARTITIONS = ['events', 'keys', 'pair', 'dropped', 'retried', 'compressed', 'raw', 'columns'];
 const LINES = counters(1, 24).map((i) => `line ${i} `.repeat(100));
@@ -129,9 +129,9 @@ test('corruption sweep: every write acknowledged by a majority survives on every
     const [image, victim] = [random.of(['crashed', 'stopped']), random.of(cluster.ids)];
     for (const id of cluster.ids) cluster.copy(`${image}-${id}`, id);
     const damage = damageAtRandom(cluster.dataDirOf(victim), random);
-    const story = `${image} ${victim}, ${damage}; MENDLOG_SWEEP_SEED=${seed} MENDLOG_SWEEP_ROUNDS=1 npx vitest run corruption-sweep`;
+    const story = `${image} ${victim}, ${damage}; ${replay('corruption-sweep', seed)}`;
     // Unbuffered, in case LMDB ends the process.
-    if (process.env.MENDLOG_SWEEP_ROUNDS !== undefined) writeFileSync(1, `${story}\n`);
+    if (process.env.MENDLOG_TEST_SCALE !== undefined) writeFileSync(1, `${story}\n`);
     const before = damage.includes('meta.json') ? filesOf(cluster.dataDirOf(victim)) : undefined;
     const check = async () => {
       await cluster.startAll().catch(async (error) => {

@@ -9,6 +9,7 @@ import {
 } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
 import { expect, test } from 'vitest';
+import { SEED, scaled } from '../../../../tests/support/seed.js';
 import {
   appendIdOf,
   arrivedAfter,
@@ -22,8 +23,7 @@ import { spoilIndex } from '../support/spoil-frame.js';
 import { framesOf, hex, UNBOUNDED } from '../support/store-digests.js';
 import { kernel, TestStore, tagKeyOf } from '../support/test-store.js';
 
-const RUNS = Number(process.env.MENDLOG_COMPRESSION_RUNS ?? 2);
-const SEED = Number(process.env.MENDLOG_COMPRESSION_SEED ?? Date.now() % 2 ** 31);
+const RUNS = scaled(2);
 const STEPS = 30;
 const PARTITIONS = ['keyed', 'plain', 'slow'];
 
@@ -130,7 +130,7 @@ function arrivalsOf(store: Store, oracle: Store, partitions?: ReadonlySet<string
 }
 
 test.for(counters(SEED, SEED + RUNS - 1))(
-  'compression: changes nothing that a store returns (MENDLOG_COMPRESSION_SEED=%i)',
+  'compression: changes nothing that a store returns (MENDLOG_TEST_SEED=%i)',
   { timeout: 120_000 },
   async (seed) => {
     const random = new Seeded(seed);

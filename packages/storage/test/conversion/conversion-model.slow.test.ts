@@ -7,6 +7,7 @@ import { appendKey, formatVersion } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
 import { expect, test } from 'vitest';
 import { loadRelease } from '../../../../tests/support/releases.js';
+import { SEED, scaled } from '../../../../tests/support/seed.js';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { downgradeStore } from '../../src/conversion/downgrade-store.js';
 import { positionOfCursor } from '../../src/engine/blocks/positions.js';
@@ -18,8 +19,7 @@ import { counters, groupOf, hintFor, version } from '../support/records.js';
 import { framesOf, hex } from '../support/store-digests.js';
 import { kernel, secret } from '../support/test-store.js';
 
-const RUNS = Number(process.env.MENDLOG_CONVERSION_RUNS ?? 3);
-const SEED = Number(process.env.MENDLOG_CONVERSION_SEED ?? Date.now() % 2 ** 31);
+const RUNS = scaled(3);
 const NAMES = ['appends', 'puts', 'mixed'];
 const release = await loadRelease('4378b67');
 
@@ -109,7 +109,7 @@ async function answersOf(store: LmdbStore, { hasTrimmedKeys = false }) {
 }
 
 test.for(counters(SEED, SEED + RUNS - 1))(
-  'conversion: changes no read result, even after a crash (MENDLOG_CONVERSION_SEED=%i)',
+  'conversion: changes no read result, even after a crash (MENDLOG_TEST_SEED=%i)',
   { timeout: 120_000 },
   async (seed) => {
     using folder = temporaryFolder();

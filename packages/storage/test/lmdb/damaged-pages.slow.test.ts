@@ -8,6 +8,7 @@ import { createInterface } from 'node:readline';
 import type { Store } from '@mendlog/core';
 import { open as openLmdb } from 'lmdb';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { SEED, scaled } from '../../../../tests/support/seed.js';
 import { type TemporaryFolder, temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { ensureMeta } from '../../src/data-dir/meta-file.js';
 import { openStore } from '../../src/open-store.js';
@@ -16,8 +17,7 @@ import { seededNumbers } from '../support/seeded-bytes.js';
 import { framesOf } from '../support/store-digests.js';
 import { kernel, secret, TestStore } from '../support/test-store.js';
 
-const SEED = Number(process.env.MENDLOG_PAGES_SEED ?? Date.now() % 2 ** 31);
-const CHANGES = Number(process.env.MENDLOG_PAGES_CHANGES ?? 6);
+const CHANGES = scaled(6);
 /** LMDB uses the machine's page size, which is 16 KiB on Apple silicon. */
 const PAGE_SIZES = [4096, 16_384];
 const RECORDS = 400;
@@ -100,7 +100,7 @@ test.each(PAGE_SIZES)(
 );
 
 test.each(PAGE_SIZES)(
-  `log: a store opens and keeps working after arbitrary corruption of a page (pageBytes=%d, changes=${CHANGES}, MENDLOG_PAGES_SEED=${SEED})`,
+  `log: a store opens and keeps working after arbitrary corruption of a page (pageBytes=%d, changes=${CHANGES}, MENDLOG_TEST_SEED=${SEED})`,
   async (pageBytes) => {
     const numbers = seededNumbers(SEED);
     const draw = (below: number) => Math.floor((numbers() / 2 ** 32) * below);

@@ -1,9 +1,10 @@
 // A process is killed with SIGKILL while it deletes and purges. No deleted key comes back, with the existing
-// index or a rebuilt one. MENDLOG_CRASH_ROUNDS sets the number of kills.
+// index or a rebuilt one.
 
 import { once } from 'node:events';
 import { decodeFrame } from '@mendlog/core';
 import { expect, test } from 'vitest';
+import { replay, SEED, scaled } from '../../../../tests/support/seed.js';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import type { LmdbStore } from '../../src/store/lmdb-store.js';
 import { frame, frameOf, groupOf } from '../support/records.js';
@@ -13,9 +14,8 @@ import { forkStore } from '../support/store-child.js';
 import { expectDigestsOf, framesOf } from '../support/store-digests.js';
 import { openStore } from '../support/test-store.js';
 
-const ROUNDS = Number(process.env.MENDLOG_CRASH_ROUNDS ?? 12);
-const SEED = Number(process.env.MENDLOG_CRASH_SEED ?? Date.now() % 2 ** 31);
-const REPLAY = `MENDLOG_CRASH_SEED=${SEED} MENDLOG_CRASH_ROUNDS=${ROUNDS} npx vitest run packages/storage/test/removal/store-purge-crash.slow.test.ts`;
+const ROUNDS = scaled(12);
+const REPLAY = replay('store-purge-crash.slow.test.ts');
 const KEYS = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
 const PARTITION = 'settings';
 

@@ -33,7 +33,7 @@ export interface JsonCall<Input extends z.ZodType, Output extends z.ZodType> {
   readonly status?: number;
   /** Computes the status from the response. */
   readonly statusOf?: (response: unknown) => number;
-  /** Errors in addition to those of every route (api/problem-details.ts). */
+  /** Errors in addition to those of every route (http/problem-details.ts). */
   readonly errors?: readonly ErrorCode[];
 }
 

@@ -3,7 +3,7 @@
  * time per partition; other nodes forward to it.
  *
  * Options and floors are catalog entries, committed once a majority has accepted them
- * (core/catalog/catalog-change.ts). A trim goes to every live replica and must be flushed on a majority: every
+ * (core's catalog-change.ts). A trim goes to every live replica and must be flushed on a majority: every
  * quorum then knows the watermark, and each later version is above it. A drop is an entry whose floor is the
  * head: the next write recreates the partition above the used counters, on the replicas it then has.
  */

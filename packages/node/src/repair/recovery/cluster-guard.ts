@@ -1,4 +1,4 @@
-/** Stores the cluster identity (core/recovery/cluster-identity.ts) and rejects foreign peers. */
+/** Stores the cluster identity (core's cluster-identity.ts) and rejects foreign peers. */
 
 import { createHash } from 'node:crypto';
 import type { Lineage } from '@mendlog/core';

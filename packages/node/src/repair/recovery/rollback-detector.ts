@@ -1,6 +1,6 @@
 /**
  * Tracks each peer's store position, and checks the position that peers remember for this store
- * (core/recovery/store-history.ts). A heartbeat carries the sender's memory of the receiver, which checks it
+ * (core's store-history.ts). A heartbeat carries the sender's memory of the receiver, which checks it
  * before responding. Only that response replaces the memory, so a rolled-back store cannot erase the
  * evidence. A peer does not count as alive before either check.
  */

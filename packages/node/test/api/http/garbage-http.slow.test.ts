@@ -1,7 +1,9 @@
 // Garbage on the HTTP port costs its sender an answer of the 400 family or the connection, and a neighbour nothing.
+
 import { LIMITS } from '@mendlog/core';
 import { createNode, type MendlogNode } from '@mendlog/node';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { SEED } from '../../../../../tests/support/seed.js';
 import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import { seededBytes } from '../../../../storage/test/support/seeded-bytes.js';
 import { Neighbour } from '../../support/neighbour.js';
@@ -187,8 +189,7 @@ test.each<[what: string, bytes: string | Uint8Array]>([
   await neighbour.continues();
 });
 
-const seed = Number(process.env.MENDLOG_TEST_SEED ?? Math.floor(Math.random() * 2 ** 31));
-test(`garbage on HTTP: the node keeps serving after receiving random bytes (rounds=100, MENDLOG_TEST_SEED=${seed})`, async () => {
+test(`garbage on HTTP: the node keeps serving after receiving random bytes (rounds=100, MENDLOG_TEST_SEED=${SEED})`, async () => {
   const heads = [
     '',
     'GET ',
@@ -196,7 +197,7 @@ test(`garbage on HTTP: the node keeps serving after receiving random bytes (roun
     'POST /trpc/records.append HTTP/1.1\r\nhost: n\r\n',
   ];
   for (let round = 0; round < 100; round++) {
-    const noise = seededBytes(seed + round, 1 + ((round * 37) % 2000));
+    const noise = seededBytes(SEED + round, 1 + ((round * 37) % 2000));
     const bytes = Buffer.concat([Buffer.from(heads[round % heads.length] ?? ''), noise]);
     const answer = await sendRaw(node.url, bytes, { end: true });
     if (answer.status !== undefined) expect(String(answer.status), `round ${round}`).toMatch(/^4/);

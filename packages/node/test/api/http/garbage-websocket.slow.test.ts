@@ -1,9 +1,11 @@
 // Garbage on a WebSocket costs its sender an error or the connection, and a neighbour nothing.
+
 import { LIMITS } from '@mendlog/core';
 import { createNode, type MendlogNode } from '@mendlog/node';
 import { Packr } from 'msgpackr';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
+import { SEED } from '../../../../../tests/support/seed.js';
 import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import { eventually } from '../../../../storage/test/support/eventually.js';
 import { seededBytes } from '../../../../storage/test/support/seeded-bytes.js';
@@ -121,17 +123,16 @@ function withCodeAlone(answer: unknown): unknown {
   return [id, kind, { code: error.code }];
 }
 
-const seed = Number(process.env.MENDLOG_TEST_SEED ?? Math.floor(Math.random() * 2 ** 31));
-test(`garbage on the binary WebSocket: the node keeps serving after receiving random messages (rounds=200, MENDLOG_TEST_SEED=${seed})`, async () => {
+test(`garbage on the binary WebSocket: the node keeps serving after receiving random messages (rounds=200, MENDLOG_TEST_SEED=${SEED})`, async () => {
   const good = packr.pack([
     1,
     1,
     'batches.write',
-    { packed: seededBytes(seed, 100), consistency: 'ONE' },
+    { packed: seededBytes(SEED, 100), consistency: 'ONE' },
     1000,
   ]);
   for (let round = 0; round < 200; round++) {
-    const noise = seededBytes(seed + round, 1 + ((round * 13) % 300));
+    const noise = seededBytes(SEED + round, 1 + ((round * 13) % 300));
     const message = round % 2 === 0 ? noise : flipped(good, noise);
     const { closedWith, answer } = await reactionTo('/trpc/binary', [message], SUBPROTOCOL);
     if (answer === undefined) expect(closedWith, `round ${round}`).toBe(1007);

@@ -104,7 +104,7 @@ test('shutdown: a stalled socket does not block shutdown (timeoutMs=50)', async 
   });
   await beginWrite(server.url);
   await server.close();
-  await expect(fetch(server.url)).rejects.toThrow();
+  await expect(fetch(server.url)).rejects.toMatchObject({ cause: { code: 'ECONNREFUSED' } });
   for (const socket of sockets) socket.destroy();
 });
 

@@ -125,7 +125,7 @@ describe('ingest: /api/ingest', () => {
       const texts = events.flatMap((event) => (event && 'value' in event ? [String(event.value)] : []));
       expect(texts).toEqual(values.map((value) => JSON.stringify(value)));
     });
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    fc.assert(property, { numRuns: 300 });
   });
 
   test('ingest: unterminated objects are not each scanned to the end of the body', () => {
@@ -391,7 +391,7 @@ describe('ingest: Loki', () => {
       const bytes = Buffer.concat(some.map((part) => Buffer.from(part)));
       expect(Buffer.concat([...losslessText(bytes)].map(bytesOf))).toEqual(bytes);
     });
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    fc.assert(property, { numRuns: 300 });
   });
 });
 

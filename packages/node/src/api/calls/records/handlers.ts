@@ -28,7 +28,7 @@ import type { records } from './procedures.js';
 import { type CoalescingKey, RequestCoalescer } from './request-coalescer.js';
 import { tailEvents } from './tail-events.js';
 
-/** `ingest` has no procedure: only api/ingest-request.ts calls it. */
+/** `ingest` has no procedure: only http/ingest-request.ts calls it. */
 type RecordHandlers = Handlers<typeof records> & {
   ingest(input: IngestInput, caller: RequestCaller): Promise<IngestReport>;
 };

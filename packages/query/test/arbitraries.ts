@@ -1,12 +1,13 @@
 // Random records and queries. Both are drawn from one small vocabulary, so that matches and near misses are common.
-// SEARCH_SEED and SEARCH_RUNS explore further.
+
 import type { Query } from '@mendlog/query';
 import fc from 'fast-check';
-import { ARRIVAL_MS } from '../../query/test/matchers.js';
+import { SEED, scaled } from '../../../tests/support/seed.js';
+import { ARRIVAL_MS } from './matchers.js';
 
 export const RUNS = {
-  seed: Number(process.env.SEARCH_SEED ?? 1),
-  numRuns: Number(process.env.SEARCH_RUNS ?? 250),
+  seed: SEED,
+  numRuns: scaled(250),
 };
 export const WORDS = [
   'a',

@@ -1,0 +1,94 @@
+#!/usr/bin/env bash
+# Installs the programs that tests need, unless they are there: scripts/install-tools.sh TOOL...
+#
+# It installs from Debian's packages, which needs root, and from PyPI and conda-forge, which needs micromamba. On
+# another system, install what it names yourself. What Debian lacks goes to ~/.cache/mendlog, which can be deleted.
+set -euo pipefail
+
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+export PATH="$PATH:${CARGO_HOME:-$HOME/.cargo}/bin:/usr/sbin" DEBIAN_FRONTEND=noninteractive
+cache=${XDG_CACHE_HOME:-$HOME/.cache}/mendlog
+mkdir -p "$cache"
+exec {lock}>"$cache/tools.lock"
+flock "$lock"
+
+die() {
+  printf 'install-tools: %s\n' "$*" >&2
+  exit 1
+}
+
+has_updated=0
+debian() {
+  if ! command -v apt-get >/dev/null || ((EUID != 0)); then die "install these, or run as root on Debian: $*"; fi
+  if ((has_updated == 0)); then apt-get update; fi
+  has_updated=1
+  apt-get install -y --no-install-recommends "$@"
+}
+
+# need COMMAND PACKAGE...
+need() {
+  command -v "$1" >/dev/null || debian "${@:2}"
+}
+
+# cached DIRECTORY KEY COMMAND...: has the command fill the directory, unless it has already done so for this key.
+cached() {
+  if [[ -f $1/.key && $(<"$1/.key") == "$2" ]]; then return; fi
+  rm -rf "$1"
+  "${@:3}"
+  printf '%s' "$2" >"$1/.key"
+}
+
+# An environment of its own, for exact versions and to leave the machine's Python alone.
+python_environment() {
+  python3 -c 'import ensurepip, venv' 2>/dev/null || debian python3 python3-venv
+  python3 -m venv "$cache/python"
+  "$cache/python/bin/pip" install --quiet --disable-pip-version-check --requirement tests/system/requirements.txt
+}
+
+conda_environment() {
+  command -v micromamba >/dev/null || die "install micromamba, which provides: ${*:2}"
+  cached "$1" "$*" micromamba create --quiet --yes --override-channels --channel conda-forge --prefix "$@"
+}
+
+install() {
+  case $1 in
+    cc) need cc build-essential ;;
+    curl) need curl curl ;;
+    shellcheck) need shellcheck shellcheck ;;
+    chromium) [[ -x /usr/bin/chromium ]] || debian chromium ;;
+    # A service of the machine has no part in this: the tests start a Prometheus of their own.
+    prometheus) need prometheus prometheus ;;
+    nginx) need nginx nginx-light ;;
+    go) need go golang-go ;;
+    wine) need wine wine wine64 ;;
+    rust)
+      command -v cargo >/dev/null || die 'install Rust from https://rustup.rs'
+      need cc build-essential
+      need rsync rsync
+      cargo fmt --version || rustup component add rustfmt
+      cargo clippy --version || rustup component add clippy
+      ;;
+    java)
+      need javac default-jdk-headless
+      need mvn maven
+      ;;
+    containers)
+      need bwrap bubblewrap
+      need ip iproute2
+      need curl curl
+      need docker-compose docker-compose
+      ;;
+    senders)
+      need syslog-ng syslog-ng-core syslog-ng-mod-http
+      need logrotate logrotate
+      need zstd zstd
+      cached "$cache/rsyslog" "$(cat /etc/debian_version scripts/unpack-rsyslog.sh)" scripts/unpack-rsyslog.sh "$cache/rsyslog"
+      ;;
+    python) cached "$cache/python" "$(python3 -VV; cat tests/system/requirements.txt)" python_environment ;;
+    conda) conda_environment "$cache/conda" actionlint kubernetes-helm=4.2.0 seaweedfs=4.18 ;;
+    node-versions) for version in 20.19 22 24; do conda_environment "$cache/node/$version" "nodejs=$version"; done ;;
+    *) die "there is no tool $1" ;;
+  esac
+}
+
+for tool in "$@"; do install "$tool"; done

@@ -1,0 +1,98 @@
+// Which test files run when. tiers.test.ts fails if a file is in no tier.
+//
+//   quick     `npm test`: every file that is not named *.slow.test.ts and needs only Node.js
+//   gate      `.ci/run` adds the slow files that hold the main guarantees
+//   a shard   `npm run test:all -- SHARD`: the remaining files, and the random tests of the gate with a new seed
+//   long      `npm run test:long`
+//
+// scripts/test/shards.mjs has the tools of each shard, and its steps that are not test files.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { globSync } from 'tinyglobby';
+
+export const ROOT = join(import.meta.dirname, '..');
+
+const slow = (...names: string[]) => names.map((name) => `${name}.slow.test.ts`);
+const system = (...names: string[]) => names.map((name) => `tests/system/${name}.test.ts`);
+
+export const GATE = slow(
+  // Replicas converge, and deleted records stay deleted.
+  'packages/core/test/repair/session',
+  'packages/node/test/repair/anti-entropy/healing',
+  'packages/node/test/repair/anti-entropy/divergence-detector',
+  'packages/node/test/repair/anti-entropy/tombstone-purger',
+  'packages/node/test/repair/recovery/recovery',
+  'tests/commands/demo',
+  // Calls are linearizable and appends are stored once, also while partitions and members change.
+  'packages/sim/test/saved-seeds',
+  'packages/client/test/retried-append',
+  'packages/node/test/quorum/keyed-view',
+  'packages/node/test/cluster/catalog/partitions',
+  'packages/node/test/cluster/moves/membership',
+  'packages/node/test/logs/search/query',
+  // Acknowledged records survive crashes, upgrades and restores.
+  'packages/storage/test/store-model',
+  'packages/storage/test/store-crash',
+  'packages/node/test/storage/migration',
+  'tests/cluster/earlier-release',
+  'packages/transfer/test/cluster-backup',
+);
+
+/** A file belongs to the first shard that matches it. */
+export const SHARDS: Record<string, string[]> = {
+  simulation: ['packages/{sim,core}/test/**'],
+  storage: [
+    'packages/{storage,merkle,query}/test/**',
+    'packages/node/test/{storage,backup}/**',
+    ...system('power-cut', 'full-disk', 'full-disk-compression', 'failed-writes'),
+    ...system('data-dir-owner', 'containers'),
+  ],
+  cluster: [
+    'packages/{node,client,transport,testing,transfer,chaos,embedded}/test/**',
+    'tests/cluster/**',
+    ...system('combined-chaos'),
+  ],
+  commands: ['packages/cli/test/**', 'tests/{commands,embedding}/**'],
+  packaging: [
+    'bench/test/**',
+    ...system('installed', 'release', 'helm-chart', 'helm-pods', 'compose', 'production-guide'),
+  ],
+  integrations: [
+    'packages/console/test/**',
+    ...system('browser-client', 'chromium-*', 'console*', 'dashboards', 'log-alerts', 'openapi'),
+    ...system('http-clients', 'mirror', 'backups-s3', 'ship', 'syslog-ng', 'elasticsearch-senders', 'zstd'),
+  ],
+};
+
+export function testFiles(): string[] {
+  return globSync('**/*.{test,spec}.?([cm])[jt]s?(x)', {
+    cwd: ROOT,
+    // The files in packed-app are the tests of an application, which check-packed.mjs runs.
+    ignore: ['**/{node_modules,dist,target}', 'scripts/packed-app'],
+  }).sort();
+}
+
+export function sourceOf(file: string): string {
+  return readFileSync(join(ROOT, file), 'utf8');
+}
+
+export function matching(patterns: string[]): string[] {
+  return globSync(patterns, { cwd: ROOT, ignore: '**/node_modules' });
+}
+
+const members = new Map(
+  Object.entries(SHARDS).map(([name, patterns]) => [name, new Set(matching(patterns))]),
+);
+
+export function tiersOf(file: string): string[] {
+  if (!/^(packages\/[^/]+\/test|bench\/test|tests)\/.*\.test\.ts$/.test(file)) return [];
+  if (file.startsWith('tests/long/')) return ['long'];
+  const shard = [...members]
+    .filter(([, files]) => files.has(file))
+    .slice(0, 1)
+    .map(([name]) => name);
+  const isQuick = !file.endsWith('.slow.test.ts') && !file.startsWith('tests/system/');
+  if (!isQuick && !GATE.includes(file)) return shard;
+  const isRandom = /from '(fast-check|[./a-z]*\/seed\.js)'/.test(sourceOf(file));
+  return [isQuick ? 'quick' : 'gate', ...(isRandom ? shard : [])];
+}

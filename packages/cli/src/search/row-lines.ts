@@ -3,9 +3,9 @@
 import { coversField, type QueryRow, SPREADSHEET_CSV } from '@mendlog/query';
 import { stringify } from 'csv-stringify/sync';
 import { OutputLines } from '../terminal/output-lines.js';
+import { type Cell, Table, tabSeparated } from '../terminal/table.js';
 import { safeJson, safeText } from '../terminal/terminal-text.js';
 import { warn } from './partition-argument.js';
-import { RowTable, textOf } from './row-table.js';
 
 export interface RowFormat {
   readonly json?: boolean;
@@ -21,11 +21,16 @@ interface Layout extends RowFormat {
 }
 
 const COLUMNS_MAX = 1000;
+/** A cell is cut at this share of the terminal's width, but not below the minimum. */
+const CELL_WIDTH_SHARE = 0.6;
+const CELL_WIDTH_MIN = 40;
 
 export class RowLines {
   readonly #layout: Layout;
   readonly #lines: OutputLines;
-  readonly #table = new RowTable(process.stdout.columns);
+  readonly #table = new Table(
+    Math.max(CELL_WIDTH_MIN, Math.floor((process.stdout.columns ?? 0) * CELL_WIDTH_SHARE)),
+  );
   /** Fixed by the first rows. */
   #columns: string[] | undefined;
   #hasWarned = false;
@@ -57,8 +62,8 @@ export class RowLines {
     const headed = isFirst ? [columns, ...cells] : cells;
     if (csv) return headed.map((row) => shown(stringify([row], { ...SPREADSHEET_CSV, eof: false })));
     return isTTY
-      ? this.#table.lines(headed)
-      : cells.map((row) => row.map((cell) => safeText(textOf(cell))).join('\t'));
+      ? this.#table.lines(headed.map((row) => row.map(roundedCell)))
+      : cells.map((row) => tabSeparated(row.map(textOf)));
   }
 
   #columnsFor(rows: readonly QueryRow[]): string[] {
@@ -80,4 +85,13 @@ export class RowLines {
     this.#hasWarned ||= omitted !== undefined;
     return this.#columns;
   }
+}
+
+function textOf(value: unknown): string {
+  return typeof value === 'object' && value !== null ? JSON.stringify(value) : String(value ?? '');
+}
+
+function roundedCell(value: unknown): Cell {
+  if (typeof value !== 'number') return textOf(value);
+  return Number(Math.abs(value) < 1 ? value.toPrecision(4) : value.toFixed(3));
 }

@@ -1,6 +1,9 @@
 /**
  * Counts matches exactly, by time bucket and field value. Too many groups are an error, unless only the largest are
  * wanted: those are kept by the algorithm of Misra and Gries, whose summaries can be merged.
+ *
+ * This is not a `stats` plan, because `count` has other rules: it groups by JSON text, so 200 and "200" differ, and
+ * it detects no fields or times. Nodes also exchange these groups, with their weights, in the `filter` call.
  */
 
 import type { PackedGroup, TimeWindow } from '@mendlog/core';
@@ -81,7 +84,7 @@ export class GroupCounts implements Collector {
   }
 
   merge(collected: Collected): void {
-    if (collected.kind !== 'count') throw new TypeError('hits cannot be merged into counts');
+    if (collected.kind !== 'count') throw new TypeError(`${collected.kind} cannot be merged into counts`);
     for (const group of collected.groups) this.#count(group);
     this.total += collected.total;
     this.undercountMax += collected.undercountMax;

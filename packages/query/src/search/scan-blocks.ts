@@ -62,7 +62,7 @@ export function packedBytesOf({ head, places, body }: ColumnParts): number {
   return body.reduce((sum, { bytes }) => sum + 8 + bytes.length, 12 + head.length + 4 * places.length);
 }
 
-/** crates/merkle/search/src/column_scan.rs describes the format. The bytes have a buffer of their own. */
+/** crates/search/src/column_scan.rs describes the format. The bytes have a buffer of their own. */
 export function packColumnParts(blocks: readonly ColumnParts[]): PackedBlocks {
   const bytes = new Uint8Array(blocks.reduce((sum, block) => sum + packedBytesOf(block), 0));
   const [view, ends] = [new DataView(bytes.buffer), new Uint32Array(blocks.length)];

@@ -1,6 +1,9 @@
 /**
  * Makes tRPC calls over one WebSocket, and falls back to HTTP if it cannot be opened, as behind some proxies.
  * A call that was in flight when the connection closed may have been applied.
+ *
+ * It does not use `@trpc/client`, which sends concurrent calls as one message. Together they can exceed the size
+ * limit of a message, and the server then closes the connection.
  */
 import { MendlogError } from '@mendlog/core';
 import { eventsAt, type SubscriptionEvent } from './event-stream.js';

@@ -1,7 +1,8 @@
 /** A store's metadata: jobs, the catalog and the recovery marker. */
 
 import type { CatalogEntry } from '../cluster/catalog/catalog-entry.js';
-import { type Job, jobStarted, newJob } from '../repair/anti-entropy/job-states.js';
+import { newJob } from '../repair/anti-entropy/job-order.js';
+import { type Job, jobStarted } from '../repair/anti-entropy/job-states.js';
 import { expectEqual } from './expect.js';
 import { storeCase } from './opened-store.js';
 import type { StoreCase } from './store-engine.js';

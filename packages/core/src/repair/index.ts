@@ -6,10 +6,10 @@ export {
   type MovedPartition,
 } from './anti-entropy/exchange.js';
 export { JobList } from './anti-entropy/job-list.js';
+export { JOB_PRIORITIES, newJob, nextJobs } from './anti-entropy/job-order.js';
 export {
   isJobDue,
   JOB_POLICY,
-  JOB_PRIORITIES,
   JOB_REASONS,
   JOB_STATUSES,
   type Job,
@@ -24,8 +24,6 @@ export {
   jobLeft,
   jobMoved,
   jobStarted,
-  newJob,
-  nextJobs,
 } from './anti-entropy/job-states.js';
 export { missingRanges, RANGE_ROWS, type StreamedPage, streamedPage } from './anti-entropy/missing-ranges.js';
 export {

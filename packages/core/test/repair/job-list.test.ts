@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { JobList } from '../../src/repair/anti-entropy/job-list.js';
-import { type Job, jobCancelled, jobStarted, newJob } from '../../src/repair/anti-entropy/job-states.js';
+import { newJob } from '../../src/repair/anti-entropy/job-order.js';
+import { type Job, jobCancelled, jobStarted } from '../../src/repair/anti-entropy/job-states.js';
 
 const job = (id: string, partition: string): Job =>
   newJob({ id, partition, nodes: ['n1', 'n2'], reason: 'scheduled' }, 1);

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { JOB_PRIORITIES, newJob, nextJobs } from '../../src/repair/anti-entropy/job-order.js';
 import {
   isJobDue,
   JOB_POLICY,
-  JOB_PRIORITIES,
   type Job,
   jobAfterRestart,
   jobCancelled,
@@ -10,8 +10,6 @@ import {
   jobFailed,
   jobLeft,
   jobStarted,
-  newJob,
-  nextJobs,
 } from '../../src/repair/anti-entropy/job-states.js';
 
 const job = (id: string, changes: Partial<Job> = {}): Job => ({

@@ -19,15 +19,6 @@ export type JobStatus = (typeof JOB_STATUSES)[number];
 export const JOB_REASONS = ['new-store', 'manual', 'hint-lost', 'divergence', 'scheduled'] as const;
 export type JobReason = (typeof JOB_REASONS)[number];
 
-/** Jobs with a higher number go first. */
-export const JOB_PRIORITIES: Readonly<Record<JobReason, number>> = {
-  'new-store': 200,
-  manual: 100,
-  'hint-lost': 50,
-  divergence: 30,
-  scheduled: 10,
-};
-
 export interface Job {
   readonly id: string;
   readonly partition: string;
@@ -67,51 +58,12 @@ export interface JobFindings extends JobProgress {
 
 export const JOB_POLICY = { attemptsMax: 3, firstMs: 1000, maxMs: 60_000 } as const;
 
-export function newJob(
-  job: Pick<Job, 'id' | 'partition' | 'nodes' | 'reason'> & { priority?: number | undefined },
-  nowMs: number,
-): Job {
-  return {
-    id: job.id,
-    partition: job.partition,
-    nodes: job.nodes,
-    left: job.nodes.slice(1),
-    reason: job.reason,
-    priority: job.priority ?? JOB_PRIORITIES[job.reason],
-    status: 'PENDING',
-    attempts: 0,
-    createdAtMs: nowMs,
-    notBeforeMs: nowMs,
-    recordsCompared: 0,
-    recordsRepaired: 0,
-    bytesSent: 0,
-    bytesReceived: 0,
-  };
-}
-
 /**
  * Whether the job's backoff has elapsed. A remaining delay above JOB_POLICY.maxMs means that the clock was
  * set back, so the job counts as due.
  */
 export function isJobDue({ notBeforeMs }: Pick<Job, 'notBeforeMs'>, nowMs: number): boolean {
   return notBeforeMs <= nowMs || notBeforeMs > nowMs + JOB_POLICY.maxMs;
-}
-
-/** Up to `countMax` due jobs, all from the highest priority that has any. */
-export function nextJobs(jobs: Iterable<Job>, nowMs: number, countMax: number): Job[] {
-  const due = [...jobs].filter((job) => job.status === 'PENDING' && isJobDue(job, nowMs));
-  const highest = due.reduce((most, { priority }) => Math.max(most, priority), Number.NEGATIVE_INFINITY);
-  return due
-    .filter(({ priority }) => priority === highest)
-    .sort((a, b) => (isOlder(a, b, nowMs) ? -1 : Number(isOlder(b, a, nowMs))))
-    .slice(0, countMax);
-}
-
-/** A job dated in the future predates a clock reset, so it is older than any queued since. */
-function isOlder(a: Job, b: Job, nowMs: number): boolean {
-  const isFromBefore = a.createdAtMs > nowMs;
-  if (isFromBefore !== b.createdAtMs > nowMs) return isFromBefore;
-  return a.createdAtMs < b.createdAtMs;
 }
 
 export function jobStarted(job: Job, nowMs: number): Job {

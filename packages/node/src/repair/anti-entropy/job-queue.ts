@@ -1,0 +1,223 @@
+/**
+ * The repair jobs of a node: pending, running and recently finished. A job is persisted before it runs, and survives
+ * a restart. Requests for the same partition and reason are merged.
+ */
+
+import { MendlogError, type Store } from '@mendlog/core';
+import {
+  type Job,
+  JobList,
+  type JobReason,
+  type JobStatus,
+  jobAfterRestart,
+  jobCancelled,
+  newJob,
+} from '@mendlog/core/repair';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Peers } from '../../peers/peers.js';
+import type { Placement } from '../../peers/placement.js';
+import type { JobOptions } from './job-options.js';
+import { type JobBatch, RepairScheduler } from './repair-scheduler.js';
+
+export interface JobQueueOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly peers: Peers;
+  readonly placement: Placement;
+  /** This node may still hold partitions that the last move took away. */
+  readonly hasLeftovers: () => boolean;
+}
+
+const FINISHED_JOBS_KEPT_MAX = 1000;
+/** Slack above the limit before old jobs are deleted, because finding the oldest scans all jobs. */
+const FINISHED_JOBS_SPARE = 100;
+const PENDING_JOBS_MAX = 10_000;
+
+export class JobQueue {
+  readonly #runtime: Runtime;
+  readonly #options: JobQueueOptions;
+  readonly #jobs = new JobList();
+  readonly #scheduler: RepairScheduler;
+  readonly #onQueued: () => void;
+
+  /** `onQueued` is called once a new or extended job is persisted. */
+  constructor(options: JobQueueOptions, onQueued: () => void) {
+    this.#options = options;
+    this.#runtime = options.runtime;
+    this.#onQueued = onQueued;
+    this.#scheduler = new RepairScheduler(
+      this.#jobs,
+      (nodeId) => options.peers.isAlive(nodeId),
+      (job) => this.leftOf(job),
+    );
+    for (const job of options.store.jobs()) this.#jobs.put(jobAfterRestart(job));
+  }
+
+  /** A partition that already has a pending job with the same reason is not queued twice. */
+  async add(partition: string, reason: JobReason, options: JobOptions = {}): Promise<string> {
+    const self = this.#options.peers.self;
+    const others = this.othersOf(partition);
+    const chosen = [...new Set(options.nodes ?? others)].filter((nodeId) => others.includes(nodeId));
+    if (chosen.length === 0 && options.nodes !== undefined) {
+      throw new MendlogError(
+        'BAD_REQUEST',
+        `${options.nodes.join(', ')}: name a replica of ${partition} other than ${self}, which runs the comparison`,
+      );
+    }
+    const open = this.#jobs.openOf(partition).filter((job) => job.reason === reason);
+    // A recovering store repeats its request until it has everything.
+    const running = open.find(({ status }) => status === 'RUNNING');
+    if (running !== undefined && reason === 'new-store') return running.id;
+    const pending = open.filter(({ status }) => status === 'PENDING');
+    // Reuse a pending job, unless it covers fewer nodes or has a lower priority.
+    const same = pending.find(
+      ({ left, priority }) =>
+        priority >= (options.priority ?? 0) && chosen.every((nodeId) => left.includes(nodeId)),
+    );
+    if (same !== undefined) return same.id;
+    // Automatic jobs are merged, one per partition and reason: such a job may wait days for a dead node, and
+    // must compare with the other nodes again in the meantime.
+    const [narrower] = pending;
+    if (narrower !== undefined && reason !== 'manual') {
+      const left = [...new Set([...narrower.left, ...chosen])];
+      this.#scheduler.changed();
+      await this.save({ ...narrower, left, priority: Math.max(narrower.priority, options.priority ?? 0) });
+      this.#onQueued();
+      return narrower.id;
+    }
+    if (this.#jobs.counts.PENDING >= PENDING_JOBS_MAX)
+      throw new MendlogError('OVERLOADED', 'too many anti-entropy jobs are waiting');
+    const nodes = [self, ...chosen];
+    const job = newJob(
+      { id: this.#runtime.randomUUID(), partition, nodes, reason, priority: options.priority },
+      this.#runtime.wallMs(),
+    );
+    this.#scheduler.changed();
+    await this.save(job);
+    this.#onQueued();
+    return job.id;
+  }
+
+  /** Cancels a pending job. Throws NOT_FOUND or JOB_NOT_WAITING. */
+  async cancel(jobId: string): Promise<void> {
+    const job = this.#jobs.get(jobId);
+    if (job === undefined) throw new MendlogError('NOT_FOUND', `there is no job ${jobId}`);
+    if (job.status !== 'PENDING')
+      throw new MendlogError(
+        'JOB_NOT_WAITING',
+        `job ${jobId} is ${job.status}: only a waiting job can be cancelled`,
+      );
+    this.#scheduler.cancelled(jobId);
+    await this.save(jobCancelled(job, this.#runtime.wallMs()));
+  }
+
+  /** The jobs to run next; none if no job is due. */
+  take(): JobBatch {
+    return this.#scheduler.take(this.#runtime.wallMs());
+  }
+
+  /** Makes `take` look at all jobs again: a backoff may have ended, or a node may be back. */
+  reconsider(): void {
+    this.#scheduler.changed();
+  }
+
+  /** Requeues, in memory, a job that a batch could not finish. It runs alone next time. */
+  retryAlone(job: Job): void {
+    this.#scheduler.leaveAlone(job.id);
+    this.#jobs.put(job);
+  }
+
+  /** Requeues these jobs in memory, except those that have finished. */
+  postpone(jobs: readonly Job[], delayMs: number): void {
+    const notBeforeMs = this.#runtime.wallMs() + delayMs;
+    for (const { id } of jobs) {
+      const job = this.#jobs.get(id);
+      if (job?.status === 'PENDING' || job?.status === 'RUNNING')
+        this.#jobs.put({ ...job, status: 'PENDING', notBeforeMs });
+    }
+  }
+
+  /** Updates a job in memory only. */
+  update(job: Job): void {
+    this.#jobs.put(job);
+  }
+
+  /** Updates memory first, so that concurrent callers see the job. Rolls back if the flush fails. */
+  async save(job: Job): Promise<void> {
+    const before = this.#jobs.get(job.id);
+    this.#jobs.put(job);
+    try {
+      await this.#options.store.putJob(job);
+    } catch (error) {
+      if (before === undefined) this.#jobs.delete(job.id);
+      else this.#jobs.put(before);
+      throw error;
+    }
+  }
+
+  async pruneFinished(): Promise<void> {
+    const { COMPLETED, FAILED, CANCELLED } = this.#jobs.counts;
+    if (COMPLETED + FAILED + CANCELLED < FINISHED_JOBS_KEPT_MAX + FINISHED_JOBS_SPARE) return;
+    const finished = this.newestFirst().filter(({ finishedAtMs }) => finishedAtMs !== undefined);
+    const ids = finished.slice(FINISHED_JOBS_KEPT_MAX).map(({ id }) => id);
+    if (ids.length === 0) return;
+    await this.#options.store.deleteJobs(ids);
+    for (const id of ids) this.#jobs.delete(id);
+  }
+
+  countByStatus(): Record<JobStatus, number> {
+    return { ...this.#jobs.counts };
+  }
+
+  /** The age of the oldest pending job; 0 if there is none. */
+  oldestPendingMs(): number {
+    const nowMs = this.#runtime.wallMs();
+    let oldestAtMs = nowMs;
+    for (const { status, createdAtMs } of this.#jobs.all())
+      if (status === 'PENDING') oldestAtMs = Math.min(oldestAtMs, createdAtMs);
+    return nowMs - oldestAtMs;
+  }
+
+  newestFirst(): Job[] {
+    return [...this.#jobs.all()].sort((a, b) => b.createdAtMs - a.createdAtMs || (a.id < b.id ? 1 : -1));
+  }
+
+  /** Whether a pending or running job of the partition has yet to visit all of these nodes. */
+  covers(partition: string, nodeIds: readonly string[]): boolean {
+    return this.#jobs.openOf(partition).some(({ left }) => nodeIds.every((nodeId) => left.includes(nodeId)));
+  }
+
+  /** The partitions of the jobs that still have nodes to visit. */
+  openPartitions(): string[] {
+    return [...this.#jobs.all()]
+      .filter((job) => job.status === 'RUNNING' || (job.status === 'PENDING' && this.leftOf(job).length > 0))
+      .map(({ partition }) => partition);
+  }
+
+  /** After a move, a job skips former replicas. Their fences would vouch for purges that they have missed. */
+  leftOf({ partition, left }: Job): readonly string[] {
+    const { store, peers, placement, hasLeftovers } = this.#options;
+    if (peers.view.epoch === 0) return left;
+    const replicas = placement.replicaSet(partition);
+    // Records that were written here before the partition was created must still reach its replicas.
+    const { records = 0, fencedTo = 0 } = replicas.includes(peers.self)
+      ? {}
+      : (store.summary(partition) ?? {});
+    const isStray =
+      records > 0 &&
+      fencedTo === 0 &&
+      !hasLeftovers() &&
+      !placement.newReplicas(partition).includes(peers.self);
+    if (!replicas.includes(peers.self) && !isStray) return [];
+    const { gone = [] } = peers.view.current.move ?? {};
+    return left.filter(
+      (nodeId) => replicas.includes(nodeId) && (!gone.includes(nodeId) || peers.isAlive(nodeId)),
+    );
+  }
+
+  /** The replicas that this node compares a partition with. */
+  othersOf(partition: string): string[] {
+    const { peers, placement } = this.#options;
+    return placement.replicaSet(partition).filter((nodeId) => nodeId !== peers.self);
+  }
+}

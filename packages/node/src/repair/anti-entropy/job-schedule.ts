@@ -1,0 +1,66 @@
+/**
+ * The scheduled comparison of all partitions. It fetches all roots of each live peer in a few messages, and queues a
+ * job for each partition that this node leads and whose roots differ. Equal partitions cost nothing more.
+ */
+
+import { toMendlogError } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import { PeriodicTask } from '../../common/periodic-task.js';
+import type { Peers } from '../../peers/peers.js';
+import type { ReplicationMetrics } from '../../ports/metrics.js';
+import type { Comparisons } from './comparisons.js';
+import type { JobQueue } from './job-queue.js';
+
+export interface JobScheduleOptions {
+  readonly runtime: Runtime;
+  readonly peers: Peers;
+  readonly metrics: ReplicationMetrics;
+  readonly log: Log;
+  /** The interval between scheduled comparisons of all partitions; 0 disables them. */
+  readonly intervalMs: number;
+  /** Whether the divergence detector keeps up with a peer. Scheduled comparisons skip such peers. */
+  readonly isVerified: (nodeId: string) => boolean;
+  readonly isPaused: () => boolean;
+}
+
+export class JobSchedule {
+  readonly #options: JobScheduleOptions;
+  readonly #queue: JobQueue;
+  readonly #comparisons: Comparisons;
+  readonly #task: PeriodicTask;
+
+  constructor(options: JobScheduleOptions, queue: JobQueue, comparisons: Comparisons) {
+    const { runtime, intervalMs, isVerified } = options;
+    this.#options = options;
+    this.#queue = queue;
+    this.#comparisons = comparisons;
+    // Not awaited, so that a slow peer delays neither the next comparison with the others nor shutdown.
+    this.#task = new PeriodicTask(runtime, intervalMs, () => void this.compareAll(isVerified));
+  }
+
+  /** Never rejects. */
+  async compareAll(isVerified: (nodeId: string) => boolean = () => false): Promise<void> {
+    const { log, peers, isPaused } = this.#options;
+    // The new replicas are copying by themselves.
+    if (isPaused() || peers.view.isJoint) return;
+    for (const peerId of peers.nodeIds) {
+      if (peerId === peers.self || !peers.isAlive(peerId)) continue;
+      if (isVerified(peerId)) {
+        this.#options.metrics.compared(1);
+        continue;
+      }
+      try {
+        const differing = await this.#comparisons.differingFrom(peerId);
+        // Queued concurrently, so that one flush persists many jobs.
+        await Promise.all(differing.map((partition) => this.#queue.add(partition, 'scheduled')));
+      } catch (thrown) {
+        log.warn('a scheduled comparison failed', { peer: peerId, error: toMendlogError(thrown).message });
+      }
+    }
+  }
+
+  close(): void {
+    this.#task.stop();
+  }
+}

@@ -5,8 +5,9 @@
 
 import { toMendlogError } from '@mendlog/core';
 import { type ClockReading, type ClockReport, type ClocksApart, ClusterClock } from '@mendlog/core/cluster';
-import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../common/log.js';
+import { PeriodicTask } from '../common/periodic-task.js';
 import type { MembershipView } from './membership-view.js';
 import type { Peers } from './peers.js';
 
@@ -32,7 +33,7 @@ export class Clocks {
   readonly #runtime: Runtime;
   readonly #options: ClocksOptions;
   readonly #clock: ClusterClock;
-  readonly #timer: Timer;
+  readonly #beats: PeriodicTask;
   #persistedAtMs: number;
   #persisting: Promise<void> = Promise.resolve();
   /** The last skew that was logged, to avoid repeating it. */
@@ -53,7 +54,7 @@ export class Clocks {
       if (clock !== undefined && isKnown && peers.voters.includes(nodeId))
         this.#clock.observe(nodeId, clock, (sentMs + receivedMs) / 2);
     });
-    this.#timer = this.#runtime.setInterval(() => this.#beat(), BEAT_MS);
+    this.#beats = new PeriodicTask(this.#runtime, BEAT_MS, () => this.#beat());
   }
 
   /** The clock readings sent to peers. `sureMs` is the trusted time. */
@@ -89,7 +90,7 @@ export class Clocks {
   }
 
   async close(): Promise<void> {
-    this.#runtime.clearInterval(this.#timer);
+    this.#beats.stop();
     await this.#persist();
   }
 

@@ -13,6 +13,7 @@ import type { Timer } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import type { TailCalls } from '@mendlog/transport/tail';
 import type { Log } from '../common/log.js';
+import { PeriodicTask } from '../common/periodic-task.js';
 import type { CallsOf } from '../protocol/handler-types.js';
 import type { Heartbeat, HeartbeatRequest } from '../protocol/heartbeat.js';
 import type { peer as peerProcedures } from '../protocol/peer-procedures.js';
@@ -93,7 +94,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   readonly #lingering = new Map<Connection<Calls>, Timer>();
   #isClosed = false;
   readonly #peers = new Map<string, Peer<Calls>>();
-  readonly #timer: Timer;
+  readonly #ticks: PeriodicTask;
   readonly #aliveListeners: ((nodeId: string) => void)[] = [];
   readonly #heartbeatListeners: HeartbeatListener[] = [];
   #announced = false;
@@ -115,7 +116,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     });
     this.view.onAddress(() => this.#follow());
     this.#follow();
-    this.#timer = options.runtime.setInterval(() => this.#tick(), this.#heartbeatMs);
+    this.#ticks = new PeriodicTask(options.runtime, this.#heartbeatMs, () => this.#tick());
   }
 
   /** All members, including those that are joining. */
@@ -226,7 +227,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   }
 
   close(): void {
-    this.#options.runtime.clearInterval(this.#timer);
+    this.#ticks.stop();
     for (const peer of this.#peers.values()) peer.connection.close();
     this.#isClosed = true;
     for (const connection of this.#lingering.keys()) this.#endLingering(connection);

@@ -5,8 +5,9 @@
 
 import type { IntegrityFinding, IntegrityStep } from '@mendlog/core';
 import { formatVersion, type StoreIntegrity, toMendlogError } from '@mendlog/core';
-import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../common/log.js';
+import { PeriodicTask } from '../common/periodic-task.js';
 import type { NodeSettings } from '../settings/node-settings.js';
 
 type ScrubbedStore = Pick<StoreIntegrity, 'checkSteps' | 'damaged'>;
@@ -39,7 +40,7 @@ const ERROR_PAUSE_MS = 10_000;
 export class Scrubber {
   readonly #runtime: Runtime;
   readonly #options: ScrubberOptions;
-  readonly #timer: Timer | undefined;
+  readonly #ticks: PeriodicTask;
   #steps: Iterator<IntegrityStep> | undefined;
   #beginsAtMs: number;
   #walks = 0;
@@ -50,8 +51,8 @@ export class Scrubber {
     this.#options = options;
     this.#runtime = options.runtime;
     this.#beginsAtMs = this.#runtime.now() + options.pauseMs;
-    if (options.bytesPerSecondMax > 0)
-      this.#timer = this.#runtime.setInterval(() => this.#tick(), TICK_MS).unref();
+    const intervalMs = options.bytesPerSecondMax > 0 ? TICK_MS : 0;
+    this.#ticks = new PeriodicTask(this.#runtime, intervalMs, () => this.#tick()).unref();
   }
 
   get counts(): ScrubCounts {
@@ -60,7 +61,7 @@ export class Scrubber {
   }
 
   close(): void {
-    this.#runtime.clearInterval(this.#timer);
+    this.#ticks.stop();
   }
 
   #tick(): void {

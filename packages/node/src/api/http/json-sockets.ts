@@ -6,10 +6,10 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { LIMITS } from '@mendlog/core';
 import type { ConnectionFaults } from '@mendlog/transport/connection-faults';
-import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { applyWSSHandler, type CreateWSSContextFnOptions } from '@trpc/server/adapters/ws';
 import { WebSocket, WebSocketServer } from 'ws';
+import { PeriodicTask } from '../../common/periodic-task.js';
 import { router } from '../calls/all-calls.js';
 import type { CallContext } from '../calls/call-pipeline.js';
 import type { CallOutput } from './call-context.js';
@@ -49,7 +49,7 @@ export class JsonSockets {
   readonly #missedPings = new Map<WebSocket, number>();
   readonly #requests = new WeakMap<WebSocket, IncomingMessage>();
   readonly #calls = new Map<WebSocket, JsonSocketCalls>();
-  readonly #timer: Timer;
+  readonly #pings: PeriodicTask;
 
   constructor(options: JsonSocketsOptions) {
     this.#options = options;
@@ -61,12 +61,10 @@ export class JsonSockets {
         return this.#calls.get(given.res)?.contextFor(context) ?? context;
       },
     });
-    this.#timer = systemRuntime.setInterval(
+    this.#pings = new PeriodicTask(systemRuntime, options.pingMs ?? PING_MS, () => {
       // Read pending input first, so that a stall in this process does not make clients look dead.
-      () => systemRuntime.setImmediate(() => this.#ping()),
-      options.pingMs ?? PING_MS,
-    );
-    this.#timer.unref();
+      systemRuntime.setImmediate(() => this.#ping());
+    }).unref();
   }
 
   get connections(): number {
@@ -113,7 +111,7 @@ export class JsonSockets {
   }
 
   close(): void {
-    systemRuntime.clearInterval(this.#timer);
+    this.#pings.stop();
     for (const webSocket of this.#missedPings.keys()) webSocket.terminate();
     this.#server.close();
   }

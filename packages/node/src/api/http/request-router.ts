@@ -21,6 +21,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { traceContextOf } from '@mendlog/transport/tracing';
 import { createHTTPHandler } from '@trpc/server/adapters/standalone';
 import type { Log } from '../../common/log.js';
+import { PeriodicTask } from '../../common/periodic-task.js';
 import { NOBODY } from '../../protocol/identity.js';
 import { abandonmentOf, type CallerAbandonment } from '../../protocol/request-caller.js';
 import { router } from '../calls/all-calls.js';
@@ -184,7 +185,7 @@ export function createRequestRouter({
     otherClients: () => binary.clients,
   });
   const isRevoked = (request: IncomingMessage) => guard.isRevoked(request);
-  const tokenCheck = systemRuntime.setInterval(() => json.closeWhere(isRevoked), TOKEN_CHECK_MS);
+  const tokenCheck = new PeriodicTask(systemRuntime, TOKEN_CHECK_MS, () => json.closeWhere(isRevoked));
   tokenCheck.unref();
 
   return {
@@ -265,7 +266,7 @@ export function createRequestRouter({
       await Promise.all([binary.drain(kind, timeoutMs), ...others]);
     },
     close() {
-      systemRuntime.clearInterval(tokenCheck);
+      tokenCheck.stop();
       binary.close();
       json.close();
     },

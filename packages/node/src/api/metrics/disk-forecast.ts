@@ -1,6 +1,7 @@
 /** Samples the free space of the data disk, and estimates when it runs out. What other programs write counts too. */
 import { statfsSync } from 'node:fs';
-import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { PeriodicTask } from '../../common/periodic-task.js';
 import type { DiskSpace } from '../../protocol/node-status.js';
 
 const SAMPLE_MS = 10_000;
@@ -25,7 +26,7 @@ export class DiskForecast {
   readonly #runtime: Timers;
   readonly #measure: () => DiskSpace;
   readonly #samples: { readonly atMs: number; readonly freeBytes: number }[] = [];
-  #timer: Timer | undefined;
+  #sampling: PeriodicTask | undefined;
 
   constructor(runtime: Timers, measure: () => DiskSpace) {
     this.#runtime = runtime;
@@ -34,11 +35,11 @@ export class DiskForecast {
 
   start(): void {
     if (this.#measure().diskFreeBytes !== undefined)
-      this.#timer = this.#runtime.setInterval(() => this.#sample(), SAMPLE_MS);
+      this.#sampling = new PeriodicTask(this.#runtime, SAMPLE_MS, () => this.#sample());
   }
 
   close(): void {
-    this.#runtime.clearInterval(this.#timer);
+    this.#sampling?.stop();
   }
 
   get current(): DiskSpace {

@@ -7,8 +7,8 @@
 
 import type { HintBatch, StoredHintBatch } from '@mendlog/core';
 import { hintedPartitions, hintedRecords, hintWithout } from '@mendlog/core/repair';
-import type { Timer } from '@mendlog/transport/runtime';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
+import { PeriodicTask } from '../../common/periodic-task.js';
 import type { Peers } from '../../peers/peers.js';
 import { HintCounts, type HintSummary } from './hint-counts.js';
 import { type HintPlace, hintPages, hintsOf, pendingHints } from './hint-pages.js';
@@ -27,8 +27,7 @@ export class HintedHandoff {
   /** Keyed by target. */
   readonly #work = new KeyedMutex();
   readonly #storing = new Set<Promise<void>>();
-  readonly #timer: Timer;
-  #isClosed = false;
+  readonly #ticks: PeriodicTask;
 
   constructor(options: HintedHandoffOptions) {
     const { store, peers } = options;
@@ -36,7 +35,7 @@ export class HintedHandoff {
     this.#replay = new HintReplay(options, this.#counts);
     for (const target of store.hintTargets())
       for (const hint of hintsOf(store, target)) this.#counts.found(hint);
-    this.#timer = options.runtime.setInterval(() => this.#tick(), TICK_MS);
+    this.#ticks = new PeriodicTask(options.runtime, TICK_MS, () => this.#tick());
     peers.onAlive((target) => this.#replaySoon(target));
   }
 
@@ -138,8 +137,7 @@ export class HintedHandoff {
   }
 
   async close(): Promise<void> {
-    this.#isClosed = true;
-    this.#options.runtime.clearInterval(this.#timer);
+    this.#ticks.stop();
     await Promise.all([this.#work.settled(), ...this.#storing]);
   }
 
@@ -184,8 +182,8 @@ export class HintedHandoff {
   }
 
   #replaySoon(target: string): void {
-    if (this.#isClosed || this.#work.count(target) > 0) return;
-    const isOver = () => this.#isClosed || this.#work.count(target) > 1;
+    if (this.#ticks.isClosed || this.#work.count(target) > 0) return;
+    const isOver = () => this.#ticks.isClosed || this.#work.count(target) > 1;
     this.#work
       .run(target, () => this.#replay.run(target, isOver))
       .catch((error: unknown) => this.#options.log.warn('hint replay ended early', { target, error }));

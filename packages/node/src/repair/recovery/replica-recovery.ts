@@ -18,8 +18,9 @@ import {
   summariesAreEqual,
   type VoteNote,
 } from '@mendlog/core/repair';
-import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
+import { PeriodicTask } from '../../common/periodic-task.js';
 import type { MembershipView } from '../../peers/membership-view.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
@@ -57,7 +58,7 @@ export class ReplicaRecovery {
   readonly #runtime: Runtime;
   readonly #options: ReplicaRecoveryOptions;
   #state: RecoveryState;
-  readonly #timer: Timer;
+  readonly #beats: PeriodicTask;
   readonly #listeners = new Set<() => void>();
   readonly #onStoreReplaced: ((nodeId: string) => void)[] = [];
   readonly #inFlight = new Set<Promise<void>>();
@@ -77,7 +78,7 @@ export class ReplicaRecovery {
       if (sentMs >= this.#restartedMs) this.#state.onHandshakeResponse(nodeId, response);
       this.#notify();
     });
-    this.#timer = this.#runtime.setInterval(() => this.#beat(), BEAT_MS);
+    this.#beats = new PeriodicTask(this.#runtime, BEAT_MS, () => this.#beat());
     options.view.onChange(() => {
       // The replica sets have changed, so a recovery starts over.
       this.#restartedMs = this.#runtime.now();
@@ -255,7 +256,7 @@ export class ReplicaRecovery {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#runtime.clearInterval(this.#timer);
+    this.#beats.stop();
     await Promise.all(this.#inFlight);
   }
 

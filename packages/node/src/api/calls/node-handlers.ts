@@ -2,7 +2,7 @@
 
 import type { NodeHistory, NodeTotals } from '../../protocol/node-status.js';
 import { partitionUpdates } from '../../replica/partition-updates.js';
-import { peerHandlers } from '../../replica/peer-handlers.js';
+import { peerHandlers } from '../../replica/peer-handlers/all-handlers.js';
 import type { Replica } from '../../replica/replica-lifecycle.js';
 import type { Metrics } from '../metrics/metrics.js';
 import type { NodeCalls } from './all-calls.js';

@@ -1,0 +1,58 @@
+/** The peer calls for membership changes, and the moves that follow them. */
+
+import { type ArrivalCursor, LIMITS, type RecordKey } from '@mendlog/core';
+import { CONSISTENCY_LEVELS } from '@mendlog/core/quorum';
+import { z } from 'zod';
+import {
+  type BallotResponse,
+  type MemberReport,
+  MembershipShape,
+  NodeIds,
+  NodeUrl,
+  RosterShape,
+  type Transfer,
+  Zone,
+} from '../membership-messages.js';
+import { mutation, query } from '../peer-call.js';
+import { Counter, NodeId, VersionShape } from '../schemas.js';
+import { PartitionAndCounter, PartitionOnly } from './shapes.js';
+
+export const membershipCalls = {
+  /** From a node that was started with `join`. */
+  announce: mutation(
+    z.object({
+      id: NodeId,
+      url: NodeUrl,
+      zone: Zone,
+      storeId: z.string().max(100),
+      consistency: z.enum(CONSISTENCY_LEVELS),
+      obstacle: z.string().max(1000).optional(),
+    }),
+    { inAnyEpoch: true },
+  ).returns<void>(),
+  report: query(z.object({})).returns<MemberReport>(),
+  transfers: query(z.object({ to: RosterShape, gone: NodeIds })).returns<Transfer[]>(),
+  /** A Paxos request for the next epoch: to accept the value, or without one, to promise. */
+  ballot: mutation(
+    z.object({ epoch: Counter.optional(), ballot: VersionShape, value: MembershipShape.optional() }),
+  ).returns<BallotResponse>(),
+  /** Responds with the store's ID once it has all that it acknowledges in earlier epochs. Throws NO_VOTE. */
+  barrier: mutation(z.object({})).returns<string>(),
+  /** The records that have arrived after a cursor. Without one, only the end of the log. */
+  arrivals: query(
+    PartitionOnly.extend({
+      after: z.object({ storeId: z.string().max(100), arrival: Counter, ordinal: Counter }).optional(),
+    }),
+  ).returns<{
+    readonly packed: Uint8Array;
+    readonly purgedTo: number;
+    readonly cursor: ArrivalCursor;
+    readonly atEnd: boolean;
+  }>(),
+  /** Trims, and returns the highest trimmed append key of each partition that has one. */
+  trimmedKeys: mutation(
+    z.object({ trims: z.array(PartitionAndCounter).max(LIMITS.batchGroupsMax) }),
+  ).returns<{
+    readonly keys: readonly { readonly partition: string; readonly key: RecordKey }[];
+  }>(),
+};

@@ -1,0 +1,59 @@
+/** The peer calls for quorum reads of keys and ranges. */
+
+import { LIMITS, type Listing, type RecordKey, type TimeRanges } from '@mendlog/core';
+import type { FramesResponse, RangeDigest } from '@mendlog/core/quorum';
+import { z } from 'zod';
+import type { PackedKeyResponses } from '../key-lookup.js';
+import type { PackedPages } from '../packed-pages.js';
+import { query } from '../peer-call.js';
+import { Bytes, Counter, PartitionId, RangeShape } from '../schemas.js';
+import { type Packed, PartitionOnly, ReplicaCount, ReplicaCounts, Versions } from './shapes.js';
+
+const Ranges = z.object({
+  partition: PartitionId,
+  replicas: ReplicaCount.optional(),
+  ranges: z.array(RangeShape).max(LIMITS.rangesMax),
+});
+
+export const readCalls = {
+  /** Looks up the current version of each key and, if requested, its record. */
+  keys: query(
+    z.object({ packed: Bytes, withRecords: z.boolean(), replicas: ReplicaCounts }),
+  ).returns<PackedKeyResponses>(),
+  /** Corresponds to Store.listKeys(). Throws NO_VOTE. */
+  listKeys: query(
+    PartitionOnly.extend({
+      replicas: ReplicaCount,
+      range: z.object({
+        prefix: Bytes,
+        after: Bytes.optional(),
+        limit: z.int().min(1).max(LIMITS.rangesMax),
+      }),
+    }),
+  ).returns<{ readonly keys: readonly RecordKey[] }>(),
+  list: query(
+    z.object({
+      ranges: z.array(z.object({ partition: PartitionId, range: RangeShape })).max(LIMITS.rangesMax),
+      /** The response is to count towards a quorum: rejects with NO_VOTE if this replica is not in sync. */
+      asVote: z.boolean().optional(),
+      replicas: ReplicaCount.optional(),
+      /** Also asks for the first records of the first listing. Earlier releases ignore it. */
+      withFrames: z.boolean().optional(),
+    }),
+  ).returns<{ readonly listings: Listing[]; readonly packed?: Uint8Array }>(),
+  /** As many pages as fit in a response, at least one. Throws NO_VOTE, as do `digests` and `timeRanges`. */
+  pages: query(Ranges).returns<PackedPages>(),
+  digests: query(Ranges).returns<{ readonly digests: readonly RangeDigest[] }>(),
+  frames: query(Versions).returns<Packed<FramesResponse>>(),
+  /** The counter ranges that hold records of a time window, and whether the partition has any records. */
+  timeRanges: query(
+    z.object({
+      partition: PartitionId,
+      replicas: ReplicaCount.optional(),
+      fromMs: z.number(),
+      toMs: z.number(),
+      from: Counter,
+      limit: z.int().min(1).max(LIMITS.rangesMax),
+    }),
+  ).returns<TimeRanges & { readonly isKnown: boolean }>(),
+};

@@ -1,0 +1,41 @@
+/** What the peer calls of several subjects have in common. */
+
+import { LIMITS } from '@mendlog/core';
+import { z } from 'zod';
+import { Bytes, Counter, PartitionId, VersionShape } from '../schemas.js';
+
+export const PartitionOnly = z.object({ partition: PartitionId });
+
+export const Partitions = z.object({ partitions: z.array(PartitionId).max(LIMITS.batchGroupsMax) });
+
+export const PartitionAndCounter = z.object({ partition: PartitionId, counter: Counter });
+
+export const PageOfNames = z.object({
+  after: z.string().max(LIMITS.partitionNameMax),
+  limit: z.int().min(1).max(10_000),
+});
+
+export const Versions = z.object({
+  partition: PartitionId,
+  versions: z.array(VersionShape).max(LIMITS.batchRecordsMax),
+});
+
+/** Where the records come from. If omitted, they are a write or a hint. */
+export const Source = z.union([z.literal('repair'), z.object({ purgedTo: Counter })]);
+
+/**
+ * The replica count that the caller assumes; 0 for all nodes. If this node disagrees, its responses do not
+ * count and writes are FENCED. Earlier releases omit it.
+ */
+export const ReplicaCount = z.int().min(0);
+
+/** One count per group. */
+export const ReplicaCounts = z.array(ReplicaCount).max(LIMITS.batchGroupsMax).optional();
+
+export const RecordsToStore = z.object({ packed: Bytes, source: Source.optional(), replicas: ReplicaCounts });
+
+/** Frames, packed as one group. */
+export type Packed<Result> = Omit<Result, 'frames'> & { readonly packed: Uint8Array };
+
+/** A client's request that another node passes on. */
+export const FORWARDED = { inAnyEpoch: true, servedBy: 'members' } as const;

@@ -1,0 +1,57 @@
+import { ClusterIdentityShape } from '@mendlog/storage/formats';
+import { z } from 'zod';
+import type { Heartbeat } from '../heartbeat.js';
+import { EpochRequest } from '../membership-messages.js';
+import type { HeldChanges, NodeHistory, NodeTotals } from '../node-status.js';
+import { query } from '../peer-call.js';
+import { Counter, NodeId, NoInput, ReplicationFactor } from '../schemas.js';
+
+const Position = z.object({
+  storeId: z.string().max(100),
+  generation: Counter,
+  run: z.string().max(100),
+  number: Counter,
+});
+
+const HandshakeRequest = z.object({
+  node: NodeId,
+  storeId: z.string().max(100),
+  votes: z.boolean(),
+  process: z.string().max(100).optional(),
+  at: z.string().max(1000).optional(),
+  hasEpochs: z.literal(true).optional(),
+  secretCheck: z.string().max(100).optional(),
+  position: Position.optional(),
+  seen: Position.optional(),
+  cluster: z
+    .object({
+      identity: ClusterIdentityShape.optional(),
+      store: z.string().max(100),
+      isBlank: z.literal(true).optional(),
+      stateMs: z.number().optional(),
+    })
+    .optional(),
+  layout: z
+    .object({
+      nodes: z.array(NodeId).min(1).max(10_000).readonly(),
+      replicationFactor: ReplicationFactor,
+    })
+    .optional(),
+});
+
+export const statusCalls = {
+  /** `from` names a sender that is listening. Rejects with BAD_CONFIG if the sender is not a valid peer. */
+  heartbeat: query(
+    z.object({
+      from: NodeId.optional(),
+      store: HandshakeRequest.optional(),
+      membership: EpochRequest.optional(),
+    }),
+    { inAnyEpoch: true, priority: 'heartbeat' },
+  ).returns<Heartbeat>(),
+  totals: query(NoInput, { inAnyEpoch: true }).returns<NodeTotals>(),
+  history: query(NoInput, { inAnyEpoch: true }).returns<NodeHistory>(),
+  held: query(z.object({ after: z.object({ process: z.string().max(100), revision: Counter }).optional() }), {
+    inAnyEpoch: true,
+  }).returns<HeldChanges>(),
+};

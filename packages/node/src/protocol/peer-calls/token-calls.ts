@@ -1,0 +1,26 @@
+/** The peer calls for access tokens. */
+
+import { LIMITS } from '@mendlog/core';
+import type { TokenEntry, TokenStatus } from '@mendlog/core/cluster';
+import { TokenEntryShape, TokenId } from '@mendlog/storage/formats';
+import { z } from 'zod';
+import { mutation, query } from '../peer-call.js';
+import { NoInput } from '../schemas.js';
+
+export const tokenCalls = {
+  /** The node's token ids and revocations, omitted if its digest equals `unless`. */
+  tokenSummary: query(z.object({ unless: z.string().max(100).optional() })).returns<{
+    readonly digest: string;
+    readonly summary?: readonly TokenStatus[] | undefined;
+    readonly isComplete: boolean;
+  }>(),
+  /** The known tokens among the first `count` of these ids: as many as fit in a page. */
+  tokenPage: query(z.object({ ids: z.array(TokenId).max(LIMITS.tokensMax) }), { inAnyEpoch: true }).returns<{
+    readonly tokens: readonly TokenEntry[];
+    readonly count: number;
+  }>(),
+  /** All access tokens in one response, for earlier releases. */
+  tokens: query(NoInput, { inAnyEpoch: true }).returns<{ readonly tokens: readonly TokenEntry[] }>(),
+  /** Responds when the tokens are flushed. */
+  learnTokens: mutation(z.object({ tokens: z.array(TokenEntryShape).max(LIMITS.tokensMax) })).returns<void>(),
+};

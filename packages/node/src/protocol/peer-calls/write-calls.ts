@@ -1,0 +1,21 @@
+import { z } from 'zod';
+import type { Acknowledgement } from '../heartbeat.js';
+import type { PackedOutcomes } from '../packed-outcomes.js';
+import { mutation, query } from '../peer-call.js';
+import { BatchWriteInput, Bytes } from '../schemas.js';
+import { FORWARDED, Partitions, RecordsToStore, ReplicaCounts } from './shapes.js';
+
+export const writeCalls = {
+  /** The highest counter of each partition, or NO_VOTE if this replica is not in sync on it. */
+  heads: query(Partitions).returns<{
+    readonly heads: number[];
+  }>(),
+  /** Forwarded writes for this node to coordinate. */
+  write: mutation(BatchWriteInput, FORWARDED).returns<PackedOutcomes>(),
+  /** Writes are FENCED if the partition is placed elsewhere, or its placement is being decided. */
+  store: mutation(RecordsToStore).returns<Acknowledgement>(),
+  /** A fast-path write: like `store`, but stores nothing unless this replica knows only lower counters. */
+  propose: mutation(z.object({ packed: Bytes, replicas: ReplicaCounts })).returns<{
+    readonly stored: Acknowledgement | undefined;
+  }>(),
+};

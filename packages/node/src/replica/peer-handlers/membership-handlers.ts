@@ -1,0 +1,32 @@
+/** Serves the peer calls for membership changes, and the moves that follow them. */
+
+import { MendlogError, toMendlogError } from '@mendlog/core';
+import { arrivalsOf, transfersFrom, trimmedKeysOf } from '../../cluster/moves/move-sources.js';
+import type { Handlers } from '../../protocol/handler-types.js';
+import type { membershipCalls } from '../../protocol/peer-calls/membership-calls.js';
+import type { Replica } from '../replica-lifecycle.js';
+
+export function membershipHandlers(replica: Replica): Handlers<typeof membershipCalls> {
+  const { self: nodeId, store, view, recovery, membershipLedger } = replica;
+  /** A move's status shows an error beside the node that has made the call. */
+  const withNodeId = (cause: unknown): never => {
+    const { code, message, details } = toMendlogError(cause);
+    throw new MendlogError(code, `on ${nodeId}, ${message}`, { details, cause });
+  };
+  return {
+    announce: replica.onAnnounced,
+    report: replica.ownReport,
+    transfers: (move) => transfersFrom(replica, view.current, move),
+    ballot({ epoch = 0, ballot, value }) {
+      replica.watchMoves();
+      return membershipLedger.respond(epoch, ballot, value);
+    },
+    async barrier() {
+      await membershipLedger.barrier().catch(withNodeId);
+      if (recovery.greeting.votes) return store.storeId;
+      throw new MendlogError('NO_VOTE', `${nodeId} is still recovering`);
+    },
+    arrivals: ({ partition, after }) => arrivalsOf(store, partition, after),
+    trimmedKeys: async ({ trims }) => ({ keys: await trimmedKeysOf(store, trims).catch(withNodeId) }),
+  };
+}

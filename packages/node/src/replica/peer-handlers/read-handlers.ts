@@ -1,0 +1,69 @@
+/** Serves the peer calls for quorum reads of keys and ranges. */
+
+import { decodePacked, encodeItems, type Listing, type VersionRange } from '@mendlog/core';
+import type { Handlers } from '../../protocol/handler-types.js';
+import { keysIn, lookUpKeys } from '../../protocol/key-lookup.js';
+import { packPages } from '../../protocol/packed-pages.js';
+import type { readCalls } from '../../protocol/peer-calls/read-calls.js';
+import { serveRanges } from '../../protocol/range-server.js';
+import { timeRangesOf } from '../../quorum/time-ranges.js';
+import type { Replica } from '../replica-lifecycle.js';
+
+export function readHandlers(replica: Replica): Handlers<typeof readCalls> {
+  const { store, recovery } = replica;
+  return {
+    keys({ packed, withRecords, replicas }) {
+      const isInSyncOn = (partition: string, group: number) =>
+        recovery.isInSyncHere(partition, replicas?.[group]);
+      return lookUpKeys({ store, isInSyncOn }, decodePacked(packed), withRecords);
+    },
+    listKeys({ partition, replicas, range }) {
+      recovery.expectInSync(partition, replicas);
+      return { keys: keysIn(store, partition, range) };
+    },
+    async list({ ranges: requested, asVote, replicas, withFrames }) {
+      const listings: Listing[] = [];
+      let packed: Uint8Array | undefined;
+      for (const { partition, ranges } of byPartition(requested)) {
+        const wantsFrames = withFrames === true && listings.length === 0;
+        const response = await serveRanges(
+          replica,
+          { ask: 'listings', partition, ranges, ...(wantsFrames && { withFrames }) },
+          () => asVote === true && recovery.expectInSync(partition, replicas),
+        );
+        listings.push(...response.listings);
+        packed ??= response.frames && encodeItems(partition, response.frames);
+      }
+      return packed === undefined ? { listings } : { listings, packed };
+    },
+    async pages({ partition, ranges, replicas }) {
+      const check = () => recovery.expectInSync(partition, replicas);
+      const { pages } = await serveRanges(replica, { ask: 'pages', partition, ranges }, check);
+      return packPages(partition, pages);
+    },
+    async digests({ partition, ranges, replicas }) {
+      const check = () => recovery.expectInSync(partition, replicas);
+      const { digests } = await serveRanges(replica, { ask: 'digests', partition, ranges }, check);
+      return { digests };
+    },
+    async frames({ partition, versions }) {
+      const { frames, unread, reached } = await serveRanges(replica, { ask: 'frames', partition, versions });
+      return { packed: encodeItems(partition, frames), unread, reached };
+    },
+    timeRanges({ partition, replicas, fromMs, toMs, from, limit }) {
+      recovery.expectInSync(partition, replicas);
+      return timeRangesOf(store, partition, { time: { fromMs, toMs }, from, limit });
+    },
+  };
+}
+
+/** Groups consecutive ranges of one partition. */
+function byPartition(requested: readonly { partition: string; range: VersionRange }[]) {
+  const groups: { partition: string; ranges: VersionRange[] }[] = [];
+  for (const { partition, range } of requested) {
+    const last = groups.at(-1);
+    if (last?.partition === partition) last.ranges.push(range);
+    else groups.push({ partition, ranges: [range] });
+  }
+  return groups;
+}

@@ -1,0 +1,91 @@
+/** Serves the peer calls for heartbeats and node status. */
+
+import { messageOf } from '@mendlog/core';
+import type { Membership } from '@mendlog/core/cluster';
+import { epochResponseTo } from '../../peers/epoch-gossip.js';
+import type { Handlers } from '../../protocol/handler-types.js';
+import type { HeartbeatRequest } from '../../protocol/heartbeat.js';
+import type { NodeHistory, NodeTotals } from '../../protocol/node-status.js';
+import type { statusCalls } from '../../protocol/peer-calls/status-calls.js';
+import { partitionUpdates } from '../partition-updates.js';
+import type { Replica } from '../replica-lifecycle.js';
+
+export interface NodeReports {
+  readonly totals: () => NodeTotals;
+  readonly history: () => NodeHistory;
+}
+
+export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof statusCalls> {
+  const {
+    self: nodeId,
+    incarnation: process,
+    layout,
+    peers,
+    view,
+    admission,
+    historyChecks,
+    recovery,
+  } = replica;
+  const { catalog, clocks, tokens, tokenSync, appendKeys, fingerprints, hints, sealedSecret } = replica;
+  const { totals, history } = replica;
+  /** Only a node of this cluster may bring an epoch. Throws BAD_CONFIG. */
+  const follow = (sender: HeartbeatRequest, state: Membership | undefined): void => {
+    try {
+      admission.expectCompatible(sender);
+      if (state === undefined || !view.isNews(state)) return;
+      if (historyChecks?.cluster.admit(sender, 'request') === false) return;
+      replica.rejoinGuard.admit(sender, state);
+      view.adopt(state);
+    } catch (thrown) {
+      admission.warnOnce(messageOf(thrown));
+      if (state !== undefined) view.refused(sender.node, state);
+      throw thrown;
+    }
+  };
+
+  return {
+    async heartbeat({ from, store: sender, membership }) {
+      const { epoch = 0, state, url } = membership ?? {};
+      if (sender !== undefined) follow(sender, state);
+      // A sender in another epoch may have been removed. It learns that from the response.
+      const isPeer = () => epoch === view.epoch && view.standing === 'member';
+      if (sender !== undefined && isPeer()) await admission.expectPeer(sender);
+      const request = isPeer() ? sender : undefined;
+      if (request !== undefined && url !== undefined) peers.advertised(request.node, url);
+      if (from !== undefined) peers.heardFrom(from);
+      if (request !== undefined) historyChecks?.onRequest(request);
+      const response =
+        request === undefined
+          ? { ...recovery.greeting, knows: 'another' as const }
+          : recovery.onHandshakeRequest(request.node, request);
+      return {
+        node: nodeId,
+        catalog: catalog.digest,
+        clock: clocks.note,
+        tokens: tokens.digest,
+        hasAllTokens: tokenSync.isComplete,
+        unboundKeysMs: appendKeys.unboundKeysMs,
+        process,
+        layout,
+        exchanges: true,
+        hasSafeRecovery: true,
+        hasConsumers: true,
+        hasRestrictions: true,
+        hasQueries: true,
+        hasRules: true,
+        hasFingerprints: fingerprints !== undefined,
+        hintsFor: hints.targets,
+        ...(hints.hasPayloads && { hasPayloads: true }),
+        ...((view.epoch > 0 || view.standing !== 'member') && {
+          membership: epochResponseTo(peers, membership),
+        }),
+        ...(sender === undefined && sealedSecret !== undefined && { sealedSecret }),
+        ...historyChecks?.fieldsFor(request?.node),
+        ...response,
+      };
+    },
+    totals,
+    history,
+    held: ({ after }) => partitionUpdates(replica, after),
+  };
+}

@@ -1,0 +1,18 @@
+/** Serves the peer calls for access tokens. */
+
+import type { Handlers } from '../../protocol/handler-types.js';
+import type { tokenCalls } from '../../protocol/peer-calls/token-calls.js';
+import type { Replica } from '../replica-lifecycle.js';
+
+export function tokenHandlers({ tokens, tokenSync }: Replica): Handlers<typeof tokenCalls> {
+  return {
+    tokenSummary: ({ unless }) => ({
+      digest: tokens.digest,
+      summary: unless === tokens.digest ? undefined : tokens.summary,
+      isComplete: tokenSync.isComplete,
+    }),
+    tokenPage: ({ ids }) => tokens.page(ids),
+    tokens: () => ({ tokens: tokens.entries }),
+    learnTokens: ({ tokens: received }) => tokens.learn(received),
+  };
+}

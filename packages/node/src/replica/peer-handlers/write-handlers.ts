@@ -1,0 +1,40 @@
+/** Serves the peer calls for quorum writes. */
+
+import { type ApplyResult, decodePacked } from '@mendlog/core';
+import type { Handlers } from '../../protocol/handler-types.js';
+import type { Acknowledgement } from '../../protocol/heartbeat.js';
+import { packOutcomes } from '../../protocol/packed-outcomes.js';
+import type { writeCalls } from '../../protocol/peer-calls/write-calls.js';
+import type { Replica } from '../replica-lifecycle.js';
+
+export function writeHandlers({
+  coordinator,
+  catalog,
+  store,
+  historyChecks,
+}: Replica): Handlers<typeof writeCalls> {
+  const acknowledged = ({ added, trimmed, fenced, purged }: ApplyResult): Acknowledgement => ({
+    added,
+    trimmed,
+    fenced,
+    purged,
+    position: historyChecks?.position,
+  });
+  return {
+    heads: ({ partitions }) => ({ heads: coordinator.reportHeads(partitions) }),
+    write: async ({ packed, consistency, order, byToken }, caller) =>
+      packOutcomes(
+        await coordinator.write(decodePacked(packed), { level: consistency, order, byToken }, caller),
+      ),
+    // @mutation acknowledged-before-flush
+    store: ({ packed, source, replicas }) =>
+      source === undefined
+        ? catalog.writes.apply(decodePacked(packed), [], replicas).then(acknowledged)
+        : store.apply(decodePacked(packed), [], source),
+    async propose({ packed, replicas }) {
+      const groups = decodePacked(packed);
+      if (!coordinator.accepts(groups)) return { stored: undefined };
+      return { stored: acknowledged(await catalog.writes.apply(groups, [], replicas)) };
+    },
+  };
+}

@@ -1,41 +1,35 @@
-/** Knows what the release of each peer supports, for features that a single older node would defeat. */
+/** Knows which features (protocol/features.ts) each peer has announced in its last heartbeat response. */
 import { MendlogError } from '@mendlog/core';
+import { announces, type Feature } from '../protocol/features.js';
 import type { Heartbeat } from '../protocol/heartbeat.js';
-import type { Peers } from './peers.js';
-
-const FEATURES = [
-  'hasConsumers',
-  'hasRestrictions',
-  'hasQueries',
-  'hasRules',
-] as const satisfies readonly (keyof Heartbeat)[];
-type Feature = (typeof FEATURES)[number];
 
 export class PeerFeatures {
-  readonly #peers: Peers;
-  readonly #known = new Map<string, readonly Feature[]>();
+  /** The IDs of the other members. */
+  readonly #peerIds: () => readonly string[];
+  readonly #heartbeats = new Map<string, Heartbeat>();
 
-  constructor(peers: Peers) {
-    this.#peers = peers;
-    peers.onHeartbeat((nodeId, heartbeat) =>
-      this.#known.set(
-        nodeId,
-        FEATURES.filter((feature) => heartbeat[feature]),
-      ),
-    );
+  constructor(peerIds: () => readonly string[]) {
+    this.#peerIds = peerIds;
+  }
+
+  record(heartbeat: Heartbeat): void {
+    this.#heartbeats.set(heartbeat.node, heartbeat);
+  }
+
+  /** False for a peer that has not responded yet. A live peer always has. */
+  has(nodeId: string, feature: Feature): boolean {
+    const heartbeat = this.#heartbeats.get(nodeId);
+    return heartbeat !== undefined && announces(heartbeat, feature);
   }
 
   /** Whether any node is known to lack the feature. */
   isLacking(feature: Feature): boolean {
-    return this.#peers.nodeIds.some((nodeId) => this.#known.get(nodeId)?.includes(feature) === false);
+    return this.#peerIds().some((nodeId) => this.#heartbeats.has(nodeId) && !this.has(nodeId, feature));
   }
 
   /** Throws UNAVAILABLE unless every node is known to have the feature. */
   expect(feature: Feature, what: string): void {
-    const { nodeIds, self } = this.#peers;
-    const missing = nodeIds.filter(
-      (nodeId) => nodeId !== self && !this.#known.get(nodeId)?.includes(feature),
-    );
+    const missing = this.#peerIds().filter((nodeId) => !this.has(nodeId, feature));
     if (missing.length === 0) return;
     const why = `${what} needs every node to run this release, which is not known of ${missing.join(', ')}: start or upgrade them`;
     throw new MendlogError('UNAVAILABLE', why, { details: { missing } });

@@ -20,6 +20,7 @@ import type { peer as peerProcedures } from '../protocol/peer-procedures.js';
 import { callsInEpoch } from './epoch-calls.js';
 import { epochRequestFor, isUsableUrl } from './epoch-gossip.js';
 import { MembershipView } from './membership-view.js';
+import { PeerFeatures } from './peer-features.js';
 
 export interface PeersOptions extends NetworkPorts {
   readonly self: string;
@@ -87,6 +88,7 @@ interface Peer<Calls extends PeerCalls = PeerCalls> {
 export class Peers<Calls extends PeerCalls = PeerCalls> {
   readonly self: string;
   readonly view: MembershipView;
+  readonly features = new PeerFeatures(() => this.#nodeIds.filter((nodeId) => nodeId !== this.self));
   readonly #options: PeersOptions;
   #nodeIds: readonly string[] = [];
   #voters: readonly string[] = [];
@@ -350,6 +352,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
         this.#options.onResponse?.(heartbeat);
         if (!this.#sharesEpoch(peer, heartbeat, epoch)) return;
         this.#options.admit?.(heartbeat);
+        this.features.record(heartbeat);
         peer.silentTicks = 0;
         this.#setAlive(peer, peer.connection.isOpen && !this.#hasDuplicateId);
         for (const listener of this.#heartbeatListeners) listener(peer.id, heartbeat, sentMs);

@@ -3,6 +3,7 @@
 import type { ApplyResult } from '@mendlog/core';
 import type { ClockReport, ClusterLayout } from '@mendlog/core/cluster';
 import type { ClusterClaim, HandshakeRequest, HandshakeResponse, StorePosition } from '@mendlog/core/repair';
+import type { FeatureFlags } from './features.js';
 import type { EpochResponse } from './membership-messages.js';
 
 /** Missing from earlier releases, and from nodes with a custom engine. */
@@ -35,7 +36,7 @@ export interface HeartbeatRequest extends HandshakeRequest, HistoryFields {
 }
 
 /** The response to a heartbeat. */
-export interface Heartbeat extends HandshakeResponse, HistoryFields {
+export interface Heartbeat extends HandshakeResponse, HistoryFields, FeatureFlags {
   readonly node: string;
   /** The digest of the responder's catalog, one row of 24 bytes. */
   readonly catalog: Uint8Array;
@@ -50,20 +51,8 @@ export interface Heartbeat extends HandshakeResponse, HistoryFields {
   /** As in HeartbeatRequest. */
   readonly process?: string;
   readonly layout?: ClusterLayout;
-  /** The responder supports `sides`, `wholes`, `fill` and `stretch`. Earlier releases do not. */
-  readonly exchanges?: true;
-  /** The responder supports `ballots` and `placeholders`, and fetches before it raises a purge watermark. */
-  readonly hasSafeRecovery?: true;
   /** The responder runs the divergence detector and supports `verify`. */
   readonly hasFingerprints?: boolean;
-  /** The responder supports `listKeys`, `handled` and the partition option `waitFor`. */
-  readonly hasConsumers?: true;
-  /** The responder enforces the restriction of a consumer to certain tokens. */
-  readonly hasRestrictions?: true;
-  /** The responder supports `evaluate` and the partition option `timeZone`, and orders search results within a millisecond. */
-  readonly hasQueries?: true;
-  /** The responder stores and applies retention rules. */
-  readonly hasRules?: true;
   /** The nodes for which the responder has pending hints. */
   readonly hintsFor?: readonly string[];
   /** Some of those hints hold writes at ANY, which no replica may have yet. */

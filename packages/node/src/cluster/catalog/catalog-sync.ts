@@ -17,17 +17,13 @@ export class CatalogSync {
   readonly #catalog: Catalog;
   readonly #peers: Peers;
   readonly #log: Log;
-  /** Peers of an earlier release, which do not share their ballots. */
-  readonly #older = new Set<string>();
   readonly #fetching = new Map<string, Promise<void>>();
 
   constructor(parts: { catalog: Catalog; peers: Peers; log: Log }) {
     this.#catalog = parts.catalog;
     this.#peers = parts.peers;
     this.#log = parts.log;
-    parts.peers.onHeartbeat((peerId, { catalog, hasSafeRecovery }) => {
-      if (hasSafeRecovery) this.#older.delete(peerId);
-      else this.#older.add(peerId);
+    parts.peers.onHeartbeat((peerId, { catalog }) => {
       if (this.#fetching.has(peerId) || Buffer.compare(catalog, this.#catalog.digest) === 0) return;
       this.fetch(peerId).catch((thrown: unknown) => {
         this.#log.warn('a catalog could not be fetched', {
@@ -54,7 +50,8 @@ export class CatalogSync {
 
   /** For recovery: copies a peer's promises and accepted entries, then the entries committed meanwhile. */
   async inherit(peerId: string, inheritEpochs?: (ballots: EpochBallots) => Promise<void>): Promise<void> {
-    for (let page = 0, after = ''; page < PAGES_MAX && !this.#older.has(peerId); page++) {
+    const sharesBallots = () => this.#peers.features.has(peerId, 'hasSafeRecovery');
+    for (let page = 0, after = ''; page < PAGES_MAX && sharesBallots(); page++) {
       const ballots = await this.#peers
         .connectionTo(peerId)
         .call.peer.ballots.query({ after, limit: PAGE_ENTRIES });

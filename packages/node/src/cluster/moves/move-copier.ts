@@ -42,7 +42,7 @@ export class MoveCopier {
     this.#pacer = new CopyPacer(options, isClosed);
     const paced: ComparisonsOptions['peers'] = {
       self: peers.self,
-      onHeartbeat: (listener) => peers.onHeartbeat(listener),
+      features: peers.features,
       connectionTo: (nodeId) => this.#pacer.connectionTo(nodeId),
     };
     this.#comparisons = new Comparisons(

@@ -163,8 +163,9 @@ export class TokenSync {
 
   /** Earlier releases can only send all tokens at once, so waiters rely on their heartbeats. */
   #fetchForWaiters(nodeId: string, peer: PeerTokens): void {
-    if (peer.fetching !== undefined || peer.heartbeat?.hasAllTokens === undefined) return;
-    if (!this.#options.peers.isAlive(nodeId)) return;
+    const { peers } = this.#options;
+    if (peer.fetching !== undefined || !peers.features.has(nodeId, 'hasTokenPages')) return;
+    if (!peers.isAlive(nodeId)) return;
     if ([...this.#waiters.values()].some((sinceMs) => sinceMs > peer.source.asOfMs))
       this.#startFetch(nodeId, peer);
   }
@@ -188,8 +189,8 @@ export class TokenSync {
     const { runtime, peers, tokens } = this.#options;
     const asOfMs = runtime.now();
     const calls = peers.connectionTo(nodeId).call.peer;
-    const { heartbeat } = peer;
-    if (heartbeat?.hasAllTokens === undefined && peers.view.epoch === 0) {
+    if (!peers.features.has(nodeId, 'hasTokenPages') && peers.view.epoch === 0) {
+      const { heartbeat } = peer;
       const all = heartbeat?.tokens === undefined ? [] : (await calls.tokens.query(undefined)).tokens;
       this.#onSummary(nodeId, peer, all);
       tokens.merge(all);

@@ -29,7 +29,7 @@ export interface ComparisonsOptions {
   readonly runtime: Runtime;
   readonly store: Store;
   readonly kernel: DigestKernel;
-  readonly peers: Pick<Peers, 'self' | 'onHeartbeat' | 'connectionTo'>;
+  readonly peers: Pick<Peers, 'self' | 'features' | 'connectionTo'>;
   readonly placement: Placement;
   readonly purges: PurgeAdoption;
   readonly corruptRecords: CorruptionRepair;
@@ -50,16 +50,10 @@ export interface ComparisonsOptions {
 export class Comparisons {
   readonly #options: ComparisonsOptions;
   readonly #isClosed: () => boolean;
-  /** Peers that support exchanges. */
-  readonly #exchangePeers = new Set<string>();
 
   constructor(options: ComparisonsOptions, isClosed: () => boolean) {
     this.#options = options;
     this.#isClosed = isClosed;
-    options.peers.onHeartbeat((nodeId, { exchanges }) => {
-      if (exchanges === true) this.#exchangePeers.add(nodeId);
-      else this.#exchangePeers.delete(nodeId);
-    });
   }
 
   /** Rejects like runSession(). It stays in the epoch of `peer`. With `onlyNeedsPull`, the peer's disk may be full. */
@@ -88,7 +82,7 @@ export class Comparisons {
   /** Returns undefined if the peer does not support exchanges, or on an error, which sessions then report. */
   async exchange(peerId: string, partitions: readonly string[]): Promise<ExchangeReport | undefined> {
     const { log, metrics, peers, purges, sessionBegins, store } = this.#options;
-    if (!this.#exchangePeers.has(peerId)) return undefined;
+    if (!peers.features.has(peerId, 'exchanges')) return undefined;
     const ended = sessionBegins();
     try {
       const replicas = { store, purges, peer: peers.connectionTo(peerId) };
@@ -115,7 +109,7 @@ export class Comparisons {
     const { peers, store } = this.#options;
     const peer = peers.connectionTo(peerId);
     let fetched = 0;
-    if (this.#exchangePeers.has(peerId))
+    if (peers.features.has(peerId, 'exchanges'))
       await streamRanges({ store, peer }, partition, (records, bytes) => {
         fetched += records;
         moved({ recordsCompared: records, recordsRepaired: records, bytesReceived: bytes });
@@ -151,7 +145,7 @@ export class Comparisons {
         !summariesAreEqual(replicaSummary(store, partition), theirs.get(partition) ?? EMPTY_REPLICA) &&
         !brings(partition, peerId),
     );
-    if (!this.#exchangePeers.has(peerId)) return differing;
+    if (!peers.features.has(peerId, 'exchanges')) return differing;
     const { sides } = peers.connectionTo(peerId).call.peer;
     const left: string[] = [];
     for (let at = 0; at < differing.length; at += LIMITS.batchGroupsMax) {

@@ -24,17 +24,11 @@ export interface PurgeAdoptionOptions {
 
 export class PurgeAdoption {
   readonly #options: PurgeAdoptionOptions;
-  /** Peers whose watermarks are evidence. An earlier release raises them early while it recovers. */
-  readonly #trusted = new Set<string>();
   readonly #running = new Map<string, Promise<number>>();
   #isClosed = false;
 
   constructor(options: PurgeAdoptionOptions) {
     this.#options = options;
-    options.peers.onHeartbeat((nodeId, { votes, hasSafeRecovery }) => {
-      if (votes || hasSafeRecovery) this.#trusted.add(nodeId);
-      else this.#trusted.delete(nodeId);
-    });
   }
 
   /** Returns the number of records fetched. Rejects with UNAVAILABLE if no live peer has the watermark. */
@@ -101,7 +95,7 @@ export class PurgeAdoption {
       if (this.#isClosed) throw new MendlogError('CLOSED', 'the node is closing');
     };
     for (const nodeId of placement.replicaSet(partition)) {
-      if (!this.#trusted.has(nodeId) || !peers.isAlive(nodeId)) continue;
+      if (!peers.features.has(nodeId, 'hasSafeWatermarks') || !peers.isAlive(nodeId)) continue;
       const peer = peers.connectionTo(nodeId);
       const { purgedTo } = await peer.call.peer.root.query({ partition });
       if (purgedTo < counter) continue;

@@ -15,7 +15,7 @@ import { RuleRegistry } from '../../logs/retention/rule-registry.js';
 import { UsageSurvey } from '../../logs/retention/usage-survey.js';
 import { ReplicaFilter } from '../../logs/search/replica-filter.js';
 import { SearchCoordinator } from '../../logs/search/search-coordinator.js';
-import { PeerFeatures } from '../../peers/peer-features.js';
+import type { PeerFeatures } from '../../peers/peer-features.js';
 import type { RecordService } from '../../protocol/record-service.js';
 import { NodeCoordinator } from '../../quorum/node-coordinator.js';
 import { RangeCoordinator } from '../../quorum/range-coordinator.js';
@@ -72,7 +72,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
     }
   });
   const records = nodeRecords({ ...parts, coordinator, ranges });
-  const features = new PeerFeatures(parts.peers);
+  const { features } = parts.peers;
   const consumers = new ConsumerRegistry({ ...parts, records, features });
   const hold = new ConsumerHold({ ...parts, stored: consumers.stored });
   parts.purger.limitWith((partition, counters) => hold.handledTo(partition, counters));

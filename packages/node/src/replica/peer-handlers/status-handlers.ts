@@ -3,6 +3,7 @@
 import { messageOf } from '@mendlog/core';
 import type { Membership } from '@mendlog/core/cluster';
 import { epochResponseTo } from '../../peers/epoch-gossip.js';
+import { OWN_FEATURES } from '../../protocol/features.js';
 import type { Handlers } from '../../protocol/handler-types.js';
 import type { HeartbeatRequest } from '../../protocol/heartbeat.js';
 import type { NodeHistory, NodeTotals } from '../../protocol/node-status.js';
@@ -67,12 +68,7 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
         unboundKeysMs: appendKeys.unboundKeysMs,
         process,
         layout,
-        exchanges: true,
-        hasSafeRecovery: true,
-        hasConsumers: true,
-        hasRestrictions: true,
-        hasQueries: true,
-        hasRules: true,
+        ...OWN_FEATURES,
         hasFingerprints: fingerprints !== undefined,
         hintsFor: hints.targets,
         ...(hints.hasPayloads && { hasPayloads: true }),

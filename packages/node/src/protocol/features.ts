@@ -1,0 +1,44 @@
+/**
+ * The table of features that differ between releases. Each heartbeat response announces those of its sender, so that
+ * a node in a rolling upgrade sends a peer only the messages that it understands.
+ *
+ * To add a feature, add its name to FLAGS, and check `peers.features.has(nodeId, name)` before using it.
+ */
+
+/** Each name is a field of the heartbeat response, so a released one is never renamed or removed. */
+const FLAGS = [
+  'exchanges', // `sides`, `wholes`, `fill` and `stretch`
+  'hasSafeRecovery', // `ballots` and `placeholders`; fetches before it raises a purge watermark
+  'hasConsumers', // `listKeys`, `handled` and the partition option `waitFor`
+  'hasRestrictions', // enforces the restriction of a consumer to certain tokens
+  'hasQueries', // `evaluate` and the partition option `timeZone`; orders search results within a millisecond
+  'hasRules', // stores and applies retention rules
+] as const;
+
+export type FeatureFlags = { readonly [Flag in (typeof FLAGS)[number]]?: true };
+
+interface Announcement extends FeatureFlags {
+  readonly votes: boolean;
+  readonly hasAllTokens?: boolean;
+}
+
+/** Features without a flag, which follow from other fields of the response. */
+const INFERRED = {
+  /** `tokenSummary` and `tokenPage`. */
+  hasTokenPages: ({ hasAllTokens }: Announcement) => hasAllTokens !== undefined,
+  /** Its purge watermarks are evidence. Without safe recovery, a node raises them early until it is in sync. */
+  hasSafeWatermarks: ({ votes, hasSafeRecovery }: Announcement) => votes || hasSafeRecovery === true,
+};
+
+export type Feature = keyof FeatureFlags | keyof typeof INFERRED;
+
+/** What this release announces. */
+export const OWN_FEATURES: FeatureFlags = Object.fromEntries(FLAGS.map((flag) => [flag, true]));
+
+export function announces(heartbeat: Announcement, feature: Feature): boolean {
+  return isInferred(feature) ? INFERRED[feature](heartbeat) : heartbeat[feature] === true;
+}
+
+function isInferred(feature: Feature): feature is keyof typeof INFERRED {
+  return feature in INFERRED;
+}

@@ -63,6 +63,7 @@ export { codeOf, messageOf } from './errors/thrown.js';
 export { MemoryDisk, MemoryStore, type MemoryStoreOptions } from './memory-store/memory-store.js';
 export { checkCursor } from './ports/arrival-cursor.js';
 export { ArrivalListeners } from './ports/arrival-listeners.js';
+export { type CompleteStore, completeStore } from './ports/complete-store.js';
 export { DISK_TROUBLES, type DiskTrouble } from './ports/disk-trouble.js';
 export type { Lineage } from './ports/lineage.js';
 export { type MembershipNote, NO_NOTES, type NodeNotes } from './ports/node-metadata.js';

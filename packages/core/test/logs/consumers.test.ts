@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { keyedFrame, version } from '../../src/conformance/test-records.js';
-import { MemoryStore, packItems, putKey } from '../../src/index.js';
+import { completeStore, MemoryStore, packItems, putKey } from '../../src/index.js';
 import { CONSUMER_LEASE_MS, ConsumerLeases } from '../../src/logs/consumers/consumer-leases.js';
 import { deadLetterKey } from '../../src/logs/consumers/consumer-names.js';
 import { handledRecords } from '../../src/logs/consumers/handled-records.js';
@@ -47,7 +47,8 @@ test('handled records: the handled range ends just before a record that arrived 
   await arrive(1, 2, 4, 5);
   const place = store.arrivalEnd();
   const handled = (from: number, storeId = 's') =>
-    handledRecords(store, { partition: 'p', place: { ...place, storeId }, from, to: 6 }).next().value;
+    handledRecords(completeStore(store), { partition: 'p', place: { ...place, storeId }, from, to: 6 }).next()
+      .value;
   expect(handled(1)).toEqual({ to: 6, mayContinue: true });
   await arrive(6, 3);
   expect(handled(1)).toEqual({ to: 2, mayContinue: false });

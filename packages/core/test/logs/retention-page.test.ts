@@ -21,6 +21,7 @@ const storeWith = ({ records, cleanedTo }: Pick<PartitionSummary, 'records' | 'c
   }),
   list: () => ({ entries, truncated: false, trimmedTo: 5, head: 9 }),
   readRange: () => ({ frames, truncated: false }),
+  oldestSegments: () => [],
 });
 
 describe('retention', () => {

@@ -6,6 +6,7 @@ import { countTombstones } from '../../src/logs/retention/count-tombstones.js';
 import type { Retention } from '../../src/logs/retention/max-age-and-size-limits.js';
 import { RetentionPass, type RetentionStep } from '../../src/logs/retention/retention-pass.js';
 import { MemoryStore } from '../../src/memory-store/memory-store.js';
+import { completeStore } from '../../src/ports/complete-store.js';
 import { frameVersion } from '../../src/record/record.js';
 import { MEMORY_OPTIONS } from '../support/memory-engine.js';
 
@@ -36,7 +37,7 @@ async function steps(
     self: 'a',
     partition: P,
     primaries: ['a', 'b', 'c'],
-    store,
+    store: completeStore(store),
     retention: () => retention,
     isInSync: (nodeId) => voters.includes(nodeId),
     nowMs: () => undefined,

@@ -1,13 +1,11 @@
 /** Looks up keys in the local store, and defines the wire format of the responses. */
 import {
   KEY_CLAIM_BYTES,
-  type KeyRange,
   type KeyState,
   LIMITS,
   MendlogError,
   type PackedGroup,
   packKeyStates,
-  type RecordKey,
   type Store,
   unpackKeyStates,
 } from '@mendlog/core';
@@ -56,12 +54,6 @@ export function lookUpKeys(
     if (inSync[g] === true) at += ends.length;
   }
   return { states: Buffer.concat(states), trimmedTo, purgedTo, frames };
-}
-
-/** Throws BAD_REQUEST if the engine cannot list keys. */
-export function keysIn(store: Store, partition: string, range: KeyRange): RecordKey[] {
-  if (store.listKeys !== undefined) return store.listKeys(partition, range);
-  throw new MendlogError('BAD_REQUEST', 'the storage engine cannot list keys: it lacks listKeys()');
 }
 
 const NO_FRAME = new Uint8Array(0);

@@ -1,6 +1,7 @@
 /** Queries a partition's replicas for metadata, without reading or repairing records. */
 
 import {
+  type CompleteStore,
   type ErrorCode,
   type KeyPage,
   type KeyRange,
@@ -9,7 +10,6 @@ import {
   MendlogError,
   mergeKeyPages,
   type RecordKey,
-  type Store,
   type TimeWindow,
   toMendlogError,
   VERSION_HIGHEST,
@@ -21,7 +21,6 @@ import { type Confirmations, type Outline, type OutlineRequest, outlineOf } from
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { PeerConnection, Peers } from '../peers/peers.js';
 import type { Placement } from '../peers/placement.js';
-import { keysIn } from '../protocol/key-lookup.js';
 import type { RequestedLevel } from '../protocol/record-service.js';
 import { LOCAL_CALLER, type RequestCaller, timeLeftMs } from '../protocol/request-caller.js';
 import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
@@ -29,7 +28,7 @@ import { mergeTimeRanges, type ReplicaTimeRanges, timeRangesOf } from './time-ra
 
 export interface PartitionSurveyOptions {
   readonly runtime: Runtime;
-  readonly store: Store;
+  readonly store: CompleteStore;
   readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo' | 'view'>;
   readonly placement: Pick<Placement, 'replicaSet' | 'replicasCounted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;
@@ -111,10 +110,10 @@ export class PartitionSurvey {
     caller: RequestCaller,
   ): Promise<KeyPage> {
     const { store, levelOf } = this.#options;
-    // An engine that cannot list keys must not pass for a slow replica.
-    if (store.listKeys === undefined) keysIn(store, partition, range);
+    // Throws at once, or an engine that cannot list keys would pass for a slow replica.
+    if (!store.supports.listKeys) store.listKeys(partition, range);
     const responses = await this.#collect<readonly RecordKey[]>(partition, {
-      here: () => keysIn(store, partition, range),
+      here: () => store.listKeys(partition, range),
       there: async ({ peer }, replicas, opts) =>
         (await peer.listKeys.query({ partition, replicas, range }, opts)).keys,
       needed: (replicas) => responsesNeeded(levelOf(partition, level), replicas),

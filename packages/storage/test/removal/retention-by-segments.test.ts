@@ -1,4 +1,4 @@
-import type { Store } from '@mendlog/core';
+import { completeStore, type Store } from '@mendlog/core';
 import { type Retention, RetentionPass } from '@mendlog/core/logs';
 import { expect, test, vi } from 'vitest';
 import { lineFrame, writeLines } from '../support/log-lines.js';
@@ -14,7 +14,7 @@ async function retain(store: Store, retention: Retention) {
     self: 'a',
     partition: 'p',
     primaries: ['a'],
-    store,
+    store: completeStore(store),
     retention: () => retention,
     isInSync: () => true,
     nowMs: () => LINES,

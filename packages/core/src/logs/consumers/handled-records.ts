@@ -3,7 +3,8 @@
  * a low version may have arrived late, so each record has to be looked up.
  */
 import { LIMITS } from '../../common/limits.js';
-import type { ArrivalCursor, Store } from '../../ports/store.js';
+import type { CompleteStore } from '../../ports/complete-store.js';
+import type { ArrivalCursor } from '../../ports/store.js';
 import { rangeOfCounters } from '../../protocol/listing.js';
 import { frameCounter } from '../../record/record.js';
 
@@ -23,7 +24,7 @@ export interface Handled {
   readonly mayContinue: boolean;
 }
 
-type Reads = Pick<Store, 'storeId' | 'readRange' | 'arrivalsOf' | 'tail' | 'integrity'>;
+type Reads = Pick<CompleteStore, 'storeId' | 'readRange' | 'arrivalsOf' | 'tail' | 'integrity' | 'rewrites'>;
 
 const PAGE = { recordsMax: 1000, bytesMax: 4 * 1024 * 1024 };
 const TAIL_PAGES_MAX = 1024;
@@ -38,9 +39,9 @@ export function* handledRecords(store: Reads, request: HandledRequest): Generato
   const lastFrame = frames.at(-1);
   const to = !truncated ? request.to : lastFrame === undefined ? from : frameCounter(lastFrame);
   const corruptBefore = lowestCorrupt(store, partition);
-  const rewrites = store.integrity?.rewrites?.(partition);
+  const rewrites = store.rewrites(partition);
   const unhandled = yield* lowestUnhandled(store, { ...request, to });
-  if (store.integrity?.rewrites?.(partition) !== rewrites) return { to: from - 1, mayContinue: false };
+  if (store.rewrites(partition) !== rewrites) return { to: from - 1, mayContinue: false };
   // A corrupt record may have been repaired in the meantime, or found.
   const lowest = Math.min(unhandled, corruptBefore, lowestCorrupt(store, partition));
   return lowest > to ? { to, mayContinue: true } : { to: Math.max(from, lowest) - 1, mayContinue: false };
@@ -78,6 +79,6 @@ function* lowestUnhandled(store: Reads, request: HandledRequest): Generator<void
 }
 
 function lowestCorrupt({ integrity }: Reads, partition: string): number {
-  const { versions = [] } = integrity?.damaged().find((found) => found.partition === partition) ?? {};
+  const { versions = [] } = integrity.damaged().find((found) => found.partition === partition) ?? {};
   return Math.min(...versions.map(({ counter }) => counter));
 }

@@ -1,7 +1,7 @@
 /** Applies retention to a partition page by page: which replicas to sync with first, and what to trim. */
 
 import { LIMITS } from '../../common/limits.js';
-import type { Store } from '../../ports/store.js';
+import type { CompleteStore } from '../../ports/complete-store.js';
 import { versionsOfEntries } from '../../protocol/listing.js';
 import { majorityOf } from '../../quorum/consistency-levels.js';
 import { decodeFrame, frameIsTombstone } from '../../record/record.js';
@@ -41,7 +41,7 @@ export interface RetentionPage {
  * the totals still include trimmed records, which would cause live ones to be trimmed in their place.
  */
 export function retentionPage(
-  store: Pick<Store, 'summary' | 'readRange' | 'list' | 'oldestSegments'>,
+  store: Pick<CompleteStore, 'summary' | 'readRange' | 'list' | 'oldestSegments'>,
   partition: string,
   {
     retention,
@@ -59,9 +59,9 @@ export function retentionPage(
   if (held === undefined || held.cleanedTo < held.trimmedTo) return undefined;
   const { records, bytes } = held;
   const totals = { records, bytes, ...(tombstones === undefined ? {} : { tombstones }) };
-  const unread = segmentCut(store.oldestSegments?.(partition, PAGE_SEGMENTS) ?? [], totals, retention, nowMs);
+  const unread = segmentCut(store.oldestSegments(partition, PAGE_SEGMENTS), totals, retention, nowMs);
   if (unread !== undefined) return { cut: unread, isWhole: true, tombstones: { records: 0, bytes: 0 } };
-  const [first] = store.oldestSegments?.(partition, 1) ?? [];
+  const [first] = store.oldestSegments(partition, 1);
   const limit = Math.min(PAGE_RECORDS, (first?.records ?? PAGE_RECORDS) + 1);
   const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit };
   const { frames } = store.readRange(partition, range, PAGE_BYTES_MAX);

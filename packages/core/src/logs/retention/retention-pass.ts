@@ -7,7 +7,7 @@
  * A leader that was down has missed writes and deletions. So before trimming it syncs with enough replicas to
  * form a majority, which gives it every acknowledged record.
  */
-import type { Store } from '../../ports/store.js';
+import type { CompleteStore } from '../../ports/complete-store.js';
 import { countTombstones } from './count-tombstones.js';
 import type { HeldTotals, Retention } from './max-age-and-size-limits.js';
 import { type RetentionPage, retentionPage, syncedWith } from './retention-page.js';
@@ -17,7 +17,7 @@ export interface RetentionPassPorts {
   readonly partition: string;
   readonly primaries: readonly string[];
   readonly store: Pick<
-    Store,
+    CompleteStore,
     'summary' | 'readRange' | 'list' | 'head' | 'tombstones' | 'purgedTo' | 'oldestSegments'
   >;
   /** The retention policy in the locally committed options. */

@@ -1,6 +1,6 @@
 /** Finds the first record of a replica that a rule must keep. The generators yield after each page. */
 import type { IndexRange } from '../../digest/layout.js';
-import type { Store } from '../../ports/store.js';
+import type { CompleteStore } from '../../ports/complete-store.js';
 import { versionsOfEntries } from '../../protocol/listing.js';
 import { frameIsTombstone, frameVersion, readFrame } from '../../record/record.js';
 import {
@@ -12,7 +12,7 @@ import {
   versionAfter,
 } from '../../record/version.js';
 
-type Reads = Pick<Store, 'list' | 'readRange' | 'usage'>;
+type Reads = Pick<CompleteStore, 'list' | 'readRange' | 'usage'>;
 
 interface RecordSearch extends IndexRange {
   readonly isKept: (frame: Uint8Array) => boolean;
@@ -33,7 +33,7 @@ export function olderTo(
     from,
     to,
     isKept: (frame) => readFrame(frame).timeMs >= beforeMs,
-    skip: (counter) => store.usage?.skipOlder(partition, counter, beforeMs) ?? counter,
+    skip: (counter) => store.usage.skipOlder(partition, counter, beforeMs),
   });
 }
 
@@ -47,7 +47,7 @@ export function keylessTo(
     from,
     to,
     isKept: (frame) => readFrame(frame).key !== undefined && !frameIsTombstone(frame),
-    skip: (counter) => store.usage?.skipKeyless(partition, { from: counter, to }) ?? counter,
+    skip: (counter) => store.usage.skipKeyless(partition, { from: counter, to }),
   });
 }
 

@@ -1,11 +1,11 @@
 /** Describes where a replica's disk space goes, as slices of counters with their sizes and ages. */
 import type { IndexRange } from '../../digest/layout.js';
-import type { Store } from '../../ports/store.js';
+import type { CompleteStore } from '../../ports/complete-store.js';
 import type { BlockExtent } from '../../ports/store-extensions.js';
 import { readFrame } from '../../record/record.js';
 import { ORIGIN_HIGHEST, VERSION_LOWEST } from '../../record/version.js';
 
-type Reads = Pick<Store, 'summary' | 'readRange' | 'usage'>;
+type Reads = Pick<CompleteStore, 'summary' | 'readRange' | 'usage'>;
 
 /** The records up to a counter that the next older slice does not have. */
 export interface Slice {
@@ -35,7 +35,7 @@ export function* slicesOf(store: Reads, partition: string, request: SliceRequest
   const slices: Slice[] = [];
   let timeMs = Number.MAX_SAFE_INTEGER;
   for (const { to, bytes } of sliceExtents(extentsIn(store, partition, request), request)) {
-    const known = store.usage?.approximateTimeMs(partition, to);
+    const known = store.usage.approximateTimeMs(partition, to);
     // No record is newer than its successors, even if a wrong clock says so.
     timeMs = Math.min(timeMs, known ?? readTimeMs(store, partition, to) ?? timeMs);
     slices.push({ to, bytes, timeMs });
@@ -95,11 +95,10 @@ function joinPieces(
   return slices;
 }
 
-/** An engine that reports no usage is taken to store frames as they are. */
 function extentsIn(store: Reads, partition: string, counters: IndexRange): BlockExtent[] {
-  const { trimmedTo = 0, cleanedTo = 0, head = 0, bytes = 0 } = store.summary(partition) ?? {};
+  const { trimmedTo = 0 } = store.summary(partition) ?? {};
   const extents: BlockExtent[] = [];
-  for (const extent of store.usage?.extents(partition) ?? [{ from: cleanedTo + 1, to: head, bytes }]) {
+  for (const extent of store.usage.extents(partition)) {
     const from = Math.max(extent.from, counters.from, trimmedTo + 1);
     const to = Math.min(extent.to, counters.to);
     if (from > to || extent.bytes === 0) continue;

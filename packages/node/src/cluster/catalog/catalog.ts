@@ -4,11 +4,11 @@
  */
 
 import {
+  type CompleteStore,
   compareVersions,
   type DigestKernel,
   MendlogError,
   ORIGIN_HIGHEST,
-  type Store,
   type Version,
 } from '@mendlog/core';
 import {
@@ -35,7 +35,7 @@ import { PlacedWrites } from './placed-writes.js';
 
 export interface CatalogOptions {
   readonly self: string;
-  readonly store: Store;
+  readonly store: CompleteStore;
   readonly kernel: DigestKernel;
   readonly secret: Uint8Array;
   readonly placement: Pick<Placement, 'replicasWith' | 'isReplica' | 'replicaSet'>;
@@ -49,7 +49,7 @@ export interface CatalogOptions {
 const CATALOG_KEY_NAME = '';
 
 export class Catalog {
-  readonly #store: Store;
+  readonly #store: CompleteStore;
   readonly #isInSync: () => boolean;
   readonly #state: CatalogState;
   readonly #hasMovedAway: (partition: string) => boolean;
@@ -270,7 +270,7 @@ export class Catalog {
     if (partitions.length === 0 && counter <= this.forgottenTo) return;
     const { slots, gone } = this.#state.past(partitions, counter);
     await this.#persist(slots);
-    await this.#store.deleteCatalogEntries?.(gone);
+    await this.#store.deleteCatalogEntries(gone);
     this.#state.forget(gone);
   }
 

@@ -5,7 +5,7 @@
  * it fetches each record that the source has, or one that has replaced it. Replicas that stay do that too, since a
  * write may be on a bare majority that is leaving.
  */
-import { type ArrivalCursor, decodePacked, MendlogError } from '@mendlog/core';
+import { type ArrivalCursor, type CompleteStore, decodePacked, MendlogError } from '@mendlog/core';
 import { idsOf, type Move } from '@mendlog/core/cluster';
 import { replicaSummary, summariesAreEqual } from '@mendlog/core/repair';
 import type { MembershipView } from '../../peers/membership-view.js';
@@ -18,6 +18,7 @@ import type { TokenSync } from '../tokens/token-sync.js';
 import { CopyPacer } from './copy-pacer.js';
 
 export interface MoveCopierOptions extends Omit<ComparisonsOptions, 'sessionBegins' | 'leads' | 'brings'> {
+  readonly store: CompleteStore;
   readonly view: MembershipView;
   readonly peers: Peers;
   readonly catalogSync: CatalogSync;
@@ -158,7 +159,7 @@ export class MoveCopier {
     for (let at = 0; at < trimmed.length; at += BATCH_PARTITIONS) {
       const trims = trimmed.slice(at, at + BATCH_PARTITIONS);
       const { keys } = await this.#pacer.connectionTo(source).call.peer.trimmedKeys.mutate({ trims });
-      await Promise.all(keys.map(({ partition, key }) => store.handover?.forgetKeys(partition, key)));
+      await Promise.all(keys.map(({ partition, key }) => store.handover.forgetKeys(partition, key)));
     }
   }
 }

@@ -2,12 +2,12 @@
 import type { TailPage } from '@mendlog/core';
 import {
   type ArrivalCursor,
+  type CompleteStore,
   encodeItems,
   LIMITS,
   MendlogError,
   type RecordKey,
   rankedMembers,
-  type Store,
 } from '@mendlog/core';
 import type { Membership, Roster } from '@mendlog/core/cluster';
 import { PAGE_BYTES_MAX } from '@mendlog/core/quorum';
@@ -16,7 +16,7 @@ import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.js';
 import type { Catalog } from '../catalog/catalog.js';
 
 /** The records of a partition that have arrived after a cursor. Without one, none, and the end of the log. */
-export function arrivalsOf(store: Store, partition: string, after: ArrivalCursor | undefined) {
+export function arrivalsOf(store: CompleteStore, partition: string, after: ArrivalCursor | undefined) {
   const limits = { recordsMax: LIMITS.batchRecordsMax, bytesMax: PAGE_BYTES_MAX };
   const { records, cursor, atEnd, unreadable }: TailPage =
     after === undefined
@@ -31,13 +31,13 @@ export function arrivalsOf(store: Store, partition: string, after: ArrivalCursor
 
 /** Trims as far as the new replica has, and returns the highest trimmed append key of each partition that has one. */
 export async function trimmedKeysOf(
-  store: Store,
+  store: CompleteStore,
   trims: readonly { readonly partition: string; readonly counter: number }[],
 ): Promise<{ partition: string; key: RecordKey }[]> {
   await Promise.all(trims.map((trim) => adoptTrim(store, trim)));
   for (const { partition, counter } of trims) await cleanedUpTo(store, partition, counter);
   return trims.flatMap(({ partition }) => {
-    const key = store.handover?.highestTrimmedKey(partition);
+    const key = store.handover.highestTrimmedKey(partition);
     return key === undefined ? [] : { partition, key };
   });
 }
@@ -46,7 +46,7 @@ export async function trimmedKeysOf(
 const TRIM_STEPS_MAX = 1000;
 
 /** Repeating a trim waits for one step of its removal. `cleaned()` may wait until all writes pause, so it is the last resort. */
-async function cleanedUpTo(store: Store, partition: string, counter: number): Promise<void> {
+async function cleanedUpTo(store: CompleteStore, partition: string, counter: number): Promise<void> {
   const isClean = (): boolean => (store.summary(partition)?.cleanedTo ?? counter) >= counter;
   for (let step = 0; step < TRIM_STEPS_MAX && !isClean(); step++) await store.trim(partition, counter);
   if (!isClean()) await store.cleaned();
@@ -54,7 +54,11 @@ async function cleanedUpTo(store: Store, partition: string, counter: number): Pr
 
 /** What a move would copy of the partitions whose first remaining replica is this node. Throws UNAVAILABLE. */
 export function transfersFrom(
-  { self, store, catalog }: { readonly self: string; readonly store: Store; readonly catalog: Catalog },
+  {
+    self,
+    store,
+    catalog,
+  }: { readonly self: string; readonly store: CompleteStore; readonly catalog: Catalog },
   { roster }: Membership,
   { to, gone }: { readonly to: Roster; readonly gone: readonly string[] },
 ): Transfer[] {

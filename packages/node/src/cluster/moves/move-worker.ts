@@ -128,7 +128,7 @@ export class MoveWorker {
       if (records + fencedTo === 0 || placement.replicaSet(partition).includes(peers.self)) continue;
       // @mutation discard-by-trimming
       // @mutation leftovers-kept
-      await store.handover?.discard(partition);
+      await store.handover.discard(partition);
       // Every node keeps the floor of a dropped partition.
       if (trimmedTo > 0) await adoptTrim(store, { partition, counter: trimmedTo });
       discarded++;

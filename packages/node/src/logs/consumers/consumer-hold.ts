@@ -6,7 +6,7 @@
  * arrived before the consumer's committed place.
  */
 
-import type { Store } from '@mendlog/core';
+import type { CompleteStore } from '@mendlog/core';
 import { handledRecords } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Catalog } from '../../cluster/catalog/catalog.js';
@@ -22,7 +22,7 @@ export type TrimLimit = (counter: number) => Promise<number>;
 
 export interface ConsumerHoldOptions {
   readonly runtime: Runtime;
-  readonly store: Store;
+  readonly store: CompleteStore;
   readonly peers: Peers;
   readonly placement: Placement;
   readonly catalog: Catalog;

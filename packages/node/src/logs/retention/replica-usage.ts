@@ -1,6 +1,6 @@
 /** A replica's part in retention rules: it reports its sizes, and how far its records may be trimmed. */
 
-import { type DigestKernel, keyRangeOf, prefixDigest, rowCount, type Store } from '@mendlog/core';
+import { type CompleteStore, type DigestKernel, keyRangeOf, prefixDigest, rowCount } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
 import { keylessTo, olderTo, slicesOf, storedBytesIn } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -19,7 +19,7 @@ import type { ReplicaRecovery } from '../../repair/recovery/replica-recovery.js'
 
 interface ReplicaUsageOptions {
   readonly runtime: Runtime;
-  readonly store: Store;
+  readonly store: CompleteStore;
   readonly kernel: DigestKernel;
   readonly recovery: Pick<ReplicaRecovery, 'expectInSync'>;
 }
@@ -37,7 +37,7 @@ export class ReplicaUsage {
   async sizes({ patterns, after, limit, checkpoints }: SizesRequest): Promise<ReplicaSize[]> {
     const { store } = this.#options;
     // A disk that refuses the checkpoint can still report what it has.
-    if (checkpoints) await store.usage?.checkpoint().catch(() => {});
+    if (checkpoints) await store.usage.checkpoint().catch(() => {});
     return store
       .partitions()
       .filter(
@@ -78,7 +78,7 @@ export class ReplicaUsage {
     const expiredTo = await this.#expiredTo(expiry);
     // @mutation rule-trims-keys
     const to = await runCooperatively(runtime, keylessTo(store, partition, { from, to: expiredTo }));
-    const hasKeys = store.listKeys?.(partition, ANY_KEY).length !== 0;
+    const hasKeys = !store.supports.listKeys || store.listKeys(partition, ANY_KEY).length > 0;
     return { to, isHeldByKey: to < expiredTo, hasKeys, purgedTo: store.purgedTo(partition), isFenced };
   }
 

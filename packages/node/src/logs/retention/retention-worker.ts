@@ -4,7 +4,7 @@
  * retention rules are applied to the other partitions.
  */
 
-import { type Store, toMendlogError } from '@mendlog/core';
+import { type CompleteStore, toMendlogError } from '@mendlog/core';
 import { countTombstones, RetentionPass, type RetentionStep } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Catalog } from '../../cluster/catalog/catalog.js';
@@ -23,7 +23,7 @@ import type { RuleEnforcer } from './rule-enforcer.js';
 
 export interface RetentionWorkerOptions {
   readonly runtime: Runtime;
-  readonly store: Store;
+  readonly store: CompleteStore;
   readonly catalog: Catalog;
   readonly changes: PartitionChanges;
   readonly peers: Peers;

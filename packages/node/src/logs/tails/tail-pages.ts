@@ -6,7 +6,13 @@
  */
 
 import type { Version } from '@mendlog/core';
-import { type CorruptVersions, formatVersion, frameCounter, frameTimeMs, type Store } from '@mendlog/core';
+import {
+  type CompleteStore,
+  type CorruptVersions,
+  formatVersion,
+  frameCounter,
+  frameTimeMs,
+} from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { TailQuery } from '@mendlog/transport/tail';
 import type { TailedPage } from '../../protocol/record-service.js';
@@ -14,7 +20,7 @@ import { ArrivalWatch } from './arrival-watch.js';
 
 export interface TailSource {
   readonly runtime: Runtime;
-  readonly store: Store;
+  readonly store: CompleteStore;
   /** Repairs records, and resolves to those that are lost. */
   readonly corruptRecords: {
     resolve(
@@ -77,8 +83,11 @@ export async function* tailPages(
   }
 }
 
-function marksOf(store: Store, partition: string): Pick<TailedPage, 'trimmedTo' | 'purgedTo' | 'rewrites'> {
-  const rewrites = store.integrity?.rewrites?.(partition) ?? 0;
+function marksOf(
+  store: CompleteStore,
+  partition: string,
+): Pick<TailedPage, 'trimmedTo' | 'purgedTo' | 'rewrites'> {
+  const rewrites = store.rewrites(partition);
   return {
     trimmedTo: store.trimmedTo(partition),
     purgedTo: store.purgedTo(partition),
@@ -110,7 +119,7 @@ function filterOf({
 }
 
 /** No stored record with a lower counter passes the filter. */
-function lowestWanted(store: Store, { partition, fromVersion, fromTimeMs }: TailQuery): number {
+function lowestWanted(store: CompleteStore, { partition, fromVersion, fromTimeMs }: TailQuery): number {
   if (fromVersion === undefined || fromTimeMs === undefined) return fromVersion?.counter ?? 0;
   const later = { fromMs: fromTimeMs + 1, toMs: Number.MAX_SAFE_INTEGER };
   const [first] = store.timeRanges(partition, later, { from: 0, limit: 1 }).ranges;

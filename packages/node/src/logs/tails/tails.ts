@@ -2,10 +2,10 @@
 
 import {
   type ArrivalCursor,
+  type CompleteStore,
   type FingerprintSource,
   MendlogError,
   ROW_BYTES,
-  type Store,
   type StoreIntegrity,
 } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -20,7 +20,7 @@ import { type TailSource, tailPages } from './tail-pages.js';
 
 export interface TailsOptions extends HandoffLagOptions {
   readonly runtime: Runtime;
-  readonly store: Store;
+  readonly store: CompleteStore;
   readonly integrity: StoreIntegrity;
   readonly corruptRecords: TailSource['corruptRecords'];
   readonly fingerprints: FingerprintSource | undefined;
@@ -35,7 +35,7 @@ const NOTHING = new Uint8Array(ROW_BYTES);
 
 export function createTails(options: TailsOptions): Pick<RecordService, 'tail' | 'tailEnd' | 'tailNodes'> {
   const { store, integrity, placement, peers, recovery, clocks, writeTimeoutMs } = options;
-  const source = store.changeTracking?.fingerprints ?? options.fingerprints;
+  const source = store.changeTracking.fingerprints ?? options.fingerprints;
   const handoff = new HandoffLag(options);
 
   const replicaSetOf = (partition: string): readonly string[] => {

@@ -1,6 +1,6 @@
 /** Starts and stops a node: storage, then replication, then the API. The simulator runs it on fake ports. */
 
-import { type DigestKernel, RELEASE_VERSION } from '@mendlog/core';
+import { completeStore, type DigestKernel, RELEASE_VERSION } from '@mendlog/core';
 import type { Matcher } from '@mendlog/query';
 import { secretCheckText } from '@mendlog/storage/formats';
 import { isLoopback } from '@mendlog/transport/psk';
@@ -95,6 +95,7 @@ export async function startNode<Server extends NodeServer>(
     ...config,
     ...ports,
     ...storage,
+    store: completeStore(storage.store),
     secret: hashSecret,
     secretCheck: secretCheckText(kernel, hashSecret),
     sealedSecret: sealed.length === 0 ? undefined : sealed,

@@ -15,10 +15,9 @@ export class ChangedPartitions {
   #countedTo = 0;
   #records = 0;
 
-  /** Without `takeChanged`, every partition counts as changed on every call. */
-  constructor(store: Pick<Store, 'partitions' | 'summary'>, takeChanged?: () => Iterable<string>) {
+  constructor(store: Pick<Store, 'summary'>, takeChanged: () => Iterable<string>) {
     this.#store = store;
-    this.#takeChanged = takeChanged ?? (() => store.partitions().map(({ partition }) => partition));
+    this.#takeChanged = takeChanged;
   }
 
   /** Marks changes that the store does not see, such as a new replica set. */

@@ -1,5 +1,6 @@
 /** The settings of replication, with defaults applied. See docs/configuration.md. */
 
+import type { CompleteStore } from '@mendlog/core';
 import type { ClusterLayout } from '@mendlog/core/cluster';
 import type { PeerKey } from '../../common/cluster-secret.js';
 import type { ReplicationPorts } from '../../ports/ports.js';
@@ -19,6 +20,7 @@ export interface ReplicationConfig extends RequestSettings {
 }
 
 export interface ReplicationContext extends ReplicationConfig, ReplicationPorts {
+  readonly store: CompleteStore;
   /** Keys the record hashes. */
   readonly secret: Uint8Array;
   /** The credentials for other nodes, in the order in which they are tried. */

@@ -42,7 +42,7 @@ export function startMoveParts(
   const worker = new MoveWorker({ ...parts, isInSync }, () => isClosed);
 
   const obstacleOf = (): string | undefined => {
-    if (store.handover === undefined || notes.putMembership === undefined)
+    if (!store.supports.handover || notes.putMembership === undefined)
       return 'has a custom store that does not support membership changes (docs/engines.md)';
     if (view.standing !== 'waiting') return isInSync() ? undefined : 'is still recovering';
     const hasData = store.partitions().length + catalog.size + parts.tokens.entries.length > 0;

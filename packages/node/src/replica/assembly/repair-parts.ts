@@ -35,20 +35,12 @@ export interface RepairParts {
   closeRepair(): Promise<void>;
 }
 
-const UNCHECKED: StoreIntegrity = {
-  checkSteps: () => [].values(),
-  damaged: () => [],
-  rememberDamaged: async () => {},
-  placeholders: () => [],
-  applyPlaceholders: async () => {},
-};
-
 export function startRepairParts(parts: ReplicationContext & ClusterParts): RepairParts {
   const { store, peers, catalog, recovery, survey, clocks, lineage, metrics, settings } = parts;
-  const { integrity = UNCHECKED, changeTracking } = store;
+  const { integrity, changeTracking } = store;
   const { isBusy } = parts.load;
   const watermarkSync = new WatermarkSync(parts);
-  const ledger = new ChangedPartitions(store, changeTracking && (() => changeTracking.takeChanged()));
+  const ledger = new ChangedPartitions(store, () => changeTracking.takeChanged());
   const corruptRecords = new CorruptionRepair({ ...parts, integrity });
   const purges = new PurgeAdoption({
     ...parts,
@@ -79,9 +71,9 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     onUnreadable: () => void antiEntropy.compareAll(),
   });
   const fingerprints =
-    settings.reconciliation.intervalMs === 0
+    settings.reconciliation.intervalMs === 0 || !store.supports.changeTracking
       ? undefined
-      : changeTracking && (changeTracking.fingerprints ?? new SummaryFingerprints(store));
+      : (changeTracking.fingerprints ?? new SummaryFingerprints(store));
   const detector =
     fingerprints &&
     new DivergenceDetector({

@@ -2,7 +2,7 @@
 
 import { decodePacked, encodeItems, type Listing, type VersionRange } from '@mendlog/core';
 import type { Handlers } from '../../protocol/handler-types.js';
-import { keysIn, lookUpKeys } from '../../protocol/key-lookup.js';
+import { lookUpKeys } from '../../protocol/key-lookup.js';
 import { packPages } from '../../protocol/packed-pages.js';
 import type { readCalls } from '../../protocol/peer-calls/read-calls.js';
 import { serveRanges } from '../../protocol/range-server.js';
@@ -19,7 +19,7 @@ export function readHandlers(replica: Replica): Handlers<typeof readCalls> {
     },
     listKeys({ partition, replicas, range }) {
       recovery.expectInSync(partition, replicas);
-      return { keys: keysIn(store, partition, range) };
+      return { keys: store.listKeys(partition, range) };
     },
     async list({ ranges: requested, asVote, replicas, withFrames }) {
       const listings: Listing[] = [];

@@ -1,4 +1,4 @@
-import { LIMITS } from '@mendlog/core';
+import { completeStore, LIMITS } from '@mendlog/core';
 import { expect, test, vi } from 'vitest';
 import { frame, groupOf } from '../../../../storage/test/support/records.js';
 import { TestStore } from '../../../../storage/test/support/test-store.js';
@@ -19,6 +19,6 @@ test('move: a source finishes a long trim although its store never becomes idle'
       [],
     );
   vi.spyOn(store, 'cleaned').mockRejectedValue(new Error('under steady writes, this would not resolve'));
-  await trimmedKeysOf(store, [{ partition: 'logs', counter }]);
+  await trimmedKeysOf(completeStore(store), [{ partition: 'logs', counter }]);
   expect(store.summary('logs')).toMatchObject({ cleanedTo: counter });
 });

@@ -1,0 +1,118 @@
+/**
+ * Fills in the optional members of a Store, once, when a node starts. The rest of the node uses the result and does not
+ * need to know which engine it runs on.
+ */
+
+import { MendlogError } from '../errors/mendlog-error.js';
+import type { Store } from './store.js';
+import type { PartitionHandover, StoreIntegrity, StoreUsage } from './store-extensions.js';
+
+/** These have no default: without them, the caller uses a different algorithm. */
+type Alternatives = 'adoptPurge' | 'arrivalsOf' | 'shipping';
+
+export interface CompleteStore extends Required<Omit<Store, Alternatives>>, Pick<Store, Alternatives> {
+  /** Whether the engine has these members itself. Their defaults cannot stand in for every use. */
+  readonly supports: Readonly<Record<'changeTracking' | 'handover' | 'listKeys', boolean>>;
+  /** See StoreIntegrity.rewrites(); 0 if the engine does not count them. */
+  rewrites(partition: string): number;
+}
+
+const NO_INTEGRITY: StoreIntegrity = {
+  checkSteps: () => [].values(),
+  damaged: () => [],
+  rememberDamaged: async () => {},
+  placeholders: () => [],
+  applyPlaceholders: async () => {},
+};
+
+const NO_HANDOVER: PartitionHandover = {
+  discard: async () => {},
+  highestTrimmedKey: () => undefined,
+  forgetKeys: async () => {},
+};
+
+/** The result forwards every call, so the engine's object is not modified and its methods keep their `this`. */
+export function completeStore(store: Store): CompleteStore {
+  return {
+    get storeId() {
+      return store.storeId;
+    },
+    get shipping() {
+      return store.shipping;
+    },
+    supports: {
+      changeTracking: store.changeTracking !== undefined,
+      handover: store.handover !== undefined,
+      listKeys: store.listKeys !== undefined,
+    },
+    integrity: store.integrity ?? NO_INTEGRITY,
+    rewrites: (partition) => store.integrity?.rewrites?.(partition) ?? 0,
+    changeTracking: store.changeTracking ?? {
+      takeChanged: () => store.partitions().map(({ partition }) => partition),
+    },
+    handover: store.handover ?? NO_HANDOVER,
+    usage: store.usage ?? usageFromSummary(store),
+    listKeys(partition, range) {
+      if (store.listKeys !== undefined) return store.listKeys(partition, range);
+      throw new MendlogError('BAD_REQUEST', 'the storage engine cannot list keys: it lacks listKeys()');
+    },
+    scanRange: (...args) => store.scanRange?.(...args),
+    compressedRanges: (...args) => store.compressedRanges?.(...args) ?? [],
+    compressedWithin: (...args) => store.compressedWithin?.(...args) ?? [],
+    oldestSegments: (...args) => store.oldestSegments?.(...args) ?? [],
+    deleteCatalogEntries: (...args) => store.deleteCatalogEntries?.(...args) ?? Promise.resolve(),
+    ...(store.adoptPurge && { adoptPurge: store.adoptPurge.bind(store) }),
+    ...(store.arrivalsOf && { arrivalsOf: store.arrivalsOf.bind(store) }),
+
+    apply: (...args) => store.apply(...args),
+    trim: (...args) => store.trim(...args),
+    retriedAppends: (...args) => store.retriedAppends(...args),
+    cleaned: () => store.cleaned(),
+    fence: (...args) => store.fence(...args),
+    purge: (...args) => store.purge(...args),
+    head: (...args) => store.head(...args),
+    trimmedTo: (...args) => store.trimmedTo(...args),
+    purgedTo: (...args) => store.purgedTo(...args),
+    partitions: () => store.partitions(),
+    summary: (...args) => store.summary(...args),
+    read: (...args) => store.read(...args),
+    readVersions: (...args) => store.readVersions(...args),
+    readKeys: (...args) => store.readKeys(...args),
+    keyHoldings: (...args) => store.keyHoldings(...args),
+    keyStates: (...args) => store.keyStates(...args),
+    readRange: (...args) => store.readRange(...args),
+    list: (...args) => store.list(...args),
+    tombstones: (...args) => store.tombstones(...args),
+    timeRanges: (...args) => store.timeRanges(...args),
+    tail: (...args) => store.tail(...args),
+    arrivalEnd: () => store.arrivalEnd(),
+    onArrival: (...args) => store.onArrival(...args),
+    rows: (...args) => store.rows(...args),
+    hintTargets: () => store.hintTargets(),
+    hints: (...args) => store.hints(...args),
+    putHint: (...args) => store.putHint(...args),
+    deleteHints: (...args) => store.deleteHints(...args),
+    jobs: () => store.jobs(),
+    putJob: (...args) => store.putJob(...args),
+    deleteJobs: (...args) => store.deleteJobs(...args),
+    voteNote: () => store.voteNote(),
+    putVoteNote: (...args) => store.putVoteNote(...args),
+    catalog: () => store.catalog(),
+    putCatalogEntries: (...args) => store.putCatalogEntries(...args),
+    close: () => store.close(),
+  };
+}
+
+/** An engine that reports no usage is taken to store frames as they are, and no record is skipped unread. */
+function usageFromSummary(store: Store): StoreUsage {
+  return {
+    extents(partition) {
+      const { cleanedTo = 0, head = 0, bytes = 0 } = store.summary(partition) ?? {};
+      return [{ from: cleanedTo + 1, to: head, bytes }];
+    },
+    checkpoint: async () => {},
+    approximateTimeMs: () => undefined,
+    skipOlder: (_partition, from) => from,
+    skipKeyless: (_partition, { from }) => from,
+  };
+}

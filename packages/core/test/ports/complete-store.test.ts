@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest';
+import { frame, groupOf } from '../../src/conformance/test-records.js';
+import { completeStore, keyRangeOf, MemoryStore, type Store } from '../../src/index.js';
+import { MEMORY_OPTIONS } from '../support/memory-engine.js';
+
+/** An engine with the required members only. */
+function minimalEngine(): Store {
+  const missing = { value: undefined };
+  const optional = { handover: missing, listKeys: missing, deleteCatalogEntries: missing };
+  return Object.freeze(Object.defineProperties(new MemoryStore(MEMORY_OPTIONS), optional));
+}
+
+test('complete store: an engine without optional members gets defaults that skip and hide nothing', async () => {
+  const store = completeStore(minimalEngine());
+  await store.apply([groupOf('p', [frame(1), frame(2)])], []);
+  expect(store.supports).toEqual({ changeTracking: false, handover: false, listKeys: false });
+  expect([store.changeTracking.takeChanged(), store.changeTracking.takeChanged()]).toEqual([['p'], ['p']]);
+  expect([...store.usage.extents('p')]).toEqual([{ from: 1, to: 2, bytes: store.summary('p')?.bytes }]);
+  expect(store.usage.skipOlder('p', 1, Number.MAX_SAFE_INTEGER)).toBe(1);
+  expect(store.usage.skipKeyless('p', { from: 1, to: 2 })).toBe(1);
+  expect([...store.oldestSegments('p', 1)]).toEqual([]);
+  expect(store.integrity.damaged()).toEqual([]);
+  await expect(store.deleteCatalogEntries(['p'])).resolves.toBeUndefined();
+  expect(() => store.listKeys('p', keyRangeOf({ prefix: '', limit: 1 }))).toThrow('it lacks listKeys()');
+});
+
+test("complete store: the engine's own members are used, and a new store ID is seen", () => {
+  const engine = new MemoryStore(MEMORY_OPTIONS);
+  const store = completeStore(engine);
+  expect(store.supports).toMatchObject({ handover: true, listKeys: true });
+  expect(store.handover).toBe(engine.handover);
+  Object.defineProperty(engine, 'storeId', { value: 'replaced' });
+  expect(store.storeId).toBe('replaced');
+});

@@ -357,7 +357,7 @@ test('release 4378b67: queries and searches return correct results during the up
 
   for (const id of cluster.ids) {
     await expect(client.partition('logs').update({ timeZone: '+01:00' })).rejects.toMatchObject({
-      code: 'X',
+      code: 'NOT_FOUND',
     });
     await cluster.stop(id);
     upgraded.add(id);

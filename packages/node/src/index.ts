@@ -23,7 +23,7 @@ export {
   createApiServer,
   type HttpTimeouts,
 } from './api/http/server.js';
-export type { PeerService, Service } from './api/service.js';
+export type { PeerService, Service } from './api/in-process-api.js';
 export { clusterSecret, DEVELOPMENT_SECRET, peerToken } from './common/cluster-secret.js';
 export { type Log, silentLog } from './common/log.js';
 export { parseListen } from './common/parse-listen.js';

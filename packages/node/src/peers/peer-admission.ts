@@ -10,7 +10,7 @@
 import { MendlogError } from '@mendlog/core';
 import { type ClusterLayout, layoutChange, layoutText } from '@mendlog/core/cluster';
 import type { Log } from '../common/log.js';
-import type { HeartbeatRequest } from '../protocol/heartbeat.js';
+import type { HeartbeatRequest } from '../protocol/heartbeat-messages.js';
 import type { Peers } from './peers.js';
 
 export interface PeerAdmissionOptions {

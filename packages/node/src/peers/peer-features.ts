@@ -1,7 +1,7 @@
 /** Knows which features (protocol/features.ts) each peer has announced in its last heartbeat response. */
 import { MendlogError } from '@mendlog/core';
 import { announces, type Feature } from '../protocol/features.js';
-import type { Heartbeat } from '../protocol/heartbeat.js';
+import type { Heartbeat } from '../protocol/heartbeat-messages.js';
 
 export class PeerFeatures {
   /** The IDs of the other members. */

@@ -15,14 +15,15 @@ import type { TailCalls } from '@mendlog/transport/tail';
 import type { Log } from '../common/log.js';
 import { PeriodicTask } from '../common/periodic-task.js';
 import type { CallsOf } from '../protocol/handler-types.js';
-import type { Heartbeat, HeartbeatRequest } from '../protocol/heartbeat.js';
+import type { Heartbeat, HeartbeatRequest } from '../protocol/heartbeat-messages.js';
 import type { peer as peerProcedures } from '../protocol/peer-procedures.js';
 import { callsInEpoch } from './epoch-calls.js';
 import { epochRequestFor, isUsableUrl } from './epoch-gossip.js';
+import { FailureDetector, type FailureTimeouts, failureTimeouts } from './failure-detector.js';
 import { MembershipView } from './membership-view.js';
 import { PeerFeatures } from './peer-features.js';
 
-export interface PeersOptions extends NetworkPorts {
+export interface PeersOptions extends NetworkPorts, Partial<FailureTimeouts> {
   readonly self: string;
   /** URL by node id, this node's own included. */
   readonly nodes: ReadonlyMap<string, string>;
@@ -42,8 +43,6 @@ export interface PeersOptions extends NetworkPorts {
   readonly admitEpoch?: (heartbeat: Heartbeat, membership: Membership) => void;
   /** Called with each response, in any epoch. */
   readonly onResponse?: (heartbeat: Heartbeat) => void;
-  readonly heartbeatMs?: number;
-  readonly deadAfterMs?: number;
 }
 
 const SECRETS_DIFFER = 'a peer rejected this node: their cluster secrets differ';
@@ -72,8 +71,7 @@ interface Peer<Calls extends PeerCalls = PeerCalls> {
   /** Resolves when the first connection attempt has succeeded or failed. */
   readonly firstAttempt: Promise<void>;
   readonly endFirstAttempt: () => void;
-  /** Ticks since the peer last responded. */
-  silentTicks: number;
+  readonly detector: FailureDetector;
   beating: boolean;
   /** It has sent this node a heartbeat, and so sees it as alive. */
   hasCalled: boolean;
@@ -101,14 +99,12 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   readonly #heartbeatListeners: HeartbeatListener[] = [];
   #announced = false;
   #ticksSinceAnnounced = 0;
-  readonly #heartbeatMs: number;
-  readonly #deadAfterMs: number;
+  readonly #timeouts: FailureTimeouts;
 
   constructor(options: PeersOptions) {
     this.self = options.self;
     this.#options = options;
-    this.#heartbeatMs = options.heartbeatMs ?? 250;
-    this.#deadAfterMs = options.deadAfterMs ?? 1500;
+    this.#timeouts = failureTimeouts(options);
     this.view = options.view ?? new MembershipView({ ...options, replicationFactor: 1 });
     this.view.fetch = () => this.#beatSoon();
     this.view.onChange(() => {
@@ -118,7 +114,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     });
     this.view.onAddress(() => this.#follow());
     this.#follow();
-    this.#ticks = new PeriodicTask(options.runtime, this.#heartbeatMs, () => this.#tick());
+    this.#ticks = new PeriodicTask(options.runtime, this.#timeouts.heartbeatMs, () => this.#tick());
   }
 
   /** All members, including those that are joining. */
@@ -140,7 +136,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     return nodeId === this.self || (this.#peers.get(nodeId)?.alive ?? false);
   }
 
-  /** For a replica set, this is the node that coordinates and leads the partition. */
+  /** For a call that any of these nodes can take. choose-coordinator.ts chooses among a partition's replicas. */
   firstAlive(nodeIds: readonly string[]): string | undefined {
     return nodeIds.find((nodeId) => this.isAlive(nodeId));
   }
@@ -214,7 +210,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
 
   /** This node has just started, and a live peer may still consider it down. */
   get isAwaitingPeers(): boolean {
-    if (this.#ticksSinceAnnounced * this.#heartbeatMs > 2 * this.#deadAfterMs) return false;
+    if (this.#ticksSinceAnnounced * this.#timeouts.heartbeatMs > 2 * this.#timeouts.deadAfterMs) return false;
     return [...this.#peers.values()].some(({ alive, hasCalled }) => alive && !hasCalled);
   }
 
@@ -302,7 +298,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       epoch: undefined,
       isDue: false,
       strayBeats: 0,
-      silentTicks: 0,
+      detector: new FailureDetector(this.#timeouts),
       beating: false,
       hasCalled: false,
       alive: false,
@@ -312,16 +308,12 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     return peer;
   }
 
-  /**
-   * Silence is counted in ticks rather than time: after this process was paused, only one tick fires before
-   * the responses that arrived in the meantime are read.
-   */
   #tick(): void {
     if (this.#announced) this.#ticksSinceAnnounced++;
     for (const peer of this.#peers.values()) {
       if (!peer.connection.isOpen) continue;
-      peer.silentTicks++;
-      if (peer.alive && peer.silentTicks * this.#heartbeatMs > this.#deadAfterMs) {
+      peer.detector.intervalEnded();
+      if (peer.alive && peer.detector.hasFailed) {
         this.#setAlive(peer, false);
         peer.connection.reset();
       } else {
@@ -345,7 +337,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       };
       const sentMs = this.#options.runtime.now();
       const heartbeat = await peer.connection.call.peer.heartbeat.query(input, {
-        timeoutMs: this.#deadAfterMs,
+        timeoutMs: this.#timeouts.deadAfterMs,
       });
       peer.refusal = undefined;
       if (heartbeat.node === peer.id) {
@@ -353,7 +345,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
         if (!this.#sharesEpoch(peer, heartbeat, epoch)) return;
         this.#options.admit?.(heartbeat);
         this.features.record(heartbeat);
-        peer.silentTicks = 0;
+        peer.detector.responded();
         this.#setAlive(peer, peer.connection.isOpen && !this.#hasDuplicateId);
         for (const listener of this.#heartbeatListeners) listener(peer.id, heartbeat, sentMs);
       } else {

@@ -13,7 +13,7 @@ import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { Log } from '../common/log.js';
 import type { Peers } from '../peers/peers.js';
 import type { Placement } from '../peers/placement.js';
-import type { Acknowledgement, RunPosition } from '../protocol/heartbeat.js';
+import type { Acknowledgement, RunPosition } from '../protocol/heartbeat-messages.js';
 import { timeLeftMs } from '../protocol/request-caller.js';
 import { adoptTrim } from '../repair/anti-entropy/adopt-trim.js';
 import type { HintedHandoff } from '../repair/hints/hinted-handoff.js';

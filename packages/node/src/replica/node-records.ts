@@ -10,10 +10,10 @@ import {
 } from '@mendlog/core';
 import type { Catalog } from '../cluster/catalog/catalog.js';
 import { createTails, type TailsOptions } from '../logs/tails/tails.js';
+import { coordinatorAmong, coordinatorOf } from '../peers/choose-coordinator.js';
 import { KEYS_BYTES_MAX, unpackOutcomes } from '../protocol/packed-outcomes.js';
 import type { RecordService } from '../protocol/record-service.js';
 import { forwardedFor, LOCAL_CALLER } from '../protocol/request-caller.js';
-import { coordinatorOf } from '../quorum/choose-coordinator.js';
 import { listEntries } from '../quorum/list-entries.js';
 import type { NodeCoordinator } from '../quorum/node-coordinator.js';
 import type { PartitionSurvey } from '../quorum/partition-survey.js';
@@ -43,7 +43,7 @@ export function nodeRecords(options: NodeRecordsOptions): RecordService {
           peers.view.expectMember();
           if (how.level !== 'ANY') return coordinatorOf(options, partition);
           // This node stores the write as a hint if no replica is alive.
-          return peers.firstAlive(placement.replicaSet(partition)) ?? peers.self;
+          return coordinatorAmong(peers, placement.replicaSet(partition)) ?? peers.self;
         },
         async send(nodeId, part) {
           if (nodeId === peers.self) return await coordinator.write(part, how, caller);

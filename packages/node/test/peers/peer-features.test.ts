@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { PeerFeatures } from '../../src/peers/peer-features.js';
 import { OWN_FEATURES } from '../../src/protocol/features.js';
-import type { Heartbeat } from '../../src/protocol/heartbeat.js';
+import type { Heartbeat } from '../../src/protocol/heartbeat-messages.js';
 
 function heartbeatOf(node: string, fields: Partial<Heartbeat>): Heartbeat {
   return { node, catalog: new Uint8Array(), votes: true, ...fields } as Heartbeat;

@@ -5,6 +5,7 @@ import type { Membership } from '@mendlog/core/cluster';
 import { NO_VOTE } from '@mendlog/core/quorum';
 import type { MembershipNote } from '@mendlog/node';
 import {
+  coordinatorAmong,
   LOCAL_CALLER,
   type NodeHandlers,
   type ReplicationObserver,
@@ -157,5 +158,8 @@ export class Monitors implements NodeObserver {
 }
 
 function coordinates({ id, node }: Machine, partition: string): boolean {
-  return node?.replica.peers.firstAlive(node.replica.placement.replicaSet(partition)) === id;
+  return (
+    node !== undefined &&
+    coordinatorAmong(node.replica.peers, node.replica.placement.replicaSet(partition)) === id
+  );
 }

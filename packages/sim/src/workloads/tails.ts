@@ -13,7 +13,7 @@ export class TailWorkload implements Workload {
   readonly #client: Client;
   readonly #delivered = new Set<string>();
   #from: 'start' | 'now' | TailCursor;
-  /** It is owed the appends that began later. */
+  /** When the tail began. It must deliver every append that started after that. */
   #beganNs = 0;
   #running: AbortController | undefined;
 

@@ -1,7 +1,9 @@
 /** Finds a key's winning record among replica responses, and the replicas that lack it. */
+
 import { compareHoldings, type KeyHolding } from '../../protocol/key-claims.js';
 import { compareClaims } from '../../record/record-key.js';
 import { compareVersions, type Version } from '../../record/version.js';
+import { replicasToRepair } from '../../repair/read-repair/replicas-a-get-repairs.js';
 import type { KeyResponses } from './key-read-ports.js';
 
 export interface Winner {
@@ -28,13 +30,8 @@ export function winnerOf(responses: ReadonlyMap<string, KeyResponses>, i: number
   if (best === undefined || best.holding.version.counter <= trimmedTo) return undefined;
   const { holding, node } = best;
   let frame: Uint8Array | undefined;
-  const lacking: string[] = [];
-  for (const [other, { states, frames }] of responses) {
-    const state = states[i];
-    const holds = state !== undefined && typeof state !== 'string' && compareHoldings(state, holding) === 0;
-    if (holds) frame ??= frames[i];
-    else lacking.push(other);
-  }
+  const lacking = replicasToRepair(responses, i, holding);
+  for (const [other, { frames }] of responses) if (!lacking.includes(other)) frame ??= frames[i];
   return { holding, frame, holder: node, lacking, repaired: false };
 }
 

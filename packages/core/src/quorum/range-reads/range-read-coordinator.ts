@@ -15,7 +15,7 @@
 import { LIMITS } from '../../common/limits.js';
 import { MendlogError, toMendlogError } from '../../errors/mendlog-error.js';
 import type { VersionRange } from '../../protocol/listing.js';
-import { recordRepairs } from '../../repair/read-repair/range-repairs.js';
+import { recordRepairs } from '../../repair/read-repair/pack-range-repairs.js';
 import { type Caller, NO_DEADLINE, requestAbandoned } from '../caller.js';
 import { type Level, responsesNeeded } from '../consistency-levels.js';
 import type { KeyReadCoordinator } from '../key-reads/key-read-coordinator.js';

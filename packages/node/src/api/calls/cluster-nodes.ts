@@ -1,6 +1,7 @@
 /** A gateway's view of the nodes: calls one replica or all nodes. It makes no replication decisions. */
 
 import { MendlogError, unlessUnreachable } from '@mendlog/core';
+import { coordinatorAmong } from '../../peers/choose-coordinator.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
 import { rerouted, reroutedRead } from '../../quorum/reroute.js';
@@ -26,7 +27,7 @@ export class Nodes {
   coordinatorOf(partition: string): string {
     const { peers } = this;
     // Any node works, since each knows the partition's replicas, but a default replica saves a hop.
-    const coordinator = peers.firstAlive([...this.#placement.replicaSet(partition), ...peers.nodeIds]);
+    const coordinator = coordinatorAmong(peers, [...this.#placement.replicaSet(partition), ...peers.nodeIds]);
     if (coordinator !== undefined) return coordinator;
     throw this.#noneReached();
   }

@@ -2,10 +2,10 @@
 
 import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
 import type { Mutation, Query } from '@mendlog/transport/calls';
+import { coordinatorOf } from '../../peers/choose-coordinator.js';
 import { type NamesPartition, partitionIn, type Route } from '../../protocol/call-policy.js';
 import { callerTokenOf, type ForwardedToken } from '../../protocol/identity.js';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.js';
-import { coordinatorOf } from '../../quorum/choose-coordinator.js';
 import { rerouted } from '../../quorum/reroute.js';
 import type { Replica } from '../../replica/replica-lifecycle.js';
 import type { NodeCalls } from './all-calls.js';

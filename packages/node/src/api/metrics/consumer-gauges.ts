@@ -1,6 +1,8 @@
 /** Gauges of the consumers. Only the node that coordinates them exports these, so each consumer has one series. */
+
 import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
 import { Gauge, type Registry } from 'prom-client';
+import { coordinatorAmong } from '../../peers/choose-coordinator.js';
 import type { ConsumerState } from '../../protocol/consumer-messages.js';
 import { RequestCaller } from '../../protocol/request-caller.js';
 import type { Replica } from '../../replica/replica-lifecycle.js';
@@ -51,7 +53,7 @@ export function registerConsumerGauges(
 export async function coordinatedConsumers(replica: Replica): Promise<ConsumerState[]> {
   const { runtime, store, peers, placement, consumers } = replica;
   const all: ConsumerState[] = [];
-  const coordinator = peers.firstAlive(placement.replicaSet(CONSUMERS_PARTITION));
+  const coordinator = coordinatorAmong(peers, placement.replicaSet(CONSUMERS_PARTITION));
   if (coordinator !== peers.self || store.head(CONSUMERS_PARTITION) === 0) return all;
   const caller = new RequestCaller(undefined, runtime.now() + SCRAPE_MS_MAX, { clock: runtime });
   let after: string | undefined;

@@ -19,7 +19,7 @@ import type { NetworkPorts } from '@mendlog/transport/socket';
 import { isUsableUrl } from '../../peers/epoch-gossip.js';
 import type { MembershipView } from '../../peers/membership-view.js';
 import type { PeerCalls, Peers } from '../../peers/peers.js';
-import type { Heartbeat } from '../../protocol/heartbeat.js';
+import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
 import type { MemberReport, Transfer } from '../../protocol/membership-messages.js';
 import type { EpochProposer } from './epoch-proposer.js';
 import { summed } from './move-sources.js';

@@ -20,7 +20,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import { isMajorityAlive } from '../../peers/live-majority.js';
 import type { Peers } from '../../peers/peers.js';
-import type { Heartbeat } from '../../protocol/heartbeat.js';
+import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
 import type { TokenStore } from './token-store.js';
 
 export interface TokenSyncOptions {

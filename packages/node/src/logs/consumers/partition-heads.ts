@@ -1,5 +1,7 @@
 /** Asks one live replica of each partition how far the partition reaches. */
+
 import { type Store, VERSION_HIGHEST } from '@mendlog/core';
+import { coordinatorAmong } from '../../peers/choose-coordinator.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.js';
@@ -22,7 +24,7 @@ export async function partitionHeads(
 ): Promise<Heads> {
   const byNode = new Map<string, string[]>();
   for (const partition of partitions) {
-    const node = peers.firstAlive(placement.oldReplicas(partition));
+    const node = coordinatorAmong(peers, placement.oldReplicas(partition));
     if (node !== undefined) byNode.set(node, [...(byNode.get(node) ?? []), partition]);
   }
   const heads: Heads = new Map();

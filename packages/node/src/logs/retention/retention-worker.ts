@@ -12,6 +12,7 @@ import type { PartitionChanges } from '../../cluster/catalog/partition-changes.j
 import type { Log } from '../../common/log.js';
 import { PeriodicTask } from '../../common/periodic-task.js';
 import { runCooperatively } from '../../common/run-cooperatively.js';
+import { coordinatorAmong } from '../../peers/choose-coordinator.js';
 import type { Clocks } from '../../peers/clocks.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
@@ -74,7 +75,7 @@ export class RetentionWorker {
     const { catalog, log, peers, placement } = this.#options;
     const held: HeldBack['first'] = [];
     for (const { partition, options } of catalog.existing()) {
-      const leader = peers.firstAlive(placement.oldReplicas(partition));
+      const leader = coordinatorAmong(peers, placement.oldReplicas(partition));
       if (options.retention === undefined || leader !== peers.self) continue;
       const isDone = await this.#trim(partition).catch((thrown: unknown) => {
         log.warn('retention could not trim', { partition, error: toMendlogError(thrown).message });

@@ -6,12 +6,14 @@
  * Once a majority is fenced, one of them has each record up to the fence that a quorum has acknowledged or ever will.
  * Any replica can lower the counter, and none can raise it.
  */
+
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { type RetentionRule, rulesText } from '@mendlog/core/logs';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Catalog } from '../../cluster/catalog/catalog.js';
 import type { PartitionChanges } from '../../cluster/catalog/partition-changes.js';
 import type { Log } from '../../common/log.js';
+import { coordinatorAmong } from '../../peers/choose-coordinator.js';
 import type { Clocks } from '../../peers/clocks.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
@@ -157,7 +159,7 @@ export class RuleEnforcer {
 
   #leads(partition: string): boolean {
     const { peers, placement } = this.#options;
-    return peers.firstAlive(placement.oldReplicas(partition)) === peers.self;
+    return coordinatorAmong(peers, placement.oldReplicas(partition)) === peers.self;
   }
 
   #warn(fields: Record<string, string>): (thrown: unknown) => undefined {

@@ -3,7 +3,7 @@ import { type ClusterLayout, membersOf, replacementOf } from '@mendlog/core/clus
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import type { MembershipView } from '../../peers/membership-view.js';
-import type { Heartbeat } from '../../protocol/heartbeat.js';
+import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
 
 /** Long enough to reconnect to all nodes, and for one that is merely behind to catch up. */
 const PATIENCE_MS = 3000;
@@ -16,7 +16,7 @@ export function followReplacement(
 ): (heartbeat: Heartbeat) => void {
   const reports = new Map<string, ClusterLayout & { readonly epoch: number }>();
   let sinceMs = 0;
-  /** Those of the cluster whose epoch the gateway has. */
+  /** The founders of the cluster from which the gateway took its current epoch. */
   let founders: readonly string[] | undefined;
   view.onChange(() => reports.clear());
   return ({ node, layout, membership, cluster }) => {

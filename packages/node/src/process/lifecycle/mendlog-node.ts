@@ -2,7 +2,7 @@
 import type { Duplex } from 'node:stream';
 import type { BackupManifest, BackupOptions } from '@mendlog/storage/backup';
 import type { NodeHandler } from '../../api/http/mounted-handler.js';
-import type { Service } from '../../api/service.js';
+import type { Service } from '../../api/in-process-api.js';
 
 export interface MendlogNode extends AsyncDisposable {
   /** The ID of this node, which is unique in its cluster. */

@@ -2,7 +2,7 @@
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { NodeCalls } from '../../api/calls/all-calls.js';
-import type { Heartbeat } from '../../protocol/heartbeat.js';
+import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
 
 /** `accepted` without a heartbeat is a gateway. */
 export interface Probed {

@@ -6,7 +6,7 @@ import type { BackupOptions } from '@mendlog/storage/backup';
 import { ThreadCalls } from '@mendlog/transport/threads';
 import { type CallerSocket, LOCAL_SOCKET } from '../../api/http/local-connections.js';
 import { mountedHandler } from '../../api/http/mounted-handler.js';
-import type { Service } from '../../api/service.js';
+import type { Service } from '../../api/in-process-api.js';
 import { logOf } from '../../common/log.js';
 import type { NodeOptions } from '../config/node-options.js';
 import type { MendlogNode } from '../lifecycle/mendlog-node.js';

@@ -1,6 +1,6 @@
 import { ClusterIdentityShape } from '@mendlog/storage/formats';
 import { z } from 'zod';
-import type { Heartbeat } from '../heartbeat.js';
+import type { Heartbeat } from '../heartbeat-messages.js';
 import { EpochRequest } from '../membership-messages.js';
 import type { HeldChanges, NodeHistory, NodeTotals } from '../node-status.js';
 import { query } from '../peer-call.js';

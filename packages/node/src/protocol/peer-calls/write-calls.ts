@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Acknowledgement } from '../heartbeat.js';
+import type { Acknowledgement } from '../heartbeat-messages.js';
 import type { PackedOutcomes } from '../packed-outcomes.js';
 import { mutation, query } from '../peer-call.js';
 import { BatchWriteInput, Bytes } from '../schemas.js';

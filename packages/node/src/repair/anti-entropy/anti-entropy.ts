@@ -7,6 +7,7 @@
 
 import { MendlogError } from '@mendlog/core';
 import type { Job, JobReason, JobStatus } from '@mendlog/core/repair';
+import { coordinatorAmong } from '../../peers/choose-coordinator.js';
 import { Comparisons, type ComparisonsOptions } from './comparisons.js';
 import type { JobOptions } from './job-options.js';
 import { JobQueue, type JobQueueOptions } from './job-queue.js';
@@ -112,7 +113,7 @@ export class AntiEntropy {
   /** Queues a job at the node that leads the partition, and returns the job's id. */
   async queueAtLeader(partition: string, reason: JobReason, options: JobOptions = {}): Promise<string> {
     const { peers, placement } = this.#options;
-    const leader = peers.firstAlive(placement.replicaSet(partition));
+    const leader = coordinatorAmong(peers, placement.replicaSet(partition));
     if (leader === undefined || leader === peers.self) return await this.queue(partition, reason, options);
     // The leader queues it without checking leadership, so nodes that disagree cannot bounce a job.
     const { repair } = peers.connectionTo(leader).call.peer;
@@ -196,7 +197,7 @@ export class AntiEntropy {
   /** The first live replica runs a partition's jobs. */
   #leads(partition: string): boolean {
     const { peers, placement } = this.#options;
-    return peers.firstAlive(placement.replicaSet(partition)) === peers.self;
+    return coordinatorAmong(peers, placement.replicaSet(partition)) === peers.self;
   }
 
   #ownPartitions(): string[] {

@@ -20,7 +20,7 @@ import {
   verdictsOf,
   watermarksOf,
 } from '../../protocol/fingerprint-check.js';
-import type { Heartbeat } from '../../protocol/heartbeat.js';
+import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
 import type { ChangedPartitions } from './changed-partitions.js';
 
 export interface DivergenceDetectorOptions {

@@ -16,8 +16,8 @@ import {
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
+import { type JobBatch, JobBatcher } from './job-batcher.js';
 import type { JobOptions } from './job-options.js';
-import { type JobBatch, RepairScheduler } from './repair-scheduler.js';
 
 export interface JobQueueOptions {
   readonly runtime: Runtime;
@@ -37,7 +37,7 @@ export class JobQueue {
   readonly #runtime: Runtime;
   readonly #options: JobQueueOptions;
   readonly #jobs = new JobList();
-  readonly #scheduler: RepairScheduler;
+  readonly #scheduler: JobBatcher;
   readonly #onQueued: () => void;
 
   /** `onQueued` is called once a new or extended job is persisted. */
@@ -45,7 +45,7 @@ export class JobQueue {
     this.#options = options;
     this.#runtime = options.runtime;
     this.#onQueued = onQueued;
-    this.#scheduler = new RepairScheduler(
+    this.#scheduler = new JobBatcher(
       this.#jobs,
       (nodeId) => options.peers.isAlive(nodeId),
       (job) => this.leftOf(job),

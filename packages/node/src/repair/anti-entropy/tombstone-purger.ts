@@ -14,6 +14,7 @@ import {
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import { PeriodicTask } from '../../common/periodic-task.js';
+import { coordinatorAmong } from '../../peers/choose-coordinator.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
 import type { PurgeAdoption } from './purge-adoption.js';
@@ -81,7 +82,7 @@ export class TombstonePurger {
       const settledHead = this.#heads.settled(partition, head, this.#options.runtime.now());
       // A purge needs every replica: nothing is purged while one is down.
       const areAllUp = replicas.every((nodeId) => peers.isAlive(nodeId));
-      if (settledHead !== undefined && areAllUp && peers.firstAlive(replicas) === peers.self)
+      if (settledHead !== undefined && areAllUp && coordinatorAmong(peers, replicas) === peers.self)
         due.push({ partition, settledHead });
     }
     this.#heads.keep(placedHere);

@@ -17,7 +17,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import { newestRecordMs } from '../../peers/newest-record.js';
 import type { Peers } from '../../peers/peers.js';
-import type { HeartbeatRequest } from '../../protocol/heartbeat.js';
+import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.js';
 
 export interface ClusterGuardOptions {
   readonly runtime: Runtime;

@@ -1,7 +1,12 @@
 /** Heartbeat checks that a store belongs to this cluster and was not rolled back. */
 
 import type { Lineage } from '@mendlog/core';
-import type { Heartbeat, HeartbeatRequest, HistoryFields, RunPosition } from '../../protocol/heartbeat.js';
+import type {
+  Heartbeat,
+  HeartbeatRequest,
+  HistoryFields,
+  RunPosition,
+} from '../../protocol/heartbeat-messages.js';
 import { ClusterGuard, type ClusterGuardOptions } from './cluster-guard.js';
 import { RollbackDetector } from './rollback-detector.js';
 

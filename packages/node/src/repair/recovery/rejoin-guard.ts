@@ -10,7 +10,7 @@ import { majorityOf } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { MembershipView } from '../../peers/membership-view.js';
 import { newestRecordMs } from '../../peers/newest-record.js';
-import type { HeartbeatRequest } from '../../protocol/heartbeat.js';
+import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.js';
 
 interface RejoinGuardOptions {
   readonly runtime: Runtime;

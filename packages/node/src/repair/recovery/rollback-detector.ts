@@ -10,7 +10,7 @@ import type { StorePosition } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import { PeriodicTask } from '../../common/periodic-task.js';
-import type { HistoryFields, RunPosition } from '../../protocol/heartbeat.js';
+import type { HistoryFields, RunPosition } from '../../protocol/heartbeat-messages.js';
 
 export interface RollbackDetectorOptions {
   readonly runtime: Runtime;

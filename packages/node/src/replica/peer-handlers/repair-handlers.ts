@@ -15,8 +15,8 @@ import { packSnapshots, storeSnapshots, unpackSnapshots } from '../../protocol/p
 import type { repairCalls } from '../../protocol/peer-calls/repair-calls.js';
 import { purgeDigest } from '../../repair/anti-entropy/purge-digest.js';
 import { treeView } from '../../repair/merkle-view/compare.js';
+import { RootPages } from '../partition-summary-pages.js';
 import type { Replica } from '../replica-lifecycle.js';
-import { RootPages } from '../root-pages.js';
 
 export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
   const { runtime, self: nodeId, store, kernel, catalog, recovery, antiEntropy } = replica;

@@ -5,7 +5,7 @@ import type { Membership } from '@mendlog/core/cluster';
 import { epochResponseTo } from '../../peers/epoch-gossip.js';
 import { OWN_FEATURES } from '../../protocol/features.js';
 import type { Handlers } from '../../protocol/handler-types.js';
-import type { HeartbeatRequest } from '../../protocol/heartbeat.js';
+import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.js';
 import type { NodeHistory, NodeTotals } from '../../protocol/node-status.js';
 import type { statusCalls } from '../../protocol/peer-calls/status-calls.js';
 import { partitionUpdates } from '../partition-updates.js';

@@ -2,7 +2,7 @@
 
 import { type ApplyResult, decodePacked } from '@mendlog/core';
 import type { Handlers } from '../../protocol/handler-types.js';
-import type { Acknowledgement } from '../../protocol/heartbeat.js';
+import type { Acknowledgement } from '../../protocol/heartbeat-messages.js';
 import { packOutcomes } from '../../protocol/packed-outcomes.js';
 import type { writeCalls } from '../../protocol/peer-calls/write-calls.js';
 import type { Replica } from '../replica-lifecycle.js';

@@ -6,9 +6,9 @@ import type { NodeCalls } from '@mendlog/node';
 import { Connection } from '@mendlog/transport/connection';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { whileServed } from '../../../src/api/calls/authorization/while-served.js';
+import { whileServed } from '../../../src/api/calls/authorization/end-with-token.js';
 import { AppendKeyBinding } from '../../../src/cluster/tokens/append-key-binding.js';
-import type { Heartbeat } from '../../../src/protocol/heartbeat.js';
+import type { Heartbeat } from '../../../src/protocol/heartbeat-messages.js';
 import { contentsOf, TestCluster } from '../../support/test-cluster.js';
 import { CLOSED, gatewayOf, ownerOf } from '../../support/token-requests.js';
 

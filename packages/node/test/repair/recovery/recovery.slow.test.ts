@@ -183,7 +183,9 @@ test.concurrent('recovery: a wiped acceptor recovers its promises and accepted p
     await cluster.ask('n2', ({ peer }) => peer.mergeCatalog.mutate({ entries: [], accept: late })),
   ).toMatchObject({ acceptance: 'outdated' });
   await cluster.withClient(async (client) => {
-    await expect(client.createPartition('p', { consistency: 'ALL' })).rejects.toMatchObject({ code: 'X' });
+    await expect(client.createPartition('p', { consistency: 'ALL' })).rejects.toMatchObject({
+      code: 'UNAVAILABLE',
+    });
     await eventually(
       { for: 'the first change' },
       () => client.partition('p').details(),

@@ -11,8 +11,8 @@ import { authorizedPartitions } from './authorized-partitions.js';
 import { authorizedRecords, type RecordParts } from './authorized-records.js';
 import { authorizedRetention } from './authorized-retention.js';
 import { authorizedSearch } from './authorized-search.js';
+import { whileServed } from './end-with-token.js';
 import { scopedHandler } from './scoped-handler.js';
-import { whileServed } from './while-served.js';
 
 export function authorizedHandlers<All extends GatewayHandlers>(
   identity: Identity,

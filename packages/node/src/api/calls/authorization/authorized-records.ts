@@ -13,8 +13,8 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import type { AppendKeyBinding } from '../../../cluster/tokens/append-key-binding.js';
 import { expectPartition, forbidden, type Identity } from '../../../protocol/identity.js';
 import type { RecordService } from '../../../protocol/record-service.js';
+import { whileServed } from './end-with-token.js';
 import { fullName } from './tenant-names.js';
-import { whileServed } from './while-served.js';
 
 const WRITES = { append: 1, put: 2, delete: 4 } as const;
 const ALL_WRITES = 7;

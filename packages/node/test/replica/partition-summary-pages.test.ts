@@ -3,7 +3,7 @@ import { MemoryStore } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { frame, groupOf } from '../../../storage/test/support/records.js';
 import { kernel, tagKeyOf } from '../../../storage/test/support/test-store.js';
-import { RootPages } from '../../src/replica/root-pages.js';
+import { RootPages } from '../../src/replica/partition-summary-pages.js';
 
 test('root pages: list partitions by name after a cursor, with their current root digests', () => {
   const store = new MemoryStore({ storeId: 'here', kernel, tagKeyOf });

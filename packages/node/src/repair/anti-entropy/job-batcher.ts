@@ -9,7 +9,7 @@ export interface JobBatch {
   readonly isAlone: boolean;
 }
 
-export class RepairScheduler {
+export class JobBatcher {
   readonly #jobs: JobList;
   readonly #isAlive: (nodeId: string) => boolean;
   readonly #leftOf: (job: Job) => readonly string[];

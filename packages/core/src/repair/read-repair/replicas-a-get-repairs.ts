@@ -1,0 +1,18 @@
+/** Decides which replicas a key read repairs: those that responded, and lack the winning record. */
+import { compareHoldings, type KeyHolding } from '../../protocol/key-claims.js';
+import type { KeyResponses } from '../../quorum/key-reads/key-read-ports.js';
+
+/** `i` is the key's index in the responses. */
+export function replicasToRepair(
+  responses: ReadonlyMap<string, KeyResponses>,
+  i: number,
+  winner: KeyHolding,
+): string[] {
+  const lacking: string[] = [];
+  for (const [node, { states }] of responses) {
+    const state = states[i];
+    if (state === undefined || typeof state === 'string' || compareHoldings(state, winner) !== 0)
+      lacking.push(node);
+  }
+  return lacking;
+}

@@ -1,0 +1,25 @@
+/** Chooses the replica that coordinates a partition's calls, and leads its repairs, purges and retention. */
+import { MendlogError } from '@mendlog/core';
+import type { Peers } from './peers.js';
+import type { Placement } from './placement.js';
+
+/** The first live replica in order of preference, which may be this node. A client ranks replicas in the same order. */
+export function coordinatorAmong(
+  peers: Pick<Peers, 'isAlive'>,
+  replicas: readonly string[],
+): string | undefined {
+  return replicas.find((nodeId) => peers.isAlive(nodeId));
+}
+
+/** Throws UNAVAILABLE if no replica is alive. */
+export function coordinatorOf(
+  { peers, placement }: { readonly peers: Peers; readonly placement: Placement },
+  partition: string,
+): string {
+  const replicas = placement.replicaSet(partition);
+  const coordinator = coordinatorAmong(peers, replicas);
+  if (coordinator !== undefined) return coordinator;
+  throw new MendlogError('UNAVAILABLE', `no replica of ${partition} can be reached: nothing was written`, {
+    details: { missing: replicas },
+  });
+}

@@ -156,7 +156,13 @@ export {
   packRuns,
 } from './protocol/packed.js';
 export { packRecordItems, type RecordItem, unpackRecordItems } from './protocol/record-items.js';
-export { AppendKeys, newAppendDraft, newAppendDrafts, newAppendKey } from './record/append-keys.js';
+export {
+  AppendKeys,
+  draftsOfAttempt,
+  newAppendDraft,
+  newAppendDrafts,
+  newAppendKey,
+} from './record/append-keys.js';
 export { checkCounterJump } from './record/counter-jump.js';
 export { expectSameRecord, ImportConflicts } from './record/import-conflict.js';
 export { type KeyPage, type KeyRange, keyRangeOf, mergeKeyPages } from './record/key-pages.js';

@@ -37,6 +37,14 @@ export {
 } from './range-reads/serve-range-request.js';
 export { doubtfulKeys, withoutSuperseded } from './range-reads/superseded.js';
 export { jointSet, type ReplicaSet } from './replica-set.js';
+export {
+  type AppendBudget,
+  type AppendSend,
+  decideRetry,
+  FIRST_SEND,
+  isOutcomeUnknown,
+  requestedDelayMs,
+} from './writes/append-retry.js';
 export { type HeadsRequest, NO_VOTE } from './writes/counter-round.js';
 export type { WritePorts } from './writes/write-ports.js';
 export type { WriteRequest } from './writes/write-queue.js';

@@ -95,3 +95,9 @@ export function newAppendDrafts(
   const [keys, nowMs] = [generatorOf(runtime), runtime.wallMs()];
   return values.map((value) => keys.draft(nowMs, partition, value));
 }
+
+/** The drafts of a first attempt, with the same keys and another attempt number. */
+export function draftsOfAttempt(first: readonly Draft[], attempt: number): readonly Draft[] {
+  if (attempt === 0) return first;
+  return first.map((draft) => draftOf({ value: draft.value, append: { id: appendKeyOf(draft), attempt } }));
+}

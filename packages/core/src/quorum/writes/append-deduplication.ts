@@ -170,8 +170,13 @@ export class AppendDeduplication {
     if (found === 'rewrite') return undefined;
     if (found === 'unclear')
       return refusedWrite(unknownOutcome('it may have been trimmed, and too few replicas remember it'));
-    if (found instanceof MendlogError)
-      return refusedWrite(unknownOutcome(`${found.code}: ${found.message}`, { lookupError: found.code }));
+    if (found instanceof MendlogError) {
+      const replicas = this.#replicaSet(partition);
+      const needsMajority =
+        acknowledgementsNeeded(request.levelOf(partition), replicas) >= majorityOf(replicas);
+      const details = { lookupError: found.code, needsMajority };
+      return refusedWrite(unknownOutcome(`${found.code}: ${found.message}`, details));
+    }
     const { counter, origin } = found.version;
     const [acks, level] = [this.#needed(request, partition), request.levelOf(partition)];
     return { ok: true, firstCounter: counter, origin, acks, level };

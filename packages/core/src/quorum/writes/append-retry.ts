@@ -1,0 +1,114 @@
+/**
+ * The retry rule for appends, which every writer follows: clients, nodes and shippers differ only in budget.
+ *
+ * All sends of an append carry the same append key and an attempt number. Replicas keep the highest attempt of
+ * a key, and the coordinator first looks up what earlier attempts left, unless the number is 0
+ * (append-deduplication.ts). The number therefore rises after every send that may have been stored.
+ *
+ *   the send failed with           stored?   sent again
+ *   an unknown outcome             perhaps   as the next attempt
+ *   a failed lookup                no        as the same attempt
+ *   a stale version                no        as the same attempt, which gets a higher version
+ *   a retryable refusal            no        if an earlier outcome is unknown, or the budget waits it out
+ *   any other refusal              no        if the budget waits it out
+ *
+ * An append that ends with an unknown outcome must never be sent again under a new key.
+ */
+import type { MendlogError } from '../../errors/mendlog-error.js';
+
+/** How long a writer keeps trying. */
+export interface AppendBudget {
+  readonly sendsMax: number;
+  /** Limits the sends that may have been stored. A writer that cannot reuse its keys allows 1. */
+  readonly attemptsMax?: number;
+  /** The writer's time is up, or it was cancelled. */
+  readonly isExpired?: boolean;
+  /** Whether to retry a refusal. It is asked only about those that the rule would not retry anyway. */
+  readonly waitsOut?: (refusal: MendlogError) => boolean;
+  /**
+   * A lookup needs a majority. Without one, an append at a lower level may be sent as attempt 0. Its key still
+   * leaves one copy, but that copy may not have the acknowledged version.
+   */
+  readonly maySkipLookup?: boolean;
+}
+
+/** The state of an append at one of its sends. */
+export interface AppendSend {
+  /** The number of sends so far, including this one. */
+  readonly sends: number;
+  /** The attempt number that this send carries. Above 0, the coordinator deduplicates it. */
+  readonly attempt: number;
+  /** The attempt number of a retry, unless it skips the lookup. */
+  readonly retryAttempt: number;
+  /** The latest error that left the outcome unknown. */
+  readonly unknown: MendlogError | undefined;
+}
+
+export interface RetryDecision {
+  readonly action: 'retry' | 'nothing written' | 'outcome unknown';
+  /** The error to report if the append ends here. A later refusal never hides an unknown outcome. */
+  readonly error: MendlogError;
+  readonly next: AppendSend;
+}
+
+export const FIRST_SEND: AppendSend = { sends: 1, attempt: 0, retryAttempt: 0, unknown: undefined };
+
+/** The attempt number is stored in one byte. Among equal attempts, replicas still keep only one. */
+const ATTEMPT_MAX = 255;
+/** Upper bound on the retry delay that a node can request. */
+const REQUESTED_DELAY_MS_MAX = 2000;
+
+/** Decides what follows a send that failed with `error`. */
+export function decideRetry(error: MendlogError, send: AppendSend, budget: AppendBudget): RetryDecision {
+  const next = nextSend(error, send, budget);
+  const { sendsMax, attemptsMax = Number.POSITIVE_INFINITY, isExpired = false } = budget;
+  const isWorthRetrying =
+    isOutcomeUnknown(error) ||
+    isStaleVersion(error) ||
+    (next.unknown !== undefined && error.retryable) ||
+    budget.waitsOut?.(error) === true;
+  const hasBudget = send.sends < sendsMax && next.retryAttempt < attemptsMax && !isExpired;
+  // @mutation refusal-hides-unknown-outcome
+  const reported = next.unknown ?? error;
+  if (isWorthRetrying && hasBudget) return { action: 'retry', error: reported, next };
+  return {
+    action: isOutcomeUnknown(reported) ? 'outcome unknown' : 'nothing written',
+    error: reported,
+    next,
+  };
+}
+
+/** Whether a write that failed with this error may still have been applied. */
+export function isOutcomeUnknown({ code }: MendlogError): boolean {
+  return code === 'WRITE_TIMEOUT' || code === 'CONNECTION_LOST' || code === 'INTERNAL';
+}
+
+/** The retry delay requested by a busy node, or 0 if there is none. */
+export function requestedDelayMs({ details: { retryAfterMs } }: MendlogError): number {
+  return typeof retryAfterMs === 'number' ? Math.min(retryAfterMs, REQUESTED_DELAY_MS_MAX) : 0;
+}
+
+function nextSend(
+  error: MendlogError,
+  send: AppendSend,
+  { maySkipLookup = false }: AppendBudget,
+): AppendSend {
+  const { lookupError, needsMajority } = error.details;
+  let { retryAttempt } = send;
+  // Attempt 1 completes the record that it finds, which is right only if a single send can have been stored.
+  const lowest = send.unknown === undefined ? 1 : 2;
+  // @mutation attempt-not-counted
+  if (isOutcomeUnknown(error) && lookupError === undefined)
+    retryAttempt = Math.min(Math.max(retryAttempt, send.attempt + 1, lowest), ATTEMPT_MAX);
+  const skipsLookup = maySkipLookup && lookupError === 'UNAVAILABLE' && needsMajority !== true;
+  return {
+    sends: send.sends + 1,
+    attempt: skipsLookup ? 0 : retryAttempt,
+    retryAttempt,
+    unknown: isOutcomeUnknown(error) ? error : send.unknown,
+  };
+}
+
+function isStaleVersion({ code }: MendlogError): boolean {
+  return code === 'TRIMMED' || code === 'FENCED';
+}

@@ -39,8 +39,7 @@ function checkAccount({ status, signal, stdout, stderr }: Ending, lines: number)
   expect(missingBeforeRepair).toBeGreaterThan(0);
   // A write in flight at the kill may have been flushed and still have a hint. One that the killed node
   // coordinated may have been flushed only by the other two, leaving no hint, acknowledged or not.
-  const withoutHintMax = writtenTwiceMax(stdout) + OUTSTANDING;
-  expect(missingBeforeRepair).toBeLessThanOrEqual(hintsDropped + withoutHintMax);
+  expect(missingBeforeRepair).toBeLessThanOrEqual(hintsDropped + OUTSTANDING);
   expect(repairedByAntiEntropy).toBeGreaterThanOrEqual(missingBeforeRepair);
 
   expect(Object.keys(account.roots)).toEqual(['node1', 'node2', 'node3']);
@@ -48,11 +47,6 @@ function checkAccount({ status, signal, stdout, stderr }: Ending, lines: number)
   expect(account.roots.node1).toMatch(ROOT);
   expect(new Set(Object.values(account.roots)).size).toBe(1);
   expect(account.seconds).toBeGreaterThan(0);
-}
-
-/** Returns how many lines the demo reports as retried after an unknown outcome. */
-function writtenTwiceMax(stdout: string): number {
-  return Number(/^ *([0-9]+) lines? retried after an unknown outcome/m.exec(stdout)?.[1] ?? 0);
 }
 
 describe('demo', () => {
@@ -116,7 +110,7 @@ describe('demo', () => {
         expect({ path, missing, strange }).toEqual({ path, missing: [], strange: [] });
         for (const left of open.values()) surplus -= left;
       }
-      expect(surplus).toBeLessThanOrEqual(writtenTwiceMax(ending.stdout));
+      expect(surplus).toBeLessThanOrEqual(0);
     },
     TIMEOUT_MS,
   );

@@ -42,7 +42,7 @@ import {
   type SearchHit,
   type SearchOptions,
 } from './reads/search.js';
-import { appendRetrier } from './writes/append-retry.js';
+import { type AppendRetries, appendRetrier, DEFAULT_RETRIES } from './writes/append-retry.js';
 import { OrderedAppends } from './writes/ordered-appends.js';
 import { PendingWrites } from './writes/pending-writes.js';
 import { SeenCounters } from './writes/seen-counters.js';
@@ -150,7 +150,16 @@ export function createClient(options: ClientOptions): Client {
   return createClientOn(systemNetwork, options);
 }
 
-export function createClientOn(network: NetworkPorts, options: ClientOptions): Client {
+/** A client whose appends keep their keys for longer than those of `createClient()`. */
+export function createClientWithRetries(options: ClientOptions, retries: AppendRetries): Client {
+  return createClientOn(systemNetwork, options, retries);
+}
+
+export function createClientOn(
+  network: NetworkPorts,
+  options: ClientOptions,
+  retries: AppendRetries = DEFAULT_RETRIES,
+): Client {
   checkNames('createClient', options, CLIENT_OPTION_NAMES);
   if (!((options.timeoutMs ?? 1) > 0))
     throw new MendlogError('BAD_CONFIG', `timeoutMs is ${options.timeoutMs}: expected a number above 0`);
@@ -166,10 +175,16 @@ export function createClientOn(network: NetworkPorts, options: ClientOptions): C
   const batcher = new WriteBatcher(pool, seen, timeoutMs);
   const gets = new KeyReadBatcher(pool, timeoutMs);
   const reads = new IdReadBatcher(pool);
-  const ordered = new OrderedAppends(network.runtime, batcher, () => pool.ready());
+  const ordered = new OrderedAppends(network.runtime, batcher, { ready: () => pool.ready(), retries });
   const changes = new PartitionAdmin(pool);
   const pending = new PendingWrites(network.runtime, batcher);
-  const retrier = appendRetrier({ runtime: network.runtime, batcher, budget: newRetryBudget(), pending });
+  const retrier = appendRetrier({
+    runtime: network.runtime,
+    batcher,
+    budget: newRetryBudget(),
+    pending,
+    retries,
+  });
   const shared = { consistency, pool, batcher, ordered, pending, gets, reads, seen, retrier, changes };
 
   function partition(name: string): Partition<unknown>;

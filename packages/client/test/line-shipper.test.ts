@@ -1,5 +1,6 @@
 // The buffer of the pino transport, against a cluster that rejects appends.
 import { type ErrorCode, LIMITS, MendlogError } from '@mendlog/core';
+import { decideRetry, FIRST_SEND } from '@mendlog/core/quorum';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import type { WriteSettled } from '../src/partition.js';
@@ -63,11 +64,22 @@ test('pino buffer: an overlong line, or one whose outcome stays unknown, does no
   const { shipper, seen } = shipperOf((line) => (line === 'lost' ? 'WRITE_TIMEOUT' : undefined));
   for (const line of ['a', 'x'.repeat(LIMITS.valueBytesMax + 1), 'lost', 'b']) shipper.add(line);
   await shipper.close();
-  expect(seen).toMatchObject({ stored: ['a', 'b'], requests: 3 });
+  expect(seen).toMatchObject({ stored: ['a', 'b'], requests: 1 });
   expect(seen.warnings).toContain(
-    'cannot append to logs: WRITE_TIMEOUT; retrying, which may store duplicates',
+    'dropping lines: their outcome is still unknown (WRITE_TIMEOUT), so they may be stored',
   );
   expect(seen.warnings.at(-1)).toBe('lines dropped so far: 2');
+});
+
+test('pino buffer: the client retries through an outage, which is reported, until the transport closes', async () => {
+  const { shipper, seen } = shipperOf(() => undefined);
+  const error = new MendlogError('UNREACHABLE', 'no node');
+  const { next } = decideRetry(new MendlogError('WRITE_TIMEOUT', ''), FIRST_SEND, { sendsMax: 2 });
+  const action = () => decideRetry(error, { ...next, sends: 1e6 }, shipper.budgetAfter(error)).action;
+  expect(action()).toBe('retry');
+  await shipper.close();
+  expect(action()).toBe('outcome unknown');
+  expect(seen.warnings).toEqual(['cannot append to logs: no node; retrying']);
 });
 
 test('pino buffer: backpressure ends when a slow cluster has not caught up for ten seconds', async () => {

@@ -73,7 +73,7 @@ class TestLog implements Pick<WriteBatcher, 'write'> {
 
 test('ordered appends: calls made while a batch is in flight form the next batch', async () => {
   const log = new TestLog(() => 'acknowledged');
-  const appends = new OrderedAppends(systemRuntime, log, ready);
+  const appends = new OrderedAppends(systemRuntime, log, { ready });
   const append = (i: number) => appends.append('p', Buffer.from(String(i)), HOW);
   const first = append(0);
   await new Promise((resolve) => setImmediate(resolve));
@@ -89,7 +89,7 @@ test.each(Array.from({ length: 8 }, (_, i) => SEED + i))(
     const seeded = new Seeded(seed);
     const fates: readonly Fate[] = ['refused', 'overtaken', 'stored, answer lost', 'lost'];
     const log = new TestLog(() => (seeded.percent(95) ? 'acknowledged' : seeded.of(fates)));
-    const appends = new OrderedAppends(systemRuntime, log, ready);
+    const appends = new OrderedAppends(systemRuntime, log, { ready });
     const outcomes: Promise<PromiseSettledResult<WriteResult>[]>[] = [];
     for (let burst = 0; burst < 8; burst++) {
       const values = Array.from({ length: seeded.between(1, 10) }, (_, i) => `${burst}-${i}`);
@@ -109,7 +109,7 @@ test.each(Array.from({ length: 8 }, (_, i) => SEED + i))(
 test('ordered appends: an append whose outcome stays unknown does not block later ones forever (attempts=4)', async () => {
   let calls = 0;
   const log = new TestLog(() => (++calls <= 4 ? 'lost' : 'acknowledged'));
-  const appends = new OrderedAppends(systemRuntime, log, ready);
+  const appends = new OrderedAppends(systemRuntime, log, { ready });
   const lost = appends.append('p', Buffer.from('lost'), HOW);
   await new Promise((resolve) => setImmediate(resolve));
   const next = appends.append('p', Buffer.from('next'), HOW);
@@ -120,7 +120,7 @@ test('ordered appends: an append whose outcome stays unknown does not block late
 test('ordered appends: an append overtaken by a trim is retried with those after it, in order', async () => {
   let calls = 0;
   const log = new TestLog(() => (++calls === 2 ? 'overtaken' : 'acknowledged'));
-  const appends = new OrderedAppends(systemRuntime, log, ready);
+  const appends = new OrderedAppends(systemRuntime, log, { ready });
   const results = await Promise.all(
     ['a', 'b', 'c'].map((value) => appends.append('p', Buffer.from(value), HOW)),
   );
@@ -129,15 +129,17 @@ test('ordered appends: an append overtaken by a trim is retried with those after
 });
 
 test('ordered appends: an append that was rejected and never stored keeps its error', async () => {
-  const appends = new OrderedAppends(systemRuntime, new TestLog(() => 'refused'), ready);
+  const appends = new OrderedAppends(systemRuntime, new TestLog(() => 'refused'), { ready });
   await expect(appends.append('p', Buffer.from('x'), HOW)).rejects.toMatchObject({ code: 'UNAVAILABLE' });
 });
 
 test('ordered appends: if no node is known an append rejects, and later ones are still tried', async () => {
   const states = [new MendlogError('UNREACHABLE', 'no node'), undefined];
-  const appends = new OrderedAppends(systemRuntime, new TestLog(() => 'acknowledged'), async () => {
-    const error = states.shift();
-    if (error !== undefined) throw error;
+  const appends = new OrderedAppends(systemRuntime, new TestLog(() => 'acknowledged'), {
+    async ready() {
+      const error = states.shift();
+      if (error !== undefined) throw error;
+    },
   });
   await expect(appends.append('p', Buffer.from('x'), HOW)).rejects.toMatchObject({ code: 'UNREACHABLE' });
   expect(await appends.append('p', Buffer.from('y'), HOW)).toMatchObject({ id: 1 });
@@ -145,7 +147,7 @@ test('ordered appends: if no node is known an append rejects, and later ones are
 
 test('ordered appends: queued bytes are bounded, and earlier calls are unaffected', async () => {
   const log = new TestLog(() => 'acknowledged');
-  const appends = new OrderedAppends(systemRuntime, log, ready);
+  const appends = new OrderedAppends(systemRuntime, log, { ready });
   const value = Buffer.alloc(LIMITS.valueBytesMax - 100);
   const fits = Math.floor(LIMITS.writeQueueBytesMax / LIMITS.valueBytesMax);
   const waiting = Array.from({ length: fits }, () => appends.append('p', value, HOW));
@@ -160,7 +162,7 @@ test('ordered appends: a batch that two nodes have reordered is sent again from 
     const id = ids.shift() ?? 0;
     return { version: `${id}-0000000000001`, id, acks: 2 };
   };
-  const appends = new OrderedAppends(systemRuntime, { write }, ready);
+  const appends = new OrderedAppends(systemRuntime, { write }, { ready });
   const results = await Promise.all(
     ['a', 'b', 'c'].map((value) => appends.append('p', Buffer.from(value), HOW)),
   );
@@ -173,7 +175,7 @@ test('ordered appends: a retry that returns a trimmed, misplaced record is not a
     const id = writes++ === 0 ? 2 : 1;
     return { version: `${id}-0000000000001`, id, acks: 2 };
   };
-  const appends = new OrderedAppends(systemRuntime, { write }, ready);
+  const appends = new OrderedAppends(systemRuntime, { write }, { ready });
   const results = await Promise.allSettled(
     ['a', 'b'].map((value) => appends.append('p', Buffer.from(value), HOW)),
   );

@@ -1,5 +1,6 @@
 /** Exit statuses of the cluster commands. They are stable, and listed in docs/cli.md. */
 import type { MendlogError } from '@mendlog/core';
+import { isOutcomeUnknown } from '@mendlog/core/quorum';
 
 const FAILED = 1;
 const NOT_FOUND = 2;
@@ -13,9 +14,4 @@ export function exitStatusOf(error: MendlogError): number {
   if (isOutcomeUnknown(error)) return OUTCOME_UNKNOWN;
   if (!error.retryable) return FAILED;
   return error.details.isPartlyWritten === true ? PARTLY_WRITTEN : TRY_AGAIN;
-}
-
-/** Whether a write that failed with this error may still have been applied. */
-export function isOutcomeUnknown({ code }: MendlogError): boolean {
-  return code === 'WRITE_TIMEOUT' || code === 'CONNECTION_LOST' || code === 'INTERNAL';
 }

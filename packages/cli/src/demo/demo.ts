@@ -3,11 +3,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { createClient } from '@mendlog/client';
 import { makeDataDir } from '@mendlog/node/config';
 import { unlessAborted, untilStopped } from '../common/signals.js';
 import type { ClusterProcesses } from '../local-cluster/cluster-processes.js';
 import { type LocalClusterOptions, localCluster } from '../local-cluster/local-cluster-settings.js';
+import { createPatientClient } from '../local-cluster/write-tracker.js';
 import { MessagePrinter } from '../terminal/message-printer.js';
 import { findInputs, readInputs } from './input.js';
 import { runScenario, type StoryResult } from './scenario.js';
@@ -32,7 +32,7 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
   try {
     await unlessAborted(signal, cluster.start());
     printer.say(`Open ${cluster.gatewayUrl} to watch it.`);
-    const client = createClient({ nodes: Object.values(cluster.nodeUrls) });
+    const client = createPatientClient(Object.values(cluster.nodeUrls));
     let result: StoryResult;
     try {
       // A signal during the scenario closes the client, which aborts its pending requests.

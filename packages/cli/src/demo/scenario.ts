@@ -78,11 +78,6 @@ export async function runScenario({ cluster, client, files, printer, signal }: S
     throw new MendlogError('INTERNAL', `the search for ${query} gave a different answer without ${VICTIM}`);
   printer.say(`   search for "${query}" without ${VICTIM}: the same ${counted(after.total, 'record')}`);
   printer.say(`   ${await write(SHARE_BEFORE_KILL, 1)}`);
-  const { unknownOutcomes } = written;
-  if (unknownOutcomes > 0)
-    printer.say(
-      `   ${counted(unknownOutcomes, 'line')} retried after an unknown outcome; duplicates are possible`,
-    );
 
   const pending = await api.waitForStableHints();
   const dropped = await api.dropHints(VICTIM, SHARE_OF_HINTS_DROPPED);

@@ -2,10 +2,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createClient } from '@mendlog/client';
 import { unlessAborted } from '../common/signals.js';
 import { ClusterProcesses, findFreeBasePort } from '../local-cluster/cluster-processes.js';
 import { GatewayApi } from '../local-cluster/gateway-api.js';
+import { createPatientClient } from '../local-cluster/write-tracker.js';
 import { MessagePrinter } from '../terminal/message-printer.js';
 import { playScenario } from './scenario.js';
 import { StepFailed, Steps } from './steps.js';
@@ -25,7 +25,7 @@ export async function runIntegrationTest(signal: AbortSignal): Promise<number> {
     cwd: dataDir,
     env: withoutSettings(process.env),
   });
-  const client = createClient({ nodes: Object.values(cluster.nodeUrls) });
+  const client = createPatientClient(Object.values(cluster.nodeUrls));
   const api = new GatewayApi(cluster.gatewayUrl, signal);
   try {
     await unlessAborted(signal, playScenario({ cluster, dataDir, api, client, steps }));

@@ -159,9 +159,8 @@ async function compareReplicas(dataDir: string, written: WriteTracker): Promise<
       must(first.get(name) === digestOf(line), `${name} is not stored as it was acknowledged`);
     }
   }
-  const surplus = first.size - written.acknowledged;
   must(
-    surplus >= 0 && surplus <= written.unknownOutcomes,
+    first.size === written.acknowledged,
     `${first.size} are stored and ${written.acknowledged} were acknowledged`,
   );
   return `${replicas.map((records) => records.size).join(', ')} records, equal one by one`;

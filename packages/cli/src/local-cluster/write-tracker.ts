@@ -2,11 +2,21 @@
  * Tracks writes and verifies them: every acknowledged line must be stored byte for byte under its version,
  * and nothing may be stored that was never written.
  */
-import { bytesCodec, type Client, MendlogError } from '@mendlog/client';
+import { setTimeout as delay } from 'node:timers/promises';
+import { bytesCodec, type Client } from '@mendlog/client';
+import { createClientWithRetries } from '@mendlog/client/internal';
+import { toMendlogError } from '@mendlog/core';
+import { type AppendBudget, decideRetry, FIRST_SEND } from '@mendlog/core/quorum';
 
 const OUTSTANDING_MAX = 256;
-/** Maximum number of attempts per line. */
-const ATTEMPTS_MAX = 5;
+/** Each call of `append()` has a new key, so only a line of which nothing was written is appended again. */
+const BUDGET: AppendBudget = { sendsMax: 5, attemptsMax: 1, waitsOut: ({ retryable }) => retryable };
+
+/** A client that resolves unknown outcomes even on a slow machine, so that every line is acknowledged. */
+export function createPatientClient(nodes: readonly string[]): Client {
+  const backoff = { firstMs: 100, maxMs: 500 };
+  return createClientWithRetries({ nodes }, { backoff, budgetAfter: () => ({ sendsMax: 20 }) });
+}
 
 /** Lines to append to one partition. */
 export interface Lines {
@@ -18,15 +28,13 @@ export interface Comparison {
   readonly read: number;
   readonly missing: number;
   readonly altered: number;
-  /** Records that match neither an acknowledged write nor one with an unknown outcome. */
+  /** Records that match no acknowledged write. */
   readonly unexpected: number;
 }
 
 export class WriteTracker {
   /** Per partition, acknowledged lines by version. */
   readonly #acknowledged = new Map<string, Map<string, Uint8Array>>();
-  /** Per partition, lines of attempts with an unknown outcome. Each may be stored as a duplicate. */
-  readonly #unknown = new Map<string, Uint8Array[]>();
   readonly #client: Client;
   #acknowledgedCount = 0;
 
@@ -36,11 +44,6 @@ export class WriteTracker {
 
   get acknowledged(): number {
     return this.#acknowledgedCount;
-  }
-
-  /** Number of appends with an unknown outcome. Each was retried, so it may be duplicated. */
-  get unknownOutcomes(): number {
-    return [...this.#unknown.values()].reduce((sum, lines) => sum + lines.length, 0);
   }
 
   /** Concurrently appends each file's lines between the fractions `from` and `to`. */
@@ -84,18 +87,12 @@ export class WriteTracker {
     let unexpected = 0;
     for (const [partition, expected] of this.#acknowledged) {
       const open = new Map(expected);
-      const unknown = (this.#unknown.get(partition) ?? []).map((line) => Buffer.from(line));
       for await (const { version, value } of client.partition(partition, { codec: bytesCodec }).scan()) {
         onProgress(++read);
         const line = open.get(version);
-        if (line !== undefined) {
-          open.delete(version);
-          if (Buffer.compare(line, value) !== 0) altered++;
-          continue;
-        }
-        const accounted = unknown.findIndex((candidate) => candidate.equals(value));
-        if (accounted === -1) unexpected++;
-        else unknown.splice(accounted, 1);
+        if (line === undefined) unexpected++;
+        else if (Buffer.compare(line, value) !== 0) altered++;
+        open.delete(version);
       }
       missing += open.size;
     }
@@ -103,7 +100,7 @@ export class WriteTracker {
   }
 
   async #append(partition: string, line: Uint8Array): Promise<void> {
-    for (let attempt = 1; ; attempt++) {
+    for (let send = FIRST_SEND; ; ) {
       try {
         const { version } = await this.#client.partition(partition, { codec: bytesCodec }).append(line);
         let lines = this.#acknowledged.get(partition);
@@ -114,12 +111,11 @@ export class WriteTracker {
         lines.set(version, line);
         this.#acknowledgedCount++;
         return;
-      } catch (error) {
-        if (!(error instanceof MendlogError) || attempt >= ATTEMPTS_MAX) throw error;
-        const unknownOutcome = error.code === 'WRITE_TIMEOUT' || error.code === 'CONNECTION_LOST';
-        if (!unknownOutcome && !error.retryable) throw error;
-        if (unknownOutcome) this.#unknown.set(partition, [...(this.#unknown.get(partition) ?? []), line]);
-        await new Promise((resolve) => setTimeout(resolve, 100 * attempt));
+      } catch (thrown) {
+        const { action, next } = decideRetry(toMendlogError(thrown), send, BUDGET);
+        if (action !== 'retry') throw thrown;
+        await delay(100 * send.sends);
+        send = next;
       }
     }
   }

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { bytesCodec } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
-import { isOutcomeUnknown } from '../common/exit-status.js';
+import { isOutcomeUnknown } from '@mendlog/core/quorum';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { appendInput, type InputOptions } from './append-input.js';
 import { printWritten } from './put-delete.js';

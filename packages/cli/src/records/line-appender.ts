@@ -8,8 +8,13 @@
  */
 import type { AppendOptions, Partition } from '@mendlog/client';
 import { type MendlogError, toMendlogError } from '@mendlog/core';
-import type { WriteLevel } from '@mendlog/core/quorum';
-import { isOutcomeUnknown } from '../common/exit-status.js';
+import {
+  type AppendBudget,
+  decideRetry,
+  FIRST_SEND,
+  requestedDelayMs,
+  type WriteLevel,
+} from '@mendlog/core/quorum';
 import { storedValue, type ValueFormat } from './value-format.js';
 
 interface Line {
@@ -29,8 +34,12 @@ const IN_FLIGHT_MAX = 4096;
 const IN_FLIGHT_BYTES_MAX = 16 * 1024 * 1024;
 const RETRY_WINDOW_MS = 15_000;
 const PAUSE_MS = 100;
-/** Upper bound on the retry delay that a node can request. */
-const PAUSE_MS_MAX = 2000;
+/** Each call of `append()` has a new key, so a line that may have been stored is not sent again. */
+const BUDGET: AppendBudget = {
+  sendsMax: Number.POSITIVE_INFINITY,
+  attemptsMax: 1,
+  waitsOut: ({ retryable }) => retryable,
+};
 /** How long to wait for in-flight appends after a stop. */
 const DRAIN_MS = 2000;
 
@@ -158,8 +167,13 @@ export class LineAppender {
   async #retry(line: Line, value: Uint8Array, refusal: MendlogError): Promise<void> {
     const beganMs = performance.now();
     let error = refusal;
-    while (error.retryable && this.mayProceed && performance.now() - beganMs < RETRY_WINDOW_MS) {
-      const pauseMs = pauseAfter(error);
+    for (let send = FIRST_SEND; ; ) {
+      const isExpired = !this.mayProceed || performance.now() - beganMs >= RETRY_WINDOW_MS;
+      const { action, next } = decideRetry(error, send, { ...BUDGET, isExpired });
+      if (action === 'outcome unknown') this.#unknown++;
+      if (action !== 'retry') break;
+      send = next;
+      const pauseMs = Math.max(PAUSE_MS, requestedDelayMs(error));
       await new Promise((resolve) => setTimeout(resolve, pauseMs));
       try {
         await this.#partition.append(value, this.#how);
@@ -169,7 +183,6 @@ export class LineAppender {
         error = toMendlogError(thrown);
       }
     }
-    if (isOutcomeUnknown(error)) this.#unknown++;
     this.#fail(line, error);
     this.#release(value);
   }
@@ -209,11 +222,4 @@ export class LineAppender {
 
 function isBlank(byte: number): boolean {
   return byte === 0x20 || byte === 0x09;
-}
-
-/** Honours the retry delay that a busy node requests, within bounds. */
-function pauseAfter({ details: { retryAfterMs } }: MendlogError): number {
-  return typeof retryAfterMs === 'number'
-    ? Math.min(Math.max(retryAfterMs, PAUSE_MS), PAUSE_MS_MAX)
-    : PAUSE_MS;
 }

@@ -5,18 +5,16 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type NodePool, poolOf } from '@mendlog/client/internal';
 import {
-  appendKeyOf,
   type Backoff,
   backoffMs,
   type Draft,
-  draftOf,
+  draftsOfAttempt,
   encodeDrafts,
   MendlogError,
   newAppendDrafts,
   toMendlogError,
 } from '@mendlog/core';
-import type { WriteLevel } from '@mendlog/core/quorum';
-import { isOutcomeUnknown } from '../common/exit-status.js';
+import { type AppendBudget, decideRetry, FIRST_SEND, type WriteLevel } from '@mendlog/core/quorum';
 import { unlessAborted } from '../common/signals.js';
 import { type ClusterOptions, connectCluster, type RunningCluster } from '../connection/connect-cluster.js';
 import { warn } from './messages.js';
@@ -34,8 +32,11 @@ const TIMEOUT_MS = 20_000;
 const DRAIN_MS = 7000;
 const REPORT_MS = 60_000;
 const PAUSE: Backoff = { firstMs: 50, maxMs: 2000 };
-/** The attempt number is stored in one byte. */
-const ATTEMPT_MAX = 255;
+const BUDGET: AppendBudget = {
+  sendsMax: Number.POSITIVE_INFINITY,
+  waitsOut: ({ retryable }) => retryable,
+  maySkipLookup: true,
+};
 
 export class BatchWriter implements AsyncDisposable {
   /** Records that the cluster has acknowledged. */
@@ -61,14 +62,13 @@ export class BatchWriter implements AsyncDisposable {
     const { signal } = this.#ended;
     let drafts: Draft[] | undefined;
     let reportedMs: number | undefined;
-    let unknownAttempts = 0;
-    let attempt = 0;
-    for (let sends = 1; this.inDoubt > 0 || !mayGiveUp(); sends++) {
+    for (let send = FIRST_SEND; this.inDoubt > 0 || !mayGiveUp(); ) {
       try {
         const pool = await unlessAborted(signal, this.#connect());
         drafts ??= newAppendDrafts(pool.runtime, this.#options.partition, values);
         this.inDoubt = values.length;
-        if (values.length > 0) await unlessAborted(signal, this.#send(pool, asAttempt(drafts, attempt)));
+        if (values.length > 0)
+          await unlessAborted(signal, this.#send(pool, draftsOfAttempt(drafts, send.attempt)));
         this.inDoubt = 0;
         this.written += values.length;
         if (reportedMs !== undefined) warn('the cluster is available again');
@@ -76,17 +76,16 @@ export class BatchWriter implements AsyncDisposable {
       } catch (thrown) {
         if (signal.aborted) break;
         const error = toMendlogError(thrown);
-        if (!error.retryable && !isOutcomeUnknown(error)) throw error;
-        // As in the node's GroupWriter: a failed lookup stores nothing, and attempt 0 needs no lookup.
-        const { lookupError } = error.details;
-        if (isOutcomeUnknown(error) && lookupError === undefined) unknownAttempts++;
-        attempt = lookupError === 'UNAVAILABLE' ? 0 : Math.min(unknownAttempts, ATTEMPT_MAX);
-        if (unknownAttempts === 0) this.inDoubt = 0;
-        if (sends > 1 && performance.now() - (reportedMs ?? -REPORT_MS) >= REPORT_MS) {
+        const { action, next } = decideRetry(error, send, BUDGET);
+        if (next.unknown === undefined) this.inDoubt = 0;
+        // The refusal says what to correct, and `inDoubt` reports an earlier unknown outcome.
+        if (action !== 'retry') throw error;
+        if (send.sends > 1 && performance.now() - (reportedMs ?? -REPORT_MS) >= REPORT_MS) {
           reportedMs = performance.now();
           warn(`waiting for the cluster: ${error.message}`);
         }
-        await delay(backoffMs(PAUSE, sends, Math.random()));
+        await delay(backoffMs(PAUSE, send.sends, Math.random()));
+        send = next;
       }
     }
     return false;
@@ -127,9 +126,4 @@ export class BatchWriter implements AsyncDisposable {
       this.#floor = first + drafts.length - 1;
     });
   }
-}
-
-function asAttempt(drafts: readonly Draft[], attempt: number): readonly Draft[] {
-  if (attempt === 0) return drafts;
-  return drafts.map((draft) => draftOf({ value: draft.value, append: { id: appendKeyOf(draft), attempt } }));
 }

@@ -7,10 +7,10 @@ import type { Transform, Writable } from 'node:stream';
 import { checkPartitionName, LIMITS, MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import build from 'pino-abstract-transport';
-import { type ClientOptions, createClient } from '../client.js';
+import { type ClientOptions, createClientWithRetries } from '../client.js';
 import { bytesCodec } from '../codec.js';
 import { checkNames, namesOf } from '../option-names.js';
-import { LineShipper } from './line-shipper.js';
+import { BACKOFF, LineShipper } from './line-shipper.js';
 
 /** The `options` of the transport. */
 export interface PinoTransportOptions extends Pick<ClientOptions, 'secret' | 'consistency'> {
@@ -66,8 +66,11 @@ export default function pinoTransport(options: PinoTransportOptions = {}): Writa
   checkPartitionName(partition);
   checkRange('bufferBytesMax', bufferBytesMax, Number.MAX_SAFE_INTEGER);
   checkRange('flushTimeoutMs', flushTimeoutMs, FLUSH_TIMEOUT_MS_MAX);
-  const client = createClient({ nodes, token, secret, consistency });
-  const shipper = new LineShipper(client.partition(partition, { codec: bytesCodec }), {
+  const client = createClientWithRetries(
+    { nodes, token, secret, consistency },
+    { backoff: BACKOFF, budgetAfter: (error) => shipper.budgetAfter(error) },
+  );
+  const shipper: LineShipper = new LineShipper(client.partition(partition, { codec: bytesCodec }), {
     runtime: systemRuntime,
     bufferBytesMax,
     flushTimeoutMs,

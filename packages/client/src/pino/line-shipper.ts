@@ -1,14 +1,15 @@
 /**
  * Ships log lines in order, one batch at a time, from a bounded buffer. A rejected line stays in the buffer
- * and is retried until the cluster accepts it.
+ * and is appended again until the cluster accepts it. A line that may have been stored is retried only by the
+ * client, which keeps its append key for as long as `budgetAfter()` allows.
  *
  * Backpressure moves lines to pino's own queue, which has no limit. It is therefore applied only briefly, so
  * that a working cluster absorbs a burst. After that, lines that do not fit are dropped and counted.
  */
 import { type Backoff, backoffMs, LIMITS, type MendlogError } from '@mendlog/core';
+import { type AppendBudget, isOutcomeUnknown } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Partition } from '../partition.js';
-import { isUnknown } from '../writes/append-retry.js';
 
 export interface LineShipperOptions {
   readonly runtime: Runtime;
@@ -20,19 +21,18 @@ export interface LineShipperOptions {
 interface Line {
   readonly bytes: Uint8Array;
   readonly sequence: number;
-  /** Appends of this line that ended with an unknown outcome. Each may have stored it. */
-  unknownOutcomes: number;
 }
 
 type Target = Pick<Partition<Uint8Array>, 'appendMany' | 'name'>;
 
 /** Approximate memory of a buffered line, besides its text. */
 const LINE_OVERHEAD_BYTES = 200;
-const UNKNOWN_OUTCOMES_MAX = 3;
+/** Lasts through any outage, but a line that fails whenever it is sent does not block the others forever. */
+const BUDGET: AppendBudget = { sendsMax: Number.POSITIVE_INFINITY, attemptsMax: 16, maySkipLookup: true };
 /** Limits on backpressure: for one wait, and for all waits until the buffer is next empty. */
 const WAIT_MS_MAX = 1000;
 const BACKPRESSURE_MS_MAX = 10_000;
-const BACKOFF: Backoff = { firstMs: 100, maxMs: 1000 };
+export const BACKOFF: Backoff = { firstMs: 100, maxMs: 1000 };
 /** Minimum time between two warnings of one kind. */
 const WARNING_INTERVAL_MS = 60_000;
 
@@ -66,11 +66,18 @@ export class LineShipper {
     } else if (this.#bufferBytes + size + LINE_OVERHEAD_BYTES > bufferBytesMax) {
       this.#drop(`the buffer of ${bufferBytesMax} bytes (bufferBytesMax) is full`);
     } else {
-      this.#buffer.push({ bytes: Buffer.from(line), sequence: ++this.#sequence, unknownOutcomes: 0 });
+      this.#buffer.push({ bytes: Buffer.from(line), sequence: ++this.#sequence });
       this.#bufferBytes += size + LINE_OVERHEAD_BYTES;
       if (!this.#isShipping) runtime.setImmediate(() => void this.#ship());
       this.#isShipping = true;
     }
+  }
+
+  /** The client's budget for an append of the batch in flight. Reports the failure. */
+  budgetAfter(error: MendlogError): AppendBudget {
+    if (this.#isClosed) return { ...BUDGET, isExpired: true };
+    this.#reportFailure(error);
+    return BUDGET;
   }
 
   /** Whether the source should pause until `waitForCapacity()` resolves. */
@@ -148,23 +155,26 @@ export class LineShipper {
     this.#failure = undefined;
     for (const [i, line] of batch.entries()) {
       const outcome = outcomes[i];
-      if (outcome?.ok === false && this.#mayRetry(line, outcome.error)) retried.push(line);
+      if (outcome?.ok === false && this.#mayAppendAgain(outcome.error)) retried.push(line);
       else this.#bufferBytes -= line.bytes.length + LINE_OVERHEAD_BYTES;
     }
     this.#buffer.splice(0, batch.length, ...retried);
   }
 
-  #mayRetry(line: Line, error: MendlogError): boolean {
-    this.#failure ??= error;
-    if (isUnknown(error) && ++line.unknownOutcomes >= UNKNOWN_OUTCOMES_MAX) {
-      this.#drop(`their outcome is still unknown after ${UNKNOWN_OUTCOMES_MAX} appends`);
+  /** A new append has a new key, so it would duplicate a line that was stored. */
+  #mayAppendAgain(error: MendlogError): boolean {
+    if (isOutcomeUnknown(error)) {
+      this.#drop(`their outcome is still unknown (${error.code}), so they may be stored`);
       return false;
     }
-    if (this.#mayWarn(error.code)) {
-      const risk = isUnknown(error) ? ', which may store duplicates' : '';
-      this.#options.warn(`cannot append to ${this.#partition.name}: ${error.message}; retrying${risk}`);
-    }
+    this.#reportFailure(error);
     return true;
+  }
+
+  #reportFailure(error: MendlogError): void {
+    this.#failure = error;
+    if (this.#mayWarn(error.code))
+      this.#options.warn(`cannot append to ${this.#partition.name}: ${error.message}; retrying`);
   }
 
   #drop(reason: string): void {

@@ -1,44 +1,43 @@
-/**
- * Idempotent appends. Each record carries a unique append key, and an attempt with an unknown outcome is
- * retried with the same key; only one of the stored attempts survives. An attempt rejected by an overloaded
- * node is resent under the same attempt number after the delay the node requests. So is one rejected only for
- * its version, because the next version will be higher.
- */
+/** Resends a failed append under its key, as the retry rule decides (core/src/quorum/writes/append-retry.ts). */
 import {
   type Backoff,
   backoffMs,
   draftOf,
-  type ErrorCode,
   frameKeyAt,
   type MendlogError,
   type RetryBudget,
   toMendlogError,
 } from '@mendlog/core';
+import { type AppendBudget, decideRetry, FIRST_SEND, requestedDelayMs } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { PendingWrites } from './pending-writes.js';
 import type { WriteBatcher } from './write-batcher.js';
 import type { FailedWrite, Retrier, WriteResult } from './write-run.js';
 
-export const SENDS_MAX = 4;
-const PAUSE: Backoff = { firstMs: 100, maxMs: Number.POSITIVE_INFINITY };
-/** Upper bound on the retry delay that a node can request. */
-const HINT_MS_MAX = 2000;
-/** Errors that do not guarantee that nothing was written. */
-const UNKNOWN: ReadonlySet<ErrorCode> = new Set(['WRITE_TIMEOUT', 'CONNECTION_LOST', 'INTERNAL']);
-
-/** Whether the attempt may have been stored. */
-export function isUnknown({ code }: MendlogError): boolean {
-  return UNKNOWN.has(code);
+/** How long the appends of a client keep trying. */
+export interface AppendRetries {
+  readonly backoff: Backoff;
+  /** Called for each send that fails. */
+  budgetAfter(error: MendlogError): AppendBudget;
 }
 
-/** Whether only the version was rejected: nothing was written, and a retry gets an acceptable version. */
-export function isStaleVersion({ code }: MendlogError): boolean {
-  return code === 'TRIMMED' || code === 'FENCED';
+export const DEFAULT_RETRIES: AppendRetries = {
+  backoff: { firstMs: 100, maxMs: Number.POSITIVE_INFINITY },
+  budgetAfter: () => ({ sendsMax: 4 }),
+};
+
+interface Pause {
+  readonly backoff: Backoff;
+  readonly failures: number;
+  readonly requestedMs?: number;
 }
 
 /** Waits before a retry: exponential backoff, but at least as long as the node requested. */
-export async function pauseAfter(runtime: Runtime, sends: number, hintMs = 0): Promise<void> {
-  const ms = Math.max(backoffMs(PAUSE, sends, runtime.random()), hintMs * (1 + runtime.random()));
+export async function pauseAfter(
+  runtime: Runtime,
+  { backoff, failures, requestedMs = 0 }: Pause,
+): Promise<void> {
+  const ms = Math.max(backoffMs(backoff, failures, runtime.random()), requestedMs * (1 + runtime.random()));
   await new Promise<void>((resolve) => runtime.setTimeout(resolve, ms));
 }
 
@@ -49,6 +48,7 @@ interface AppendParts {
   /** Limits retries after OVERLOADED. */
   readonly budget: RetryBudget;
   readonly pending: Pick<PendingWrites, 'track'>;
+  readonly retries?: AppendRetries;
 }
 
 /**
@@ -65,7 +65,7 @@ export function appendRetrier(parts: AppendParts): Retrier {
 }
 
 async function retryAppend(
-  { runtime, batcher, budget }: AppendParts,
+  { runtime, batcher, budget, retries = DEFAULT_RETRIES }: AppendParts,
   first: FailedWrite,
 ): Promise<WriteResult> {
   const { partition, frame } = first;
@@ -74,21 +74,17 @@ async function retryAppend(
   const value = frame.subarray(key.to);
   // This loop handles the outcomes of further attempts.
   const how = { ...first.how, retrier: undefined };
+  const waitsOut = (refusal: MendlogError) =>
+    refusal.code === 'OVERLOADED' && requestedDelayMs(refusal) > 0 && budget.spend();
   let { error } = first;
-  let unknown: MendlogError | undefined;
-  let attempt = 0;
-  for (let sends = 1; ; sends++) {
-    const hintMs = retryDelayOf(error);
-    const shouldRetry =
-      isUnknown(error) ||
-      isStaleVersion(error) ||
-      (unknown !== undefined && error.retryable) ||
-      (hintMs > 0 && budget.spend());
-    if (isUnknown(error)) unknown = error;
-    if (!shouldRetry || sends >= SENDS_MAX || how.signal?.aborted === true) throw unknown ?? error;
-    // @mutation attempt-not-counted
-    if (isUnknown(error)) attempt++;
-    await pauseAfter(runtime, sends, hintMs);
+  for (let send = FIRST_SEND; ; ) {
+    const isExpired = how.signal?.aborted === true;
+    const decision = decideRetry(error, send, { waitsOut, isExpired, ...retries.budgetAfter(error) });
+    if (decision.action !== 'retry') throw decision.error;
+    const requestedMs = requestedDelayMs(error);
+    await pauseAfter(runtime, { backoff: retries.backoff, failures: send.sends, requestedMs });
+    send = decision.next;
+    const { attempt } = send;
     const draft = draftOf({ value, append: { id, attempt } });
     try {
       const result = await batcher.write(partition, draft, attempt === 0 ? how : { ...how, isRetry: true });
@@ -98,10 +94,4 @@ async function retryAppend(
       error = toMendlogError(thrown);
     }
   }
-}
-
-/** The retry delay requested by an overloaded node, or 0 if there is none. */
-function retryDelayOf({ code, details }: MendlogError): number {
-  const { retryAfterMs } = details;
-  return code === 'OVERLOADED' && typeof retryAfterMs === 'number' ? Math.min(retryAfterMs, HINT_MS_MAX) : 0;
 }

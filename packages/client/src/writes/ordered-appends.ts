@@ -14,8 +14,9 @@ import {
   newAppendKey,
   toMendlogError,
 } from '@mendlog/core';
+import { type AppendSend, decideRetry, FIRST_SEND } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { isStaleVersion, isUnknown, pauseAfter, SENDS_MAX } from './append-retry.js';
+import { type AppendRetries, DEFAULT_RETRIES, pauseAfter } from './append-retry.js';
 import { BATCH_BYTES_TARGET } from './run-queue.js';
 import type { WriteBatcher } from './write-batcher.js';
 import type { WriteHow, WriteResult } from './write-run.js';
@@ -27,23 +28,34 @@ interface PendingAppend {
   readonly how: WriteHow;
   readonly resolve: (result: WriteResult) => void;
   readonly reject: (error: MendlogError) => void;
-  /** Set once an attempt may have been stored. */
-  unknown: MendlogError | undefined;
+  send: AppendSend;
 }
+
+/**
+ * Attempt 1 is skipped: it would complete an existing record, whose version may be lower than those being
+ * rewritten. Later attempts rewrite any record that was not trimmed.
+ */
+const FIRST_ORDERED_SEND: AppendSend = { ...FIRST_SEND, retryAttempt: 2 };
 
 export class OrderedAppends {
   readonly #runtime: Runtime;
   readonly #batcher: Pick<WriteBatcher, 'write'>;
   readonly #ready: () => Promise<void>;
+  readonly #retries: AppendRetries;
   /** Partitions with queued or in-flight appends. */
   readonly #queues = new Map<string, PendingAppend[]>();
   #waitingBytes = 0;
 
   /** `ready` resolves once the nodes are known. Awaiting it before queueing could reorder the calls. */
-  constructor(runtime: Runtime, batcher: Pick<WriteBatcher, 'write'>, ready: () => Promise<void>) {
+  constructor(
+    runtime: Runtime,
+    batcher: Pick<WriteBatcher, 'write'>,
+    { ready, retries = DEFAULT_RETRIES }: { ready: () => Promise<void>; retries?: AppendRetries },
+  ) {
     this.#runtime = runtime;
     this.#batcher = batcher;
     this.#ready = ready;
+    this.#retries = retries;
   }
 
   /** Rejects like any append, or with OVERLOADED if the queue is full, in which case nothing was sent. */
@@ -54,7 +66,7 @@ export class OrderedAppends {
       if (this.#waitingBytes + bytes > LIMITS.writeQueueBytesMax)
         throw new MendlogError('OVERLOADED', 'too many writes are waiting; await some before you send more');
       this.#waitingBytes += bytes;
-      const append = { value, id, bytes, how, resolve, reject, unknown: undefined };
+      const append = { value, id, bytes, how, resolve, reject, send: FIRST_ORDERED_SEND };
       const queue = this.#queues.get(partition);
       if (queue !== undefined) {
         queue.push(append);
@@ -81,9 +93,9 @@ export class OrderedAppends {
   async #send(partition: string, batch: PendingAppend[]): Promise<void> {
     let pending = batch;
     let lastId = 0;
-    // Attempt 1 is skipped: it would complete an existing record, whose version may be lower than those being
-    // rewritten. Later attempts rewrite any record that was not trimmed.
-    for (let attempt = 0; pending.length > 0; attempt = Math.max(2, attempt + 1)) {
+    for (let sends = 1; pending.length > 0; sends++) {
+      // One attempt number for all keeps them in one request.
+      const attempt = pending.reduce((highest, { send }) => Math.max(highest, send.attempt), 0);
       const settled = await Promise.allSettled(
         pending.map((append) => {
           const how = attempt === 0 ? append.how : { ...append.how, isRetry: true };
@@ -92,17 +104,35 @@ export class OrderedAppends {
       );
       // @mutation ordered-appends-not-verified
       const outcomes = rejectOutOfOrder(settled, lastId);
-      const retryFrom =
-        attempt >= SENDS_MAX ? -1 : outcomes.findIndex((outcome, i) => needsRetry(outcome, pending[i]));
-      const ended = retryFrom === -1 ? pending.length : retryFrom;
-      for (let i = 0; i < ended; i++) settle(pending[i] as PendingAppend, outcomes[i] as Outcome);
-      for (let i = ended; i < pending.length; i++)
-        noteUnknown(pending[i] as PendingAppend, outcomes[i] as Outcome);
+      const ended = this.#settlePrefix(pending, outcomes, attempt);
       for (const outcome of outcomes.slice(0, ended))
         if (outcome.status === 'fulfilled') lastId = outcome.value.id;
       pending = pending.slice(ended);
-      if (pending.length > 0) await pauseAfter(this.#runtime, attempt + 1);
+      // Rewriting a batch is costly, so the pauses grow faster than those of a single append.
+      const pause = { backoff: this.#retries.backoff, failures: sends === 1 ? 1 : sends + 1 };
+      if (pending.length > 0) await pauseAfter(this.#runtime, pause);
     }
+  }
+
+  /** Settles the appends before the first that is retried, and returns their number. The rest are sent again. */
+  #settlePrefix(appends: readonly PendingAppend[], outcomes: readonly Outcome[], attempt: number): number {
+    let ended = 0;
+    for (const [i, append] of appends.entries()) {
+      const outcome = outcomes[i] as Outcome;
+      if (i === ended && outcome.status === 'fulfilled') {
+        append.resolve(outcome.value);
+        ended++;
+        continue;
+      }
+      // An append stored after one that is being retried would end up out of order.
+      const error = outcome.status === 'fulfilled' ? outOfOrder() : toMendlogError(outcome.reason);
+      const decision = decideRetry(error, { ...append.send, attempt }, this.#retries.budgetAfter(error));
+      append.send = decision.next;
+      if (i > ended || decision.action === 'retry') continue;
+      append.reject(decision.error);
+      ended++;
+    }
+    return ended;
   }
 }
 
@@ -142,29 +172,4 @@ function outOfOrder(): MendlogError {
 
 function draftFor({ value, id }: Pick<PendingAppend, 'value' | 'id'>, attempt: number): Draft {
   return draftOf({ value, append: { id, attempt } });
-}
-
-/** Whether a retry could resolve the append's outcome. */
-function needsRetry(outcome: Outcome, append: PendingAppend | undefined): boolean {
-  if (outcome.status === 'fulfilled') return false;
-  const error = toMendlogError(outcome.reason);
-  return isUnknown(error) || isStaleVersion(error) || (append?.unknown !== undefined && error.retryable);
-}
-
-function settle({ resolve, reject, unknown }: PendingAppend, outcome: Outcome): void {
-  if (outcome.status === 'fulfilled') resolve(outcome.value);
-  else {
-    const error = toMendlogError(outcome.reason);
-    reject(isUnknown(error) ? error : (unknown ?? error));
-  }
-}
-
-/** An append stored after one that is being retried would end up out of order, so it is retried too. */
-function noteUnknown(append: PendingAppend, outcome: Outcome): void {
-  if (outcome.status === 'fulfilled') {
-    append.unknown = outOfOrder();
-    return;
-  }
-  const error = toMendlogError(outcome.reason);
-  if (isUnknown(error)) append.unknown = error;
 }

@@ -1,15 +1,15 @@
 /**
  * Writes groups of records for callers that have no append keys of their own, such as HTTP senders. Appends
  * get their keys here, and a group whose outcome is unknown is sent again under the same keys, so that one
- * copy remains (core/src/coordination/append-deduplication.ts).
+ * copy remains (core/src/quorum/writes/append-retry.ts).
  */
 import {
-  appendKeyOf,
   type Backoff,
   backoffMs,
   type Draft,
   decodePacked,
   draftOf,
+  draftsOfAttempt,
   type ErrorCode,
   encodeDrafts,
   LIMITS,
@@ -17,7 +17,13 @@ import {
   newAppendDrafts,
   toMendlogError,
 } from '@mendlog/core';
-import type { WriteLevel, WriteOutcome } from '@mendlog/core/quorum';
+import {
+  type AppendBudget,
+  decideRetry,
+  FIRST_SEND,
+  type WriteLevel,
+  type WriteOutcome,
+} from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { RecordService } from '../protocol/record-service.js';
 import type { RequestCaller } from '../protocol/request-caller.js';
@@ -39,10 +45,8 @@ const RETRY_WINDOW_MS = 6000;
 const SMALL_BATCH_RECORDS = 256;
 const BATCH_WAIT_MS_MAX = 10_000;
 const PAUSE: Backoff = { firstMs: 50, maxMs: 1000 };
-/** The attempt may have been stored. */
-const UNKNOWN: readonly ErrorCode[] = ['WRITE_TIMEOUT', 'CONNECTION_LOST'];
-/** Nothing was stored, and the next attempt gets another coordinator or a higher version. */
-const TRANSIENT: readonly ErrorCode[] = ['UNREACHABLE', 'CLOSED', 'TRIMMED', 'FENCED'];
+/** Nothing was stored, and the next send gets another coordinator. */
+const TRANSIENT: readonly ErrorCode[] = ['UNREACHABLE', 'CLOSED'];
 
 export class GroupWriter {
   readonly #runtime: Runtime;
@@ -88,7 +92,7 @@ export class GroupWriter {
     return written;
   }
 
-  /** Appends all values or none. Rejects with WRITE_TIMEOUT or CONNECTION_LOST if it remains unknown which. */
+  /** Appends all values or none. After WRITE_TIMEOUT, CONNECTION_LOST or INTERNAL it is unknown which. */
   async append(values: readonly Uint8Array[], options: GroupOptions): Promise<WrittenGroup> {
     const runtime = this.#runtime;
     // Keys cost disk space, and a lone node has no other node's failure to recover from.
@@ -97,32 +101,21 @@ export class GroupWriter {
       ? newAppendDrafts(runtime, options.partition, values)
       : values.map((value) => draftOf({ value }));
     const endMs = runtime.now() + RETRY_WINDOW_MS;
-    let unknown: MendlogError | undefined;
-    let attempts = 0;
-    let attempt = 0;
-    for (let sends = 1; ; sends++) {
-      const drafts =
-        attempt === 0
-          ? first
-          : first.map((draft) =>
-              draftOf({ value: draft.value, append: { id: appendKeyOf(draft), attempt } }),
-            );
+    const budget: AppendBudget = {
+      sendsMax: SENDS_MAX,
+      attemptsMax: hasKeys ? SENDS_MAX : 1,
+      waitsOut: (refusal) => isTransient(refusal, options),
+      maySkipLookup: true,
+    };
+    for (let send = FIRST_SEND; ; ) {
       try {
-        return await this.write(drafts, options);
+        return await this.write(draftsOfAttempt(first, send.attempt), options);
       } catch (thrown) {
-        const error = toMendlogError(thrown);
-        const { lookupError } = error.details;
-        if (UNKNOWN.includes(error.code)) {
-          unknown = error;
-          if (lookupError === undefined) attempts++;
-        }
-        // Without a majority there is no lookup, but a level below it can still be met. Attempt 0 needs no
-        // lookup, and its keys still leave one copy.
-        attempt = lookupError === 'UNAVAILABLE' ? 0 : attempts;
-        const mayRetry = unknown === undefined ? isTransient(error, options) : hasKeys;
-        if (!mayRetry || sends >= SENDS_MAX || runtime.now() >= endMs || options.caller.isCancelled)
-          throw unknown ?? error;
-        await runtime.pause(backoffMs(PAUSE, sends, runtime.random()));
+        const isExpired = runtime.now() >= endMs || options.caller.isCancelled;
+        const { action, error, next } = decideRetry(toMendlogError(thrown), send, { ...budget, isExpired });
+        if (action !== 'retry') throw error;
+        await runtime.pause(backoffMs(PAUSE, send.sends, runtime.random()));
+        send = next;
       }
     }
   }

@@ -1,5 +1,5 @@
 // Appends that the receiving process retries, against real replicas behind a link that loses messages.
-import { type ErrorCode, encodePacked, itemAt, MendlogError, packItems } from '@mendlog/core';
+import { type ErrorCode, encodePacked, frameKeyAt, itemAt, MendlogError, packItems } from '@mendlog/core';
 import { refusedWrite } from '@mendlog/core/quorum';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -27,9 +27,11 @@ type Fault = 'response lost' | 'first stored' | ErrorCode;
 function appendThrough(faults: readonly Fault[], level: 'QUORUM' | 'ONE' = 'QUORUM') {
   const partition = `p${++partitions}`;
   let sends = 0;
+  const attempts: number[] = [];
   const writer = new GroupWriter(runtime, {
     isStandalone: false,
     async write(groups) {
+      attempts.push(...groups.map(({ bytes }) => frameKeyAt(bytes, 0).attempt));
       const fault = faults[sends++];
       const refused = (code: ErrorCode) => [refusedWrite(new MendlogError(code, 'injected'))];
       if (fault !== undefined && fault !== 'response lost' && fault !== 'first stored') return refused(fault);
@@ -45,6 +47,7 @@ function appendThrough(faults: readonly Fault[], level: 'QUORUM' | 'ONE' = 'QUOR
   return {
     partition,
     sends: () => sends,
+    attempts,
     written: writer.append(VALUES, { partition, level, caller: LOCAL_CALLER }),
   };
 }
@@ -52,6 +55,7 @@ function appendThrough(faults: readonly Fault[], level: 'QUORUM' | 'ONE' = 'QUOR
 test.each<[Fault[], number]>([
   [['response lost'], 1],
   [['CONNECTION_LOST'], 1],
+  [['INTERNAL'], 1],
   [['UNREACHABLE', 'response lost', 'OVERLOADED'], 1],
   [['first stored'], 2],
   [['CONNECTION_LOST', 'response lost'], 4],
@@ -145,11 +149,14 @@ test('group writer: a body that fails midway reports what is stored', async () =
   expect(batches).toBe(2);
 });
 
-test('group writer: at ONE, a retry succeeds on the last replica', async () => {
+test('group writer: at ONE, a retry succeeds on the last replica; at QUORUM, no retry skips its lookup', async () => {
   await cluster.stop('n2');
   await cluster.stop('n3');
   const { partition, written } = appendThrough(['response lost'], 'ONE');
   await written;
   const page = await (await fetch(`${cluster.urlOf('n1')}/api/scan/${partition}?consistency=ONE`)).json();
   expect(page.records).toHaveLength(3);
+  const atQuorum = appendThrough(['CONNECTION_LOST']);
+  await expect(atQuorum.written).rejects.toMatchObject({ code: 'WRITE_TIMEOUT' });
+  expect(atQuorum.attempts).toEqual([0, ...Array(SENDS_MAX - 1).fill(1)]);
 });

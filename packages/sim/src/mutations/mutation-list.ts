@@ -189,10 +189,17 @@ export const MUTATIONS: readonly Mutation[] = [
   },
   {
     name: 'attempt-not-counted',
-    breaks: 'the client retries an append with an unknown outcome as the same attempt',
+    breaks: 'an append with an unknown outcome is retried as the same attempt',
     change: { condition: 'false' },
     invariants: ['I9'],
     needs: all(busy, impatient, faults('slow disk')),
+  },
+  {
+    name: 'refusal-hides-unknown-outcome',
+    breaks: 'an append that may be stored is reported as not written, because its retry was refused',
+    change: { value: 'error' },
+    invariants: ['I9'],
+    needs: all(busy, faults('crash')),
   },
   {
     name: 'attempt-not-completed',

@@ -1,0 +1,50 @@
+// The pino transport against real nodes, over a link that loses responses.
+import { MendlogError } from '@mendlog/core';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { TestCluster } from '../../node/test/support/test-cluster.js';
+import pinoTransport from '../src/pino/index.js';
+import { WriteBatcher } from '../src/writes/write-batcher.js';
+
+const LINES = ['"a"', '"b"', '"c"'];
+
+/** The nodes execute the first `count` writes, but the client sees a lost connection. */
+function loseResponses(count: number): void {
+  const { write } = WriteBatcher.prototype;
+  let writes = 0;
+  const spy = vi.spyOn(WriteBatcher.prototype, 'write').mockImplementation(async function (
+    this: WriteBatcher,
+    ...parameters
+  ) {
+    const isLost = writes++ < count;
+    const result = await write.apply(this, parameters);
+    if (isLost) throw new MendlogError('CONNECTION_LOST', 'the response was lost');
+    return result;
+  });
+  onTestFinished(() => spy.mockRestore());
+}
+
+/** Resolves once the transport has flushed the lines and closed. */
+async function log(options: Parameters<typeof pinoTransport>[0]): Promise<void> {
+  const transport = pinoTransport(options);
+  await new Promise((resolve) => transport.on('close', resolve).end(`${LINES.join('\n')}\n`));
+}
+
+test('pino transport: each line is stored once, although more responses are lost than append() tolerates (I9)', async () => {
+  await using cluster = await TestCluster.start(3);
+  loseResponses(5 * LINES.length);
+  await log({ nodes: Object.values(cluster.urls) });
+  expect(await cluster.contents('logs', 'ALL')).toEqual(['a', 'b', 'c']);
+});
+
+test('pino transport: at ONE, a retry succeeds on the last replica', async () => {
+  await using cluster = await TestCluster.start(3);
+  await cluster.client('n1').partition('logs').append('first');
+  await cluster.stop('n2');
+  await cluster.stop('n3');
+  loseResponses(LINES.length);
+  await log({ nodes: [cluster.urlOf('n1')], consistency: 'ONE' });
+  const page = await (await fetch(`${cluster.urlOf('n1')}/api/scan/logs?consistency=ONE`)).json();
+  // The retry has replaced the records of the first attempt, which had the ids 2 to 4.
+  expect(page.records.slice(-3)).toMatchObject([{ id: 5 }, { id: 6 }, { id: 7 }]);
+  expect(page.records).toHaveLength(4);
+});

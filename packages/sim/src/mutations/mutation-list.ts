@@ -199,7 +199,7 @@ export const MUTATIONS: readonly Mutation[] = [
     breaks: 'an append that may be stored is reported as not written, because its retry was refused',
     change: { value: 'error' },
     invariants: ['I9'],
-    needs: all(busy, faults('crash')),
+    needs: all(busy, faults('power cut')),
   },
   {
     name: 'attempt-not-completed',

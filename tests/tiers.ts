@@ -26,6 +26,7 @@ export const GATE = slow(
   // Calls are linearizable and appends are stored once, also while partitions and members change.
   'packages/sim/test/saved-seeds',
   'packages/client/test/retried-append',
+  'packages/client/test/pino-transport',
   'packages/node/test/quorum/keyed-view',
   'packages/node/test/cluster/catalog/partitions',
   'packages/node/test/cluster/moves/membership',

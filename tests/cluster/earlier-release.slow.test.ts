@@ -21,6 +21,7 @@ import { temporaryFolder } from '../support/temporary-folder.js';
 const earlier = await loadRelease('1efed09');
 const previous = await loadRelease('84d24d0');
 const latest = await loadRelease('4378b67');
+const sameFormat = await loadRelease('bd029b3');
 const today: Release = { createClient, createNode };
 
 async function everyCall(release: Release, url: string, name: string): Promise<void> {
@@ -109,6 +110,7 @@ function downgrade(dataDir: string): void {
 test.each([
   ['84d24d0', previous],
   ['4378b67', latest],
+  ['bd029b3', sameFormat],
 ])('release %s: a rolling upgrade and downgrade under writes lose nothing', async (_, old) => {
   let release: Release = old;
   await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, (options) =>
@@ -135,7 +137,7 @@ test.each([
       release = next;
       for (const id of cluster.ids) {
         await cluster.stop(id);
-        if (next === old) downgrade(cluster.dataDirOf(id));
+        if (next === old && old !== sameFormat) downgrade(cluster.dataDirOf(id));
         await cluster.start(id);
         await cluster.allSeen();
         const before = acknowledged.length;

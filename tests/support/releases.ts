@@ -14,7 +14,7 @@ export interface Release {
   readonly createNode: typeof createNode;
 }
 
-/** Call at the top of a test file. Only the bundle of 4378b67 exports its store. */
+/** Call at the top of a test file. The bundles before 4378b67 do not export their store. */
 export async function loadRelease(commit: string): Promise<Release & { LmdbStore: typeof LmdbStore }> {
   const folder = temporaryFolder();
   afterAll(() => folder[Symbol.dispose]());

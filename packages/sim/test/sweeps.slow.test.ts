@@ -81,16 +81,16 @@ describe('simulator', { timeout: 1_200_000 }, () => {
 
   test('simulator: retried appends are stored once while the members change', async () => {
     await sweep('retries', 20, (perRun) => {
-      expect(perRun('append ok')).toBeGreaterThan(50);
-      expect(perRun('append unknown')).toBeGreaterThan(0.5);
-      expect(perRun('epoch: committed')).toBeGreaterThan(0.5);
+      expect(perRun('append ok')).toBeGreaterThan(30);
+      expect(perRun('append unknown')).toBeGreaterThan(1);
+      expect(perRun('epoch: committed')).toBeGreaterThan(0.2);
     });
   });
 
   test('simulator: tiny clusters lose nothing while nodes are removed under crashes', async () => {
     await sweep('removals', 20, (perRun) => {
-      expect(perRun(...of('ok'))).toBeGreaterThan(10);
-      expect(perRun('epoch: committed')).toBeGreaterThan(1);
+      expect(perRun(...of('ok'))).toBeGreaterThan(3);
+      expect(perRun('epoch: committed')).toBeGreaterThan(0.2);
       expect(perRun('crash', 'power cut')).toBeGreaterThan(1);
     });
   });

@@ -1,6 +1,6 @@
 /** Turns cluster health into a list of problems, each with a remedy. */
 import type { Responses } from './api.ts';
-import { counted, listed } from './words.ts';
+import { counted, listed } from './format-numbers-and-times.ts';
 
 type Health = Responses['cluster']['health'];
 type Replicas = Responses['cluster']['replicas'];

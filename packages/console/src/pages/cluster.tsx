@@ -6,7 +6,7 @@ import { Move } from '../parts/move.tsx';
 import { Legend, Plot } from '../parts/plot.tsx';
 import { usePermissions } from '../permissions.ts';
 import { problemsOf } from '../problems.ts';
-import { bytes, duration, number } from '../words.ts';
+import { bytes, duration, number } from '../format-numbers-and-times.ts';
 
 type Health = Responses['cluster']['health'];
 type Replicas = Responses['cluster']['replicas'];

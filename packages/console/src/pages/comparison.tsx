@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import { api, type Responses } from '../api.ts';
 import { useLive } from '../live.ts';
 import { Dialog, FailureNote } from '../parts/basics.tsx';
-import { counted, number } from '../words.ts';
+import { counted, number } from '../format-numbers-and-times.ts';
 
 type Compared = Responses['cluster']['replicas']['partitions'][number];
 type Differences = Responses['merkle']['differences'];

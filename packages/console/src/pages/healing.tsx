@@ -4,7 +4,7 @@ import { api, type Responses } from '../api.ts';
 import { useLive } from '../live.ts';
 import { Action, Card, FailureNote, Time } from '../parts/basics.tsx';
 import { usePermissions } from '../permissions.ts';
-import { counted, duration, listed, number } from '../words.ts';
+import { counted, duration, listed, number } from '../format-numbers-and-times.ts';
 import { Comparison } from './comparison.tsx';
 
 type Replicas = Responses['cluster']['replicas'];

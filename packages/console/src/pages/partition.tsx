@@ -6,7 +6,7 @@ import { Action, Card, Dialog, FailureNote } from '../parts/basics.tsx';
 import { Consumers } from '../parts/consumers.tsx';
 import { PartitionForm } from '../parts/partition-form.tsx';
 import { usePermissions } from '../permissions.ts';
-import { bytes, counted, duration, number } from '../words.ts';
+import { bytes, counted, duration, number } from '../format-numbers-and-times.ts';
 import { Records } from './records.tsx';
 
 type Details = Responses['partitions']['get'];

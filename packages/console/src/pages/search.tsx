@@ -28,7 +28,7 @@ import { RowsView } from '../search/results/rows-view.tsx';
 import { useRows } from '../search/results/use-rows.ts';
 import { Sidebar } from '../search/sidebar.tsx';
 import { useQuery } from '../search/use-query.ts';
-import { counted } from '../words.ts';
+import { counted } from '../format-numbers-and-times.ts';
 
 /** While following, the histogram is counted this often, and the fields and patterns less often. */
 const RECOUNT_MS = 3000;

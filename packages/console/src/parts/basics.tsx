@@ -2,7 +2,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { type Failure, failureOf } from '../failure.ts';
-import { time } from '../words.ts';
+import { time } from '../format-numbers-and-times.ts';
 
 /** Shows a time in the viewer's time zone, with the ISO timestamp as a tooltip. */
 export function Time({ at }: { at: number | string }) {

@@ -1,5 +1,5 @@
 /** A time-series chart with one line per node. */
-import { short } from '../words.ts';
+import { short } from '../format-numbers-and-times.ts';
 
 interface Line {
   readonly name: string;

@@ -1,5 +1,5 @@
 /** A feed's rows, with notes on what the list leaves out. */
-import { number } from '../words.ts';
+import { number } from '../format-numbers-and-times.ts';
 import type { Feed } from './feed.ts';
 import { type RowOptions, Rows } from './rows.tsx';
 

@@ -4,7 +4,7 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { api } from '../api.ts';
 import { useLive } from '../live.ts';
 import { Dialog, FailureNote } from '../parts/basics.tsx';
-import { instant } from '../words.ts';
+import { instant } from '../format-numbers-and-times.ts';
 import { Fields, Stored, Text } from './details.tsx';
 import { type Highlighter, highlighterOf, lineOf, visible } from './highlight.ts';
 import { type Entry, keyOf } from './list.ts';

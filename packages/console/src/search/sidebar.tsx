@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import { FailureNote } from '../parts/basics.tsx';
 import { Filters } from '../records/details.tsx';
 import { excerpt } from '../records/highlight.ts';
-import { number, short } from '../words.ts';
+import { number, short } from '../format-numbers-and-times.ts';
 import { type Address, hashOf, toggled } from './address.ts';
 import { textOf } from './cells.ts';
 import { type FieldNames, topValues } from './fields.ts';

@@ -1,6 +1,6 @@
 /** Matches over time, stacked by level. Click a bar or drag across several to zoom; or use the arrow keys, Shift and Enter. */
 import { useMemo, useState } from 'preact/hooks';
-import { counted, instant, number } from '../../words.ts';
+import { counted, instant, number } from '../../format-numbers-and-times.ts';
 import { levelTerm } from '../fields.ts';
 import type { Buckets } from './buckets.ts';
 import type { Drawing } from './series.ts';

@@ -2,7 +2,7 @@
 import type { Pipe, QueryRow } from '@mendlog/query';
 import { useMemo, useState } from 'preact/hooks';
 import { excerpt } from '../../records/highlight.ts';
-import { number } from '../../words.ts';
+import { number } from '../../format-numbers-and-times.ts';
 import { groupLabel, linesOf, numberIn } from './series.ts';
 import { TimeChart } from './time-chart.tsx';
 

@@ -4,7 +4,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 import type { Drawing } from './series.ts';
 import 'uplot/dist/uPlot.min.css';
-import { instant, short } from '../../words.ts';
+import { instant, short } from '../../format-numbers-and-times.ts';
 
 const [TOP, RIGHT, BOTTOM, LEFT] = [8, 30, 42, 50];
 /** The area inside the axes, for an element that covers it. */

@@ -1,7 +1,7 @@
 /** The inputs of a search. What is typed takes effect when the form is submitted. */
 import { useLayoutEffect, useState } from 'preact/hooks';
 import type { Failure } from '../../failure.ts';
-import { instant } from '../../words.ts';
+import { instant } from '../../format-numbers-and-times.ts';
 import { type Address, timeOf } from '../address.ts';
 import { PartitionPicker } from './partition-picker.tsx';
 import { QueryBox } from './query-box.tsx';

@@ -1,7 +1,7 @@
 /** One value of a result. */
 import { FieldText } from '../../records/details.tsx';
 import { lineOf } from '../../records/highlight.ts';
-import { instant } from '../../words.ts';
+import { instant } from '../../format-numbers-and-times.ts';
 import { LEVELS, textOf } from '../cells.ts';
 
 interface CellProps {

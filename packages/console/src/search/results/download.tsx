@@ -4,7 +4,7 @@ import type { QueryRow } from '@mendlog/query';
 import { useEffect, useState } from 'preact/hooks';
 import { failureOf } from '../../failure.ts';
 import { storedBytes } from '../../records/value.ts';
-import { counted } from '../../words.ts';
+import { counted } from '../../format-numbers-and-times.ts';
 import type { Scope } from '../address.ts';
 import { textOf } from '../cells.ts';
 import type { Search } from '../query.ts';

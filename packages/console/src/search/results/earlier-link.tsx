@@ -5,7 +5,7 @@ import { Card, FailureNote } from '../../parts/basics.tsx';
 import { useFeed } from '../../records/feed.ts';
 import { FeedView } from '../../records/feed-view.tsx';
 import { searchSource } from '../../records/sources.ts';
-import { counted } from '../../words.ts';
+import { counted } from '../../format-numbers-and-times.ts';
 import type { Search } from '../query.ts';
 import { type RunQuery, useQuery } from '../use-query.ts';
 

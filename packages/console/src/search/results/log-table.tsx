@@ -8,7 +8,7 @@ import { excerpt, type Highlighter, highlighterOf } from '../../records/highligh
 import type { Entry } from '../../records/list.ts';
 import { Surroundings } from '../../records/rows.tsx';
 import { fieldsOf } from '../../records/value.ts';
-import { instant, timeZone } from '../../words.ts';
+import { instant, timeZone } from '../../format-numbers-and-times.ts';
 import { type Scope, toggled } from '../address.ts';
 import { cellOf, isErrorText, textOf } from '../cells.ts';
 import type { Search } from '../query.ts';

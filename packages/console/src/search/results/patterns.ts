@@ -1,6 +1,6 @@
 /** Finds the patterns of a search, and which of them the preceding period lacks. */
 import { type QueryRow, quote, quotedName } from '@mendlog/query';
-import { counted, instant } from '../../words.ts';
+import { counted, instant } from '../../format-numbers-and-times.ts';
 import type { Scope } from '../address.ts';
 import { hasDroppedGroups } from '../fields.ts';
 import type { Search } from '../query.ts';

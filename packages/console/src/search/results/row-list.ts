@@ -1,6 +1,6 @@
 /** The rows on screen: consecutive pages of one result. */
 import type { QueryRow } from '@mendlog/query';
-import { timeZone } from '../../words.ts';
+import { timeZone } from '../../format-numbers-and-times.ts';
 import { sorted } from '../cells.ts';
 import type { Search } from '../query.ts';
 import type { Result, RunQuery } from '../use-query.ts';

@@ -1,6 +1,6 @@
 /** The result of the query itself: records, a table or a chart, with notes on what it leaves out. */
 import { useMemo } from 'preact/hooks';
-import { number } from '../../words.ts';
+import { number } from '../../format-numbers-and-times.ts';
 import { columnsOf } from '../cells.ts';
 import { StatsChart } from '../charts/stats-chart.tsx';
 import type { Search } from '../query.ts';

@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { answerOf, victoriaLogs } from '../../bench/src/logs/stores.js';
-import { install } from '../../bench/src/peers/kits.js';
+import { install } from '../../bench/src/comparison/kits.js';
 import { TestCluster } from '../../packages/node/test/support/test-cluster.js';
 import { Random } from '../../packages/sim/src/world/random.js';
 import { freeBasePort } from '../support/ports.js';

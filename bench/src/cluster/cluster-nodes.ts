@@ -1,181 +1,202 @@
 /**
- * Local nodes, each a process with its own data directory. Each has its own process group, so Ctrl-C
- * reaches only the benchmark, which then stops them. They also exit if the benchmark dies.
+ * The launcher of all suites: local nodes, each a process with its own data directory. Each has its own process
+ * group, so Ctrl-C reaches only the benchmark, which then stops them. They also exit if the benchmark dies.
  */
 import { type ChildProcess, fork } from 'node:child_process';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
-import { MendlogError } from '@mendlog/core';
+import { preferenceList } from '@mendlog/core';
 import type { NodeOptions } from '@mendlog/node';
 import { freePorts } from '@mendlog/node/free-ports';
+import { GATEWAY_PROCESS, NODE_PROCESS, THIS_CHECKOUT } from './checkout.js';
 import { seesItsPeers } from './gauges.js';
 
-const CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));
-export const NODE_PROCESS = 'bench/dist/cluster/node-process.js';
 const REPLICATION = 3;
 const HOST = '127.0.0.1';
+const GATEWAY = 'gateway';
 const POLL_MS = 50;
-const START_TIMEOUT_MS = 20_000;
+const CONNECT_TIMEOUT_MS = 30_000;
 /** Allows time to flush and to write a CPU profile. */
 const STOP_TIMEOUT_MS = 30_000;
 
 export interface ClusterNodesOptions {
-  /** Parent of the nodes' data directories. */
+  /** The parent of the nodes' data directories. */
   readonly folder: string;
-  /** Directory to which each node writes a CPU profile on exit. */
-  readonly profiles: string | undefined;
-  /** Called if a node exits unexpectedly. */
-  readonly onLost: (why: MendlogError) => void;
+  /** Whether to remove that directory at the end. */
+  readonly removesFolder?: boolean;
+  /** The directory to which each process writes a CPU profile on exit. */
+  readonly profiles?: string | undefined;
+  /** Called if a process exits unexpectedly. */
+  readonly onLost: (why: Error) => void;
   readonly signal: AbortSignal;
   /** The built checkout whose nodes to run. Defaults to this one. */
   readonly checkout?: string | undefined;
   /** Defaults to 3. */
   readonly count?: number;
   /** Additional node options. */
-  readonly node?: Pick<
-    NodeOptions,
-    'access' | 'compression' | 'limits' | 'secret' | 'reconciliation' | 'retention'
-  >;
+  readonly node?: Pick<NodeOptions, 'reconciliation' | 'retention'>;
 }
 
-type NodeUrl = readonly [id: string, url: string];
-
-interface RunningNode {
-  readonly id: string;
-  readonly url: string;
+interface Running {
   readonly child: ChildProcess;
   readonly exited: Promise<void>;
 }
 
 export class ClusterNodes implements AsyncDisposable {
   readonly #options: ClusterNodesOptions;
-  readonly #urls: readonly NodeUrl[];
-  readonly #nodes: RunningNode[];
-  /** Processes that are expected to exit. */
-  readonly #stopping = new Set<ChildProcess>();
+  readonly #urlOf: Record<string, string> = {};
+  /** The nodes that founded the cluster. Later ones join through them. */
+  #founders: Readonly<Record<string, string>> = {};
+  /** A process is removed before it is stopped on purpose. */
+  readonly #running = new Map<string, Running>();
+  readonly #exits: Promise<void>[] = [];
 
-  /** Resolves when all nodes see each other. On failure, stops them and rejects with BAD_CONFIG. */
-  static async start(options: ClusterNodesOptions): Promise<ClusterNodes> {
-    const ports = await freePorts(options.count ?? 3);
-    const urls = ports.map((port, i) => [`node${i + 1}`, `http://${HOST}:${port}`] as const);
-    const nodes = new ClusterNodes(options, urls);
-    const timeout = AbortSignal.timeout(START_TIMEOUT_MS);
+  /** The entry point for `--beside` in other checkouts. Suites use `Run.startNodes`. */
+  static start(options: ClusterNodesOptions): Promise<ClusterNodes> {
+    return new ClusterNodes(options).start();
+  }
+
+  constructor(options: ClusterNodesOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves when all nodes see each other. On failure, stops them. */
+  async start(): Promise<this> {
+    const ports = await freePorts(this.#options.count ?? 3);
+    this.#founders = Object.fromEntries(ports.map((port, i) => [`node${i + 1}`, `http://${HOST}:${port}`]));
+    Object.assign(this.#urlOf, this.#founders);
     try {
-      const signal = AbortSignal.any([options.signal, timeout]);
-      await Promise.all(nodes.#nodes.map((node) => untilListens(node, signal)));
-      for (const { url } of nodes.#nodes) {
-        while (urls.length > 1 && !(await seesItsPeers(url, signal)))
-          await delay(POLL_MS, undefined, { signal });
-      }
-      return nodes;
-    } catch (cause) {
-      await nodes[Symbol.asyncDispose]();
-      if (!timeout.aborted || options.signal.aborted) throw cause;
-      const seconds = START_TIMEOUT_MS / 1000;
-      throw new MendlogError('BAD_CONFIG', `the nodes did not find each other in ${seconds} s`, { cause });
+      await Promise.all(Object.keys(this.#founders).map((id) => this.startNode(id)));
+      await this.untilConnected();
+      return this;
+    } catch (thrown) {
+      await this[Symbol.asyncDispose]();
+      throw thrown;
     }
   }
 
-  private constructor(options: ClusterNodesOptions, urls: readonly NodeUrl[]) {
-    this.#options = options;
-    this.#urls = urls;
-    this.#nodes = urls.map((one) => this.#fork(one));
-  }
-
-  #fork([id, url]: NodeUrl, checkout = this.#options.checkout ?? CHECKOUT): RunningNode {
-    const { folder, node, profiles, onLost } = this.#options;
-    const peers = Object.fromEntries(this.#urls);
-    const place = id in peers ? { peers } : { join: Object.values(peers) };
-    const options = {
-      id,
-      dataDir: join(folder, id),
-      listen: new URL(url).host,
-      replicationFactor: REPLICATION,
-      ...place,
-      ...node,
-    };
-    const child = fork(join(checkout, NODE_PROCESS), [JSON.stringify(options)], {
-      detached: true,
-      execArgv: profiles === undefined ? [] : profileArguments(profiles, id),
-      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-    });
-    const exited = new Promise<void>((resolve) => {
-      child.once('error', () => resolve());
-      child.once('exit', () => resolve());
-    });
-    void exited.then(() => {
-      if (!this.#stopping.has(child)) onLost(new MendlogError('UNAVAILABLE', `${id} exited unexpectedly`));
-    });
-    return { id, url, child, exited };
-  }
-
   get urls(): readonly string[] {
-    return this.#nodes.map(({ url }) => url);
+    return Object.values(this.#urlOf);
   }
 
   get urlOf(): Readonly<Record<string, string>> {
-    return Object.fromEntries(this.#nodes.map(({ id, url }) => [id, url]));
+    return { ...this.#urlOf };
   }
 
+  /** The IDs of the running processes, by node ID. */
   get pids(): Readonly<Record<string, number>> {
-    return Object.fromEntries(
-      this.#nodes.flatMap(({ id, child }) => (child.pid === undefined ? [] : [[id, child.pid]])),
-    );
+    return Object.fromEntries(Array.from(this.#running, ([id, { child }]) => [id, child.pid ?? 0]));
   }
 
-  async stop(id: string): Promise<void> {
-    for (const node of this.#nodes) if (node.id === id) await this.#stop(node);
+  url(id: string): string {
+    const url = this.#urlOf[id];
+    if (url === undefined) throw new TypeError(`there is no ${id}`);
+    return url;
   }
 
-  /** Stops a node, applies `change` to its directory, and restarts it. Resolves when it is listening. */
-  async restart(id: string, change: (dataDir: string) => unknown, checkout?: string): Promise<void> {
-    const at = this.#nodes.findIndex((node) => node.id === id);
-    const [node, url] = [this.#nodes[at], this.#urls[at]];
-    if (node === undefined || url === undefined) throw new TypeError(`there is no ${id}`);
-    await this.#stop(node);
-    await change(join(this.#options.folder, id));
-    const started = this.#fork(url, checkout);
-    this.#nodes[at] = started;
-    await untilListens(started, this.#options.signal);
+  /** The URL of the founding node that coordinates a partition. */
+  coordinatorUrl(partition: string): string {
+    const [first = ''] = preferenceList(partition, Object.keys(this.#founders).sort(), REPLICATION).primaries;
+    return this.url(first);
   }
 
-  /** Restarts a node from this checkout. */
-  upgrade(id: string): Promise<void> {
-    return this.restart(id, () => {}, CHECKOUT);
+  dataDir(id: string): string {
+    return join(this.#options.folder, id);
   }
 
-  /** Starts a node that waits to be added. */
-  async join(id: string, checkout = CHECKOUT): Promise<void> {
-    const [port] = await freePorts(1);
-    const started = this.#fork([id, `http://${HOST}:${port}`], checkout);
-    this.#nodes.push(started);
-    await untilListens(started, this.#options.signal);
+  /** Starts a stopped node, and resolves when it is listening. */
+  async startNode(id: string, checkout = this.#options.checkout): Promise<void> {
+    const peers = this.#founders;
+    const options = {
+      id,
+      dataDir: this.dataDir(id),
+      listen: new URL(this.url(id)).host,
+      replicationFactor: REPLICATION,
+      ...(id in peers ? { peers } : { join: Object.values(peers) }),
+      ...this.#options.node,
+    };
+    const failure = await this.#fork(id, join(checkout ?? THIS_CHECKOUT, NODE_PROCESS), options);
+    if (failure !== '') throw new Error(`${id} did not start: ${failure}`);
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(this.#nodes.map((node) => this.#stop(node)));
+  /** Starts a new node that waits to be added. */
+  async join(id: string, checkout?: string): Promise<void> {
+    this.#urlOf[id] = `http://${HOST}:${await freePorts(1)}`;
+    await this.startNode(id, checkout);
   }
 
-  async #stop({ child, exited }: RunningNode): Promise<void> {
-    this.#stopping.add(child);
-    child.kill('SIGTERM');
+  /** Resolves to the gateway's URL. */
+  startGateway(): Promise<string> {
+    const program = join(this.#options.checkout ?? THIS_CHECKOUT, GATEWAY_PROCESS);
+    return this.#fork(GATEWAY, program, { listen: [`${HOST}:0`], nodes: this.#urlOf });
+  }
+
+  async untilConnected(): Promise<void> {
+    const { signal } = this.#options;
+    const deadlineMs = performance.now() + CONNECT_TIMEOUT_MS;
+    for (const url of this.urls)
+      while (this.urls.length > 1 && !(await seesItsPeers(url, signal))) {
+        if (performance.now() > deadlineMs)
+          throw new Error(`the nodes did not find each other in ${CONNECT_TIMEOUT_MS / 1000} s`);
+        await delay(POLL_MS, undefined, { signal });
+      }
+  }
+
+  /** Resolves when the process has exited. */
+  async stop(id: string, signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> {
+    const running = this.#running.get(id);
+    if (running === undefined) return;
+    this.#running.delete(id);
+    const { child, exited } = running;
+    child.kill(signal);
+    // A frozen process handles the signal only once it continues.
+    if (process.platform !== 'win32') child.kill('SIGCONT');
     const timer = setTimeout(() => child.kill('SIGKILL'), STOP_TIMEOUT_MS);
     await exited;
     clearTimeout(timer);
   }
-}
 
-function profileArguments(folder: string, id: string): string[] {
-  return ['--cpu-prof', `--cpu-prof-dir=${folder}`, `--cpu-prof-name=${id}.cpuprofile`];
-}
+  /** Suspends a node. To its peers, that looks like a machine that has lost power. */
+  freeze(id: string): void {
+    this.#running.get(id)?.child.kill('SIGSTOP');
+  }
 
-async function untilListens({ id, child, exited }: RunningNode, signal: AbortSignal): Promise<void> {
-  const reported = new Promise<string>((resolve, reject) => {
-    child.once('message', (why) => resolve(String(why)));
-    void exited.then(() => resolve('it exited'));
-    signal.addEventListener('abort', () => reject(signal.reason), { once: true });
-  });
-  const why = await reported;
-  if (why !== '') throw new MendlogError('BAD_CONFIG', `${id} did not start: ${why}`);
+  /** Stops a node and deletes its data. */
+  async wipe(id: string): Promise<void> {
+    await this.stop(id);
+    rmSync(this.dataDir(id), { recursive: true });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all([...Array.from(this.#running.keys(), (id) => this.stop(id)), ...this.#exits]);
+    if (this.#options.removesFolder) rmSync(this.#options.folder, { recursive: true, force: true });
+  }
+
+  /** Resolves to the first message of the process. */
+  #fork(id: string, program: string, options: object): Promise<string> {
+    const { profiles, onLost, signal } = this.#options;
+    signal.throwIfAborted();
+    const child = fork(program, [JSON.stringify(options)], {
+      detached: true,
+      execArgv:
+        profiles === undefined
+          ? []
+          : ['--cpu-prof', `--cpu-prof-dir=${profiles}`, `--cpu-prof-name=${id}.cpuprofile`],
+      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+    });
+    const exited = new Promise<void>((resolve) =>
+      child.once('error', () => resolve()).once('exit', () => resolve()),
+    );
+    this.#running.set(id, { child, exited });
+    this.#exits.push(exited);
+    return new Promise((resolve, reject) => {
+      child.once('message', (message) => resolve(String(message)));
+      void exited.then(() => {
+        const why = new Error(`${id} exited unexpectedly`);
+        reject(why);
+        if (this.#running.get(id)?.child === child) onLost(why);
+      });
+    });
+  }
 }

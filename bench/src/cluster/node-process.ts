@@ -1,5 +1,5 @@
 /**
- * A node process of the cluster benchmark: `node-process.js OPTIONS`, with the options of createNode as JSON.
+ * A node process: `node-process.js OPTIONS`, with the options of createNode as JSON.
  * Reports readiness or its startup error, and exits on SIGTERM or when the parent disconnects.
  */
 import { toMendlogError } from '@mendlog/core';

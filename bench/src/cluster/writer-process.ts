@@ -1,10 +1,10 @@
 /**
- * A writer process of the cluster benchmark: `writer-process.js LOAD`, with a WriterLoad as JSON. Runs a closed
+ * A writer process: `writer-process.js LOAD`, with a WriterLoad as JSON. Runs a closed
  * loop, reports its calls to writer-processes.ts, and exits on SIGTERM or when the parent disconnects.
  */
-import { ClosedLoop } from './closed-loop.js';
-import { LoadClients } from './load-clients.js';
-import { modeNamed } from './modes.js';
+import { ClosedLoop } from '../load/closed-loop.js';
+import { LoadClients } from '../load/load-clients.js';
+import { modeNamed } from '../load/modes.js';
 import type { WriterLoad, WriterReport } from './writer-processes.js';
 
 const REPORT_MS = 50;

@@ -4,10 +4,11 @@
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { LatencyHistogram, MendlogError } from '@mendlog/core';
-import type { Turn } from './turns.js';
-
-const WRITER_PROCESS = new URL('./writer-process.js', import.meta.url);
+import { join } from 'node:path';
+import { LatencyHistogram } from '@mendlog/core';
+import type { Run } from '../harness/run.js';
+import type { TimeSlot } from '../load/time-slots.js';
+import { THIS_CHECKOUT, WRITER_PROCESS } from './checkout.js';
 
 export interface WriterLoad {
   readonly urls: readonly string[];
@@ -16,7 +17,8 @@ export interface WriterLoad {
   readonly outstanding: number;
   readonly partitions: number;
   readonly clients: number;
-  readonly turn: Turn | undefined;
+  /** The time slot for the calls. The writer processes of other checkouts know it by this name. */
+  readonly turn?: TimeSlot | undefined;
 }
 
 /** The calls that have ended since the last report. */
@@ -30,21 +32,27 @@ export class WriterProcesses implements AsyncDisposable {
   readonly errors = new Map<string, number>();
   readonly #children: ChildProcess[];
   readonly #exits: Promise<void>[];
+  readonly #signal: AbortSignal;
   #stopped = false;
 
-  /** The load starts at once. `onLost` is called if a process exits unexpectedly. */
-  constructor(count: number, load: WriterLoad, onLost: (why: MendlogError) => void) {
+  /** The load starts at once. Losing a process aborts the run. */
+  constructor(
+    run: Run,
+    load: WriterLoad,
+    { count, checkout = THIS_CHECKOUT }: { count: number; checkout?: string | undefined },
+  ) {
+    this.#signal = run.signal;
     this.#children = Array.from({ length: count }, (_, i) => {
       const share: WriterLoad = { ...load, outstanding: Math.floor((load.outstanding + i) / count) };
       // Detached, so that Ctrl-C reaches only the benchmark.
-      const child = fork(WRITER_PROCESS, [JSON.stringify(share)], {
+      const child = fork(join(checkout, WRITER_PROCESS), [JSON.stringify(share)], {
         detached: true,
         serialization: 'advanced',
       });
       return child.on('message', (report: WriterReport) => this.#record(report));
     });
     const exited = () => {
-      if (!this.#stopped) onLost(new MendlogError('UNAVAILABLE', 'a writer process exited unexpectedly'));
+      if (!this.#stopped) run.stopping.abort(new Error('a writer process exited unexpectedly'));
     };
     this.#exits = this.#children.map((child) => once(child, 'exit').then(exited, exited));
   }
@@ -54,8 +62,8 @@ export class WriterProcesses implements AsyncDisposable {
   }
 
   /** Resolves when every process has started its loop. */
-  async started(signal: AbortSignal): Promise<void> {
-    for (const child of this.#children) await once(child, 'message', { signal });
+  async started(): Promise<void> {
+    for (const child of this.#children) await once(child, 'message', { signal: this.#signal });
   }
 
   /** Resolves when every process has exited after `stop`. */

@@ -1,16 +1,11 @@
-/** One node of Mendlog or of VictoriaLogs, used over HTTP. */
-import { join } from 'node:path';
-import { NODE_PROCESS } from '../cluster/cluster-nodes.js';
-import { inKit } from '../peers/kits.js';
-import type { Question, Workload } from './workloads.js';
+/** The HTTP APIs of Mendlog and VictoriaLogs behind one interface. */
+import { inKit } from '../comparison/kits.js';
+import type { LogQuery, Workload } from './workloads.js';
 
 export interface LogStore {
-  /** The command and its arguments. */
-  command(folder: string, address: string): [string, string[]];
-  readonly readyPath: string;
   ingestPath(workload: Workload): string;
   /** The numbers of an aggregate in any order, or the event times of rows in milliseconds. */
-  ask(url: string, question: Question): Promise<number[]>;
+  ask(url: string, query: LogQuery): Promise<number[]>;
 }
 
 type Row = Record<string, string | number>;
@@ -26,24 +21,17 @@ export async function answerOf(url: string, init?: RequestInit): Promise<string>
   return text;
 }
 
-export function mendlog(checkout: string): LogStore {
-  return {
-    command: (dataDir, listen) => [
-      process.execPath,
-      [join(checkout, NODE_PROCESS), JSON.stringify({ id: 'node1', dataDir, listen })],
-    ],
-    readyPath: '/readyz',
-    ingestPath: () => '/api/ingest/logs',
-    async ask(url, { query = '', search }) {
-      const path = search === undefined ? 'query' : search.limit === undefined ? 'search/count' : 'search';
-      const parameters = new URLSearchParams({ partition: 'logs', ...(search ?? { q: query }) });
-      const { rows, records, groups, total } = JSON.parse(await answerOf(`${url}/api/${path}?${parameters}`));
-      return groups?.length === 0 ? [total] : (rows ?? records ?? groups).map(numberIn);
-    },
-  };
-}
+export const mendlog: LogStore = {
+  ingestPath: () => '/api/ingest/logs',
+  async ask(url, { query = '', search }) {
+    const path = search === undefined ? 'query' : search.limit === undefined ? 'search/count' : 'search';
+    const parameters = new URLSearchParams({ partition: 'logs', ...(search ?? { q: query }) });
+    const { rows, records, groups, total } = JSON.parse(await answerOf(`${url}/api/${path}?${parameters}`));
+    return groups?.length === 0 ? [total] : (rows ?? records ?? groups).map(numberIn);
+  },
+};
 
-export const victoriaLogs: LogStore = {
+export const victoriaLogs: LogStore & { command(folder: string, address: string): [string, string[]] } = {
   command: (folder, address) => [
     inKit('victorialogs', 'bin/victoria-logs'),
     // By default it drops events that are old or in the future, and queries that have waited for 10 s.
@@ -56,7 +44,6 @@ export const victoriaLogs: LogStore = {
       '-search.maxQueryDuration=10m',
     ],
   ],
-  readyPath: '/health',
   ingestPath: ({ fields }) => `/insert/jsonline?${fields}`,
   async ask(url, { logsQl: query }) {
     const lines = await answerOf(`${url}/select/logsql/query`, {
@@ -67,10 +54,10 @@ export const victoriaLogs: LogStore = {
   },
 };
 
-/** Throws unless the answers agree. Both systems estimate quantiles. */
-export function expectSame({ logsQl, isEstimate }: Question, answers: readonly number[][]): void {
-  const [own = [], other = own] = answers.map((answer) => answer.toSorted((a, b) => a - b));
+/** Throws unless the results agree. Both systems estimate quantiles. */
+export function expectSame({ logsQl, isEstimate }: LogQuery, results: readonly number[][]): void {
+  const [own = [], other = own] = results.map((result) => result.toSorted((a, b) => a - b));
   const isClose = (a: number, b = Number.NaN): boolean => Math.abs(a - b) <= (isEstimate ? 0.05 * a : 1e-6);
   if (own.length !== other.length || !own.every((number, i) => isClose(number, other[i])))
-    throw new Error(`the answers to ${logsQl} differ: ${own.slice(-9)} and ${other.slice(-9)}`);
+    throw new Error(`the results of ${logsQl} differ: ${own.slice(-9)} and ${other.slice(-9)}`);
 }

@@ -1,6 +1,6 @@
-/** The queries for each kind of log. `n` changes a query's values, so that no cached answer counts. */
+/** The queries for each kind of log. `n` changes a query's values, so that no cached result counts. */
 
-export interface Question {
+export interface LogQuery {
   /** For `query`. */
   readonly query?: string;
   /** For `search` instead: the parameters of a count, or with `limit` those of a page. */
@@ -10,31 +10,31 @@ export interface Question {
 }
 
 export interface Workload {
-  /** The fields that VictoriaLogs is told about. */
+  /** The URL parameters that name the special fields for VictoriaLogs. */
   readonly fields: string;
   /** VictoriaLogs does not detect formats, so it gets the fields of a text line as JSON. */
   readonly toJson?: (line: string) => string;
   /** `sample` is a line of the log. */
-  questions(n: number, sample: string): Record<string, Question>;
+  queries(n: number, sample: string): Record<string, LogQuery>;
 }
 
 const COUNT = 'stats count() n';
 const ACCESS_LINE =
   /^(\S+) \S+ \S+ \[(.{11}):(.*?)\] "(\S+) ([^ ?]*)\??(\S*) (\S+)" (\d+) (\S+)(?: "(.*)" "(.*)")?/;
 
-function piped(query: string, logsQl = query): Question {
+function piped(query: string, logsQl = query): LogQuery {
   return { query, logsQl };
 }
 
-function both(name: string, search: Record<string, string>, question: Question): Record<string, Question> {
-  return { [`${name}, search`]: { ...question, search }, [`${name}, query`]: question };
+function both(name: string, search: Record<string, string>, logQuery: LogQuery): Record<string, LogQuery> {
+  return { [`${name}, search`]: { ...logQuery, search }, [`${name}, query`]: logQuery };
 }
 
-function counted(name: string, q: string, filter = q): Record<string, Question> {
+function counted(name: string, q: string, filter = q): Record<string, LogQuery> {
   return both(name, { q }, piped(`${q} | ${COUNT}`, `${filter} | ${COUNT}`));
 }
 
-function listed(name: string, q: string, filter = q): Record<string, Question> {
+function listed(name: string, q: string, filter = q): Record<string, LogQuery> {
   return both(
     name,
     { q, limit: '100' },
@@ -42,15 +42,15 @@ function listed(name: string, q: string, filter = q): Record<string, Question> {
   );
 }
 
-function grouped(by: string): Record<string, Question> {
+function grouped(by: string): Record<string, LogQuery> {
   return both(`by ${by}`, { q: '', by }, piped(`* | stats by (${by}) count() n`));
 }
 
-function top(field: string, n: number): Question {
+function top(field: string, n: number): LogQuery {
   return piped(`* | top ${10 + n} by (${field})`);
 }
 
-function quantile(field: string, n: number): Question {
+function quantile(field: string, n: number): LogQuery {
   return { ...piped(`${field}:* | stats quantile(0.${90 - n}, ${field}) n`), isEstimate: true };
 }
 
@@ -61,7 +61,7 @@ function oneOf<Value>(n: number, ...values: Value[]): Value {
 /** A web service's log from pino. */
 const app: Workload = {
   fields: '_msg_field=msg&_time_field=time&_stream_fields=hostname',
-  questions(n, sample) {
+  queries(n, sample) {
     const [phrase, part] = [
       oneOf(n, '"cache miss"', '"cache hit"', '"query done"'),
       oneOf(n, 'TIMED', 'IMEDO', 'MEDOU'),
@@ -107,7 +107,7 @@ const app: Workload = {
 /** Zeek's DNS log as JSON. */
 const zeek: Workload = {
   fields: '_msg_field=_path&_time_field=ts',
-  questions: (n, sample) => ({
+  queries: (n, sample) => ({
     ...counted('one connection', `uid:${JSON.parse(sample).uid}`),
     histogram: piped(`* | stats by (_time:${10 + n}m) count() n`),
     ...counted('type', `qtype_name:${oneOf(n, 'PTR', 'AAAA', 'SRV')}`),
@@ -145,7 +145,7 @@ const access: Workload = {
       user_agent: agent,
     });
   },
-  questions: (n, sample) => ({
+  queries: (n, sample) => ({
     'one client': piped(`client:="${sample.split(' ')[0]}" | ${COUNT}`),
     histogram: piped(`* | stats by (_time:${24 + n}h) count() n`),
     status: piped(`status:${oneOf(n, 404, 500, 304)} | ${COUNT}`),

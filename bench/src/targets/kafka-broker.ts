@@ -4,8 +4,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '@mendlog/node/free-ports';
 import { Admin } from '@platformatic/kafka';
-import { install } from '../peers/kits.js';
-import { formattedBroker } from '../peers/systems/kafka.js';
+import { install } from '../comparison/kits.js';
+import { formattedBroker } from '../comparison/systems/kafka.js';
 import { ServerProcess } from './server-process.js';
 
 export const KAFKA_LOGIN = { mechanism: 'PLAIN', username: 'tester', password: 'test-password' } as const;

@@ -1,4 +1,4 @@
-/** A server on loopback that can be killed and started again on the same data. */
+/** Another system's server on loopback that can be killed and started again on the same data. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -40,10 +40,14 @@ export class ServerProcess implements AsyncDisposable {
     }
   }
 
-  async kill(): Promise<void> {
+  get pid(): number | undefined {
+    return this.#child?.pid;
+  }
+
+  async kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
     const child = this.#child;
     this.#child = undefined;
-    if (child?.kill('SIGKILL')) await once(child, 'exit');
+    if (child?.kill(signal)) await once(child, 'exit');
   }
 
   [Symbol.asyncDispose](): Promise<void> {

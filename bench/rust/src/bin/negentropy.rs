@@ -1,5 +1,5 @@
 //! Two sets of a million ids, reconciled by negentropy 0.5: bytes both ways and the CPU time of both sides, with
-//! the sealed storage at hand, as a table. bench/src/reconcile.ts does the same with the others.
+//! the sealed storage at hand, as a table.
 
 use std::time::Instant;
 

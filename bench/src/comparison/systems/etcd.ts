@@ -1,0 +1,59 @@
+/** etcd, which flushes by default. A record is a new key, and the only address is the leader's. */
+
+import { join } from 'node:path';
+import { freePorts } from '@mendlog/node/free-ports';
+import { fromNpm, inKit, pinned } from '../kits.js';
+import { randomValues } from '../random-values.js';
+import { HOST, type System } from '../system.js';
+
+interface Etcd3 {
+  Etcd3: new (options: object) => { kv: { put(request: { key: Buffer; value: Buffer }): Promise<unknown> } };
+}
+
+export const etcd: System = {
+  id: 'etcd',
+  name: 'etcd',
+  version: pinned('go/go.mod', 'etcd/server/v3 '),
+  kits: ['npm', 'go'],
+  partitions: 1,
+  warmUpSeconds: 6,
+  clients: [
+    { name: 'etcd3', language: 'Node.js', accessPath: 'client' },
+    { name: 'etcd/client', language: 'Go', accessPath: 'client' },
+  ],
+
+  async start({ folder, processes }) {
+    const urls = (await freePorts(6)).map((port) => `http://${HOST}:${port}`);
+    const [listens, peers] = [urls.slice(0, 3), urls.slice(3)];
+    for (const [i, listen] of listens.entries())
+      processes.start(inKit('go', 'bin/server'), [
+        `--name=n${i}`,
+        `--data-dir=${join(folder, String(i))}`,
+        `--listen-client-urls=${listen}`,
+        `--advertise-client-urls=${listen}`,
+        `--listen-peer-urls=${peers[i]}`,
+        `--initial-advertise-peer-urls=${peers[i]}`,
+        `--initial-cluster=${peers.map((url, n) => `n${n}=${url}`).join(',')}`,
+        `--quota-backend-bytes=${8 * 2 ** 30}`,
+        // The leader stays, even while other systems take the cores.
+        '--election-timeout=5000',
+        '--log-level=error',
+      ]);
+    return processes.until(async () => {
+      const leads = await Promise.all(listens.map(isLeader));
+      if (!leads.includes(true)) throw new Error('there is no leader');
+      return listens.filter((_, i) => leads[i]);
+    });
+  },
+
+  async connect({ addresses, valueBytes }) {
+    const { kv } = new (fromNpm<Etcd3>('etcd3').Etcd3)({ hosts: addresses });
+    const nextValue = randomValues(valueBytes);
+    return (n) => kv.put({ key: Buffer.from(`js/${String(n).padStart(12, '0')}`), value: nextValue() });
+  },
+};
+
+async function isLeader(url: string): Promise<boolean> {
+  const response = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(2000) });
+  return /^etcd_server_is_leader 1$/m.test(await response.text());
+}

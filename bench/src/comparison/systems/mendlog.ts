@@ -1,0 +1,34 @@
+/** Mendlog with its defaults. Its addresses are each partition's coordinator, followed by all nodes. */
+
+import { bytesCodec, createClient } from '@mendlog/client';
+import { pinned } from '../kits.js';
+import { randomValues } from '../random-values.js';
+import { OURS } from '../results.js';
+import { partitionNames, roundRobin, type System } from '../system.js';
+
+export const mendlog: System = {
+  id: 'mendlog',
+  name: OURS,
+  version: pinned('../../package.json', '"version"'),
+  kits: [],
+  partitions: 1,
+  warmUpSeconds: 30,
+  clients: [
+    { name: 'mendlog/client', language: 'Node.js', accessPath: 'client' },
+    { name: 'net/http', language: 'Go', accessPath: 'http' },
+  ],
+
+  async start({ run, partitions, processes }) {
+    const nodes = await run.startNodes();
+    processes.adopt(Object.values(nodes.pids), () => nodes[Symbol.asyncDispose]());
+    const coordinators = partitionNames(partitions).map((name) => nodes.coordinatorUrl(name));
+    return [...coordinators, ...nodes.urls];
+  },
+
+  async connect({ addresses, partitions, valueBytes }) {
+    const client = createClient({ nodes: addresses.slice(partitions), consistency: 'QUORUM' });
+    const logs = partitionNames(partitions).map((name) => client.partition(name, { codec: bytesCodec }));
+    const nextValue = randomValues(valueBytes);
+    return (n) => roundRobin(logs, n).append(nextValue());
+  },
+};

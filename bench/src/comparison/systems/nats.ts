@@ -1,0 +1,93 @@
+/** NATS JetStream: three-replica file streams that flush every write. Clients connect to each leader. */
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { freePorts } from '@mendlog/node/free-ports';
+import { fromNpm, inKit, pinned } from '../kits.js';
+import { randomValues } from '../random-values.js';
+import { HOST, partitionNames, roundRobin, type System } from '../system.js';
+
+interface Connection {
+  close(): Promise<void>;
+}
+
+interface Stream {
+  readonly cluster: { readonly leader?: string; readonly replicas?: readonly { current: boolean }[] };
+}
+
+interface JetStream {
+  jetstream(
+    connection: Connection,
+    options: object,
+  ): { publish(subject: string, value: Buffer): Promise<unknown> };
+  jetstreamManager(
+    connection: Connection,
+    options: object,
+  ): Promise<{
+    streams: { add(config: object): Promise<Stream>; info(name: string): Promise<Stream> };
+  }>;
+}
+
+export const nats: System = {
+  id: 'nats',
+  name: 'NATS JetStream',
+  version: pinned('go/go.mod', 'nats-server/v2 '),
+  kits: ['npm', 'go'],
+  partitions: 1,
+  warmUpSeconds: 6,
+  clients: [
+    { name: '@nats-io/jetstream', language: 'Node.js', accessPath: 'client' },
+    { name: 'nats.go', language: 'Go', accessPath: 'client' },
+  ],
+
+  async start({ folder, partitions, processes }) {
+    const addresses = (await freePorts(6)).map((port) => `${HOST}:${port}`);
+    const [listens, routes] = [addresses.slice(0, 3), addresses.slice(3)];
+    for (const [i, listen] of listens.entries()) {
+      const file = join(folder, `${i}.conf`);
+      const config = {
+        server_name: String(i),
+        listen,
+        jetstream: { store_dir: join(folder, String(i)), sync_interval: 'always' },
+        cluster: { name: 'bench', listen: routes[i], routes: routes.map((route) => `nats://${route}`) },
+      };
+      writeFileSync(file, JSON.stringify(config, undefined, 2));
+      processes.start(inKit('go', 'bin/nats-server'), ['-c', file]);
+    }
+    const connection = await processes.until(() => connectTo(roundRobin(listens, 0)));
+    const leaders: string[] = [];
+    for (const name of partitionNames(partitions))
+      leaders.push(roundRobin(listens, await processes.until(() => addStream(connection, name))));
+    await connection.close();
+    return leaders;
+  },
+
+  async connect({ addresses, partitions, valueBytes }) {
+    const { jetstream } = fromNpm<JetStream>('@nats-io/jetstream');
+    const leaders = [...new Set(addresses)];
+    const clients = (await Promise.all(leaders.map(connectTo))).map((one) =>
+      jetstream(one, { timeout: 30_000 }),
+    );
+    const byStream = addresses.map((address) => roundRobin(clients, leaders.indexOf(address)));
+    const [subjects, nextValue] = [partitionNames(partitions), randomValues(valueBytes)];
+    return (n) => roundRobin(byStream, n).publish(roundRobin(subjects, n), nextValue());
+  },
+};
+
+function connectTo(address: string): Promise<Connection> {
+  const { connect } = fromNpm<{ connect(options: object): Promise<Connection> }>('@nats-io/transport-node');
+  // The default takes a stack trace for every request.
+  return connect({ servers: address, noAsyncTraces: true });
+}
+
+/** Resolves to the number of its leader. */
+async function addStream(connection: Connection, name: string): Promise<number> {
+  const { streams } = await fromNpm<JetStream>('@nats-io/jetstream').jetstreamManager(connection, {
+    timeout: 1000,
+  });
+  await streams.add({ name, subjects: [name], storage: 'file', num_replicas: 3 });
+  const { leader, replicas = [] } = (await streams.info(name)).cluster;
+  if (!leader || replicas.filter(({ current }) => current).length < 2)
+    throw new Error(`${name} lacks replicas`);
+  return Number(leader);
+}

@@ -1,0 +1,12 @@
+import { median, quantile } from './statistics.js';
+import type { Row } from './table.js';
+
+/** A row for latencies that were recorded beside other work, where tinybench cannot drive the calls. */
+export function latencyRow(labels: Row['labels'], latenciesMs: readonly number[]): Row {
+  const samples = latenciesMs.length;
+  return {
+    labels,
+    samples,
+    figures: { 'median ms': median(latenciesMs), 'p99 ms': quantile(latenciesMs, 0.99), samples },
+  };
+}

@@ -1,0 +1,122 @@
+/** Measures throughput, latency and CPU use at one concurrency level, on a fresh cluster. */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { ClientProfile } from '../cluster/client-profile.js';
+import { backlogOf, type Gauges } from '../cluster/gauges.js';
+import { WriterProcesses } from '../cluster/writer-processes.js';
+import type { Run } from '../harness/run.js';
+import { ClosedLoop } from './closed-loop.js';
+import { LoadClients } from './load-clients.js';
+import { type Loop, type LoopContext, type LoopResult, measureLoop } from './measure-loop.js';
+import { type Call, modeNamed } from './modes.js';
+import { OpenLoop } from './open-loop.js';
+import type { TimeSlot } from './time-slots.js';
+
+/** Calls per second, or a multiple of the closed loop's throughput. */
+export type Rate = { readonly callsPerSecond: number } | { readonly timesPeak: number };
+
+export interface LevelOptions {
+  /** A name of `MODES`. */
+  readonly mode: string;
+  readonly outstanding: number;
+  readonly seconds: number;
+  /** In seconds. */
+  readonly warmUp: number;
+  readonly partitions: number;
+  readonly clients: number;
+  readonly processes: number;
+  readonly rate: Rate | undefined;
+  /** If given, the load comes from writer processes of `checkout`, and only during this slot. */
+  readonly slot: TimeSlot | undefined;
+  readonly checkout: string | undefined;
+  /** The directory for the CPU profiles. */
+  readonly profiles: string | undefined;
+}
+
+interface OfferedResult extends LoopResult {
+  /** The target rate. */
+  readonly callsPerSecond: number;
+  /** The rate at which this process actually made calls. */
+  readonly offeredPerSecond: number;
+  /** Median throughput relative to that of the closed loop. */
+  readonly shareOfPeak: number;
+}
+
+export interface LevelResult extends LoopResult {
+  readonly outstanding: number;
+  /** The open-loop result, if one was run. */
+  readonly offered: OfferedResult | undefined;
+  /** One entry per node, in order. */
+  readonly gaugesAfterWarmUp: readonly Gauges[];
+  readonly gaugesAtEnd: readonly Gauges[];
+}
+
+export async function measureLevel(run: Run, options: LevelOptions): Promise<LevelResult> {
+  const { profiles, checkout, mode, outstanding, partitions, clients, processes, slot } = options;
+  if (profiles !== undefined) mkdirSync(profiles, { recursive: true });
+  await using nodes = await run.startNodes({ profiles, checkout });
+  const { urls, pids } = nodes;
+  const context = {
+    ...options,
+    run,
+    pids,
+    name: `${outstanding} outstanding${checkout ? `, ${checkout}` : ''}`,
+  };
+  if (processes > 1 || slot !== undefined) {
+    const load = { urls, mode, outstanding, partitions, clients, turn: slot };
+    await using writers = new WriterProcesses(run, load, { count: processes, checkout: slot && checkout });
+    await writers.started();
+    return { outstanding, ...(await measureClosed(writers, urls, context)), offered: undefined };
+  }
+  await using target = new LoadClients(urls, options);
+  const call = await modeNamed(mode).begin(target);
+  const profile = profiles === undefined ? undefined : new ClientProfile();
+  await profile?.start();
+  const result = await measureClosed(new ClosedLoop(call, outstanding), urls, context);
+  const offered =
+    options.rate === undefined ? undefined : await measureOffered(call, options.rate, result, context);
+  if (profiles !== undefined) await profile?.writeTo(join(profiles, 'client.cpuprofile'));
+  return { outstanding, ...result, offered };
+}
+
+async function measureClosed(
+  closed: Loop,
+  urls: readonly string[],
+  context: LoopContext,
+): Promise<Omit<LevelResult, 'outstanding' | 'offered'>> {
+  const readGauges = () => Promise.all(urls.map((url) => backlogOf(url, context.run.signal)));
+  let gaugesAfterWarmUp: readonly Gauges[] = [];
+  let gaugesAtEnd: readonly Gauges[] = [];
+  const result = await measureLoop(closed, {
+    ...context,
+    async onWarm() {
+      gaugesAfterWarmUp = await readGauges();
+    },
+    async onEnd() {
+      gaugesAtEnd = await readGauges();
+    },
+  });
+  return { ...result, gaugesAfterWarmUp, gaugesAtEnd };
+}
+
+async function measureOffered(
+  call: Call,
+  rate: Rate,
+  { recordsPerSecond: { median } }: LoopResult,
+  context: Omit<LoopContext, 'name'>,
+): Promise<OfferedResult> {
+  const callsPerSecond = 'timesPeak' in rate ? median * rate.timesPeak : rate.callsPerSecond;
+  const open = new OpenLoop(call, callsPerSecond);
+  const name = `${Math.round(callsPerSecond)} offered a second`;
+  let offered = 0;
+  const result = await measureLoop(open, {
+    ...context,
+    name,
+    async onEnd() {
+      offered = open.offered;
+    },
+  });
+  const seconds = result.windows.reduce((sum, window) => sum + window.seconds, 0);
+  const shareOfPeak = result.recordsPerSecond.median / median;
+  return { ...result, callsPerSecond, offeredPerSecond: offered / seconds, shareOfPeak };
+}

@@ -1,0 +1,72 @@
+/** Partitions under a steady write load, in which silent losses are hardest to find. */
+import { bytesCodec, type Client, type Partition } from '@mendlog/client';
+import type { ClusterNodes } from '../cluster/cluster-nodes.js';
+import { atFixedRate } from '../load/fixed-rate.js';
+
+/** `hints`: appends while one node is stopped. */
+export const WORKLOADS = ['appends', 'overwrites', 'retention', 'hints'] as const;
+export type Workload = (typeof WORKLOADS)[number];
+
+const VALUE = Buffer.alloc(256, 'mendlog ');
+const WRITES_PER_SECOND = 3;
+/** Each partition's initial record count, number of keys and retention limit. */
+const RECORDS = 100;
+const TICK_MS = 10;
+const IN_FLIGHT = 1024;
+
+export interface LoadedCluster {
+  readonly nodes: ClusterNodes;
+  readonly busy: BusyPartitions;
+}
+
+export class BusyPartitions {
+  readonly names: readonly string[];
+  failed = 0;
+  readonly #client: Client;
+  readonly #workload: Workload;
+  readonly #partitions: readonly Partition<Uint8Array>[];
+  #written = 0;
+
+  constructor(client: Client, count: number, workload: Workload) {
+    this.#client = client;
+    this.#workload = workload;
+    this.names = Array.from({ length: count }, (_, i) => `busy-${i}`);
+    this.#partitions = this.names.map((name) => client.partition(name, { codec: bytesCodec }));
+  }
+
+  async fill(): Promise<void> {
+    if (this.#workload === 'retention')
+      for (const name of this.names)
+        await this.#client.createPartition(name, { retention: { maxRecords: RECORDS } });
+    await this.saturate(() => this.#written >= RECORDS * this.names.length);
+    this.failed = 0;
+  }
+
+  /** Writes each partition three times a second. Returns how many writes it made. */
+  pace(isOver: () => boolean): Promise<number> {
+    const perSecond = WRITES_PER_SECOND * this.names.length;
+    return atFixedRate({ perSecond, tickMs: TICK_MS, isOver }, () => this.#write());
+  }
+
+  /** Writes as fast as the cluster acknowledges. Returns how many writes succeeded. */
+  async saturate(isOver: () => boolean): Promise<number> {
+    const before = this.#written - this.failed;
+    await Promise.all(
+      Array.from({ length: IN_FLIGHT }, async () => {
+        while (!isOver()) await this.#write();
+      }),
+    );
+    return this.#written - this.failed - before;
+  }
+
+  async #write(): Promise<void> {
+    const partition = this.#partitions[this.#written++ % this.#partitions.length];
+    try {
+      if (this.#workload === 'overwrites')
+        await partition?.put(`key-${Math.floor(Math.random() * RECORDS)}`, VALUE);
+      else await partition?.append(VALUE);
+    } catch {
+      this.failed++;
+    }
+  }
+}

@@ -1,0 +1,92 @@
+/** Runs an anti-entropy session between two stores in this process, and counts the messages that nodes would send. */
+import { type DigestKernel, ROW_BYTES, type Store } from '@mendlog/core';
+import { AntiEntropySession, heldRecords, type SessionStep, serveSymbols } from '@mendlog/core/repair';
+import { Packr } from 'msgpackr';
+
+export const COMPARED_PARTITION = 'orders';
+const TIMEOUT_MS = 60_000;
+const packr = new Packr({ useRecords: false });
+
+export interface Comparison {
+  /** Records that only the remote store has. */
+  readonly missing: number;
+  /** MessagePack bytes in both directions. */
+  readonly bytes: number;
+  readonly roundTrips: number;
+}
+
+class Messages {
+  bytes = 0;
+  trips = 0;
+
+  count<Output>(path: string, input: unknown, output: Output): Output {
+    this.trips += 1;
+    this.bytes += packr.pack([this.trips, 0, `peer.${path}`, input, TIMEOUT_MS]).length;
+    this.bytes += packr.pack([this.trips, 0, output]).length;
+    return output;
+  }
+}
+
+/** Finds all differences, but transfers no records. */
+export function compareStores(kernel: DigestKernel, here: Store, there: Store): Comparison {
+  const messages = new Messages();
+  const session = new AntiEntropySession(kernel, { preview: true });
+  const partition = COMPARED_PARTITION;
+  let step: SessionStep = session.start();
+  while (step.need !== 'nothing') {
+    switch (step.need) {
+      case 'roots':
+        step = session.roots(summaryOf(here), messages.count('root', { partition }, summaryOf(there)));
+        break;
+      case 'rows': {
+        const { level, ranges } = step;
+        const { rows } = messages.count(
+          'rows',
+          { partition, level, ranges },
+          { rows: there.rows(partition, level, ranges) },
+        );
+        step = session.rows(here.rows(partition, level, ranges), rows);
+        break;
+      }
+      case 'held':
+        step = session.held(runToEnd(heldRecords(here, { partition, segments: step.segments })));
+        break;
+      case 'symbols': {
+        const { segments, first, symbols } = step;
+        const request = { partition, segments, first, symbols };
+        const served = runToEnd(serveSymbols(there, kernel, request));
+        step = session.symbols(messages.count('symbols', request, { answer: served }).answer);
+        break;
+      }
+      case 'listings': {
+        const ranges = step.ranges.map((range) => ({ partition, range }));
+        const theirs = step.ranges.map((range) => there.list(partition, range));
+        const { listings } = messages.count('list', { ranges }, { listings: theirs });
+        step = session.listings(
+          step.ranges.map((range) => here.list(partition, range)),
+          listings,
+        );
+        break;
+      }
+      default:
+        throw new Error(`a preview has no ${step.need}`);
+    }
+  }
+  return { missing: step.outcome.missingHere, bytes: messages.bytes, roundTrips: messages.trips };
+}
+
+function summaryOf(store: Store): { root: Uint8Array; trimmedTo: number; purgedTo: number } {
+  const {
+    root = new Uint8Array(ROW_BYTES),
+    trimmedTo = 0,
+    purgedTo = 0,
+  } = store.summary(COMPARED_PARTITION) ?? {};
+  return { root, trimmedTo, purgedTo };
+}
+
+function runToEnd<Result>(work: Generator<void, Result>): Result {
+  for (;;) {
+    const piece = work.next();
+    if (piece.done === true) return piece.value;
+  }
+}

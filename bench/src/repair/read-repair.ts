@@ -1,0 +1,55 @@
+/** Times single gets of a key that is in sync, and of a key whose latest write a queried replica has missed. */
+import { randomBytes } from 'node:crypto';
+import { bytesCodec, createClient } from '@mendlog/client';
+import type { ClusterNodes } from '../cluster/cluster-nodes.js';
+import { metricSum } from '../cluster/gauges.js';
+import { StaleReplicas } from '../cluster/stale-replicas.js';
+import type { Run } from '../harness/run.js';
+import { formatCell } from '../harness/table.js';
+import { type Timing, timeCalls } from '../harness/time-calls.js';
+import { writeInBatches } from '../load/bulk-writes.js';
+
+const KEYS = 1000;
+
+/** Rejects if the nodes report fewer repairs than there were stale keys. */
+export async function timeReadRepair(run: Run, nodes: ClusterNodes, seconds: number): Promise<Timing[]> {
+  await using client = createClient({ nodes: nodes.urls, consistency: 'QUORUM', timeoutMs: 60_000 });
+  const value = randomBytes(256);
+  const synced = client.partition('synced', { codec: bytesCodec });
+  const stale = client.partition('stale', { codec: bytesCodec });
+  for (const partition of [synced, stale])
+    await writeInBatches(KEYS, (numbers) =>
+      partition.putMany(
+        numbers.map((n) => [`key-${n}`, value]),
+        { consistency: 'ALL' },
+      ),
+    );
+  using replicas = new StaleReplicas({ urls: nodes.urlOf, value });
+  await replicas.open();
+
+  let [syncedGets, staleGets] = [0, 0];
+  const timings = await timeCalls(
+    run,
+    [
+      {
+        name: 'get, replicas in sync',
+        records: 1,
+        call: async () => synced.get(`key-${syncedGets++ % KEYS}`),
+      },
+      {
+        name: 'get with read repair',
+        records: 1,
+        beforeEach: () => replicas.leaveOneBehind(stale.name, `key-${staleGets % KEYS}`),
+        call: async () => stale.get(`key-${staleGets++ % KEYS}`),
+      },
+    ],
+    seconds,
+  );
+  const repairs = await metricSum(nodes.urls, 'read_repairs_triggered_total', run.signal);
+  // A slow get also queries the third replica, and may complete from the two that have the record.
+  const speculative = await metricSum(nodes.urls, 'mendlog_speculative_reads_total', run.signal);
+  if (repairs < staleGets - speculative)
+    throw new Error(`${staleGets} gets should have repaired a replica, but only ${repairs} did`);
+  const note = `${formatCell(repairs)} of ${formatCell(staleGets)} gets repaired`;
+  return timings.map((timing, i) => (i === 0 ? timing : { ...timing, note }));
+}

@@ -1,0 +1,98 @@
+/** Measures the throughput of every API on three nodes and a gateway, with values of 256 bytes at QUORUM. */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { ACCESS_PATHS, type AccessPath } from '../api/access-paths.js';
+import { type Site, startSite } from '../api/site.js';
+import { THIS_CHECKOUT } from '../cluster/checkout.js';
+import { ClientProfile } from '../cluster/client-profile.js';
+import { CHECKOUT, COUNT, flag, integer, optional, PATH, PATTERN, SECONDS } from '../harness/flags.js';
+import { hasProgram } from '../harness/requirements.js';
+import { ratioOf, type Spread, spreadOf, sum } from '../harness/statistics.js';
+import { defineSuite, type OptionsOf } from '../harness/suite.js';
+import { fixed, printTable, type Row } from '../harness/table.js';
+import type { Throughput } from '../load/wrk.js';
+
+const FLAGS = {
+  only: flag(PATTERN, "rows whose names match, such as 'REST|scan'", { default: '' }),
+  connections: optional(COUNT, "calls in flight, overriding each row's default"),
+  seconds: flag(SECONDS, 'duration of a round', { default: 1, smoke: 0.05 }),
+  rounds: flag(COUNT, 'rounds per row', { default: 3, smoke: 1 }),
+  warmUp: flag(integer(0), 'discarded rounds before those', { default: 3, smoke: 0 }),
+  beside: optional(CHECKOUT, 'interleave with another checkout, and print the ratios'),
+  profile: optional(PATH, 'write CPU profiles of the nodes and the client to this folder'),
+};
+type Options = OptionsOf<typeof FLAGS>;
+
+export default defineSuite(FLAGS, async (run, options) => {
+  const { beside, profile } = options;
+  const paths = chosenPaths(options);
+  if (profile !== undefined) mkdirSync(profile, { recursive: true });
+  await using own = await startSite(run, THIS_CHECKOUT, profile);
+  await using other = beside === undefined ? undefined : await startSite(run, beside);
+  const clientProfile = new ClientProfile();
+  if (profile !== undefined) await clientProfile.start();
+  const rows: Row[] = [];
+  for (const path of paths) {
+    run.progress(`${path.name}, ${path.outstanding} in flight ...`);
+    const [ours = [], theirs] = await interleave(path, other ? [own, other] : [own], options);
+    rows.push(rowOf(path, ours, theirs));
+  }
+  if (profile !== undefined) await clientProfile.writeTo(join(profile, 'client.cpuprofile'));
+  printTable('Median and range of the rounds:', rows);
+});
+
+function chosenPaths({ only, connections }: Options): AccessPath[] {
+  let paths = ACCESS_PATHS.filter(({ name }) => only.test(name));
+  if (paths.length === 0) {
+    const names = [...new Set(ACCESS_PATHS.map(({ name }) => name))];
+    throw new Error(`no row matches ${only.source}: there are ${names.join('; ')}`);
+  }
+  const isRest = ({ name }: AccessPath): boolean => name.startsWith('REST');
+  if (paths.some(isRest) && !hasProgram('wrk')) {
+    console.log('Skipping REST: it needs wrk on the PATH.');
+    paths = paths.filter((path) => !isRest(path));
+  }
+  if (connections === undefined) return paths;
+  return [...new Map(paths.map((path) => [path.name, { ...path, outstanding: connections }])).values()];
+}
+
+/** Runs rounds on each site, reversing the order every round. */
+async function interleave(
+  { measure, outstanding }: AccessPath,
+  sites: readonly Site[],
+  { seconds, rounds, warmUp }: Options,
+): Promise<Throughput[][]> {
+  const results = new Map(sites.map((site): [Site, Throughput[]] => [site, []]));
+  for (let round = 0; round < warmUp + rounds; round++)
+    for (const site of round % 2 === 0 ? sites : sites.toReversed())
+      results.get(site)?.push(await measure(site, { outstanding, seconds }));
+  return [...results.values()].map((all) => all.slice(warmUp));
+}
+
+function rowOf(path: AccessPath, ours: readonly Throughput[], theirs?: readonly Throughput[]): Row {
+  const failed = (rounds: readonly Throughput[]): number => sum(rounds.map((round) => round.failed));
+  const { ratio, standardError } = ratioOf(ratesOf(ours), ratesOf(theirs ?? []));
+  return {
+    labels: { call: path.name, 'in flight': path.outstanding },
+    samples: ratesOf([...ours, ...(theirs ?? [])]).filter((rate) => rate > 0).length,
+    figures: {
+      'records/s': rateOf(ours),
+      ...(theirs && {
+        'the other': rateOf(theirs),
+        ratio: fixed(ratio, 2),
+        'standard error': standardError && fixed(standardError, 2),
+      }),
+    },
+    notes: { failed: failed(ours), ...(theirs && { 'failed in the other': failed(theirs) }) },
+  };
+}
+
+function ratesOf(rounds: readonly Throughput[]): number[] {
+  return rounds.map(({ perSecond }) => perSecond);
+}
+
+/** A round can end before any call does, so a median of zero is no measurement. */
+function rateOf(rounds: readonly Throughput[]): Spread {
+  const spread = spreadOf(ratesOf(rounds));
+  return spread.median > 0 ? spread : spreadOf([]);
+}

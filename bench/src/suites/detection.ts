@@ -1,0 +1,59 @@
+/** Measures how fast anti-entropy finds and repairs silent losses in busy partitions, or what looking for them costs. */
+import { createClient } from '@mendlog/client';
+import type { ClusterNodes } from '../cluster/cluster-nodes.js';
+import { CHECKOUT, COUNT, decimal, flag, listOf, oneOf, optional, toggle } from '../harness/flags.js';
+import { hasProgram } from '../harness/requirements.js';
+import { defineSuite } from '../harness/suite.js';
+import { printTable, type Row } from '../harness/table.js';
+import { BusyPartitions, type LoadedCluster, WORKLOADS, type Workload } from '../repair/busy-partitions.js';
+import { measureCost } from '../repair/detection-cost.js';
+import { measureLosses } from '../repair/silent-losses.js';
+
+const FLAGS = {
+  partitions: flag(listOf(COUNT), 'busy partitions', { default: 200, smoke: 4 }),
+  workload: flag(listOf(oneOf(WORKLOADS)), `any of ${WORKLOADS.join(', ')}`, {
+    default: 'appends,retention',
+    smoke: 'appends',
+  }),
+  spread: flag(decimal(0), 'seconds over which the losses happen', { default: 0 }),
+  cost: toggle('instead, compare traffic and throughput with detection turned off (needs ss)'),
+  beside: optional(CHECKOUT, 'like --cost, but compare with the nodes of another checkout'),
+};
+
+export default defineSuite(FLAGS, async (run, { partitions, workload: workloads, spread, cost, beside }) => {
+  const isCost = cost || beside !== undefined;
+  if (isCost && !hasProgram('ss')) throw new Error('counting traffic needs ss on the PATH: install iproute2');
+  const baseline =
+    beside === undefined ? { node: { reconciliation: { intervalMs: 0 } } } : { checkout: beside };
+  const rows: Row[] = [];
+  for (const count of partitions)
+    for (const workload of workloads) {
+      run.progress(`${count} partitions, ${workload} ...`);
+      await using measured = await loaded(await run.startNodes(), count, workload);
+      await using other = isCost ? await loaded(await run.startNodes(baseline), count, workload) : undefined;
+      const result = await (other
+        ? measureCost(run, measured, other)
+        : measureLosses(run, measured, 1000 * spread));
+      rows.push({ labels: { partitions: count, workload }, ...result });
+    }
+  printTable(isCost ? 'Divided by the baseline:' : 'Seconds after a loss, as median and range:', rows);
+});
+
+async function loaded(
+  nodes: ClusterNodes,
+  count: number,
+  workload: Workload,
+): Promise<LoadedCluster & AsyncDisposable> {
+  const client = createClient({ nodes: nodes.urls });
+  const busy = new BusyPartitions(client, count, workload);
+  await busy.fill();
+  if (workload === 'hints') await nodes.stop('node3');
+  return {
+    nodes,
+    busy,
+    async [Symbol.asyncDispose]() {
+      await client.close();
+      await nodes[Symbol.asyncDispose]();
+    },
+  };
+}

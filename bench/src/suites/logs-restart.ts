@@ -1,0 +1,39 @@
+/** Fills one node with a log, repeated, and times the start of its process after a clean stop and after SIGKILL. */
+import { metricSum } from '../cluster/gauges.js';
+import { COUNT, flag, optional, PATH } from '../harness/flags.js';
+import { Series } from '../harness/series.js';
+import { timed } from '../harness/statistics.js';
+import { defineSuite } from '../harness/suite.js';
+import { formatCell, printTable } from '../harness/table.js';
+import { LogFeed } from '../logs/log-feed.js';
+import { LOG_FILE, logFile } from '../logs/log-file.js';
+
+const NODE = 'node1';
+const IN_FLIGHT = 4;
+const GENERATED_LINES_MAX = 1_000_000;
+/** These nearly fill a journal file, which is the most that a start has to replay. */
+const LINES_BEFORE_STOP = 20_000;
+
+const FLAGS = {
+  file: LOG_FILE,
+  lines: flag(COUNT, 'lines to store', { default: 10_000_000, smoke: 3000 }),
+  rounds: flag(COUNT, 'starts of each kind', { default: 3, smoke: 1 }),
+  folder: optional(PATH, 'keep the data here, and reuse what it holds'),
+};
+
+export default defineSuite(FLAGS, async (run, { file, lines, rounds, folder }) => {
+  await using feed = new LogFeed(await logFile(run, file, Math.min(lines, GENERATED_LINES_MAX)), ['logs']);
+  await using nodes = await run.startNodes({ count: 1, folder });
+  const senders = Array.from({ length: IN_FLIGHT }, () => nodes.url(NODE));
+  const held = (): Promise<number> => metricSum(nodes.urls, 'mendlog_records', run.signal);
+  await feed.sendLines(senders, lines - (await held()));
+  const series = new Series(['seconds']);
+  for (let round = 0; round < rounds; round++)
+    for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
+      await feed.sendLines(senders, Math.min(lines, LINES_BEFORE_STOP));
+      await nodes.stop(NODE, signal);
+      const [ms] = await timed(() => nodes.startNode(NODE));
+      series.add(`start after ${signal}`, 'seconds', ms / 1000);
+    }
+  printTable(`One node with ${formatCell(await held())} lines:`, series.rows());
+});

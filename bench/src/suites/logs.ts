@@ -1,0 +1,147 @@
+/**
+ * Compares ingest, disk space and queries with VictoriaLogs, on one node each, and fails if any two results differ.
+ * In each round, the systems are loaded one after the other and left idle. Then they alternate with every query.
+ */
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { diskMegabytes } from '../cluster/disk-usage.js';
+import { megabytesOf, processSeconds } from '../cluster/process-usage.js';
+import { install } from '../comparison/kits.js';
+import { CHECKOUT, COUNT, flag, listOf, oneOf, optional, TEXT } from '../harness/flags.js';
+import { requireLinux } from '../harness/requirements.js';
+import type { Run } from '../harness/run.js';
+import { Series } from '../harness/series.js';
+import { median, spreadOf, sum, timed } from '../harness/statistics.js';
+import { defineSuite } from '../harness/suite.js';
+import { formatCell, printTable } from '../harness/table.js';
+import { bodiesOf, sendFile } from '../logs/bodies.js';
+import { LOG_FILE, logFile } from '../logs/log-file.js';
+import { type LogServer, startMendlog, startVictoriaLogs } from '../logs/log-server.js';
+import { expectSame } from '../logs/stores.js';
+import { type LogQuery, type Workload, workloadOf } from '../logs/workloads.js';
+
+const SYSTEMS = ['mendlog', 'victorialogs'] as const;
+const SETTLE_MS = 40_000;
+const VARIANTS = 5;
+const QUERIES_AT_ONCE = 16;
+
+const FLAGS = {
+  file: LOG_FILE,
+  lines: flag(COUNT, 'lines of the generated log', { default: 3_000_000, smoke: 6000 }),
+  rounds: flag(COUNT, 'rounds, each on empty stores', { default: 3, smoke: 1 }),
+  only: flag(listOf(oneOf(SYSTEMS)), 'systems to measure', { default: SYSTEMS.join(), smoke: 'mendlog' }),
+  query: optional(TEXT, 'count this field:phrase instead of running the usual queries'),
+  checkout: optional(CHECKOUT, 'run the node of another checkout instead'),
+};
+
+/** The variants of the queries by name. They differ in their values, so that no cached result counts. */
+type Variants = readonly Readonly<Record<string, LogQuery>>[];
+
+export default defineSuite(FLAGS, async (run, { file, lines, rounds, only, query, checkout }) => {
+  requireLinux();
+  if (only.includes('victorialogs')) install('victorialogs');
+  const path = await logFile(run, file, lines);
+  const samples: string[] = [];
+  for await (const body of bodiesOf(path)) samples.push(body.toString('utf8', 0, body.indexOf('\n')));
+  const workload = workloadOf(samples[0] ?? '');
+  const variants: Variants = Array.from({ length: VARIANTS }, (_, n) =>
+    query === undefined
+      ? workload.queries(n, samples[Math.floor((n * samples.length) / VARIANTS)] ?? '')
+      : { [query]: { search: { q: query }, logsQl: `${query} | stats count() n` } },
+  );
+  const systems = SYSTEMS.filter((name) => only.includes(name));
+  const series = new Series(systems);
+  for (let round = 1; round <= rounds; round++) {
+    const servers = new Map<string, LogServer>();
+    for (const name of systems) {
+      run.progress(`Round ${round}, loading ${name} ...`);
+      const input = name === 'mendlog' ? path : await asJson(run, path, workload);
+      const server = await (name === 'mendlog' ? startMendlog(run, checkout) : startVictoriaLogs(run));
+      servers.set(name, server);
+      const [ms, sent] = await timed(() => sendFile(server.url + server.store.ingestPath(workload), input));
+      series.add('ingest, lines/s', name, (1000 * sent) / ms);
+    }
+    await run.pause(SETTLE_MS);
+    await measureLoaded(servers, variants, series);
+    for (const server of servers.values()) await server[Symbol.asyncDispose]();
+  }
+  printTable('Median and range of the rounds:', series.rows());
+  if (systems.length < 2) return;
+  const ratios = Object.keys(variants[0] ?? {}).map((label) => series.ratios(`${label}, ms`));
+  const means = Array.from({ length: rounds }, (_, round) =>
+    Math.exp(sum(ratios.map((byRound) => Math.log(byRound[round] ?? Number.NaN))) / ratios.length),
+  );
+  console.log(
+    `\nGeometric mean of ${ratios.length} queries: ${formatCell(spreadOf(means))}. All results agree.`,
+  );
+});
+
+async function asJson(run: Run, path: string, { toJson }: Workload): Promise<string> {
+  if (toJson === undefined) return path;
+  const copy = join(run.folder(), 'log.json');
+  for await (const body of bodiesOf(path)) appendFileSync(copy, body.toString().replace(/.+/g, toJson));
+  return copy;
+}
+
+async function measureLoaded(
+  servers: ReadonlyMap<string, LogServer>,
+  variants: Variants,
+  series: Series,
+): Promise<void> {
+  for (const [name, server] of servers) {
+    series.add('ingest, CPU s', name, processSeconds(server.pid()));
+    series.add('disk, MB', name, diskMegabytes(server.dataDir));
+  }
+  for (const label of Object.keys(variants[0] ?? {})) {
+    const timesMs = await timeAlternately(
+      [...servers.values()],
+      variants.flatMap((queries) => queries[label] ?? []),
+    );
+    for (const [i, name] of [...servers.keys()].entries())
+      series.add(`${label}, ms`, name, median(timesMs[i] ?? []));
+  }
+  for (const [name, server] of servers) {
+    series.add(
+      `${QUERIES_AT_ONCE} queries at once, anonymous MB`,
+      name,
+      await peakMegabytes(server, variants),
+    );
+    for (const [label, query] of Object.entries(variants[1] ?? {}).filter((_, at) => at === 0 || at === 3)) {
+      await server.restart();
+      const [ms] = await timed(() => server.store.ask(server.url, query));
+      series.add(`after a start: ${label}, ms`, name, ms);
+    }
+  }
+}
+
+/** Each query runs once per server: repeating it, as tinybench does, would time the caches. */
+async function timeAlternately(
+  servers: readonly LogServer[],
+  queries: readonly LogQuery[],
+): Promise<number[][]> {
+  const timesMs = servers.map((): number[] => []);
+  for (const query of queries) {
+    const results: number[][] = [];
+    for (const [i, { store, url }] of servers.entries()) {
+      const [ms, result] = await timed(() => store.ask(url, query));
+      timesMs[i]?.push(ms);
+      results.push(result);
+    }
+    expectSame(query, results);
+  }
+  return timesMs;
+}
+
+/** The last queries of a workload need the most memory. */
+async function peakMegabytes({ store, url, pid }: LogServer, variants: Variants): Promise<number> {
+  let peak = megabytesOf(pid(), 'RssAnon');
+  const timer = setInterval(() => {
+    peak = Math.max(peak, megabytesOf(pid(), 'RssAnon'));
+  }, 20);
+  const queries = variants
+    .slice(0, 2)
+    .flatMap((byName) => Object.values(byName))
+    .slice(-QUERIES_AT_ONCE);
+  await Promise.all(queries.map((query) => store.ask(url, query))).finally(() => clearInterval(timer));
+  return peak;
+}

@@ -1,0 +1,56 @@
+/** Times appends and gets on one partition, each of which two of the three replicas acknowledge. */
+import { randomBytes } from 'node:crypto';
+import { bytesCodec, createClient } from '@mendlog/client';
+import { flag, SECONDS } from '../harness/flags.js';
+import type { Run } from '../harness/run.js';
+import { defineSuite, type OptionsOf } from '../harness/suite.js';
+import { formatCell, printTable } from '../harness/table.js';
+import { type Timing, timeCalls, timingRow } from '../harness/time-calls.js';
+import { writeInBatches } from '../load/bulk-writes.js';
+
+const IN_FLIGHT = [1, 64, 1024];
+
+const FLAGS = { seconds: flag(SECONDS, 'seconds per row', { default: 6, smoke: 0.1 }) };
+
+export default defineSuite(FLAGS, async (run, options) => {
+  printTable('Random values of 256 bytes:', (await timeQuorum(run, options)).map(timingRow));
+});
+
+export async function timeQuorum(run: Run, { seconds }: OptionsOf<typeof FLAGS>): Promise<Timing[]> {
+  run.progress('Timing quorum writes and reads ...');
+  await using nodes = await run.startNodes();
+  await using client = createClient({ nodes: nodes.urls, consistency: 'QUORUM', timeoutMs: 60_000 });
+  const log = client.partition('log', { codec: bytesCodec });
+  const keyed = client.partition('keys', { codec: bytesCodec });
+  const keys = run.isSmoke ? 100 : 10_000;
+  // Distinct values, so that compression cannot shrink what is written.
+  const noise = randomBytes(1 << 22);
+  const value = (): Uint8Array => {
+    const at = Math.floor(Math.random() * (noise.length - 256));
+    return noise.subarray(at, at + 256);
+  };
+  await writeInBatches(keys, (numbers) =>
+    keyed.putMany(
+      numbers.map((n) => [`key-${n}`, value()]),
+      { consistency: 'ALL' },
+    ),
+  );
+  const operations = {
+    async write(): Promise<void> {
+      await log.append(value());
+    },
+    async read(): Promise<void> {
+      const key = `key-${Math.floor(Math.random() * keys)}`;
+      if ((await keyed.get(key)) === undefined) throw new Error(`a quorum read did not find ${key}`);
+    },
+  };
+  const calls = Object.entries(operations).flatMap(([name, call]) =>
+    IN_FLIGHT.map((inFlight) => ({
+      name: `quorum ${name}, ${formatCell(inFlight)} in flight`,
+      call,
+      inFlight,
+      records: 1,
+    })),
+  );
+  return await timeCalls(run, calls, seconds);
+}

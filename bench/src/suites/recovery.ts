@@ -1,0 +1,73 @@
+/** Wipes one of three nodes under a light load, and times its recovery from the others. */
+import { bytesCodec, createClient } from '@mendlog/client';
+import { checkoutsWith } from '../cluster/checkout.js';
+import { metricSum, untilMetric } from '../cluster/gauges.js';
+import { CHECKOUT, COUNT, flag, optional, PATH } from '../harness/flags.js';
+import type { Run } from '../harness/run.js';
+import { Series } from '../harness/series.js';
+import { quantile } from '../harness/statistics.js';
+import { defineSuite, type OptionsOf } from '../harness/suite.js';
+import { printTable } from '../harness/table.js';
+import { writeInBatches } from '../load/bulk-writes.js';
+import { appendDuring } from '../load/light-load.js';
+
+const VALUE = Buffer.alloc(256, 'mendlog ');
+const SETTLE_MS = 10_000;
+const WIPED = 'node3';
+
+const FLAGS = {
+  partitions: flag(COUNT, 'partitions to fill first', { default: 16, smoke: 2 }),
+  records: flag(COUNT, 'records per partition', { default: 62_500, smoke: 500 }),
+  beside: optional(CHECKOUT, 'then measure the nodes of another checkout'),
+  profile: optional(PATH, 'write CPU profiles of the nodes to this folder'),
+};
+
+export default defineSuite(FLAGS, async (run, options) => {
+  const checkouts = checkoutsWith(options.beside);
+  const series = new Series([...checkouts.keys()]);
+  for (const [name, checkout] of checkouts)
+    for (const [measurement, figure] of Object.entries(await recover(run, checkout, options)))
+      series.add(measurement, name, figure);
+  printTable(`${options.partitions} partitions of ${options.records} records:`, series.rows());
+});
+
+async function recover(
+  run: Run,
+  checkout: string,
+  { partitions, records, beside, profile }: OptionsOf<typeof FLAGS>,
+): Promise<Record<string, number>> {
+  const { signal } = run;
+  await using nodes = await run.startNodes({ checkout, profiles: checkout === beside ? undefined : profile });
+  await using client = createClient({ nodes: nodes.urls, timeoutMs: 60_000 });
+  for (let i = 0; i < partitions; i++) {
+    const partition = client.partition(`bench-${i}`, { codec: bytesCodec });
+    await writeInBatches(records, (numbers) =>
+      partition.appendMany(
+        numbers.map(() => VALUE),
+        { consistency: 'ALL' },
+      ),
+    );
+  }
+  const foreground = client.partition('written');
+  await appendDuring(run.pause(SETTLE_MS), foreground);
+  const before = await appendDuring(run.pause(SETTLE_MS), foreground);
+
+  await nodes.wipe(WIPED);
+  // Times count from the wipe, because the recovery starts before the node reports that it is listening.
+  const wipedMs = performance.now();
+  await nodes.startNode(WIPED);
+  const secondsUntil = async (name: string, is: (sum: number) => boolean): Promise<number> => {
+    await untilMetric([nodes.url(WIPED)], { name, is, signal });
+    return (performance.now() - wipedMs) / 1000;
+  };
+  const filled = secondsUntil('mendlog_records', (held) => held >= partitions * records);
+  const inSync = filled.then(() => secondsUntil('mendlog_store_votes', (sum) => sum === 1));
+  const during = await appendDuring(inSync, foreground);
+  return {
+    'all records are back, s': await filled,
+    'the node is in sync, s': await inSync,
+    'repair traffic, MB': (await metricSum(nodes.urls, 'mendlog_repair_bytes_total', signal)) / 1e6,
+    'p99 of appends before, ms': quantile(before, 0.99),
+    'p99 of appends meanwhile, ms': quantile(during, 0.99),
+  };
+}

@@ -1,0 +1,25 @@
+/** Times the two kinds of repair that follow a missed write directly: read repair and hint replay. */
+import { COUNT, flag, SECONDS } from '../harness/flags.js';
+import type { Run } from '../harness/run.js';
+import { defineSuite, type OptionsOf } from '../harness/suite.js';
+import { printTable } from '../harness/table.js';
+import { type Timing, timingRow } from '../harness/time-calls.js';
+import { timeHintReplay } from '../repair/hint-replay.js';
+import { timeReadRepair } from '../repair/read-repair.js';
+
+const FLAGS = {
+  seconds: flag(SECONDS, 'seconds per row of gets', { default: 15, smoke: 0.1 }),
+  hints: flag(COUNT, 'records that a stopped node misses', { default: 50_000, smoke: 1000 }),
+  rounds: flag(COUNT, 'replays of that many hints', { default: 3, smoke: 1 }),
+};
+
+export default defineSuite(FLAGS, async (run, options) => {
+  printTable('Values of 256 bytes:', (await timeRepair(run, options)).map(timingRow));
+});
+
+export async function timeRepair(run: Run, options: OptionsOf<typeof FLAGS>): Promise<Timing[]> {
+  run.progress('Timing read repair and hint replay ...');
+  // Anti-entropy is off, so that it repairs nothing first.
+  await using nodes = await run.startNodes({ node: { reconciliation: { intervalMs: 0 } } });
+  return [...(await timeReadRepair(run, nodes, options.seconds)), await timeHintReplay(run, nodes, options)];
+}

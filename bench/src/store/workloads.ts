@@ -14,8 +14,8 @@ import {
   unpackIndexedRows,
 } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
-import type { LmdbStore } from '@mendlog/storage';
 import { parseQuery } from '@mendlog/query';
+import type { LmdbStore } from '@mendlog/storage';
 
 export interface TrialOptions {
   readonly checkout: string;

@@ -11,7 +11,7 @@ import { WriterProcesses } from '../cluster/writer-processes.js';
 import { COUNT, flag, SECONDS } from '../harness/flags.js';
 import type { Run } from '../harness/run.js';
 import { Series } from '../harness/series.js';
-import { sum } from '../harness/statistics.js';
+import { sum, timed } from '../harness/statistics.js';
 import { defineSuite } from '../harness/suite.js';
 import { printTable } from '../harness/table.js';
 
@@ -54,8 +54,13 @@ async function measureRound(
   await writer.started();
   while (writer.latencies.count === 0) await run.pause(POLL_MS);
   writer.forget();
-  const loaded = await observe('appends', () => delay(1000 * seconds));
-  const perSecond = writer.latencies.count / seconds;
+  const [ms, loaded] = await timed(() =>
+    observe('appends', async () => {
+      do await delay(1000 * seconds);
+      while (writer.latencies.count === 0);
+    }),
+  );
+  const perSecond = (1000 * writer.latencies.count) / ms;
   writer.stop();
 
   await run.pause(IDLE_MS);

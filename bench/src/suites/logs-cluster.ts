@@ -15,10 +15,12 @@ import { LOG_PARTITIONS, LogFeed } from '../logs/log-feed.js';
 import { LOG_FILE, logFile } from '../logs/log-file.js';
 
 const WIPED = 'node3';
+/** Retention may leave a few more lines than its limit. */
+const TRIM_SLACK_LINES = 1000;
 
 const FLAGS = {
   file: LOG_FILE,
-  lines: flag(integer(20_000), 'lines that retention keeps', { default: 600_000, smoke: 20_000 }),
+  lines: flag(integer(4000), 'lines that retention keeps', { default: 600_000, smoke: 4000 }),
   rounds: flag(COUNT, 'rounds, each on a new cluster', { default: 3, smoke: 1 }),
   beside: optional(CHECKOUT, 'alternate with the nodes of another checkout'),
   profile: optional(PATH, 'write CPU profiles of the nodes to this folder'),
@@ -45,15 +47,17 @@ export default defineSuite(FLAGS, async (run, { file, lines, rounds, beside, pro
 });
 
 async function measureRound(
-  { signal }: Run,
+  run: Run,
   nodes: ClusterNodes,
   { path, lines }: { path: string; lines: number },
 ): Promise<Record<string, number>> {
+  const { signal } = run;
   await using client = createClient({ nodes: nodes.urls });
   await using feed = new LogFeed(path);
   const figures: Record<string, number> = {};
   const cpuSeconds = (): number => sum(Object.values(nodes.pids).map(processSeconds));
   const measure = async (phase: string, work: () => Promise<number>): Promise<void> => {
+    run.progress(`${phase} ...`);
     const before = cpuSeconds();
     const [ms, handled] = await timed(work);
     // A phase that handled no lines measured nothing.
@@ -72,7 +76,7 @@ async function measureRound(
   const kept = maxRecords * LOG_PARTITIONS.length;
   await untilMetric([nodes.url('node1')], {
     name: 'mendlog_records',
-    is: (held) => held < 1.05 * kept,
+    is: (held) => held <= 1.05 * kept + TRIM_SLACK_LINES,
     signal,
   });
 
@@ -80,7 +84,8 @@ async function measureRound(
   await nodes.wipe(WIPED);
   await nodes.startNode(WIPED);
   await measure('recovery', async () => {
-    const before = await metricSum(wiped, 'mendlog_records', signal);
+    // A smoke run is so small that the recovery can end before this first reading.
+    const before = run.isSmoke ? 0 : await metricSum(wiped, 'mendlog_records', signal);
     await untilMetric(wiped, { name: 'mendlog_records', is: (held) => held >= kept, signal });
     return kept - before;
   });

@@ -1,5 +1,6 @@
 /** Takes a cluster from one node to three, six and four under a steady load, and checks every record. */
 import { randomBytes } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, type Client, createClient, type MembershipOptions } from '@mendlog/client';
 import { THIS_CHECKOUT } from '../cluster/checkout.js';
 import type { ClusterNodes } from '../cluster/cluster-nodes.js';
@@ -24,7 +25,7 @@ const FLAGS = {
   megabytes: flag(COUNT, 'random values to store first', { default: 200, smoke: 2 }),
   rate: flag(COUNT, 'calls per second', { default: 100 }),
   copyRate: optional(COUNT, 'MB per second that each node copies, instead of yielding to requests'),
-  seconds: flag(SECONDS, 'time to measure the usual latency before each change', { default: 30, smoke: 0.5 }),
+  seconds: flag(SECONDS, 'time to measure the usual latency before each change', { default: 30, smoke: 1.5 }),
   changes: flag(integer(1, CHANGES.length), 'stop after this many changes', {
     default: CHANGES.length,
     smoke: 1,
@@ -94,7 +95,7 @@ async function measureChange(
   // New processes and the previous change would inflate the usual latency.
   await run.pause(500 * options.seconds);
   load.takeP99Ms();
-  await run.pause(1000 * options.seconds);
+  await delay(1000 * options.seconds);
   const usualMs = load.takeP99Ms();
   // This includes the load and the heartbeats, which are small beside the copies.
   using traffic = hasProgram('ss') ? new TcpTraffic(nodes.urls) : undefined;

@@ -1,0 +1,119 @@
+// Runs the benchmark command at its smoke sizes. It checks that rows measured something, never how fast.
+import { readdirSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { describe, expect, test, vi } from 'vitest';
+import { type Ending, startCommand } from '../../tests/support/command.js';
+import { temporaryFolder } from '../../tests/support/temporary-folder.js';
+import { spreadOf } from '../src/harness/statistics.js';
+import { formatTable } from '../src/harness/table.js';
+
+const MAIN = resolve(import.meta.dirname, '../dist/main.js');
+const TIMEOUT_MS = 240_000;
+
+/** Rows that each suite must print. */
+const ROWS: Readonly<Record<string, readonly string[]>> = {
+  overview: [
+    'hash 1,024 records, blake3-wasm',
+    'hash 1,024 records, Rust (wasm)',
+    'Merkle comparison, 1,000 scattered',
+    'quorum write, 64 in flight',
+    'quorum read, 64 in flight',
+    'get with read repair',
+    'hint replay',
+  ],
+  'event-loop': ['idle: busy', 'appends per second', 'recovery: busy'],
+  'logs-cluster': ['ingest, lines/s', 'ingest with retention, lines/s', 'recovery, lines/s', 'move, lines/s'],
+  membership: ['add node2, node3'],
+  api: ['client append', 'client scan', 'tRPC read by id, WebSocket'],
+  recovery: ['the node is in sync', 'repair traffic'],
+  'logs-live': ['one request', 'long query', 'one node down'],
+  takeover: ['none'],
+  detection: ['appends'],
+  logs: ['ingest, lines/s', 'disk, MB', 'top users', 'after a start'],
+  'logs-restart': ['start after SIGTERM', 'start after SIGKILL'],
+  'logs-search': ['"error"', 'level:>=50'],
+  load: ['8', 'hints_pending'],
+  store: ['trimmed keys: trim', 'logs: scan'],
+};
+const PARTS_OF_OVERVIEW = ['kernel', 'merkle', 'quorum', 'repair'];
+const NEEDS_OTHER_SYSTEMS = ['console', 'comparison'];
+
+// Each suite starts a cluster, and more than two at once would starve each other on a small machine.
+vi.setConfig({ maxConcurrency: 2, testTimeout: TIMEOUT_MS });
+
+/** Also checks that the run leaves no temporary files. */
+async function bench(args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<Ending> {
+  using folder = temporaryFolder();
+  await using command = startCommand(process.execPath, [MAIN, ...args], {
+    env: { TMPDIR: folder.path, XDG_CACHE_HOME: folder.path, ...env },
+  });
+  const ending = await command.ended;
+  expect(readdirSync(folder.path)).toEqual([]);
+  return ending;
+}
+
+describe.concurrent('bench', () => {
+  // Several suites read /proc.
+  test.runIf(process.platform === 'linux').each(Object.entries(ROWS))(
+    'bench: a smoke run measures every row (%s)',
+    async (suite, rows) => {
+      // Without a name, the overview runs.
+      const { status, stdout, stderr } = await bench(suite === 'overview' ? ['--smoke'] : [suite, '--smoke']);
+      expect(status, stderr).toBe(0);
+      for (const row of rows) expect(stdout).toContain(`| ${row}`);
+      expect(stdout).not.toMatch(/nothing measured|NaN|undefined/);
+    },
+  );
+
+  test('bench: the help lists exactly the suites that are tested here', async () => {
+    const { status, stdout } = await bench(['--help']);
+    expect(status).toBe(0);
+    const listed = Array.from(stdout.matchAll(/^ {2}(\S+)/gm), ([, name]) => name);
+    expect(listed.sort()).toEqual(
+      [...Object.keys(ROWS), ...PARTS_OF_OVERVIEW, ...NEEDS_OTHER_SYSTEMS].sort(),
+    );
+  });
+
+  test.each([
+    ['lgos', 'there is no suite "lgos": use one of overview, kernel,'],
+    ['kernel --fast', 'the suite kernel has no flag --fast: its flags are --seconds, --smoke'],
+    ['kernel --seconds soon', '--seconds takes a number from 0.01 to 86400, not "soon"'],
+    // Without a name, the flags of the api suite select it.
+    ['--only nothing --connections 4 --seconds 1 --rounds 1 --warm-up 1', 'no row matches nothing'],
+    ['logs --only victorialogs', 'needs go on the PATH'],
+    ['comparison --only kafka', 'on the PATH: see docs/comparison.md'],
+    ['console --chromium no-such-browser', 'install it, or give its path with --chromium'],
+  ])('bench: a mistake or a missing program gives a one-line error (%s)', async (args, message) => {
+    const { status, stderr } = await bench(args.split(' '), { PATH: '' });
+    expect(status).toBe(2);
+    expect(stderr).toMatch(/^bench: .*\n$/);
+    expect(stderr).toContain(message);
+  });
+
+  test('bench: an interrupted run stops its nodes and removes their data', async () => {
+    using folder = temporaryFolder();
+    await using command = startCommand(process.execPath, [MAIN, 'quorum'], { env: { TMPDIR: folder.path } });
+    const files = (): string => readdirSync(folder.path, { recursive: true }).join();
+    await vi.waitFor(() => expect(files()).toContain('node3'), { timeout: TIMEOUT_MS, interval: 100 });
+    command.killGroup('SIGINT');
+    // The nodes share the command's output, so it ends only when they have exited.
+    expect((await command.ended).status).toBe(130);
+    expect(files()).toBe('');
+  });
+
+  test('bench: a table says what was not measured, instead of printing zeros', () => {
+    const table = formatTable([
+      { labels: { call: 'put' }, samples: 0, figures: { rate: 0, ms: 0 }, notes: { failed: 0 } },
+      {
+        labels: { call: 'get' },
+        samples: 3,
+        figures: { rate: Number.NaN, ms: spreadOf([]) },
+        notes: { failed: 2 },
+      },
+    ]);
+    expect(table.split('\n').slice(2)).toEqual([
+      '| put  | nothing measured | -                | 0      |',
+      '| get  | nothing measured | nothing measured | 2      |',
+    ]);
+  });
+});

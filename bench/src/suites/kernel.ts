@@ -12,7 +12,6 @@ import { loadKernel } from '@mendlog/merkle';
 import blake3 from 'blake3-wasm';
 import { flag, SECONDS } from '../harness/flags.js';
 import type { Run } from '../harness/run.js';
-import { median } from '../harness/statistics.js';
 import { defineSuite, type OptionsOf } from '../harness/suite.js';
 import { printTable } from '../harness/table.js';
 import { type TimedCall, type Timing, timeCalls, timingRow } from '../harness/time-calls.js';
@@ -44,11 +43,16 @@ export async function timeKernel(run: Run, { seconds }: OptionsOf<typeof FLAGS>)
   };
   const calls = [library, ...availableKernels().flatMap((kernel) => callsOf(kernel, bytes))];
   const timings = await timeCalls(run, calls, seconds);
-  const libraryMs = median(timings[0]?.latenciesMs ?? []);
+  // Medians would exaggerate the ratio on a busy machine, which interrupts most long calls but few short ones.
+  const [libraryMs = Number.NaN] = timings.map(meanMs);
   return timings.map((timing, i) => {
     if (i === 0 || !timing.name.startsWith(HASHING)) return timing;
-    return { ...timing, note: `${(libraryMs / median(timing.latenciesMs)).toFixed(1)} times as fast` };
+    return { ...timing, note: `${(libraryMs / meanMs(timing)).toFixed(1)} times as fast` };
   });
+}
+
+function meanMs({ elapsedMs, latenciesMs }: Timing): number {
+  return elapsedMs / latenciesMs.length;
 }
 
 function availableKernels(): DigestKernel[] {

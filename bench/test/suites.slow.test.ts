@@ -57,8 +57,9 @@ describe.concurrent('bench', () => {
   test.runIf(process.platform === 'linux').each(Object.entries(ROWS))(
     'bench: a smoke run measures every row (%s)',
     async (suite, rows) => {
-      // Without a name, the overview runs.
-      const { status, stdout, stderr } = await bench(suite === 'overview' ? ['--smoke'] : [suite, '--smoke']);
+      // Without a name, the overview runs. An empty PATH shows that a suite needs only Node.js.
+      const args = suite === 'overview' ? ['--smoke'] : [suite, '--smoke'];
+      const { status, stdout, stderr } = await bench(args, { PATH: '' });
       expect(status, stderr).toBe(0);
       for (const row of rows) expect(stdout).toContain(`| ${row}`);
       expect(stdout).not.toMatch(/nothing measured|NaN|undefined/);

@@ -13,6 +13,7 @@ import { freeBasePort } from '../support/ports.js';
 import { SEED } from '../support/seed.js';
 import { temporaryFolder } from '../support/temporary-folder.js';
 
+const FIELDS = '_msg_field=msg&_time_field=time&_stream_fields=hostname';
 const random = new Random(SEED);
 const sometimes = <Value>(value: Value) => (random.chance(0.7) ? value : undefined);
 const optional = (text: string) => (random.chance(0.5) ? text : '');
@@ -132,7 +133,7 @@ test(`500 queries agree with VictoriaLogs (replay with MENDLOG_TEST_SEED=${SEED}
   const client = cluster.client('n1');
   const body = EVENTS.map((event) => `${JSON.stringify(event)}\n`).join('');
   await expect.poll(() => theirs('*'), { timeout: 30_000 }).toEqual([]);
-  for (const url of [`http://${address}${victoriaLogs.ingestPath}`, `${cluster.urlOf('n1')}/api/ingest/logs`])
+  for (const url of [`http://${address}/insert/jsonline?${FIELDS}`, `${cluster.urlOf('n1')}/api/ingest/logs`])
     await answerOf(url, { method: 'POST', body });
   await expect.poll(() => theirs('* | count() n'), { timeout: 30_000 }).toEqual([{ n: '5000' }]);
 

@@ -1,12 +1,12 @@
 /** The Cluster page: current problems, node status and recent metrics. */
 import { api, type Responses } from '../api.ts';
+import { bytes, duration, number } from '../format-numbers-and-times.ts';
 import { useLive } from '../live.ts';
 import { Action, Card, FailureNote, Time } from '../parts/basics.tsx';
 import { Move } from '../parts/move.tsx';
 import { Legend, Plot } from '../parts/plot.tsx';
 import { usePermissions } from '../permissions.ts';
 import { problemsOf } from '../problems.ts';
-import { bytes, duration, number } from '../format-numbers-and-times.ts';
 
 type Health = Responses['cluster']['health'];
 type Replicas = Responses['cluster']['replicas'];

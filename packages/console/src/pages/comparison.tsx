@@ -1,9 +1,9 @@
 /** Two replicas of a partition side by side: where they differ, and which records one of them lacks. */
 import { useState } from 'preact/hooks';
 import { api, type Responses } from '../api.ts';
+import { counted, number } from '../format-numbers-and-times.ts';
 import { useLive } from '../live.ts';
 import { Dialog, FailureNote } from '../parts/basics.tsx';
-import { counted, number } from '../format-numbers-and-times.ts';
 
 type Compared = Responses['cluster']['replicas']['partitions'][number];
 type Differences = Responses['merkle']['differences'];

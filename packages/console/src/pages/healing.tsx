@@ -1,10 +1,10 @@
 /** The Healing page: replica differences, pending hints and repair jobs. */
 import { useRef, useState } from 'preact/hooks';
 import { api, type Responses } from '../api.ts';
+import { counted, duration, listed, number } from '../format-numbers-and-times.ts';
 import { useLive } from '../live.ts';
 import { Action, Card, FailureNote, Time } from '../parts/basics.tsx';
 import { usePermissions } from '../permissions.ts';
-import { counted, duration, listed, number } from '../format-numbers-and-times.ts';
 import { Comparison } from './comparison.tsx';
 
 type Replicas = Responses['cluster']['replicas'];

@@ -1,12 +1,12 @@
 /** The page of one partition: its options, administrative actions and records. */
 import { useState } from 'preact/hooks';
 import { api, type Responses } from '../api.ts';
+import { bytes, counted, duration, number } from '../format-numbers-and-times.ts';
 import { useLive } from '../live.ts';
 import { Action, Card, Dialog, FailureNote } from '../parts/basics.tsx';
 import { Consumers } from '../parts/consumers.tsx';
 import { PartitionForm } from '../parts/partition-form.tsx';
 import { usePermissions } from '../permissions.ts';
-import { bytes, counted, duration, number } from '../format-numbers-and-times.ts';
 import { Records } from './records.tsx';
 
 type Details = Responses['partitions']['get'];

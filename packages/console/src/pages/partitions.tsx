@@ -2,10 +2,10 @@
 import { useEffect, useState } from 'preact/hooks';
 import { api, type Responses } from '../api.ts';
 import { type Failure, failureOf } from '../failure.ts';
+import { bytes, counted, number } from '../format-numbers-and-times.ts';
 import { Card, FailureNote } from '../parts/basics.tsx';
 import { PartitionForm } from '../parts/partition-form.tsx';
 import { usePermissions } from '../permissions.ts';
-import { bytes, counted, number } from '../format-numbers-and-times.ts';
 
 type Totals = Responses['partitions']['list']['partitions'][number];
 type Column = 'partitionId' | 'records' | 'bytes' | 'storedBytes';

@@ -2,6 +2,7 @@
 import { toMendlogError } from '@mendlog/core';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Failure } from '../failure.ts';
+import { counted } from '../format-numbers-and-times.ts';
 import { Card, FailureNote } from '../parts/basics.tsx';
 import { FirstLog } from '../parts/first-log.tsx';
 import {
@@ -28,7 +29,6 @@ import { RowsView } from '../search/results/rows-view.tsx';
 import { useRows } from '../search/results/use-rows.ts';
 import { Sidebar } from '../search/sidebar.tsx';
 import { useQuery } from '../search/use-query.ts';
-import { counted } from '../format-numbers-and-times.ts';
 
 /** While following, the histogram is counted this often, and the fields and patterns less often. */
 const RECOUNT_MS = 3000;

@@ -1,7 +1,7 @@
 /** The consumers of a partition, with their lag. It shows nothing if there are none. */
 import { api } from '../api.ts';
-import { useLive } from '../live.ts';
 import { number } from '../format-numbers-and-times.ts';
+import { useLive } from '../live.ts';
 import { Card, FailureNote } from './basics.tsx';
 
 export function Consumers({ partition }: { partition: string }) {

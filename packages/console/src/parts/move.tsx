@@ -1,7 +1,7 @@
 /** Shows a membership change in progress, and the nodes that wait to be added. */
 import { api } from '../api.ts';
-import { useLive } from '../live.ts';
 import { bytes, listed } from '../format-numbers-and-times.ts';
+import { useLive } from '../live.ts';
 import { Card } from './basics.tsx';
 
 export function Move() {

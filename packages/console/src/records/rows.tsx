@@ -2,9 +2,9 @@
 import type { TextTerm } from '@mendlog/query';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { api } from '../api.ts';
+import { instant } from '../format-numbers-and-times.ts';
 import { useLive } from '../live.ts';
 import { Dialog, FailureNote } from '../parts/basics.tsx';
-import { instant } from '../format-numbers-and-times.ts';
 import { Fields, Stored, Text } from './details.tsx';
 import { type Highlighter, highlighterOf, lineOf, visible } from './highlight.ts';
 import { type Entry, keyOf } from './list.ts';

@@ -1,9 +1,9 @@
 /** The fields of the matching records, each with its most frequent values. */
 import { useState } from 'preact/hooks';
+import { number, short } from '../format-numbers-and-times.ts';
 import { FailureNote } from '../parts/basics.tsx';
 import { Filters } from '../records/details.tsx';
 import { excerpt } from '../records/highlight.ts';
-import { number, short } from '../format-numbers-and-times.ts';
 import { type Address, hashOf, toggled } from './address.ts';
 import { textOf } from './cells.ts';
 import { type FieldNames, topValues } from './fields.ts';

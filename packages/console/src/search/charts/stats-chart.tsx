@@ -1,8 +1,8 @@
 /** One function of a `stats` result: as lines if it has buckets of time, and otherwise as a bar per group. */
 import type { Pipe, QueryRow } from '@mendlog/query';
 import { useMemo, useState } from 'preact/hooks';
-import { excerpt } from '../../records/highlight.ts';
 import { number } from '../../format-numbers-and-times.ts';
+import { excerpt } from '../../records/highlight.ts';
 import { groupLabel, linesOf, numberIn } from './series.ts';
 import { TimeChart } from './time-chart.tsx';
 

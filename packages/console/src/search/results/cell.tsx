@@ -1,7 +1,8 @@
 /** One value of a result. */
+
+import { instant } from '../../format-numbers-and-times.ts';
 import { FieldText } from '../../records/details.tsx';
 import { lineOf } from '../../records/highlight.ts';
-import { instant } from '../../format-numbers-and-times.ts';
 import { LEVELS, textOf } from '../cells.ts';
 
 interface CellProps {

@@ -3,8 +3,8 @@
 import type { QueryRow } from '@mendlog/query';
 import { useEffect, useState } from 'preact/hooks';
 import { failureOf } from '../../failure.ts';
-import { storedBytes } from '../../records/value.ts';
 import { counted } from '../../format-numbers-and-times.ts';
+import { storedBytes } from '../../records/value.ts';
 import type { Scope } from '../address.ts';
 import { textOf } from '../cells.ts';
 import type { Search } from '../query.ts';

@@ -1,11 +1,11 @@
 /** Links of earlier releases ran `search`, which detects no formats. If `query` finds other records, this shows theirs too. */
 import { useMemo, useState } from 'preact/hooks';
 import { searchApi } from '../../api.ts';
+import { counted } from '../../format-numbers-and-times.ts';
 import { Card, FailureNote } from '../../parts/basics.tsx';
 import { useFeed } from '../../records/feed.ts';
 import { FeedView } from '../../records/feed-view.tsx';
 import { searchSource } from '../../records/sources.ts';
-import { counted } from '../../format-numbers-and-times.ts';
 import type { Search } from '../query.ts';
 import { type RunQuery, useQuery } from '../use-query.ts';
 

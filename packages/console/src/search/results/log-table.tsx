@@ -1,6 +1,7 @@
 /** Whole records: time, level, partition, the chosen fields and the message. A row opens to its fields and stored text. */
 import { BUILT_IN_FIELDS, type QueryRow } from '@mendlog/query';
 import { useMemo, useState } from 'preact/hooks';
+import { instant, timeZone } from '../../format-numbers-and-times.ts';
 import { FailureNote } from '../../parts/basics.tsx';
 import { VirtualTable } from '../../parts/virtual-table.tsx';
 import { Fields, Stored } from '../../records/details.tsx';
@@ -8,7 +9,6 @@ import { excerpt, type Highlighter, highlighterOf } from '../../records/highligh
 import type { Entry } from '../../records/list.ts';
 import { Surroundings } from '../../records/rows.tsx';
 import { fieldsOf } from '../../records/value.ts';
-import { instant, timeZone } from '../../format-numbers-and-times.ts';
 import { type Scope, toggled } from '../address.ts';
 import { cellOf, isErrorText, textOf } from '../cells.ts';
 import type { Search } from '../query.ts';

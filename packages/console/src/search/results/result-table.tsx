@@ -2,9 +2,9 @@
 import type { QueryRow } from '@mendlog/query';
 import type { ComponentChildren } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
+import { counted } from '../../format-numbers-and-times.ts';
 import { VirtualTable } from '../../parts/virtual-table.tsx';
 import { excerpt } from '../../records/highlight.ts';
-import { counted } from '../../format-numbers-and-times.ts';
 import { cellOf, csvOf, type Order, sorted } from '../cells.ts';
 import { Cell } from './cell.tsx';
 import { saveFile } from './download.tsx';

@@ -1,6 +1,7 @@
 /** How long a result took, how many replicas confirmed it, and its warnings. */
-import { visible } from '../../records/highlight.ts';
+
 import { counted, number } from '../../format-numbers-and-times.ts';
+import { visible } from '../../records/highlight.ts';
 import type { Result } from '../use-query.ts';
 
 export function Summary({ result, note = '' }: { result: Result | undefined; note?: string }) {

@@ -21,7 +21,7 @@ export const Versions = z.object({
 });
 
 /** Where the records come from. If omitted, they are a write or a hint. */
-export const Source = z.union([z.literal('repair'), z.object({ purgedTo: Counter })]);
+const Source = z.union([z.literal('repair'), z.object({ purgedTo: Counter })]);
 
 /**
  * The replica count that the caller assumes; 0 for all nodes. If this node disagrees, its responses do not

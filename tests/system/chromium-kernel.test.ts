@@ -5,7 +5,7 @@ import { CASES } from '../../packages/merkle/test/vectors.js';
 import { startPageServer } from './support/page-server.js';
 import type { PageOutcome } from './support/vectors-page.js';
 
-const PAGE = '/tests-ci/support/vectors-page.js';
+const PAGE = '/tests/system/support/vectors-page.js';
 
 let browser: Browser;
 beforeAll(async () => {

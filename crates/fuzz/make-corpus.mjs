@@ -1,4 +1,4 @@
-// Generates the seed corpus in crates/merkle/fuzz/corpus from the test vectors. Each target's file describes
+// Generates the seed corpus in crates/fuzz/corpus from the test vectors. Each target's file describes
 // its input layout. A fuzzer gets further when it starts from valid messages.
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

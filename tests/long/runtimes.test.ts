@@ -84,7 +84,7 @@ test('Windows: npm scripts start, the client works, and a directory has one owne
 
   // The package has the lock only in a chunk that also loads LMDB.
   await project.run(
-    `'${ROOT}/node_modules/.bin/rolldown' '${ROOT}/packages/node/dist/storage/data-dir/data-dir-lock.js' --platform node --file data-dir-lock.js`,
+    `'${ROOT}/node_modules/.bin/rolldown' '${ROOT}/packages/storage/dist/data-dir/data-dir-lock.js' --platform node --file data-dir-lock.js`,
   );
   project.write(
     'lock.js',

@@ -54,6 +54,20 @@ test('lines: the first failure is reported, and stops the input', async () => {
   expect(onEnough).toHaveBeenCalledOnce();
 });
 
+test('lines: a line that may be stored is not appended again, also if the client gave up during a lookup', async () => {
+  let appends = 0;
+  const { appender } = appenderOf(() => {
+    const details = { lookupError: 'UNAVAILABLE', needsMajority: true };
+    if (appends++ === 0) throw new MendlogError('WRITE_TIMEOUT', 'no majority', { details });
+  });
+  appendAll(appender, 1);
+  const ended = appender.allEnded();
+  await vi.runAllTimersAsync();
+  await ended;
+  expect(appends).toBe(1);
+  expect(appender).toMatchObject({ written: 0, inDoubt: 1, failed: { error: { code: 'WRITE_TIMEOUT' } } });
+});
+
 test('lines: after a stop, missing responses are awaited only briefly', async () => {
   const { appender } = appenderOf(async (text) => {
     if (text === '2') await new Promise(() => {});

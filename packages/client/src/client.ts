@@ -42,9 +42,9 @@ import {
   type SearchHit,
   type SearchOptions,
 } from './reads/search.js';
-import { type AppendRetries, appendRetrier, DEFAULT_RETRIES } from './writes/append-retry.js';
 import { OrderedAppends } from './writes/ordered-appends.js';
 import { PendingWrites } from './writes/pending-writes.js';
+import { type AppendRetries, appendRetrier, DEFAULT_RETRIES } from './writes/resend-append.js';
 import { SeenCounters } from './writes/seen-counters.js';
 import { WriteBatcher } from './writes/write-batcher.js';
 

@@ -82,6 +82,15 @@ test('pino buffer: the client retries through an outage, which is reported, unti
   expect(seen.warnings).toEqual(['cannot append to logs: no node; retrying']);
 });
 
+test('pino buffer: a line that may be stored keeps its key while its token is refused', () => {
+  const { shipper } = shipperOf(() => undefined);
+  const error = new MendlogError('UNAUTHORIZED', 'no such token');
+  const { next } = decideRetry(new MendlogError('CONNECTION_LOST', ''), FIRST_SEND, { sendsMax: 2 });
+  expect(decideRetry(error, next, shipper.budgetAfter(error)).action).toBe('retry');
+  // Any other line returns to the buffer, and is sent with the next batch.
+  expect(decideRetry(error, FIRST_SEND, shipper.budgetAfter(error)).action).toBe('nothing written');
+});
+
 test('pino buffer: backpressure ends when a slow cluster has not caught up for ten seconds', async () => {
   let nowMs = 0;
   const slowly = () => {

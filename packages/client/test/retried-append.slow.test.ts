@@ -4,7 +4,7 @@ import { appendKeyOf, type Draft, type ErrorCode, MendlogError, newAppendDraft }
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { describe, expect, test } from 'vitest';
 import { newRetryBudget } from '../src/connections/retry-budget.js';
-import { appendRetrier } from '../src/writes/append-retry.js';
+import { appendRetrier } from '../src/writes/resend-append.js';
 import type { WriteBatcher } from '../src/writes/write-batcher.js';
 import { type WriteHow, type WriteResult, WriteRun } from '../src/writes/write-run.js';
 

@@ -5,7 +5,7 @@ import { systemRuntime as runtime } from '@mendlog/transport/system-runtime';
 import { expect, test, vi } from 'vitest';
 import type { NodePool } from '../src/connections/node-pool.js';
 import { newRetryBudget } from '../src/connections/retry-budget.js';
-import { appendRetrier } from '../src/writes/append-retry.js';
+import { appendRetrier } from '../src/writes/resend-append.js';
 import { SeenCounters } from '../src/writes/seen-counters.js';
 import { WriteBatcher } from '../src/writes/write-batcher.js';
 

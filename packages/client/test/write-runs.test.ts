@@ -15,7 +15,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { fakeTimersOf } from '../../transport/test/fake-timers.js';
 import type { NodePool } from '../src/connections/node-pool.js';
 import { newRetryBudget } from '../src/connections/retry-budget.js';
-import { appendRetrier } from '../src/writes/append-retry.js';
+import { appendRetrier } from '../src/writes/resend-append.js';
 import { BATCH_BYTES_TARGET } from '../src/writes/run-queue.js';
 import { SeenCounters } from '../src/writes/seen-counters.js';
 import { WriteBatcher } from '../src/writes/write-batcher.js';

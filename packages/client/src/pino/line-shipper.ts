@@ -28,7 +28,12 @@ type Target = Pick<Partition<Uint8Array>, 'appendMany' | 'name'>;
 /** Approximate memory of a buffered line, besides its text. */
 const LINE_OVERHEAD_BYTES = 200;
 /** Lasts through any outage, but a line that fails whenever it is sent does not block the others forever. */
-const BUDGET: AppendBudget = { sendsMax: Number.POSITIVE_INFINITY, attemptsMax: 16, maySkipLookup: true };
+const BUDGET: AppendBudget = {
+  sendsMax: Number.POSITIVE_INFINITY,
+  attemptsMax: 16,
+  maySkipLookup: true,
+  waitsOut: (_, isInDoubt) => isInDoubt,
+};
 /** Limits on backpressure: for one wait, and for all waits until the buffer is next empty. */
 const WAIT_MS_MAX = 1000;
 const BACKPRESSURE_MS_MAX = 10_000;

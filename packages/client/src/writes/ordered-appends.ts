@@ -16,7 +16,7 @@ import {
 } from '@mendlog/core';
 import { type AppendSend, decideRetry, FIRST_SEND } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { type AppendRetries, DEFAULT_RETRIES, pauseAfter } from './append-retry.js';
+import { type AppendRetries, DEFAULT_RETRIES, pauseAfter } from './resend-append.js';
 import { BATCH_BYTES_TARGET } from './run-queue.js';
 import type { WriteBatcher } from './write-batcher.js';
 import type { WriteHow, WriteResult } from './write-run.js';

@@ -44,7 +44,7 @@ export {
   FIRST_SEND,
   isOutcomeUnknown,
   requestedDelayMs,
-} from './writes/append-retry.js';
+} from './writes/append-retry-rule.js';
 export { type HeadsRequest, NO_VOTE } from './writes/counter-round.js';
 export type { WritePorts } from './writes/write-ports.js';
 export type { WriteRequest } from './writes/write-queue.js';

@@ -23,8 +23,11 @@ export interface AppendBudget {
   readonly attemptsMax?: number;
   /** The writer's time is up, or it was cancelled. */
   readonly isExpired?: boolean;
-  /** Whether to retry a refusal. It is asked only about those that the rule would not retry anyway. */
-  readonly waitsOut?: (refusal: MendlogError) => boolean;
+  /**
+   * Whether to retry a refusal. It is asked only about those that the rule would not retry anyway. `isInDoubt` says
+   * that an earlier send may have been stored.
+   */
+  readonly waitsOut?: (refusal: MendlogError, isInDoubt: boolean) => boolean;
   /**
    * A lookup needs a majority. Without one, an append at a lower level may be sent as attempt 0. Its key still
    * leaves one copy, but that copy may not have the acknowledged version.
@@ -62,12 +65,15 @@ const REQUESTED_DELAY_MS_MAX = 2000;
 export function decideRetry(error: MendlogError, send: AppendSend, budget: AppendBudget): RetryDecision {
   const next = nextSend(error, send, budget);
   const { sendsMax, attemptsMax = Number.POSITIVE_INFINITY, isExpired = false } = budget;
+  const isInDoubt = next.unknown !== undefined;
   const isWorthRetrying =
     isOutcomeUnknown(error) ||
     isStaleVersion(error) ||
-    (next.unknown !== undefined && error.retryable) ||
-    budget.waitsOut?.(error) === true;
-  const hasBudget = send.sends < sendsMax && next.retryAttempt < attemptsMax && !isExpired;
+    (isInDoubt && error.retryable) ||
+    budget.waitsOut?.(error, isInDoubt) === true;
+  // A failed lookup is not counted as an attempt, but shows that there was one.
+  const attempts = Math.max(next.retryAttempt, isInDoubt ? 1 : 0);
+  const hasBudget = send.sends < sendsMax && attempts < attemptsMax && !isExpired;
   // @mutation refusal-hides-unknown-outcome
   const reported = next.unknown ?? error;
   if (isWorthRetrying && hasBudget) return { action: 'retry', error: reported, next };
@@ -100,7 +106,7 @@ function nextSend(
   // @mutation attempt-not-counted
   if (isOutcomeUnknown(error) && lookupError === undefined)
     retryAttempt = Math.min(Math.max(retryAttempt, send.attempt + 1, lowest), ATTEMPT_MAX);
-  const skipsLookup = maySkipLookup && lookupError === 'UNAVAILABLE' && needsMajority !== true;
+  const skipsLookup = maySkipLookup && lookupError === 'UNAVAILABLE' && needsMajority === false;
   return {
     sends: send.sends + 1,
     attempt: skipsLookup ? 0 : retryAttempt,

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { type ErrorCode, isErrorCode } from '../../src/errors/codes-and-http-statuses.js';
 import { type ErrorDetails, MendlogError } from '../../src/errors/mendlog-error.js';
-import { type AppendBudget, decideRetry, FIRST_SEND } from '../../src/quorum/writes/append-retry.js';
+import { type AppendBudget, decideRetry, FIRST_SEND } from '../../src/quorum/writes/append-retry-rule.js';
 
 const BUDGET: AppendBudget = { sendsMax: 1000 };
 
@@ -97,14 +97,19 @@ test.each(CODES)(
   },
 );
 
+test('retry rule: a writer that cannot reuse its keys stops at a failed lookup, which follows an unknown outcome', () => {
+  const [decision] = decide([lookupFailure()], { attemptsMax: 1, waitsOut: () => true });
+  expect(decision?.action).toBe('outcome unknown');
+});
+
 test('retry rule: a failed lookup stores nothing, so the same attempt is sent again', () => {
   expect(attemptsAfter([TIMEOUT, lookupFailure(), lookupFailure(), TIMEOUT])).toEqual([1, 1, 1, 2]);
 });
 
 test.each<[ErrorDetails, number]>([
   [{ needsMajority: false }, 0],
-  // An earlier release does not report it.
-  [{}, 0],
+  // An earlier release does not report it, and the write may be at QUORUM.
+  [{}, 1],
   [{ needsMajority: true }, 1],
   [{ needsMajority: false, lookupError: 'READ_TIMEOUT' }, 1],
 ])(
@@ -116,7 +121,7 @@ test.each<[ErrorDetails, number]>([
 
 test('retry rule: a send that skipped the lookup counts only if it may have been stored', () => {
   const after = (error: MendlogError) =>
-    attemptsAfter([TIMEOUT, lookupFailure(), error], { maySkipLookup: true });
+    attemptsAfter([TIMEOUT, lookupFailure({ needsMajority: false }), error], { maySkipLookup: true });
   expect(after(failure('UNAVAILABLE'))).toEqual([1, 0, 1]);
   expect(after(TIMEOUT)).toEqual([1, 0, 2]);
 });

@@ -1,4 +1,4 @@
-/** Resends a failed append under its key, as the retry rule decides (core/src/quorum/writes/append-retry.ts). */
+/** Resends a failed append under its key, as the retry rule decides (core/src/quorum/writes/append-retry-rule.ts). */
 import {
   type Backoff,
   backoffMs,

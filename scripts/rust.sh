@@ -48,12 +48,8 @@ native() {
 
 # Not the code for AVX2, which Miri's processor does not have: this is about the library that the core calls and about overflow.
 miri() {
-  if cargo +nightly miri --version >/dev/null 2>&1; then
-    cd "$copy/crates/merkle"
-    cargo +nightly miri test --lib
-  else
-    echo 'miri: not run, since there is no nightly Rust that has it'
-  fi
+  cd "$copy/crates/merkle"
+  cargo +nightly miri test --lib
 }
 
 mkdir -p "$copy"

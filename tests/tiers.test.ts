@@ -20,6 +20,12 @@ test.each([
   expect(tiersOf(file)).toEqual([]);
 });
 
+test('tiers: every long test is a job (else add it to scripts/test/long.mjs)', async () => {
+  const { allJobs } = await import(new URL('../scripts/test/long.mjs', import.meta.url).href);
+  const jobs = (await allJobs()).map(({ name }: { name: string }) => `tests/long/${name}.test.ts`);
+  expect(jobs).toEqual(expect.arrayContaining(testFiles().filter((file) => tiersOf(file).includes('long'))));
+});
+
 test('tiers: every pattern matches a file', () => {
   const patterns = [...GATE, ...Object.values(SHARDS).flat()];
   expect(patterns.filter((pattern) => matching([pattern]).length === 0)).toEqual([]);

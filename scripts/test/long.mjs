@@ -33,7 +33,7 @@ const simulation = (name) =>
     ...['--simulation', name, '--seeds', '100', '--first-seed', seed],
   ]);
 
-async function allJobs() {
+export async function allJobs() {
   const { SIMULATIONS } = await import('../../packages/sim/dist/scenario.js');
   return [
     ...SIMULATIONS.map(simulation),
@@ -58,8 +58,8 @@ async function allJobs() {
     file('unattended', { minutes: 10, once: true, tools: ['senders', 'conda'] }),
     file('frameworks', { minutes: 5, once: true }),
     file('runtimes', { minutes: 5, once: true, tools: ['wine'] }),
-    file('image', { minutes: 5, once: true, tools: ['containers', 'java', 'conda'] }),
-    file('helm-s3', { minutes: 3, once: true, tools: ['containers', 'conda'] }),
+    file('image', { minutes: 5, once: true, tools: ['containers', 'rsync', 'java', 'conda'] }),
+    file('helm-s3', { minutes: 3, once: true, tools: ['containers', 'python', 'conda'] }),
   ];
 }
 

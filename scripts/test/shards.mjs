@@ -1,4 +1,5 @@
 // What each shard installs and does. tests/tiers.ts assigns the test files.
+import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { root, script } from './run.mjs';
@@ -9,6 +10,7 @@ const NATIVE_TESTS = {
   args: ['packages/merkle/test', 'packages/query/test', 'packages/node/test/cluster.test.ts'],
 };
 
+const hasCommand = (program, ...args) => spawnSync(program, args, { stdio: 'ignore' }).status === 0;
 const onlyTests = async (run, tests) => await run.tests(tests);
 
 export const SHARDS = {
@@ -26,12 +28,14 @@ export const SHARDS = {
         'test',
       ]);
       await run.command('fuzzers, 10 s each', ['bash', script('rust.sh'), 'fuzz', '10', `${tests.seed}`]);
-      await run.command('miri', ['bash', script('rust.sh'), 'miri']);
+      if (hasCommand('cargo', '+nightly', 'miri', '--version'))
+        await run.command('miri', ['bash', script('rust.sh'), 'miri']);
+      else console.log('miri: not run, since there is no nightly Rust that has it');
     },
   },
   cluster: { tools: ['cc'], steps: onlyTests },
   commands: {
-    tools: ['curl'],
+    tools: hasCommand('curl', '--version') ? [] : ['curl'],
     async steps(run, tests) {
       await run.tests(tests);
       await run.sideBySide([{ name: 'documentation samples', args: [script('check-docs.mjs')] }]);
@@ -46,7 +50,7 @@ export const SHARDS = {
     },
   },
   integrations: {
-    tools: ['chromium', 'prometheus', 'java', 'nginx', 'senders', 'python', 'conda'],
+    tools: ['chromium', 'curl', 'prometheus', 'java', 'nginx', 'senders', 'python', 'conda'],
     steps: onlyTests,
   },
 };

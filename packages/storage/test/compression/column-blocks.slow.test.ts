@@ -66,13 +66,9 @@ test.for([
   'column blocks: stored $fixture are readable, and are converted to the current column format',
   async ({ fixture, before }) => {
     using folder = temporaryFolder();
-    execFileSync(
-      'tar',
-      ['-xzf', fileURLToPath(new URL(`../../../node/test/fixtures/${fixture}.tar.gz`, import.meta.url))],
-      {
-        cwd: folder.path,
-      },
-    );
+    execFileSync('tar', ['-xzf', fileURLToPath(new URL(`../fixtures/${fixture}.tar.gz`, import.meta.url))], {
+      cwd: folder.path,
+    });
     const store = openStore(folder.path, { settings: { checkpointMs: 100 } });
     await using _ = { [Symbol.asyncDispose]: () => store.close() };
     const frames = counters(1, 3000).map(keyedLineFrame);

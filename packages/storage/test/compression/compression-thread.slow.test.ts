@@ -37,9 +37,9 @@ test.for([
 
 test('compression thread: keeps a process alive only while it works', async () => {
   using folder = temporaryFolder();
-  const dist = (path: string) => JSON.stringify(new URL(`../../../node/dist/${path}.js`, import.meta.url));
-  const script = `const { createNode } = await import(${dist('index')});
-    const { compressionThread } = await import(${dist('storage/compression/compression-thread')});
+  const dist = (path: string) => JSON.stringify(new URL(`../../../${path}.js`, import.meta.url));
+  const script = `const { createNode } = await import(${dist('node/dist/index')});
+    const { compressionThread } = await import(${dist('storage/dist/compression/compression-thread')});
     const node = await createNode({ dataDir: ${JSON.stringify(folder.path)} });
     const body = 'a line of a log, with some words in it\\n'.repeat(10_000);
     while (compressionThread.finished === 0) await (await fetch(node.url + '/api/ingest/p', { method: 'POST', body })).text();

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createNode } from 'mendlog';
 
 await assert.rejects(createNode({ readRepairChance: 2 }), {
-  stack: /at checkNodeOptions \(.*src.config.check-node-options\.ts:\d+/,
+  stack: /at checkNodeOptions \(.*src.process.config.check-node-options\.ts:\d+/,
 });
 
 const node = await createNode({ dataDir: 'files', worker: true });

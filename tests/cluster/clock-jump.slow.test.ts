@@ -14,7 +14,7 @@ import { temporaryFolder } from '../support/temporary-folder.js';
 type PartitionDetails = Partitions['partitions'][number];
 
 const DAY_MS = 86_400_000;
-const SHIFTED_CLOCK = pathToFileURL(resolve(import.meta.dirname, 'support/shifted-clock.mjs')).href;
+const SHIFTED_CLOCK = pathToFileURL(resolve(import.meta.dirname, '../support/shifted-clock.mjs')).href;
 
 /** Partitions that begin while a clock is wrong: one that each node leads. */
 function partitionsOf(prefix: string): string[] {

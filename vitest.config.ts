@@ -47,6 +47,19 @@ const compiledSources: Plugin = {
   },
 };
 
+/** Has the node's sources import those of the store, so that a test that spies on a class of the store reaches it. */
+const storageSources: Plugin = {
+  name: 'storage-sources',
+  enforce: 'pre',
+  async resolveId(source, importer = '') {
+    if (!source.startsWith('@mendlog/storage') || !importer.includes('/packages/node/src/')) return undefined;
+    return (await this.resolve(source, importer))?.id.replace(
+      /\/storage\/dist\/(.*)\.js$/,
+      '/storage/src/$1.ts',
+    );
+  },
+};
+
 const tier = process.env.VITEST_TIER;
 const files = testFiles().filter((file) => tiersOf(file).some((one) => tier === undefined || one === tier));
 const long = files.filter((file) => file.startsWith('tests/long/'));
@@ -61,9 +74,12 @@ const EXTERNAL: TestUserConfig = { pool: 'forks', server: SERVER, hookTimeout: 6
 // Projects run in the order of their names. The longest files would leave a core idle if they came last.
 const projects: TestProjectInlineConfiguration[] = [
   { test: { ...EXTERNAL, name: 'external', include: system, testTimeout: 180_000 } },
-  { test: { ...COMMON, name: 'isolated', include: isolated } },
+  { test: { ...COMMON, name: 'isolated', include: isolated }, plugins: [storageSources] },
   { test: { ...EXTERNAL, name: 'long', include: long, testTimeout: 600_000 } },
-  { test: { ...COMMON, name: 'shared', include: shared, isolate: false }, plugins: [compiledSources] },
+  {
+    test: { ...COMMON, name: 'shared', include: shared, isolate: false },
+    plugins: [compiledSources, storageSources],
+  },
 ];
 
 export default defineConfig({

@@ -396,13 +396,19 @@ describe('session: malicious responses', () => {
   const honest = () => new MemoryReplica([record(1), record(300)]);
   const answering = (answers: Partial<Peer>) => peerWith(honest(), answers);
 
-  test.each<[string, Partial<Peer>]>([
-    ['rows that end inside a row', { rows: () => new Uint8Array(33) }],
+  test.each<[string, Partial<Peer>, string]>([
+    ['rows that end inside a row', { rows: () => new Uint8Array(33) }, 'expected a multiple of 32'],
     [
       'rows that do not ascend',
       { rows: () => Uint8Array.from([...indexedRows([[5, tag24]]), ...indexedRows([[5, tag24]])]) },
+      'does not ascend',
     ],
-    ['a row of index 2^64 - 1', { rows: () => new Uint8Array(32).fill(255) }],
+    ['a row of index 2^64 - 1', { rows: () => new Uint8Array(32).fill(255) }, 'is above 2^53 - 1'],
+  ])('session: the kernel refuses %s from the peer', (_, answers, message) => {
+    expect(() => runSession(new MemoryReplica(), answering(answers), REPAIR)).toThrow(message);
+  });
+
+  test.each<[string, Partial<Peer>]>([
     [
       'a listing that ends inside an entry',
       { list: () => ({ ...listing([]), entries: new Uint8Array(31) }) },

@@ -93,7 +93,7 @@ test.each([
   });
   await expect(
     writer.append(VALUES, { partition: 'p', level: undefined, caller: LOCAL_CALLER }),
-  ).rejects.toThrow();
+  ).rejects.toMatchObject({ code: sends === 1 ? 'UNAVAILABLE' : 'DISK_FULL' });
   expect(2 - errors.length).toBe(sends);
 });
 

@@ -184,7 +184,7 @@ test.concurrent('recovery: a wiped acceptor recovers its promises and accepted p
   ).toMatchObject({ acceptance: 'outdated' });
   await cluster.withClient(async (client) => {
     await expect(client.createPartition('p', { consistency: 'ALL' })).rejects.toMatchObject({
-      code: 'UNAVAILABLE',
+      code: 'PARTITION_EXISTS',
     });
     await eventually(
       { for: 'the first change' },

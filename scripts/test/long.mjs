@@ -64,7 +64,10 @@ export async function allJobs() {
 }
 
 export async function runLong(run, args) {
-  const { minutes, jobs } = readArguments(args, await allJobs());
+  const { minutes, jobs, areNamed } = readArguments(args, await allJobs());
+  const shortest = Math.min(...jobs.map((job) => job.minutes));
+  if (minutes <= shortest)
+    throw new UsageError(`No job fits in ${minutes} minutes: allow more than ${shortest}.`);
   let seed = seedOfRun();
   console.log(`MENDLOG_TEST_SEED=${seed}, ${minutes} minutes`);
   const failures = [];
@@ -72,14 +75,15 @@ export async function runLong(run, args) {
   const budget = { jobs, first: seed % jobs.length, minutes, nowMs: () => performance.now() };
   const left = await runWithin(budget, async (job) => {
     const replay = `MENDLOG_TEST_SEED=${seed} npm run test:long -- --minutes ${job.minutes + 1} ${job.name}`;
-    console.log(`\n== ${replay}`);
+    console.log(`\n== ${job.name}, to replay: ${replay}`);
     const ok = (await run.install(job.tools ?? [])) && (await job.start(run, seed));
     if (!ok) failures.push(replay);
     seed += SEEDS_PER_JOB;
     return ok;
   });
-  if (left.length === jobs.length) throw new UsageError(`No job fits in ${minutes} minutes.`);
   if (left.length > 0) console.log(`\nNot run, for lack of time: ${left.map(({ name }) => name).join(', ')}`);
+  // A budget need not cover every job, but it must cover those that were asked for.
+  if (areNamed) run.failed += left.length;
   for (const replay of failures) console.log(`FAIL  ${replay}`);
 }
 
@@ -94,6 +98,7 @@ function readArguments(args, jobs) {
     if (unknown !== undefined) throw new TypeError(`There is no job "${unknown}"`);
     return {
       minutes,
+      areNamed: positionals.length > 0,
       jobs: jobs.filter(({ name }) => positionals.length === 0 || positionals.includes(name)),
     };
   } catch (error) {

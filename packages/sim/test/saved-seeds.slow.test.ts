@@ -12,5 +12,7 @@ for (const { name, simulation = 'records' } of MUTATIONS)
 test.each([...seeds])(
   'simulator: the seeds that expose planted bugs are clean without them (simulation=%s)',
   { timeout: 600_000 },
-  (simulation, saved) => runSeeds(simulation, [...saved]),
+  async (simulation, saved) => {
+    await runSeeds(simulation, [...saved]);
+  },
 );

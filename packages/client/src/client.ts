@@ -63,6 +63,8 @@ export interface ClientOptions {
   readonly consistency?: Level | undefined;
   /** Timeout of each attempt of a call, and of the initial connection. Defaults to 5000; may be Infinity. */
   readonly timeoutMs?: number | undefined;
+  /** How long a node may leave a ping unanswered before calls move to another. Defaults to 500. */
+  readonly suspectAfterMs?: number | undefined;
   /** Called when the circuit breaker of a repeatedly failing node opens, half-opens or closes. */
   readonly onCircuit?: ((event: CircuitEvent) => void) | undefined;
 }
@@ -137,6 +139,7 @@ const CLIENT_OPTION_NAMES = namesOf<ClientOptions>({
   token: true,
   consistency: true,
   timeoutMs: true,
+  suspectAfterMs: true,
   onCircuit: true,
 });
 const VALUE_OPTION_NAMES = new Set(['codec', 'schema']);
@@ -163,10 +166,17 @@ export function createClientOn(
   checkNames('createClient', options, CLIENT_OPTION_NAMES);
   if (!((options.timeoutMs ?? 1) > 0))
     throw new MendlogError('BAD_CONFIG', `timeoutMs is ${options.timeoutMs}: expected a number above 0`);
+  const { suspectAfterMs } = options;
+  if (suspectAfterMs !== undefined && !(suspectAfterMs >= 50 && suspectAfterMs <= 3_600_000))
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `suspectAfterMs is ${suspectAfterMs}: expected a number from 50 to 3600000`,
+    );
   const timeoutMs = Math.min(options.timeoutMs ?? TIMEOUT_MS_DEFAULT, TIMEOUT_MS_MAX);
   const pool = new NodePool(options.nodes, {
     network,
     timeoutMs,
+    suspectAfterMs,
     keys: keysOf(options),
     onCircuit: options.onCircuit,
   });

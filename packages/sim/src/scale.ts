@@ -1,5 +1,5 @@
 /** Prints the balance and the idle traffic of healthy clusters: `node packages/sim/dist/scale.js 10 30 100`. */
-import { decodeRequest, decodeResponse } from '@mendlog/transport/messages';
+import { decodeFrame } from '@mendlog/transport/link-frames';
 import { Cluster } from './cluster/cluster.js';
 import { Monitors } from './invariants/monitors.js';
 import { SCENARIOS, type Scenario } from './scenario.js';
@@ -59,13 +59,9 @@ async function measure(cluster: Cluster, row: Record<string, number | string>): 
 /** The bytes of requests and their responses in one round. Nothing is written meanwhile. */
 async function trafficOf({ network, world }: Cluster): Promise<Record<'heartbeats' | 'repair', number>> {
   const sums = { heartbeats: 0, repair: 0 };
-  const kinds = new Map<string, keyof typeof sums>();
-  network.tap = ({ connection, role, bytes }) => {
-    const message = role === 'client' ? decodeRequest(bytes) : decodeResponse(bytes);
-    const call = `${connection} ${message.id}`;
-    if ('path' in message) kinds.set(call, message.path === 'peer.heartbeat' ? 'heartbeats' : 'repair');
-    const kind = kinds.get(call);
-    if (kind !== undefined) sums[kind] += bytes.length;
+  network.tap = ({ bytes }) => {
+    const frame = decodeFrame(bytes);
+    sums[frame.kind === 'message' && frame.lane === 'control' ? 'heartbeats' : 'repair'] += bytes.length;
   };
   await world.scheduler.sleep(ROUND_MS);
   return sums;

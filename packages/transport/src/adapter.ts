@@ -4,9 +4,10 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { LIMITS } from '@mendlog/core';
 import { WebSocketServer } from 'ws';
+import { PROGRESS_PONG, watchArrivals } from './arrival-progress.js';
 import type { ConnectionFaults, Refusal } from './connection-faults.js';
 import { formatGrant, GRANT_HEADER } from './connection-limits.js';
-import { latestCommon, PROTOCOLS } from './protocol.js';
+import { type ConditionNotice, latestCommon, PEER_PROTOCOLS, PROTOCOLS } from './protocol.js';
 import { ServedConnections, type ServedConnectionsOptions } from './served-connections.js';
 import { systemRuntime } from './system-runtime.js';
 import { messageSocketOf } from './websocket.js';
@@ -25,22 +26,26 @@ export interface BinaryAdapter {
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
   readonly drain: ServedConnections<IncomingMessage>['drain'];
   notify(): void;
+  announce(notice: ConditionNotice): void;
   close(): void;
 }
 
 export function createBinaryAdapter(options: BinaryAdapterOptions): BinaryAdapter {
-  const { faults, protocols = PROTOCOLS } = options;
+  const { faults } = options;
+  const protocolsFor = (request: IncomingMessage): readonly string[] =>
+    options.protocols ?? (options.isPeer?.(request) ? PEER_PROTOCOLS : PROTOCOLS);
   const served = new ServedConnections(systemRuntime, options);
   const server = new WebSocketServer({
     noServer: true,
     perMessageDeflate: false,
     maxPayload: LIMITS.messageBytesMax,
-    handleProtocols: (offered) => latestCommon(offered, protocols) ?? false,
+    handleProtocols: (offered, request) => latestCommon(offered, protocolsFor(request)) ?? false,
   });
   server.on('headers', (headers) => headers.push(`${GRANT_HEADER}: ${formatGrant(served.grant)}`));
 
   const refusalOf = (request: IncomingMessage): Refusal | undefined => {
     const offered = request.headers['sec-websocket-protocol']?.split(/\s*,\s*/) ?? [];
+    const protocols = protocolsFor(request);
     if (latestCommon(offered, protocols) === undefined) {
       const why = `this endpoint supports ${protocols.join(', ')}`;
       return { reason: 'wrong-protocol', status: '400 Bad Request', why };
@@ -65,7 +70,13 @@ export function createBinaryAdapter(options: BinaryAdapterOptions): BinaryAdapte
         return;
       }
       server.handleUpgrade(request, socket, head, (webSocket) => {
-        const connection = served.accept(request, messageSocketOf(webSocket, socket), remoteAddress);
+        const connection = served.accept(request, messageSocketOf(webSocket, socket), {
+          address: remoteAddress,
+          protocol: webSocket.protocol,
+        });
+        watchArrivals(webSocket, socket, () => {
+          if (webSocket.bufferedAmount === 0) webSocket.pong(PROGRESS_PONG);
+        });
         webSocket.on('message', (bytes: Buffer, isBinary: boolean) => {
           if (isBinary) connection.onMessage(bytes);
           else connection.refuse('text', 1007, 'expected a binary message');
@@ -82,6 +93,7 @@ export function createBinaryAdapter(options: BinaryAdapterOptions): BinaryAdapte
     },
     drain: (kind, timeoutMs) => served.drain(kind, timeoutMs),
     notify: () => served.notify(),
+    announce: (notice) => served.announce(notice),
     close() {
       served.close();
       server.close();

@@ -5,6 +5,7 @@
 import { toMendlogError } from '@mendlog/core';
 import { CreditWindow } from './flow-control.js';
 import { type SendCall, type SentCall, sendUntilAborted } from './outgoing-call.js';
+import type { Lane } from './socket.js';
 
 export interface CallOptions {
   /** Aborting rejects the call with CONNECTION_LOST and sends a cancellation to the node. */
@@ -13,6 +14,8 @@ export interface CallOptions {
   readonly timeoutMs?: number | undefined;
   /** The parent span of the call. */
   readonly traceparent?: string | undefined;
+  /** Overrides the lane of the procedure, between nodes. */
+  readonly lane?: Lane | undefined;
 }
 
 export interface Query<Input, Output> {
@@ -40,8 +43,8 @@ export interface Subscription<Input, Item> {
 export function callsOver<Calls extends object>(send: SendCall, timeoutMs: number): Calls {
   const request = (type: 'query' | 'mutation') => (path: string, input: unknown, options: CallOptions) =>
     new Promise((resolve, reject) => {
-      const { traceparent } = options;
-      const call = { type, path, input, timeoutMs: options.timeoutMs ?? timeoutMs, traceparent };
+      const { traceparent, lane } = options;
+      const call = { type, path, input, timeoutMs: options.timeoutMs ?? timeoutMs, traceparent, lane };
       try {
         sendUntilAborted(send, call, { resolve, reject }, options.signal);
       } catch (error) {

@@ -11,6 +11,7 @@
 import type { Duplex } from 'node:stream';
 import { type Backoff, backoffMs, LIMITS, MendlogError } from '@mendlog/core';
 import { callsOver } from './calls.js';
+import { Link } from './link/link.js';
 import {
   decodeResponse,
   encodeRequest,
@@ -19,11 +20,11 @@ import {
   type ResponseMessage,
 } from './messages.js';
 import type { Outcome, OutgoingCall, SendCall, SentCall } from './outgoing-call.js';
-import { PendingCalls } from './pending-calls.js';
-import { DRAINED_CLOSE_CODE, NOTICE_ID, traceContextIn } from './protocol.js';
+import { type PendingCall, PendingCalls } from './pending-calls.js';
+import { CONDITION_ID, DRAINED_CLOSE_CODE, LINK_PROTOCOL, NOTICE_ID, traceContextIn } from './protocol.js';
 import type { Timer } from './runtime.js';
 import { SilenceDetector } from './silence-detector.js';
-import type { Dial, MessageSocket, NetworkPorts } from './socket.js';
+import type { Dial, Lane, MessageSocket, NetworkPorts } from './socket.js';
 import { systemNetwork } from './websocket.js';
 
 export interface ConnectionKey {
@@ -47,6 +48,16 @@ export interface ConnectionOptions extends ConnectionKey {
   readonly timeoutMs?: number;
   /** Protocol versions, the latest first. Defaults to all that this release supports. */
   readonly protocols?: readonly string[];
+  /** The procedures that do not take the call lane, by path. */
+  readonly lanes?: ReadonlyMap<string, Lane>;
+  /** How long a ping may stay unanswered before the node is suspected. */
+  readonly suspectAfterMs?: number | undefined;
+  /** Watches for silence even while no call is pending. */
+  readonly isAlwaysWatched?: boolean;
+  /** Called when `isSuspected` changes on the open connection. */
+  readonly onSuspicion?: () => void;
+  /** Called when the node reports a change of its disk or its links. `aside` is up to date by then. */
+  readonly onCondition?: () => void;
   readonly onOpen?: () => void;
   /** Called when the node reports that the members of the cluster may have changed. */
   readonly onNotice?: () => void;
@@ -55,6 +66,7 @@ export interface ConnectionOptions extends ConnectionKey {
 }
 
 const TIMEOUT_MS_DEFAULT = 5000;
+const HELD_UP_MS = 500;
 const BACKOFF: Backoff = { firstMs: 50, maxMs: 1000 };
 
 export class Connection<Calls extends object> {
@@ -70,6 +82,11 @@ export class Connection<Calls extends object> {
   #attempt: ReturnType<Dial> | undefined;
   /** Set while the connection is open. */
   #socket: MessageSocket | undefined;
+  /** The same object, if the protocol has lanes. */
+  #link: Link | undefined;
+  #aside: string | undefined;
+  #arrivals = 0;
+  #progressMs = Number.NEGATIVE_INFINITY;
   #protocol = '';
   #closed = false;
   #failures = 0;
@@ -86,11 +103,14 @@ export class Connection<Calls extends object> {
     this.#keys = [options, ...(options.otherKeys ?? [])];
     this.#pending = new PendingCalls(options.url, {
       runtime,
-      onTimeout: (id) => this.#sendMessage({ id, type: 'cancel' }),
+      onGivenUp: (call) => this.#cancel(call),
+      progressMs: () => this.#lastProgressMs(),
     });
     this.#silence = new SilenceDetector({
       runtime,
-      isWaiting: () => this.#pending.isWaiting,
+      suspectAfterMs: options.suspectAfterMs,
+      onSuspicion: options.onSuspicion,
+      isWaiting: () => options.isAlwaysWatched === true || this.#pending.isWaiting,
       ping: () => this.#socket?.ping(),
     });
     const send: SendCall = (call, outcome) => this.#send(call, outcome);
@@ -105,6 +125,26 @@ export class Connection<Calls extends object> {
   /** Whether the connection is open and the node still responds. A frozen or isolated node does not. */
   get isResponsive(): boolean {
     return this.isOpen && !this.#silence.isSilent;
+  }
+
+  /** The node has left a ping unanswered for `suspectAfterMs`. This happens well before it counts as unresponsive. */
+  get isSuspected(): boolean {
+    return this.#silence.isSuspected;
+  }
+
+  /** Why the node has stepped aside as coordinator, if it has. */
+  get aside(): string | undefined {
+    return this.#aside;
+  }
+
+  /** Grows with every sign of traffic other than a pong. */
+  get arrivals(): number {
+    return this.#arrivals;
+  }
+
+  /** See Link. It is 0 without lanes. */
+  get backlogMs(): number {
+    return this.#link?.backlogMs ?? 0;
   }
 
   /** The node's rejection of the last connection attempt: UNAUTHORIZED or UNREACHABLE. */
@@ -130,6 +170,11 @@ export class Connection<Calls extends object> {
       this.#openWaiters.add(done);
     });
     return this.isOpen;
+  }
+
+  /** Stops waiting for some procedures, so that their callers can turn to another node. `why` follows the URL. */
+  abandon(isMeant: (path: string) => boolean, why: string): void {
+    this.#pending.abandon(isMeant, why);
   }
 
   /** Drops the socket of an unresponsive node and reconnects. */
@@ -161,7 +206,9 @@ export class Connection<Calls extends object> {
           this.#unreachable = error;
         },
         onOpen: (socket, { grant, protocol }) => {
-          this.#socket = socket;
+          if (protocol === LINK_PROTOCOL)
+            this.#link = new Link(socket, this.#ports.runtime, (bytes) => this.#receive(bytes));
+          this.#socket = this.#link ?? socket;
           this.#pending.grant = grant;
           this.#protocol = protocol;
           this.#failures = 0;
@@ -171,7 +218,11 @@ export class Connection<Calls extends object> {
           for (const done of [...this.#openWaiters]) done();
         },
         onPong: () => this.#silence.heard(),
-        onMessage: (bytes) => this.#receive(bytes),
+        onProgress: () => {
+          this.#progressMs = this.#ports.runtime.now();
+          this.#arrived();
+        },
+        onMessage: (bytes) => this.#receiveFrame(bytes),
         onClose: (code, reason) => {
           // The node closes with this code when the client's token has expired or was revoked.
           if (code === 1008)
@@ -184,6 +235,8 @@ export class Connection<Calls extends object> {
 
   #onSocketClosed(lastAcceptedId: number | undefined): void {
     this.#socket = undefined;
+    this.#link = undefined;
+    this.#aside = undefined;
     this.#silence.stop();
     if (lastAcceptedId !== undefined) this.#pending.failAfter(lastAcceptedId);
     this.#pending.failAll(
@@ -204,8 +257,34 @@ export class Connection<Calls extends object> {
     this.#connect();
   }
 
-  #receive(bytes: Uint8Array): void {
+  #arrived(): void {
+    this.#arrivals++;
     this.#silence.heard();
+  }
+
+  /** Bytes of any lane count only while they hold up the others: large calls on a fast link arrive in parts too. */
+  #lastProgressMs(): number {
+    const link = this.#link;
+    if (link === undefined) return this.#progressMs;
+    return link.backlogMs > HELD_UP_MS
+      ? Math.max(link.bulkProgressMs, this.#progressMs)
+      : link.bulkProgressMs;
+  }
+
+  #receiveFrame(bytes: Uint8Array): void {
+    this.#arrived();
+    if (this.#link === undefined) {
+      this.#receive(bytes);
+      return;
+    }
+    try {
+      this.#link.receive(bytes);
+    } catch {
+      this.#socket?.close(1007, 'malformed frame');
+    }
+  }
+
+  #receive(bytes: Uint8Array): void {
     let response: ResponseMessage;
     try {
       response = decodeResponse(bytes);
@@ -214,11 +293,19 @@ export class Connection<Calls extends object> {
       return;
     }
     if (response.id === NOTICE_ID) this.#options.onNotice?.();
-    else this.#pending.settle(response, bytes.length + ITEM_OVERHEAD_BYTES);
+    else if (response.id === CONDITION_ID && response.type === 'item') {
+      const { aside } = Object(response.data);
+      this.#aside = typeof aside === 'string' ? aside : undefined;
+      this.#options.onCondition?.();
+    } else this.#pending.settle(response, bytes.length + ITEM_OVERHEAD_BYTES);
   }
 
-  #sendMessage(message: RequestMessage): void {
-    this.#socket?.send(encodeRequest(message));
+  #sendMessage(message: RequestMessage, lane: Lane): void {
+    this.#socket?.send(encodeRequest(message), lane);
+  }
+
+  #cancel({ id, lane }: Pick<PendingCall, 'id' | 'lane'>): void {
+    if (!this.#link?.withdraw(id)) this.#sendMessage({ id, type: 'cancel' }, lane);
   }
 
   #messageOf(id: number, call: OutgoingCall): RequestMessage {
@@ -244,30 +331,30 @@ export class Connection<Calls extends object> {
         `a message of ${bytes.length} bytes is over the limit of ${LIMITS.messageBytesMax}`,
       );
     }
-    this.#pending.checkCapacity(bytes.length);
+    const lane = call.lane ?? this.#options.lanes?.get(call.path) ?? 'call';
+    this.#pending.checkCapacity(bytes.length, lane);
     const nowMs = this.#ports.runtime.now();
     const timeoutMs = call.type === 'subscription' ? Number.POSITIVE_INFINITY : call.timeoutMs;
-    this.#pending.add(
-      {
-        id,
-        path: call.path,
-        bytes: bytes.length,
-        timeoutMs,
-        deadlineMs: nowMs + timeoutMs,
-        resolve: outcome.resolve,
-        reject: outcome.reject,
-        onItem: outcome.onItem,
-      },
-      nowMs,
-    );
+    this.#pending.add({
+      id,
+      path: call.path,
+      bytes: bytes.length,
+      timeoutMs,
+      lane,
+      sentMs: nowMs,
+      deadlineMs: nowMs + timeoutMs,
+      resolve: outcome.resolve,
+      reject: outcome.reject,
+      onItem: outcome.onItem,
+    });
     this.#silence.watch();
-    socket.send(bytes);
+    socket.send(bytes, lane, id);
     return {
       cancel: () => {
-        if (this.#pending.drop(id)) this.#sendMessage({ id, type: 'cancel' });
+        if (this.#pending.drop(id)) this.#cancel({ id, lane });
       },
       grant: (creditBytes) => {
-        if (this.#pending.has(id)) this.#sendMessage({ id, type: 'credit', creditBytes });
+        if (this.#pending.has(id)) this.#sendMessage({ id, type: 'credit', creditBytes }, lane);
       },
     };
   }

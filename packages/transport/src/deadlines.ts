@@ -14,7 +14,7 @@ export interface Due {
 export interface DeadlinesOptions<Call extends Due> {
   readonly runtime: Runtime;
   readonly inFlight: () => Iterable<Call>;
-  /** Must end the call and remove it from `inFlight`. */
+  /** Must end the call and remove it from `inFlight`, or move its deadline and `watch()` that. */
   readonly onDue: (call: Call) => void;
 }
 

@@ -2,8 +2,11 @@
 import { MendlogError } from '@mendlog/core';
 import type { CallMessage, SubscribeMessage } from './messages.js';
 import type { PendingCall } from './pending-calls.js';
+import type { Lane } from './socket.js';
 
-export type OutgoingCall = Omit<CallMessage, 'id'> | Omit<SubscribeMessage, 'id'>;
+export type OutgoingCall = (Omit<CallMessage, 'id'> | Omit<SubscribeMessage, 'id'>) & {
+  readonly lane?: Lane | undefined;
+};
 export type Outcome = Pick<PendingCall, 'resolve' | 'reject' | 'onItem'>;
 
 export interface SentCall {

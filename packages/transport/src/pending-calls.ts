@@ -4,10 +4,11 @@
  */
 
 import { drainingError, MendlogError } from '@mendlog/core';
-import { GRANT_DEFAULT, type Grant } from './connection-limits.js';
+import { GRANT_DEFAULT, type Grant, isWithin } from './connection-limits.js';
 import { Deadlines } from './deadlines.js';
 import type { ResponseMessage } from './messages.js';
 import type { Runtime } from './runtime.js';
+import type { Lane } from './socket.js';
 
 export interface PendingCall {
   readonly id: number;
@@ -15,30 +16,41 @@ export interface PendingCall {
   /** Size of the request. */
   readonly bytes: number;
   readonly timeoutMs: number;
-  readonly deadlineMs: number;
+  readonly lane: Lane;
+  readonly sentMs: number;
+  deadlineMs: number;
   readonly resolve: (data: unknown) => void;
   readonly reject: (error: MendlogError) => void;
   /** Set for subscriptions. `bytes` is the item's cost in credit. */
   readonly onItem?: ((item: unknown, bytes: number) => void) | undefined;
 }
 
+interface PendingCallsOptions {
+  readonly runtime: Runtime;
+  /** Called for a call that was rejected while the node may still work on it. */
+  readonly onGivenUp: (call: PendingCall) => void;
+  /** When a transfer last advanced. The timeout of a bulk call counts from then. */
+  readonly progressMs: () => number;
+}
+
+/** Other transfers can keep a bulk call waiting for this long. The largest message needs 70 s at 1 Mbit/s. */
+const BULK_MS_MAX = 300_000;
+
 export class PendingCalls {
+  readonly #options: PendingCallsOptions;
   readonly #url: string;
   readonly #calls = new Map<number, PendingCall>();
   readonly #deadlines: Deadlines<PendingCall>;
   #grant = GRANT_DEFAULT;
   #bytes = 0;
 
-  constructor(url: string, { runtime, onTimeout }: { runtime: Runtime; onTimeout: (id: number) => void }) {
+  constructor(url: string, options: PendingCallsOptions) {
     this.#url = url;
+    this.#options = options;
     this.#deadlines = new Deadlines({
-      runtime,
+      runtime: options.runtime,
       inFlight: () => this.#calls.values(),
-      onDue: ({ id, path, timeoutMs }) => {
-        const why = `${url} did not respond to ${path} in ${Math.round(timeoutMs)} ms`;
-        this.#fail(id, new MendlogError('CONNECTION_LOST', why));
-        onTimeout(id);
-      },
+      onDue: (call) => this.#due(call),
     });
   }
 
@@ -47,15 +59,15 @@ export class PendingCalls {
   }
 
   /** Throws OVERLOADED if a request of this size would exceed the grant. */
-  checkCapacity(bytes: number): void {
-    const full = this.#calls.size >= this.#grant.calls || this.#bytes + bytes > this.#grant.bytes;
+  checkCapacity(bytes: number, lane: Lane): void {
+    const full = !isWithin(this.#grant, { calls: this.#calls.size + 1, bytes: this.#bytes + bytes }, lane);
     if (full) throw new MendlogError('OVERLOADED', `too many calls in flight to ${this.#url}; retry later`);
   }
 
-  add(call: PendingCall, nowMs: number): void {
+  add(call: PendingCall): void {
     this.#calls.set(call.id, call);
     this.#bytes += call.bytes;
-    if (call.deadlineMs < Number.POSITIVE_INFINITY) this.#deadlines.watch(call.deadlineMs, nowMs);
+    if (call.deadlineMs < Number.POSITIVE_INFINITY) this.#deadlines.watch(call.deadlineMs, call.sentMs);
   }
 
   /** Whether any call, other than a subscription, is waiting for a response. */
@@ -82,6 +94,26 @@ export class PendingCalls {
   /** Removes a call without settling it. Returns whether it was pending. */
   drop(id: number): boolean {
     return this.#take(id) !== undefined;
+  }
+
+  /** Rejects the calls of some procedures with CONNECTION_LOST. */
+  abandon(isMeant: (path: string) => boolean, why: string): void {
+    for (const call of [...this.#calls.values()])
+      if (isMeant(call.path)) this.#giveUp(call, `${this.#url} ${why}`);
+  }
+
+  #due(call: PendingCall): void {
+    const { path, lane, sentMs, timeoutMs } = call;
+    const nowMs = this.#options.runtime.now();
+    if (lane === 'bulk')
+      call.deadlineMs = Math.min(this.#options.progressMs() + timeoutMs, sentMs + BULK_MS_MAX);
+    if (call.deadlineMs > nowMs) this.#deadlines.watch(call.deadlineMs, nowMs);
+    else this.#giveUp(call, `${this.#url} did not respond to ${path} in ${Math.round(timeoutMs)} ms`);
+  }
+
+  #giveUp(call: PendingCall, why: string): void {
+    this.#fail(call.id, new MendlogError('CONNECTION_LOST', why));
+    this.#options.onGivenUp(call);
   }
 
   #fail(id: number, error: MendlogError): void {

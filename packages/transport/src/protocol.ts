@@ -3,12 +3,16 @@
  * the latest common one, so consecutive releases are compatible. Add new versions at the front, and remove
  * one only when no release that may still be running needs it.
  *
+ *   mendlog.8   only between nodes and gateways: messages travel in lanes (link/link.ts)
  *   mendlog.7   a traceparent may be followed by a tracestate
  *   mendlog.6   calls may carry a traceparent
  */
 import { withoutTracestate } from './tracing.js';
 
 export const PROTOCOLS: readonly string[] = ['mendlog.7', 'mendlog.6', 'mendlog.5'];
+
+export const LINK_PROTOCOL = 'mendlog.8';
+export const PEER_PROTOCOLS: readonly string[] = [LINK_PROTOCOL, ...PROTOCOLS];
 
 /** Returns as much of a call's trace context as a protocol version can carry. */
 export function traceContextIn(protocol: string, traceparent: string | undefined): string | undefined {
@@ -36,3 +40,11 @@ export const DRAINED_CLOSE_CODE = 4503;
  * changed. Earlier releases ignore it.
  */
 export const NOTICE_ID = 0;
+
+/** A node sends an item with this id, a ConditionNotice, when its disk or its links change. Earlier releases ignore it. */
+export const CONDITION_ID = -1;
+
+export interface ConditionNotice {
+  /** Why the node has stepped aside as coordinator, or null. */
+  readonly aside: string | null;
+}

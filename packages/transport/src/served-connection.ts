@@ -1,22 +1,22 @@
 import { drainingError, type ErrorShape, LIMITS, MendlogError } from '@mendlog/core';
 import { Abandonment } from './abandonment.js';
 import type { FaultReason } from './connection-faults.js';
-import type { Grant } from './connection-limits.js';
+import { type Grant, isWithin } from './connection-limits.js';
 import { hasMoreValuesThan } from './count-values.js';
 import { Deadlines } from './deadlines.js';
 import { Credits } from './flow-control.js';
+import { Link } from './link/link.js';
 import {
   type CallMessage,
   decodeRequest,
   encodeResponse,
-  type RequestMessage,
   type ResponseMessage,
   type SubscribeMessage,
 } from './messages.js';
-import { DRAINED_CLOSE_CODE, NOTICE_ID } from './protocol.js';
+import { CONDITION_ID, type ConditionNotice, DRAINED_CLOSE_CODE, NOTICE_ID } from './protocol.js';
 import type { Runtime, Timer } from './runtime.js';
 import { sendItems } from './send-subscription-items.js';
-import type { MessageSocket, SocketEvents } from './socket.js';
+import type { Lane, MessageSocket, SocketEvents } from './socket.js';
 
 /** Resolves to the response or, for a subscription, to an async iterable of items. */
 export type CallHandler = (call: IncomingCall) => Promise<unknown>;
@@ -29,6 +29,8 @@ export interface ServedConnectionOptions {
   readonly grant: Grant;
   /** The other side is a node or gateway. */
   readonly isPeer: boolean;
+  /** The handshake has agreed on LINK_PROTOCOL. */
+  readonly hasLanes?: boolean;
   /** Called at most once, when a fault ends the connection. */
   readonly onFault: (reason: FaultReason) => void;
   /** Called after a send that leaves many bytes unsent. */
@@ -50,6 +52,8 @@ interface IncomingCall {
 
 interface ServedCall {
   readonly id: number;
+  /** The response takes the lane of the request. */
+  readonly lane: Lane;
   readonly deadlineMs: number;
   readonly abandonment: Abandonment;
   readonly credits?: Credits;
@@ -71,6 +75,7 @@ const CLOSE_TIMEOUT_MS = 1000;
 
 export class ServedConnection implements SocketEvents {
   readonly #socket: MessageSocket;
+  readonly #link: Link | undefined;
   readonly #options: ServedConnectionOptions;
   /** Calls whose caller is still waiting. */
   readonly #calls = new Map<number, ServedCall>();
@@ -85,8 +90,9 @@ export class ServedConnection implements SocketEvents {
   #drain: Drain | undefined;
 
   constructor(socket: MessageSocket, options: ServedConnectionOptions) {
-    this.#socket = socket;
-
+    if (options.hasLanes)
+      this.#link = new Link(socket, options.runtime, (bytes, lane) => this.#take(bytes, lane));
+    this.#socket = this.#link ?? socket;
     this.#options = options;
     this.#deadlines = new Deadlines({
       runtime: options.runtime,
@@ -106,7 +112,11 @@ export class ServedConnection implements SocketEvents {
   }
 
   notify(): void {
-    this.#send({ id: NOTICE_ID, type: 'item', data: null });
+    this.#send({ id: NOTICE_ID, type: 'item', data: null }, 'control');
+  }
+
+  announce(notice: ConditionNotice): void {
+    this.#send({ id: CONDITION_ID, type: 'item', data: notice }, 'control');
   }
 
   onPong(): void {
@@ -185,18 +195,23 @@ export class ServedConnection implements SocketEvents {
       return;
     }
     try {
-      this.#take(decodeRequest(bytes), bytes.length);
+      if (this.#link === undefined) this.#take(bytes, 'call');
+      else this.#link.receive(bytes);
     } catch {
       this.refuse('garbage', 1007, 'malformed message');
     }
   }
 
-  #take(request: RequestMessage, bytes: number): void {
+  #take(message: Uint8Array, lane: Lane): void {
+    if (this.#ended) return;
+    const request = decodeRequest(message);
+    const bytes = message.length;
     const known = this.#calls.get(request.id);
     switch (request.type) {
       // A cancel or credit can arrive after its call has completed.
       case 'cancel':
         if (known !== undefined) this.#abandon(known, 'the caller cancelled the call');
+        else this.#link?.withdraw(request.id);
         return;
       case 'credit':
         known?.credits?.grant(request.creditBytes);
@@ -204,18 +219,21 @@ export class ServedConnection implements SocketEvents {
       default:
         if (known !== undefined) throw new MendlogError('MALFORMED', 'two calls in flight have the same id');
         if (this.#drain !== undefined) this.#refuseWhileDraining(this.#drain, request.id);
-        else if (this.#hasCapacityFor(bytes)) void this.#serve(request, bytes);
+        else if (this.#hasCapacityFor(bytes, lane)) void this.#serve(request, bytes, lane);
         else this.#send(refusal(request.id, { code: 'OVERLOADED', message: 'too many calls in flight' }));
     }
   }
 
-  #hasCapacityFor(bytes: number): boolean {
-    const { grant } = this.#options;
-    return this.#running < grant.calls && this.#runningBytes + bytes <= grant.bytes;
+  #hasCapacityFor(bytes: number, lane: Lane): boolean {
+    return isWithin(
+      this.#options.grant,
+      { calls: this.#running + 1, bytes: this.#runningBytes + bytes },
+      lane,
+    );
   }
 
-  async #serve(request: CallMessage | SubscribeMessage, bytes: number): Promise<void> {
-    const call = this.#begin(request);
+  async #serve(request: CallMessage | SubscribeMessage, bytes: number, lane: Lane): Promise<void> {
+    const call = this.#begin(request, lane);
     this.#running++;
     this.#runningBytes += bytes;
     try {
@@ -226,7 +244,7 @@ export class ServedConnection implements SocketEvents {
       const data = await this.#options.handler(incoming);
       if (credits === undefined) this.#respond(call, { id: call.id, type: 'answer', data });
       else {
-        const send = (item: unknown) => this.#send({ id: call.id, type: 'item', data: item });
+        const send = (item: unknown) => this.#send({ id: call.id, type: 'item', data: item }, lane);
         await sendItems(data, { credits, signal: abandonment.signal, send });
         this.#respond(call, { id: call.id, type: 'end' });
       }
@@ -239,17 +257,17 @@ export class ServedConnection implements SocketEvents {
     }
   }
 
-  #begin(request: CallMessage | SubscribeMessage): ServedCall {
+  #begin(request: CallMessage | SubscribeMessage, lane: Lane): ServedCall {
     const { id } = request;
     this.#lastAcceptedId = Math.max(this.#lastAcceptedId, id);
     const abandonment = new Abandonment();
     let call: ServedCall;
     if (request.type === 'subscription') {
       const credits = new Credits(request.creditBytes);
-      call = { id, abandonment, credits, deadlineMs: Number.POSITIVE_INFINITY };
+      call = { id, lane, abandonment, credits, deadlineMs: Number.POSITIVE_INFINITY };
     } else {
       const nowMs = this.#options.runtime.now();
-      call = { id, abandonment, deadlineMs: nowMs + request.timeoutMs };
+      call = { id, lane, abandonment, deadlineMs: nowMs + request.timeoutMs };
       this.#deadlines.watch(call.deadlineMs, nowMs);
     }
     this.#calls.set(id, call);
@@ -267,12 +285,12 @@ export class ServedConnection implements SocketEvents {
   #respond(call: ServedCall, message: ResponseMessage): void {
     if (this.#calls.get(call.id) !== call) return;
     // If this throws, the call stays registered so that the error can be sent instead.
-    this.#send(message);
+    this.#send(message, call.lane);
     this.#calls.delete(call.id);
   }
 
   /** Returns the size of the message, or 0 if it was not sent. Throws TOO_LARGE. */
-  #send(message: ResponseMessage): number {
+  #send(message: ResponseMessage, lane: Lane = 'call'): number {
     if (this.#ended || !this.#socket.isOpen) return 0;
     if (this.#socket.bufferedBytes > LIMITS.connectionBytesMax) {
       this.dropUnread();
@@ -281,7 +299,7 @@ export class ServedConnection implements SocketEvents {
     const bytes = encodeResponse(message);
     if (bytes.length > LIMITS.messageBytesMax)
       throw new MendlogError('TOO_LARGE', 'the response exceeds the message size limit');
-    this.#socket.send(bytes);
+    this.#socket.send(bytes, lane, message.id);
     if (this.#socket.bufferedBytes > BACKLOG_BYTES) this.#options.onBacklog();
     return bytes.length;
   }

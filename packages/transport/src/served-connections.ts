@@ -6,6 +6,7 @@
 import { type ErrorShape, LIMITS } from '@mendlog/core';
 import type { ConnectionFaults, Refusal } from './connection-faults.js';
 import { GRANT_DEFAULT, type Grant } from './connection-limits.js';
+import { type ConditionNotice, LINK_PROTOCOL } from './protocol.js';
 import type { Runtime, Timer } from './runtime.js';
 import { type CallHandler, ServedConnection } from './served-connection.js';
 import type { MessageSocket } from './socket.js';
@@ -51,6 +52,7 @@ export class ServedConnections<Request> {
   readonly #clients = new Map<ServedConnection, Request>();
   readonly #peers = new Map<ServedConnection, Request>();
   readonly #timers: readonly Timer[];
+  #condition: ConditionNotice = { aside: null };
 
   constructor(runtime: Runtime, options: ServedConnectionsOptions<Request>) {
     this.#runtime = runtime;
@@ -92,7 +94,11 @@ export class ServedConnections<Request> {
   }
 
   /** The caller forwards the socket's events to the result. */
-  accept(request: Request, socket: MessageSocket, address: string | undefined): ServedConnection {
+  accept(
+    request: Request,
+    socket: MessageSocket,
+    { address, protocol }: { readonly address?: string | undefined; readonly protocol: string },
+  ): ServedConnection {
     const { handlerFor, isPeer, toErrorShape, faults } = this.#options;
     const group = isPeer?.(request) ? this.#peers : this.#clients;
     const connection: ServedConnection = new ServedConnection(socket, {
@@ -100,6 +106,7 @@ export class ServedConnections<Request> {
       toErrorShape,
       grant: this.grant,
       isPeer: group === this.#peers,
+      hasLanes: protocol === LINK_PROTOCOL,
       handler: handlerFor(request),
       onFault: (reason) => faults.record(reason, address),
       onBacklog: () => this.#limitUnsent(),
@@ -108,12 +115,21 @@ export class ServedConnections<Request> {
     group.set(connection, request);
     // After the response to the handshake.
     if (this.#options.hasNotice?.()) this.#runtime.setImmediate(() => connection.notify());
+    if (this.#condition.aside !== null)
+      this.#runtime.setImmediate(() => connection.announce(this.#condition));
     return connection;
   }
 
   /** See NOTICE_ID. */
   notify(): void {
     for (const connection of this.#all) connection.notify();
+  }
+
+  /** See CONDITION_ID. Peers then fetch the details, whereas clients need only the notice. */
+  announce(notice: ConditionNotice): void {
+    const connections = notice.aside === this.#condition.aside ? this.#peers.keys() : this.#all;
+    this.#condition = notice;
+    for (const connection of connections) connection.announce(notice);
   }
 
   /** Drains the open connections of one kind. The caller must not accept more of that kind. */

@@ -2,18 +2,24 @@
  * Detects a node that stops responding while calls are pending. A frozen process or a network that drops
  * packets leaves the socket open but silent, whereas a node that is merely slow still responds to pings.
  *
- * It checks and pings every half second while calls are pending. Silence is counted in checks, not time, so
- * that if this process itself stalls, pending input is read before the next check.
+ * It pings a node that has sent nothing between two checks. If no byte follows, the node is first suspected, so that
+ * calls can move to another, and later silent. Silence is counted in checks, not time, so that if this process itself
+ * stalls, pending input is read before the next check.
  */
 import type { Runtime, Timer } from './runtime.js';
 
-const CHECK_MS = 500;
-const SILENT_CHECKS_MAX = 3;
+const SUSPECT_AFTER_MS_DEFAULT = 500;
+const SUSPECT_CHECKS = 5;
+const SILENT_CHECKS = 15;
 
 export interface SilenceDetectorOptions {
   readonly runtime: Runtime;
+  /** How long a ping may stay unanswered. */
+  readonly suspectAfterMs?: number | undefined;
   readonly isWaiting: () => boolean;
   readonly ping: () => void;
+  /** Called when `isSuspected` has changed. */
+  readonly onSuspicion?: (() => void) | undefined;
 }
 
 export class SilenceDetector {
@@ -26,36 +32,42 @@ export class SilenceDetector {
     this.#options = options;
   }
 
+  get isSuspected(): boolean {
+    return this.#silentChecks > SUSPECT_CHECKS;
+  }
+
   get isSilent(): boolean {
-    return this.#silentChecks >= SILENT_CHECKS_MAX;
+    return this.#silentChecks > SILENT_CHECKS;
   }
 
   heard(): void {
+    const { isSuspected } = this;
     this.#wasHeard = true;
     this.#silentChecks = 0;
+    if (isSuspected) this.#options.onSuspicion?.();
   }
 
   /** Starts checking. Call it whenever a request is sent. */
   watch(): void {
     if (this.#timer !== undefined) return;
-    this.#wasHeard = true;
-    this.#timer = this.#options.runtime.setInterval(() => this.#check(), CHECK_MS);
+    const { runtime, suspectAfterMs = SUSPECT_AFTER_MS_DEFAULT } = this.#options;
+    this.#wasHeard = false;
+    this.#timer = runtime.setInterval(() => this.#check(), suspectAfterMs / SUSPECT_CHECKS);
   }
 
   /** Stops checking, such as when the socket closes. */
   stop(): void {
     this.#options.runtime.clearInterval(this.#timer);
     this.#timer = undefined;
-    this.heard();
+    this.#silentChecks = 0;
   }
 
   #check(): void {
-    if (!this.isSilent && !this.#options.isWaiting()) {
-      this.stop();
-      return;
+    if (this.#silentChecks === 0 && !this.#options.isWaiting()) this.stop();
+    else if (this.#wasHeard) this.#wasHeard = false;
+    else {
+      if (this.#silentChecks++ % SUSPECT_CHECKS === 0) this.#options.ping();
+      if (this.#silentChecks === SUSPECT_CHECKS + 1) this.#options.onSuspicion?.();
     }
-    if (!this.#wasHeard) this.#silentChecks++;
-    this.#wasHeard = false;
-    this.#options.ping();
   }
 }

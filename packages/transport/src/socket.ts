@@ -5,11 +5,15 @@ import type { MendlogError } from '@mendlog/core';
 import type { Grant } from './connection-limits.js';
 import type { Runtime } from './runtime.js';
 
+/** The priority of a message between nodes: heartbeats, calls that someone waits for, or healing. See link/link.ts. */
+export type Lane = 'control' | 'call' | 'bulk';
+
 export interface MessageSocket {
   readonly isOpen: boolean;
   /** Bytes that were sent and have not left this process. */
   readonly bufferedBytes: number;
-  send(bytes: Uint8Array): void;
+  /** Only a Link has lanes. */
+  send(bytes: Uint8Array, lane?: Lane, callId?: number): void;
   ping(): void;
   /** Closes after the messages that were sent, with a WebSocket close code. */
   close(code: number, reason: string): void;
@@ -25,6 +29,8 @@ export interface SocketEvents {
 
 export interface DialEvents extends SocketEvents {
   onOpen(socket: MessageSocket, handshake: { readonly grant: Grant; readonly protocol: string }): void;
+  /** A message is taking long to arrive, at either end, but its bytes are moving. */
+  onProgress(): void;
   /** The server rejected the handshake. */
   onRefused(refusal: MendlogError): void;
   onUnreachable(error: MendlogError): void;

@@ -4,6 +4,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Writable } from 'node:stream';
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { WebSocket } from 'ws';
+import { watchArrivals } from './arrival-progress.js';
 import { GRANT_HEADER, parseGrant } from './connection-limits.js';
 import { CorkedWriter } from './corked-writer.js';
 import { PROTOCOLS } from './protocol.js';
@@ -48,11 +49,12 @@ function dial(target: SocketTarget, events: DialEvents): Pick<MessageSocket, 'te
       );
       socket.terminate();
     } else
-      socket.on('open', () =>
-        events.onOpen(messageSocketOf(socket, stream), { grant, protocol: socket.protocol }),
-      );
+      socket.on('open', () => {
+        watchArrivals(socket, stream, events.onProgress);
+        events.onOpen(messageSocketOf(socket, stream), { grant, protocol: socket.protocol });
+      });
   });
-  socket.on('pong', events.onPong);
+  socket.on('pong', (payload) => (payload?.length > 0 ? events.onProgress() : events.onPong()));
   socket.on('message', events.onMessage);
   socket.on('close', (code, reason) => events.onClose(code, String(reason)));
   return socket;

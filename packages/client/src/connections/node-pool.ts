@@ -1,7 +1,7 @@
 /**
  * Connection pool: one connection to each node of the cluster, discovered through any seed address. A
- * partition's calls are routed to the first replica that is connected and responsive, because that replica is
- * the coordinator.
+ * partition's calls are routed to the first replica that is responsive and has not stepped aside, because that
+ * replica is the coordinator.
  */
 
 import type { Duplex } from 'node:stream';
@@ -13,6 +13,7 @@ import { isLoopback } from '@mendlog/transport/psk';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import { CircuitBreaker, type CircuitEvent } from './circuit-breaker.js';
+import { Failover } from './failover.js';
 
 export type NodeConnection = Connection<NodeCalls>;
 
@@ -38,6 +39,7 @@ function isLocal(node: unknown): node is LocalNode {
 interface NodePoolOptions {
   readonly network: NetworkPorts;
   readonly timeoutMs: number;
+  readonly suspectAfterMs?: number | undefined;
   /** Credentials, tried in order until a node accepts one. */
   readonly keys: readonly ConnectionKey[];
   /** Called when a node's circuit breaker changes state. */
@@ -83,6 +85,13 @@ export class NodePool {
   #lastPartition: string | undefined;
   #lastReplicaSet: readonly NodeConnection[] = [];
   readonly #timeoutMs: number;
+  readonly #suspectAfterMs: number | undefined;
+  /** With fewer than three replicas, no quorum is left without the node. */
+  readonly #failover = new Failover(() =>
+    Math.min(this.replicationFactor, membersIn(this.#layout).length) < 3
+      ? []
+      : this.#open.filter((other) => this.#belongs(other)),
+  );
   readonly #keys: readonly ConnectionKey[];
   /** Seed URLs, excluding in-process nodes. */
   readonly #seedUrls: string[] = [];
@@ -103,11 +112,12 @@ export class NodePool {
 
   constructor(
     nodes: readonly (string | LocalNode)[],
-    { network, timeoutMs, keys, onCircuit = () => {} }: NodePoolOptions,
+    { network, timeoutMs, suspectAfterMs, keys, onCircuit = () => {} }: NodePoolOptions,
   ) {
     if (!Array.isArray(nodes) || nodes.length === 0)
       throw new MendlogError('BAD_CONFIG', 'nodes must be an array of at least one URL');
     this.#timeoutMs = timeoutMs;
+    this.#suspectAfterMs = suspectAfterMs;
     this.#keys = keys;
     this.#network = network;
     this.runtime = network.runtime;
@@ -178,7 +188,15 @@ export class NodePool {
     this.expectOpen();
     const replicas = this.#replicaSetOf(partition);
     for (const connection of replicas)
-      if (connection.isResponsive && this.#belongs(connection) && allows(connection)) return connection;
+      if (this.#isPreferred(connection) && allows(connection)) return connection;
+    for (const connection of replicas)
+      if (
+        connection.isResponsive &&
+        !this.isBypassed(connection) &&
+        this.#belongs(connection) &&
+        allows(connection)
+      )
+        return connection;
     // If every circuit is open, use a node anyway: its error is the best explanation.
     const best = this.#anyOpen(allows) ?? this.#anyOpen();
     if (best !== undefined) return best;
@@ -187,6 +205,26 @@ export class NodePool {
         ? 'no node can be reached'
         : 'no node can be reached that knows the last membership change (if the cluster was replaced by a single node, create a new client)',
     );
+  }
+
+  #isPreferred(connection: NodeConnection): boolean {
+    return (
+      connection.aside === undefined &&
+      connection.isResponsive &&
+      !this.isBypassed(connection) &&
+      this.#belongs(connection)
+    );
+  }
+
+  /** The node has gone silent or lost its quorum, and another responds. */
+  isBypassed(connection: NodeConnection): boolean {
+    return this.#failover.isBypassed(connection);
+  }
+
+  /** Throws UNREACHABLE for calls that were queued before their node was bypassed, so that they move too. */
+  expectUsable(connection: NodeConnection, tried: readonly NodeConnection[] = []): void {
+    if (tried.length === 0 && this.isBypassed(connection) && this.pickOther('', [connection]) !== undefined)
+      throw new MendlogError('UNREACHABLE', `${connection.url} is silent or cut off: nothing was sent`);
   }
 
   get #open(): NodeConnection[] {
@@ -198,7 +236,8 @@ export class NodePool {
     const others = [...this.#replicaSetOf(partition), ...this.#connections.values()].filter(
       (connection) => connection.isResponsive && this.#belongs(connection) && connection !== tried.at(-1),
     );
-    return others.find((connection) => !tried.includes(connection)) ?? others[0];
+    const untried = others.filter((connection) => !tried.includes(connection));
+    return untried.find((connection) => this.#isPreferred(connection)) ?? untried[0] ?? others[0];
   }
 
   /** The node on which to repeat a failed read, if any. Reads are idempotent, so a lost one is repeated too. */
@@ -323,7 +362,7 @@ export class NodePool {
     let silent: NodeConnection | undefined;
     for (const connection of this.#connections.values()) {
       if (!connection.isOpen || !this.#belongs(connection) || !isWanted(connection)) continue;
-      if (connection.isResponsive) return connection;
+      if (connection.isResponsive && !this.isBypassed(connection)) return connection;
       if (connection.isOpen) silent ??= connection;
     }
     return silent;
@@ -355,6 +394,9 @@ export class NodePool {
       const [firstKey, ...otherKeys] = this.#keys;
       const how = {
         timeoutMs: this.#timeoutMs,
+        suspectAfterMs: this.#suspectAfterMs,
+        onSuspicion: () => void this.#failover.review(connection),
+        onCondition: () => void this.#failover.review(connection),
         ...firstKey,
         otherKeys,
         connect,

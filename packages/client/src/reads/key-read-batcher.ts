@@ -158,6 +158,7 @@ export class KeyReadBatcher {
   async #send(lane: Lane, batch: readonly PendingGet[]): Promise<void> {
     const { connection, level } = lane;
     try {
+      this.#pool.expectUsable(connection, batch[0]?.tried);
       const input = { packed: encodePacked(packKeyQueries(batch)), consistency: level };
       const { frames, failed } = await connection.call.batches.get.query(input, {
         timeoutMs: timeLeftMs(this.#pool.runtime, batch),

@@ -242,6 +242,7 @@ export class WriteBatcher {
   ): Promise<void> {
     const { level, order } = (batch[0] as WriteRun).how;
     try {
+      this.#pool.expectUsable(connection, batch[0]?.tried);
       const groups = byPartition.map((runs) => {
         const { partition } = runs[0] as WriteRun;
         // Always sent: only the node knows whether the level is below a majority.

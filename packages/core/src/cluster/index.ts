@@ -40,6 +40,24 @@ export { placedGroups } from './catalog/placed-groups.js';
 export { CLOCKS_APART_MS, type ClockReport, type ClocksApart, ClusterClock } from './clock/cluster-clock.js';
 export type { ClockReading } from './clock/trusted-time.js';
 export {
+  ASIDE_REASONS,
+  type AsideReason,
+  asideReasonOf,
+  type ClusterConditions,
+  chooseCoordinator,
+} from './conditions/coordinator-choice.js';
+export { FlushTimes } from './conditions/flush-times.js';
+export { HoldDown } from './conditions/hold-down.js';
+export { LinkJudge } from './conditions/link-judge.js';
+export {
+  type DiskCondition,
+  isBroken,
+  LINK_STATES,
+  type LinkCondition,
+  linkTo,
+  type NodeCondition,
+} from './conditions/node-condition.js';
+export {
   type ClusterLayout,
   canForgetLayout,
   type KnownLayout,

@@ -66,8 +66,11 @@ export const LIMITS = {
   tailPageBytesMax: 128 * MIB,
   /** Concurrent group commits per coordinator. */
   groupCommitsMax: 2,
-  /** Concurrent group commits, including those still waiting for a slow replica's response. */
+  /** Concurrent group commits, including slow ones that still wait for their quorum or for the local disk. */
   unansweredCommitsMax: 256,
+  /** Finished commits that one replica has yet to respond to, and their bytes. Beyond either, it gets hints. */
+  backlogCommitsMax: 1024,
+  backlogBytesMax: 32 * MIB,
   /** Bytes of records kept in hints for partitions the node does not replicate; one copy per target. */
   carriedBytesMax: 256 * MIB,
   /** Retention rules of a cluster. */

@@ -11,6 +11,10 @@ export type Exclusion = 'failed' | 'no vote';
 export interface ReplicaPorts {
   readonly self: string;
   isAlive(node: string): boolean;
+  /** The node is alive, but silent or unable to flush. By default none is. */
+  isImpaired?(node: string): boolean;
+  /** Lower for a node that is expected to respond sooner. By default all are equal. */
+  distanceTo?(node: string): number;
 }
 
 export class ReplicaSelection<Ask extends { readonly node: string }, Response> {
@@ -38,20 +42,29 @@ export class ReplicaSelection<Ask extends { readonly node: string }, Response> {
   }
 
   /**
-   * The replicas that can be queried next, best first: this node, other peers, late peers, and finally those
-   * that may be recovering.
+   * The replicas that can be queried next, best first: by distance, with this node before equally near ones. Then
+   * come late ones, those that may be recovering, and finally impaired ones.
    */
   candidates(ports: ReplicaPorts, isNodeInSync: (node: string) => boolean): string[] {
     const queried = new Set<string>();
     for (const { node } of this.waiting.values()) queried.add(node);
     const rankOf = (node: string) =>
-      !isNodeInSync(node) ? 3 : this.late.has(node) ? 2 : node === ports.self ? 0 : 1;
+      ports.isImpaired?.(node) ? 3 : !isNodeInSync(node) ? 2 : this.late.has(node) ? 1 : 0;
+    const distanceOf = (node: string) => (ports.distanceTo?.(node) ?? 0) - (node === ports.self ? 1 : 0);
     return this.replicas
       .filter((node) => !this.excluded.has(node) && !this.responses.has(node) && !queried.has(node))
       .filter((node) => ports.isAlive(node))
-      .map((node) => ({ node, rank: rankOf(node) }))
-      .sort((a, b) => a.rank - b.rank)
+      .map((node) => ({ node, rank: rankOf(node), distance: distanceOf(node) }))
+      .sort((a, b) => a.rank - b.rank || a.distance - b.distance)
       .map(({ node }) => node);
+  }
+
+  /** The ID of a pending request to an impaired replica, if enough others are left to do without it. */
+  stuckRequest(ports: ReplicaPorts, isNodeInSync: (node: string) => boolean): number | undefined {
+    const [id] = [...this.waiting].find(([, { node }]) => ports.isImpaired?.(node)) ?? [];
+    const isFit = (node: string) =>
+      !this.excluded.has(node) && ports.isAlive(node) && !ports.isImpaired?.(node) && isNodeInSync(node);
+    return id !== undefined && this.replicas.filter(isFit).length >= this.needed ? id : undefined;
   }
 
   /** Builds the error for too few replicas. `canBeAsked` is called only for live nodes. */

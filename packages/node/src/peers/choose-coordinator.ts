@@ -3,12 +3,12 @@ import { MendlogError } from '@mendlog/core';
 import type { Peers } from './peers.js';
 import type { Placement } from './placement.js';
 
-/** The first live replica in order of preference, which may be this node. A client ranks replicas in the same order. */
+/** The first fit replica in order of preference, which may be this node. A client ranks replicas in the same order. */
 export function coordinatorAmong(
-  peers: Pick<Peers, 'isAlive'>,
+  peers: Pick<Peers, 'conditions'>,
   replicas: readonly string[],
 ): string | undefined {
-  return replicas.find((nodeId) => peers.isAlive(nodeId));
+  return peers.conditions.coordinatorAmong(replicas);
 }
 
 /** Throws UNAVAILABLE if no replica is alive. */

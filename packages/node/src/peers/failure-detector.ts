@@ -4,19 +4,23 @@
  * Silence is counted in heartbeat intervals rather than time: after this process was paused, only one interval ends
  * before the responses that arrived in the meantime are read.
  */
+import { SERVER_DEFAULTS } from '../settings/server-settings.js';
 
 export interface FailureTimeouts {
   /** The interval between heartbeats. */
   readonly heartbeatMs: number;
+  /** The silence after which calls move to other nodes. */
+  readonly suspectAfterMs: number;
   /** The silence after which a peer is down. */
   readonly deadAfterMs: number;
 }
 
 export function failureTimeouts({
   heartbeatMs = 250,
-  deadAfterMs = 1500,
+  suspectAfterMs = SERVER_DEFAULTS.suspectAfterMs,
+  deadAfterMs = SERVER_DEFAULTS.deadAfterMs,
 }: Partial<FailureTimeouts>): FailureTimeouts {
-  return { heartbeatMs, deadAfterMs };
+  return { heartbeatMs, suspectAfterMs, deadAfterMs };
 }
 
 /** Watches one peer. */

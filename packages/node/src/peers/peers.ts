@@ -1,22 +1,28 @@
 /**
  * Maintains a connection to each other node of the cluster, and tracks which nodes are alive.
  *
- * A peer is alive while its connection is open and it has recently responded to a heartbeat. The response
+ * A peer is alive while its connection is open and it has recently responded to a heartbeat, or other traffic
+ * arrives while the response is due. How well a live peer works is judged in conditions.ts. The response
  * names the responder, so a peer whose address leads to another node is never alive. The request names the
  * sender once it is listening, so a peer that is waiting to reconnect does so immediately.
  */
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { idsOf, type Membership, membersOf } from '@mendlog/core/cluster';
+import { majorityOf, type ReplicaSet } from '@mendlog/core/quorum';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
+import { PEER_PROTOCOLS } from '@mendlog/transport/protocol';
 import type { Timer } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import type { TailCalls } from '@mendlog/transport/tail';
 import type { Log } from '../common/log.js';
 import { PeriodicTask } from '../common/periodic-task.js';
+import { PEER_LANES } from '../protocol/call-routing.js';
 import type { CallsOf } from '../protocol/handler-types.js';
 import type { Heartbeat, HeartbeatRequest } from '../protocol/heartbeat-messages.js';
 import type { peer as peerProcedures } from '../protocol/peer-procedures.js';
+import { Conditions } from './conditions.js';
+import type { DiskMonitor } from './disk-monitor.js';
 import { callsInEpoch } from './epoch-calls.js';
 import { epochRequestFor, isUsableUrl } from './epoch-gossip.js';
 import { FailureDetector, type FailureTimeouts, failureTimeouts } from './failure-detector.js';
@@ -35,6 +41,7 @@ export interface PeersOptions extends NetworkPorts, Partial<FailureTimeouts> {
   /** Fallback keys, for a process that does not know yet how the nodes parse the secret. */
   readonly otherKeys?: readonly ConnectionKey[];
   readonly log: Log;
+  readonly diskMonitor?: DiskMonitor;
   /** Builds the handshake request for a peer. A gateway sends none. */
   readonly greeting?: (nodeId: string) => HeartbeatRequest;
   /** Checks a response before its peer counts as alive. Throws to refuse the peer. */
@@ -52,6 +59,8 @@ export type PeerConnection<Calls extends PeerCalls = PeerCalls> = Pick<Connectio
 
 /** Calls that were forwarded to a node can finish after it is removed. */
 const LINGER_MS = 10_000;
+/** The response of a live peer may be behind data that was sent before the link became slow. */
+const HEARTBEAT_WAIT_MS = 30_000;
 /** Heartbeats that a peer sends from an address before it replaces a configured one that does not work. */
 const STRAY_BEATS_MAX = 8;
 
@@ -73,6 +82,9 @@ interface Peer<Calls extends PeerCalls = PeerCalls> {
   readonly endFirstAttempt: () => void;
   readonly detector: FailureDetector;
   beating: boolean;
+  /** The connection's count at the last interval, and whether it had grown. */
+  arrivals: number;
+  hasTraffic: boolean;
   /** It has sent this node a heartbeat, and so sees it as alive. */
   hasCalled: boolean;
   alive: boolean;
@@ -87,6 +99,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   readonly self: string;
   readonly view: MembershipView;
   readonly features = new PeerFeatures(() => this.#nodeIds.filter((nodeId) => nodeId !== this.self));
+  readonly conditions: Conditions;
   readonly #options: PeersOptions;
   #nodeIds: readonly string[] = [];
   #voters: readonly string[] = [];
@@ -105,6 +118,12 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     this.self = options.self;
     this.#options = options;
     this.#timeouts = failureTimeouts(options);
+    this.conditions = new Conditions({
+      ...options,
+      ...this.#timeouts,
+      peers: this.#peers,
+      voters: () => this.#voters,
+    });
     this.view = options.view ?? new MembershipView({ ...options, replicationFactor: 1 });
     this.view.fetch = () => this.#beatSoon();
     this.view.onChange(() => {
@@ -133,12 +152,34 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
 
   /** This node is always alive to itself. */
   isAlive(nodeId: string): boolean {
-    return nodeId === this.self || (this.#peers.get(nodeId)?.alive ?? false);
+    return this.conditions.isAlive(nodeId);
+  }
+
+  /** The node is alive, but silent or unable to flush. */
+  isImpaired(nodeId: string): boolean {
+    return this.conditions.isImpaired(nodeId);
+  }
+
+  canStore(nodeId: string): boolean {
+    return this.isAlive(nodeId) && !this.isImpaired(nodeId);
+  }
+
+  /** The live nodes that a change should wait for: impaired peers only if there is no majority without them. */
+  worthWaitingFor(nodeIds: ReplicaSet): string[] {
+    const fit = nodeIds.filter((nodeId) => nodeId === this.self || this.canStore(nodeId));
+    return fit.length >= majorityOf(nodeIds) ? fit : nodeIds.filter((nodeId) => this.isAlive(nodeId));
+  }
+
+  /** Orders nodes by health and measured latency. Among equals this node comes first, and the rest keep their order. */
+  nearestFirst(nodeIds: readonly string[]): string[] {
+    const distanceTo = (nodeId: string) =>
+      this.conditions.distanceTo(nodeId) - (nodeId === this.self ? 1 : 0);
+    return [...nodeIds].sort((a, b) => distanceTo(a) - distanceTo(b));
   }
 
   /** For a call that any of these nodes can take. choose-coordinator.ts chooses among a partition's replicas. */
   firstAlive(nodeIds: readonly string[]): string | undefined {
-    return nodeIds.find((nodeId) => this.isAlive(nodeId));
+    return nodeIds.find((nodeId) => this.canStore(nodeId)) ?? nodeIds.find((nodeId) => this.isAlive(nodeId));
   }
 
   /** The connection to a live peer, bound to the current epoch. Throws UNREACHABLE for any other. */
@@ -252,6 +293,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       peer.alive = false;
     }
     for (const id of wanted) if (!this.#peers.has(id)) this.#peers.set(id, this.#connect(id, view.urlOf(id)));
+    this.conditions.livenessChanged();
   }
 
   #endLingering(connection: Connection<Calls>): void {
@@ -281,6 +323,15 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
           token: this.#options.token,
           psk: this.#options.psk,
           otherKeys: this.#options.otherKeys ?? [],
+          protocols: PEER_PROTOCOLS,
+          lanes: PEER_LANES,
+          suspectAfterMs: this.#timeouts.suspectAfterMs,
+          isAlwaysWatched: true,
+          onSuspicion: () => this.conditions.update(),
+          onCondition: () => {
+            peer.isDue = peer.beating;
+            void this.#beat(peer);
+          },
           onOpen: () => void this.#beat(peer),
           onNotice: () => this.#beatSoon(),
           onClose: () => {
@@ -300,6 +351,8 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       strayBeats: 0,
       detector: new FailureDetector(this.#timeouts),
       beating: false,
+      arrivals: 0,
+      hasTraffic: false,
       hasCalled: false,
       alive: false,
       refusal: undefined,
@@ -311,7 +364,10 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   #tick(): void {
     if (this.#announced) this.#ticksSinceAnnounced++;
     for (const peer of this.#peers.values()) {
+      peer.hasTraffic = peer.connection.arrivals > peer.arrivals;
+      peer.arrivals = peer.connection.arrivals;
       if (!peer.connection.isOpen) continue;
+      if (peer.beating && peer.hasTraffic) peer.detector.responded();
       peer.detector.intervalEnded();
       if (peer.alive && peer.detector.hasFailed) {
         this.#setAlive(peer, false);
@@ -320,6 +376,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
         void this.#beat(peer);
       }
     }
+    this.conditions.tick();
   }
 
   async #beat(peer: Peer): Promise<void> {
@@ -337,7 +394,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       };
       const sentMs = this.#options.runtime.now();
       const heartbeat = await peer.connection.call.peer.heartbeat.query(input, {
-        timeoutMs: this.#timeouts.deadAfterMs,
+        timeoutMs: Math.max(this.#timeouts.deadAfterMs, peer.alive ? HEARTBEAT_WAIT_MS : 0),
       });
       peer.refusal = undefined;
       if (heartbeat.node === peer.id) {
@@ -345,6 +402,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
         if (!this.#sharesEpoch(peer, heartbeat, epoch)) return;
         this.#options.admit?.(heartbeat);
         this.features.record(heartbeat);
+        this.conditions.reported(peer, heartbeat.condition, sentMs);
         peer.detector.responded();
         this.#setAlive(peer, peer.connection.isOpen && !this.#hasDuplicateId);
         for (const listener of this.#heartbeatListeners) listener(peer.id, heartbeat, sentMs);
@@ -403,6 +461,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     if (peer.alive === alive) return;
     peer.alive = alive;
     this.#options.log.info(alive ? 'peer is up' : 'peer is down', { peer: peer.id });
+    if (!this.#isClosed) this.conditions.livenessChanged();
     if (alive) for (const listener of this.#aliveListeners) listener(peer.id);
   }
 }

@@ -1,7 +1,7 @@
 /** Heartbeat messages. In both directions, `votes` means that the sender is in sync on all partitions. */
 
 import type { ApplyResult } from '@mendlog/core';
-import type { ClockReport, ClusterLayout } from '@mendlog/core/cluster';
+import type { ClockReport, ClusterLayout, NodeCondition } from '@mendlog/core/cluster';
 import type { ClusterClaim, HandshakeRequest, HandshakeResponse, StorePosition } from '@mendlog/core/repair';
 import type { FeatureFlags } from './features.js';
 import type { EpochResponse } from './membership-messages.js';
@@ -42,6 +42,8 @@ export interface Heartbeat extends HandshakeResponse, HistoryFields, FeatureFlag
   readonly catalog: Uint8Array;
   /** The responder's wall clock and trusted time (`sureMs`). Missing from earlier releases. */
   readonly clock?: ClockReport;
+  /** The responder's disk and links. Missing from earlier releases. */
+  readonly condition?: NodeCondition;
   /** The digest of the responder's access tokens. */
   readonly tokens?: string;
   /** The responder holds every token change that it has acknowledged. If present, it sends tokens in pages. */

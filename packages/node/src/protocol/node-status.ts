@@ -1,5 +1,6 @@
 /** The status that a node reports in cluster status requests. */
 import type { DiskTrouble } from '@mendlog/core';
+import type { AsideReason } from '@mendlog/core/cluster';
 
 /** The progress of a recovering store, which counts towards a partition's quorums once it has caught up. */
 export interface RecoveryStatus {
@@ -36,6 +37,9 @@ export interface NodeTotals {
   readonly withoutVote?: RecoveryStatus | undefined;
   /** Why its disk refuses writes. */
   readonly disk?: DiskTrouble | undefined;
+  /** Its disk reports no error, but hangs or is far slower than those of the other nodes. */
+  readonly flushes?: 'stalled' | 'slow' | undefined;
+  readonly steppedAside?: AsideReason | undefined;
   readonly lostRecords?: LostRecords | undefined;
   readonly heldBack?: HeldBack | undefined;
   readonly heldByKeys?: HeldByKeys | undefined;

@@ -22,7 +22,7 @@ import type { TracedWork } from './traced-work.js';
 export interface KeyReadAdapterOptions {
   readonly runtime: Runtime;
   readonly store: Store;
-  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo' | 'view'>;
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'conditions' | 'connectionTo' | 'view'>;
   readonly placement: Pick<Placement, 'replicaSet' | 'counted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn' | 'isInSyncHere'>;
   readonly metrics: Pick<ReplicationMetrics, 'readRepair'>;
@@ -67,6 +67,8 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
     self: peers.self,
     replicaSet: (partition) => placement.replicaSet(partition),
     isAlive: (node) => peers.isAlive(node),
+    isImpaired: (node) => peers.conditions.isImpaired(node),
+    distanceTo: (node) => peers.conditions.distanceTo(node),
     isInSyncOn: (partition, node) => recovery.isInSyncOn(partition, node),
     elapsedMs: () => runtime.now(),
     schedule: () => void runtime.setImmediate(() => reads().pump()),

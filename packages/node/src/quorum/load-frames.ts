@@ -46,7 +46,7 @@ export function loadFrames(
   };
   return peers.view.retried(async (epoch) => {
     const replicas = placement.replicaSet(partition);
-    const live = replicas.filter((node) => peers.isAlive(node));
+    const live = peers.worthWaitingFor(replicas);
     const needed = majorityOf(replicas);
     if (live.length < needed)
       throw new MendlogError('UNAVAILABLE', `too few replicas of ${partition} are up`);

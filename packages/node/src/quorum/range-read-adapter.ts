@@ -18,7 +18,7 @@ export interface RangeReadAdapterOptions extends Pick<RequestSettings, 'readTime
   readonly runtime: Runtime;
   readonly store: Store;
   readonly kernel: DigestKernel;
-  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo' | 'view'>;
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'conditions' | 'connectionTo' | 'view'>;
   readonly placement: Pick<Placement, 'replicaSet' | 'counted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn' | 'expectInSync'>;
   readonly metrics: Pick<ReplicationMetrics, 'readRepair'>;
@@ -95,6 +95,8 @@ export function rangeReadPorts(
     self: peers.self,
     replicaSet: (partition) => placement.replicaSet(partition),
     isAlive: (node) => peers.isAlive(node),
+    isImpaired: (node) => peers.conditions.isImpaired(node),
+    distanceTo: (node) => peers.conditions.distanceTo(node),
     isInSyncOn: (partition, node) => recovery.isInSyncOn(partition, node),
     startTimers(read, deadlineMs) {
       const slow = runtime.setInterval(() => reads().isSlow(read), SLOW_MS);

@@ -27,7 +27,7 @@ export interface WriteAdapterOptions {
   readonly placedWrites: {
     apply(groups: readonly PackedGroup[], hints: readonly HintBatch[]): Promise<ApplyResult>;
   };
-  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo' | 'view'>;
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'conditions' | 'connectionTo' | 'view'>;
   readonly placement: Pick<Placement, 'replicaSet' | 'replicasCounted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;
   readonly hints: Pick<HintedHandoff, 'keep' | 'noteStored' | 'reserve' | 'release'>;
@@ -141,6 +141,8 @@ export function writePorts(
     incarnation,
     replicaSet: (partition) => placement.replicaSet(partition),
     isAlive: (node) => peers.isAlive(node),
+    isImpaired: (node) => peers.conditions.isImpaired(node),
+    distanceTo: (node) => peers.conditions.distanceTo(node),
     isInSyncOn: (partition, node) => recovery.isInSyncOn(partition, node),
     storedHead: (partition) => store.head(partition),
     nowMs,

@@ -65,6 +65,11 @@ const REPLICA_SETTINGS = {
     expected: 'a name such as eu-west-1a',
     meaning: 'rack or availability zone of this node (`serve`)',
   }),
+  /** How long the disk may complete no write before this node steps aside as coordinator. Defaults to 600. */
+  diskStallMs: integer([60, 3_600_000], 600, {
+    key: 'timeouts.diskMs',
+    meaning: 'time without a completed flush after which a node steps aside',
+  }),
   /** The shape of the Merkle trees with which replicas are compared. */
   merkle: {
     depth: integer([0, MERKLE_DEPTH_MAX], MERKLE_DEFAULT.depth, {

@@ -90,6 +90,16 @@ export const SERVER_SETTINGS = {
     /** How long clients' calls in flight may take before their connections are closed. Defaults to 5 s. */
     timeoutMs: integer([1, TIMER_MS_MAX], 5000, { meaning: 'how long a shutdown waits for calls in flight' }),
   },
+  /** How long a node may leave a ping unanswered before its calls move to other nodes. Defaults to 500. */
+  suspectAfterMs: integer([50, 3_600_000], 500, {
+    key: 'timeouts.suspectMs',
+    meaning: 'silence after which calls move to other nodes',
+  }),
+  /** How long a node may be silent before it counts as down and its connection is replaced. Defaults to 1500. */
+  deadAfterMs: integer([500, 3_600_000], 1500, {
+    key: 'timeouts.deadMs',
+    meaning: 'silence after which a node counts as down',
+  }),
   replicationFactor: integer([1, 100], 3, { key: 'replication.factor', meaning: 'replicas per partition' }),
 };
 

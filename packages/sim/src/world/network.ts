@@ -2,8 +2,9 @@
 import { createHash } from 'node:crypto';
 import { inspect } from 'node:util';
 import { MendlogError } from '@mendlog/core';
+import { decodeFrame } from '@mendlog/transport/link-frames';
 import { decodeRequest, decodeResponse } from '@mendlog/transport/messages';
-import type { Dial, DialEvents, NetworkPorts } from '@mendlog/transport/socket';
+import type { Dial, DialEvents, NetworkPorts, SocketTarget } from '@mendlog/transport/socket';
 import type { SimProcess } from './process.js';
 import { SimSocket } from './socket.js';
 import type { World } from './world.js';
@@ -13,7 +14,7 @@ export interface Listener {
   /** Takes the server's end of a connection, and responds with the handshake or a refusal. */
   accept(
     socket: SimSocket,
-    token: string | undefined,
+    target: Pick<SocketTarget, 'token' | 'protocols'>,
     respond: (handshake: Parameters<DialEvents['onOpen']>[1] | MendlogError) => void,
   ): void;
 }
@@ -90,7 +91,7 @@ export class Network {
     if (this.#sockets.length > 0) this.#world.random.of(this.#sockets).terminate();
   }
 
-  #dial(process: SimProcess, ...[{ url, token }, events]: Parameters<Dial>): ReturnType<Dial> {
+  #dial(process: SimProcess, ...[{ url, token, protocols }, events]: Parameters<Dial>): ReturnType<Dial> {
     const host = this.#hostOfUrl(url);
     const near = this.#socketOf(process, host, 'client');
     near.events = events;
@@ -110,7 +111,7 @@ export class Network {
     const timeout = process.setTimeout(() => fail('timeout'), HANDSHAKE_TIMEOUT_MS);
     near.transmit(() => {
       if (this.listeners.get(host) !== listener) return far.terminate();
-      listener.accept(far, token, (handshake) =>
+      listener.accept(far, { token, protocols }, (handshake) =>
         far.transmit(() => {
           process.clearTimeout(timeout);
           if (!(handshake instanceof MendlogError)) return events.onOpen(near, handshake);
@@ -152,7 +153,9 @@ export class Network {
 
 /** It ends with a hash, so that equal traces prove equal messages. */
 function describeMessage(bytes: Uint8Array, sender: 'client' | 'server'): string {
-  const message = sender === 'client' ? decodeRequest(bytes) : decodeResponse(bytes);
+  const frame = decodeFrame(bytes);
+  const decode = sender === 'client' ? decodeRequest : decodeResponse;
+  const message = frame.kind === 'message' ? decode(frame.bytes) : frame;
   const text = inspect(message, { depth: 4, compact: true, breakLength: Number.POSITIVE_INFINITY });
   const readable = text.replaceAll(/<Buffer ([0-9a-f ]*)[^>]*>/g, (_, hex: string) =>
     Buffer.from(hex.replaceAll(' ', ''), 'hex')

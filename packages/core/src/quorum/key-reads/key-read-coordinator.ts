@@ -113,12 +113,16 @@ export class KeyReadCoordinator {
     this.#proceed(round);
   }
 
-  /** The round is slow: it stops blocking other rounds and may query one more replica. */
+  /** The round is slow: it stops blocking other rounds and may query one more replica, or leave an impaired one. */
   isSlow(id: number): void {
     const round = this.#rounds.get(id);
     if (round === undefined || this.#isGivenUp(round)) return;
     this.#release(round);
-    if (round.phase !== 'asking') return;
+    if (round.phase !== 'asking') {
+      const stuck = round.stuckRequest(this.#ports, (node) => this.#isInSync(round, node));
+      if (stuck !== undefined) this.failed(stuck);
+      return;
+    }
     const [node] = this.#usable(round);
     if (node === undefined || !this.#speculation.isDue(round.waiting.values(), this.#ports.elapsedMs()))
       return;
@@ -179,9 +183,11 @@ export class KeyReadCoordinator {
   }
 
   #usable(round: KeyReadRound): string[] {
-    const isNodeInSync = (node: string) =>
-      round.reads.every(({ question }) => this.#ports.isInSyncOn(question.partition, node));
-    return round.candidates(this.#ports, isNodeInSync);
+    return round.candidates(this.#ports, (node) => this.#isInSync(round, node));
+  }
+
+  #isInSync({ reads }: KeyReadRound, node: string): boolean {
+    return reads.every(({ question }) => this.#ports.isInSyncOn(question.partition, node));
   }
 
   /** Queries `count` more replicas, or fails the reads if too few are available. */

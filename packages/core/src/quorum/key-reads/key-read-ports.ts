@@ -3,6 +3,7 @@
 import type { KeyState } from '../../protocol/key-claims.js';
 import type { PackedGroup } from '../../protocol/packed.js';
 import type { RecordKey } from '../../record/record-key.js';
+import type { ReplicaPorts } from '../replica-selection.js';
 import type { ReplicaSet } from '../replica-set.js';
 
 export interface KeyQuery {
@@ -21,10 +22,8 @@ export interface KeyResponses {
   readonly frames: readonly (Uint8Array | undefined)[];
 }
 
-export interface KeyReadPorts {
-  readonly self: string;
+export interface KeyReadPorts extends ReplicaPorts {
   replicaSet(partition: string): ReplicaSet;
-  isAlive(node: string): boolean;
   /** Exact for this node. For a peer: whether it is known to be in sync on all partitions. */
   isInSyncOn(partition: string, node: string): boolean;
   /** Monotonic time in milliseconds. */

@@ -143,12 +143,18 @@ export class RangeReadCoordinator {
       this.#within(ask.read, () => this.#settle(ask.read, true));
   }
 
-  /** The queried replicas are slow, so one more is queried if available. */
+  /** The queried replicas are slow, so one more is queried if available. An impaired one is replaced. */
   isSlow(id: number): void {
     const read = this.#reads.get(id);
     if (read === undefined) return;
     if (read.caller.isCancelled) {
       this.#fail(read, requestAbandoned());
+      return;
+    }
+    const stuck = read.stuckRequest(this.#ports, (node) => this.#ports.isInSyncOn(read.partition, node));
+    if (stuck !== undefined) {
+      this.#ports.drop(stuck);
+      this.failed(stuck);
       return;
     }
     const requested = [...read.waiting.values()];

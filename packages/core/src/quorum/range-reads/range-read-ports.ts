@@ -1,6 +1,7 @@
 /** The ports through which range read coordination reaches the node. All calls return immediately. */
 
 import type { PackedGroup } from '../../protocol/packed.js';
+import type { ReplicaPorts } from '../replica-selection.js';
 import type { ReplicaSet } from '../replica-set.js';
 import type { RangeRequest } from './range-messages.js';
 
@@ -12,10 +13,8 @@ export interface RangeQuery {
   readonly deadlineMs: number;
 }
 
-export interface RangeReadPorts {
-  readonly self: string;
+export interface RangeReadPorts extends ReplicaPorts {
   replicaSet(partition: string): ReplicaSet;
-  isAlive(node: string): boolean;
   /** Exact for this node. For a peer: whether it is known to be in sync on all partitions. */
   isInSyncOn(partition: string, node: string): boolean;
   /**

@@ -4,7 +4,7 @@
  * (counting this node if it is one) report their highest counter. A write that starts after another is
  * acknowledged therefore gets a higher version, whichever nodes coordinate them.
  *
- * Only as many peers as needed are queried, until one fails or is slow.
+ * Only as many peers as needed are queried, nearest first, until one fails or is slow.
  */
 import { majorityOf } from '../consistency-levels.js';
 import { type Cohort, partitionsOf } from './group-commit.js';
@@ -32,6 +32,7 @@ interface Part {
 
 interface RoundPorts {
   readonly self: string;
+  distanceTo?(node: string): number;
   isInSyncOn(partition: string, node: string): boolean;
 }
 
@@ -43,6 +44,7 @@ export class CounterRound {
 
   constructor(cohorts: readonly Cohort[], ports: RoundPorts) {
     const { self } = ports;
+    const distanceTo = (node: string): number => ports.distanceTo?.(node) ?? 0;
     for (const cohort of cohorts) {
       // @mutation counter-round-skipped
       if (!cohort.inRealTime) continue;
@@ -52,7 +54,7 @@ export class CounterRound {
       // Replicas that may be recovering are queried last.
       const left = cohort.replicas
         .filter((node) => node !== self)
-        .sort((a, b) => Number(isNodeInSync(b)) - Number(isNodeInSync(a)));
+        .sort((a, b) => Number(isNodeInSync(b)) - Number(isNodeInSync(a)) || distanceTo(a) - distanceTo(b));
       const isReplica = left.length < cohort.replicas.length;
       const own = isReplica && isNodeInSync(self) ? 1 : 0;
       // @mutation counter-round-too-small

@@ -23,6 +23,7 @@ import { hintsFor } from './commit-hints.js';
 import { CounterRound, type HeadsRequest, NO_VOTE } from './counter-round.js';
 import type { FastPathWrite } from './fast-path-write.js';
 import { type Cohort, cohortsOf, type PendingWrite, partitionsOf, splitCohort } from './group-commit.js';
+import { ReplicaBacklogs } from './replica-backlogs.js';
 import { countTooLate, type RefusingMark } from './stale-writes.js';
 import { VersionSequencer } from './version-sequencer.js';
 import { countResponse, responseOf, settleCohort, withdrawAcknowledgement } from './write-outcomes.js';
@@ -37,6 +38,9 @@ export class WriteCoordinator {
   readonly #queue: WriteQueue;
   readonly #commits = new Map<number, Commit>();
   readonly #sequencer: VersionSequencer;
+  readonly #backlogs: ReplicaBacklogs;
+  /** The commits that are not over. The others only wait for replicas beyond their quorum. */
+  readonly #unfinished = new Set<Commit>();
   #inFlight = 0;
   #nextCommit = 1;
   #isScheduled = false;
@@ -44,6 +48,7 @@ export class WriteCoordinator {
   constructor(ports: WritePorts) {
     this.#ports = ports;
     this.#heads = new AssignedHeads((partition) => ports.storedHead(partition));
+    this.#backlogs = new ReplicaBacklogs(ports);
     this.#queue = new WriteQueue(ports, this.#heads);
     this.#sequencer = new VersionSequencer(ports, this.#heads, (commit) => this.#replicate(commit));
   }
@@ -91,7 +96,7 @@ export class WriteCoordinator {
     while (
       this.#queue.length > 0 &&
       this.#inFlight < LIMITS.groupCommitsMax &&
-      this.#commits.size < LIMITS.unansweredCommitsMax
+      this.#unfinished.size < LIMITS.unansweredCommitsMax
     ) {
       const writes = this.#queue.takeGroup();
       if (writes.length > 0) this.#begin(writes);
@@ -294,7 +299,8 @@ export class WriteCoordinator {
 
   #begin(writes: readonly PendingWrite[]): void {
     const cohorts = cohortsOf(writes, this.#ports);
-    const fastPath = this.#sequencer.fastPathFor(cohorts, this.#commits.values());
+    const isAnyBehind = cohorts[0]?.replicas.some((node) => this.#backlogs.isBehind(node));
+    const fastPath = isAnyBehind ? undefined : this.#sequencer.fastPathFor(cohorts, this.#unfinished);
     this.#sequencer.add(this.#open(writes, cohorts, fastPath));
   }
 
@@ -314,6 +320,7 @@ export class WriteCoordinator {
       isOver: false,
     };
     this.#commits.set(commit.id, commit);
+    this.#unfinished.add(commit);
     this.#inFlight++;
     return commit;
   }
@@ -366,9 +373,11 @@ export class WriteCoordinator {
     const { self } = this.#ports;
     const replicas = new Set(commit.cohorts.flatMap(({ replicas }) => replicas));
     if (replicas.size > 0) this.#ports.startTimer(commit.id, 'time-up');
-    const down = [...replicas].filter((node) => !this.#ports.isAlive(node));
+    const down = [...replicas].filter(
+      (node) => !this.#ports.isAlive(node) || this.#backlogs.isSkipped(node, commit.cohorts),
+    );
     for (const node of replicas) if (!down.includes(node)) commit.pending.add(node);
-    // Hints for replicas known to be down are written together with the records.
+    // Hints for replicas that are down or skipped are written together with the records.
     // @mutation hint-for-the-dead-dropped
     commit.hints = down.flatMap((node) => hintsFor(commit.cohorts, node, this.#ports));
     if (commit.hints.some(({ payload }) => payload !== undefined)) commit.pending.add(self);
@@ -398,6 +407,7 @@ export class WriteCoordinator {
 
   #responded(commit: Commit, node: string): void {
     commit.pending.delete(node);
+    this.#backlogs.responded(commit.id, node);
     if (node === this.#ports.self) commit.isDoneHere = true;
     this.#checkOver(commit);
   }
@@ -406,9 +416,14 @@ export class WriteCoordinator {
   #checkOver(commit: Commit): void {
     if (hasAllOutcomes(commit) && commit.isDoneHere && !commit.isOver) {
       commit.isOver = true;
+      this.#unfinished.delete(commit);
+      this.#backlogs.add(commit);
       this.#ports.stopTimers(commit.id);
       this.#release(commit);
     }
+    // The writes that were queued before this node stepped aside do not wait for its disk.
+    if (!commit.isReleased && hasAllOutcomes(commit) && this.#ports.isImpaired?.(this.#ports.self))
+      this.#release(commit);
     if (commit.isOver && commit.pending.size === 0) this.#commits.delete(commit.id);
     this.pump();
   }

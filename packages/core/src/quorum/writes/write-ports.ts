@@ -2,17 +2,15 @@
 
 import type { ApplyResult, HintBatch } from '../../ports/store.js';
 import type { PackedGroup } from '../../protocol/packed.js';
+import type { ReplicaPorts } from '../replica-selection.js';
 import type { ReplicaSet } from '../replica-set.js';
 import type { HeadsRequest } from './counter-round.js';
 
-export interface WritePorts {
-  /** This node. */
-  readonly self: string;
+export interface WritePorts extends ReplicaPorts {
   /** The origin of the versions that this node assigns. Random, and new at each start. */
   readonly incarnation: string;
   /** Returns the same array for a partition as long as its replica set is unchanged. */
   replicaSet(partition: string): ReplicaSet;
-  isAlive(node: string): boolean;
   /** Exact for this node. For a peer: whether it is known to be in sync on all partitions. */
   isInSyncOn(partition: string, node: string): boolean;
   /** The highest counter of the partition that is stored here. */

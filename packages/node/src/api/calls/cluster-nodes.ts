@@ -27,7 +27,8 @@ export class Nodes {
   coordinatorOf(partition: string): string {
     const { peers } = this;
     // Any node works, since each knows the partition's replicas, but a default replica saves a hop.
-    const coordinator = coordinatorAmong(peers, [...this.#placement.replicaSet(partition), ...peers.nodeIds]);
+    const coordinator =
+      coordinatorAmong(peers, this.#placement.replicaSet(partition)) ?? peers.firstAlive(peers.nodeIds);
     if (coordinator !== undefined) return coordinator;
     throw this.#noneReached();
   }
@@ -44,7 +45,10 @@ export class Nodes {
       nodeId = this.coordinatorOf(partition);
       return send(this.callTo(nodeId));
     };
-    return reroutedRead(forward, () => !this.peers.isAlive(nodeId));
+    return reroutedRead(
+      forward,
+      () => !this.peers.isAlive(nodeId) || this.peers.conditions.isBypassed(nodeId),
+    );
   }
 
   callTo(nodeId: string): NodeCalls {

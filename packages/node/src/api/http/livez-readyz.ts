@@ -18,6 +18,7 @@ export type Readiness =
   | 'removed from the cluster'
   | 'cannot rejoin its cluster'
   | 'no majority of nodes is reachable'
+  | 'its disk is stalled'
   | 'tokens are not synced'
   | 'recovering'
   | 'shutting down';
@@ -30,10 +31,11 @@ interface ProcessState {
   readonly isAwaitingPeers?: boolean;
   /** Whether the store is in sync on all partitions. Defaults to true, for a gateway. */
   readonly isInSync?: boolean;
+  readonly isDiskStalled?: boolean;
 }
 
 export function readinessOf(
-  { phase, isAwaitingPeers = false, isInSync = true }: ProcessState,
+  { phase, isAwaitingPeers = false, isInSync = true, isDiskStalled = false }: ProcessState,
   peers: Pick<Peers, 'voters' | 'isAlive' | 'view'>,
   access: Pick<Authenticator, 'mode' | 'servesTokens'>,
 ): Readiness {
@@ -43,6 +45,7 @@ export function readinessOf(
   if (peers.view.cannotRejoin) return 'cannot rejoin its cluster';
   if (isAwaitingPeers) return 'starting';
   if (!isMajorityAlive(peers, peers.voters)) return 'no majority of nodes is reachable';
+  if (isDiskStalled) return 'its disk is stalled';
   if (access.mode !== 'open' && !access.servesTokens) return 'tokens are not synced';
   // This comes last, because a plain /readyz passes it.
   return isInSync ? 'ready' : 'recovering';

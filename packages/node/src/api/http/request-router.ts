@@ -16,6 +16,7 @@ import { requestAbandoned } from '@mendlog/core/quorum';
 import { Abandonment } from '@mendlog/transport/abandonment';
 import { createBinaryAdapter } from '@mendlog/transport/adapter';
 import { ConnectionFaults } from '@mendlog/transport/connection-faults';
+import type { ConditionNotice } from '@mendlog/transport/protocol';
 import type { ConnectionKind } from '@mendlog/transport/served-connections';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { traceContextOf } from '@mendlog/transport/tracing';
@@ -68,6 +69,7 @@ export interface RequestRouter extends Drainable {
   answer(request: IncomingMessage, response: ServerResponse): void;
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
   readonly notify: () => void;
+  readonly announce: (notice: ConditionNotice) => void;
   /** Closes all WebSockets. */
   close(): void;
   /** Counts connections closed because of a fault, by reason. */
@@ -260,6 +262,7 @@ export function createRequestRouter({
       else accept();
     },
     notify: () => binary.notify(),
+    announce: (notice) => binary.announce(notice),
     async drain(kind, timeoutMs) {
       draining.add(kind);
       const others = kind === 'clients' ? [responses.drain(timeoutMs), json.drain(timeoutMs)] : [];

@@ -7,6 +7,7 @@ import type { Duplex } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
 import { WORKER_REMEDY } from '@mendlog/storage/files';
 import type { ConnectionFaults, FaultReason } from '@mendlog/transport/connection-faults';
+import type { ConditionNotice } from '@mendlog/transport/protocol';
 import type { ServerPsk } from '@mendlog/transport/psk';
 import { withDefaults } from '../../common/with-defaults.js';
 import { SERVER_DEFAULTS } from '../../settings/server-settings.js';
@@ -48,6 +49,8 @@ export interface ApiServer extends Drainable {
   close(): Promise<void>;
   /** Tells the callers on binary connections that the members or their addresses have changed. */
   notify(): void;
+  /** Tells the binary connections that the condition of this node has changed. */
+  announce(notice: ConditionNotice): void;
   /** Counts connections closed because of a fault, by reason. */
   readonly faults: ConnectionFaults;
   /** Handlers for mounting the API on another HTTP server. */
@@ -108,6 +111,7 @@ export function createApiServer({ psk, certificates, ...rest }: ApiServerOptions
     accept: (stream, caller) => local.accept(stream, caller),
     drain: requests.drain,
     notify: requests.notify,
+    announce: requests.announce,
     async close() {
       local.close();
       requests.close();

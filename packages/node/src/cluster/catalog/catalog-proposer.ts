@@ -129,7 +129,7 @@ export class CatalogProposer {
     const { catalog, peers } = this.#options;
     const entry = catalog.entry(partition);
     if (entry === undefined) return true;
-    const others = peers.voters.filter((nodeId) => nodeId !== peers.self);
+    const others = peers.worthWaitingFor(peers.voters).filter((nodeId) => nodeId !== peers.self);
     const responses = await this.#callLive(
       others,
       async (merge) => (await merge({ entries: [entry] })).entries,
@@ -248,7 +248,7 @@ export class CatalogProposer {
         peers.view.expect(epoch);
         return peers.connectionTo(nodeId).call.peer.mergeCatalog.mutate(toWire(request));
       });
-    const live = nodeIds.filter((nodeId) => peers.isAlive(nodeId));
+    const live = peers.worthWaitingFor(nodeIds);
     await Promise.allSettled(live.map(async (nodeId) => results.set(nodeId, await callOne(nodeId))));
     return results;
   }

@@ -191,7 +191,7 @@ export class PartitionChanges {
     const { peers, placement, store } = this.#options;
     const replicas = placement.replicaSet(partition);
     this.#expectMajority(replicas, partition);
-    const others = replicas.filter((nodeId) => nodeId !== peers.self);
+    const others = peers.worthWaitingFor(replicas).filter((nodeId) => nodeId !== peers.self);
     const done = await this.#onLive(others, async (nodeId) => {
       await peers.connectionTo(nodeId).call.peer.trim.mutate({ partition, counter });
     });
@@ -290,7 +290,7 @@ export class PartitionChanges {
   /** Runs `act` for each live node, and returns the nodes for which it succeeded. */
   async #onLive(nodeIds: readonly string[], act: (nodeId: string) => Promise<void>): Promise<Set<string>> {
     const done = new Set<string>();
-    const live = nodeIds.filter((nodeId) => this.#options.peers.isAlive(nodeId));
+    const live = this.#options.peers.worthWaitingFor(nodeIds);
     await Promise.allSettled(live.map(async (nodeId) => await act(nodeId).then(() => done.add(nodeId))));
     return done;
   }

@@ -87,6 +87,12 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   if (secrets === undefined) throw new TypeError('listen is empty: give at least one host:port');
   const mode = accessMode(options.access, options.secret);
   const tokenLeaseMs = checkedOption('tokenLeaseMs', options.tokenLeaseMs, SERVER_SETTINGS.tokenLeaseMs);
+  const suspectAfterMs = checkedOption(
+    'suspectAfterMs',
+    options.suspectAfterMs,
+    SERVER_SETTINGS.suspectAfterMs,
+  );
+  const deadAfterMs = checkedOption('deadAfterMs', options.deadAfterMs, SERVER_SETTINGS.deadAfterMs);
   const kernel = loadKernel();
   const log = logOf(options.log);
   const nodes = new Map(Object.entries(options.nodes));
@@ -117,6 +123,8 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     ...key,
     otherKeys,
     log,
+    suspectAfterMs,
+    deadAfterMs,
     onResponse: followReplacement(runtime, view, log),
   });
   const clocks = new Clocks({ runtime, peers, view, log });

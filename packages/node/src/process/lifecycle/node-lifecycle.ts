@@ -25,6 +25,7 @@ import { AdmissionControl } from '../../api/overload/admission-control.js';
 import { clusterSecrets, previousSecrets } from '../../common/cluster-secret.js';
 import { logOf } from '../../common/log.js';
 import { parseListen } from '../../common/parse-listen.js';
+import { DiskMonitor } from '../../peers/disk-monitor.js';
 import type { ReplicationObserver } from '../../ports/observer.js';
 import type { ScanHelper } from '../../ports/scan-helper.js';
 import type { NodeTotals } from '../../protocol/node-status.js';
@@ -40,7 +41,7 @@ import type { NodeOptions } from '../config/node-options.js';
 import { replicationConfigOf } from '../config/replication-config.js';
 import type { NodeStore, StorageContext } from './node-store.js';
 
-export type NodeServer = Pick<ApiServer, 'listen' | 'drain' | 'close' | 'faults' | 'notify'>;
+export type NodeServer = Pick<ApiServer, 'listen' | 'drain' | 'close' | 'faults' | 'notify' | 'announce'>;
 
 export interface NodePorts<Server extends NodeServer> extends NetworkPorts {
   readonly hostname: string;
@@ -91,11 +92,17 @@ export async function startNode<Server extends NodeServer>(
   const { hashSecret, accepted, sealed } = storage.secrets;
   const credentials = credentialsOf(kernel, accepted);
   const metrics = new Metrics(options.id);
+  const diskMonitor = new DiskMonitor({
+    runtime,
+    store: completeStore(storage.store),
+    diskStallMs: config.settings.diskStallMs,
+  });
   const replica = await startReplica<NodeCalls>({
     ...config,
     ...ports,
     ...storage,
-    store: completeStore(storage.store),
+    store: diskMonitor.store,
+    diskMonitor,
     secret: hashSecret,
     secretCheck: secretCheckText(kernel, hashSecret),
     sealedSecret: sealed.length === 0 ? undefined : sealed,
@@ -109,10 +116,13 @@ export async function startNode<Server extends NodeServer>(
   });
 
   const { records, tokens, tokenSync, appendKeys, view } = replica;
+  const { conditions } = replica.peers;
   const totals = (): NodeTotals => ({
     ...replica.ledger.totals(),
     withoutVote: replica.recovery.withoutVote(),
     disk: disk.diskTrouble,
+    flushes: diskMonitor.problem,
+    steppedAside: conditions.aside,
     lostRecords: replica.corruptRecords.lost,
     heldBack: replica.retention.heldBack,
     heldByKeys: replica.retention.heldByKeys,
@@ -151,7 +161,12 @@ export async function startNode<Server extends NodeServer>(
   const server = ports.createServer({
     readiness: () =>
       readinessOf(
-        { phase, isAwaitingPeers: replica.peers.isAwaitingPeers, isInSync: replica.recovery.isInSync },
+        {
+          phase,
+          isAwaitingPeers: replica.peers.isAwaitingPeers,
+          isInSync: replica.recovery.isInSync,
+          isDiskStalled: diskMonitor.problem === 'stalled',
+        },
         replica.peers,
         access,
       ),
@@ -173,6 +188,9 @@ export async function startNode<Server extends NodeServer>(
   const notify = (): void => server.notify();
   view.onChange(notify);
   view.onAddress(notify);
+  const announce = (): void => server.announce({ aside: conditions.aside ?? null });
+  conditions.onChange(announce);
+  announce();
   metrics.observe(metricSourcesOf(replica, { totals, disk, forecast, gate, faults: server.faults }));
 
   let closing: Promise<void> | undefined;

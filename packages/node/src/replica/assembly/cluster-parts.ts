@@ -84,6 +84,8 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     ...context,
     ...key,
     otherKeys,
+    suspectAfterMs: context.settings.suspectAfterMs,
+    deadAfterMs: context.settings.deadAfterMs,
     view,
     greeting: (nodeId) => ({
       node: self,

@@ -3,6 +3,7 @@
 import type { CompleteStore } from '@mendlog/core';
 import type { ClusterLayout } from '@mendlog/core/cluster';
 import type { PeerKey } from '../../common/cluster-secret.js';
+import type { DiskMonitor } from '../../peers/disk-monitor.js';
 import type { ReplicationPorts } from '../../ports/ports.js';
 import type { NodeSettings, RequestSettings } from '../../settings/node-settings.js';
 
@@ -21,6 +22,8 @@ export interface ReplicationConfig extends RequestSettings {
 
 export interface ReplicationContext extends ReplicationConfig, ReplicationPorts {
   readonly store: CompleteStore;
+  /** Times the writes to `store`. */
+  readonly diskMonitor: DiskMonitor;
   /** Keys the record hashes. */
   readonly secret: Uint8Array;
   /** The credentials for other nodes, in the order in which they are tried. */

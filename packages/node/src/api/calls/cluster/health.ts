@@ -1,4 +1,5 @@
 /** The state of the cluster as one process sees it. */
+import { isBroken, type LinkCondition, linkTo } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Clocks } from '../../../peers/clocks.js';
 import type { Peers } from '../../../peers/peers.js';
@@ -12,6 +13,7 @@ interface NodeHealth extends Partial<NodeTotals> {
   readonly clockAheadMs?: number;
   /** The node is alive but did not respond in time. */
   readonly isSilent?: true;
+  readonly links?: Omit<LinkCondition, 'isAvoided'>[];
 }
 
 export interface ClusterHealth {
@@ -21,7 +23,10 @@ export interface ClusterHealth {
 
 const TOTALS_TIMEOUT_MS = 1000;
 
-type HealthPeers = Pick<Peers, 'self' | 'nodeIds' | 'urlOf' | 'isAlive' | 'connectionTo' | 'voters' | 'view'>;
+type HealthPeers = Pick<
+  Peers,
+  'self' | 'nodeIds' | 'urlOf' | 'isAlive' | 'connectionTo' | 'voters' | 'view' | 'conditions'
+>;
 
 export interface HealthSources {
   readonly peers: HealthPeers;
@@ -33,7 +38,7 @@ export interface HealthSources {
 
 /**
  * The cluster is at worst DEGRADED while every partition has a quorum of live, in-sync replicas. It is UP
- * only if every node reports being in sync with a writable disk, no clock is skewed and nothing is corrupt.
+ * only if every node reports being in sync with a working disk and links, no clock is skewed and nothing is corrupt.
  */
 export async function healthOf({
   peers,
@@ -50,12 +55,26 @@ export async function healthOf({
       if (!peers.isAlive(id)) return { id, url, status: 'DOWN' };
       const totals = id === peers.self && ownTotals !== undefined ? ownTotals() : await totalsOf(peers, id);
       const clockAheadMs = clocks.aheadMs(id);
-      return { id, url, status: 'UP', ...totals, ...(clockAheadMs === 0 ? {} : { clockAheadMs }) };
+      const links = linksOf(peers, id);
+      return {
+        id,
+        url,
+        status: 'UP',
+        ...totals,
+        ...(links.length > 0 && { links }),
+        ...(clockAheadMs === 0 ? {} : { clockAheadMs }),
+      };
     }),
   );
-  const out = nodes.filter(({ status, withoutVote }) => status === 'DOWN' || withoutVote !== undefined);
+  const out = nodes.filter(
+    ({ status, withoutVote, flushes }) =>
+      status === 'DOWN' || withoutVote !== undefined || flushes === 'stalled',
+  );
   const isHealthy =
     out.length === 0 &&
+    nodes.every(
+      ({ flushes, links = [] }) => flushes === undefined && links.every(({ state }) => state === 'up'),
+    ) &&
     nodes.every(({ disk, isSilent, clockAheadMs, lostRecords, isIndexCorrupt }) =>
       [disk, isSilent, clockAheadMs, lostRecords, isIndexCorrupt].every((problem) => problem === undefined),
     );
@@ -64,6 +83,16 @@ export async function healthOf({
   const counted = out.filter(({ id }) => view.isJoint || voters.includes(id)).length;
   const quorumEverywhere = counted <= placement.replicationFactor - majorityOf(placement.replicationFactor);
   return { status: isHealthy ? 'UP' : quorumEverywhere ? 'DEGRADED' : 'DOWN', nodes };
+}
+
+/** A node's connections that are broken, slow or long. Those to a node that nobody reaches say nothing new. */
+function linksOf({ conditions, nodeIds }: HealthPeers, nodeId: string): NonNullable<NodeHealth['links']> {
+  const reports = nodeIds.flatMap((id) => conditions.conditionOf(id) ?? []);
+  const isReached = (to: string) =>
+    conditions.isAlive(to) || reports.some((report) => !isBroken(linkTo(report, to)));
+  return (conditions.conditionOf(nodeId)?.links ?? [])
+    .filter(({ to, state, latencyMs }) => isReached(to) && (state !== 'up' || latencyMs > 0))
+    .map(({ to, state, latencyMs }) => ({ to, state, latencyMs }));
 }
 
 /** A live node that does not respond in time is reported as silent, without totals. */

@@ -1,6 +1,7 @@
 /** Cluster-wide calls: layout, health and contents. */
 
 import { DISK_TROUBLES } from '@mendlog/core';
+import { ASIDE_REASONS, LINK_STATES } from '@mendlog/core/cluster';
 import { z } from 'zod';
 import { Counter, NodeId, NoInput, PageInput, PartitionId, Unreachable } from '../../../protocol/schemas.js';
 import { query, Text } from '../json-call.js';
@@ -29,6 +30,12 @@ const HealthReport = z.object({
       clockAheadMs: z.int().optional(),
       /** Why the disk rejects some or all writes. Absent while it is writable. */
       disk: z.enum(DISK_TROUBLES).optional(),
+      /** Present if the disk reports no error, but hangs or is far slower than those of the other nodes. */
+      flushes: z.enum(['stalled', 'slow']).optional(),
+      /** Why the node leaves coordination to the others. */
+      steppedAside: z.enum(ASIDE_REASONS).optional(),
+      /** The connections that it opens to other nodes, if they are not up or take more than a few milliseconds. */
+      links: z.array(z.object({ to: NodeId, state: z.enum(LINK_STATES), latencyMs: z.int() })).optional(),
       /** Corrupt records with no intact copy on any replica, and the first few. Absent if there are none. */
       lostRecords: z
         .object({

@@ -1,0 +1,43 @@
+/**
+ * Stops waiting for a node that has gone silent or lost its quorum, so that appends and reads can be repeated on
+ * another. That leaves the outcome of its puts unknown, so another node must first prove that it responds: the fault
+ * could also be in this process or its network.
+ */
+import type { NodeCalls } from '@mendlog/node';
+import type { Connection } from '@mendlog/transport/connection';
+
+type NodeConnection = Connection<NodeCalls>;
+
+const MOVABLE = /^(batches\.(write|get|read|scan|entries)|search\.\w+)$/;
+
+function whyUnfit({ isSuspected, aside }: NodeConnection): string | undefined {
+  if (isSuspected) return 'has stopped responding';
+  return aside === 'no quorum' ? 'cannot reach a quorum' : undefined;
+}
+
+export class Failover {
+  readonly #bypassed = new WeakSet<NodeConnection>();
+  readonly #alternatives: () => readonly NodeConnection[];
+
+  constructor(alternatives: () => readonly NodeConnection[]) {
+    this.#alternatives = alternatives;
+  }
+
+  isBypassed(connection: NodeConnection): boolean {
+    return whyUnfit(connection) !== undefined && this.#bypassed.has(connection);
+  }
+
+  /** Call when a connection's `isSuspected` or `aside` has changed. Never rejects. */
+  async review(connection: NodeConnection): Promise<void> {
+    this.#bypassed.delete(connection);
+    if (whyUnfit(connection) === undefined) return;
+    const others = this.#alternatives().filter((other) => whyUnfit(other) === undefined);
+    const witness = await Promise.any(
+      others.map((other) => other.call.cluster.layout.query(undefined).then(() => other)),
+    ).catch(() => undefined);
+    const why = whyUnfit(connection);
+    if (why === undefined || witness === undefined || whyUnfit(witness) !== undefined) return;
+    this.#bypassed.add(connection);
+    connection.abandon((path) => MOVABLE.test(path), why);
+  }
+}

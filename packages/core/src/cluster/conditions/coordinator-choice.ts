@@ -1,0 +1,84 @@
+/**
+ * Chooses the replica that coordinates a partition: the first, in order of preference, that is no worse off than the
+ * others. It rests on what the replicas report about themselves, so processes that reach the same nodes agree. They
+ * need not: any number of coordinators is safe, and only slower.
+ */
+import { majorityOf } from '../../quorum/consistency-levels.js';
+import type { ReplicaSet } from '../../quorum/replica-set.js';
+import { isBroken, linkTo, type NodeCondition } from './node-condition.js';
+
+/** Why a node leaves coordination to the others. */
+export const ASIDE_REASONS = ['no quorum', 'disk', 'links', 'distance'] as const;
+export type AsideReason = (typeof ASIDE_REASONS)[number];
+
+export interface ClusterConditions {
+  isAlive(nodeId: string): boolean;
+  isSuspected(nodeId: string): boolean;
+  /** Undefined for a node that is down, is suspected or runs an earlier release. */
+  conditionOf(nodeId: string): NodeCondition | undefined;
+}
+
+/** From best to worst. */
+const HANDICAPS = ['none', 'hard to reach', 'disk', 'links', 'stalled', 'no quorum', 'suspected'] as const;
+type Handicap = (typeof HANDICAPS)[number];
+
+const REASONS: Record<Handicap, AsideReason> = {
+  none: 'distance',
+  'hard to reach': 'links',
+  disk: 'disk',
+  links: 'links',
+  stalled: 'disk',
+  'no quorum': 'no quorum',
+  suspected: 'links',
+};
+
+/** A replica is too far if its quorum takes more than twice as long as another's, plus this. */
+const TOLERANCE_MS = 5;
+
+/** Undefined if no replica is alive. */
+export function chooseCoordinator(replicas: ReplicaSet, cluster: ClusterConditions): string | undefined {
+  return eligibleAmong(replicas, cluster)[0];
+}
+
+/** Why a live node would not coordinate for these replicas, whatever their order. */
+export function asideReasonOf(
+  nodeId: string,
+  replicas: ReplicaSet,
+  cluster: ClusterConditions,
+): AsideReason | undefined {
+  const handicap = handicapOf(nodeId, replicas, cluster);
+  // A node that is cut off sees nobody who is better off.
+  return handicap !== 'no quorum' && eligibleAmong(replicas, cluster).includes(nodeId)
+    ? undefined
+    : REASONS[handicap];
+}
+
+function eligibleAmong(replicas: ReplicaSet, cluster: ClusterConditions): string[] {
+  const live = replicas.filter((nodeId) => cluster.isAlive(nodeId));
+  const ranks = live.map((nodeId) => HANDICAPS.indexOf(handicapOf(nodeId, replicas, cluster)));
+  const bestRank = Math.min(...ranks);
+  const best = live.filter((_, i) => ranks[i] === bestRank);
+  const latencies = best.map((nodeId) => quorumLatencyMs(cluster.conditionOf(nodeId), replicas));
+  const limitMs = 2 * Math.min(...latencies.filter((ms) => ms !== undefined)) + TOLERANCE_MS;
+  return best.filter((_, i) => (latencies[i] ?? 0) <= limitMs);
+}
+
+function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterConditions): Handicap {
+  if (cluster.isSuspected(nodeId)) return 'suspected';
+  const condition = cluster.conditionOf(nodeId);
+  const working = replicas.map((other) => linkTo(condition, other)).filter((link) => !isBroken(link));
+  if (working.length < majorityOf(replicas)) return 'no quorum';
+  if (condition?.disk === 'stalled') return 'stalled';
+  if (working.filter((link) => !link?.isAvoided).length < majorityOf(replicas)) return 'links';
+  if (condition?.disk !== undefined) return 'disk';
+  return replicas.some((other) => linkTo(cluster.conditionOf(other), nodeId)?.isAvoided)
+    ? 'hard to reach'
+    : 'none';
+}
+
+/** The round trip to the farthest member of a node's nearest majority, which includes itself. */
+function quorumLatencyMs(condition: NodeCondition | undefined, replicas: ReplicaSet): number | undefined {
+  if (condition === undefined) return undefined;
+  const working = replicas.map((other) => linkTo(condition, other)).filter((link) => !isBroken(link));
+  return working.map((link) => link?.latencyMs ?? 0).sort((a, b) => a - b)[majorityOf(replicas) - 1];
+}

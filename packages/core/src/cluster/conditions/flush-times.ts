@@ -1,0 +1,36 @@
+/**
+ * Recognizes a slow disk by comparison, since a flush may rightly take 50 microseconds or 50 milliseconds. Only the
+ * shortest recent write counts: load and checkpoints delay some writes, whereas a slow disk delays all.
+ */
+
+const RECENT_MS = 1500;
+const SAMPLES_MIN = 3;
+const SLOW_FACTOR = 10;
+/** A smaller difference is no reason to move coordination. */
+const SLOW_MS_MIN = 10;
+
+export class FlushTimes {
+  readonly #samples: { readonly tookMs: number; readonly atMs: number }[] = [];
+
+  /** Undefined until there are enough samples. */
+  get shortestMs(): number | undefined {
+    return this.#samples.length < SAMPLES_MIN
+      ? undefined
+      : Math.min(...this.#samples.map(({ tookMs }) => tookMs));
+  }
+
+  /** Takes the shortest write of an interval. */
+  record(tookMs: number, nowMs: number): void {
+    this.#samples.push({ tookMs, atMs: nowMs });
+    while (this.#samples.length > SAMPLES_MIN && (this.#samples[0]?.atMs ?? nowMs) < nowMs - RECENT_MS)
+      this.#samples.shift();
+  }
+
+  /** `othersMs` are the shortest writes of the other nodes, and `lagMs` is how late this node's timers run. */
+  isSlow(othersMs: readonly number[], lagMs: number): boolean {
+    const medianMs = [...othersMs].sort((a, b) => a - b)[othersMs.length >> 1];
+    return (
+      medianMs !== undefined && (this.shortestMs ?? 0) - 4 * lagMs > SLOW_FACTOR * medianMs + SLOW_MS_MIN
+    );
+  }
+}

@@ -1,0 +1,63 @@
+/** Turns the observations of one link into its condition, which changes rarely enough to choose coordinators by. */
+import { HoldDown } from './hold-down.js';
+import type { LinkCondition, LinkState } from './node-condition.js';
+
+const ROUND_TRIPS = 6;
+/** A smaller change of the round trip is ignored, on top of one by half. */
+const LATENCY_STEP_MS = 4;
+/** A link is slow if messages have waited this long at two checks in a row, although data was moving. */
+const BACKLOG_MS = 250;
+/** It is reported for this long, to cover the gaps between transfers. */
+const SLOW_REPORT_MS = 3000;
+/** A link that has only just gone down says little: nodes connect to one another in no particular order. */
+const DOWN_MS = 1500;
+
+export interface LinkObservation {
+  readonly isAlive: boolean;
+  readonly isSuspected: boolean;
+  /** How long ago any link of this node last came up or went down. */
+  readonly stableMs: number;
+}
+
+export class LinkJudge {
+  readonly #to: string;
+  readonly #silence = new HoldDown(2000);
+  /** Longer, because a slow link looks fine as soon as it is avoided. */
+  readonly #slowness = new HoldDown(5000);
+  readonly #distance = new HoldDown(1000);
+  #roundTrips: number[] = [];
+  #latencyMs = 0;
+  #backlogChecks = 0;
+  #slowUntilMs = Number.NEGATIVE_INFINITY;
+
+  constructor(to: string) {
+    this.#to = to;
+  }
+
+  /** `lagMs` is that of both nodes together. A round trip waits twice for each event loop. */
+  roundTrip(tookMs: number, lagMs: number, nowMs: number): void {
+    this.#roundTrips = [...this.#roundTrips, tookMs].slice(-ROUND_TRIPS);
+    if (this.#roundTrips.length < ROUND_TRIPS) return;
+    const shortestMs = Math.min(...this.#roundTrips);
+    if (shortestMs - 2 * lagMs > 1.5 * this.#latencyMs + LATENCY_STEP_MS)
+      this.#latencyMs = Math.round(shortestMs);
+    const isAsFar = this.#latencyMs > 0 && 1.5 * shortestMs >= this.#latencyMs;
+    if (!this.#distance.observe(isAsFar, nowMs) && this.#latencyMs > 0)
+      this.#latencyMs = shortestMs > LATENCY_STEP_MS ? Math.round(shortestMs) : 0;
+  }
+
+  /** Call at each heartbeat interval, with 0 if nothing has arrived in it. */
+  backlog(waitedMs: number, lagMs: number, nowMs: number): void {
+    this.#backlogChecks = waitedMs > BACKLOG_MS + 10 * lagMs ? this.#backlogChecks + 1 : 0;
+    if (this.#backlogChecks >= 2) this.#slowUntilMs = nowMs + SLOW_REPORT_MS;
+  }
+
+  judge({ isAlive, isSuspected, stableMs }: LinkObservation, nowMs: number): LinkCondition {
+    const working: LinkState = nowMs < this.#slowUntilMs ? 'slow' : 'up';
+    const state = !isAlive ? 'down' : isSuspected ? 'silent' : working;
+    const wasSilent = this.#silence.observe(state === 'silent', nowMs);
+    const wasSlow = this.#slowness.observe(state === 'slow', nowMs);
+    const isAvoided = wasSilent || wasSlow || (state === 'down' && stableMs > DOWN_MS);
+    return { to: this.#to, state, latencyMs: this.#latencyMs, isAvoided };
+  }
+}

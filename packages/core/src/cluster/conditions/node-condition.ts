@@ -1,0 +1,36 @@
+/** What a node reports about its own disk and links in each heartbeat response. */
+
+/** `silent`: connected, but a ping is unanswered. `slow`: messages wait for the network. */
+export const LINK_STATES = ['up', 'slow', 'silent', 'down'] as const;
+export type LinkState = (typeof LINK_STATES)[number];
+
+/** The connection that the reporting node opens to another. */
+export interface LinkCondition {
+  readonly to: string;
+  readonly state: LinkState;
+  /** The round trip. It follows only large, lasting changes, and is 0 for a few milliseconds. */
+  readonly latencyMs: number;
+  /** The link is unreliable, or was so a short time ago. */
+  readonly isAvoided: boolean;
+}
+
+/** `stalled`: a flush is overdue. `slow`: flushes take far longer than on the other nodes. `settling`: either has just ended. */
+export type DiskCondition = 'stalled' | 'slow' | 'settling';
+
+export interface NodeCondition {
+  /** Only those that are not up, near and reliable. */
+  readonly links: readonly LinkCondition[];
+  readonly disk?: DiskCondition | undefined;
+  /** The shortest of its recent writes to the store. */
+  readonly flushMs?: number | undefined;
+  /** How late its timers run on average. A busy node responds late although its disk and links are fine. */
+  readonly lagMs: number;
+}
+
+export function linkTo(condition: NodeCondition | undefined, nodeId: string): LinkCondition | undefined {
+  return condition?.links.find(({ to }) => to === nodeId);
+}
+
+export function isBroken(link: Pick<LinkCondition, 'state'> | undefined): boolean {
+  return link?.state === 'silent' || link?.state === 'down';
+}

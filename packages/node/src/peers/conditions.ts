@@ -1,0 +1,239 @@
+/**
+ * Keeps the condition of this node's disk and links, and the last report of each peer. Coordinators and the replicas
+ * to ask are chosen from these (core/src/cluster/conditions).
+ */
+import {
+  type AsideReason,
+  asideReasonOf,
+  type ClusterConditions,
+  chooseCoordinator,
+  isBroken,
+  type LinkCondition,
+  LinkJudge,
+  linkTo,
+  type NodeCondition,
+} from '@mendlog/core/cluster';
+import { majorityOf, type ReplicaSet } from '@mendlog/core/quorum';
+import type { Connection } from '@mendlog/transport/connection';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../common/log.js';
+import { canFailOver } from '../protocol/call-routing.js';
+import type { DiskMonitor } from './disk-monitor.js';
+import { LoopLag } from './loop-lag.js';
+
+export interface WatchedPeer {
+  readonly id: string;
+  readonly alive: boolean;
+  readonly connection: Pick<Connection<object>, 'isSuspected' | 'backlogMs' | 'abandon'>;
+  /** Traffic has arrived in the last heartbeat interval. */
+  readonly hasTraffic: boolean;
+}
+
+interface ConditionsOptions {
+  readonly runtime: Runtime;
+  readonly self: string;
+  readonly log: Log;
+  readonly heartbeatMs: number;
+  /** A gateway has none. */
+  readonly diskMonitor?: DiskMonitor | undefined;
+  readonly peers: ReadonlyMap<string, WatchedPeer>;
+  readonly voters: () => readonly string[];
+}
+
+interface PeerState {
+  readonly judge: LinkJudge;
+  report?: NodeCondition | undefined;
+  /** Its forwarded calls were given up, and it has not recovered since. */
+  isBypassed?: boolean;
+}
+
+/** Distances that exceed any round trip in milliseconds. */
+const AVOIDED = 10_000;
+const IMPAIRED = 100_000;
+
+export class Conditions implements ClusterConditions {
+  readonly #options: ConditionsOptions;
+  readonly #states = new WeakMap<WatchedPeer, PeerState>();
+  readonly #lag: LoopLag;
+  readonly #listeners: (() => void)[] = [];
+  #own: NodeCondition = { links: [], lagMs: 0 };
+  #aside: AsideReason | undefined;
+  /** What the listeners were last called for. */
+  #announced = '';
+  /** No live node has anything to report about itself or another live node. */
+  #isAllWell = true;
+  #livenessChangedMs: number;
+  /** A node that has not reached a quorum since its start has not stepped aside. */
+  #hasCoordinated = false;
+
+  constructor(options: ConditionsOptions) {
+    this.#options = options;
+    this.#lag = new LoopLag(options.heartbeatMs);
+    this.#livenessChangedMs = options.runtime.now();
+    if (options.diskMonitor !== undefined) options.diskMonitor.onStall = () => this.update();
+  }
+
+  get own(): NodeCondition {
+    return this.#own;
+  }
+
+  /** Why this node leaves coordination to the others. A partition with other replicas than all may differ. */
+  get aside(): AsideReason | undefined {
+    return this.#aside;
+  }
+
+  /** Calls back when `own` or `aside` has changed in a way that others should know at once. */
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  isAlive(nodeId: string): boolean {
+    return nodeId === this.#options.self || (this.#options.peers.get(nodeId)?.alive ?? false);
+  }
+
+  isSuspected(nodeId: string): boolean {
+    return this.#options.peers.get(nodeId)?.connection.isSuspected ?? false;
+  }
+
+  conditionOf(nodeId: string): NodeCondition | undefined {
+    if (nodeId === this.#options.self) return this.#own;
+    const peer = this.#options.peers.get(nodeId);
+    return peer?.alive && !peer.connection.isSuspected ? this.#stateOf(peer).report : undefined;
+  }
+
+  /** The node is alive, but silent or unable to flush. */
+  isImpaired(nodeId: string): boolean {
+    return !this.#isAllWell && (this.isSuspected(nodeId) || this.conditionOf(nodeId)?.disk === 'stalled');
+  }
+
+  isBypassed(nodeId: string): boolean {
+    const peer = this.#options.peers.get(nodeId);
+    return peer !== undefined && this.#stateOf(peer).isBypassed === true;
+  }
+
+  /** Orders live nodes by how soon they are expected to respond. */
+  distanceTo(nodeId: string): number {
+    if (this.#isAllWell) return 0;
+    if (this.isImpaired(nodeId)) return IMPAIRED;
+    const link = linkTo(this.#own, nodeId);
+    const isAvoided = link?.isAvoided === true || this.conditionOf(nodeId)?.disk !== undefined;
+    return (link?.latencyMs ?? 0) + (isAvoided ? AVOIDED : 0);
+  }
+
+  coordinatorAmong(replicas: ReplicaSet): string | undefined {
+    return this.#isAllWell
+      ? replicas.find((nodeId) => this.isAlive(nodeId))
+      : chooseCoordinator(replicas, this);
+  }
+
+  /** Takes a heartbeat response. */
+  reported(peer: WatchedPeer, report: NodeCondition | undefined, sentMs: number): void {
+    const [state, nowMs] = [this.#stateOf(peer), this.#options.runtime.now()];
+    const isNews = essenceOf(state.report) !== essenceOf(report);
+    state.report = report;
+    state.judge.roundTrip(nowMs - sentMs, this.#lagWith(state), nowMs);
+    if (isNews) this.update();
+  }
+
+  livenessChanged(): void {
+    this.#livenessChangedMs = this.#options.runtime.now();
+    this.update();
+  }
+
+  /** Call at each heartbeat interval. */
+  tick(): void {
+    const nowMs = this.#options.runtime.now();
+    this.#lag.tick(nowMs);
+    for (const peer of this.#options.peers.values()) {
+      const state = this.#stateOf(peer);
+      state.judge.backlog(peer.hasTraffic ? peer.connection.backlogMs : 0, this.#lagWith(state), nowMs);
+    }
+    this.#options.diskMonitor?.probe();
+    this.update();
+  }
+
+  /** Call when anything that the conditions depend on has changed. */
+  update(): void {
+    const { self, peers, diskMonitor } = this.#options;
+    const lagMs = this.#lag.meanMs;
+    const reports = [...peers.keys()].flatMap((nodeId) => this.conditionOf(nodeId) ?? []);
+    const disk = diskMonitor?.judge(
+      reports.flatMap(({ flushMs }) => flushMs ?? []),
+      lagMs,
+    );
+    this.#own = { links: this.#judgeLinks(), lagMs, flushMs: diskMonitor?.flushMs, ...(disk && { disk }) };
+    this.#isAllWell = [this.#own, ...reports].every(
+      (report) => report.disk === undefined && !report.links.some(({ to }) => this.isAlive(to)),
+    );
+    const voters = this.#options.voters();
+    this.#setAside(voters.includes(self) ? asideReasonOf(self, voters, this) : undefined);
+    for (const peer of peers.values()) this.#bypassIfUnfit(peer, voters);
+    const essence = `${this.#aside} ${essenceOf(this.#own)}`;
+    if (essence === this.#announced) return;
+    this.#announced = essence;
+    for (const listener of this.#listeners) listener();
+  }
+
+  #judgeLinks(): LinkCondition[] {
+    const nowMs = this.#options.runtime.now();
+    const stableMs = nowMs - this.#livenessChangedMs;
+    return [...this.#options.peers.values()]
+      .map((peer) =>
+        this.#stateOf(peer).judge.judge(
+          { isAlive: peer.alive, isSuspected: peer.connection.isSuspected, stableMs },
+          nowMs,
+        ),
+      )
+      .filter(({ state, latencyMs, isAvoided }) => state !== 'up' || latencyMs > 0 || isAvoided);
+  }
+
+  #setAside(reason: AsideReason | undefined): void {
+    const { links, disk } = this.#own;
+    if (this.#hasCoordinated && reason !== this.#aside) {
+      if (reason === undefined) this.#options.log.info('this node coordinates again');
+      else this.#options.log.info('this node steps aside as coordinator', { reason, disk, links });
+    }
+    this.#hasCoordinated ||= reason === undefined;
+    this.#aside = reason;
+  }
+
+  /** Gives up the calls that wait for an unfit peer, once, if a majority is left to take them. */
+  #bypassIfUnfit(peer: WatchedPeer, voters: readonly string[]): void {
+    const state = this.#stateOf(peer);
+    const why = peer.alive ? this.#whyUnfit(peer.id) : undefined;
+    if (why === undefined) state.isBypassed = false;
+    else if (!state.isBypassed) {
+      state.isBypassed =
+        voters.filter((nodeId) => this.#whyUnfit(nodeId) === undefined).length >= majorityOf(voters);
+      if (state.isBypassed) peer.connection.abandon(canFailOver, why);
+    }
+  }
+
+  #whyUnfit(nodeId: string): string | undefined {
+    const link = linkTo(this.#own, nodeId);
+    if (isBroken(link)) return 'has stopped responding';
+    // A gateway's own link says nothing about the coordinator, so its calls would only come back.
+    if (link?.state === 'slow' && this.#options.diskMonitor !== undefined) return 'is behind a slow link';
+    const [report, voters] = [this.conditionOf(nodeId), this.#options.voters()];
+    const lost = report?.links.filter((one) => isBroken(one) && voters.includes(one.to)).length ?? 0;
+    return voters.length - lost < majorityOf(voters) ? 'cannot reach a quorum' : undefined;
+  }
+
+  #lagWith({ report }: PeerState): number {
+    return this.#lag.meanMs + (report?.lagMs ?? 0);
+  }
+
+  #stateOf(peer: WatchedPeer): PeerState {
+    let state = this.#states.get(peer);
+    if (state === undefined) {
+      state = { judge: new LinkJudge(peer.id) };
+      this.#states.set(peer, state);
+    }
+    return state;
+  }
+}
+
+/** The parts of a condition that decide who coordinates. */
+function essenceOf(condition: NodeCondition | undefined): string {
+  return JSON.stringify([condition?.disk, condition?.links]);
+}

@@ -1,0 +1,110 @@
+/**
+ * Times the writes to this node's store, to notice a disk that hangs or crawls without reporting an error. It works for
+ * any engine. A stall is counted in checks rather than time, so that a pause of the process is not taken for one.
+ */
+import { type CompleteStore, MendlogError } from '@mendlog/core';
+import { type DiskCondition, FlushTimes, HoldDown } from '@mendlog/core/cluster';
+import type { Runtime, Timer } from '@mendlog/transport/runtime';
+
+/** The checks in `diskStallMs`. */
+const STALL_CHECKS = 6;
+/** A busy disk may stall briefly. Health and readiness report only a stall that lasts. */
+const REPORT_CHECKS = 3 * STALL_CHECKS;
+/** By now all callers have given up, and further records would only pile up in memory. */
+const REFUSE_CHECKS = 10 * STALL_CHECKS;
+const SETTLE_MS = 2000;
+
+export class DiskMonitor {
+  /** The store, with its frequent writes timed. */
+  readonly store: CompleteStore;
+  /** Called when a stall begins or ends. */
+  onStall: () => void = () => {};
+  readonly #runtime: Runtime;
+  readonly #checkMs: number;
+  readonly #times = new FlushTimes();
+  readonly #hold = new HoldDown(SETTLE_MS);
+  #timer: Timer | undefined;
+  #pending = 0;
+  /** The shortest write since the last check. */
+  #shortestMs: number | undefined;
+  #stalledChecks = 0;
+  #isSlow = false;
+
+  constructor({
+    runtime,
+    store,
+    diskStallMs,
+  }: { runtime: Runtime; store: CompleteStore; diskStallMs: number }) {
+    this.#runtime = runtime;
+    this.#checkMs = diskStallMs / STALL_CHECKS;
+    const timed: Partial<CompleteStore> = {
+      apply: (...args) =>
+        this.#stalledChecks < REFUSE_CHECKS
+          ? this.#timed(store.apply(...args))
+          : Promise.reject(stalledError()),
+      putCatalogEntries: (...args) => this.#timed(store.putCatalogEntries(...args)),
+    };
+    this.store = Object.assign(Object.create(store), timed);
+  }
+
+  get flushMs(): number | undefined {
+    return this.#times.shortestMs;
+  }
+
+  /** What an operator should know. */
+  get problem(): Exclude<DiskCondition, 'settling'> | undefined {
+    if (this.#stalledChecks >= REPORT_CHECKS) return 'stalled';
+    return this.#isSlow ? 'slow' : undefined;
+  }
+
+  /** See FlushTimes.isSlow(). */
+  judge(othersMs: readonly number[], lagMs: number): DiskCondition | undefined {
+    this.#isSlow = this.#times.isSlow(othersMs, lagMs);
+    const isStalled = this.#stalledChecks >= STALL_CHECKS;
+    if (!this.#hold.observe(isStalled || this.#isSlow, this.#runtime.now())) return undefined;
+    return isStalled ? 'stalled' : this.#isSlow ? 'slow' : 'settling';
+  }
+
+  /** Flushes an empty write on a slow disk that is idle, whose recovery nothing else would show. */
+  probe(): void {
+    if (this.#isSlow && this.#timer === undefined) this.store.apply([], []).catch(() => {});
+  }
+
+  #timed<Result>(write: Promise<Result>): Promise<Result> {
+    const startedMs = this.#runtime.now();
+    this.#pending++;
+    this.#timer ??= this.#runtime.setInterval(() => this.#check(), this.#checkMs).unref();
+    write.then(
+      () => {
+        const tookMs = this.#runtime.now() - startedMs;
+        this.#shortestMs = Math.min(this.#shortestMs ?? tookMs, tookMs);
+        this.#pending--;
+        this.#endStall();
+      },
+      // A refusal, such as that of a full queue, says nothing about the writes that are still pending.
+      () => {
+        if (--this.#pending === 0) this.#endStall();
+      },
+    );
+    return write;
+  }
+
+  #endStall(): void {
+    const wasStalled = this.#stalledChecks >= STALL_CHECKS;
+    this.#stalledChecks = 0;
+    if (wasStalled) this.onStall();
+  }
+
+  #check(): void {
+    if (this.#shortestMs !== undefined) this.#times.record(this.#shortestMs, this.#runtime.now());
+    else if (this.#pending === 0) {
+      this.#runtime.clearInterval(this.#timer);
+      this.#timer = undefined;
+    } else if (++this.#stalledChecks === STALL_CHECKS) this.onStall();
+    this.#shortestMs = undefined;
+  }
+}
+
+function stalledError(): MendlogError {
+  return new MendlogError('OVERLOADED', 'the disk has stopped completing writes: nothing was written');
+}

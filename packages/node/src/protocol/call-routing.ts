@@ -1,0 +1,19 @@
+/** How calls between processes behave on a slow link, and when their node becomes unfit. */
+import type { Lane } from '@mendlog/transport/socket';
+import type { peer } from './peer-procedures.js';
+
+type PeerCallName = keyof typeof peer;
+
+const CONTROL: readonly PeerCallName[] = ['heartbeat', 'totals'];
+const BULK: readonly PeerCallName[] = ['replay', 'wholes', 'fill', 'stretch', 'items', 'symbols', 'roots'];
+
+/** The calls that do not take the call lane, by path. */
+export const PEER_LANES: ReadonlyMap<string, Lane> = new Map([
+  ...CONTROL.map((name): [string, Lane] => [`peer.${name}`, 'control']),
+  ...BULK.map((name): [string, Lane] => [`peer.${name}`, 'bulk']),
+]);
+
+/** Whether the caller would rather repeat this call on another node than wait. Changes by an operator wait. */
+export function canFailOver(path: string): boolean {
+  return /^(peer\.(write|propose)|batches\.(write|get|read|scan|entries)|search\.\w+)$/.test(path);
+}

@@ -1,0 +1,170 @@
+/**
+ * Shares one socket between three lanes, so that a slow network delays only what can wait. Both ends of a connection
+ * between nodes use it. Messages stay in order within a lane.
+ *
+ *   control --------------------------------------------------------> socket
+ *   call    --fits the send window-------------------------------->
+ *           --otherwise--> queue --> chunks, compressed if slow --\ alternately,
+ *   bulk    -------------> queue --> chunks, compressed ----------/  as the window allows
+ *
+ * The callers bound the queues: a connection by its grant, and a server by `bufferedBytes`.
+ */
+import type { Clock } from '../runtime.js';
+import type { Lane, MessageSocket } from '../socket.js';
+import {
+  CHUNK_BYTES_MAX,
+  chunkFrame,
+  controlFrame,
+  decodeFrame,
+  MARK_FRAME,
+  RECEIPT_FRAME,
+  type StreamLane,
+} from './frames.js';
+import { LaneReader, LaneWriter } from './lane-stream.js';
+import { SendWindow } from './send-window.js';
+
+/** 200 Mbit/s. On a faster link, compressing calls would take about as long as it saves. */
+const FAST_BYTES_PER_MS = 25_000;
+/** Limits how far a chunk overshoots the window if it compresses less than the one before. */
+const RATIO_MAX = 8;
+
+export class Link implements MessageSocket {
+  readonly #socket: MessageSocket;
+  readonly #clock: Clock;
+  readonly #onMessage: (bytes: Uint8Array, lane: Lane) => void;
+  readonly #window = new SendWindow();
+  readonly #writers = { call: new LaneWriter(), bulk: new LaneWriter() };
+  readonly #readers = { call: new LaneReader(), bulk: new LaneReader() };
+  /** The compression ratio of each lane's last chunk. */
+  readonly #ratios = { call: 1, bulk: 1 };
+  #lastLane: StreamLane = 'bulk';
+  #progressMs = Number.NEGATIVE_INFINITY;
+
+  constructor(socket: MessageSocket, clock: Clock, onMessage: (bytes: Uint8Array, lane: Lane) => void) {
+    this.#socket = socket;
+    this.#clock = clock;
+    this.#onMessage = onMessage;
+  }
+
+  get isOpen(): boolean {
+    return this.#socket.isOpen;
+  }
+
+  get bufferedBytes(): number {
+    return this.#socket.bufferedBytes + this.#writers.call.queuedBytes + this.#writers.bulk.queuedBytes;
+  }
+
+  /** How long the oldest undelivered message has been on its way, in either direction, beyond a few round trips. */
+  get backlogMs(): number {
+    const nowMs = this.#clock.now();
+    const parts = [this.#window, ...Object.values(this.#writers), ...Object.values(this.#readers)];
+    const oldestMs = Math.min(...parts.map(({ sinceMs }) => sinceMs ?? nowMs));
+    return Math.max(0, nowMs - oldestMs - 3 * this.#window.baseMs);
+  }
+
+  /** When the bulk lane last moved a chunk and had more to move, in either direction. */
+  get bulkProgressMs(): number {
+    return this.#progressMs;
+  }
+
+  /** `callId` names the message for `withdraw()`. */
+  send(bytes: Uint8Array, lane: Lane = 'call', callId?: number): void {
+    if (lane === 'control') {
+      this.#socket.send(controlFrame(bytes));
+      return;
+    }
+    const nowMs = this.#clock.now();
+    const freeBytes = this.#window.freeBytes(nowMs);
+    this.#markIfDue(nowMs);
+    if (lane === 'call' && this.#writers.call.queuedBytes === 0 && bytes.length <= freeBytes) {
+      this.#transmit(bytes, nowMs);
+      return;
+    }
+    this.#writers[lane].add(bytes, callId, nowMs);
+    this.#pump();
+  }
+
+  /** Drops a message that nobody waits for any more. Returns false if it is not wholly in the queue. */
+  withdraw(callId: number): boolean {
+    return this.#writers.call.withdraw(callId) || this.#writers.bulk.withdraw(callId);
+  }
+
+  /** Takes a frame from the socket. Throws if it is malformed. */
+  receive(bytes: Uint8Array): void {
+    const frame = decodeFrame(bytes);
+    switch (frame.kind) {
+      case 'message':
+        this.#onMessage(frame.bytes, frame.lane);
+        break;
+      case 'chunk':
+        this.#readChunk(frame.bytes, frame.lane);
+        break;
+      case 'mark':
+        this.#socket.send(RECEIPT_FRAME);
+        break;
+      case 'receipt':
+        this.#window.receiptArrived(this.#clock.now());
+        this.#markIfDue(this.#clock.now());
+        this.#pump();
+    }
+  }
+
+  ping(): void {
+    this.#socket.ping();
+  }
+
+  close(code: number, reason: string): void {
+    for (let lane = this.#nextLane(); lane !== undefined; lane = this.#nextLane()) this.#sendChunk(lane);
+    this.#socket.close(code, reason);
+  }
+
+  terminate(): void {
+    this.#socket.terminate();
+  }
+
+  #readChunk(chunk: Uint8Array, lane: StreamLane): void {
+    const nowMs = this.#clock.now();
+    const messages = this.#readers[lane].read(chunk, nowMs);
+    if (lane === 'bulk' && this.#readers.bulk.sinceMs !== undefined) this.#progressMs = nowMs;
+    for (const message of messages) this.#onMessage(message, lane);
+  }
+
+  #pump(): void {
+    for (let lane = this.#nextLane(); lane !== undefined; lane = this.#nextLane()) {
+      if (this.#window.freeBytes(this.#clock.now()) <= 0) return;
+      this.#sendChunk(lane);
+    }
+  }
+
+  #nextLane(): StreamLane | undefined {
+    const other = this.#lastLane === 'call' ? 'bulk' : 'call';
+    if (this.#writers[other].queuedBytes > 0) return other;
+    return this.#writers[this.#lastLane].queuedBytes > 0 ? this.#lastLane : undefined;
+  }
+
+  #sendChunk(lane: StreamLane): void {
+    const writer = this.#writers[lane];
+    const chunk = writer.takeChunk(
+      Math.min(CHUNK_BYTES_MAX, Math.floor((this.#window.size / 2) * this.#ratios[lane])),
+    );
+    const frame = chunkFrame(lane, chunk, lane === 'bulk' || this.#window.bytesPerMs < FAST_BYTES_PER_MS);
+    const nowMs = this.#clock.now();
+    this.#lastLane = lane;
+    // The rest of a queue may be too short to tell.
+    if (writer.queuedBytes > 0) {
+      this.#ratios[lane] = Math.min(RATIO_MAX, chunk.length / frame.length);
+      if (lane === 'bulk') this.#progressMs = nowMs;
+    }
+    this.#transmit(frame, nowMs);
+  }
+
+  #transmit(frame: Uint8Array, nowMs: number): void {
+    this.#socket.send(frame);
+    this.#window.sent(frame.length);
+    this.#markIfDue(nowMs);
+  }
+
+  #markIfDue(nowMs: number): void {
+    if (this.#window.takeMark(nowMs)) this.#socket.send(MARK_FRAME);
+  }
+}

@@ -222,6 +222,24 @@ tests:
               summary: A retention rule on node1 has stopped at a live key
               description: The partition grows until its oldest keys are deleted or written again. Health names it.
 
+  - name: a disk hangs, and another node is only far away
+    interval: 15s
+    input_series:
+      - series: mendlog_stepped_aside{node="node1", reason="disk"}
+        values: 0x4 1x20
+      - series: mendlog_stepped_aside{node="node2", reason="distance"}
+        values: 1x24
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: MendlogNodeSteppedAside
+      - eval_time: 5m
+        alertname: MendlogNodeSteppedAside
+        exp_alerts:
+          - exp_labels: { node: node1, reason: disk, severity: warning }
+            exp_annotations:
+              summary: node1 has stopped coordinating because of its disk
+              description: The other replicas do its work. mendlog status names the hung or slow disk, or the link.
+
   - name: a disk is full, and another one fails
     interval: 15s
     input_series:

@@ -165,6 +165,13 @@ groups:
         annotations:
           summary: The disk of {{ $labels.node }} refuses writes with errors
           description: Check the disk and the system log. A replacement disk is refilled from the other replicas.
+      - alert: MendlogNodeSteppedAside
+        expr: mendlog_stepped_aside{reason=~"disk|links"} == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} has stopped coordinating because of its {{ $labels.reason }}"
+          description: The other replicas do its work. mendlog status names the hung or slow disk, or the link.
       - alert: MendlogDiskChangedData
         expr: sum by (node, kind) (increase(mendlog_scrub_findings_total[1h])) > 0
         labels: { severity: warning }

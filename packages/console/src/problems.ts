@@ -85,11 +85,35 @@ export function problemsOf({ status, nodes }: Health, replicas: Replicas | undef
             ? `It is waiting for ${listed(withoutVote.waitsFor)}.`
             : 'It counts toward quorums again once it has recovered.',
       });
+    problems.push(...partialFailuresOf(node));
     if (isSilent) problems.push({ what: `${id} is responding slowly.`, todo: 'Check its CPU and memory.' });
     if (isOpen)
       problems.push({
         what: `Anyone who can reach ${id} has full access.`,
         todo: 'Give your services tokens, and set access to tokens.',
+      });
+  }
+  return problems;
+}
+
+function partialFailuresOf({ id, flushes, links = [] }: Health['nodes'][number]): Problem[] {
+  const problems: Problem[] = [];
+  if (flushes !== undefined)
+    problems.push({
+      what: `The disk of ${id} ${flushes === 'slow' ? 'is far slower than the others' : 'has stopped completing writes'}.`,
+      todo: 'Check the disk. Other replicas coordinate until it works again.',
+      isSevere: flushes === 'stalled',
+    });
+  for (const { to, state } of links) {
+    if (state === 'slow')
+      problems.push({
+        what: `The link from ${id} to ${to} is slow.`,
+        todo: 'Replicas catch up as long as it carries more than is written.',
+      });
+    else if (state !== 'up')
+      problems.push({
+        what: `${id} cannot reach ${to}.`,
+        todo: `Check the firewalls between them, and the address that ${id} has for ${to}.`,
       });
   }
   return problems;

@@ -10,7 +10,7 @@ import type { Runtime, Timer } from './runtime.js';
 
 const SUSPECT_AFTER_MS_DEFAULT = 500;
 const SUSPECT_CHECKS = 5;
-const SILENT_CHECKS = 15;
+const SILENT_CHECKS = 20;
 
 export interface SilenceDetectorOptions {
   readonly runtime: Runtime;
@@ -37,7 +37,7 @@ export class SilenceDetector {
   }
 
   get isSilent(): boolean {
-    return this.#silentChecks > SILENT_CHECKS;
+    return this.#silentChecks >= SILENT_CHECKS;
   }
 
   heard(): void {

@@ -28,7 +28,7 @@ describe('silence', () => {
     return { side, silence };
   }
 
-  test('silence: detected after the initial check and three more without a message (interval=500 ms)', () => {
+  test('silence: detected after two seconds without a message', () => {
     const { side, silence } = watched();
     vi.advanceTimersByTime(1999);
     expect(silence.isSilent).toBe(false);
@@ -37,12 +37,24 @@ describe('silence', () => {
     expect(side.pings).toBe(4);
   });
 
+  test('silence: a node is suspected once a ping is unanswered for 500 ms, until it sends anything', () => {
+    const { side, silence } = watched();
+    vi.advanceTimersByTime(100);
+    expect(side.pings).toBe(1);
+    vi.advanceTimersByTime(499);
+    expect(silence.isSuspected).toBe(false);
+    vi.advanceTimersByTime(1);
+    expect(silence.isSuspected).toBe(true);
+    silence.heard();
+    expect(silence.isSuspected).toBe(false);
+  });
+
   test('silence: any message resets the count', () => {
     const { silence } = watched();
     vi.advanceTimersByTime(5000);
     silence.heard();
     expect(silence.isSilent).toBe(false);
-    vi.advanceTimersByTime(1500);
+    vi.advanceTimersByTime(1600);
     expect(silence.isSilent).toBe(false);
     vi.advanceTimersByTime(500);
     expect(silence.isSilent).toBe(true);

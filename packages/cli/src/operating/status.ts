@@ -47,11 +47,20 @@ const COLUMNS = {
   problem: (node: NodeHealth) => problems(node).join('; '),
 };
 
+const LINK_PROBLEMS = {
+  down: 'cannot connect to',
+  silent: 'gets no response from',
+  slow: 'has a slow link to',
+};
+
 /** These phrases are part of the piped output, which stays the same across releases. */
 function problems({
   withoutVote,
   clockAheadMs = 0,
   disk,
+  flushes,
+  links = [],
+  steppedAside,
   isSilent,
   isOpen,
   lostRecords,
@@ -63,6 +72,9 @@ function problems({
   return [
     ...(isSilent ? ['does not answer in time'] : []),
     ...(disk === undefined ? [] : [`its disk refuses writes: ${disk}`]),
+    ...(flushes === undefined ? [] : [`its disk is ${flushes}`]),
+    ...links.flatMap(({ to, state }) => (state === 'up' ? [] : `${LINK_PROBLEMS[state]} ${to}`)),
+    ...(steppedAside === undefined ? [] : [`does not coordinate: ${steppedAside}`]),
     ...(clockAheadMs === 0 ? [] : [`its clock is ${clock}`]),
     ...(isIndexCorrupt ? ['its index is corrupt: restart it'] : []),
     ...(lostRecords === undefined

@@ -70,5 +70,7 @@ export function metricSourcesOf(
     connectionFaults: () => faults.counts,
     clock: () => ({ aheadMs: clocks.aheadMs(self), behindMs: clocks.behindMs }),
     peers: () => peers.nodeIds.filter((id) => id !== self).map((id) => ({ id, alive: peers.isAlive(id) })),
+    links: () => peers.conditions.own.links,
+    steppedAside: () => peers.conditions.aside,
   };
 }

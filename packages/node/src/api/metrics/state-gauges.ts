@@ -4,6 +4,7 @@
  */
 
 import { DISK_TROUBLES, type DiskTrouble } from '@mendlog/core';
+import { ASIDE_REASONS, type AsideReason, type LinkCondition } from '@mendlog/core/cluster';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { ConsumerState } from '../../protocol/consumer-messages.js';
 import type { DiskSpace, RecoveryStatus } from '../../protocol/node-status.js';
@@ -44,6 +45,8 @@ export interface MetricSources {
   /** Connections closed because of a fault since startup, by reason. */
   connectionFaults(): ReadonlyMap<string, number>;
   peers(): readonly { id: string; alive: boolean }[];
+  links(): readonly LinkCondition[];
+  steppedAside(): AsideReason | undefined;
   clock(): { readonly aheadMs: number; readonly behindMs: number };
 }
 
@@ -226,6 +229,15 @@ export function registerStateGauges(registry: Registry, sources: MetricSources):
   );
   gaugeBy('peer', 'mendlog_peer_up', '1 while a peer is alive', () =>
     sources.peers().map(({ id, alive }) => [id, alive ? 1 : 0]),
+  );
+  gaugeBy('peer', 'mendlog_peer_latency_seconds', 'Round trip to a peer; 0 if it is a few milliseconds', () =>
+    byPeer(Object.fromEntries(sources.links().map(({ to, latencyMs }) => [to, latencyMs / 1000]))),
+  );
+  gaugeBy(
+    'reason',
+    'mendlog_stepped_aside',
+    '1 while the node leaves coordination to others, by reason',
+    () => ASIDE_REASONS.map((reason) => [reason, reason === sources.steppedAside() ? 1 : 0]),
   );
   gaugeBy('kind', 'mendlog_kernel', 'Always 1; the label names the digest kernel in use', () => [
     [sources.kernel, 1],

@@ -1,0 +1,91 @@
+// Who coordinates under which reports, and when disks and links are reported.
+import { expect, test } from 'vitest';
+import {
+  asideReasonOf,
+  chooseCoordinator,
+  FlushTimes,
+  HoldDown,
+  type LinkCondition,
+  LinkJudge,
+  type NodeCondition,
+} from '../../src/cluster/index.js';
+
+const REPLICAS = ['a', 'b', 'c'];
+const links = (targets: string, how: Partial<LinkCondition>) => ({
+  links: [...targets].map(
+    (to): LinkCondition => ({ to, state: 'up', latencyMs: 0, isAvoided: false, ...how }),
+  ),
+});
+const far = (targets: string, latencyMs = 80) => links(targets, { latencyMs });
+const cut = (targets: string) => links(targets, { state: 'down', isAvoided: true });
+const slow = (targets: string) => links(targets, { state: 'slow', isAvoided: true });
+
+test.each<[string, Record<string, Partial<NodeCondition>>, string, string?]>([
+  ['all are well', {}, 'a'],
+  ['a disk hangs', { a: { disk: 'stalled' } }, 'b', 'disk'],
+  ['all disks hang', { a: { disk: 'stalled' }, b: { disk: 'stalled' }, c: { disk: 'stalled' } }, 'a'],
+  ['the first cannot dial out', { a: cut('bc') }, 'b', 'no quorum'],
+  ['the last cannot dial out', { c: cut('ab') }, 'a'],
+  ['only the last sees both sides', { a: cut('b'), b: cut('a') }, 'c', 'links'],
+  ['the first is behind a slow link', { a: slow('bc'), b: slow('a') }, 'b', 'links'],
+  ['the last is behind a slow link', { a: slow('c') }, 'a'],
+  ['the first is far', { a: far('bc'), b: far('a'), c: far('a') }, 'b', 'distance'],
+  ['the second is far', { a: far('b'), b: far('ac'), c: far('b') }, 'a'],
+  ['all are far apart', { a: far('bc', 90), b: far('ac', 60), c: far('ab', 60) }, 'a'],
+])('coordinator: %s', (_, reports, coordinator, reason) => {
+  const cluster = {
+    isAlive: () => true,
+    isSuspected: () => false,
+    conditionOf: (id: string) => ({ links: [], lagMs: 0, ...reports[id] }),
+  };
+  expect(chooseCoordinator(REPLICAS, cluster)).toBe(coordinator);
+  expect(asideReasonOf('a', REPLICAS, cluster)).toBe(reason);
+});
+
+test('coordinator: a suspected replica is chosen only if there is no other', () => {
+  const cluster = {
+    isAlive: () => true,
+    isSuspected: (id: string) => id === 'a',
+    conditionOf: () => undefined,
+  };
+  expect([chooseCoordinator(REPLICAS, cluster), chooseCoordinator(['a'], cluster)]).toEqual(['b', 'a']);
+});
+
+test('hold-down: doubles up to 30 s while the fault keeps returning, and starts over after a quiet time', () => {
+  const hold = new HoldDown(2000);
+  let nowMs = 0;
+  const heldSeconds = () => {
+    const fromMs = nowMs;
+    for (hold.observe(true, nowMs); hold.observe(false, nowMs); ) nowMs += 1000;
+    return (nowMs - fromMs) / 1000;
+  };
+  expect(Array.from({ length: 6 }, heldSeconds)).toEqual([2, 4, 8, 16, 30, 30]);
+  nowMs += 30_000;
+  expect(heldSeconds()).toBe(2);
+});
+
+test('latency: follows a lasting change, but neither jitter nor busy event loops', () => {
+  const judge = new LinkJudge('b');
+  let nowMs = 0;
+  const after = (roundTrips: number[], lagMs = 0) => {
+    for (let i = 0; i < 20; i++, nowMs += 250)
+      judge.roundTrip(roundTrips[i % roundTrips.length] ?? 0, lagMs, nowMs);
+    return judge.judge({ isAlive: true, isSuspected: false, stableMs: 0 }, nowMs).latencyMs;
+  };
+  expect([after([1, 300, 90]), after([60], 30), after([80]), after([70, 95]), after([1])]).toEqual([
+    0, 0, 80, 80, 0,
+  ]);
+});
+
+test('flush times: a disk is slow only if all its recent writes are, compared with the other disks', () => {
+  const times = new FlushTimes();
+  for (const [i, tookMs] of [1, 100, 100, 100].entries()) times.record(tookMs, 100 * i);
+  expect(times.isSlow([1, 1], 0)).toBe(false);
+  times.record(100, 1600);
+  expect(times.isSlow([1, 1], 0)).toBe(true);
+  expect([times.isSlow([1, 50], 0), times.isSlow([1, 1], 30), times.isSlow([], 0)]).toEqual([
+    false,
+    false,
+    false,
+  ]);
+});

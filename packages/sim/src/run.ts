@@ -12,6 +12,7 @@ import { checkHistory } from './checkers/check-history.js';
 import { describeReport } from './checkers/describe-report.js';
 import { checkUniqueVersions } from './checkers/versions.js';
 import { Cluster } from './cluster/cluster.js';
+import { DegradedRun } from './degraded/degraded-run.js';
 import { isolate, linksBetween } from './faults/fault.js';
 import { FaultInjector } from './faults/fault-injector.js';
 import type { History } from './history/history.js';
@@ -103,17 +104,22 @@ async function run(world: World, scenario: Scenario): Promise<void> {
   const context = { cluster, monitors, recorder: new Recorder(world) };
   const tail =
     scenario.simulation === 'records' && random.chance(0.5) ? new TailWorkload(context) : undefined;
-  const workloads: Workload[] = [...workloadsOf(context), ...(tail === undefined ? [] : [tail])];
-  const endMs = scheduler.nowMs + scenario.durationMs;
+  const degraded = scenario.degradation && new DegradedRun(context, scenario.degradation);
+  const workloads: Workload[] = [
+    ...(degraded?.workloads ?? workloadsOf(context)),
+    ...(tail === undefined ? [] : [tail]),
+  ];
+  let isWorking = true;
   let running = workloads.length;
   for (const workload of workloads)
     void (async () => {
       if (workload === tail) await scheduler.sleep(random.below(scenario.durationMs / 2));
-      while (scheduler.nowMs < endMs) await workload.step();
+      while (isWorking) await workload.step();
       running--;
     })();
   injector.start();
-  await scheduler.sleep(scenario.durationMs);
+  const checkProgress = await (degraded?.run() ?? scheduler.sleep(scenario.durationMs));
+  isWorking = false;
   injector.heal();
 
   const succeed = async (call: 'write' | 'read', timeoutMs?: number): Promise<boolean> => {
@@ -143,6 +149,7 @@ async function run(world: World, scenario: Scenario): Promise<void> {
     await world.eventually('I14', tailBehind);
   }
   checkHistories(context, finals);
+  checkProgress?.();
   if (world.violations.length > 0) return;
 
   world.count(scenario.epilogue);

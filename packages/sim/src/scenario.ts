@@ -2,6 +2,7 @@
 import { type DigestLayout, type LIMITS, preferenceList } from '@mendlog/core';
 import type { HintPolicy } from '@mendlog/core/repair';
 import type { NodeOptions } from '@mendlog/node';
+import { type Degradation, degradationOf } from './degraded/degradation.js';
 import {
   DATA_LOSS_FAULTS,
   DELAYING_FAULTS,
@@ -38,6 +39,7 @@ export const SIMULATIONS = [
   'refills',
   'columns',
   'rules',
+  'degraded',
 ] as const;
 export type Simulation = (typeof SIMULATIONS)[number];
 
@@ -89,6 +91,8 @@ export interface Scenario {
 
   readonly faultKinds: readonly FaultKind[];
   readonly faults: number;
+  /** One fault that lasts for `durationMs`, or until its node has healed. */
+  readonly degradation?: Degradation;
   /** For the whole run, the first host of each pair cannot connect to the second. */
   readonly blocked: readonly (readonly [string, string])[];
   /** For the whole run. */
@@ -332,6 +336,37 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
   },
 
   columns: (random) => ({ ...onBlockStores(SCENARIOS.search(random), random), hasLogs: true }),
+
+  /** Timeouts and limits are the defaults, because I24 is a promise about them. */
+  degraded(random) {
+    const nodeIds = NODE_IDS.slice(0, random.of([3, 3, 4, 5]));
+    const replicationFactor = random.of([3, nodeIds.length]);
+    const degradation = degradationOf(random, nodeIds, replicationFactor);
+    return {
+      ...recordsScenario(random, 'hints and anti-entropy'),
+      simulation: 'degraded',
+      degradation,
+      nodeIds,
+      node: { replicationFactor, access: 'open' },
+      limits: {},
+      callsMax: 1000,
+      pageRecordsMax: undefined,
+      clients: 3,
+      partitions: Object.values(degradation.partitions),
+      keys: [...'mnopqrstuxyz'],
+      // The long runs show slow flapping, and what builds up during a fault.
+      durationMs: random.chance(0.1) ? 20_000 : 6000,
+      // A hung disk needs enough writes to fill the queues in front of it, and a median needs enough calls.
+      thinkMsMax:
+        degradation.kind === 'hung disk' || degradation.comparesMedians ? 40 : random.of([60, 150, 400]),
+      clientTimeoutMs: 5000,
+      faultKinds: [],
+      faults: 0,
+      blocked: [],
+      latency: undefined,
+      epilogue: 'no epilogue',
+    };
+  },
 
   /** Lost disks and new members receive compressed blocks. */
   refills(random) {

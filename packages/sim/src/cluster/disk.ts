@@ -53,7 +53,7 @@ interface PendingWrite {
 
 export const kernel = loadKernel();
 const TAG_KEY = kernel.deriveKey('mendlog simulator', new Uint8Array(32));
-const FLUSH_MS_MAX = 8;
+export const FLUSH_MS_MAX = 8;
 
 export class Disk {
   readonly meta: Metadata;
@@ -76,6 +76,9 @@ export class Disk {
   readonly #world: World;
   #pending: PendingWrite[] = [];
   #isFlushing = false;
+  #hangs = 0;
+  /** The operations that would have completed, were the disk not hung. */
+  readonly #stalled: (() => void)[] = [];
   #waiters: (() => void)[] = [];
 
   constructor(world: World, source?: Disk) {
@@ -121,6 +124,23 @@ export class Disk {
     if (this.isFull) throw new MendlogError('DISK_FULL', 'the disk is full: nothing was written');
   }
 
+  /** No flush completes, and none fails, until the result is called. A restart does not help. */
+  hang(): () => void {
+    this.#hangs++;
+    return () => {
+      this.#hangs--;
+      for (const complete of this.#stalled.splice(0)) this.after(0, complete);
+    };
+  }
+
+  /** Completes an operation after its duration, or when the disk no longer hangs. */
+  after(durationMs: number, complete: () => void): void {
+    this.#world.scheduler.after(durationMs, () => {
+      if (this.#hangs > 0) this.#stalled.push(complete);
+      else complete();
+    });
+  }
+
   /** Applies a write to `store` when it is flushed, and settles then. */
   write<Result>(
     { process, store }: { readonly process: SimProcess; readonly store: MemoryStore },
@@ -153,10 +173,10 @@ export class Disk {
 
   #flush(process: SimProcess): void {
     if (this.#isFlushing || this.#pending.length === 0) return;
-    const { scheduler, random } = this.#world;
+    const { random } = this.#world;
     const count = this.#pending.length;
     this.#isFlushing = true;
-    scheduler.after(0.1 + random.unit() * FLUSH_MS_MAX + random.unit() * this.slowMsMax, () =>
+    this.after(0.1 + random.unit() * FLUSH_MS_MAX + random.unit() * this.slowMsMax, () =>
       process.run(() => {
         for (const { acknowledge } of this.#pending.splice(0, count)) acknowledge();
         this.#isFlushing = false;

@@ -50,6 +50,8 @@ export class Machine {
   /** The disks that it has lost, as they were then. */
   readonly lostDisks: Disk[] = [];
   observer: NodeObserver | undefined;
+  /** Sees what the node logs. */
+  onLog: Log['info'] | undefined;
   process: SimProcess | undefined;
   /** Set once the process has started. */
   node: RunningNode | undefined;
@@ -176,6 +178,7 @@ export class Machine {
   #log(): Log {
     const { world } = this.#options;
     const note: Log['info'] = (message, fields = {}) => {
+      this.onLog?.(message, fields);
       if (world.trace.isOn)
         world.trace.note(this.id, `${message} ${inspect(fields, { breakLength: 1000, compact: true })}`);
       if (fields.error instanceof TypeError || fields.error instanceof RangeError)

@@ -15,7 +15,12 @@ import { SimProcess } from '../world/process.js';
 import { canTakeOut, type Fault, type FaultContext, isolate, lasting, type Snapshot } from './fault.js';
 import type { DATA_LOSS_FAULTS } from './fault-kinds.js';
 
-type DiskFaultKind = 'slow disk' | 'disk full' | 'corrupt records' | (typeof DATA_LOSS_FAULTS)[number];
+type DiskFaultKind =
+  | 'slow disk'
+  | 'hung disk'
+  | 'disk full'
+  | 'corrupt records'
+  | (typeof DATA_LOSS_FAULTS)[number];
 
 export const diskFaults: Record<DiskFaultKind, Fault> = {
   'slow disk'(context) {
@@ -25,6 +30,8 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
       return () => void Object.assign(disk, { slowMsMax: 0 });
     });
   },
+
+  'hung disk': (context) => lasting(context, () => context.machine.disk.hang()),
 
   'disk full'(context) {
     const { disk } = context.machine;

@@ -8,10 +8,12 @@ export const NETWORK_FAULTS = [
   'connections reset',
   'late messages',
   'slow network',
+  'slow link',
+  'delayed link',
 ] as const;
 
 /** These lose nothing that is in memory, such as a hint that is not flushed. */
-export const DELAYING_FAULTS = [...NETWORK_FAULTS, 'pause', 'slow disk'] as const;
+export const DELAYING_FAULTS = [...NETWORK_FAULTS, 'pause', 'slow disk', 'hung disk'] as const;
 
 /** These lose nothing that is flushed. */
 export const TRANSIENT_FAULTS = [...DELAYING_FAULTS, 'crash', 'shutdown', 'power cut', 'disk full'] as const;

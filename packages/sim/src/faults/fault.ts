@@ -40,6 +40,11 @@ export function linksBetween(here: readonly string[], there: readonly string[]):
   return here.flatMap((a) => there.flatMap((b): Link[] => [`${a}>${b}`, `${b}>${a}`]));
 }
 
+/** The connections that one set of hosts opens to another. */
+export function connectionsFrom(here: readonly string[], there: readonly string[]): Link[] {
+  return here.flatMap((a) => there.map((b): Link => `${a}=>${b}`));
+}
+
 /** Cuts a machine off from all nodes and clients. Returns a function that reconnects it. */
 export function isolate({ network, scenario, clientHosts }: Cluster, { id }: Machine): () => void {
   return network.cut(

@@ -1,5 +1,6 @@
-/** Partitions, firewalls, resets and delays. */
+/** Partitions, firewalls, resets, delays and slow links. */
 import type { Link } from '../world/network.js';
+import { type LinkShape, MBIT_BYTES } from '../world/wire.js';
 import { type Fault, type FaultContext, lasting, linksBetween } from './fault.js';
 import type { NETWORK_FAULTS } from './fault-kinds.js';
 
@@ -50,7 +51,23 @@ export const networkFaults: Record<(typeof NETWORK_FAULTS)[number], Fault> = {
     const { network, world } = context.cluster;
     return lasting(context, () => network.degrade({ delayMsMax: world.random.of([40, 160]) }));
   },
+
+  /** Records are tiny in most simulations, so only low rates build a queue. */
+  'slow link': (context) =>
+    shape(context, { bytesPerSecond: context.cluster.world.random.of([0.02, 0.1, 1]) * MBIT_BYTES }),
+
+  'delayed link': (context) =>
+    shape(context, { delayMs: context.cluster.world.random.of([10, 40, 150, 600]) }),
 };
+
+/** Most links of one node, each direction by itself. */
+function shape(context: FaultContext, how: LinkShape): Promise<void> {
+  const { network, scenario, clientHosts, world } = context.cluster;
+  const { id } = context.machine;
+  const hosts = [...scenario.nodeIds.filter((other) => other !== id), ...clientHosts];
+  const links = linksBetween([id], hosts).filter(() => world.random.chance(0.7));
+  return lasting(context, () => network.shape(links, how));
+}
 
 function cut(context: FaultContext, links: readonly Link[]): Promise<void> {
   return links.length === 0 ? Promise.resolve() : lasting(context, () => context.cluster.network.cut(links));

@@ -12,6 +12,8 @@ export interface DriveCondition {
   readonly isFull: boolean;
   /** The share of writes that fail. */
   readonly failureRate?: number;
+  /** Takes the place of the scheduler, for a drive that can hang. */
+  after?(durationMs: number, complete: () => void): void;
 }
 
 /** How a process reaches the drive. */
@@ -25,12 +27,13 @@ export interface DriveAccess {
 
 export function driveAccess(world: World, process: SimProcess, condition: DriveCondition): DriveAccess {
   const { random, scheduler } = world;
+  const after = condition.after?.bind(condition) ?? scheduler.after.bind(scheduler);
   return {
     world,
     condition,
     delay: () =>
       new Promise((resolve) => {
-        scheduler.after(0.05 + random.unit() * (3 + condition.slowMsMax / 2), () => process.run(resolve));
+        after(0.05 + random.unit() * (3 + condition.slowMsMax / 2), () => process.run(resolve));
       }),
     fails: () => (condition.failureRate ?? 0) > 0 && random.chance(condition.failureRate ?? 0),
   };

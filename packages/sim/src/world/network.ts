@@ -7,6 +7,7 @@ import { decodeRequest, decodeResponse } from '@mendlog/transport/messages';
 import type { Dial, DialEvents, NetworkPorts, SocketTarget } from '@mendlog/transport/socket';
 import type { SimProcess } from './process.js';
 import { SimSocket } from './socket.js';
+import { type LinkShape, Wire } from './wire.js';
 import type { World } from './world.js';
 
 export interface Listener {
@@ -49,9 +50,11 @@ export class Network {
   readonly #hostOfUrl: (url: string) => string;
   /** A link appears once for each fault that cuts it. */
   readonly #cuts: Link[] = [];
+  readonly #refusals: Link[] = [];
+  readonly #wires = new Map<Link, Wire>();
   readonly #degradations: Partial<Latency>[] = [];
   #latency = NORMAL;
-  #sockets: SimSocket[] = [];
+  #sockets: { readonly socket: SimSocket; readonly connection: Link }[] = [];
 
   constructor(world: World, hostOfUrl: (url: string) => string) {
     this.#world = world;
@@ -59,7 +62,8 @@ export class Network {
   }
 
   get isHealthy(): boolean {
-    return this.#cuts.length === 0 && this.#degradations.length === 0;
+    const faults = this.#cuts.length + this.#refusals.length + this.#degradations.length;
+    return faults === 0 && ![...this.#wires.values()].some(({ isShaped }) => isShaped);
   }
 
   portsOf(process: SimProcess): NetworkPorts {
@@ -75,6 +79,26 @@ export class Network {
     };
   }
 
+  /** Resets these connections (`a=>b`) and refuses new ones, as a closed port does. Returns a function that ends it. */
+  refuse(connections: readonly Link[]): () => void {
+    this.#world.trace.note('fault', `refuse ${connections.join(' ')}`);
+    this.#refusals.push(...connections);
+    for (const { socket, connection } of this.#sockets)
+      if (connections.includes(connection)) socket.terminate();
+    return () => {
+      for (const connection of connections) this.#refusals.splice(this.#refusals.indexOf(connection), 1);
+    };
+  }
+
+  /** Gives each of these links (`a>b`) a rate or a delay. Returns a function that undoes it. */
+  shape(links: readonly Link[], shape: LinkShape): () => void {
+    this.#world.trace.note('fault', `shape ${links.join(' ')} ${JSON.stringify(shape)}`);
+    const undos = links.map((link) => this.#wireOf(link).shape(shape));
+    return () => {
+      for (const undo of undos) undo();
+    };
+  }
+
   /** Returns a function that undoes it. */
   degrade(latency: Partial<Latency>): () => void {
     this.#degradations.push(latency);
@@ -87,8 +111,8 @@ export class Network {
 
   /** Resets a random connection, as a proxy or a NAT does. */
   resetConnection(): void {
-    this.#sockets = this.#sockets.filter(({ isOpen }) => isOpen);
-    if (this.#sockets.length > 0) this.#world.random.of(this.#sockets).terminate();
+    this.#sockets = this.#sockets.filter(({ socket }) => socket.isOpen);
+    if (this.#sockets.length > 0) this.#world.random.of(this.#sockets).socket.terminate();
   }
 
   #dial(process: SimProcess, ...[{ url, token, protocols }, events]: Parameters<Dial>): ReturnType<Dial> {
@@ -101,7 +125,7 @@ export class Network {
       near.terminate();
     };
     const listener = this.listeners.get(host);
-    if (listener === undefined) {
+    if (listener === undefined || this.#refusals.includes(`${process.host}=>${host}`)) {
       const isSilent = this.#isCut(`${process.host}>${host}`, `${process.host}=>${host}`);
       process.setTimeout(() => fail('no listener'), isSilent ? HANDSHAKE_TIMEOUT_MS : this.#delayMs());
       return near;
@@ -127,16 +151,24 @@ export class Network {
     const { trace } = this.#world;
     const link: Link = `${process.host}>${to}`;
     const connection: Link = role === 'client' ? `${process.host}=>${to}` : `${to}=>${process.host}`;
+    const wire = this.#wireOf(link);
     const socket = new SimSocket(this.#world, process, {
-      delayMs: () => this.#delayMs(),
+      wire,
+      delayMs: () => this.#delayMs() + wire.delayMs,
       isCut: () => this.#isCut(link, connection),
       onMessage: (bytes) => {
         this.tap?.({ connection, role, bytes });
         if (trace.isOn) trace.note(process.host, `to ${to}: ${describeMessage(bytes, role)}`);
       },
     });
-    this.#sockets.push(socket);
+    this.#sockets.push({ socket, connection });
     return socket;
+  }
+
+  #wireOf(link: Link): Wire {
+    const wire = this.#wires.get(link) ?? new Wire(this.#world.scheduler);
+    this.#wires.set(link, wire);
+    return wire;
   }
 
   #isCut(link: Link, connection: Link): boolean {

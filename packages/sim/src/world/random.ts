@@ -1,12 +1,14 @@
 /** Random numbers of one seed (sfc32, Doty-Humphrey's PractRand): the only source of randomness in a simulation. */
 
 export class Random {
+  readonly seed: number;
   #a: number;
   #b: number;
   #c: number;
   #count = 1;
 
   constructor(seed: number) {
+    this.seed = seed;
     this.#a = 0x9e37_79b9;
     this.#b = Math.floor(seed / 2 ** 32) | 0;
     this.#c = seed | 0;

@@ -1,28 +1,39 @@
 /** One end of a simulated TCP connection. Messages arrive in order: late, or not at all, but never twice. */
 import type { MessageSocket, SocketEvents } from '@mendlog/transport/socket';
 import type { SimProcess } from './process.js';
+import type { Wire } from './wire.js';
 import type { World } from './world.js';
 
 /** One direction of a connection. */
 export interface Route {
+  readonly wire: Wire;
   delayMs(): number;
   isCut(): boolean;
   onMessage(bytes: Uint8Array): void;
 }
 
+type Deliver = (peer: SimSocket) => void;
+
+/** The IP, TCP and WebSocket headers of a message. */
+const HEADER_BYTES = 60;
+/** What the kernel accepts before the process sees a backlog. */
+const SEND_BUFFER_BYTES = 256 * 1024;
 const RETRANSMIT_MS = 200;
 const RETRANSMITS_BACKOFF_MAX = 4;
 const ABNORMAL_CLOSURE = 1006;
 
 export class SimSocket implements MessageSocket {
-  readonly bufferedBytes = 0;
   isOpen = true;
   peer: SimSocket | undefined;
   events: SocketEvents | undefined;
   readonly #world: World;
   readonly #process: SimProcess;
   readonly #route: Route;
-  readonly #inFlight: { readonly arrivesUs: number; readonly deliver: (peer: SimSocket) => void }[] = [];
+  readonly #inFlight: { readonly arrivesUs: number; readonly deliver: Deliver }[] = [];
+  /** What waits for a link with a limited rate. The first is being transferred. */
+  readonly #unsent: { readonly bytes: number; readonly deliver: Deliver }[] = [];
+  #unsentBytes = 0;
+  #abandonTransfer: (() => void) | undefined;
   readonly #forgetExit: () => void;
   #retransmits = 0;
 
@@ -33,10 +44,14 @@ export class SimSocket implements MessageSocket {
     this.#forgetExit = process.onExit(() => this.terminate());
   }
 
+  get bufferedBytes(): number {
+    return Math.max(0, this.#unsentBytes - SEND_BUFFER_BYTES);
+  }
+
   send(bytes: Uint8Array): void {
     if (!this.isOpen) return;
     this.#route.onMessage(bytes);
-    this.transmit((peer) => peer.events?.onMessage(bytes));
+    this.transmit((peer) => peer.events?.onMessage(bytes), bytes.length);
   }
 
   ping(): void {
@@ -44,13 +59,17 @@ export class SimSocket implements MessageSocket {
   }
 
   close(code: number, reason: string): void {
-    this.transmit((peer) => peer.#closed(code, reason));
+    this.transmit((peer) => {
+      peer.#dropUnsent();
+      peer.#closed(code, reason);
+    });
     this.#closed(code, reason);
   }
 
-  /** What the kernel has not sent yet may still arrive, long after the sender has given up, or be lost. */
+  /** What is on its way may still arrive, long after the sender has given up, or be lost. */
   terminate(): void {
     const { random } = this.#world;
+    if (this.isOpen) this.#dropUnsent();
     if (this.isOpen && this.#inFlight.length > 0 && random.chance(0.5)) {
       for (const packet of this.#inFlight.splice(random.below(this.#inFlight.length)))
         this.#inFlight.push({ ...packet, deliver: () => this.#world.count('message lost') });
@@ -59,8 +78,33 @@ export class SimSocket implements MessageSocket {
   }
 
   /** Runs `deliver` in the peer's process, after everything that was transmitted before. */
-  transmit(deliver: (peer: SimSocket) => void): void {
+  transmit(deliver: Deliver, bytes = 0): void {
     if (!this.isOpen) return;
+    if (this.#route.wire.isLimited || this.#unsent.length > 0) {
+      this.#unsentBytes += bytes;
+      if (this.#unsent.push({ bytes, deliver }) === 1) this.#transferFirst();
+    } else this.#propagate(deliver);
+  }
+
+  #transferFirst(): void {
+    const [first] = this.#unsent;
+    this.#abandonTransfer =
+      first &&
+      this.#route.wire.transfer(first.bytes + HEADER_BYTES, () => {
+        this.#unsent.shift();
+        this.#unsentBytes -= first.bytes;
+        this.#propagate(first.deliver);
+        this.#transferFirst();
+      });
+  }
+
+  #dropUnsent(): void {
+    this.#abandonTransfer?.();
+    this.#unsent.length = 0;
+    this.#unsentBytes = 0;
+  }
+
+  #propagate(deliver: Deliver): void {
     const { scheduler } = this.#world;
     const arrivesUs = scheduler.nowUs + Math.ceil(this.#route.delayMs() * 1000);
     if (this.#inFlight.push({ arrivesUs, deliver }) === 1) scheduler.at(arrivesUs, this.#deliverFirst);

@@ -1,0 +1,156 @@
+/**
+ * I24, as clients see it. From the start of a lasting fault until its node has returned:
+ *
+ *   - every call succeeds, except that a put sent before the failover may have an unknown outcome
+ *   - no call takes over a second longer than the slowest one before the fault
+ *   - coordination does not flap
+ *   - a far replica leaves each median within 1.5 times that before the fault, plus 5 ms
+ */
+import type { Outcome } from '../history/history-line.js';
+
+export interface TimedCall {
+  readonly client: string;
+  readonly op: 'append' | 'put' | 'get' | 'scan';
+  readonly partition: string;
+  /** A written value, which identifies the call in the trace. */
+  readonly value?: string | undefined;
+  readonly startMs: number;
+  /** Infinity while it is in flight. */
+  endMs: number;
+  outcome: Outcome;
+  error?: string;
+  /** The node that gave an acknowledged write its version. */
+  coordinator?: string | undefined;
+}
+
+export interface Period {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+export interface Timeline {
+  readonly baseline: Period;
+  readonly fault: Period;
+}
+
+export interface Finding {
+  readonly atMs: number;
+  readonly text: string;
+  readonly partition?: string;
+}
+
+const EXTRA_MS_MAX = 1000;
+/** While nodes learn of a change at different times, a client may pass through a second coordinator. */
+const MOVES_MAX = 2;
+const MOVES_SHOWN = 8;
+/** Latency has to be measured before calls can avoid it, and the median of a few calls is noise. */
+const MEDIAN = { factor: 1.5, extraMs: 5, settlingMs: 3000, callsMin: 12 };
+
+/** `calls` are in the order of their starts, here and below. */
+export function checkCalls(calls: readonly TimedCall[], { baseline, fault }: Timeline): Finding[] {
+  const usual = within(calls, baseline);
+  if (usual.length === 0) return [{ atMs: baseline.toMs, text: 'no call has ended before the fault' }];
+  const limitMs = Math.max(...usual.map(durationOf)) + EXTRA_MS_MAX;
+  const judged = [...usual, ...calls.filter(({ endMs }) => endMs > fault.fromMs)];
+  const mayBeUnknown = ({ op, startMs, endMs }: TimedCall): boolean =>
+    op === 'put' && endMs > fault.fromMs && startMs <= fault.fromMs + EXTRA_MS_MAX;
+  const summarize = (what: string, isWrong: (call: TimedCall) => boolean): Finding[] =>
+    groupsOf(judged.filter(isWrong), ({ client }) => client).map(([client, wrong]) => {
+      const [first] = wrong;
+      const counts = groupsOf(wrong, ({ op }) => op).map(([op, { length }]) => `${length} ${op}`);
+      const last = wrong
+        .slice(1)
+        .slice(-1)
+        .map((call) => `\n  last:  ${describe(call, fault)}`);
+      return {
+        atMs: Math.min(first.endMs, first.startMs + limitMs),
+        partition: first.partition,
+        text: `${client}: calls ${what} (${counts.join(', ')})\n  first: ${describe(first, fault)}${last}`,
+      };
+    });
+  return [
+    ...summarize(
+      'fail',
+      (call) => call.outcome === 'fail' || (call.outcome === 'unknown' && !mayBeUnknown(call)),
+    ),
+    ...summarize(`take over ${ms(limitMs)}`, (call) => durationOf(call) > limitMs),
+  ];
+}
+
+export function checkMedians(calls: readonly TimedCall[], { baseline, fault }: Timeline): Finding[] {
+  const settled = { ...fault, fromMs: fault.fromMs + MEDIAN.settlingMs };
+  const nameOf = ({ client, op, partition }: TimedCall): string =>
+    `${client}: the median ${op} of ${partition}`;
+  return groupsOf(calls, nameOf).flatMap(([name, group]) => {
+    const [before, during] = [within(group, baseline), within(group, settled)];
+    if (Math.min(before.length, during.length) < MEDIAN.callsMin) return [];
+    const [beforeMs, duringMs] = [medianOf(before), medianOf(during)];
+    if (duringMs <= beforeMs * MEDIAN.factor + MEDIAN.extraMs) return [];
+    const text = `${name} rises from ${ms(beforeMs)} (${before.length} calls) to ${ms(duringMs)} (${during.length} calls)`;
+    return { atMs: fault.toMs, partition: group[0].partition, text };
+  });
+}
+
+/** It follows writes that do not overlap, because concurrent ones may be on either side of one move. */
+export function checkFlapping(calls: readonly TimedCall[], { fault }: Timeline): Finding[] {
+  const writes = calls.filter(({ coordinator }) => coordinator !== undefined);
+  const nameOf = ({ client, partition }: TimedCall): string => `${client}: the coordinator of ${partition}`;
+  return groupsOf(writes, nameOf).flatMap(([name, group]) => {
+    const moves: TimedCall[] = [];
+    let [previous] = group;
+    for (const call of group) {
+      if (call.startMs < previous.endMs) continue;
+      if (call.coordinator !== previous.coordinator && call.endMs > fault.fromMs) moves.push(call);
+      previous = call;
+    }
+    return groupsOf(moves, ({ endMs }) => (endMs <= fault.toMs ? 'during' : 'after')).flatMap(
+      ([when, some]) => {
+        const excess = some[MOVES_MAX];
+        if (excess === undefined) return [];
+        const shown = some
+          .slice(0, MOVES_SHOWN)
+          .map(({ coordinator, endMs }) => `to ${coordinator} at ${ms(endMs)}`);
+        const text = `${name} moves ${some.length} times ${when} the fault: ${shown.join(', ')}`;
+        return { atMs: excess.endMs, partition: excess.partition, text };
+      },
+    );
+  });
+}
+
+export function ms(timeMs: number): string {
+  return `${Math.round(timeMs)} ms`;
+}
+
+function describe(call: TimedCall, fault: Period): string {
+  const { op, value, partition, startMs, endMs, outcome, error, coordinator } = call;
+  const start = `at ${ms(startMs)} (${ms(startMs - fault.fromMs)} into the fault)`;
+  const end = Number.isFinite(endMs) ? `took ${ms(durationOf(call))}: ${outcome}` : 'has not ended';
+  return [op, partition, value, start, end, coordinator && `by ${coordinator}`, error]
+    .filter(Boolean)
+    .join(' ');
+}
+
+function within(calls: readonly TimedCall[], { fromMs, toMs }: Period): TimedCall[] {
+  return calls.filter(({ startMs, endMs }) => startMs >= fromMs && endMs <= toMs);
+}
+
+function durationOf({ startMs, endMs }: TimedCall): number {
+  return endMs - startMs;
+}
+
+function medianOf(calls: readonly TimedCall[]): number {
+  return calls.map(durationOf).sort((a, b) => a - b)[calls.length >> 1] ?? 0;
+}
+
+function groupsOf(
+  calls: readonly TimedCall[],
+  nameOf: (call: TimedCall) => string,
+): [string, [TimedCall, ...TimedCall[]]][] {
+  const groups = new Map<string, [TimedCall, ...TimedCall[]]>();
+  for (const call of calls) {
+    const group = groups.get(nameOf(call));
+    if (group === undefined) groups.set(nameOf(call), [call]);
+    else group.push(call);
+  }
+  return [...groups];
+}

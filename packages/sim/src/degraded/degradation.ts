@@ -1,0 +1,62 @@
+/** What a seed of the `degraded` simulation decides: one lasting fault of one node, in a cluster with default settings. */
+import { preferenceList } from '@mendlog/core';
+import type { Random } from '../world/random.js';
+
+/** A seed selects its kind by its remainder. The first kind shows that the checks themselves can be met. */
+export const LASTING_FAULTS = [
+  'no fault',
+  'hung disk',
+  'cannot dial out (refused)',
+  'slow link (hints)',
+  'slow link (empty disk)',
+  'disk 100 times slower',
+  'cannot dial out (dropped)',
+  'cannot be dialled (refused)',
+  'cannot be dialled (dropped)',
+  'far replica',
+  'frozen node',
+  'cut off from peers',
+  'bridged partition',
+] as const;
+export type LastingFaultKind = (typeof LASTING_FAULTS)[number];
+
+export interface Degradation {
+  readonly kind: LastingFaultKind;
+  readonly victim: string;
+  /** The other nodes, in random order. */
+  readonly healthy: readonly string[];
+  /** The victim is the first replica of `led`, and a later one of `followed`. */
+  readonly partitions: { readonly led: string; readonly followed: string; readonly backlog: string };
+  readonly comparesMedians: boolean;
+}
+
+const NAMES_MAX = 1000;
+
+export function degradationOf(
+  random: Random,
+  nodeIds: readonly string[],
+  replicationFactor: number,
+): Degradation {
+  const kind = LASTING_FAULTS[random.seed % LASTING_FAULTS.length] ?? 'no fault';
+  const left = [...nodeIds];
+  const [victim = '', ...healthy] = nodeIds.flatMap(() => left.splice(random.below(left.length), 1));
+  const withVictimAt = (rank: number, prefix: string): string => {
+    for (let i = 0, first = random.below(100); i < NAMES_MAX; i++) {
+      const name = `${prefix}-${first + i}`;
+      if (preferenceList(name, nodeIds, replicationFactor).primaries[rank] === victim) return name;
+    }
+    throw new Error(`no partition has ${victim} as replica ${rank}`);
+  };
+  const partitions = {
+    led: withVictimAt(0, 'strict-led'),
+    followed: withVictimAt(random.of([1, 1, 2]), 'strict-followed'),
+    backlog: withVictimAt(random.below(replicationFactor), 'backlog'),
+  };
+  return {
+    kind,
+    victim,
+    healthy,
+    partitions,
+    comparesMedians: kind === 'far replica' || kind === 'no fault',
+  };
+}

@@ -1,0 +1,122 @@
+/** Begins each kind of lasting fault. All of them leave a healthy, connected quorum of every partition. */
+import { bytesCodec } from '@mendlog/client';
+import type { Cluster } from '../cluster/cluster.js';
+import { Disk, FLUSH_MS_MAX } from '../cluster/disk.js';
+import type { Machine } from '../cluster/machine.js';
+import { connectionsFrom, linksBetween } from '../faults/fault.js';
+import type { Link } from '../world/network.js';
+import { MBIT_BYTES } from '../world/wire.js';
+import type { Degradation, LastingFaultKind } from './degradation.js';
+
+interface Target extends Degradation {
+  readonly cluster: Cluster;
+  readonly machine: Machine;
+}
+
+export interface LastingFault {
+  /** What the seed has chosen, for the report. */
+  readonly details?: string;
+  /** The nodes that may be declared down, and may declare others down. */
+  readonly suspects: readonly string[];
+  /** The time in which the victim must catch up, while the fault lasts. */
+  readonly healingMsMax?: number;
+  end(): void;
+}
+
+const FAR_ROUND_TRIP_MS = 80;
+/** Healing may take this long, plus a multiple of the time that one link needs for the backlog. */
+const HEALING = { baseMs: 10_000, transfers: 3 };
+const DOWN_MS = 500;
+
+export const lastingFaults: Record<
+  LastingFaultKind,
+  (target: Target) => LastingFault | Promise<LastingFault>
+> = {
+  'no fault': () => ({ suspects: [], end() {} }),
+
+  'hung disk': ({ machine, victim }) => ({ suspects: [victim], end: machine.disk.hang() }),
+
+  'disk 100 times slower'({ machine: { disk }, victim }) {
+    disk.slowMsMax = 99 * FLUSH_MS_MAX;
+    return { suspects: [victim], end: () => void Object.assign(disk, { slowMsMax: 0 }) };
+  },
+
+  'cannot dial out (refused)': (target) => block(target, 'refuse', outgoing(target)),
+  'cannot dial out (dropped)': (target) => block(target, 'cut', outgoing(target)),
+  'cannot be dialled (refused)': (target) => block(target, 'refuse', incoming(target)),
+  'cannot be dialled (dropped)': (target) => block(target, 'cut', incoming(target)),
+  'cut off from peers': (target) => block(target, 'cut', linksBetween([target.victim], target.healthy)),
+
+  /** With five replicas, the victim's side may have two nodes, so that each side has a quorum with the bridge. */
+  'bridged partition'({ cluster: { world, network, scenario }, victim, healthy }) {
+    const bridge = world.random.of(healthy);
+    const there = healthy.filter((id) => id !== bridge);
+    const isEven = scenario.node.replicationFactor === 5 && world.random.chance(0.5);
+    const here = [victim, ...there.splice(0, isEven ? 1 : 0)];
+    return {
+      details: `${bridge} sees [${here}] and [${there}]`,
+      suspects: here,
+      end: network.cut(linksBetween(here, there)),
+    };
+  },
+
+  'frozen node'({ machine: { process }, victim }) {
+    process?.suspend();
+    return { suspects: [victim], end: () => process?.resume() };
+  },
+
+  'far replica': (target) => ({
+    details: `${FAR_ROUND_TRIP_MS} ms from nodes and clients`,
+    suspects: [],
+    end: target.cluster.network.shape(allLinks(target), { delayMs: FAR_ROUND_TRIP_MS / 2 }),
+  }),
+
+  'slow link (hints)': (target) => returnOverSlowLink(target, 'hints'),
+  'slow link (empty disk)': (target) => returnOverSlowLink(target, 'empty disk'),
+};
+
+function block({ cluster, victim }: Target, how: 'cut' | 'refuse', links: readonly Link[]): LastingFault {
+  return { details: links.join(' '), suspects: [victim], end: cluster.network[how](links) };
+}
+
+function outgoing({ victim, healthy }: Target): Link[] {
+  return connectionsFrom([victim], healthy);
+}
+
+/** In half of the runs, clients still reach the victim. */
+function incoming({ cluster: { world, clientHosts }, victim, healthy }: Target): Link[] {
+  return connectionsFrom([...healthy, ...(world.random.chance(0.5) ? clientHosts : [])], [victim]);
+}
+
+function allLinks({ cluster, victim, healthy }: Target): Link[] {
+  return linksBetween([victim], [...healthy, ...cluster.clientHosts]);
+}
+
+/** The victim misses or loses a backlog that takes its link seconds and cannot be compressed, and starts again. */
+async function returnOverSlowLink(target: Target, cause: 'hints' | 'empty disk'): Promise<LastingFault> {
+  const { cluster, machine, partitions } = target;
+  const { random, scheduler } = cluster.world;
+  const mbit = random.of([1, 1, 2, 3, 5, 10]);
+  const bytesPerSecond = mbit * MBIT_BYTES;
+  const recordBytes = random.of([8000, 64_000, 500_000, 1_000_000]);
+  const records = Math.ceil((bytesPerSecond * random.between(2, 4)) / recordBytes);
+  if (cause === 'hints') machine.crash();
+  await using client = cluster.connect('loader');
+  const backlog = client.partition(partitions.backlog, { codec: bytesCodec });
+  const consistency = cause === 'hints' ? 'QUORUM' : 'ALL';
+  await Promise.all(
+    Array.from({ length: records }, () => backlog.append(random.bytes(recordBytes), { consistency })),
+  );
+  if (cause === 'empty disk') machine.replaceDisk(new Disk(cluster.world));
+  await scheduler.sleep(DOWN_MS);
+  const delayMs = random.of([0, 10]);
+  const end = cluster.network.shape(allLinks(target), { bytesPerSecond, delayMs });
+  void machine.start();
+  return {
+    details: `${mbit} Mbit/s, ${delayMs} ms each way, ${records} records of ${recordBytes} bytes`,
+    suspects: [],
+    healingMsMax:
+      HEALING.baseMs + Math.ceil((HEALING.transfers * 1000 * records * recordBytes) / bytesPerSecond),
+    end,
+  };
+}

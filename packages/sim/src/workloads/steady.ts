@@ -1,0 +1,137 @@
+/** Timed appends, puts, gets and scans at QUORUM. They do not wait for each other, so a stall does not lower the load. */
+import { type Client, type Partition, textCodec } from '@mendlog/client';
+import { formatVersion, toMendlogError } from '@mendlog/core';
+import type { TimedCall } from '../checkers/progress.js';
+import type { ScannedRecord } from '../checkers/scan-judge.js';
+import { connectionsFrom } from '../faults/fault.js';
+import { versionOf } from './recorder.js';
+import type { Workload, WorkloadContext } from './workload.js';
+
+interface SteadyOptions {
+  /** The share of the calls that each partition gets. */
+  readonly weights: Readonly<Record<string, number>>;
+  /** The only node that the client can reach. By default it reaches all. */
+  readonly through: string | undefined;
+}
+
+export class SteadyWorkload implements Workload {
+  readonly name: string;
+  readonly calls: TimedCall[] = [];
+  readonly #number: number;
+  readonly #context: WorkloadContext;
+  readonly #client: Client;
+  readonly #weights: SteadyOptions['weights'];
+
+  constructor(number: number, context: WorkloadContext, { weights, through }: SteadyOptions) {
+    const { cluster } = context;
+    const host = `client${number}`;
+    if (through !== undefined)
+      cluster.network.refuse(
+        connectionsFrom(
+          [host],
+          cluster.scenario.nodeIds.filter((id) => id !== through),
+        ),
+      );
+    this.name = `${host} (${through === undefined ? 'all nodes' : `only ${through}`})`;
+    this.#number = number;
+    this.#context = context;
+    this.#client = cluster.connect(host);
+    this.#weights = weights;
+  }
+
+  async step(): Promise<void> {
+    const { world, scenario } = this.#context.cluster;
+    void this.#call(world.random.weighted({ append: 45, put: 20, get: 20, scan: 15 }));
+    await world.scheduler.sleep(world.random.unit() * scenario.thinkMsMax);
+  }
+
+  /** The calls in flight have to end first, so that the history is complete. */
+  async write(): Promise<boolean> {
+    return this.calls.every(({ endMs }) => Number.isFinite(endMs)) && (await this.#call('append'));
+  }
+
+  async read(): Promise<boolean> {
+    return (await this.#call('get')) && (await this.#call('scan'));
+  }
+
+  close(): Promise<void> {
+    return this.#client.close();
+  }
+
+  /** Resolves with whether it succeeded. */
+  async #call(op: TimedCall['op']): Promise<boolean> {
+    const { cluster, recorder } = this.#context;
+    const { random, scheduler } = cluster.world;
+    const partition = this.#client.partition(random.weighted(this.#weights), { codec: textCodec });
+    const key = random.of(cluster.scenario.keys);
+    const value = `${this.#number}.${this.calls.length}`;
+    const isWrite = op === 'append' || op === 'put';
+    const call: TimedCall = {
+      client: this.name,
+      op,
+      partition: partition.name,
+      value: isWrite ? value : undefined,
+      startMs: scheduler.nowMs,
+      endMs: Number.POSITIVE_INFINITY,
+      outcome: 'unknown',
+    };
+    this.calls.push(call);
+    if (op === 'scan') {
+      call.outcome = (await recorder.attempt(op, () => this.#timed(call, this.#scan(partition)))).outcome;
+      return call.outcome === 'ok';
+    }
+    const perform: () => Promise<{ version: string } | undefined> = {
+      append: () => partition.append(value),
+      put: () => partition.put(key, value),
+      get: () => partition.get(key),
+    }[op];
+    const isRetried = op === 'append';
+    const { outcome, version } = await recorder.record(
+      {
+        client: this.#number,
+        op,
+        partition: partition.name,
+        key: isRetried ? null : key,
+        value: call.value ?? null,
+        isRetried,
+      },
+      () => this.#timed(call, perform()),
+    );
+    call.outcome = outcome;
+    if (isWrite && version !== null)
+      call.coordinator = cluster.machines.find(
+        ({ node }) => node?.replica.incarnation === version.origin,
+      )?.id;
+    return outcome === 'ok';
+  }
+
+  /** The recorder pauses after a failure, which must not count. */
+  async #timed<Result>(call: TimedCall, result: Promise<Result>): Promise<Result> {
+    try {
+      return await result;
+    } catch (thrown) {
+      const { code, message } = toMendlogError(thrown);
+      call.error = `${code}: ${message}`;
+      throw thrown;
+    } finally {
+      call.endMs = this.#context.cluster.world.scheduler.nowMs;
+    }
+  }
+
+  /** Only the latest records, so that scans cost the same throughout a run and fit a slow link. */
+  async #scan(partition: Partition<string>): Promise<void> {
+    const { recorder, monitors, cluster } = this.#context;
+    const { partialPages } = monitors;
+    const from = recorder.scans.recent(partition.name, cluster.world.random.between(1, 8));
+    const start = recorder.scans.begin(partition.name, from);
+    const records: ScannedRecord[] = [];
+    for await (const { version, key = null, value } of partition.scan({
+      from: from && formatVersion(from.version),
+    }))
+      records.push({ version: versionOf(version), key, value });
+    recorder.scans.judge(start, records, {
+      isWhole: true,
+      isOnePage: monitors.partialPages === partialPages,
+    });
+  }
+}

@@ -2,7 +2,7 @@
 import { type DigestLayout, type LIMITS, preferenceList } from '@mendlog/core';
 import type { HintPolicy } from '@mendlog/core/repair';
 import type { NodeOptions } from '@mendlog/node';
-import { type Degradation, degradationOf } from './degraded/degradation.js';
+import { type Degradation, degradationOf, loadOf } from './degraded/degradation.js';
 import {
   DATA_LOSS_FAULTS,
   DELAYING_FAULTS,
@@ -354,11 +354,7 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       clients: 3,
       partitions: Object.values(degradation.partitions),
       keys: [...'mnopqrstuxyz'],
-      // The long runs show slow flapping, and what builds up during a fault.
-      durationMs: random.chance(0.1) ? 20_000 : 6000,
-      // A hung disk needs enough writes to fill the queues in front of it, and a median needs enough calls.
-      thinkMsMax:
-        degradation.kind === 'hung disk' || degradation.comparesMedians ? 40 : random.of([60, 150, 400]),
+      ...loadOf(degradation, random),
       clientTimeoutMs: 5000,
       faultKinds: [],
       faults: 0,

@@ -67,6 +67,20 @@ describe('disk', () => {
     },
   );
 
+  test('disk: a hung disk completes no flush of records or metadata until every hang has ended', async () => {
+    const { disk, store, outcomes, put, pass, holder } = open();
+    put(1);
+    const releases = [disk.hang(), disk.hang()];
+    void store.writeMetadata({ trustedMs: 7 });
+    for (const release of releases) {
+      await pass(60_000);
+      expect([holder(), outcomes, disk.meta.trustedMs]).toEqual(['absent', [], undefined]);
+      release();
+    }
+    await pass(20);
+    expect([outcomes, disk.meta.trustedMs]).toEqual([['1'], 7]);
+  });
+
   test('disk: a full disk refuses writes', async () => {
     const { disk, store, outcomes, put, pass } = open();
     disk.isFull = true;

@@ -1,5 +1,6 @@
 // No invariant breaks in any simulation. A run could pass by doing nothing, so what was to be tested must have happened.
 import { describe, expect, test } from 'vitest';
+import { LASTING_FAULTS } from '../src/degraded/degradation.js';
 import { FAULT_KINDS } from '../src/faults/fault-kinds.js';
 import { runSeed } from '../src/run.js';
 import { HEALINGS } from '../src/scenario.js';
@@ -29,6 +30,16 @@ describe('simulator', { timeout: 1_200_000 }, () => {
       ])
         expect(perRun(name), name).toBeGreaterThan(0.02);
       expect(perRun('rollback without --recover')).toBeGreaterThan(0);
+    });
+  });
+
+  test('simulator: calls and healing make progress during one lasting fault of each kind (I24)', async () => {
+    await sweep('degraded', 5 * LASTING_FAULTS.length, (perRun) => {
+      // The check for false alarms reads the log, so true alarms must appear there.
+      for (const name of [...LASTING_FAULTS, 'healed during the fault', 'peer is down'])
+        expect(perRun(name), name).toBeGreaterThan(0.05);
+      for (const op of ['append', 'put', 'get', 'scan']) expect(perRun(`${op} ok`), op).toBeGreaterThan(20);
+      expect(perRun('returned as coordinator')).toBe(1);
     });
   });
 

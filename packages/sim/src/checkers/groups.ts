@@ -3,13 +3,20 @@ import type { Operation } from '../history/history-line.js';
 
 /** Groups items by `name`, in order of first occurrence. */
 export function groupsOf<Item>(items: readonly Item[], name: (item: Item) => string): Item[][] {
-  const groups = new Map<string, Item[]>();
+  return namedGroupsOf(items, name).map(([, group]) => group);
+}
+
+export function namedGroupsOf<Item>(
+  items: readonly Item[],
+  name: (item: Item) => string,
+): [string, [Item, ...Item[]]][] {
+  const groups = new Map<string, [Item, ...Item[]]>();
   for (const item of items) {
     const group = groups.get(name(item));
     if (group === undefined) groups.set(name(item), [item]);
     else group.push(item);
   }
-  return [...groups.values()];
+  return [...groups];
 }
 
 /** The result is unique because partition names cannot contain a slash. */

@@ -7,6 +7,7 @@
  *   - a far replica leaves each median within 1.5 times that before the fault, plus 5 ms
  */
 import type { Outcome } from '../history/history-line.js';
+import { namedGroupsOf } from './groups.js';
 
 export interface TimedCall {
   readonly client: string;
@@ -55,9 +56,9 @@ export function checkCalls(calls: readonly TimedCall[], { baseline, fault }: Tim
   const mayBeUnknown = ({ op, startMs, endMs }: TimedCall): boolean =>
     op === 'put' && endMs > fault.fromMs && startMs <= fault.fromMs + EXTRA_MS_MAX;
   const summarize = (what: string, isWrong: (call: TimedCall) => boolean): Finding[] =>
-    groupsOf(judged.filter(isWrong), ({ client }) => client).map(([client, wrong]) => {
+    namedGroupsOf(judged.filter(isWrong), ({ client }) => client).map(([client, wrong]) => {
       const [first] = wrong;
-      const counts = groupsOf(wrong, ({ op }) => op).map(([op, { length }]) => `${length} ${op}`);
+      const counts = namedGroupsOf(wrong, ({ op }) => op).map(([op, { length }]) => `${length} ${op}`);
       const last = wrong
         .slice(1)
         .slice(-1)
@@ -81,7 +82,7 @@ export function checkMedians(calls: readonly TimedCall[], { baseline, fault }: T
   const settled = { ...fault, fromMs: fault.fromMs + MEDIAN.settlingMs };
   const nameOf = ({ client, op, partition }: TimedCall): string =>
     `${client}: the median ${op} of ${partition}`;
-  return groupsOf(calls, nameOf).flatMap(([name, group]) => {
+  return namedGroupsOf(calls, nameOf).flatMap(([name, group]) => {
     const [before, during] = [within(group, baseline), within(group, settled)];
     if (Math.min(before.length, during.length) < MEDIAN.callsMin) return [];
     const [beforeMs, duringMs] = [medianOf(before), medianOf(during)];
@@ -95,7 +96,7 @@ export function checkMedians(calls: readonly TimedCall[], { baseline, fault }: T
 export function checkFlapping(calls: readonly TimedCall[], { fault }: Timeline): Finding[] {
   const writes = calls.filter(({ coordinator }) => coordinator !== undefined);
   const nameOf = ({ client, partition }: TimedCall): string => `${client}: the coordinator of ${partition}`;
-  return groupsOf(writes, nameOf).flatMap(([name, group]) => {
+  return namedGroupsOf(writes, nameOf).flatMap(([name, group]) => {
     const moves: TimedCall[] = [];
     let [previous] = group;
     for (const call of group) {
@@ -103,7 +104,7 @@ export function checkFlapping(calls: readonly TimedCall[], { fault }: Timeline):
       if (call.coordinator !== previous.coordinator && call.endMs > fault.fromMs) moves.push(call);
       previous = call;
     }
-    return groupsOf(moves, ({ endMs }) => (endMs <= fault.toMs ? 'during' : 'after')).flatMap(
+    return namedGroupsOf(moves, ({ endMs }) => (endMs <= fault.toMs ? 'during' : 'after')).flatMap(
       ([when, some]) => {
         const excess = some[MOVES_MAX];
         if (excess === undefined) return [];
@@ -140,17 +141,4 @@ function durationOf({ startMs, endMs }: TimedCall): number {
 
 function medianOf(calls: readonly TimedCall[]): number {
   return calls.map(durationOf).sort((a, b) => a - b)[calls.length >> 1] ?? 0;
-}
-
-function groupsOf(
-  calls: readonly TimedCall[],
-  nameOf: (call: TimedCall) => string,
-): [string, [TimedCall, ...TimedCall[]]][] {
-  const groups = new Map<string, [TimedCall, ...TimedCall[]]>();
-  for (const call of calls) {
-    const group = groups.get(nameOf(call));
-    if (group === undefined) groups.set(nameOf(call), [call]);
-    else group.push(call);
-  }
-  return [...groups];
 }

@@ -57,6 +57,21 @@ export function degradationOf(
     victim,
     healthy,
     partitions,
-    comparesMedians: kind === 'far replica' || kind === 'no fault',
+    comparesMedians: kind === 'far replica' || (kind === 'no fault' && random.chance(0.3)),
   };
+}
+
+/** Calls make up most of the cost of a run, so only the runs that need many have many. */
+export function loadOf(
+  { kind, comparesMedians }: Degradation,
+  random: Random,
+): { durationMs: number; thinkMsMax: number } {
+  // These writes fill the queues in front of a disk.
+  const isBusy = random.chance(kind === 'hung disk' ? 0.5 : 0.05);
+  if (comparesMedians) return { durationMs: 6000, thinkMsMax: 60 };
+  if (isBusy) return { durationMs: 7000, thinkMsMax: 40 };
+  // The long runs show slow flapping.
+  return random.chance(0.1)
+    ? { durationMs: 20_000, thinkMsMax: 400 }
+    : { durationMs: 5000, thinkMsMax: random.of([150, 400]) };
 }

@@ -22,7 +22,7 @@ import { lastingFaults } from './lasting-faults.js';
 
 const WARM_UP_MS = 500;
 const BASELINE_MS = 500;
-const MEDIAN_BASELINE_MS = 4000;
+const MEDIAN_BASELINE_MS = 3000;
 const RETURN_MS_MAX = 60_000;
 /** Coordination has to stay with the victim for so long. */
 const RETURNED_MS = 500;

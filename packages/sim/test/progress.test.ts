@@ -1,0 +1,53 @@
+// The checks of I24, on each side of their limits.
+import { expect, test } from 'vitest';
+import { checkCalls, checkFlapping, checkMedians, type TimedCall } from '../src/checkers/progress.js';
+
+const TIMELINE = { baseline: { fromMs: 0, toMs: 1000 }, fault: { fromMs: 1000, toMs: 9000 } };
+
+function call(startMs: number, durationMs: number, rest: Partial<TimedCall> = {}): TimedCall {
+  return {
+    client: 'client1',
+    op: 'append',
+    partition: 'p',
+    startMs,
+    endMs: startMs + durationMs,
+    outcome: 'ok',
+    ...rest,
+  };
+}
+
+test.each([
+  ['a second extra', call(2000, 1010), 0],
+  ['more than a second extra', call(2000, 1011), 1],
+  ['a call that never ends', call(2000, Number.POSITIVE_INFINITY), 1],
+  ['an unknown put in flight', call(995, 900, { op: 'put', outcome: 'unknown' }), 0],
+  ['an unknown put that is reported late', call(995, 2000, { op: 'put', outcome: 'unknown' }), 1],
+  ['an unknown put after the failover', call(2001, 5, { op: 'put', outcome: 'unknown' }), 1],
+  ['a refused put', call(1100, 5, { op: 'put', outcome: 'fail' }), 1],
+  ['an unknown append', call(995, 900, { outcome: 'unknown' }), 1],
+  ['a failure while the node returns', call(9100, 5, { op: 'get', outcome: 'fail' }), 1],
+])('progress: I24 judges %s', (_, judged, findings) => {
+  expect(checkCalls([call(0, 10), judged], TIMELINE)).toHaveLength(findings);
+});
+
+test.each([
+  [20, 0],
+  [21, 1],
+])('progress: I24 judges a median that rises from 10 to %i ms', (medianMs, findings) => {
+  const calls = [call(0, 10), call(5000, medianMs)].flatMap((one) => Array.from({ length: 12 }, () => one));
+  expect(checkMedians(calls, TIMELINE)).toHaveLength(findings);
+});
+
+test.each([
+  ['abcc', 10, 0],
+  ['abab', 10, 1],
+  ['abab', 500, 0],
+])(
+  'progress: I24 judges the coordinators %s of writes 100 ms apart that take %i ms',
+  (coordinators, durationMs, findings) => {
+    const calls = [...coordinators].map((coordinator, i) =>
+      call(2000 + 100 * i, durationMs, { coordinator }),
+    );
+    expect(checkFlapping(calls, TIMELINE)).toHaveLength(findings);
+  },
+);

@@ -66,9 +66,10 @@ export function loadOf(
   { kind, comparesMedians }: Degradation,
   random: Random,
 ): { durationMs: number; thinkMsMax: number } {
-  // These writes fill the queues in front of a disk.
   const isBusy = random.chance(kind === 'hung disk' ? 0.5 : 0.05);
   if (comparesMedians) return { durationMs: 6000, thinkMsMax: 60 };
+  // Enough commits to fill the queues in front of the disk.
+  if (isBusy && kind === 'hung disk') return { durationMs: 20_000, thinkMsMax: 80 };
   if (isBusy) return { durationMs: 7000, thinkMsMax: 40 };
   // The long runs show slow flapping.
   return random.chance(0.1)

@@ -6,6 +6,7 @@ import { SimProcess } from '../src/world/process.js';
 import { World } from '../src/world/world.js';
 
 const MB = 1_000_000;
+const TARGET = { url: 'b', path: '', token: undefined, psk: undefined, tls: 'off-loopback' } as const;
 
 /** Two connections from a to b. Each message is reported with its size and its time, rounded to 100 ms. */
 async function open() {
@@ -30,7 +31,7 @@ async function open() {
   const dial = () =>
     scheduler.drive(
       new Promise<MessageSocket>((onOpen, fail) => {
-        ports.dial({ url: 'b' }, { ...events, onOpen, onRefused: fail, onUnreachable: fail });
+        ports.dial(TARGET, { ...events, onOpen, onRefused: fail, onUnreachable: fail });
       }),
       1000,
     );

@@ -24,7 +24,7 @@ export interface TimedCall {
   coordinator?: string | undefined;
 }
 
-export interface Period {
+interface Period {
   readonly fromMs: number;
   readonly toMs: number;
 }

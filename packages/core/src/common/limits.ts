@@ -120,8 +120,14 @@ export const LIMITS = {
   /** Searches and counts that a node coordinates at once, and those that may wait for their turn. */
   searchesMax: 16,
   searchesWaitingMax: 64,
-  /** Segments that a replica filters per request. */
+  /** Segments that a replica filters per part of a request, and per request. */
   searchSegmentsMax: 64,
+  searchBatchSegmentsMax: 512,
+  /** Segments whose digests a search holds at once. */
+  searchPassSegmentsMax: 32_768,
+  /** Outlines per request, and the size at which a response leaves the others to the next. */
+  searchOutlinesMax: 128,
+  searchOutlineBytesMax: MIB,
   /** Ranges whose event times a node remembers, at each of two levels. */
   searchTimesCachedMax: 65_536,
   /** Digest rows per message. */

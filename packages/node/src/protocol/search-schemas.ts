@@ -10,7 +10,14 @@ export const OutlineInput = z.object({
   level: z.int().min(0).max(1),
   range: z.object({ from: Counter, to: Counter }),
   wantsEntry: z.boolean().optional(),
+  wantsCleanedTo: z.boolean().optional(),
 });
+
+export const OutlinesInput = z.object({
+  requests: z.array(OutlineInput).min(1).max(LIMITS.searchOutlinesMax),
+});
+
+export const NamesInput = z.object({ wildcards: z.array(z.string()).max(LIMITS.searchPartitionsMax) });
 
 const window = z.object({ fromMs: z.int(), toMs: z.int() });
 const Position = z.object({
@@ -62,4 +69,10 @@ export const FilterInput = z.object({
     .min(1)
     .max(LIMITS.searchSegmentsMax)
     .readonly(),
+});
+
+const OF_PART = { partition: true, detection: true, segments: true } as const;
+
+export const FilterPartsInput = FilterInput.omit(OF_PART).extend({
+  parts: z.array(FilterInput.pick(OF_PART)).min(1).max(LIMITS.searchBatchSegmentsMax).readonly(),
 });

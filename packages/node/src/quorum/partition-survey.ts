@@ -2,7 +2,6 @@
 
 import {
   type CompleteStore,
-  type ErrorCode,
   type KeyPage,
   type KeyRange,
   LIMITS,
@@ -11,7 +10,6 @@ import {
   mergeKeyPages,
   type RecordKey,
   type TimeWindow,
-  toMendlogError,
   VERSION_HIGHEST,
   VERSION_LOWEST,
   type VersionRange,
@@ -19,17 +17,19 @@ import {
 import { type Level, type ReplicaSet, requestAbandoned, responsesNeeded } from '@mendlog/core/quorum';
 import { type Confirmations, type Outline, type OutlineRequest, outlineOf } from '@mendlog/query';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { PeerConnection, Peers } from '../peers/peers.js';
+import type { PeerCalls, Peers } from '../peers/peers.js';
 import type { Placement } from '../peers/placement.js';
 import type { RequestedLevel } from '../protocol/record-service.js';
 import { LOCAL_CALLER, type RequestCaller, timeLeftMs } from '../protocol/request-caller.js';
 import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
+import { callHedged, METADATA_LATE_MS } from './hedged-calls.js';
+import { OutlineBatcher } from './outline-batcher.js';
 import { mergeTimeRanges, type ReplicaTimeRanges, timeRangesOf } from './time-ranges.js';
 
 export interface PartitionSurveyOptions {
   readonly runtime: Runtime;
   readonly store: CompleteStore;
-  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo' | 'view'>;
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo' | 'view' | 'features'>;
   readonly placement: Pick<Placement, 'replicaSet' | 'replicasCounted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;
   readonly levelOf: (partition: string, level: RequestedLevel) => Level;
@@ -42,7 +42,11 @@ interface CallOptions {
 
 interface SurveyRequest<Result> {
   readonly here: () => Result;
-  readonly there: (call: PeerConnection['call'], replicas: number, opts: CallOptions) => Promise<Result>;
+  readonly there: (
+    to: { node: string; peer: PeerCalls['peer'] },
+    replicas: number,
+    opts: CallOptions,
+  ) => Promise<Result>;
   /** The number of responses needed, given the number of usable replicas. */
   readonly needed: (replicas: ReplicaSet, usable: number) => number;
   readonly caller?: RequestCaller;
@@ -52,9 +56,11 @@ const ANY_RECORD: VersionRange = { from: VERSION_LOWEST, to: VERSION_HIGHEST, li
 
 export class PartitionSurvey {
   readonly #options: PartitionSurveyOptions;
+  readonly #outlines: OutlineBatcher;
 
   constructor(options: PartitionSurveyOptions) {
     this.#options = options;
+    this.#outlines = new OutlineBatcher(options);
   }
 
   /**
@@ -89,7 +95,7 @@ export class PartitionSurvey {
     const { partition } = request;
     return this.#collect<Outline>(partition, {
       here: () => outlineOf(store, request),
-      there: ({ peer }, replicas, opts) => peer.outline.query({ ...request, replicas }, opts),
+      there: ({ node }, replicas) => this.#outlines.request(node, { ...request, replicas }),
       needed: (replicas) => responsesNeeded(levelOf(partition, level), replicas),
       caller,
     });
@@ -141,43 +147,36 @@ export class PartitionSurvey {
     return this.#options.peers.view.retried((epoch) => this.#collectIn(epoch, partition, request));
   }
 
-  /** Retries without the replicas that failed. Each round excludes at least one more, so it terminates. */
-  async #collectIn<Result>(
+  #collectIn<Result>(
     epoch: number,
     partition: string,
     { here, there, needed, caller = LOCAL_CALLER }: SurveyRequest<Result>,
   ): Promise<Map<string, Result>> {
-    const { peers, placement, recovery, readTimeoutMs } = this.#options;
+    const { runtime, peers, placement, recovery, readTimeoutMs } = this.#options;
     const replicaSet = placement.replicaSet(partition);
     const replicas = placement.replicasCounted(partition);
-    const failed = new Map<string, ErrorCode>();
-    if (!recovery.isInSyncOn(partition, peers.self)) failed.set(peers.self, 'NO_VOTE');
-    const responses = new Map<string, Result>();
-    const callOne = async (nodeId: string): Promise<void> => {
-      const opts = { timeoutMs: timeLeftMs(this.#options.runtime, caller.deadlineMs, readTimeoutMs) };
-      responses.set(
-        nodeId,
-        nodeId === peers.self ? here() : await there(peers.connectionTo(nodeId).call, replicas, opts),
-      );
-    };
     // Replicas that may be recovering come last; they reject with NO_VOTE if they are.
-    const rank = (nodeId: string) =>
-      responses.has(nodeId) ? 0 : nodeId === peers.self ? 1 : recovery.isInSyncOn(partition, nodeId) ? 2 : 3;
-    for (;;) {
-      if (caller.isCancelled) throw requestAbandoned();
-      peers.view.expect(epoch);
-      const usable = replicaSet.filter((nodeId) => peers.isAlive(nodeId) && !failed.has(nodeId));
-      const required = needed(replicaSet, usable.length);
-      if (usable.length < required) throw tooFew(replicaSet, { usable, needed: required, failed });
-      const left = usable
-        .sort((a, b) => rank(a) - rank(b))
-        .slice(0, required)
-        .filter((nodeId) => !responses.has(nodeId));
-      if (left.length === 0) return responses;
-      const callOrFail = (nodeId: string) =>
-        callOne(nodeId).catch((thrown: unknown) => void failed.set(nodeId, toMendlogError(thrown).code));
-      await Promise.all(left.map(callOrFail));
-    }
+    const rank = (node: string) => (node === peers.self ? 0 : recovery.isInSyncOn(partition, node) ? 1 : 2);
+    const ranked = replicaSet.toSorted((a, b) => rank(a) - rank(b));
+    return callHedged(runtime, {
+      lateMs: METADATA_LATE_MS,
+      choose(failed) {
+        if (caller.isCancelled) throw requestAbandoned();
+        peers.view.expect(epoch);
+        const usable = ranked.filter((node) => peers.isAlive(node) && !failed.has(node));
+        const required = needed(replicaSet, usable.length);
+        if (usable.length < required) throw tooFew(replicaSet, { usable, needed: required, failed });
+        return { nodes: usable, needed: required };
+      },
+      async send(node) {
+        if (node === peers.self) {
+          if (recovery.isInSyncOn(partition, node)) return here();
+          throw new MendlogError('NO_VOTE', `${node} is recovering ${partition}`);
+        }
+        const opts = { timeoutMs: timeLeftMs(runtime, caller.deadlineMs, readTimeoutMs) };
+        return await there({ node, peer: peers.connectionTo(node).call.peer }, replicas, opts);
+      },
+    });
   }
 }
 
@@ -187,12 +186,12 @@ function tooFew(
     usable,
     needed,
     failed,
-  }: { usable: readonly string[]; needed: number; failed: ReadonlyMap<string, ErrorCode> },
+  }: { usable: readonly string[]; needed: number; failed: ReadonlyMap<string, MendlogError> },
 ): MendlogError {
   const missing = replicaSet.filter((nodeId) => !usable.includes(nodeId));
-  const withoutVote = missing.filter((nodeId) => failed.get(nodeId) === 'NO_VOTE');
+  const withoutVote = missing.filter((nodeId) => failed.get(nodeId)?.code === 'NO_VOTE');
   const details = { needed, missing, withoutVote };
-  if ([...failed.values()].some((code) => code !== 'NO_VOTE'))
+  if ([...failed.values()].some(({ code }) => code !== 'NO_VOTE'))
     return new MendlogError('READ_TIMEOUT', `${missing.join(', ')} did not respond in time`, { details });
   const message = `${needed} replicas are needed and ${missing.join(', ')} cannot be reached or are still recovering`;
   return new MendlogError('UNAVAILABLE', message, { details });

@@ -36,15 +36,26 @@ export function prepareSearch(
   matcher: Matcher,
   definition: SearchDefinition,
 ): (goal: SearchGoal) => PartitionSearch {
-  const { partition, query, detection } = definition;
-  const plan = detection && matcher.compilePlan(planQuery(query, detection));
-  const compiled =
-    plan?.on(detection?.name ?? partition, timeZoneNamed(detection?.partitionZone)) ??
-    compileSearch(matcher, query, definition.goal);
+  const { plan, on } = compileDefinition(matcher, definition);
+  const { partition, detection } = definition;
+  const compiled = on(detection);
   return (goal) => ({ partition, compiled, collector: collectorFor(goal, plan) });
 }
 
-function collectorFor(goal: SearchGoal, plan: CompiledPlan | undefined): Collector {
+/** Compiles once for any number of partitions, whose detections may differ in name and zone. Throws BAD_REQUEST. */
+export function compileDefinition(
+  matcher: Matcher,
+  { query, goal, detection }: Omit<SearchDefinition, 'partition'>,
+): { plan?: CompiledPlan; on: (detection: Detection | undefined) => CompiledQuery } {
+  if (detection === undefined) {
+    const compiled = compileSearch(matcher, query, goal);
+    return { on: () => compiled };
+  }
+  const plan = matcher.compilePlan(planQuery(query, detection));
+  return { plan, on: ({ name, partitionZone } = detection) => plan.on(name, timeZoneNamed(partitionZone)) };
+}
+
+export function collectorFor(goal: SearchGoal, plan: CompiledPlan | undefined): Collector {
   if (goal.kind !== 'aggregate') return goal.kind === 'hits' ? new TopHits(goal) : new GroupCounts(goal);
   if (plan === undefined) throw new MendlogError('BAD_REQUEST', 'an aggregate needs a query with pipes');
   return new Aggregation(goal, plan);

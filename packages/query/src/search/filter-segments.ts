@@ -16,8 +16,8 @@ import {
   versionAfter,
 } from '@mendlog/core';
 import type { Matcher } from '../matcher/compiled-query.js';
-import { type Collected, joinTimes, NO_TIME } from './collector.js';
-import { prepareSearch, type SearchDefinition } from './compile-search.js';
+import { ALL_TIME, type Collected, joinTimes, NO_TIME } from './collector.js';
+import { collectorFor, compileDefinition, type SearchDefinition } from './compile-search.js';
 import { filterCompressed, withTimesOf } from './filter-compressed.js';
 import { isSameDigest } from './outline.js';
 import { type ColumnScanner, type PartitionSearch, type SearchSteps, STEP_BYTES } from './scan-blocks.js';
@@ -25,13 +25,17 @@ import { type ColumnScanner, type PartitionSearch, type SearchSteps, STEP_BYTES 
 /** Raise it when a query matches, orders or merges differently. Only nodes with the same rules filter for each other. */
 export const SEARCH_RULES = 3;
 
-export interface FilterRequest extends SearchDefinition {
+export interface FilterRequest extends Pick<SearchDefinition, 'query' | 'goal'> {
+  readonly parts: readonly FilterPart[];
+}
+
+interface FilterPart extends Pick<SearchDefinition, 'partition' | 'detection'> {
   readonly segments: readonly {
     readonly index: number;
     readonly digest: Uint8Array;
     /** Bounds on its event times, by which it may be skipped once a page is full. */
     readonly times: TimeWindow;
-    /** Requests the event times of all its records, matching or not. */
+    /** Requests the event times of all its records, matching or not, if the search can skip by them. */
     readonly wantsTimes: boolean;
   }[];
 }
@@ -45,7 +49,7 @@ interface SegmentOutcome {
 export interface FilterResponse {
   /** Earlier releases omit it. */
   readonly rules?: number;
-  /** For as many of the segments as there was time for, from the first; at least one. */
+  /** For as many of the segments of all parts as there was time for, from the first; at least one. */
   readonly segments: readonly SegmentOutcome[];
   readonly collected: Collected;
 }
@@ -53,34 +57,56 @@ export interface FilterResponse {
 export interface FilterPorts {
   readonly store: Pick<Store, 'readRange' | 'scanRange' | 'compressedWithin' | 'rows'>;
   readonly matcher: Matcher;
-  readonly scanner?: ColumnScanner;
+  readonly scannerFor: (text: Pick<SearchDefinition, 'query' | 'detection'>) => ColumnScanner;
   /** Whether to respond now, and leave the remaining segments to another request. */
   readonly isTimeUp: () => boolean;
 }
 
-type Segment = FilterRequest['segments'][number];
+type Segment = FilterPart['segments'][number];
 
 /** Consecutive segments are filtered together while they have at most this many blocks. */
 const RUN_BLOCKS_MAX = 16;
 
 /** Throws BAD_REQUEST and TOO_LARGE. */
 export function* filterSegments(
-  { store, matcher, scanner, isTimeUp }: FilterPorts,
-  request: FilterRequest,
+  ports: FilterPorts,
+  { query, goal, parts }: FilterRequest,
 ): SearchSteps<FilterResponse> {
-  const search = prepareSearch(matcher, request)(request.goal);
+  const { plan, on } = compileDefinition(ports.matcher, { query, goal, detection: parts[0]?.detection });
+  const collector = collectorFor(goal, plan);
+  const outcomes: SegmentOutcome[] = [];
+  for (const { partition, detection, segments } of parts) {
+    const scanner = ports.scannerFor({ query, detection });
+    const done = yield* filterPart(
+      { ...ports, scanner },
+      { partition, compiled: on(detection), collector },
+      segments,
+    );
+    outcomes.push(...done);
+    if (done.length < segments.length || ports.isTimeUp()) break;
+    // A part whose blocks are all skipped has not yielded.
+    yield 0;
+  }
+  return { rules: SEARCH_RULES, segments: outcomes, collected: collector.collected };
+}
+
+function* filterPart(
+  { store, scanner, isTimeUp }: FilterPorts & { readonly scanner: ColumnScanner },
+  search: PartitionSearch,
+  segments: readonly Segment[],
+): SearchSteps<SegmentOutcome[]> {
   const { partition, collector } = search;
   const outcomes: SegmentOutcome[] = [];
   // After a block has failed, this many of the segments are filtered one by one.
   let alone = 0;
-  for (const [i, segment] of request.segments.entries()) {
+  for (const [i, segment] of segments.entries()) {
     if (i < outcomes.length) continue;
     if (i > 0 && isTimeUp()) break;
     if (!collector.wants({ partition, counters: segmentCounters(segment.index), times: segment.times })) {
       outcomes.push({ isConfirmed: true });
       continue;
     }
-    const run = compressedRun(store, search, request.segments.slice(i, i < alone ? i + 1 : undefined));
+    const run = compressedRun(store, search, segments.slice(i, i < alone ? i + 1 : undefined));
     if (run !== undefined && (yield* filterCompressed(search, run.range, scanner))) {
       outcomes.push(...run.segments.map(() => ({ isConfirmed: true, times: run.range.times })));
       continue;
@@ -88,7 +114,7 @@ export function* filterSegments(
     alone = Math.max(alone, i + (run?.segments.length ?? 0));
     outcomes.push(yield* filterRecords(store, search, segment));
   }
-  return { rules: SEARCH_RULES, segments: outcomes, collected: collector.collected };
+  return outcomes;
 }
 
 /** As many of the first segments as are compressed, descend one by one, and have their agreed digests. */
@@ -125,6 +151,9 @@ function* filterRecords(
   { index, digest, wantsTimes }: Segment,
 ): SearchSteps<SegmentOutcome> {
   const part = all.fork();
+  // Reading every record's time is wasted on a search that skips nothing. A page narrows once it is full.
+  const { fromMs, toMs } = part.goal.window;
+  const wantsSpan = wantsTimes && (fromMs > ALL_TIME.fromMs || toMs < ALL_TIME.toMs);
   let range: VersionRange | undefined = rangeOfCounters(segmentCounters(index));
   let times = NO_TIME;
   let records = 0;
@@ -135,7 +164,7 @@ function* filterRecords(
       unpackIndexedRows(store.rows(partition, 0, [{ from: index, to: index }])).get(index),
     );
     const { frames, next } = readSlice(store, partition, range);
-    const matches = compiled.match(frames, { window: part.goal.window, wantsSpan: wantsTimes });
+    const matches = compiled.match(frames, { window: part.goal.window, wantsSpan });
     part.add(frames, matches);
     times = joinTimes(times, matches.span ?? NO_TIME);
     records += frames.ends.length;
@@ -146,7 +175,7 @@ function* filterRecords(
   // @mutation search-skips-corrupt-records
   const isConfirmed = isIntact && records === rowCount(digest);
   if (isConfirmed) all.merge(part.collected);
-  return { isConfirmed, times: isConfirmed && wantsTimes ? times : undefined };
+  return { isConfirmed, times: isConfirmed && wantsSpan ? times : undefined };
 }
 
 function readSlice(store: FilterPorts['store'], partition: string, range: VersionRange): RangeScan {

@@ -12,6 +12,7 @@ export interface OutlineRequest {
   readonly level: number;
   readonly range: IndexRange;
   readonly wantsEntry?: boolean | undefined;
+  readonly wantsCleanedTo?: boolean | undefined;
 }
 
 export interface Outline {
@@ -20,6 +21,8 @@ export interface Outline {
   readonly head: number;
   readonly trimmedTo: number;
   readonly purgedTo?: number | undefined;
+  /** The rows count no trimmed record up to here. Set on request, and not by earlier releases. */
+  readonly cleanedTo?: number | undefined;
   /** The partition's committed catalog entry, if a peer has requested it. */
   readonly entry?: CatalogEntry | undefined;
 }
@@ -33,15 +36,17 @@ export interface OutlineRow {
 }
 
 export function outlineOf(
-  store: Pick<Store, 'rows' | 'head' | 'trimmedTo' | 'purgedTo'>,
-  { partition, level, range }: OutlineRequest,
+  store: Pick<Store, 'rows' | 'head' | 'trimmedTo' | 'purgedTo' | 'summary'>,
+  { partition, level, range, wantsCleanedTo }: OutlineRequest,
 ): Outline {
   const rows = store.rows(partition, level, [range]);
+  const trimmedTo = store.trimmedTo(partition);
   return {
     rows,
     head: store.head(partition),
-    trimmedTo: store.trimmedTo(partition),
+    trimmedTo,
     purgedTo: store.purgedTo(partition),
+    ...(wantsCleanedTo && trimmedTo > 0 && { cleanedTo: store.summary(partition)?.cleanedTo }),
   };
 }
 
@@ -49,6 +54,7 @@ export function outlineOf(
 export function compareOutlines(outlines: readonly Outline[], level: number): OutlineRow[] {
   const trimmedTo = Math.max(...outlines.map((outline) => outline.trimmedTo));
   const replicas = outlines.map(({ rows }) => unpackIndexedRows(rows));
+  const isClean = outlines.every(({ cleanedTo }) => cleanedTo === trimmedTo);
   const span = rowSpan(level);
   const compared: OutlineRow[] = [];
   for (const index of new Set(replicas.flatMap((rows) => [...rows.keys()]))) {
@@ -59,7 +65,11 @@ export function compareOutlines(outlines: readonly Outline[], level: number): Ou
     // @mutation search-not-confirmed
     const isAgreed = others.every((other) => isSameDigest(digest, other));
     const counters = { from: Math.max(first, trimmedTo + 1), to };
-    compared.push({ index, counters, digest: isAgreed && first > trimmedTo ? digest : undefined });
+    compared.push({
+      index,
+      counters,
+      digest: isAgreed && (first > trimmedTo || isClean) ? digest : undefined,
+    });
   }
   return compared;
 }

@@ -35,12 +35,11 @@ export function nodeHandlers(
   { metrics, totals, history, hasSecret }: NodeState,
 ): NodeHandlers {
   const { runtime, records, antiEntropy } = replica;
-  const partitions = partitionsOnNode(replica);
   return routedOnNode(replica, {
     records: recordHandlers(runtime, records),
     batches: batchHandlers(records),
-    search: searchOnNode({ ...replica, listHere: partitions.list }),
-    partitions,
+    search: searchOnNode(replica),
+    partitions: partitionsOnNode(replica),
     retention: retentionOnNode(replica),
     ...consumersOnNode(replica),
     cluster: clusterOnNode({

@@ -25,6 +25,7 @@ export interface ReplicaFilterOptions {
   readonly runtime: Runtime;
   readonly store: Store;
   readonly matcher: Matcher;
+  readonly readTimeoutMs: number;
   readonly scanHelper?: ScanHelper | undefined;
   readonly load: Pick<ForegroundLoad, 'isIdle'>;
   readonly metrics: Pick<ReplicationMetrics, 'filtered'>;
@@ -32,8 +33,10 @@ export interface ReplicaFilterOptions {
 
 type SearchText = Pick<SearchDefinition, 'query' | 'detection'>;
 
-/** A request starts no further segment after this time, so that it ends well within the read timeout. */
-const REQUEST_MS = 50;
+/** A request starts no further segment after this time, so that the next has the benefit of the others' hits. */
+const LOCAL_REQUEST_MS = 50;
+/** For a peer, the next request costs a round trip. */
+export const PEER_REQUEST_MS = 200;
 /** A slice lasts as long as it has waited for other work, within these bounds. So writes cannot starve a search. */
 const SLICE_MS_MIN = 1;
 const SLICE_MS_MAX = 20;
@@ -72,12 +75,23 @@ export class ReplicaFilter {
     if (caller.isCancelled) throw requestAbandoned();
   }
 
+  /** Like turn(), but continues at once while the current slice lasts. */
+  pace(caller: Caller): Promise<void> | undefined {
+    this.#workedMs = this.#options.runtime.now();
+    return this.#isSliceOver ? this.turn(caller) : undefined;
+  }
+
   /** Rejects with BAD_REQUEST, TOO_LARGE or REQUEST_TIMEOUT. */
-  filter(request: FilterRequest, caller: Caller): Promise<FilterResponse> {
+  filter(request: FilterRequest, caller: Caller, durationMs = LOCAL_REQUEST_MS): Promise<FilterResponse> {
     const { runtime, store, matcher } = this.#options;
-    const endMs = runtime.now() + REQUEST_MS;
+    const endMs = runtime.now() + durationMs;
     const work = filterSegments(
-      { store, matcher, scanner: this.#scannerFor(request), isTimeUp: () => runtime.now() >= endMs },
+      {
+        store,
+        matcher,
+        scannerFor: (text) => this.#scannerFor(text),
+        isTimeUp: () => runtime.now() >= endMs,
+      },
       request,
     );
     return this.#run(work, caller);
@@ -87,7 +101,8 @@ export class ReplicaFilter {
     request: FilterRequest & { readonly rules?: number | undefined },
     caller: Caller,
   ): Promise<FilterResponse> {
-    if (request.rules === SEARCH_RULES) return this.filter(request, caller);
+    const durationMs = Math.min(PEER_REQUEST_MS, this.#options.readTimeoutMs / 4);
+    if (request.rules === SEARCH_RULES) return this.filter(request, caller, durationMs);
     throw new MendlogError('UNAVAILABLE', 'this node searches by the rules of another release');
   }
 

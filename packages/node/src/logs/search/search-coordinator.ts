@@ -1,29 +1,40 @@
 /** Coordinates searches. Between calls it keeps only the event times of ranges, by which a search skips. */
 
-import { LIMITS, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
+import { LIMITS, type PackedGroup, packItems, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
 import { EventTimeCache } from '@mendlog/query';
+import { forEachConcurrently } from '../../common/for-each-concurrently.js';
+import type { RequestCaller } from '../../protocol/request-caller.js';
+import { SCANS_MAX, type SearchParts } from './search-parts.js';
 import type { SearchRequest } from './search-request.js';
-import { type SearchParts, SearchRun } from './search-run.js';
+import { SearchRun } from './search-run.js';
+
+const NEWEST = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 16, descending: true };
 
 export class SearchCoordinator {
   readonly #parts: SearchParts;
+  #running = 0;
 
-  constructor(options: Omit<SearchParts, 'spanTimes' | 'segmentTimes'>) {
+  constructor(options: Omit<SearchParts, 'spanTimes' | 'segmentTimes' | 'requestsMax'>) {
     // Separate, so that one pass over many segments does not evict the spans.
     const spanTimes = new EventTimeCache(LIMITS.searchTimesCachedMax);
     const segmentTimes = new EventTimeCache(LIMITS.searchTimesCachedMax);
-    this.#parts = { ...options, spanTimes, segmentTimes };
+    const requestsMax = () => Math.ceil((SCANS_MAX * LIMITS.searchesMax) / this.#running);
+    this.#parts = { ...options, spanTimes, segmentTimes, requestsMax };
   }
 
-  /** The frames with the highest versions. Rejects like a range read. */
-  async recent(
-    partition: string,
-    limit: number,
-    { level, caller }: Pick<SearchRequest, 'level' | 'caller'>,
-  ): Promise<readonly Uint8Array[]> {
-    const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit, descending: true };
-    const [outcome] = await this.#parts.ranges.read(partition, [range], level, caller);
-    return outcome?.frames ?? [];
+  /** Visits the newest records of each partition, as any one replica has them. It finds none where that fails. */
+  async sample(
+    partitions: readonly string[],
+    caller: RequestCaller,
+    visit: (sample: PackedGroup) => void,
+  ): Promise<void> {
+    const { ranges, replicaFilter, requestsMax } = this.#parts;
+    this.#running++;
+    await forEachConcurrently(partitions, requestsMax(), async (partition) => {
+      await replicaFilter.turn(caller);
+      const [outcome] = await ranges.read(partition, [NEWEST], 'ONE', caller).catch(() => []);
+      visit(packItems(partition, outcome?.frames ?? []));
+    }).finally(() => this.#running--);
   }
 
   /**
@@ -33,6 +44,7 @@ export class SearchCoordinator {
   async search(request: SearchRequest, partitionsOf: () => Promise<readonly string[]>): Promise<string[]> {
     const { runtime, metrics } = this.#parts;
     const startedMs = runtime.now();
+    this.#running++;
     try {
       const run = new SearchRun(this.#parts, request);
       const existing = await run.search(await partitionsOf());
@@ -41,6 +53,8 @@ export class SearchCoordinator {
     } catch (thrown) {
       if (!request.caller.isCancelled) metrics.searched('failed', 0);
       throw thrown;
+    } finally {
+      this.#running--;
     }
   }
 }

@@ -40,7 +40,7 @@ interface SearchSources extends NameSources {
   readonly searches: SearchCoordinator;
   readonly survey: Pick<PartitionSurvey, 'confirmations'>;
   readonly features: PeerFeatures;
-  readonly catalog: Pick<Catalog, 'entry'>;
+  readonly catalog: Pick<Catalog, 'entry' | 'existing'>;
   readonly matcher: Matcher;
 }
 
@@ -144,7 +144,7 @@ function scopeOf(
     zoneOf: (partition) => zones.of(partition),
     window: windowOf(input),
     confirmations: (partition) => parts.survey.confirmations(partition, level),
-    recent: (partition, limit) => searches.recent(partition, limit, { level, caller }),
+    sample: (partitions, visit) => searches.sample(partitions, caller, visit),
     search: (query, collector, options) =>
       searches.search(
         { query, collector, level, caller, detection: { options, zones, shownName } },

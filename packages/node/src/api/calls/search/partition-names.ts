@@ -1,26 +1,26 @@
 /**
  * Expands `prefix*` patterns. A node knows only the partitions that it holds and those in the catalog, so
  * the list is complete only if every possible replica set has a read quorum among the nodes that respond.
- * It uses calls that earlier releases serve too.
+ * It waits for no more nodes than that.
  */
 
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { allowsPartition, cursorAfter } from '@mendlog/core/cluster';
 import { type ConsistencyLevel, responsesNeeded } from '@mendlog/core/quorum';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { type LocalNameSources, localNames } from '../../../logs/search/local-names.js';
 import type { Peers } from '../../../peers/peers.js';
 import type { Placement } from '../../../peers/placement.js';
-import type { Handlers } from '../../../protocol/handler-types.js';
+import type { NodeNames } from '../../../protocol/peer-calls/search-calls.js';
 import type { RequestedLevel } from '../../../protocol/record-service.js';
 import { forwardedFor, type RequestCaller } from '../../../protocol/request-caller.js';
-import type { ReplicaRecovery } from '../../../repair/recovery/replica-recovery.js';
+import { callHedged, METADATA_LATE_MS } from '../../../quorum/hedged-calls.js';
 import type { NodeCalls } from '../all-calls.js';
-import type { partitions } from '../partitions/procedures.js';
 
-export interface NameSources {
+export interface NameSources extends LocalNameSources {
+  readonly runtime: Runtime;
   readonly peers: Peers<NodeCalls>;
   readonly placement: Pick<Placement, 'replicationFactor'>;
-  readonly recovery: Pick<ReplicaRecovery, 'greeting'>;
-  readonly listHere: Handlers<typeof partitions>['list'];
   readonly consistency: ConsistencyLevel;
   readonly readTimeoutMs: number;
 }
@@ -30,12 +30,6 @@ interface NamesRequest {
   readonly caller: RequestCaller;
 }
 
-interface NodeNames {
-  readonly names: readonly string[];
-  readonly isInSync: boolean;
-}
-
-const NO_NAMES: NodeNames = { names: [], isInSync: false };
 const PAGE_NAMES = 1000;
 
 /** Returns the names in order. Rejects with UNAVAILABLE or TOO_LARGE. */
@@ -54,21 +48,34 @@ async function matchingIn(
 ): Promise<string[]> {
   const wildcards = patterns.filter((pattern) => pattern.endsWith('*'));
   if (wildcards.length === 0) return patterns.toSorted();
-  const { voters: nodeIds } = sources.peers;
+  const { runtime, peers } = sources;
+  const { voters } = peers;
+  const { epoch } = peers.view;
   const { replicationFactor } = sources.placement;
   const needed = responsesNeeded(level ?? sources.consistency, replicationFactor);
-  const responses = await Promise.all(
-    nodeIds.map((node) => namesOn(sources, node, { wildcards, caller }).catch(() => NO_NAMES)),
-  );
-  const missing = nodeIds.filter((_, i) => responses[i]?.isInSync !== true);
-  if (missing.length > replicationFactor - needed)
+  const spare = replicationFactor - needed;
+  const ranked = voters.toSorted((a, b) => Number(b === peers.self) - Number(a === peers.self));
+  const names = new Set(patterns.filter((pattern) => !pattern.endsWith('*')));
+  const responses = await callHedged(runtime, {
+    lateMs: METADATA_LATE_MS,
+    choose: (failures) => ({
+      nodes: ranked.filter((node) => !failures.has(node)),
+      needed: voters.length - spare,
+    }),
+    async send(node) {
+      const response = await namesOn(sources, node, { wildcards, caller });
+      for (const name of response.names) names.add(name);
+      if (!response.isInSync) throw new MendlogError('NO_VOTE', `${node} is recovering`);
+    },
+  });
+  peers.view.expect(epoch);
+  const missing = voters.filter((node) => !responses.has(node));
+  if (missing.length > spare)
     throw new MendlogError(
       'UNAVAILABLE',
       `the partitions that match a pattern cannot be listed: ${missing.join(', ')} cannot be reached or are still recovering`,
       { details: { needed, missing } },
     );
-  const exact = patterns.filter((pattern) => !pattern.endsWith('*'));
-  const names = new Set([...exact, ...responses.flatMap((response) => response.names)]);
   if (names.size <= LIMITS.searchPartitionsMax) return [...names].sort();
   throw new MendlogError(
     'TOO_LARGE',
@@ -77,30 +84,28 @@ async function matchingIn(
 }
 
 async function namesOn(
-  { peers, recovery, listHere, readTimeoutMs }: NameSources,
+  sources: NameSources,
   node: string,
-  { wildcards, caller }: { readonly wildcards: readonly string[]; readonly caller: RequestCaller },
+  { wildcards, caller }: { readonly wildcards: string[]; readonly caller: RequestCaller },
 ): Promise<NodeNames> {
+  const { peers, readTimeoutMs } = sources;
+  if (node === peers.self) return localNames(sources, wildcards);
   const options = { ...forwardedFor(caller), timeoutMs: readTimeoutMs };
-  const call = node === peers.self ? undefined : peers.connectionTo(node).call;
-  // Before the names, which are complete only if the node was in sync by then.
-  const { epoch } = peers.view;
-  const heartbeat = await call?.peer.heartbeat.query({}, options);
-  const { votes } = heartbeat ?? recovery.greeting;
+  const { call } = peers.connectionTo(node);
+  if (peers.features.has(node, 'hasSearchBatches'))
+    return await call.peer.names.query({ wildcards }, options);
+  // An earlier release lists its names in pages. They are complete only if it was in sync before the first.
+  const { votes, membership } = await call.peer.heartbeat.query({}, options);
   // A node in a later epoch may have discarded partitions.
-  await peers.view.reach(heartbeat?.membership?.epoch ?? 0);
+  await peers.view.reach(membership?.epoch ?? 0);
   const wanted = { read: wildcards };
   const names: string[] = [];
   let cursor = cursorAfter(wanted, '');
   while (cursor !== undefined && names.length <= LIMITS.searchPartitionsMax) {
-    const input = { cursor, limit: PAGE_NAMES };
-    const page = await (call === undefined
-      ? listHere(input, caller)
-      : call.partitions.list.query(input, options));
+    const page = await call.partitions.list.query({ cursor, limit: PAGE_NAMES }, options);
     for (const { partitionId } of page.partitions)
       if (allowsPartition(wanted, 'read', partitionId)) names.push(partitionId);
     cursor = page.next === undefined ? undefined : cursorAfter(wanted, page.next);
   }
-  peers.view.expect(epoch);
   return { names, isInSync: votes === true };
 }

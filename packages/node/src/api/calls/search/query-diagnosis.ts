@@ -16,11 +16,11 @@ import {
   unknownField,
   zoneWarning,
 } from '@mendlog/query';
+import { forEachConcurrently } from '../../../common/for-each-concurrently.js';
 import type { QueryResult } from './procedures.js';
 import type { QueryScope } from './query-scope.js';
 
 const SAMPLED_PARTITIONS_MAX = 64;
-const SAMPLED_RECORDS = 16;
 /** Fields that no sampled record has, and that are therefore searched for. */
 const SEARCHED_FIELDS_MAX = 3;
 /** Records whose field names are compared with an unknown one. */
@@ -32,15 +32,15 @@ export async function diagnose(scope: QueryScope, text: string, result: QueryRes
   if (result.partitions.length === 0) return ['no partition matches'];
   const pipeline = parsePipeline(text);
   const use = fieldUse(pipeline);
-  const warnings = new Set(use.warnings);
   let unseen = use.read.filter((field) => !field.endsWith('*') && !BUILT_IN_FIELDS.includes(field));
-  for (const partition of result.partitions.slice(0, SAMPLED_PARTITIONS_MAX)) {
-    // The answer is complete, and stands even if the replicas fail now.
-    const sample = packItems(partition, await scope.recent(partition, SAMPLED_RECORDS).catch(() => []));
+  const sampled = result.partitions.slice(0, SAMPLED_PARTITIONS_MAX);
+  const found = new Map<string, string[]>();
+  await scope.sample(sampled, (sample) => {
     unseen = unseen.filter((field) => !hasMatch(scope, sample, `${quotedName(field)}:*`));
-    for (const warning of [...zoneWarnings(scope, sample), ...unitWarnings(scope, sample, pipeline)])
-      warnings.add(warning);
-  }
+    found.set(sample.partition, [...zoneWarnings(scope, sample), ...unitWarnings(scope, sample, pipeline)]);
+  });
+  const warnings = new Set([...use.warnings, ...sampled.flatMap((partition) => found.get(partition) ?? [])]);
+  // The answer is complete, and stands even if the replicas fail now.
   for (const warning of await fieldWarnings(scope, unseen, text).catch(() => [])) warnings.add(warning);
   // Without groups, stats returns a row for no records too.
   const isEmpty = result.rows.every((row) =>
@@ -93,9 +93,12 @@ async function fieldWarnings(scope: QueryScope, unseen: readonly string[], text:
     await scope.search(filter, page, {});
     return page.hits.map(({ frame }) => frame);
   };
-  const unknown: string[] = [];
-  for (const field of unseen.slice(0, SEARCHED_FIELDS_MAX))
-    if ((await newest(`${quotedName(field)}:*`, 1)).length === 0) unknown.push(field);
+  const searched = unseen.slice(0, SEARCHED_FIELDS_MAX);
+  const present = new Set<string>();
+  await forEachConcurrently(searched, searched.length, async (field) => {
+    if ((await newest(`${quotedName(field)}:*`, 1)).length > 0) present.add(field);
+  });
+  const unknown = searched.filter((field) => !present.has(field));
   if (unknown.length === 0) return [];
   const naming = scope.matcher.compilePlan(planQuery('* | field_names | limit 1000'));
   const { partial } = naming.on('-', timeZoneNamed()).match(packItems('', await newest('*', NAMING_RECORDS)));

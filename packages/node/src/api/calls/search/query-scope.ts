@@ -1,6 +1,6 @@
 /** What one call of `query` may read: its partitions and its time range, at its consistency level. */
 
-import type { TimeWindow } from '@mendlog/core';
+import type { PackedGroup, TimeWindow } from '@mendlog/core';
 import type { Collector, Confirmations, Matcher, PlanOptions } from '@mendlog/query';
 
 export interface QueryScope {
@@ -14,6 +14,6 @@ export interface QueryScope {
   /** Resolves to the partitions that exist. */
   search(query: string, collector: Collector, options: PlanOptions): Promise<string[]>;
   confirmations(partition: string): Confirmations;
-  /** The frames that were written last, whatever their times. */
-  recent(partition: string, limit: number): Promise<readonly Uint8Array[]>;
+  /** Visits the records that were written last to each partition, whatever their times, in any order. */
+  sample(partitions: readonly string[], visit: (sample: PackedGroup) => void): Promise<void>;
 }

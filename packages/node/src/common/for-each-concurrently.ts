@@ -1,0 +1,19 @@
+/** Works through a list with a bounded number of items in progress. */
+
+/** Starts the items in order. After a failure it starts no more, and rejects once the others have ended. */
+export async function forEachConcurrently<Item>(
+  items: readonly Item[],
+  concurrency: number,
+  work: (item: Item) => Promise<unknown>,
+): Promise<void> {
+  const failures: unknown[] = [];
+  const queue = items.values();
+  const drain = async (): Promise<void> => {
+    for (const item of queue) {
+      if (failures.length > 0) return;
+      await work(item).catch((thrown: unknown) => failures.push(thrown));
+    }
+  };
+  await Promise.all(Array.from({ length: Math.min(concurrency, items.length) }, drain));
+  if (failures.length > 0) throw failures[0];
+}

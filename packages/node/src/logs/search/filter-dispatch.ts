@@ -1,0 +1,168 @@
+/**
+ * Has agreed segments filtered, each by one replica. Partitions on the same replicas share requests, so a request that
+ * fails or is late can go to the next replica as it is. Only one response to it is collected.
+ */
+
+import { type ErrorCode, LIMITS, MendlogError } from '@mendlog/core';
+import { requestAbandoned } from '@mendlog/core/quorum';
+import { type FilterRequest, type FilterResponse, SEARCH_RULES } from '@mendlog/query';
+import type { CallOptions } from '@mendlog/transport/calls';
+import { forEachConcurrently } from '../../common/for-each-concurrently.js';
+import { forwardedFor } from '../../protocol/request-caller.js';
+import { callHedged } from '../../quorum/hedged-calls.js';
+import { PEER_REQUEST_MS } from './replica-filter.js';
+import { type AgreedRow, SCANS_MAX, type SearchParts } from './search-parts.js';
+import { detectionOn, type SearchRequest } from './search-request.js';
+
+/** Segments of one span. */
+export interface FilterTask {
+  readonly partition: string;
+  readonly segments: readonly AgreedRow[];
+  /** The replicas that agree on them, the quickest first. */
+  readonly holders: readonly string[];
+}
+
+interface ReplicaGroup {
+  readonly nodes: readonly string[];
+  readonly tasks: FilterTask[];
+}
+
+const LATE_MS = 2 * PEER_REQUEST_MS;
+/** Another replica would fail in the same way. */
+const QUERY_ERRORS: ReadonlySet<ErrorCode> = new Set(['BAD_REQUEST', 'TOO_LARGE']);
+
+export class FilterDispatch {
+  readonly #parts: SearchParts;
+  readonly #request: SearchRequest;
+  /** Replicas that another has overtaken. They come last for the rest of the search. */
+  readonly #slow = new Set<string>();
+
+  constructor(parts: SearchParts, request: SearchRequest) {
+    this.#parts = parts;
+    this.#request = request;
+  }
+
+  /** Resolves to the segments whose matches it has collected, and sets the `exactTimes` that it learns. */
+  async filter(tasks: readonly FilterTask[]): Promise<ReadonlySet<AgreedRow>> {
+    const confirmed = new Set<AgreedRow>();
+    const groups = this.#groupsOf(tasks.filter(({ segments }) => segments.length > 0));
+    const requestsMax = this.#parts.requestsMax();
+    const perGroup = Math.max(1, Math.min(SCANS_MAX, Math.floor(requestsMax / groups.length)));
+    await forEachConcurrently(groups, requestsMax, ({ nodes, tasks }) =>
+      forEachConcurrently(batchesOf(tasks, perGroup), perGroup, (batch) =>
+        this.#finish(nodes, batch, confirmed),
+      ),
+    );
+    return confirmed;
+  }
+
+  #groupsOf(tasks: readonly FilterTask[]): ReplicaGroup[] {
+    const { peers, placement } = this.#parts;
+    const groups = new Map<string, ReplicaGroup>();
+    for (const task of tasks) {
+      // The digests prove a result, so a replica outside the quorum can stand in.
+      const nodes = task.holders.includes(peers.self)
+        ? [peers.self]
+        : [...new Set([...task.holders, ...placement.replicaSet(task.partition)])].filter(
+            (node) => node !== peers.self,
+          );
+      const key = [nodes[0], ...nodes.toSorted()].join('\n');
+      const group = groups.get(key) ?? { nodes, tasks: [] };
+      groups.set(key, group);
+      group.tasks.push(task);
+    }
+    return [...groups.values()];
+  }
+
+  async #finish(nodes: readonly string[], batch: AgreedRow[], confirmed: Set<AgreedRow>): Promise<void> {
+    const { collector } = this.#request;
+    for (let left = batch; ; ) {
+      left = left.filter((segment) => collector.wants(segment));
+      if (left.length === 0) return;
+      const response = await this.#firstResponse(nodes, this.#requestFor(left));
+      if (response === undefined) return;
+      collector.merge(response.collected);
+      for (const [i, segment] of left.splice(0, response.segments.length).entries()) {
+        segment.exactTimes ??= response.segments[i]?.times;
+        if (response.segments[i]?.isConfirmed) confirmed.add(segment);
+      }
+    }
+  }
+
+  /** For as many of the first segments as a request may hold. */
+  #requestFor(segments: readonly AgreedRow[]): FilterRequest {
+    const { query, collector, detection } = this.#request;
+    const runs: { partition: string; rows: AgreedRow[] }[] = [];
+    for (const row of segments.slice(0, LIMITS.searchBatchSegmentsMax)) {
+      const last = runs.at(-1);
+      if (last?.partition === row.partition && last.rows.length < LIMITS.searchSegmentsMax)
+        last.rows.push(row);
+      else runs.push({ partition: row.partition, rows: [row] });
+    }
+    const parts = runs.map(({ partition, rows }) => ({
+      partition,
+      segments: rows.map(({ index, digest, times, exactTimes }) => {
+        return { index, digest, times, wantsTimes: exactTimes === undefined };
+      }),
+      ...(detection && { detection: detectionOn(partition, detection) }),
+    }));
+    return { query, goal: collector.goal, parts };
+  }
+
+  /** Undefined if all the nodes fail. */
+  async #firstResponse(
+    nodes: readonly string[],
+    request: FilterRequest,
+  ): Promise<FilterResponse | undefined> {
+    const { runtime, readTimeoutMs, log } = this.#parts;
+    const { caller } = this.#request;
+    const ranked = nodes.toSorted((a, b) => Number(this.#slow.has(a)) - Number(this.#slow.has(b)));
+    const [first] = await callHedged(runtime, {
+      lateMs: LATE_MS,
+      choose(failures) {
+        if (caller.isCancelled) throw requestAbandoned();
+        for (const error of failures.values()) if (QUERY_ERRORS.has(error.code)) throw error;
+        return { nodes: ranked.filter((node) => !failures.has(node)), needed: 1 };
+      },
+      send: (node) =>
+        this.#send(node, request, { ...forwardedFor(caller), timeoutMs: readTimeoutMs }).catch(
+          (error: unknown) => {
+            log.debug('a replica failed during a search', { node, error });
+            throw error;
+          },
+        ),
+    });
+    if (first === undefined) return undefined;
+    const [winner, response] = first;
+    for (const node of ranked.slice(0, ranked.indexOf(winner))) this.#slow.add(node);
+    return response;
+  }
+
+  async #send(node: string, request: FilterRequest, options: CallOptions): Promise<FilterResponse> {
+    const { peers, replicaFilter } = this.#parts;
+    if (node === peers.self) return await replicaFilter.filter(request, this.#request.caller);
+    const { peer } = peers.connectionTo(node).call;
+    const { parts, ...shared } = { ...request, rules: SEARCH_RULES };
+    const [first] = parts;
+    // A response may cover only the first segments, so an earlier release gets only the first part.
+    const response = await (first === undefined || peers.features.has(node, 'hasSearchBatches')
+      ? peer.filterParts.query({ ...shared, parts }, options)
+      : peer[first.detection === undefined ? 'filter' : 'evaluate'].query({ ...shared, ...first }, options));
+    if (response.rules === SEARCH_RULES) return response;
+    throw new MendlogError('UNAVAILABLE', `${node} searches by the rules of another release`);
+  }
+}
+
+/** About `count` batches, or more to fit in a request each. A span stays whole: its first hits rule out the rest. */
+function batchesOf(tasks: readonly FilterTask[], count: number): AgreedRow[][] {
+  const total = tasks.reduce((sum, { segments }) => sum + segments.length, 0);
+  const size = Math.max(LIMITS.searchSegmentsMax, total / count);
+  const batches: AgreedRow[][] = [];
+  for (const { segments } of tasks) {
+    const last = batches.at(-1);
+    if (last && last.length < size && last.length + segments.length <= LIMITS.searchBatchSegmentsMax)
+      last.push(...segments);
+    else batches.push([...segments]);
+  }
+  return batches;
+}

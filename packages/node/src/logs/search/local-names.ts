@@ -1,0 +1,25 @@
+/** One node's part in the expansion of `prefix*` patterns. */
+
+import { LIMITS, type Store } from '@mendlog/core';
+import { allowsPartition } from '@mendlog/core/cluster';
+import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
+import type { Catalog } from '../../cluster/catalog/catalog.js';
+import { heldPartitions } from '../../common/held-partitions.js';
+import type { NodeNames } from '../../protocol/peer-calls/search-calls.js';
+import type { ReplicaRecovery } from '../../repair/recovery/replica-recovery.js';
+
+export interface LocalNameSources {
+  readonly store: Store;
+  readonly catalog: Pick<Catalog, 'existing'>;
+  readonly recovery: Pick<ReplicaRecovery, 'greeting'>;
+}
+
+export function localNames({ store, catalog, recovery }: LocalNameSources, wildcards: string[]): NodeNames {
+  const known = new Set([...catalog.existing(), ...heldPartitions(store)].map(({ partition }) => partition));
+  known.delete(CONSUMERS_PARTITION);
+  const names = [...known].filter((name) => allowsPartition({ read: wildcards }, 'read', name));
+  return {
+    names: names.slice(0, LIMITS.searchPartitionsMax + 1),
+    isInSync: recovery.greeting.votes === true,
+  };
+}

@@ -1,0 +1,50 @@
+/** What the steps of a search share. */
+
+import type { DigestKernel, TimeWindow } from '@mendlog/core';
+import type { EventTimeCache, Extent, Matcher } from '@mendlog/query';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Catalog } from '../../cluster/catalog/catalog.js';
+import type { Log } from '../../common/log.js';
+import type { Peers } from '../../peers/peers.js';
+import type { Placement } from '../../peers/placement.js';
+import type { ReplicationMetrics } from '../../ports/metrics.js';
+import type { PartitionSurvey } from '../../quorum/partition-survey.js';
+import type { RangeCoordinator } from '../../quorum/range-coordinator.js';
+import type { ReplicaFilter } from './replica-filter.js';
+
+export interface SearchParts {
+  readonly runtime: Runtime;
+  readonly kernel: DigestKernel;
+  readonly matcher: Matcher;
+  readonly peers: Pick<Peers, 'self' | 'connectionTo' | 'features'>;
+  readonly placement: Pick<Placement, 'replicaSet'>;
+  readonly catalog: Pick<Catalog, 'exists'>;
+  readonly survey: Pick<PartitionSurvey, 'outlines'>;
+  readonly ranges: Pick<RangeCoordinator, 'read'>;
+  readonly replicaFilter: ReplicaFilter;
+  readonly spanTimes: EventTimeCache;
+  readonly segmentTimes: EventTimeCache;
+  /** How many requests for records a search may have in flight: its share of the node's. */
+  readonly requestsMax: () => number;
+  readonly metrics: Pick<ReplicationMetrics, 'searched' | 'filtered'>;
+  readonly log: Log;
+  readonly readTimeoutMs: number;
+}
+
+/** A span or a segment. */
+export interface Row extends Extent {
+  readonly index: number;
+  /** Undefined unless the replicas agree. */
+  readonly digest: Uint8Array | undefined;
+  /** Its own event times, if known. `times` falls back to wider bounds. */
+  exactTimes: TimeWindow | undefined;
+}
+
+export type AgreedRow = Row & { readonly digest: Uint8Array };
+
+/** Scans in progress on the same replicas, so that neither of their threads waits for the other, or for the network. */
+export const SCANS_MAX = 6;
+
+export function isAgreed(row: Row): row is AgreedRow {
+  return row.digest !== undefined;
+}

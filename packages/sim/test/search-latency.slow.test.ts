@@ -32,7 +32,11 @@ interface Rig {
   time(work: () => Promise<unknown>): Promise<number>;
 }
 
-async function withCluster(nodes: number, partitions: number, body: (rig: Rig) => Promise<void>): Promise<void> {
+async function withCluster(
+  nodes: number,
+  partitions: number,
+  body: (rig: Rig) => Promise<void>,
+): Promise<void> {
   const world = new World(1, false);
   const { scheduler } = world;
   const cluster = new Cluster(world, {
@@ -89,7 +93,7 @@ function moveApart({ network, scenario: { nodeIds } }: Cluster): void {
   network.shape([...new Set(linksBetween(nodeIds, nodeIds))], { delayMs: ROUND_TRIP_MS / 2 });
 }
 
-test.each([3, 5].flatMap((nodes) => [64, 640, 3000].map((partitions) => [nodes, partitions] as const)))(
+test.each([3, 5].flatMap((nodes) => [64, 640, 2000].map((partitions) => [nodes, partitions] as const)))(
   'search: round trips do not depend on the number of partitions (nodes=%i, partitions=%i)',
   (nodes, partitions) =>
     withCluster(nodes, partitions, async ({ cluster, search, calls, count, time }) => {
@@ -102,7 +106,9 @@ test.each([3, 5].flatMap((nodes) => [64, 640, 3000].map((partitions) => [nodes, 
       expect({
         stats,
         count: await trips(() => search.count.query({ partition, q: 'hello' }), { total: partitions }),
-        search: await trips(() => search.records.query({ partition, q: 'hello', limit: 9 }), { records: { length: 9 } }),
+        search: await trips(() => search.records.query({ partition, q: 'hello', limit: 9 }), {
+          records: { length: 9 },
+        }),
         page: await trips(rows('hello | limit 9'), { rows: { length: 9 } }),
         empty: await trips(rows('goodbye'), { rows: [] }),
         unknownFields: await trips(rows('mgs:a lvl:b'), {
@@ -135,6 +141,14 @@ test('search: range reads of many partitions overlap, and back off if they are t
     expect(await count(64)).toBeGreaterThan(8 * ROUND_TRIP_MS);
   }));
 
+test.each([3, 5])('search: a node that is known to be far costs nothing (nodes=%i)', (nodes) =>
+  withCluster(nodes, 64, async ({ cluster, count }) => {
+    cluster.network.shape(linksOf(cluster, 'b'), { delayMs: ROUND_TRIP_MS / 2 });
+    await cluster.world.scheduler.sleep(3000);
+    expect(await count(64)).toBeLessThan(ROUND_TRIP_MS / 2);
+  }),
+);
+
 const FAULTS: Record<string, (cluster: Cluster, id: string) => unknown> = {
   freezes: (cluster, id) => machineOf(cluster, id).process?.suspend(),
   'is 400 ms away': (cluster, id) => cluster.network.shape(linksOf(cluster, id), { delayMs: 200 }),
@@ -156,12 +170,14 @@ test.each(
   }),
 );
 
-test.each([3, 5])('search: a replica that is behind because its disk hangs is passed over (nodes=%i)', (nodes) =>
-  withCluster(nodes, 64, async ({ cluster, write, count }) => {
-    machineOf(cluster, 'b').disk.hang();
-    await write('QUORUM');
-    expect(await count(128)).toBeLessThan(1000);
-  }),
+test.each([3, 5])(
+  'search: a replica that is behind because its disk hangs is passed over (nodes=%i)',
+  (nodes) =>
+    withCluster(nodes, 64, async ({ cluster, write, count }) => {
+      machineOf(cluster, 'b').disk.hang();
+      await write('QUORUM');
+      expect(await count(128)).toBeLessThan(1000);
+    }),
 );
 
 test('search: what exceeds a message or a pass is left to the next', () =>

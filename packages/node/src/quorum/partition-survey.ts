@@ -29,7 +29,7 @@ import { mergeTimeRanges, type ReplicaTimeRanges, timeRangesOf } from './time-ra
 export interface PartitionSurveyOptions {
   readonly runtime: Runtime;
   readonly store: CompleteStore;
-  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo' | 'view' | 'features'>;
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo' | 'view' | 'features' | 'nearestFirst'>;
   readonly placement: Pick<Placement, 'replicaSet' | 'replicasCounted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;
   readonly levelOf: (partition: string, level: RequestedLevel) => Level;
@@ -156,8 +156,8 @@ export class PartitionSurvey {
     const replicaSet = placement.replicaSet(partition);
     const replicas = placement.replicasCounted(partition);
     // Replicas that may be recovering come last; they reject with NO_VOTE if they are.
-    const rank = (node: string) => (node === peers.self ? 0 : recovery.isInSyncOn(partition, node) ? 1 : 2);
-    const ranked = replicaSet.toSorted((a, b) => rank(a) - rank(b));
+    const rank = (node: string) => (node === peers.self || recovery.isInSyncOn(partition, node) ? 0 : 1);
+    const ranked = peers.nearestFirst(replicaSet).sort((a, b) => rank(a) - rank(b));
     return callHedged(runtime, {
       lateMs: METADATA_LATE_MS,
       choose(failed) {

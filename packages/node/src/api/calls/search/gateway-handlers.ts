@@ -19,7 +19,7 @@ export function searchOnGateway(nodes: Nodes): LocalHandlers<typeof search> {
     const first = nodes.coordinatorOf(patternsIn(partition)[0]?.replace('*', '') ?? '');
     return onAnyNode(
       first,
-      (tried) => peers.firstAlive(peers.nodeIds.filter((node) => !tried.includes(node))),
+      (tried) => peers.firstAlive(peers.nearestFirst(peers.nodeIds).filter((node) => !tried.includes(node))),
       (node) => send(nodes.callTo(node).search, { timeoutMs: SEARCH_TIMEOUT_MS, ...forwardedFor(caller) }),
     );
   };

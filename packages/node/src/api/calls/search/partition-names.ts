@@ -54,7 +54,7 @@ async function matchingIn(
   const { replicationFactor } = sources.placement;
   const needed = responsesNeeded(level ?? sources.consistency, replicationFactor);
   const spare = replicationFactor - needed;
-  const ranked = voters.toSorted((a, b) => Number(b === peers.self) - Number(a === peers.self));
+  const ranked = peers.nearestFirst(voters);
   const names = new Set(patterns.filter((pattern) => !pattern.endsWith('*')));
   const responses = await callHedged(runtime, {
     lateMs: METADATA_LATE_MS,

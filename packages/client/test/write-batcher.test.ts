@@ -35,6 +35,7 @@ class Nodes {
       pick,
       isTripped: () => false,
       recordOutcome: () => {},
+      expectUsable: () => {},
     } as unknown as NodePool;
   }
 

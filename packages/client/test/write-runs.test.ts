@@ -74,6 +74,7 @@ function setUp() {
     pickOther: () => b,
     isTripped: ({ isTripped }: typeof a) => isTripped,
     recordOutcome() {},
+    expectUsable() {},
   };
   const batcher = new WriteBatcher(pool as unknown as NodePool, new SeenCounters(), TIMEOUT_MS);
   /** Resolves to the ID or the error code. */

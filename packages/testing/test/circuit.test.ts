@@ -20,7 +20,7 @@ test.each(['put', 'append'] as const)(
     };
     expect(await failures()).toBe(0);
     await cluster.isolate('node1');
-    // It rejects the writes that it coordinates, which go to the others, until the circuit breaker opens.
+    // It reports that it has no quorum, which opens the circuit breaker.
     for (let round = 0; round < 50 && events.length === 0; round++) expect(await failures()).toBe(0);
     expect(events[0]).toMatchObject({ url: cluster.urls[0], state: 'open', error: { code: 'UNAVAILABLE' } });
     await cluster.rejoin('node1');

@@ -95,7 +95,12 @@ export class CircuitBreaker {
     this.#failures++;
     const shouldOpen =
       this.#state === 'half-open' || (this.#state === 'closed' && this.#failures >= FAILURES_MAX);
-    if (!shouldOpen) return;
+    if (shouldOpen) this.open(error, nowMs);
+  }
+
+  /** Opens the circuit without waiting for failures. */
+  open(error: MendlogError, nowMs: number): void {
+    if (this.#state === 'open') return;
     this.#openings++;
     this.#untilMs = nowMs + backoffMs(PAUSE, this.#openings, this.#runtime.random());
     this.#transition('open', error);

@@ -27,17 +27,18 @@ export class Failover {
     return whyUnfit(connection) !== undefined && this.#bypassed.has(connection);
   }
 
-  /** Call when a connection's `isSuspected` or `aside` has changed. Never rejects. */
-  async review(connection: NodeConnection): Promise<void> {
+  /** Call when a connection's `isSuspected` or `aside` has changed. Resolves to whether it is now bypassed. */
+  async review(connection: NodeConnection): Promise<boolean> {
     this.#bypassed.delete(connection);
-    if (whyUnfit(connection) === undefined) return;
+    if (whyUnfit(connection) === undefined) return false;
     const others = this.#alternatives().filter((other) => whyUnfit(other) === undefined);
     const witness = await Promise.any(
       others.map((other) => other.call.cluster.layout.query(undefined).then(() => other)),
     ).catch(() => undefined);
     const why = whyUnfit(connection);
-    if (why === undefined || witness === undefined || whyUnfit(witness) !== undefined) return;
+    if (why === undefined || witness === undefined || whyUnfit(witness) !== undefined) return false;
     this.#bypassed.add(connection);
     connection.abandon((path) => MOVABLE.test(path), why);
+    return true;
   }
 }

@@ -368,6 +368,12 @@ export class NodePool {
     return silent;
   }
 
+  async #conditionChanged(connection: NodeConnection): Promise<void> {
+    if (!(await this.#failover.review(connection))) return;
+    const error = new MendlogError('UNAVAILABLE', `${connection.url} cannot reach a quorum`);
+    this.#breakers.get(connection)?.open(error, this.runtime.now());
+  }
+
   #notifyCircuit(event: CircuitEvent): void {
     try {
       this.#onCircuit(event);
@@ -396,7 +402,7 @@ export class NodePool {
         timeoutMs: this.#timeoutMs,
         suspectAfterMs: this.#suspectAfterMs,
         onSuspicion: () => void this.#failover.review(connection),
-        onCondition: () => void this.#failover.review(connection),
+        onCondition: () => void this.#conditionChanged(connection),
         ...firstKey,
         otherKeys,
         connect,

@@ -72,7 +72,7 @@ test('latency: follows a lasting change, but neither jitter nor busy event loops
       judge.roundTrip(roundTrips[i % roundTrips.length] ?? 0, lagMs, nowMs);
     return judge.judge({ isAlive: true, isSuspected: false, stableMs: 0 }, nowMs).latencyMs;
   };
-  expect([after([1, 300, 90]), after([60], 30), after([80]), after([70, 95]), after([1])]).toEqual([
+  expect([after([60], 30), after([1, 300, 90]), after([80]), after([70, 95]), after([1])]).toEqual([
     0, 0, 80, 80, 0,
   ]);
 });

@@ -44,6 +44,11 @@ export const REQUEST_SETTINGS = {
 };
 
 const REPLICA_SETTINGS = {
+  /** How long the disk may complete no write before this node steps aside as coordinator. Defaults to 600. */
+  diskStallMs: integer([60, 3_600_000], 600, {
+    key: 'timeouts.diskMs',
+    meaning: 'time without a completed flush after which a node steps aside',
+  }),
   /**
    * URLs of members of a running cluster. A node with an empty directory waits until it is added to that cluster.
    * Ignored once it is a member, and if `peers` lists it.
@@ -64,11 +69,6 @@ const REPLICA_SETTINGS = {
     form: 'text',
     expected: 'a name such as eu-west-1a',
     meaning: 'rack or availability zone of this node (`serve`)',
-  }),
-  /** How long the disk may complete no write before this node steps aside as coordinator. Defaults to 600. */
-  diskStallMs: integer([60, 3_600_000], 600, {
-    key: 'timeouts.diskMs',
-    meaning: 'time without a completed flush after which a node steps aside',
   }),
   /** The shape of the Merkle trees with which replicas are compared. */
   merkle: {

@@ -7,6 +7,7 @@ import { version } from '../../../storage/test/support/records.js';
 import { kernel, tagKeyOf } from '../../../storage/test/support/test-store.js';
 import { silentLog } from '../../src/common/log.js';
 import { NodeCoordinator } from '../../src/quorum/node-coordinator.js';
+import { idleConditions } from '../support/idle-conditions.js';
 import { staticView } from '../support/static-view.js';
 
 /** Two peers that appear alive but refuse connections. */
@@ -19,6 +20,7 @@ function coordinatorOf({ onConnect = () => {} }: { onConnect?: () => void } = {}
       self: 'n1',
       view: staticView(),
       isAlive: () => true,
+      conditions: idleConditions(),
       connectionTo() {
         onConnect();
         throw new MendlogError('UNREACHABLE', 'the peer has died');

@@ -71,6 +71,8 @@ export class Link implements MessageSocket {
   send(bytes: Uint8Array, lane: Lane = 'call', callId?: number): void {
     if (lane === 'control') {
       this.#socket.send(controlFrame(bytes));
+      // The first heartbeat finds the link empty, which is the time to measure its round trip.
+      this.#markIfDue(this.#clock.now());
       return;
     }
     const nowMs = this.#clock.now();
@@ -145,7 +147,7 @@ export class Link implements MessageSocket {
   #sendChunk(lane: StreamLane): void {
     const writer = this.#writers[lane];
     const chunk = writer.takeChunk(
-      Math.min(CHUNK_BYTES_MAX, Math.floor((this.#window.size / 2) * this.#ratios[lane])),
+      Math.min(CHUNK_BYTES_MAX, Math.floor((this.#window.size / 4) * this.#ratios[lane])),
     );
     const frame = chunkFrame(lane, chunk, lane === 'bulk' || this.#window.bytesPerMs < FAST_BYTES_PER_MS);
     const nowMs = this.#clock.now();

@@ -10,7 +10,7 @@
 
 const QUEUE_MS = 100;
 const BYTES_MIN = 8 * 1024;
-const BYTES_FIRST = 32 * 1024;
+const BYTES_FIRST = 16 * 1024;
 const BYTES_MAX = 16 * 1024 * 1024;
 /** The link may change while it is unused, so the window starts over after this long without a receipt. */
 const STALE_MS = 2000;

@@ -10,7 +10,7 @@ import { temporaryFolder } from '../support/temporary-folder.js';
 const CHAOS = resolve(import.meta.dirname, '../../packages/chaos/dist/main.js');
 const CHECK_HISTORY = resolve(import.meta.dirname, '../../packages/sim/dist/check-history.js');
 const TIMEOUT_MS = 180_000;
-/** All but `disk`, which takes a C compiler. */
+/** All but the disk faults, which take a C compiler. */
 const KINDS = [
   'kill',
   'restart',
@@ -24,6 +24,8 @@ const KINDS = [
   'split',
   'one-way',
   'slow',
+  'throttle',
+  'no-dial',
   'clock',
   'twin',
 ];

@@ -1,4 +1,4 @@
-// One round of all features at once, under kills, a full disk and flipped bits.
+// One round of all features at once, under kills, a full disk, flipped bits and each partial failure.
 
 import { readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -11,11 +11,24 @@ const CHAOS = resolve(import.meta.dirname, '../../packages/chaos/dist/main.js');
 
 test(`combined chaos: every record is scanned, found, consumed and restored (seed=${SEED})`, async () => {
   using folder = temporaryFolder();
-  const args = [CHAOS, '--combined', '--seconds', '5', '--seed', `${SEED}`, '--clients', '1'];
+  const args = [
+    CHAOS,
+    '--combined',
+    '--seconds',
+    '5',
+    '--seed',
+    `${SEED}`,
+    '--clients',
+    '1',
+    '--schedule',
+    'one-of-each',
+  ];
   await using command = startCommand(process.execPath, args, { env: { TMPDIR: folder.path } });
   const { status, stdout, stderr } = await command.ended;
   expect(status, stdout + stderr).toBe(0);
   for (const count of ['kill', 'full-disk', 'flip', 'membership changes', 'backups', 'readings checked'])
     expect(stdout).toContain(`${count}: `);
+  for (const kind of ['stop', 'split', 'slow', 'throttle', 'no-dial', 'hung-disk', 'slow-disk'])
+    expect(stdout).toMatch(new RegExp(`^longest pause in appends under ${kind}: \\d+ ms$`, 'm'));
   expect(readdirSync(folder.path)).toEqual([]);
 }, 600_000);

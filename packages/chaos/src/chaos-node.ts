@@ -6,8 +6,8 @@ import { cpSync, existsSync, rmSync } from 'node:fs';
 import { MendlogError } from '@mendlog/core';
 import type { Health, NodeOptions } from '@mendlog/node';
 import { restoreBackup } from '@mendlog/node/backup';
-import { FailingDisk } from './failing-disk.js';
-import type { DiskRefusal, Fault, NodeId } from './fault.js';
+import { FailingDisk } from '@mendlog/testing/failing-disk';
+import { type Fault, failDisk, type NodeId } from './fault.js';
 import type { Network } from './network.js';
 import { backupOf, hasBackup } from './node-backup.js';
 import { NodeChild } from './node-child.js';
@@ -52,7 +52,7 @@ export class ChaosNode {
     this.id = id;
     this.#options = options;
     this.#disk =
-      failingDisk === undefined ? undefined : new FailingDisk(failingDisk, `${dataDir}-disk-refuses`);
+      failingDisk === undefined ? undefined : new FailingDisk(failingDisk, `${dataDir}-disk-fault`);
   }
 
   /** The node's direct URL, bypassing the faulty network. */
@@ -158,10 +158,10 @@ export class ChaosNode {
     this.#running?.shiftClock(shiftMs);
   }
 
-  /** Makes disk writes fail, or clears the fault if undefined. */
-  refuseWrites(refusal: DiskRefusal | undefined): void {
-    if (refusal === undefined) this.#disk?.work();
-    else this.#disk?.refuse(refusal);
+  /** Begins a disk fault, or ends it if undefined. */
+  setDiskFault(fault: Fault | undefined): void {
+    if (fault === undefined) this.#disk?.work();
+    else if (this.#disk !== undefined) failDisk(this.#disk, fault);
   }
 
   /** Starts a second process with this node's ID. It may exit immediately. */
@@ -189,7 +189,7 @@ export class ChaosNode {
       peers: network.urlsFor(id),
       recover: this.#recover,
     };
-    const environment = this.#disk?.environment ?? {};
+    const environment = { ...network.environmentFor(id), ...this.#disk?.environment };
     return new NodeChild({ node, clockShiftMs: this.#clockShiftMs, environment });
   }
 }

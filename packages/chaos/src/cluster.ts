@@ -9,7 +9,7 @@ import { Network } from './network.js';
 export interface ClusterOptions {
   /** Parent of the nodes' data directories. */
   readonly folder: string;
-  /** See failing-disk.ts. Undefined for no disk faults. */
+  /** The library that injects disk faults. Undefined for no disk faults. */
   readonly failingDisk: string | undefined;
   /** Called if a process exits unexpectedly. */
   readonly onLost: (why: MendlogError) => void;
@@ -70,8 +70,10 @@ export class Cluster implements AsyncDisposable {
         break;
       // Wait for pending starts: a node rightly fails to start if its directory is locked or unwritable.
       case 'disk':
+      case 'hung-disk':
+      case 'slow-disk':
         await this.#started();
-        for (const node of nodes) node.refuseWrites(fault.refusal);
+        for (const node of nodes) node.setDiskFault(fault);
         break;
       case 'twin':
         await this.#started();
@@ -102,7 +104,9 @@ export class Cluster implements AsyncDisposable {
         this.#setClocks();
         break;
       case 'disk':
-        for (const node of nodes) node.refuseWrites(undefined);
+      case 'hung-disk':
+      case 'slow-disk':
+        for (const node of nodes) node.setDiskFault(undefined);
         break;
       case 'twin':
         await Promise.all(nodes.map((node) => node.endTwin()));

@@ -4,6 +4,7 @@
  * A link is one direction between two nodes: the bytes that the first sends to the second, regardless of
  * which one opened the connection.
  */
+import type { DiskRefusal, FailingDisk } from '@mendlog/testing/failing-disk';
 import type { LinkMode } from '@mendlog/testing/link';
 
 export const NODE_IDS = ['node1', 'node2', 'node3'] as const;
@@ -32,16 +33,28 @@ export const FAULT_KINDS = [
   'split',
   /** Holds traffic from one node to another. The reverse direction works. */
   'one-way',
-  /** Delays traffic between a node and the others. */
+  /** Delays traffic between a node and the others, as for a distant replica. */
   'slow',
+  /** Limits the rate between a node and each of the others. */
+  'throttle',
+  /** Breaks and refuses the connections that a node opens. Those that the others open to it work. */
+  'no-dial',
   /** Shifts a node's wall clock. */
   'clock',
   /** Makes a node's disk writes fail. */
   'disk',
+  /** Makes a node's flushes wait, without an error. */
+  'hung-disk',
+  /** Makes a node's flushes take 100 times as long. */
+  'slow-disk',
   /** Runs a second process with a node's ID. */
   'twin',
 ] as const;
 export type FaultKind = (typeof FAULT_KINDS)[number];
+
+/** These need Linux and a C compiler. */
+export const DISK_KINDS: readonly FaultKind[] = ['disk', 'hung-disk', 'slow-disk'];
+const DISK_SLOWDOWN = 100;
 
 export interface Fault {
   readonly kind: FaultKind;
@@ -50,23 +63,16 @@ export interface Fault {
   readonly forMs: number;
   /** The affected nodes: two for `one-way` and `split`, all for `kill-all`, otherwise one. */
   readonly nodes: readonly NodeId[];
-  /** For `slow`: the delay of each chunk. */
+  /** For `slow`: the delay in each direction. */
   readonly delayMs?: number;
+  /** For `throttle`: the rate in each direction. */
+  readonly bitsPerSecond?: number;
   /** For `clock`: the offset, negative if the clock is behind. */
   readonly shiftMs?: number;
   /** For `disk`: which writes fail. */
   readonly refusal?: DiskRefusal;
   /** For `twin`: the data directory of the second process. */
   readonly folder?: 'the same folder' | 'an empty folder';
-}
-
-export interface DiskRefusal {
-  readonly error: 'EIO' | 'ENOSPC' | 'EDQUOT';
-  /** A part of the names of the files that fail. */
-  readonly file: 'data.mdb' | 'journal' | 'segment';
-  /** The part of a commit that fails: its pages, their flush, or the meta page. */
-  readonly what: 'pages' | 'flush' | 'head';
-  readonly isOnce: boolean;
 }
 
 export interface DirectedLink {
@@ -87,11 +93,16 @@ export function linksOf({ kind, nodes }: Fault): DirectedLink[] {
     case 'stop':
     case 'clock':
     case 'disk':
+    case 'hung-disk':
+    case 'slow-disk':
     case 'twin':
       return [];
+    case 'no-dial':
+      return NODE_IDS.filter((to) => to !== first).map((to) => ({ from: first, to }));
     case 'isolate':
     case 'refuse':
     case 'slow':
+    case 'throttle':
       return NODE_IDS.filter((other) => other !== first).flatMap((other) => bothDirections(first, other));
     case 'split':
       return second === undefined ? [] : bothDirections(first, second);
@@ -108,8 +119,15 @@ function bothDirections(a: NodeId, b: NodeId): DirectedLink[] {
 }
 
 export function passageOf({ kind }: Fault): LinkMode {
-  if (kind === 'slow') return 'open';
+  if (kind === 'slow' || kind === 'throttle' || kind === 'no-dial') return 'open';
   return kind === 'refuse' ? 'refuse' : 'hold';
+}
+
+/** Begins a fault of one of the DISK_KINDS. */
+export function failDisk(disk: FailingDisk, { kind, refusal }: Fault): void {
+  if (refusal !== undefined) disk.refuse(refusal);
+  else if (kind === 'hung-disk') disk.hang();
+  else disk.slowDown(DISK_SLOWDOWN);
 }
 
 const SILENCING: ReadonlySet<FaultKind> = new Set([
@@ -120,10 +138,10 @@ const SILENCING: ReadonlySet<FaultKind> = new Set([
   'restore',
   'rollback',
   'stop',
-  'disk',
+  ...DISK_KINDS,
 ]);
 
-/** Whether the fault keeps a node from acknowledging writes: it is down, paused or cannot write. */
+/** Whether the fault keeps a node from acknowledging writes: it is down, paused or cannot write in time. */
 function silences({ kind, nodes }: Fault, node: NodeId): boolean {
   return SILENCING.has(kind) && nodes.includes(node);
 }
@@ -137,7 +155,7 @@ export function occupies(fault: Fault, node: NodeId): boolean {
 export function canProgress(faults: readonly Fault[]): boolean {
   const closed = new Set(
     faults
-      .filter((fault) => passageOf(fault) !== 'open')
+      .filter((fault) => passageOf(fault) !== 'open' || fault.kind === 'no-dial')
       .flatMap((fault) => linksOf(fault).map(({ from, to }) => `${from} ${to}`)),
   );
   const running = NODE_IDS.filter((node) => !faults.some((fault) => silences(fault, node)));
@@ -153,8 +171,9 @@ export function describeFault(fault: Fault): string {
   return `${kind} ${nodes.join(kind === 'one-way' ? ' -> ' : ', ')}${how} for ${forMs} ms`;
 }
 
-function detailsOf({ delayMs, shiftMs, refusal, folder }: Fault): string {
+function detailsOf({ delayMs, bitsPerSecond, shiftMs, refusal, folder }: Fault): string {
   if (delayMs !== undefined) return `by ${delayMs} ms`;
+  if (bitsPerSecond !== undefined) return `to ${bitsPerSecond / 1e6} Mbit/s`;
   if (shiftMs !== undefined) return `by ${shiftMs / 1000} s`;
   if (folder !== undefined) return `on ${folder}`;
   if (refusal === undefined) return '';

@@ -7,6 +7,10 @@ export interface LinkState {
   readonly to: NodeId;
   readonly passage: LinkMode;
   readonly delayMs: number;
+  /** Undefined for no limit. */
+  readonly bitsPerSecond: number | undefined;
+  /** Whether `from` can open connections to `to`. */
+  readonly canDial: boolean;
 }
 
 const SEVERITY: Readonly<Record<LinkMode, number>> = { open: 0, hold: 1, refuse: 2 };
@@ -15,15 +19,14 @@ const SEVERITY: Readonly<Record<LinkMode, number>> = { open: 0, hold: 1, refuse:
 export function linkStatesUnder(faults: readonly Fault[]): LinkState[] {
   return NODE_IDS.flatMap((from) =>
     NODE_IDS.map((to) => {
-      let passage: LinkMode = 'open';
-      let delayMs = 0;
-      for (const fault of faults) {
-        if (!linksOf(fault).some((link) => link.from === from && link.to === to)) continue;
-        const one = passageOf(fault);
-        if (SEVERITY[one] > SEVERITY[passage]) passage = one;
-        delayMs = Math.max(delayMs, fault.delayMs ?? 0);
-      }
-      return { from, to, passage, delayMs };
+      const active = faults.filter((fault) =>
+        linksOf(fault).some((link) => link.from === from && link.to === to),
+      );
+      const [passage = 'open'] = active.map(passageOf).sort((a, b) => SEVERITY[b] - SEVERITY[a]);
+      const [bitsPerSecond] = active.flatMap((fault) => fault.bitsPerSecond ?? []).sort((a, b) => a - b);
+      const delayMs = Math.max(0, ...active.map((fault) => fault.delayMs ?? 0));
+      const canDial = active.every(({ kind }) => kind !== 'no-dial');
+      return { from, to, passage, delayMs, bitsPerSecond, canDial };
     }),
   );
 }

@@ -64,8 +64,9 @@ async function passesCombined(options: ChaosOptions, folder: string, signal: Abo
   );
   await runCombined(combined, options);
   signal.throwIfAborted();
-  const { counts, failure } = combined;
+  const { counts, pausesMs, failure } = combined;
   console.log([...counts].map(([what, count]) => `${what}: ${count}`).join(', '));
+  for (const [kind, ms] of pausesMs) console.log(`longest pause in appends under ${kind}: ${ms} ms`);
   if (failure !== undefined)
     console.log(`To reproduce: ${replayCommand(options)}\nThe logs and data are in ${folder}.`);
   console.log(failure === undefined ? 'all checks passed' : `VIOLATION: ${failure}`);

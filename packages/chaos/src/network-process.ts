@@ -32,10 +32,13 @@ const links = NODE_IDS.flatMap((from) =>
 const reply = (message: NetworkReply) => void process.send?.(message);
 
 process.on('message', ({ number, ports, linkStates }: NetworkCommand) => {
-  for (const { from, to, passage, delayMs } of linkStates) gateOf(from, to).set(passage, delayMs);
-  for (const { to, link } of links) {
-    link.setTarget(ports[to]);
-    link.enforce();
+  for (const { from, to, passage, delayMs, bitsPerSecond } of linkStates)
+    gateOf(from, to).set(passage, delayMs, bitsPerSecond);
+  for (const { from, to, link } of links) {
+    const isBlocked = linkStates.some((state) => state.from === from && state.to === to && !state.canDial);
+    link.setTarget(isBlocked ? 0 : ports[to]);
+    if (isBlocked) link.disconnect();
+    else link.enforce();
   }
   reply({ number });
 });

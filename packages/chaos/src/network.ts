@@ -7,6 +7,7 @@ import type { LinkState } from './link-states.js';
 import type { NetworkCommand, NetworkReply } from './network-process.js';
 
 const NETWORK_PROCESS = fileURLToPath(new URL('./network-process.js', import.meta.url));
+const ROUTES = new URL('./routes.js', import.meta.url).href;
 const HOST = '127.0.0.1';
 
 export class Network implements AsyncDisposable {
@@ -48,6 +49,22 @@ export class Network implements AsyncDisposable {
   urlsFor(node: NodeId): Record<string, string> {
     const mine = this.#links.filter(({ from }) => from === node);
     return Object.fromEntries(mine.map(({ to, port }) => [to, `http://${HOST}:${port}`]));
+  }
+
+  /**
+   * Environment variables that keep a node's connections on its own links (routes.ts). `ports` has the ports of nodes
+   * that advertise their own address instead of a link's.
+   */
+  environmentFor(node: NodeId, ports: Partial<Record<NodeId, number>> = {}): Record<string, string> {
+    const routes: Record<number, number> = {};
+    for (const { to, port } of this.#links.filter(({ from }) => from === node)) {
+      const links = this.#links.filter((link) => link.to === to).map((link) => link.port);
+      for (const dialled of links.concat(ports[to] ?? [])) routes[dialled] = port;
+    }
+    return {
+      NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --import=${ROUTES}`,
+      MENDLOG_CHAOS_ROUTES: JSON.stringify(routes),
+    };
   }
 
   /** Resolves once connections to the node are forwarded to this port. Use 0 if the node is down. */

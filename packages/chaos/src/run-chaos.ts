@@ -5,9 +5,9 @@ import { type Client, createClient } from '@mendlog/client';
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
 import { type CheckReport, checkHistory, type History, isExpected, ScanJudge } from '@mendlog/sim';
+import { availableFaults } from './available-faults.js';
 import { ChaosClient, PARTITIONS, Tally } from './chaos-client.js';
 import { Cluster, neighbourOf } from './cluster.js';
-import { buildFailingDisk } from './failing-disk.js';
 import type { FaultKind } from './fault.js';
 import { runFaults, runRollingRestart } from './fault-runner.js';
 import { untilHealed } from './healing.js';
@@ -57,10 +57,7 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
     failures.push(why.message);
     lost.abort(why);
   };
-  const failingDisk = options.faults.includes('disk') ? await buildFailingDisk(folder) : undefined;
-  const kinds = options.faults.filter((kind) => kind !== 'disk' || failingDisk !== undefined);
-  if (kinds.length < options.faults.length)
-    say('skipping disk faults: they need Linux and a C compiler (cc)');
+  const { kinds, failingDisk } = await availableFaults(options.faults, folder, say);
   await using cluster = await Cluster.start({ folder: join(folder, 'nodes'), failingDisk, onLost });
   await keepForDays(cluster, signal);
   const losesNodes = !kinds.some((kind) => kind === 'wipe' || kind === 'restore' || kind === 'rollback');

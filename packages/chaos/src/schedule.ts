@@ -29,10 +29,16 @@ const WEIGHTS: Readonly<Record<FaultKind, number>> = {
   split: 5,
   'one-way': 3,
   slow: 2,
+  throttle: 2,
+  'no-dial': 2,
   clock: 4,
   disk: 3,
+  'hung-disk': 2,
+  'slow-disk': 2,
   twin: 2,
 };
+/** These show only once a queue has filled, so they last longer. */
+const GRADUAL: readonly FaultKind[] = ['throttle', 'hung-disk', 'slow-disk'];
 const SECOND_MS = 1000;
 const HOUR_MS = 3_600_000;
 /** Ranges from a month of clock drift to a wrong date. */
@@ -80,7 +86,10 @@ function nextFault(
   const weights = kinds.map((kind) => [kind, WEIGHTS[kind]] as const);
   for (let i = 0; i < TRIES_MAX; i++) {
     const kind = seeded.weighted(weights);
-    const wantedMs = kind === 'kill-all' ? seeded.between(100, 1000) : seeded.between(300, 4000);
+    const wantedMs =
+      kind === 'kill-all'
+        ? seeded.between(100, 1000)
+        : seeded.between(300, GRADUAL.includes(kind) ? 8000 : 4000);
     const forMs = Math.min(wantedMs, lengthMs - nowMs);
     const fault = { ...subjectOf(seeded, kind), kind, atMs: nowMs, forMs };
     if (faults.some((other) => conflicts(other, fault))) continue;
@@ -89,13 +98,16 @@ function nextFault(
   return undefined;
 }
 
-function subjectOf(seeded: Seeded, kind: FaultKind): Omit<Fault, 'kind' | 'atMs' | 'forMs'> {
+/** Chooses the nodes and the severity of a fault. */
+export function subjectOf(seeded: Seeded, kind: FaultKind): Omit<Fault, 'kind' | 'atMs' | 'forMs'> {
   if (kind === 'kill-all') return { nodes: NODE_IDS };
   const first = seeded.of(NODE_IDS);
   const nodes = [first];
   switch (kind) {
     case 'slow':
       return { nodes, delayMs: seeded.between(10, 300) };
+    case 'throttle':
+      return { nodes, bitsPerSecond: 1e6 * seeded.between(1, 10) };
     case 'clock':
       return { nodes, shiftMs: seeded.of(CLOCK_SHIFTS_MS) * seeded.of([1, -1]) };
     case 'disk': {

@@ -85,6 +85,9 @@ describe('faults', () => {
       false,
     ],
     ['a wrong clock and a duplicate node ID', [fault('clock', ['node1']), fault('twin', ['node2'])], true],
+    ['one killed, one cannot dial', [fault('kill', ['node1']), fault('no-dial', ['node2'])], false],
+    ['one killed, a hung disk', [fault('kill', ['node1']), fault('hung-disk', ['node2'])], false],
+    ['one killed, one throttled', [fault('kill', ['node1']), fault('throttle', ['node2'])], true],
     ['two pairs split', [fault('split', ['node1', 'node2']), fault('split', ['node2', 'node3'])], true],
   ])('faults: determines whether two nodes are up and connected (%s)', (_, faults, can) => {
     expect(canProgress(faults)).toBe(can);

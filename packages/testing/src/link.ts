@@ -4,6 +4,7 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { forward } from './forward.js';
 import type { LinkGate } from './link-gate.js';
 
 export { LinkGate, type LinkMode } from './link-gate.js';
@@ -51,9 +52,14 @@ export class Link {
     for (const [socket, gates] of this.#sockets) if (isRefused(gates)) socket.destroy();
   }
 
+  /** Destroys the current connections. */
+  disconnect(): void {
+    for (const socket of this.#sockets.keys()) socket.destroy();
+  }
+
   close(): void {
     this.#server.close();
-    for (const socket of this.#sockets.keys()) socket.destroy();
+    this.disconnect();
   }
 
   async #accept(caller: Socket): Promise<void> {
@@ -97,26 +103,4 @@ async function isNode(caller: Socket): Promise<boolean> {
   if (!Buffer.isBuffer(head)) return false;
   caller.unshift(head);
   return /\r\nauthorization: bearer (?!mendlog_)/i.test(head.toString('latin1'));
-}
-
-/** Forwards data until the source ends. The close also passes through the gate. */
-async function forward(source: Socket, sink: Socket, gate: LinkGate): Promise<void> {
-  try {
-    // A source that has ended can still be written to.
-    for await (const bytes of source.iterator({ destroyOnReturn: false })) {
-      await gate.pass();
-      await written(sink, bytes);
-    }
-    await gate.pass();
-    sink.end();
-  } catch {
-    await gate.pass();
-    sink.destroy();
-  }
-}
-
-function written(sink: Socket, bytes: Uint8Array): Promise<void> {
-  return new Promise((resolve, reject) => {
-    sink.write(bytes, (error) => (error ? reject(error) : resolve()));
-  });
 }

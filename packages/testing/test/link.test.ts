@@ -1,7 +1,8 @@
-// The proxies between nodes: each direction can pass, hold, delay or refuse data.
+// The proxies between nodes: each direction can pass, hold, delay, throttle or refuse data.
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import { describe, expect, test } from 'vitest';
+import { text as readAll } from 'node:stream/consumers';
+import { describe, expect, test, vi } from 'vitest';
 import { Link, LinkGate } from '../src/link.js';
 
 /** An echo server behind a link. */
@@ -114,6 +115,33 @@ describe('link', () => {
     const again = await echo.call();
     expect(await said(again, 'b')).toBe('b');
     again.destroy();
+  });
+
+  test('link: connections share the rate, and delayed data arrives in order before the close', async () => {
+    await using echo = await new Echo().start();
+    echo.out.set('open', 100, 1e6);
+    const sockets = [await echo.call(), await echo.call()];
+    // 200 ms at this rate.
+    const sent = Array.from({ length: 5000 }, (_, i) => String(i).padStart(5)).join('');
+    const startedMs = performance.now();
+    expect(await Promise.all(sockets.map((socket) => readAll(socket.end(sent))))).toEqual([sent, sent]);
+    expect(performance.now() - startedMs).toBeGreaterThan(450);
+  });
+
+  test('link: a delayed link has many chunks in flight, up to its window', async () => {
+    await using echo = await new Echo().start();
+    await using other = await new Echo().start();
+    echo.out.set('hold', 1);
+    const { mock } = vi.spyOn(echo.out, 'transmit');
+    const sentMiB = () => mock.calls.reduce((sum, [bytes]) => sum + bytes, 0) / 1024 ** 2;
+    (await echo.call()).resume().write(Buffer.alloc(8 * 1024 ** 2));
+    await expect.poll(sentMiB, { timeout: 20_000 }).toBeGreaterThan(4);
+    // Round trips over another link show that the rest had its chance.
+    const free = await other.call();
+    for (const text of ['1', '2', '3']) await said(free, text);
+    expect(sentMiB()).toBeLessThan(5);
+    echo.out.set('open');
+    await expect.poll(sentMiB, { timeout: 20_000 }).toBe(8);
   });
 
   test('link: a stopped node accepts no connections', async () => {

@@ -2,27 +2,34 @@
 import { cpSync, existsSync, rmSync } from 'node:fs';
 import { Seeded } from '@mendlog/core/conformance';
 import { flipBits } from './flip-bits.js';
+import type { PartialFailures } from './partial-failures.js';
 import type { Run } from './run.js';
 import type { ServedNode } from './served-node.js';
 import { fillDisk, freeDisk, hasMounts } from './small-disks.js';
 
-type Kind = 'kill' | 'kill-all' | 'full-disk' | 'restore' | 'flip';
+type Kind = 'kill' | 'kill-all' | 'full-disk' | 'restore' | 'flip' | 'partial';
+
+interface FaultsOptions {
+  readonly nodes: readonly ServedNode[];
+  readonly victim: ServedNode;
+  readonly seeded: Seeded;
+  readonly partial: PartialFailures;
+}
 
 export class Faults {
   readonly #run: Run;
   readonly #nodes: readonly ServedNode[];
   readonly #victim: ServedNode;
   readonly #seeded: Seeded;
+  readonly #partial: PartialFailures;
   readonly #snapshot: string;
 
-  constructor(
-    run: Run,
-    { nodes, victim, seeded }: { nodes: readonly ServedNode[]; victim: ServedNode; seeded: Seeded },
-  ) {
+  constructor(run: Run, { nodes, victim, seeded, partial }: FaultsOptions) {
     this.#run = run;
     this.#nodes = nodes;
     this.#victim = victim;
     this.#seeded = seeded;
+    this.#partial = partial;
     this.#snapshot = `${victim.disk}-snapshot`;
     rmSync(this.#snapshot, { recursive: true, force: true });
   }
@@ -31,6 +38,7 @@ export class Faults {
     const seeded = this.#seeded;
     const left: Kind[] = [
       'kill',
+      'partial',
       seeded.of(['kill-all', 'restore', 'flip']),
       hasMounts ? 'full-disk' : 'kill',
     ];
@@ -42,6 +50,7 @@ export class Faults {
   }
 
   async #inject(kind: Kind): Promise<void> {
+    if (kind === 'partial') return await this.#partial.round();
     const [run, seeded] = [this.#run, this.#seeded];
     const node = kind === 'restore' || kind === 'flip' ? this.#victim : seeded.of(this.#nodes);
     const lengthMs = seeded.between(500, 4000);

@@ -1,28 +1,51 @@
-/** Three nodes that stay, and a fourth that is added and removed in turn. */
+/** Three nodes that stay, and a fourth that is added and removed in turn. Only the three have faulty links and disks. */
+import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
 import { freePort, freePorts } from '@mendlog/node/free-ports';
+import { FailingDisk } from '@mendlog/testing/failing-disk';
+import { DISK_KINDS, type Fault, failDisk, NODE_IDS, type NodeId } from '../fault.js';
+import { linkStatesUnder } from '../link-states.js';
+import type { Network } from '../network.js';
 import type { Run } from './run.js';
 import { ServedNode } from './served-node.js';
 
 /** A change takes four epochs, and three more if a busy node makes it start over once. */
 const EPOCHS_MAX = 7;
 
+interface Hardware {
+  readonly network: Network;
+  /** The library that injects disk faults, or undefined for none. */
+  readonly failingDisk: string | undefined;
+}
+
 export class Members implements AsyncDisposable {
   readonly founders: readonly ServedNode[];
   readonly client: Client;
   readonly #run: Run;
+  readonly #network: Network;
+  readonly #disks = new Map<string, FailingDisk>();
   #extra: ServedNode | undefined;
   #isAdding = false;
   #lastNumber = 3;
 
-  static async create(run: Run): Promise<Members> {
-    return new Members(run, await freePorts(3));
+  static async create(run: Run, hardware: Hardware): Promise<Members> {
+    const [node1 = 0, node2 = 0, node3 = 0] = await freePorts(3);
+    const ports = { node1, node2, node3 };
+    for (const id of NODE_IDS) await hardware.network.setPort(id, ports[id]);
+    return new Members(run, hardware, ports);
   }
 
-  private constructor(run: Run, ports: readonly number[]) {
-    const flags = ports.flatMap((port, i) => ['--peer', `node${i + 1}=http://127.0.0.1:${port}`]);
+  private constructor(run: Run, { network, failingDisk }: Hardware, ports: Record<NodeId, number>) {
+    const flags = NODE_IDS.flatMap((id) => ['--peer', `${id}=http://127.0.0.1:${ports[id]}`]);
     this.#run = run;
-    this.founders = ports.map((port, i) => new ServedNode(run, { id: `node${i + 1}`, port, flags }));
+    this.#network = network;
+    if (failingDisk !== undefined)
+      for (const id of NODE_IDS)
+        this.#disks.set(id, new FailingDisk(failingDisk, join(run.folder, `${id}-disk-fault`)));
+    this.founders = NODE_IDS.map((id) => {
+      const environment = { ...network.environmentFor(id, ports), ...this.#disks.get(id)?.environment };
+      return new ServedNode(run, { id, port: ports[id], flags, environment });
+    });
     this.client = createClient({ nodes: this.founders.map(({ url }) => url) });
   }
 
@@ -36,6 +59,15 @@ export class Members implements AsyncDisposable {
 
   async healthy(): Promise<void> {
     for (const node of this.founders) await this.#run.until('a healthy cluster', () => node.expectHealthy());
+  }
+
+  /** Replaces the current partial failure, or ends it if undefined. */
+  async impair(fault: Fault | undefined): Promise<void> {
+    for (const node of this.founders) node.setFrozen(fault?.kind === 'stop' && fault.nodes[0] === node.id);
+    for (const [id, disk] of this.#disks)
+      if (fault?.nodes[0] === id && DISK_KINDS.includes(fault.kind)) failDisk(disk, fault);
+      else disk.work();
+    await this.#network.setLinkStates(linkStatesUnder(fault === undefined ? [] : [fault]));
   }
 
   async planChange(): Promise<void> {

@@ -10,10 +10,13 @@ import { type Client, createClient } from '@mendlog/client';
 import { Seeded } from '@mendlog/core/conformance';
 import { freePort } from '@mendlog/node/free-ports';
 import { backupCluster, restoreCluster } from '@mendlog/transfer';
+import { availableFaults } from '../available-faults.js';
+import { Network } from '../network.js';
 import type { ChaosOptions } from '../options.js';
 import { Faults } from './faults.js';
 import { Members } from './members.js';
 import { Overwriter } from './overwriter.js';
+import { PARTIAL_KINDS, PartialFailures } from './partial-failures.js';
 import type { Run } from './run.js';
 import { ServedNode } from './served-node.js';
 import { CONSUMER, Stream, type StreamPlan } from './stream.js';
@@ -35,8 +38,11 @@ const ROUNDS_PER_CLUSTER = 6;
 
 /** Leaves no process running. A violation is in `run.failure`. */
 export async function runCombined(run: Run, options: ChaosOptions): Promise<void> {
-  await using members = await Members.create(run);
-  await new Combined(run, members, options).run().catch(run.fail);
+  const chosen = options.faults.filter((kind) => PARTIAL_KINDS.includes(kind));
+  const { kinds, failingDisk } = await availableFaults(chosen, run.folder, run.say);
+  await using network = await Network.start();
+  await using members = await Members.create(run, { network, failingDisk });
+  await new Combined(run, members, { ...options, faults: kinds }).run().catch(run.fail);
   run.end();
 }
 
@@ -45,6 +51,7 @@ class Combined {
   readonly #members: Members;
   readonly #options: ChaosOptions;
   readonly #seeded: Seeded;
+  readonly #partial: PartialFailures;
   readonly #streams: readonly Stream[];
   readonly #overwriters: readonly Overwriter[];
   readonly #backups: string;
@@ -55,6 +62,11 @@ class Combined {
     this.#members = members;
     this.#options = options;
     this.#seeded = new Seeded(options.seed);
+    this.#partial = new PartialFailures(run, members, {
+      kinds: options.faults,
+      isOneOfEach: options.schedule === 'one-of-each',
+      seeded: this.#seeded,
+    });
     this.#streams = PLANS.map((plan) => new Stream(run, client, plan));
     this.#overwriters = Array.from({ length: options.clients }, (_, i) => new Overwriter(client, i));
     this.#backups = join(run.folder, 'backups');
@@ -87,7 +99,7 @@ class Combined {
     const name = this.#seeded.of(['logs', 'logs', 'held']);
     const details = await this.#run.until('a partition', () => client.partition(name).details());
     const victim = nodes.find(({ id }) => id === details?.primaries[0]) as ServedNode;
-    return new Faults(this.#run, { nodes, victim, seeded: this.#seeded });
+    return new Faults(this.#run, { nodes, victim, seeded: this.#seeded, partial: this.#partial });
   }
 
   async #round(faults: Faults): Promise<void> {

@@ -12,6 +12,8 @@ export class Run {
   /** The file of the `mendlog` command. */
   readonly command: string;
   readonly counts = new Map<string, number>();
+  /** The longest pause in acknowledged appends, by kind of fault. */
+  readonly pausesMs = new Map<string, number>();
   failure: string | undefined;
   readonly #ended = new AbortController();
   readonly signal: AbortSignal = this.#ended.signal;

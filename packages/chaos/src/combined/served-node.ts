@@ -15,6 +15,13 @@ const SETTINGS = {
   MENDLOG_SCRUB_PAUSE_MS: '30000',
 };
 
+interface ServedNodeOptions {
+  readonly id: string;
+  readonly port: number;
+  readonly flags?: readonly string[];
+  readonly environment?: Readonly<Record<string, string>>;
+}
+
 export class ServedNode implements AsyncDisposable {
   readonly id: string;
   readonly url: string;
@@ -22,15 +29,17 @@ export class ServedNode implements AsyncDisposable {
   readonly dataDir: string;
   readonly #run: Run;
   readonly #flags: readonly string[];
+  readonly #environment: Readonly<Record<string, string>>;
   #child: ChildProcess | undefined;
 
-  constructor(run: Run, { id, port, flags = [] }: { id: string; port: number; flags?: readonly string[] }) {
+  constructor(run: Run, { id, port, flags = [], environment }: ServedNodeOptions) {
     this.id = id;
     this.url = `http://127.0.0.1:${port}`;
     this.disk = join(run.folder, id);
     this.dataDir = join(this.disk, 'data');
     this.#run = run;
     this.#flags = ['--id', id, '--data', this.dataDir, '--listen', `127.0.0.1:${port}`, ...flags];
+    this.#environment = { ...SETTINGS, ...environment };
     mkdirSync(this.disk);
     if (hasMounts) mountDisk(this.disk);
   }
@@ -47,7 +56,7 @@ export class ServedNode implements AsyncDisposable {
       {
         cwd: run.folder,
         stdio: ['pipe', log, log],
-        env: SETTINGS,
+        env: this.#environment,
       },
     );
     closeSync(log);
@@ -64,6 +73,10 @@ export class ServedNode implements AsyncDisposable {
     const child = this.#child;
     this.#child = undefined;
     if (child?.kill(signal)) await once(child, 'exit');
+  }
+
+  setFrozen(isFrozen: boolean): void {
+    this.#child?.kill(isFrozen ? 'SIGSTOP' : 'SIGCONT');
   }
 
   wipe(): void {

@@ -5,7 +5,17 @@ import { constants } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import type { DiskRefusal } from './fault.js';
+
+export interface DiskRefusal {
+  /** A part of the paths of the files that fail. `log` matches the whole store. */
+  readonly file: 'data.mdb' | 'journal' | 'segment' | 'log';
+  readonly error: 'EIO' | 'ENOSPC' | 'EDQUOT';
+  /** The part of an LMDB commit that fails: its pages, their flush, or the meta page. */
+  readonly what: 'pages' | 'flush' | 'head';
+  readonly isOnce: boolean;
+  /** Whether a write that flushes reaches the page cache before it fails. */
+  readonly isKept?: boolean;
+}
 
 const SOURCE = fileURLToPath(new URL('../src/failing-disk.c', import.meta.url));
 
@@ -21,6 +31,7 @@ export async function buildFailingDisk(folder: string): Promise<string | undefin
   }
 }
 
+/** Has one fault at a time. It cannot affect a program that bypasses the C library, as Go programs do. */
 export class FailingDisk {
   readonly #library: string;
   readonly #controlFile: string;
@@ -33,12 +44,22 @@ export class FailingDisk {
 
   /** Environment variables for a process that uses this disk. */
   get environment(): Record<string, string> {
-    return { LD_PRELOAD: this.#library, MENDLOG_CHAOS_DISK: this.#controlFile };
+    return { LD_PRELOAD: this.#library, MENDLOG_FAILING_DISK: this.#controlFile };
   }
 
-  refuse({ error, file, what, isOnce }: DiskRefusal): void {
-    const number = constants.errno[error];
-    writeFileSync(this.#controlFile, `${file} ${number} ${what} ${isOnce ? 'once' : 'always'}`);
+  refuse({ file, error, what, isOnce, isKept = false }: DiskRefusal): void {
+    const fields = [file, constants.errno[error], what, Number(isOnce), Number(isKept)];
+    writeFileSync(this.#controlFile, `refuse ${fields.join(' ')}`);
+  }
+
+  /** Flushes wait, without an error, until `work` is called. */
+  hang(): void {
+    writeFileSync(this.#controlFile, 'hang');
+  }
+
+  /** Multiplies the time of each flush, which counts as 1 to 10 ms, by an integer. */
+  slowDown(factor: number): void {
+    writeFileSync(this.#controlFile, `slow ${factor}`);
   }
 
   work(): void {

@@ -1,0 +1,79 @@
+/**
+ * Faults that leave a node running, and a quorum healthy. Each begins in a healthy cluster and hits the first replica
+ * of a partition, so the pause in that partition's appends is the cost of this fault alone.
+ */
+import type { Partition } from '@mendlog/client';
+import type { Seeded } from '@mendlog/core/conformance';
+import { describeFault, type FaultKind } from '../fault.js';
+import { subjectOf } from '../schedule.js';
+import { longestPause } from './append-pause.js';
+import type { Members } from './members.js';
+import type { Run } from './run.js';
+
+export const PARTIAL_KINDS: readonly FaultKind[] = [
+  'stop',
+  'split',
+  'slow',
+  'throttle',
+  'no-dial',
+  'hung-disk',
+  'slow-disk',
+];
+/** Enough for each node to be the first replica of some. */
+const PARTITIONS = 64;
+
+interface Plan {
+  readonly kinds: readonly FaultKind[];
+  /** Whether a round has all kinds, instead of the next one. */
+  readonly isOneOfEach: boolean;
+  readonly seeded: Seeded;
+}
+
+export class PartialFailures {
+  readonly #run: Run;
+  readonly #members: Members;
+  readonly #plan: Plan;
+  #turn: number;
+
+  constructor(run: Run, members: Members, plan: Plan) {
+    this.#run = run;
+    this.#members = members;
+    this.#plan = plan;
+    this.#turn = plan.seeded.below(PARTIAL_KINDS.length);
+  }
+
+  async round(): Promise<void> {
+    const { kinds, isOneOfEach } = this.#plan;
+    const next = this.#turn++ % kinds.length;
+    for (const [i, kind] of kinds.entries()) if (isOneOfEach || i === next) await this.#inject(kind);
+  }
+
+  async #inject(kind: FaultKind): Promise<void> {
+    const [run, members, { seeded }] = [this.#run, this.#members, this.#plan];
+    const fault = { ...subjectOf(seeded, kind), kind, atMs: 0, forMs: seeded.between(6000, 10_000) };
+    await members.healthy();
+    const partition = await run.until('a partition to time', () => this.#partitionLedBy(fault.nodes[0]));
+    run.say(describeFault(fault));
+    run.count(kind);
+    const pauseMs = await longestPause(
+      run,
+      () => partition.append('probe'),
+      async () => {
+        await members.impair(fault);
+        await run.pause(fault.forMs);
+        await members.impair(undefined);
+      },
+    );
+    run.say(`  appends paused for at most ${Math.round(pauseMs)} ms`);
+    run.pausesMs.set(kind, Math.max(Math.round(pauseMs), run.pausesMs.get(kind) ?? 0));
+  }
+
+  async #partitionLedBy(node: string | undefined): Promise<Partition<unknown> | false> {
+    for (let i = 0; i < PARTITIONS; i++) {
+      const partition = this.#members.client.partition(`probe${i}`);
+      await partition.append('probe');
+      if ((await partition.details())?.primaries[0] === node) return partition;
+    }
+    return false;
+  }
+}

@@ -125,6 +125,9 @@ importers:
       '@mendlog/storage':
         specifier: workspace:*
         version: link:../packages/storage
+      '@mendlog/testing':
+        specifier: workspace:*
+        version: link:../packages/testing
       '@mendlog/transport':
         specifier: workspace:*
         version: link:../packages/transport

@@ -65,6 +65,11 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
     summary: 'durable writes beside Kafka, NATS and others (needs Go, Java and Maven)',
     load: () => import('./suites/comparison.js'),
   },
+  failover: {
+    summary:
+      'the pause in writes when the leader fails, beside Kafka, NATS and etcd (needs Go, Java and Maven)',
+    load: () => import('./suites/failover.js'),
+  },
 };
 
 export const SUITES: ReadonlyMap<string, Entry> = new Map(Object.entries(ENTRIES));

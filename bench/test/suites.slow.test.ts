@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { type Ending, startCommand } from '../../tests/support/command.js';
 import { temporaryFolder } from '../../tests/support/temporary-folder.js';
+import { PauseWatch } from '../src/failover/pause-watch.js';
 import { spreadOf } from '../src/harness/statistics.js';
 import { formatTable } from '../src/harness/table.js';
 
@@ -28,6 +29,7 @@ const ROWS: Readonly<Record<string, readonly string[]>> = {
   recovery: ['the node is in sync', 'repair traffic'],
   'logs-live': ['one request', 'long query', 'one node down'],
   takeover: ['none'],
+  failover: ['killed', 'frozen', 'hung-disk | left out'],
   detection: ['appends'],
   logs: ['ingest, lines/s', 'disk, MB', 'top users', 'after a start'],
   'logs-restart': ['start after SIGTERM', 'start after SIGKILL'],
@@ -66,6 +68,23 @@ describe.concurrent('bench', () => {
     },
   );
 
+  test.runIf(process.platform === 'linux')(
+    'bench: failover measures a hung disk if there is a C compiler',
+    async () => {
+      const { status, stdout, stderr } = await bench(['failover', '--smoke', '--fault', 'hung-disk']);
+      expect(status, stderr).toBe(0);
+      expect(stdout).toMatch(/\| hung-disk \| (over )?\d/);
+    },
+  );
+
+  test('bench: a pause counts even if it begins late or never ends', () => {
+    const watch = new PauseWatch(1000, { limitMs: 500, acknowledgements: 4 });
+    for (const ms of [1010, 1020, 1320]) watch.acknowledged(ms);
+    expect([watch.result(1820), watch.result(1821)]).toEqual([undefined, Number.POSITIVE_INFINITY]);
+    watch.acknowledged(1330);
+    expect(watch.result(1340)).toBe(300);
+  });
+
   test('bench: the help lists exactly the suites that are tested here', async () => {
     const { status, stdout } = await bench(['--help']);
     expect(status).toBe(0);
@@ -83,6 +102,7 @@ describe.concurrent('bench', () => {
     ['--only nothing --connections 4 --seconds 1 --rounds 1 --warm-up 1', 'no row matches nothing'],
     ['logs --only victorialogs', 'needs go on the PATH'],
     ['comparison --only kafka', 'on the PATH: see docs/comparison.md'],
+    ['failover --only kafka', 'on the PATH: see docs/comparison.md'],
     ['console --chromium no-such-browser', 'install it, or give its path with --chromium'],
   ])('bench: a mistake or a missing program gives a one-line error (%s)', async (args, message) => {
     const { status, stderr } = await bench(args.split(' '), { PATH: '' });

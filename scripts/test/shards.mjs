@@ -42,7 +42,7 @@ export const SHARDS = {
     },
   },
   packaging: {
-    tools: ['rust', 'chromium', 'containers', 'prometheus', 'python', 'conda', 'node-versions'],
+    tools: ['cc', 'rust', 'chromium', 'containers', 'prometheus', 'python', 'conda', 'node-versions'],
     async steps(run, tests) {
       const name = 'packed packages in an empty project, built by npm from git';
       await run.sideBySide([{ name, args: [script('check-packed.mjs'), '--git'] }]);

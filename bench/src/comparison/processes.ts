@@ -14,17 +14,23 @@ export class Processes implements AsyncDisposable {
   readonly stopping: AbortController;
   readonly #name: string;
   readonly #pids: number[] = [];
+  readonly #children: { kill(): unknown; freeze(): unknown }[] = [];
   readonly #stops: (() => PromiseLike<unknown>)[] = [];
+  readonly #environments: readonly NodeJS.ProcessEnv[];
   #output = '';
 
-  constructor(name: string, stopping: AbortController) {
+  /** Processes are numbered from 0 as they start. `environments` has additional variables for the first ones. */
+  constructor(name: string, stopping: AbortController, environments: readonly NodeJS.ProcessEnv[] = []) {
+    this.#environments = environments;
     this.#name = name;
     this.stopping = stopping;
   }
 
   start(command: string, args: readonly string[]): ChildProcessWithoutNullStreams {
     this.stopping.signal.throwIfAborted();
-    const child = spawn(command, args);
+    const child = spawn(command, args, {
+      env: { ...process.env, ...this.#environments[this.#children.length] },
+    });
     const keep = (text: unknown) => {
       this.#output = `${this.#output}${text}`.slice(-OUTPUT_CHARACTERS_MAX);
     };
@@ -33,11 +39,20 @@ export class Processes implements AsyncDisposable {
     child.on('error', keep);
     const lost = () => this.stopping.abort(this.#failure('has lost a process'));
     const closed = new Promise((resolve) => child.once('close', lost).once('close', resolve));
-    this.adopt(child.pid === undefined ? [] : [child.pid], () => {
+    const kill = () => {
       child.off('close', lost).kill('SIGKILL');
       return closed;
-    });
+    };
+    this.#children.push({ kill, freeze: () => child.kill('SIGSTOP') });
+    this.adopt(child.pid === undefined ? [] : [child.pid], kill);
     return child;
+  }
+
+  /** Kills or suspends one process, without aborting the run. */
+  halt(number: number, how: 'kill' | 'freeze'): void {
+    const child = this.#children[number];
+    if (child === undefined) throw new TypeError(`${this.#name} has no process ${number}`);
+    child[how]();
   }
 
   /** Processes that were started in another way. */

@@ -25,7 +25,7 @@ export interface Client {
   readonly language: 'Node.js' | 'Go';
 }
 
-interface Site {
+export interface Site {
   readonly run: Run;
   /** An empty directory for this system. */
   readonly folder: string;

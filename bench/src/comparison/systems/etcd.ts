@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { freePorts } from '@mendlog/node/free-ports';
 import { fromNpm, inKit, pinned } from '../kits.js';
 import { randomValues } from '../random-values.js';
-import { HOST, type System } from '../system.js';
+import { HOST, type Site, type System } from '../system.js';
 
 interface Etcd3 {
   Etcd3: new (options: object) => { kv: { put(request: { key: Buffer; value: Buffer }): Promise<unknown> } };
@@ -22,24 +22,10 @@ export const etcd: System = {
     { name: 'etcd/client', language: 'Go', accessPath: 'client' },
   ],
 
-  async start({ folder, processes }) {
-    const urls = (await freePorts(6)).map((port) => `http://${HOST}:${port}`);
-    const [listens, peers] = [urls.slice(0, 3), urls.slice(3)];
-    for (const [i, listen] of listens.entries())
-      processes.start(inKit('go', 'bin/server'), [
-        `--name=n${i}`,
-        `--data-dir=${join(folder, String(i))}`,
-        `--listen-client-urls=${listen}`,
-        `--advertise-client-urls=${listen}`,
-        `--listen-peer-urls=${peers[i]}`,
-        `--initial-advertise-peer-urls=${peers[i]}`,
-        `--initial-cluster=${peers.map((url, n) => `n${n}=${url}`).join(',')}`,
-        `--quota-backend-bytes=${8 * 2 ** 30}`,
-        // The leader stays, even while other systems take the cores.
-        '--election-timeout=5000',
-        '--log-level=error',
-      ]);
-    return processes.until(async () => {
+  async start(site) {
+    // The leader stays, even while other systems take the cores.
+    const listens = await startEtcd(site, ['--election-timeout=5000']);
+    return site.processes.until(async () => {
       const leads = await Promise.all(listens.map(isLeader));
       if (!leads.includes(true)) throw new Error('there is no leader');
       return listens.filter((_, i) => leads[i]);
@@ -53,7 +39,30 @@ export const etcd: System = {
   },
 };
 
-async function isLeader(url: string): Promise<boolean> {
+/** Starts three servers, and resolves to their URLs. */
+export async function startEtcd(
+  { folder, processes }: Site,
+  flags: readonly string[] = [],
+): Promise<string[]> {
+  const urls = (await freePorts(6)).map((port) => `http://${HOST}:${port}`);
+  const [listens, peers] = [urls.slice(0, 3), urls.slice(3)];
+  for (const [i, listen] of listens.entries())
+    processes.start(inKit('go', 'bin/server'), [
+      `--name=n${i}`,
+      `--data-dir=${join(folder, String(i))}`,
+      `--listen-client-urls=${listen}`,
+      `--advertise-client-urls=${listen}`,
+      `--listen-peer-urls=${peers[i]}`,
+      `--initial-advertise-peer-urls=${peers[i]}`,
+      `--initial-cluster=${peers.map((url, n) => `n${n}=${url}`).join(',')}`,
+      `--quota-backend-bytes=${8 * 2 ** 30}`,
+      ...flags,
+      '--log-level=error',
+    ]);
+  return listens;
+}
+
+export async function isLeader(url: string): Promise<boolean> {
   const response = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(2000) });
   return /^etcd_server_is_leader 1$/m.test(await response.text());
 }

@@ -8,14 +8,24 @@ import { freePorts } from '@mendlog/node/free-ports';
 import { coalesce } from '../coalesce.js';
 import { fromNpm, inKit, pinned } from '../kits.js';
 import { randomValues } from '../random-values.js';
-import { HOST, type System } from '../system.js';
+import { HOST, type Site, type System } from '../system.js';
 
-const TOPIC = 'bench';
+export const TOPIC = 'bench';
 const CLUSTER_ID = 'bWVuZGxvZy1iZW5jaC0wMQ';
 const JVM = ['-Xms512m', '-Xmx512m', '-XX:+UseG1GC', '-XX:+AlwaysPreTouch', '-XX:+PerfDisableSharedMem'];
 
-interface Kafka {
-  Admin: new (options: object) => { createTopics(options: object): Promise<unknown>; close(): Promise<void> };
+interface Metadata {
+  readonly topics: ReadonlyMap<string, { partitions: { leader: number; isr: number[] }[] }>;
+}
+
+export interface Kafka {
+  Admin: new (
+    options: object,
+  ) => {
+    createTopics(options: object): Promise<unknown>;
+    metadata(options: object): Promise<Metadata>;
+    close(): Promise<void>;
+  };
   Producer: new (options: object) => { send(request: { messages: object[] }): Promise<unknown> };
 }
 
@@ -34,6 +44,7 @@ export async function formattedBroker(
   ];
   writeFileSync(file, [...shared, ...properties].join('\n'));
   await promisify(execFile)('java', [
+    '-XX:TieredStopAtLevel=1',
     ...java,
     'kafka.tools.StorageTool',
     'format',
@@ -58,26 +69,7 @@ export const kafka: System = {
     { name: 'franz-go', language: 'Go', accessPath: 'client' },
   ],
 
-  async start({ folder, partitions, processes }) {
-    const addresses = (await freePorts(6)).map((port) => `${HOST}:${port}`);
-    const [brokers, controllers] = [addresses.slice(0, 3), addresses.slice(3)];
-    for (const [i, broker] of brokers.entries()) {
-      const javaArguments = await formattedBroker(join(folder, `${i}.properties`), [
-        `node.id=${i}`,
-        `listeners=PLAINTEXT://${broker},CONTROLLER://${controllers[i]}`,
-        `controller.quorum.voters=${controllers.map((address, n) => `${n}@${address}`).join(',')}`,
-        `log.dirs=${join(folder, String(i))}`,
-        'min.insync.replicas=2',
-      ]);
-      processes.start('java', [...JVM, ...javaArguments]);
-    }
-    const { Admin } = fromNpm<Kafka>('@platformatic/kafka');
-    await processes.until(() => {
-      const admin = new Admin({ clientId: 'bench', bootstrapBrokers: brokers, retries: 0 });
-      return admin.createTopics({ topics: [TOPIC], partitions, replicas: 3 }).finally(() => admin.close());
-    });
-    return brokers;
-  },
+  start: (site) => startKafka(site, JVM),
 
   async connect({ addresses, partitions, valueBytes }) {
     const { Producer } = fromNpm<Kafka>('@platformatic/kafka');
@@ -92,3 +84,28 @@ export const kafka: System = {
     });
   },
 };
+
+/** Starts three brokers with these JVM options, creates the topic, and resolves to their addresses. */
+export async function startKafka(
+  { folder, partitions, processes }: Site,
+  jvm: readonly string[],
+): Promise<string[]> {
+  const addresses = (await freePorts(6)).map((port) => `${HOST}:${port}`);
+  const [brokers, controllers] = [addresses.slice(0, 3), addresses.slice(3)];
+  for (const [i, broker] of brokers.entries()) {
+    const javaArguments = await formattedBroker(join(folder, `${i}.properties`), [
+      `node.id=${i}`,
+      `listeners=PLAINTEXT://${broker},CONTROLLER://${controllers[i]}`,
+      `controller.quorum.voters=${controllers.map((address, n) => `${n}@${address}`).join(',')}`,
+      `log.dirs=${join(folder, String(i))}`,
+      'min.insync.replicas=2',
+    ]);
+    processes.start('java', [...jvm, ...javaArguments]);
+  }
+  const { Admin } = fromNpm<Kafka>('@platformatic/kafka');
+  await processes.until(() => {
+    const admin = new Admin({ clientId: 'bench', bootstrapBrokers: brokers, retries: 0 });
+    return admin.createTopics({ topics: [TOPIC], partitions, replicas: 3 }).finally(() => admin.close());
+  });
+  return brokers;
+}

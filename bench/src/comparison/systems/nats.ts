@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { freePorts } from '@mendlog/node/free-ports';
 import { fromNpm, inKit, pinned } from '../kits.js';
 import { randomValues } from '../random-values.js';
-import { HOST, partitionNames, roundRobin, type System } from '../system.js';
+import { HOST, partitionNames, roundRobin, type Site, type System } from '../system.js';
 
 interface Connection {
   close(): Promise<void>;
@@ -15,7 +15,7 @@ interface Stream {
   readonly cluster: { readonly leader?: string; readonly replicas?: readonly { current: boolean }[] };
 }
 
-interface JetStream {
+export interface JetStream {
   jetstream(
     connection: Connection,
     options: object,
@@ -40,20 +40,9 @@ export const nats: System = {
     { name: 'nats.go', language: 'Go', accessPath: 'client' },
   ],
 
-  async start({ folder, partitions, processes }) {
-    const addresses = (await freePorts(6)).map((port) => `${HOST}:${port}`);
-    const [listens, routes] = [addresses.slice(0, 3), addresses.slice(3)];
-    for (const [i, listen] of listens.entries()) {
-      const file = join(folder, `${i}.conf`);
-      const config = {
-        server_name: String(i),
-        listen,
-        jetstream: { store_dir: join(folder, String(i)), sync_interval: 'always' },
-        cluster: { name: 'bench', listen: routes[i], routes: routes.map((route) => `nats://${route}`) },
-      };
-      writeFileSync(file, JSON.stringify(config, undefined, 2));
-      processes.start(inKit('go', 'bin/nats-server'), ['-c', file]);
-    }
+  async start(site) {
+    const { partitions, processes } = site;
+    const listens = await startNats(site);
     const connection = await processes.until(() => connectTo(roundRobin(listens, 0)));
     const leaders: string[] = [];
     for (const name of partitionNames(partitions))
@@ -74,14 +63,32 @@ export const nats: System = {
   },
 };
 
-function connectTo(address: string): Promise<Connection> {
+/** Starts three servers, and resolves to their addresses. */
+export async function startNats({ folder, processes }: Site): Promise<string[]> {
+  const addresses = (await freePorts(6)).map((port) => `${HOST}:${port}`);
+  const [listens, routes] = [addresses.slice(0, 3), addresses.slice(3)];
+  for (const [i, listen] of listens.entries()) {
+    const file = join(folder, `${i}.conf`);
+    const config = {
+      server_name: String(i),
+      listen,
+      jetstream: { store_dir: join(folder, String(i)), sync_interval: 'always' },
+      cluster: { name: 'bench', listen: routes[i], routes: routes.map((route) => `nats://${route}`) },
+    };
+    writeFileSync(file, JSON.stringify(config, undefined, 2));
+    processes.start(inKit('go', 'bin/nats-server'), ['-c', file]);
+  }
+  return listens;
+}
+
+export function connectTo(address: string): Promise<Connection> {
   const { connect } = fromNpm<{ connect(options: object): Promise<Connection> }>('@nats-io/transport-node');
   // The default takes a stack trace for every request.
   return connect({ servers: address, noAsyncTraces: true });
 }
 
-/** Resolves to the number of its leader. */
-async function addStream(connection: Connection, name: string): Promise<number> {
+/** Creates the stream if it is missing, and resolves to the number of its leader. */
+export async function addStream(connection: Connection, name: string): Promise<number> {
   const { streams } = await fromNpm<JetStream>('@nats-io/jetstream').jetstreamManager(connection, {
     timeout: 1000,
   });

@@ -1,0 +1,39 @@
+/** NATS JetStream with a connection to each server, because a single one takes minutes to leave a frozen server. */
+import { fromNpm } from '../../comparison/kits.js';
+import { randomValues } from '../../comparison/random-values.js';
+import { roundRobin } from '../../comparison/system.js';
+import {
+  addStream,
+  connectTo,
+  type JetStream,
+  startNats,
+  nats as system,
+} from '../../comparison/systems/nats.js';
+import { type Contender, VALUE_BYTES, WRITE_TIMEOUT_MS, WRITTEN_IN_GO } from '../contender.js';
+
+const STREAM = 'bench';
+
+export const nats: Contender = {
+  system,
+  client: `@nats-io/jetstream, a connection to each server in turn, timeout ${WRITE_TIMEOUT_MS} ms`,
+  noHungDisk: WRITTEN_IN_GO,
+
+  async start(site) {
+    const addresses = await startNats(site);
+    await site.processes.until(() => this.leader(addresses));
+    return addresses;
+  },
+
+  async leader(addresses) {
+    const connection = await connectTo(roundRobin(addresses, 0));
+    return await addStream(connection, STREAM).finally(() => connection.close());
+  },
+
+  async connect(addresses) {
+    const { jetstream } = fromNpm<JetStream>('@nats-io/jetstream');
+    const connections = await Promise.all(addresses.map(connectTo));
+    const clients = connections.map((one) => jetstream(one, { timeout: WRITE_TIMEOUT_MS }));
+    const nextValue = randomValues(VALUE_BYTES);
+    return (n) => roundRobin(clients, n).publish(STREAM, nextValue());
+  },
+};

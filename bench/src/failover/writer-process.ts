@@ -1,0 +1,20 @@
+/**
+ * `writer-process.js SYSTEM ADDRESS...` writes at a fixed rate, and prints a dot for each acknowledgement. No write
+ * waits for another, so the next one serves as the retry of one that fails or hangs.
+ */
+import { WRITE_INTERVAL_MS } from './contender.js';
+import { CONTENDERS } from './systems/all.js';
+
+const [id, ...addresses] = process.argv.slice(2);
+const write = await CONTENDERS.find(({ system }) => system.id === id)?.connect(addresses);
+if (write === undefined) throw new TypeError(`there is no system ${id}`);
+let started = 0;
+setInterval(
+  () =>
+    write(started++).then(
+      () => process.stdout.write('.'),
+      () => {},
+    ),
+  WRITE_INTERVAL_MS,
+);
+process.stdin.once('end', () => process.exit()).resume();

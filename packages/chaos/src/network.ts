@@ -63,7 +63,7 @@ export class Network implements AsyncDisposable {
     }
     return {
       NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --import=${ROUTES}`,
-      MENDLOG_CHAOS_ROUTES: JSON.stringify(routes),
+      CHAOS_ROUTES: JSON.stringify(routes),
     };
   }
 

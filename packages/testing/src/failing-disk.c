@@ -1,5 +1,5 @@
 /**
- * Preloaded into a server: its disk fails while the file MENDLOG_FAILING_DISK exists. The file describes the fault:
+ * Preloaded into a server: its disk fails while the file FAILING_DISK exists. The file describes the fault:
  *
  *   hang                         flushes wait until the fault ends
  *   slow 100                     flushes take 100 times as long
@@ -18,7 +18,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#define VARIABLE "MENDLOG_FAILING_DISK"
+#define VARIABLE "FAILING_DISK"
 #define FAULT_BYTES 128
 #define POLL_US 10000
 /* The limits of the time that is multiplied: a flush in memory takes none, and a preempted one far too much. */

@@ -44,7 +44,7 @@ export class FailingDisk {
 
   /** Environment variables for a process that uses this disk. */
   get environment(): Record<string, string> {
-    return { LD_PRELOAD: this.#library, MENDLOG_FAILING_DISK: this.#controlFile };
+    return { LD_PRELOAD: this.#library, FAILING_DISK: this.#controlFile };
   }
 
   refuse({ file, error, what, isOnce, isKept = false }: DiskRefusal): void {

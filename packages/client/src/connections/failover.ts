@@ -38,6 +38,7 @@ export class Failover {
     const why = whyUnfit(connection);
     if (why === undefined || witness === undefined || whyUnfit(witness) !== undefined) return false;
     this.#bypassed.add(connection);
+    // @mutation client-waits-for-frozen-node
     connection.abandon((path) => MOVABLE.test(path), why);
     return true;
   }

@@ -60,6 +60,7 @@ export class DiskMonitor {
   /** See FlushTimes.isSlow(). */
   judge(othersMs: readonly number[], lagMs: number): DiskCondition | undefined {
     this.#isSlow = this.#times.isSlow(othersMs, lagMs);
+    // @mutation hung-disk-unnoticed
     const isStalled = this.#stalledChecks >= STALL_CHECKS;
     if (!this.#hold.observe(isStalled || this.#isSlow, this.#runtime.now())) return undefined;
     return isStalled ? 'stalled' : this.#isSlow ? 'slow' : 'settling';

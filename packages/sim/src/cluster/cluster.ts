@@ -54,6 +54,7 @@ export class Cluster {
         secret: SECRET,
       };
       return new Machine({
+        hidesCondition: scenario.blocked.length > 0,
         world,
         network,
         node,

@@ -30,6 +30,8 @@ export interface NodeObserver extends StoreObserver {
 }
 
 export interface MachineOptions {
+  /** Like an earlier release, it reports no condition. Nodes that see different peers then keep coordinating side by side. */
+  readonly hidesCondition: boolean;
   readonly world: World;
   readonly network: Network;
   readonly node: NodeOptions;
@@ -108,6 +110,7 @@ export class Machine {
         }),
         createServer: (options) => {
           if ('peer' in options.answers) observer.serving(this, options.answers);
+          if ('peer' in options.answers && this.#options.hidesCondition) hideCondition(options.answers.peer);
           return createServer(options, { network, process, grant: { calls: callsMax, bytes: 2 ** 26 } });
         },
       },
@@ -186,4 +189,14 @@ export class Machine {
     };
     return { debug: note, info: note, warn: note };
   }
+}
+
+function hideCondition(handlers: NodeHandlers['peer']): void {
+  const { heartbeat } = handlers;
+  Object.assign(handlers, {
+    heartbeat: async (...call: Parameters<typeof heartbeat>) => ({
+      ...(await heartbeat(...call)),
+      condition: undefined,
+    }),
+  });
 }

@@ -19,6 +19,7 @@ import {
   twoCoordinators,
   wrongClocks,
 } from './needs.js';
+import { PROGRESS_MUTATIONS } from './progress-mutations.js';
 import { STORAGE_MUTATIONS } from './storage-mutations.js';
 
 export const MUTATIONS: readonly Mutation[] = [
@@ -845,5 +846,6 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'members',
     invariants: ['I16'],
   },
+  ...PROGRESS_MUTATIONS,
   ...STORAGE_MUTATIONS,
 ];

@@ -1,4 +1,5 @@
 /** Conditions on scenarios, with which the search for a mutation skips most seeds. */
+import type { LastingFaultKind } from '../degraded/degradation.js';
 import type { FaultKind } from '../faults/fault-kinds.js';
 import type { Scenario } from '../scenario.js';
 
@@ -12,6 +13,10 @@ export function all(...conditions: Condition[]): Condition {
 export function faults(...kinds: FaultKind[]): Condition {
   return ({ faultKinds, faults: count }) =>
     count >= 6 && faultKinds.length <= kinds.length + 1 && kinds.every((kind) => faultKinds.includes(kind));
+}
+
+export function lasting(kind: LastingFaultKind): Condition {
+  return ({ degradation }) => degradation?.kind === kind;
 }
 
 export function healing(how: Scenario['healing']): Condition {

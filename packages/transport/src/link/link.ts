@@ -133,6 +133,7 @@ export class Link implements MessageSocket {
 
   #pump(): void {
     for (let lane = this.#nextLane(); lane !== undefined; lane = this.#nextLane()) {
+      // @mutation send-window-ignored
       if (this.#window.freeBytes(this.#clock.now()) <= 0) return;
       this.#sendChunk(lane);
     }

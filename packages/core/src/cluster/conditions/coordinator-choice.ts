@@ -37,6 +37,7 @@ const TOLERANCE_MS = 5;
 
 /** Undefined if no replica is alive. */
 export function chooseCoordinator(replicas: ReplicaSet, cluster: ClusterConditions): string | undefined {
+  // @mutation first-live-replica-coordinates
   return eligibleAmong(replicas, cluster)[0];
 }
 

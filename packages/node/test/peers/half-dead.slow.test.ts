@@ -1,0 +1,134 @@
+// Real nodes with a disk that hangs, a firewall and a slow link: what they do, and what health says.
+import { randomBytes, randomUUID } from 'node:crypto';
+import { bytesCodec } from '@mendlog/client';
+import { MemoryStore, preferenceList } from '@mendlog/core';
+import { loadKernel, partitionKey } from '@mendlog/merkle';
+import { clusterSecret, createNode } from '@mendlog/node';
+import { expect, onTestFinished, test } from 'vitest';
+import { eventually } from '../../../storage/test/support/eventually.js';
+import { Link, LinkGate } from '../../../testing/src/link.js';
+import type { Health } from '../../src/api/calls/cluster/procedures.js';
+import { TestCluster } from '../support/test-cluster.js';
+
+const kernel = loadKernel();
+const secret = clusterSecret(undefined, '127.0.0.1');
+const LED_BY_N1 =
+  [...'abcdefghijklmnop'].find((name) => preferenceList(name, ['n1', 'n2', 'n3'], 3).primaries[0] === 'n1') ??
+  '';
+
+class HangingStore extends MemoryStore {
+  hang: Promise<void> | undefined;
+
+  override async apply(...write: Parameters<MemoryStore['apply']>) {
+    await this.hang;
+    return await super.apply(...write);
+  }
+}
+
+const newStore = () =>
+  new HangingStore({ storeId: randomUUID(), kernel, tagKeyOf: (name) => partitionKey(kernel, secret, name) });
+
+function untilHealth(
+  cluster: TestCluster,
+  what: string,
+  holds: (n1: Health['nodes'][number], health: Health) => boolean,
+) {
+  return eventually(
+    { for: what, deadlineMs: 45_000 },
+    async () => (await (await fetch(`${cluster.urlOf('n2')}/api/health`)).json()) as Health,
+    (health) => health.nodes.some((node) => node.id === 'n1' && holds(node, health)),
+  );
+}
+
+const untilWell = (cluster: TestCluster, records: number) =>
+  untilHealth(
+    cluster,
+    'n1 to coordinate, and all to have the records',
+    (n1, { status, nodes }) =>
+      status === 'UP' && n1.steppedAside === undefined && nodes.every((node) => node.records === records),
+  );
+
+const write = async (cluster: TestCluster, id: string) =>
+  (await fetch(`${cluster.urlOf(id)}/api/write/${LED_BY_N1}`, { method: 'POST', body: 'a line' })).status;
+
+/** Restarts n1 so that its connections to these nodes pass the gate. Resolves to its log. */
+async function dialThrough(cluster: TestCluster, out: LinkGate, targets: string[]): Promise<string[]> {
+  const peers = { ...cluster.urls };
+  for (const id of targets) {
+    const link = new Link({ out, back: new LinkGate() });
+    onTestFinished(() => link.close());
+    link.setTarget(Number(new URL(cluster.urlOf(id)).port));
+    peers[id] = `http://127.0.0.1:${await link.listen()}`;
+  }
+  const lines: string[] = [];
+  await cluster.stop('n1');
+  await cluster.start('n1', {
+    peers,
+    log: { debug() {}, warn() {}, info: (line: string) => void lines.push(line) },
+  });
+  return lines;
+}
+
+test('hung disk: the node steps aside, says why, refuses to queue records, and returns by itself', async () => {
+  const store = newStore();
+  await using cluster = await TestCluster.start(3, { diskStallMs: 120 }, ({ dataDir: _, ...options }) =>
+    createNode({ ...options, store: options.id === 'n1' ? store : newStore() }),
+  );
+  let resume = () => {};
+  store.hang = new Promise((resolve) => {
+    resume = resolve;
+  });
+  try {
+    for (let i = 0; i < 300; i++) expect(await write(cluster, `n${1 + (i % 3)}`)).toBe(201);
+    const { status, nodes } = await untilHealth(cluster, 'the stall', ({ flushes }) => flushes === 'stalled');
+    expect([status, nodes[0]?.steppedAside]).toEqual(['DEGRADED', 'disk']);
+    expect(await (await fetch(`${cluster.urlOf('n1')}/readyz`)).text()).toBe('its disk is stalled\n');
+    const partition = cluster.client('n2', { timeoutMs: 500 }).partition(LED_BY_N1);
+    await eventually(
+      { for: 'n1 to refuse a write that needs it' },
+      () => partition.put('key', 'value', { consistency: 'ALL' }).then(String, String),
+      (outcome) => outcome.includes('the disk has stopped completing writes'),
+    );
+  } finally {
+    resume();
+  }
+  await untilWell(cluster, 301);
+});
+
+test('firewall: a node that cannot dial out does not coordinate, and health shows the direction', async () => {
+  await using cluster = await TestCluster.start(3);
+  const gate = new LinkGate();
+  gate.set('refuse');
+  await dialThrough(cluster, gate, ['n2', 'n3']);
+  const { status, nodes } = await untilHealth(
+    cluster,
+    'all to reach n1',
+    (n1, health) => n1.steppedAside === 'no quorum' && health.nodes[2]?.links === undefined,
+  );
+  const broken = nodes.flatMap(({ id, links = [] }) =>
+    links.flatMap(({ to, state }) => (state === 'down' ? `${id}>${to}` : [])),
+  );
+  expect([status, broken]).toEqual(['DEGRADED', ['n1>n2', 'n1>n3']]);
+  expect(await write(cluster, 'n2')).toBe(201);
+  gate.set('open');
+  await untilWell(cluster, 1);
+});
+
+test('slow link: a record that takes longer than every timeout arrives, and nobody is declared down (1 Mbit/s)', async () => {
+  await using cluster = await TestCluster.start(3);
+  const gate = new LinkGate();
+  const lines = await dialThrough(cluster, gate, ['n3']);
+  await untilWell(cluster, 0);
+  await cluster.stop('n3');
+  await cluster.client('n2').partition(LED_BY_N1, { codec: bytesCodec }).append(randomBytes(900_000));
+  gate.set('open', 0, 1_000_000);
+  lines.length = 0;
+  await cluster.start('n3');
+  await untilHealth(cluster, 'the slow link', ({ links = [] }) =>
+    links.some(({ to, state }) => to === 'n3' && state === 'slow'),
+  );
+  await untilWell(cluster, 1);
+  expect(lines).toContain('peer is up');
+  expect(lines).not.toContain('peer is down');
+  expect(await cluster.node('n1').service.hintStats()).toMatchObject({ pending: 0, replayed: 1 });
+});

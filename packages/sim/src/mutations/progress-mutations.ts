@@ -1,0 +1,38 @@
+/** Planted bugs that stall a cluster during one lasting fault. */
+import type { Mutation } from './mutation.js';
+import { lasting } from './needs.js';
+
+export const PROGRESS_MUTATIONS: readonly Mutation[] = [
+  {
+    name: 'first-live-replica-coordinates',
+    breaks: 'a replica coordinates although it cannot reach a quorum',
+    change: { value: 'replicas.find((nodeId) => cluster.isAlive(nodeId))' },
+    simulation: 'degraded',
+    invariants: ['I24'],
+    needs: lasting('cannot dial out (refused)'),
+  },
+  {
+    name: 'hung-disk-unnoticed',
+    breaks: 'a node whose disk hangs does not step aside',
+    change: { value: 'false' },
+    simulation: 'degraded',
+    invariants: ['I24'],
+    needs: lasting('hung disk'),
+  },
+  {
+    name: 'send-window-ignored',
+    breaks: 'heartbeats queue behind all the data on a slow link',
+    change: { condition: 'false' },
+    simulation: 'degraded',
+    invariants: ['I24'],
+    needs: lasting('slow link (hints)'),
+  },
+  {
+    name: 'client-waits-for-frozen-node',
+    breaks: 'a client waits for its timeout when its node freezes',
+    change: { statement: '' },
+    simulation: 'degraded',
+    invariants: ['I24'],
+    needs: lasting('frozen node'),
+  },
+];

@@ -1,6 +1,7 @@
 export type { MembershipNote, NodeNotes } from '@mendlog/core';
 export type { AppRouter, NodeCalls } from './api/calls/all-calls.js';
 export type { Disks, Health, Layout, Summary } from './api/calls/cluster/procedures.js';
+export type { HealingLimit } from './api/calls/healing/procedures.js';
 export type { HintStats } from './api/calls/hints/procedures.js';
 export type { Jobs, JobsQuery, Preview, Trigger } from './api/calls/jobs/procedures.js';
 export type {

@@ -1,9 +1,9 @@
-/** Defines `mendlog status`, `jobs`, `repair` and `hints`. */
+/** Defines `mendlog status`, `jobs`, `repair`, `healing` and `hints`. */
 
 import { JOB_STATUSES } from '@mendlog/core/repair';
 import { type Command, Option } from 'commander';
 import { clusterCommand, examples, exec } from './shared-flags.js';
-import { integerFrom } from './value-parsers.js';
+import { byteCount, integerFrom } from './value-parsers.js';
 
 export function addStatusAndRepairCommands(program: Command): void {
   clusterCommand(program, 'status')
@@ -30,6 +30,22 @@ export function addStatusAndRepairCommands(program: Command): void {
     .addHelpText('after', examples('mendlog repair --preview', 'mendlog repair logs'))
     .action((name, options) =>
       exec(async (signal) => (await import('../operating/repair.js')).runRepair(name, options, signal)),
+    );
+
+  clusterCommand(program, 'healing')
+    .description('show or change the rate limit of hint replay and repairs')
+    .option(
+      '--rate <bytes>',
+      'bytes per second that each node receives, such as 20M; 0 is no limit',
+      byteCount,
+    )
+    .addOption(new Option('--reset', 'return each node to its configured limit').conflicts('rate'))
+    .addHelpText(
+      'after',
+      examples('mendlog healing', 'mendlog healing --rate 20M', 'mendlog healing --reset'),
+    )
+    .action((options) =>
+      exec(async (signal) => (await import('../operating/healing.js')).runHealing(options, signal)),
     );
 
   clusterCommand(program, 'hints')

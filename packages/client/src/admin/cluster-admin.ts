@@ -1,6 +1,6 @@
 /** Shows and changes the members of the cluster. A change runs on the nodes, and continues if its caller stops. */
 import { MendlogError, toMendlogError } from '@mendlog/core';
-import type { MembershipPlan, MembershipRequest, MembershipStatus } from '@mendlog/node';
+import type { HealingLimit, MembershipPlan, MembershipRequest, MembershipStatus } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/node-pool.js';
 import { checkNames, namesOf } from '../option-names.js';
@@ -63,6 +63,20 @@ export class ClusterAdmin {
   abort({ signal }: ChangeOptions = {}): Promise<MembershipStatus> {
     return untilAborted(signal, () =>
       this.#pool.request('', ({ call }) => call.membership.abort.mutate(undefined, { signal })),
+    );
+  }
+
+  /** Returns the limit on the record bytes that a node receives per second from hints and repairs. */
+  healingLimit({ signal }: ChangeOptions = {}): Promise<HealingLimit> {
+    return untilAborted(signal, () =>
+      this.#pool.read('', ({ call }) => call.healing.limit.query(undefined, { signal }), signal),
+    );
+  }
+
+  /** Overrides that limit on all nodes, until all are stopped at once. 0 is no limit, and null restores their settings. */
+  setHealingLimit(bytesPerSecondMax: number | null, { signal }: ChangeOptions = {}): Promise<HealingLimit> {
+    return untilAborted(signal, () =>
+      this.#pool.request('', ({ call }) => call.healing.setLimit.mutate({ bytesPerSecondMax }, { signal })),
     );
   }
 

@@ -2,6 +2,7 @@
 export {
   Exchange,
   type ExchangedPartition,
+  type ExchangeOutcome,
   type ExchangeStep,
   type MovedPartition,
 } from './anti-entropy/exchange.js';
@@ -21,11 +22,18 @@ export {
   jobCancelled,
   jobCompleted,
   jobFailed,
+  jobInterrupted,
   jobLeft,
   jobMoved,
   jobStarted,
 } from './anti-entropy/job-states.js';
-export { missingRanges, RANGE_ROWS, type StreamedPage, streamedPage } from './anti-entropy/missing-ranges.js';
+export {
+  firstGap,
+  missingRanges,
+  RANGE_ROWS,
+  type StreamedPage,
+  streamedPage,
+} from './anti-entropy/missing-ranges.js';
 export {
   checkSnapshots,
   EMPTY_REPLICA,
@@ -34,7 +42,7 @@ export {
   partitionSnapshots,
   replicaSummary,
 } from './anti-entropy/partition-snapshots.js';
-export { type ItemsResponse, serveItems, unreadItems } from './anti-entropy/serve-items.js';
+export { type ItemsResponse, missingItems, serveItems, unreadItems } from './anti-entropy/serve-items.js';
 export {
   type HeldRecords,
   type HeldRequest,
@@ -108,3 +116,16 @@ export {
   type StorePosition,
   type StoreRun,
 } from './recovery/store-history.js';
+export { HealingRate, type RateOverride } from './transfer/healing-rate.js';
+export { missingVersions } from './transfer/held-versions.js';
+export { PageSize } from './transfer/page-size.js';
+export {
+  bytesOfGroups,
+  firstPage,
+  framesByPartition,
+  frameVersions,
+  type PartitionFrame,
+  packFrames,
+  partitionFrames,
+} from './transfer/partition-frames.js';
+export { type ClaimedRanges, counterSpan, RangeClaims } from './transfer/range-claims.js';

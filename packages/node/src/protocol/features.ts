@@ -13,6 +13,7 @@ const FLAGS = [
   'hasRestrictions', // enforces the restriction of a consumer to certain tokens
   'hasQueries', // `evaluate` and the partition option `timeZone`; orders search results within a millisecond
   'hasRules', // stores and applies retention rules
+  'hasOffers', // `offer`, and the rate limit of healing
 ] as const;
 
 export type FeatureFlags = { readonly [Flag in (typeof FLAGS)[number]]?: true };

@@ -2,7 +2,13 @@
 
 import type { ApplyResult } from '@mendlog/core';
 import type { ClockReport, ClusterLayout, NodeCondition } from '@mendlog/core/cluster';
-import type { ClusterClaim, HandshakeRequest, HandshakeResponse, StorePosition } from '@mendlog/core/repair';
+import type {
+  ClusterClaim,
+  HandshakeRequest,
+  HandshakeResponse,
+  RateOverride,
+  StorePosition,
+} from '@mendlog/core/repair';
 import type { FeatureFlags } from './features.js';
 import type { EpochResponse } from './membership-messages.js';
 
@@ -59,6 +65,8 @@ export interface Heartbeat extends HandshakeResponse, HistoryFields, FeatureFlag
   readonly hintsFor?: readonly string[];
   /** Some of those hints hold writes at ANY, which no replica may have yet. */
   readonly hasPayloads?: true;
+  /** The rate limit of healing, if it was changed at run time. */
+  readonly healingRate?: RateOverride;
   /** Missing in epoch 0, except from a node that waits to be added. */
   readonly membership?: EpochResponse | undefined;
   /** The hash secret, encrypted under each accepted secret. Missing while the two are the same. */

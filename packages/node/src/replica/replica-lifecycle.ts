@@ -9,6 +9,7 @@ import type { ReplicationContext } from './assembly/config.js';
 import { type MoveParts, startMoveParts } from './assembly/move-parts.js';
 import { type RepairParts, startRepairParts } from './assembly/repair-parts.js';
 import { type ServingParts, startServingParts } from './assembly/serving-parts.js';
+import { observedMetrics } from './observed-calls.js';
 
 export type Replica<Calls extends PeerCalls = PeerCalls> = ReplicationContext &
   ClusterParts<Calls> &
@@ -32,7 +33,8 @@ export async function startReplica<Calls extends PeerCalls>(
   if (membership === undefined && context.seeds.length === 0) await checkLayout(context, context.layout);
   const cluster = { ...context, ...startClusterParts<Calls>(context) };
   const repair = { ...cluster, ...startRepairParts(cluster) };
-  const serving = { ...repair, ...startServingParts(repair) };
+  const metrics = observedMetrics(context.metrics, repair.transfers.intake.pacer);
+  const serving = { ...repair, ...startServingParts({ ...repair, metrics }) };
   return { ...serving, ...startMoveParts(serving) };
 }
 

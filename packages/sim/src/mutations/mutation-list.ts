@@ -671,8 +671,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'hint-ahead-of-its-records',
     breaks: 'a hint that is replayed before its records are flushed counts as delivered',
     change: {
-      find: '(groups[i]?.ends.length ?? 0)',
-      replace: 'store.readVersions(partition, held, LIMITS.messageBytesMax).length',
+      statement: '',
     },
     invariants: ['I2'],
     needs: healing('hints alone'),

@@ -152,21 +152,25 @@ function digestsOfListings(kernel: DigestKernel, listings: readonly Listing[]): 
   }));
 }
 
-/** Reads frames up to PAGE_BYTES_MAX. The last one may exceed it. */
-export function framesOf(store: RangeStore, partition: string, versions: readonly Version[]): FramesResponse {
+/** Reads frames up to `bytesMax`. The last one may exceed it. */
+export function framesOf(
+  store: RangeStore,
+  partition: string,
+  versions: readonly Version[],
+  bytesMax: number = PAGE_BYTES_MAX,
+): FramesResponse {
   const found = new Map(
     store
-      .readVersions(partition, versions, PAGE_BYTES_MAX)
+      .readVersions(partition, versions, bytesMax)
       .map((frame) => [formatVersion(frameVersion(frame)), frame]),
   );
   const frames: Uint8Array[] = [];
   const unread: Version[] = [];
   let bytes = 0;
   for (const [i, version] of versions.entries()) {
-    if (bytes >= PAGE_BYTES_MAX) return { frames, unread, reached: i };
+    if (bytes >= bytesMax) return { frames, unread, reached: i };
     // Corrupt records may have used up the batch read's byte limit, so retry this one alone.
-    const frame =
-      found.get(formatVersion(version)) ?? store.readVersions(partition, [version], PAGE_BYTES_MAX)[0];
+    const frame = found.get(formatVersion(version)) ?? store.readVersions(partition, [version], bytesMax)[0];
     if (frame !== undefined) {
       frames.push(frame);
       bytes += frame.length;

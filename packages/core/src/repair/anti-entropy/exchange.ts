@@ -116,6 +116,20 @@ export class Exchange {
     return this.#next();
   }
 
+  /** Takes new local summaries of the partitions to pull, which another transfer may have filled meanwhile. */
+  rechecked(here: readonly ReplicaSummary[]): ExchangeStep {
+    const partitions = this.#pull;
+    this.#pull = [];
+    for (const [i, partition] of partitions.entries()) {
+      const open = this.#take(partition);
+      const summary = here[i] ?? EMPTY_REPLICA;
+      open.missingHere += gained(open.here, summary);
+      open.here = summary;
+      this.#sort(partition, open);
+    }
+    return this.#next();
+  }
+
   /** Takes the results of a pull, for a prefix of the requested partitions. */
   pulled(moved: readonly MovedPartition[]): ExchangeStep {
     for (const [partition, { here, there, isWhole }] of this.#taken(this.#pull, moved)) {
@@ -197,10 +211,10 @@ function isValidSummary({ root, trimmedTo, purgedTo }: ReplicaSummary): boolean 
   return root.length === ROW_BYTES && Number.isSafeInteger(trimmedTo) && Number.isSafeInteger(purgedTo);
 }
 
-/** Copying is cheaper than comparing digests if the partition is tiny or most of it differs. */
+/** Copying is cheaper than comparing digests if the partition is tiny or nearly all of it differs. */
 function isMovedWhole(here: number, there: number): boolean {
   const more = Math.max(here, there);
-  return more <= LIMITS.snapshotRecordsMax && (more <= FEW_RECORDS || 2 * Math.min(here, there) <= more);
+  return more <= LIMITS.snapshotRecordsMax && (more <= FEW_RECORDS || 16 * Math.min(here, there) <= more);
 }
 
 /** Estimates the records gained. At least 1 if the root changed, since records may replace others. */

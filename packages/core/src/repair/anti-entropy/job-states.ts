@@ -3,6 +3,7 @@
  *
  *   PENDING --taken--> RUNNING --done--> COMPLETED
  *      ^                  |----done with the live nodes, others remain----> PENDING
+ *      |                  |----interrupted by the link or the load----> PENDING
  *      |                  |----failed, attempts left, after a backoff----> PENDING
  *      |                  |----failed for the last time----> FAILED
  *      '--cancelled--> CANCELLED
@@ -84,6 +85,11 @@ export function jobMoved(job: Job, progress: JobProgress): Job {
 export function jobLeft(job: Job, progress: JobProgress, left: readonly string[]): Job {
   const { error: _resolved, ...rest } = job;
   return { ...rest, ...added(job, progress), left, status: 'PENDING', attempts: job.attempts - 1 };
+}
+
+/** Requeues a job whose transfer was cut off. It resumes soon, with all of its attempts. */
+export function jobInterrupted(job: Job, error: string, nowMs: number): Job {
+  return { ...job, status: 'PENDING', error, attempts: 0, notBeforeMs: nowMs + JOB_POLICY.firstMs / 4 };
 }
 
 /** Schedules a retry, or fails the job after its last attempt. `jitter` is random in [0, 1). */

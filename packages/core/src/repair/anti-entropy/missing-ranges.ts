@@ -6,7 +6,7 @@
 import { LIMITS } from '../../common/limits.js';
 import { allRows, type IndexRange, joinedRanges, rowSpan } from '../../digest/layout.js';
 import type { Store } from '../../ports/store.js';
-import { rangeOfCounters } from '../../protocol/listing.js';
+import { rangeOfCounters, versionsOfEntries } from '../../protocol/listing.js';
 import { type PackedGroup, packItems } from '../../protocol/packed.js';
 import { PAGE_BYTES_MAX } from '../../quorum/range-reads/serve-range-request.js';
 import { frameVersion } from '../../record/record.js';
@@ -29,6 +29,24 @@ export function missingRanges(here: Uint8Array, there: Uint8Array): IndexRange[]
   return joinedRanges(missing, (index) => ({ from: index * span, to: (index + 1) * span - 1 }));
 }
 
+/**
+ * The counters at the start of a range of which the replica holds no record, and where to look next. There is no gap if
+ * it would be shorter than a segment: a session finds such records with fewer round trips.
+ */
+export function firstGap(
+  store: Pick<Store, 'list'>,
+  partition: string,
+  range: IndexRange,
+): { readonly gap: IndexRange | undefined; readonly next: number } {
+  const [held] = versionsOfEntries([store.list(partition, { ...rangeOfCounters(range), limit: 1 }).entries]);
+  if (held === undefined) return { gap: range, next: range.to + 1 };
+  const span = rowSpan(0);
+  return {
+    gap: held.counter - range.from >= span ? { from: range.from, to: held.counter - 1 } : undefined,
+    next: (Math.floor(held.counter / span) + 1) * span,
+  };
+}
+
 export interface StreamedPage {
   readonly records: PackedGroup;
   /** The sender's purge watermark when it read the page. */
@@ -41,10 +59,10 @@ export interface StreamedPage {
 export function streamedPage(
   store: Pick<Store, 'readRange' | 'purgedTo'>,
   partition: string,
-  counters: IndexRange,
+  counters: IndexRange & { readonly bytesMax?: number | undefined },
 ): StreamedPage {
   const range = { ...rangeOfCounters(counters), limit: LIMITS.fillPageRecords };
-  const { frames, truncated } = store.readRange(partition, range, PAGE_BYTES_MAX);
+  const { frames, truncated } = store.readRange(partition, range, counters.bytesMax ?? PAGE_BYTES_MAX);
   const purgedTo = store.purgedTo(partition);
   const last = frames.at(-1);
   if (!truncated || last === undefined)

@@ -37,6 +37,7 @@ export function recordsOf({ root }: Pick<ReplicaSummary, 'root'>): number {
 export function partitionSnapshots(
   store: RangeStore & Pick<Store, 'summary'>,
   partitions: readonly string[],
+  bytesMax: number = PAGE_BYTES_MAX,
 ): PartitionSnapshot[] {
   const snapshots: PartitionSnapshot[] = [];
   let bytes = 0;
@@ -44,9 +45,9 @@ export function partitionSnapshots(
   for (const partition of partitions) {
     const side = replicaSummary(store, partition);
     records += recordsOf(side);
-    if (snapshots.length > 0 && (bytes >= PAGE_BYTES_MAX || records > LIMITS.fillPageRecords)) break;
+    if (snapshots.length > 0 && (bytes >= bytesMax || records > LIMITS.fillPageRecords)) break;
     const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: LIMITS.batchRecordsMax };
-    const { frames } = store.readRange(partition, range, PAGE_BYTES_MAX);
+    const { frames } = store.readRange(partition, range, bytesMax);
     const group = packItems(partition, frames);
     bytes += group.bytes.length;
     snapshots.push({ records: group, side });

@@ -3,8 +3,13 @@
  * the rest and for any sketch that fails. A pure state machine.
  */
 import type { DigestKernel } from '../../digest/kernel.js';
-import { segmentCounters } from '../../digest/layout.js';
-import { type Listing, rangeOfCounters, type VersionRange } from '../../protocol/listing.js';
+import { rowSpan, segmentCounters } from '../../digest/layout.js';
+import {
+  LISTING_ENTRY_BYTES,
+  type Listing,
+  rangeOfCounters,
+  type VersionRange,
+} from '../../protocol/listing.js';
 import { type RecordItem, TAG_PREFIX_BYTES } from '../../protocol/record-items.js';
 import { mergeListings, type RangeReadResponse } from '../../quorum/range-reads/merge-listings.js';
 import { type DifferingSegment, planDiff, type SketchPlan } from './plan-diff.js';
@@ -34,6 +39,7 @@ const CONTINUATIONS_MAX = 256;
 
 export class SegmentRound {
   readonly #kernel: DigestKernel;
+  readonly #listingBytesMax: () => number;
   #sketches: SketchPlan[];
   #sketch: SegmentSketch | undefined;
   #hasSketchFailed = false;
@@ -47,9 +53,14 @@ export class SegmentRound {
   constructor(
     kernel: DigestKernel,
     segments: readonly DifferingSegment[],
-    { trimmedTo, usesSketches }: { trimmedTo: number; usesSketches: boolean },
+    {
+      trimmedTo,
+      usesSketches,
+      listingBytesMax,
+    }: { trimmedTo: number; usesSketches: boolean; listingBytesMax?: (() => number) | undefined },
   ) {
     this.#kernel = kernel;
+    this.#listingBytesMax = listingBytesMax ?? (() => Number.POSITIVE_INFINITY);
     const plan = planDiff(segments, { trimmedTo });
     this.#sketches = usesSketches ? [...plan.sketches] : [];
     this.#open = (usesSketches ? plan.listed : segments.map(({ segment }) => segment)).map(rangeOfSegment);
@@ -61,7 +72,8 @@ export class SegmentRound {
       this.#sketch = new SegmentSketch(this.#kernel, plan);
       return this.#sketch.start();
     }
-    const chunk = this.#open.splice(0, SEGMENTS_PER_STEP);
+    const fitting = Math.ceil(this.#listingBytesMax() / (rowSpan(0) * LISTING_ENTRY_BYTES));
+    const chunk = this.#open.splice(0, Math.min(SEGMENTS_PER_STEP, fitting));
     if (chunk.length === 0)
       return { need: 'end', isWhole: this.#isWhole, hasSketchFailed: this.#hasSketchFailed };
     this.#requested = chunk;

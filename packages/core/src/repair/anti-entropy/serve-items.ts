@@ -3,18 +3,12 @@
  * was reported has vanished. One that is still listed but cannot be read is corrupt.
  */
 
-import { joinedRanges } from '../../digest/layout.js';
 import { MendlogError } from '../../errors/mendlog-error.js';
-import {
-  LISTING_ENTRY_BYTES,
-  type Listing,
-  rangeBehind,
-  rangeOfCounters,
-  type VersionRange,
-} from '../../protocol/listing.js';
+import { LISTING_ENTRY_BYTES } from '../../protocol/listing.js';
 import { hasPrefix, type RecordItem } from '../../protocol/record-items.js';
 import { framesOf, type RangeStore } from '../../quorum/range-reads/serve-range-request.js';
 import { readCounter, readVersion, VERSION_BYTES, type Version } from '../../record/version.js';
+import { entriesNear } from '../transfer/held-versions.js';
 
 export interface ItemsResponse {
   readonly frames: readonly Uint8Array[];
@@ -24,22 +18,30 @@ export interface ItemsResponse {
   readonly vanished: number;
 }
 
-/** Items this close are looked up together, since a listing's overhead equals about twenty entries. */
-const NEAR_COUNTERS = 16;
-
 /** Accepts at most LIMITS.recordItemsMax items. */
 export function serveItems(
   store: RangeStore,
   partition: string,
   items: readonly RecordItem[],
+  bytesMax?: number,
 ): ItemsResponse {
   const found = versionsOf(store, partition, items);
   const held = found.filter((version) => version !== undefined);
-  const { frames, reached } = framesOf(store, partition, held);
+  const { frames, reached } = framesOf(store, partition, held, bytesMax);
   const last = held[reached - 1];
   const answered = reached === held.length || last === undefined ? items.length : 1 + found.indexOf(last);
   const vanished = found.slice(0, answered).filter((version) => version === undefined).length;
   return { frames, answered, vanished };
+}
+
+/** Those of the items that the replica does not hold. */
+export function missingItems(
+  store: RangeStore,
+  partition: string,
+  items: readonly RecordItem[],
+): RecordItem[] {
+  const found = versionsOf(store, partition, items);
+  return items.filter((_, i) => found[i] === undefined);
 }
 
 /** Validates a peer's response and returns how many records it could not read. Throws MALFORMED. */
@@ -69,24 +71,16 @@ function versionsOf(
     else places.push(place);
   }
   const found = new Array<Version | undefined>(items.length).fill(undefined);
-  const counters = [...placesOf.keys()].sort((a, b) => a - b);
-  for (const near of joinedRanges(counters, (from) => ({ from, to: from + NEAR_COUNTERS }))) {
-    const to = Math.min(near.to, Number.MAX_SAFE_INTEGER);
-    let range: VersionRange | undefined = rangeOfCounters({ from: near.from, to });
-    while (range !== undefined) {
-      const listing: Listing = store.list(partition, range);
-      const { entries } = listing;
-      const view = new DataView(entries.buffer, entries.byteOffset, entries.byteLength);
-      for (let at = 0; at < entries.length; at += LISTING_ENTRY_BYTES) {
-        const places = placesOf.get(readCounter(view, at));
-        if (places === undefined) continue;
-        const tag = entries.subarray(at + VERSION_BYTES, at + LISTING_ENTRY_BYTES);
-        for (const place of places) {
-          // @mutation item-by-counter
-          if (hasPrefix(tag, (items[place] as RecordItem).tagPrefix)) found[place] ??= readVersion(view, at);
-        }
+  for (const entries of entriesNear(store, partition, placesOf.keys())) {
+    const view = new DataView(entries.buffer, entries.byteOffset, entries.byteLength);
+    for (let at = 0; at < entries.length; at += LISTING_ENTRY_BYTES) {
+      const places = placesOf.get(readCounter(view, at));
+      if (places === undefined) continue;
+      const tag = entries.subarray(at + VERSION_BYTES, at + LISTING_ENTRY_BYTES);
+      for (const place of places) {
+        // @mutation item-by-counter
+        if (hasPrefix(tag, (items[place] as RecordItem).tagPrefix)) found[place] ??= readVersion(view, at);
       }
-      range = rangeBehind(range, listing);
     }
   }
   return found;

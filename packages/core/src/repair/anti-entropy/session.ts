@@ -110,6 +110,8 @@ export interface SessionOptions {
   readonly preview: boolean;
   /** Stop after the first complete round. In a busy partition, more rounds only chase writes in flight. */
   readonly isBrief?: boolean;
+  /** Lowers the size of the listings that one step requests. */
+  readonly listingBytesMax?: (() => number) | undefined;
 }
 
 const DIFFERENCES_MAX = 1000;
@@ -118,6 +120,7 @@ export class AntiEntropySession {
   readonly #kernel: DigestKernel;
   readonly #preview: boolean;
   readonly #isBrief: boolean;
+  readonly #listingBytesMax: SessionOptions['listingBytesMax'];
   #level = DIGEST_LAYOUT.levels - 1;
   /** The rows last requested. Responses must stay within them. */
   #requestedRows: readonly IndexRange[] = [];
@@ -140,6 +143,7 @@ export class AntiEntropySession {
   constructor(kernel: DigestKernel, options: SessionOptions) {
     this.#isBrief = options.isBrief ?? false;
     this.#kernel = kernel;
+    this.#listingBytesMax = options.listingBytesMax;
     this.#preview = options.preview;
   }
 
@@ -211,6 +215,7 @@ export class AntiEntropySession {
     });
     this.#segments = new SegmentRound(this.#kernel, segments, {
       trimmedTo: this.#trimmedTo,
+      listingBytesMax: this.#listingBytesMax,
       usesSketches: !this.#hasSketchFailed,
     });
     return this.#go(this.#segments.next());

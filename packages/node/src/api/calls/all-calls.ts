@@ -6,6 +6,7 @@ import { batches } from './batches/procedures.js';
 import { type Declaration, t } from './call-pipeline.js';
 import { cluster } from './cluster/procedures.js';
 import { consumers, leases } from './consumers/procedures.js';
+import { healing } from './healing/procedures.js';
 import { hints } from './hints/procedures.js';
 import { antiEntropy } from './jobs/procedures.js';
 import { membership } from './membership/procedures.js';
@@ -30,6 +31,7 @@ export const jsonCalls: JsonCalls = {
   merkle,
   hints,
   antiEntropy,
+  healing,
   tokens,
   processes,
 };
@@ -46,6 +48,7 @@ type JsonCalls = {
   readonly merkle: typeof merkle;
   readonly hints: typeof hints;
   readonly antiEntropy: typeof antiEntropy;
+  readonly healing: typeof healing;
   readonly tokens: typeof tokens;
   readonly processes: typeof processes;
 };

@@ -11,6 +11,7 @@ import { clusterOnNode } from './cluster/handlers.js';
 import { consumersOnNode } from './consumers/handlers.js';
 import { routedOnNode } from './forwarding.js';
 import type { NodeHandlers } from './handler-table.js';
+import { healingOnNode } from './healing/handlers.js';
 import { hintsOnNode } from './hints/handlers.js';
 import { jobsOnNode } from './jobs/handlers.js';
 import { membershipHandlers } from './membership/handlers.js';
@@ -54,6 +55,7 @@ export function nodeHandlers(
     merkle: merkleOnNode(replica),
     hints: hintsOnNode(replica),
     antiEntropy: jobsOnNode(antiEntropy),
+    healing: healingOnNode(replica),
     tokens: tokenHandlers(replica),
     transfer: transferOnNode(replica),
     processes: processHandlers(),

@@ -1,7 +1,7 @@
 /**
  * Admission control: bounds the calls and request bytes in flight in one process. Per-connection limits are
  * not enough, because there may be a thousand connections. Under load, the lowest priority is shed first:
- * hint replay, which loses nothing by waiting, then client requests, and last peer requests, whose work would
+ * healing, which loses nothing by waiting, then client requests, and last peer requests, whose work would
  * be wasted. Heartbeats are always admitted, so that a busy node is not mistaken for a dead one.
  */
 
@@ -11,8 +11,6 @@ import type { CallPolicy, Priority } from '../../protocol/call-policy.js';
 import { QuerySlots } from './query-slots.js';
 
 export interface AdmissionControlOptions {
-  /** True while work arrives faster than it completes. Hint replay is rejected during that time. */
-  readonly isBusy: () => boolean;
   /** Throws if this process does not serve such calls now. */
   readonly expectServed?: (call: Admitted) => void;
   readonly callsMax?: number;
@@ -37,7 +35,6 @@ export type CallGate = Pick<AdmissionControl, 'expectServed' | 'enter' | 'holdIn
 export class AdmissionControl {
   readonly queries = new QuerySlots();
   readonly expectServed: (call: Admitted) => void;
-  readonly #isBusy: () => boolean;
   readonly #callsMax: number;
   readonly #bytesMax: number;
   readonly #inputBytesMax: number;
@@ -48,8 +45,7 @@ export class AdmissionControl {
   #sharedError: MendlogError | undefined;
 
   constructor(options: AdmissionControlOptions) {
-    const { isBusy, callsMax = LIMITS.nodeCallsMax, bytesMax = LIMITS.nodeCallBytesMax } = options;
-    this.#isBusy = isBusy;
+    const { callsMax = LIMITS.nodeCallsMax, bytesMax = LIMITS.nodeCallBytesMax } = options;
     this.expectServed = options.expectServed ?? (() => {});
     this.#callsMax = callsMax;
     this.#bytesMax = bytesMax;
@@ -95,7 +91,6 @@ export class AdmissionControl {
 
   #hasCapacity(priority: Priority, bytes: number): boolean {
     if (priority === 'heartbeat') return true;
-    if (priority === 'replay' && this.#isBusy()) return false;
     const share = SHARE_MAX[priority];
     return this.#calls < this.#callsMax * share && this.#bytes + bytes <= this.#bytesMax * share;
   }

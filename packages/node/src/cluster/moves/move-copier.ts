@@ -5,6 +5,7 @@
  * it fetches each record that the source has, or one that has replaced it. Replicas that stay do that too, since a
  * write may be on a bare majority that is leaving.
  */
+
 import { type ArrivalCursor, type CompleteStore, decodePacked, MendlogError } from '@mendlog/core';
 import { idsOf, type Move } from '@mendlog/core/cluster';
 import { replicaSummary, summariesAreEqual } from '@mendlog/core/repair';
@@ -13,11 +14,13 @@ import type { Peers } from '../../peers/peers.js';
 import { Comparisons, type ComparisonsOptions, needsListing } from '../../repair/anti-entropy/comparisons.js';
 import { streamRanges } from '../../repair/anti-entropy/range-streaming.js';
 import { summariesOf } from '../../repair/anti-entropy/watermark-sync.js';
+import { Transfers } from '../../repair/transfer/transfers.js';
 import type { CatalogSync } from '../catalog/catalog-sync.js';
 import type { TokenSync } from '../tokens/token-sync.js';
 import { CopyPacer } from './copy-pacer.js';
 
-export interface MoveCopierOptions extends Omit<ComparisonsOptions, 'sessionBegins' | 'leads' | 'brings'> {
+export interface MoveCopierOptions
+  extends Omit<ComparisonsOptions, 'sessionBegins' | 'leads' | 'brings' | 'transfers'> {
   readonly store: CompleteStore;
   readonly view: MembershipView;
   readonly peers: Peers;
@@ -46,10 +49,16 @@ export class MoveCopier {
       features: peers.features,
       connectionTo: (nodeId) => this.#pacer.connectionTo(nodeId),
     };
-    this.#comparisons = new Comparisons(
-      { ...options, peers: paced, sessionBegins: () => () => {}, leads: () => false, brings: () => false },
-      isClosed,
-    );
+    // A move has its own rate and its own way to yield, so it does not share the intake of healing.
+    const transfers = new Transfers({ ...options, bytesPerSecondMax: 0, isClosed });
+    this.#comparisons = new Comparisons({
+      ...options,
+      transfers,
+      peers: paced,
+      sessionBegins: () => () => {},
+      leads: () => false,
+      brings: () => false,
+    });
   }
 
   /** Rejects if a source fails or the epoch ends. */
@@ -121,9 +130,9 @@ export class MoveCopier {
   }
 
   async #copyPartition(source: string, partition: string, isFinal: boolean): Promise<void> {
-    const { store } = this.#options;
-    const peer = this.#pacer.connectionTo(source);
-    await streamRanges({ store, peer }, partition, () => {}).catch((thrown: unknown) => {
+    const replicas = this.#comparisons.with(source);
+    const { peer } = replicas;
+    await streamRanges(replicas, partition).catch((thrown: unknown) => {
       if (!needsListing(thrown)) throw thrown;
     });
     const start = isFinal ? (await peer.call.peer.arrivals.query({ partition })).cursor : undefined;

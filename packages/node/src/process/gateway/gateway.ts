@@ -159,7 +159,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     limits: options.limits,
     certificates: options.tls,
     // The nodes apply their own admission control to forwarded calls.
-    gate: new AdmissionControl({ isBusy: () => false }),
+    gate: new AdmissionControl({}),
     ...credentials.server,
     hasNotice: () => view.epoch > 0,
     plaintext: options.plaintext,

@@ -147,7 +147,6 @@ export async function startNode<Server extends NodeServer>(
     hasSecret: options.secret !== undefined,
   });
   const gate = new AdmissionControl({
-    isBusy: replica.load.isBusy,
     expectServed: ({ servedBy }) => expectServed(view, servedBy),
   });
   let phase: ProcessPhase = 'starting';

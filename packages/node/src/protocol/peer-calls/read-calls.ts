@@ -7,7 +7,7 @@ import type { PackedKeyResponses } from '../key-lookup.js';
 import type { PackedPages } from '../packed-pages.js';
 import { query } from '../peer-call.js';
 import { Bytes, Counter, PartitionId, RangeShape } from '../schemas.js';
-import { type Packed, PartitionOnly, ReplicaCount, ReplicaCounts, Versions } from './shapes.js';
+import { type Packed, PageBytes, PartitionOnly, ReplicaCount, ReplicaCounts, Versions } from './shapes.js';
 
 const Ranges = z.object({
   partition: PartitionId,
@@ -44,7 +44,7 @@ export const readCalls = {
   /** As many pages as fit in a response, at least one. Throws NO_VOTE, as do `digests` and `timeRanges`. */
   pages: query(Ranges).returns<PackedPages>(),
   digests: query(Ranges).returns<{ readonly digests: readonly RangeDigest[] }>(),
-  frames: query(Versions).returns<Packed<FramesResponse>>(),
+  frames: query(Versions.extend({ bytesMax: PageBytes })).returns<Packed<FramesResponse>>(),
   /** The counter ranges that hold records of a time window, and whether the partition has any records. */
   timeRanges: query(
     z.object({

@@ -1,6 +1,6 @@
 /** The peer calls for hint replay, anti-entropy, tombstone purges and the Merkle view. */
 
-import { type ApplyResult, allRows, LIMITS, type Placeholder } from '@mendlog/core';
+import { type ApplyResult, allRows, LIMITS, type Placeholder, VERSION_BYTES } from '@mendlog/core';
 import {
   type ItemsResponse,
   JOB_REASONS,
@@ -17,6 +17,7 @@ import { mutation, query } from '../peer-call.js';
 import { Bytes, Counter, NodeId, PartitionId } from '../schemas.js';
 import {
   type Packed,
+  PageBytes,
   PageOfNames,
   PartitionAndCounter,
   PartitionOnly,
@@ -34,37 +35,78 @@ const ReplicaSummaryShape = z.object({
 
 const Segment = z.int().min(0).max(allRows(0).to);
 
+export const ABANDONED_CLAIMS_MAX = 256;
+
+const ClaimId = z.string().max(100);
+
+const OfferShape = z.object({
+  claim: ClaimId,
+  /** Earlier claims of the sender whose pages will not arrive. */
+  abandoned: z.array(ClaimId).max(ABANDONED_CLAIMS_MAX),
+  groups: z
+    .array(z.object({ partition: PartitionId, versions: Bytes }))
+    .max(LIMITS.batchGroupsMax)
+    .refine(
+      (groups) =>
+        groups.reduce((sum, { versions }) => sum + versions.length, 0) <=
+        LIMITS.batchRecordsMax * VERSION_BYTES,
+    ),
+});
+export type Offer = z.infer<typeof OfferShape>;
+
+export interface OfferResponse {
+  /** A byte for each offered record: 1 if the replica holds it. Empty if it holds none. */
+  readonly held: Uint8Array;
+  /** 0 if the others may be sent. Otherwise, offer them again after this time. */
+  readonly waitMs: number;
+  /** The page size that the replica's rate limit allows. */
+  readonly bytesMax: number;
+}
+
 export const repairCalls = {
+  /** Precedes `replay` and `fill`, which release the claim. See repair/transfer/intake.ts. */
+  offer: mutation(OfferShape).returns<OfferResponse>(),
   /**
-   * Hint replay, which a busy replica defers. Unlike `store`, it does not check placement, because the
-   * records may have been acknowledged.
+   * A page of hints or of a session. Unlike `store`, it does not check placement, because the records may have been
+   * acknowledged. It yields to calls, unless it is urgent.
    */
-  replay: mutation(RecordsToStore, { priority: 'replay' }).returns<ApplyResult>(),
+  replay: mutation(RecordsToStore.extend({ claim: ClaimId.optional(), isUrgent: z.boolean().optional() }), {
+    priority: 'replay',
+  }).returns<ApplyResult>(),
   /** Partition summaries (`sides`), and the partitions this node will soon fetch from `from` (`brought`). */
   sides: query(Partitions.extend({ from: NodeId.optional() })).returns<{
     readonly sides: readonly ReplicaSummary[];
     readonly brought: readonly string[];
   }>(),
   /** Snapshots of as many of these partitions as fit in a response, at least one. */
-  wholes: query(Partitions).returns<PackedSnapshots>(),
+  wholes: query(Partitions.extend({ bytesMax: PageBytes })).returns<PackedSnapshots>(),
   /** Stores snapshots. Returns each partition's new summary (`sides`), and whether all of it was stored. */
   fill: mutation(
-    z.object({ packed: Bytes, sides: z.array(ReplicaSummaryShape).max(LIMITS.batchGroupsMax).readonly() }),
+    z.object({
+      packed: Bytes,
+      sides: z.array(ReplicaSummaryShape).max(LIMITS.batchGroupsMax).readonly(),
+      claim: ClaimId.optional(),
+    }),
   ).returns<{
     readonly sides: readonly ReplicaSummary[];
     readonly taken: readonly boolean[];
+    /** The number of new records of each. Earlier releases omit it. */
+    readonly added?: readonly number[];
   }>(),
   /** Range streaming: the first page of records in a counter range, and the counter to resume from. */
   stretch: query(
     PartitionOnly.extend({
       from: Counter,
       to: Counter,
+      bytesMax: PageBytes,
       /** The caller's BlockShipping format. Earlier releases ignore it. */
       format: z.string().max(100).optional(),
     }),
   ).returns<PackedRange>(),
   /** The records for the items of a session, as many as fit in a response. */
-  items: query(z.object({ partition: PartitionId, items: Bytes })).returns<Packed<ItemsResponse>>(),
+  items: query(z.object({ partition: PartitionId, items: Bytes, bytesMax: PageBytes })).returns<
+    Packed<ItemsResponse>
+  >(),
   /** `answer` holds the sketch symbols; it is undefined if the segments hold too much for a sketch. */
   symbols: query(
     z

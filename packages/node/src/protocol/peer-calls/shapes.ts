@@ -20,6 +20,13 @@ export const Versions = z.object({
   versions: z.array(VersionShape).max(LIMITS.batchRecordsMax),
 });
 
+/** The size at which a page of healing ends. Earlier releases omit and ignore it. */
+export const PageBytes = z
+  .int()
+  .min(1)
+  .max(LIMITS.messageBytesMax / 4)
+  .optional();
+
 /** Where the records come from. If omitted, they are a write or a hint. */
 const Source = z.union([z.literal('repair'), z.object({ purgedTo: Counter })]);
 

@@ -2,7 +2,7 @@
  * Anti-entropy as the rest of the node sees it. It sends each request for repair to the node that leads the
  * partition, and connects the parts that do the work:
  *
- *   requests, job-schedule.ts --> job-queue.ts --> job-runner.ts --> comparisons.ts
+ *   requests, job-schedule.ts --> job-queue.ts --> job-runner.ts --> job-attempts.ts --> comparisons.ts
  */
 
 import { MendlogError } from '@mendlog/core';
@@ -11,13 +11,13 @@ import { coordinatorAmong } from '../../peers/choose-coordinator.js';
 import { Comparisons, type ComparisonsOptions } from './comparisons.js';
 import type { JobOptions } from './job-options.js';
 import { JobQueue, type JobQueueOptions } from './job-queue.js';
-import { JobRunner, type JobRunnerOptions } from './job-runner.js';
+import { JobRunner } from './job-runner.js';
 import { JobSchedule, type JobScheduleOptions } from './job-schedule.js';
+import { PeerVisits } from './peer-visits.js';
 
 export interface AntiEntropyOptions
   extends Omit<ComparisonsOptions, 'leads' | 'peers'>,
-    JobQueueOptions,
-    JobRunnerOptions,
+    Omit<JobQueueOptions, 'visits'>,
     Omit<JobScheduleOptions, 'isPaused'> {
   /** Whether the partition exists anywhere in the cluster. */
   readonly isKnown: (partition: string) => Promise<boolean>;
@@ -41,12 +41,10 @@ export class AntiEntropy {
 
   constructor(options: AntiEntropyOptions) {
     this.#options = options;
-    this.#queue = new JobQueue(options, () => this.#runner.runNext());
-    this.#comparisons = new Comparisons(
-      { ...options, leads: (partition) => this.#leads(partition) },
-      () => this.#runner.isClosed,
-    );
-    this.#runner = new JobRunner(options, this.#queue, this.#comparisons);
+    const visits = new PeerVisits(options.runtime);
+    this.#queue = new JobQueue({ ...options, visits }, () => this.#runner.runNext());
+    this.#comparisons = new Comparisons({ ...options, leads: (partition) => this.#leads(partition) });
+    this.#runner = new JobRunner({ ...options, visits, queue: this.#queue, comparisons: this.#comparisons });
     this.#schedule = new JobSchedule(
       { ...options, isPaused: () => this.isPaused },
       this.#queue,
@@ -181,12 +179,12 @@ export class AntiEntropy {
     const replicas = placement.replicaSet(partition);
     if (peers.view.epoch > 0 && !(replicas.includes(peers.self) && replicas.includes(peerId)))
       throw new MendlogError('FENCED', `${partition} has moved`);
-    const { recordsCompared: _, ...report } = await this.#comparisons.session(partition, peerId);
-    this.#options.metrics.repaired(report.missingHere + report.missingThere, {
-      sent: report.bytesSent,
-      received: report.bytesReceived,
-    });
-    return report.isWhole;
+    const counted = this.#comparisons.with(
+      peerId,
+      (_, { recordsRepaired = 0, bytesSent = 0, bytesReceived = 0 }) =>
+        this.#options.metrics.repaired(recordsRepaired, { sent: bytesSent, received: bytesReceived }),
+    );
+    return (await this.#comparisons.session(partition, peerId, {}, counted)).isWhole;
   }
 
   close(): Promise<void> {

@@ -3,26 +3,30 @@
  * Peers of an earlier release do not support exchanges.
  */
 
-import { type DigestKernel, LIMITS, MendlogError, rowCount, type Store, toMendlogError } from '@mendlog/core';
+import { type DigestKernel, LIMITS, rowCount, type Store, toMendlogError } from '@mendlog/core';
 import {
   EMPTY_REPLICA,
+  type ExchangeOutcome,
   type Job,
   type JobProgress,
   type ReplicaSummary,
   replicaSummary,
+  type SessionOutcome,
   summariesAreEqual,
 } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
-import type { PeerConnection, Peers } from '../../peers/peers.js';
+import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
 import type { ReplicationMetrics } from '../../ports/metrics.js';
+import type { Transfers } from '../transfer/transfers.js';
 import type { CorruptionRepair } from './corruption-repair.js';
 import { copyByListing } from './listing-copy.js';
 import type { PurgeAdoption } from './purge-adoption.js';
 import { streamRanges } from './range-streaming.js';
-import { type ExchangeReport, runExchange } from './run-exchange.js';
-import { runSession, type SessionReport } from './run-session.js';
+import { runExchange } from './run-exchange.js';
+import { runSession } from './run-session.js';
+import type { RepairPeers } from './session-peers.js';
 import { summariesOf } from './watermark-sync.js';
 
 export interface ComparisonsOptions {
@@ -31,6 +35,7 @@ export interface ComparisonsOptions {
   readonly kernel: DigestKernel;
   readonly peers: Pick<Peers, 'self' | 'features' | 'connectionTo'>;
   readonly placement: Placement;
+  readonly transfers: Transfers;
   readonly purges: PurgeAdoption;
   readonly corruptRecords: CorruptionRepair;
   readonly metrics: ReplicationMetrics;
@@ -39,7 +44,7 @@ export interface ComparisonsOptions {
   readonly sessionBegins: () => (
     partition: string,
     nodeId: string,
-    report: Pick<SessionReport, 'isWhole'>,
+    report: Pick<SessionOutcome, 'isWhole'>,
   ) => void;
   /** Whether this node runs the jobs of a partition. */
   readonly leads: (partition: string) => boolean;
@@ -49,44 +54,59 @@ export interface ComparisonsOptions {
 
 export class Comparisons {
   readonly #options: ComparisonsOptions;
-  readonly #isClosed: () => boolean;
 
-  constructor(options: ComparisonsOptions, isClosed: () => boolean) {
+  constructor(options: ComparisonsOptions) {
     this.#options = options;
-    this.#isClosed = isClosed;
   }
 
-  /** Rejects like runSession(). It stays in the epoch of `peer`. With `onlyNeedsPull`, the peer's disk may be full. */
+  /** This replica and a live peer, in the current epoch. Throws UNREACHABLE. */
+  with(peerId: string, onProgress: RepairPeers['onProgress'] = () => {}): RepairPeers {
+    const { runtime, kernel, store, purges, peers, transfers } = this.#options;
+    return {
+      runtime,
+      kernel,
+      store,
+      purges,
+      peer: peers.connectionTo(peerId),
+      link: transfers.linkTo(peerId),
+      onProgress,
+    };
+  }
+
+  /** Rejects like runSession(). It stays in the epoch of `replicas`. With `onlyNeedsPull`, the peer's disk may be full. */
   async session(
     partition: string,
     peerId: string,
     { preview = false, isBrief = false, ignoresReplaced = false, onlyNeedsPull = false } = {},
-    peer = this.#options.peers.connectionTo(peerId),
-  ): Promise<SessionReport> {
-    const { runtime, kernel, metrics, purges, sessionBegins, store } = this.#options;
+    replicas = this.with(peerId),
+  ): Promise<SessionOutcome> {
+    const { metrics, sessionBegins } = this.#options;
     metrics.compared(1);
     const ended = sessionBegins();
-    const report = await runSession({ runtime, kernel, store, purges, peer }, partition, {
+    const report = await runSession(replicas, partition, {
       preview,
       isBrief,
       ignoresReplaced,
     }).catch((thrown: unknown) => {
       const mayPull = onlyNeedsPull && toMendlogError(thrown).details.isPeerFull === true;
       if (preview || !(mayPull || needsListing(thrown))) throw thrown;
-      return this.#copy(partition, peer);
+      return this.#copy(partition, replicas);
     });
     ended(partition, peerId, report);
     return report;
   }
 
   /** Returns undefined if the peer does not support exchanges, or on an error, which sessions then report. */
-  async exchange(peerId: string, partitions: readonly string[]): Promise<ExchangeReport | undefined> {
-    const { log, metrics, peers, purges, sessionBegins, store } = this.#options;
+  async exchange(
+    peerId: string,
+    partitions: readonly string[],
+    onProgress?: RepairPeers['onProgress'],
+  ): Promise<ExchangeOutcome | undefined> {
+    const { log, metrics, peers, sessionBegins } = this.#options;
     if (!peers.features.has(peerId, 'exchanges')) return undefined;
     const ended = sessionBegins();
     try {
-      const replicas = { store, purges, peer: peers.connectionTo(peerId) };
-      const report = await runExchange(replicas, partitions, () => this.#checkOpen());
+      const report = await runExchange(this.with(peerId, onProgress), partitions);
       metrics.compared(report.equal.size);
       for (const partition of report.equal.keys()) ended(partition, peerId, { isWhole: true });
       return report;
@@ -106,24 +126,23 @@ export class Comparisons {
     peerId: string,
     moved: (more: Partial<JobProgress>) => void,
   ): Promise<boolean> {
-    const { peers, store } = this.#options;
-    const peer = peers.connectionTo(peerId);
     let fetched = 0;
-    if (peers.features.has(peerId, 'exchanges'))
-      await streamRanges({ store, peer }, partition, (records, bytes) => {
-        fetched += records;
-        moved({ recordsCompared: records, recordsRepaired: records, bytesReceived: bytes });
-        this.#checkOpen();
-      }).catch((thrown: unknown) => {
+    const replicas = this.with(peerId, (_, more) => moved(more));
+    const onProgress: RepairPeers['onProgress'] = (_, more) => {
+      fetched += more.recordsRepaired ?? 0;
+      moved(more);
+    };
+    if (this.#options.peers.features.has(peerId, 'exchanges'))
+      await streamRanges({ ...replicas, onProgress }, partition).catch((thrown: unknown) => {
         if (!needsListing(thrown)) throw thrown;
       });
     const { missingHere, missingThere, ...report } = await this.session(
       partition,
       peerId,
       { isBrief: reason === 'divergence', onlyNeedsPull: reason === 'new-store' },
-      peer,
+      replicas,
     );
-    moved({ ...report, recordsRepaired: missingHere + missingThere });
+    moved({ recordsCompared: report.recordsCompared });
     return fetched + missingHere > 0 || (missingThere > 0 && !report.isWhole);
   }
 
@@ -157,18 +176,18 @@ export class Comparisons {
   }
 
   /** Fetches what a session cannot. If the replicas still differ, the peer is asked to do the same. */
-  async #copy(partition: string, peer: PeerConnection): Promise<SessionReport> {
+  async #copy(partition: string, { peer, link, onProgress }: RepairPeers): Promise<SessionOutcome> {
     const { store, corruptRecords } = this.#options;
     const there = await peer.call.peer.root.query({ partition });
-    const checkOpen = () => this.#checkOpen();
     const missingHere = await copyByListing({
       store,
       partition,
       peer,
       purgedTo: there.purgedTo,
       corruptRecords,
-      checkOpen,
+      link,
     });
+    onProgress(partition, { recordsRepaired: missingHere });
     const here = replicaSummary(store, partition);
     const equal = summariesAreEqual(here, there);
     // Only the leader requests a repair, or two replicas could pass the job back and forth.
@@ -182,14 +201,7 @@ export class Comparisons {
       missingThere: 0,
       recordsCompared: rowCount(there.root),
       differences: [],
-      bytesSent: 0,
-      bytesReceived: 0,
     };
-  }
-
-  /** Throws CLOSED, so that long comparisons do not delay shutdown. */
-  #checkOpen(): void {
-    if (this.#isClosed()) throw new MendlogError('CLOSED', 'the node is closing');
   }
 }
 

@@ -10,11 +10,21 @@ export async function* framePages(
   versions: readonly Version[],
 ): AsyncGenerator<Pick<FramesResponse, 'frames' | 'unread'>> {
   for (let at = 0; at < versions.length; ) {
-    const batch = versions.slice(at, at + LIMITS.fillPageRecords);
-    const { packed, unread, reached } = await peer.call.peer.frames.query({ partition, versions: batch });
-    if (!(reached >= 1))
-      throw new MendlogError('MALFORMED', 'a response covers none of the requested records');
-    yield { frames: decodePacked(packed).flatMap((group) => [...itemsOf(group)]), unread };
-    at += reached;
+    const page = await framePage(peer, {
+      partition,
+      versions: versions.slice(at, at + LIMITS.fillPageRecords),
+    });
+    yield page;
+    at += page.reached;
   }
+}
+
+/** The records of at least the first version. */
+export async function framePage(
+  peer: PeerConnection,
+  request: { partition: string; versions: Version[]; bytesMax?: number },
+): Promise<FramesResponse> {
+  const { packed, unread, reached } = await peer.call.peer.frames.query(request);
+  if (!(reached >= 1)) throw new MendlogError('MALFORMED', 'a response covers none of the requested records');
+  return { frames: decodePacked(packed).flatMap((group) => [...itemsOf(group)]), unread, reached };
 }

@@ -9,17 +9,26 @@ export interface JobBatch {
   readonly isAlone: boolean;
 }
 
+interface JobBatcherOptions {
+  readonly isAlive: (nodeId: string) => boolean;
+  /** The nodes that a job still has to visit. */
+  readonly leftOf: (job: Job) => readonly string[];
+  /** Whether a job has to wait for nodes that other jobs occupy. */
+  readonly isBlocked: (job: Job) => boolean;
+}
+
 export class JobBatcher {
   readonly #jobs: JobList;
   readonly #isAlive: (nodeId: string) => boolean;
   readonly #leftOf: (job: Job) => readonly string[];
+  readonly #isBlocked: (job: Job) => boolean;
   /** The IDs of the next jobs, in order. Cached, because finding them scans all jobs. */
   #next: string[] = [];
   /** Jobs whose partitions need a session each. */
   readonly #alone = new Set<string>();
 
-  /** `leftOf` gives the nodes that a job still has to visit. */
-  constructor(jobs: JobList, isAlive: (nodeId: string) => boolean, leftOf = (job: Job) => job.left) {
+  constructor(jobs: JobList, { isAlive, leftOf, isBlocked }: JobBatcherOptions) {
+    this.#isBlocked = isBlocked;
     this.#leftOf = leftOf;
     this.#jobs = jobs;
     this.#isAlive = isAlive;
@@ -68,7 +77,8 @@ export class JobBatcher {
   *#runnable(): Generator<Job> {
     for (const job of this.#jobs.all()) {
       const { reason } = job;
-      const left = job.status === 'PENDING' ? this.#leftOf(job) : job.left;
+      if (job.status !== 'PENDING' || this.#isBlocked(job)) continue;
+      const left = this.#leftOf(job);
       if (reason === 'manual' || left.length === 0 || left.some(this.#isAlive)) yield job;
     }
   }

@@ -7,10 +7,12 @@ import { MendlogError, type Store } from '@mendlog/core';
 import {
   type Job,
   JobList,
+  type JobProgress,
   type JobReason,
   type JobStatus,
   jobAfterRestart,
   jobCancelled,
+  jobMoved,
   newJob,
 } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -18,12 +20,14 @@ import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
 import { type JobBatch, JobBatcher } from './job-batcher.js';
 import type { JobOptions } from './job-options.js';
+import type { PeerVisits } from './peer-visits.js';
 
 export interface JobQueueOptions {
   readonly runtime: Runtime;
   readonly store: Store;
   readonly peers: Peers;
   readonly placement: Placement;
+  readonly visits: Pick<PeerVisits, 'isOccupied'>;
   /** This node may still hold partitions that the last move took away. */
   readonly hasLeftovers: () => boolean;
 }
@@ -39,17 +43,19 @@ export class JobQueue {
   readonly #jobs = new JobList();
   readonly #scheduler: JobBatcher;
   readonly #onQueued: () => void;
+  /** The slow nodes of each open job that is done with its other nodes for now. */
+  readonly #awaited = new Map<string, readonly string[]>();
 
   /** `onQueued` is called once a new or extended job is persisted. */
   constructor(options: JobQueueOptions, onQueued: () => void) {
     this.#options = options;
     this.#runtime = options.runtime;
     this.#onQueued = onQueued;
-    this.#scheduler = new JobBatcher(
-      this.#jobs,
-      (nodeId) => options.peers.isAlive(nodeId),
-      (job) => this.leftOf(job),
-    );
+    this.#scheduler = new JobBatcher(this.#jobs, {
+      isAlive: (nodeId) => options.peers.isAlive(nodeId),
+      leftOf: (job) => this.leftOf(job),
+      isBlocked: (job) => this.blockersOf(job).length > 0,
+    });
     for (const job of options.store.jobs()) this.#jobs.put(jobAfterRestart(job));
   }
 
@@ -69,6 +75,7 @@ export class JobQueue {
     const running = open.find(({ status }) => status === 'RUNNING');
     if (running !== undefined && reason === 'new-store') return running.id;
     const pending = open.filter(({ status }) => status === 'PENDING');
+    if (reason !== 'new-store') for (const job of pending) this.waitFor(job, []);
     // Reuse a pending job, unless it covers fewer nodes or has a lower priority.
     const same = pending.find(
       ({ left, priority }) =>
@@ -108,6 +115,7 @@ export class JobQueue {
         `job ${jobId} is ${job.status}: only a waiting job can be cancelled`,
       );
     this.#scheduler.cancelled(jobId);
+    this.waitFor(job, []);
     await this.save(jobCancelled(job, this.#runtime.wallMs()));
   }
 
@@ -124,6 +132,7 @@ export class JobQueue {
   /** Requeues, in memory, a job that a batch could not finish. It runs alone next time. */
   retryAlone(job: Job): void {
     this.#scheduler.leaveAlone(job.id);
+    this.waitFor(job, []);
     this.#jobs.put(job);
   }
 
@@ -135,6 +144,34 @@ export class JobQueue {
       if (job?.status === 'PENDING' || job?.status === 'RUNNING')
         this.#jobs.put({ ...job, status: 'PENDING', notBeforeMs });
     }
+  }
+
+  /** Notes that only these slow nodes keep a job from ending. */
+  waitFor({ id }: Job, nodeIds: readonly string[]): void {
+    if (nodeIds.length === 0) this.#awaited.delete(id);
+    else this.#awaited.set(id, nodeIds);
+  }
+
+  /** The live nodes that a job needs next, if other jobs occupy them all. */
+  blockersOf(job: Job): readonly string[] {
+    const { peers, visits } = this.#options;
+    const needed = this.#neededBy(job).filter((nodeId) => peers.isAlive(nodeId));
+    return needed.every((nodeId) => visits.isOccupied(nodeId)) ? needed : [];
+  }
+
+  #neededBy({ id, left }: Job): readonly string[] {
+    return this.#awaited.get(id) ?? left;
+  }
+
+  /** The job with the progress that it has made since. */
+  current(job: Job): Job {
+    return this.#jobs.get(job.id) ?? job;
+  }
+
+  /** In memory only. */
+  addProgress({ id }: Job, progress: JobProgress): void {
+    const job = this.#jobs.get(id);
+    if (job !== undefined) this.#jobs.put(jobMoved(job, progress));
   }
 
   /** Updates a job in memory only. */
@@ -184,7 +221,9 @@ export class JobQueue {
 
   /** Whether a pending or running job of the partition has yet to visit all of these nodes. */
   covers(partition: string, nodeIds: readonly string[]): boolean {
-    return this.#jobs.openOf(partition).some(({ left }) => nodeIds.every((nodeId) => left.includes(nodeId)));
+    return this.#jobs
+      .openOf(partition)
+      .some((job) => nodeIds.every((nodeId) => this.#neededBy(job).includes(nodeId)));
   }
 
   /** The partitions of the jobs that still have nodes to visit. */

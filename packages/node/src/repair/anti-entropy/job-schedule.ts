@@ -44,20 +44,22 @@ export class JobSchedule {
     const { log, peers, isPaused } = this.#options;
     // The new replicas are copying by themselves.
     if (isPaused() || peers.view.isJoint) return;
-    for (const peerId of peers.nodeIds) {
-      if (peerId === peers.self || !peers.isAlive(peerId)) continue;
-      if (isVerified(peerId)) {
-        this.#options.metrics.compared(1);
-        continue;
-      }
-      try {
-        const differing = await this.#comparisons.differingFrom(peerId);
-        // Queued concurrently, so that one flush persists many jobs.
-        await Promise.all(differing.map((partition) => this.#queue.add(partition, 'scheduled')));
-      } catch (thrown) {
-        log.warn('a scheduled comparison failed', { peer: peerId, error: toMendlogError(thrown).message });
-      }
-    }
+    await Promise.all(
+      peers.nodeIds.map(async (peerId) => {
+        if (peerId === peers.self || !peers.isAlive(peerId)) return;
+        if (isVerified(peerId)) {
+          this.#options.metrics.compared(1);
+          return;
+        }
+        try {
+          const differing = await this.#comparisons.differingFrom(peerId);
+          // Queued concurrently, so that one flush persists many jobs.
+          await Promise.all(differing.map((partition) => this.#queue.add(partition, 'scheduled')));
+        } catch (thrown) {
+          log.warn('a scheduled comparison failed', { peer: peerId, error: toMendlogError(thrown).message });
+        }
+      }),
+    );
   }
 
   close(): void {

@@ -2,6 +2,7 @@
  * Copies a partition from a peer by comparing listings, page by page in version order. It is slower than a
  * session, but needs no equal watermarks, digests or intact records.
  */
+
 import {
   LIMITS,
   type Listing,
@@ -16,10 +17,12 @@ import {
   versionAfter,
 } from '@mendlog/core';
 import { mergeListings } from '@mendlog/core/quorum';
+import { counterSpan, missingVersions } from '@mendlog/core/repair';
 import type { PeerConnection } from '../../peers/peers.js';
+import type { HealingLink } from '../transfer/healing-link.js';
 import { adoptTrim } from './adopt-trim.js';
 import type { CorruptionRepair } from './corruption-repair.js';
-import { framePages } from './frame-pages.js';
+import { framePage } from './frame-pages.js';
 
 export interface CopySource {
   readonly store: Store;
@@ -28,8 +31,7 @@ export interface CopySource {
   /** The peer's purge watermark. If it falls, the peer has lost its disk, and its listings prove nothing. */
   readonly purgedTo: number;
   readonly corruptRecords: Pick<CorruptionRepair, 'salvage'>;
-  /** Called before each page; throws to stop. */
-  readonly checkOpen: () => void;
+  readonly link: HealingLink;
 }
 
 /** A record that is replaced during the copy moves to the end. The copy follows it this many times. */
@@ -47,7 +49,7 @@ export async function copyByListing(
   let fetched = 0;
   let extraPages = 0;
   for (let from: Version | undefined = VERSION_LOWEST; from !== undefined; ) {
-    source.checkOpen();
+    source.link.intake.checkOpen();
     const range: VersionRange = { from, to: VERSION_HIGHEST, limit: LIMITS.batchRecordsMax };
     const remote = await remoteListing(source, range);
     const local = store.list(partition, range);
@@ -63,8 +65,8 @@ export async function copyByListing(
       range,
     );
     const wanted = missing.get('local') ?? [];
-    const found = await fetchVersions(source, wanted);
-    fetched += found;
+    const { found, added } = await fetchVersions(source, wanted);
+    fetched += added;
     const absent = (missing.get('remote') ?? []).filter(({ counter }) => counter <= purgedTo);
     if (absent.length > 0) await onAbsent?.(absent);
     const last = entries.at(-1)?.version;
@@ -96,17 +98,37 @@ async function remoteListing(
   return listing;
 }
 
-/** Returns how many of the versions the peer still had. */
-async function fetchVersions(source: CopySource, versions: readonly Version[]): Promise<number> {
-  const { store, partition, peer, purgedTo, corruptRecords } = source;
-  let found = 0;
-  for await (const { frames, unread } of framePages(peer, partition, versions)) {
-    const { purged } = await store.apply([packItems(partition, frames)], [], { purgedTo });
-    if (purged.some((refused) => refused.purgedTo > purgedTo))
-      throw new MendlogError('UNAVAILABLE', `${partition} was purged further during the copy`);
-    // @mutation corrupt-record-blocks-recovery
-    if (unread.length > 0) await corruptRecords.salvage(source, unread);
-    found += frames.length + unread.length;
+/** Returns how many of the versions still existed, and how many of those were new. */
+async function fetchVersions(
+  source: CopySource,
+  wanted: readonly Version[],
+): Promise<{ found: number; added: number }> {
+  const { store, partition, peer, link, purgedTo, corruptRecords } = source;
+  const total = { found: 0, added: 0 };
+  for (const rest = [...wanted]; rest.length > 0; ) {
+    const next = rest.splice(0, LIMITS.fillPageRecords);
+    const claim = await link.intake.claim(new Map([[partition, counterSpan(next)]]));
+    try {
+      const versions = [...missingVersions(store, partition, next)];
+      total.found += next.length - versions.length;
+      if (versions.length === 0) continue;
+      const { frames, unread, reached } = await link.pull(
+        (bytesMax) => framePage(peer, { partition, versions, bytesMax }),
+        (page) => page.frames.reduce((sum, { length }) => sum + length, 0),
+      );
+      rest.unshift(...versions.slice(reached));
+      const { added, purged } = await link.intake.store([packItems(partition, frames)], {
+        source: { purgedTo },
+      });
+      if (purged.some((refused) => refused.purgedTo > purgedTo))
+        throw new MendlogError('UNAVAILABLE', `${partition} was purged further during the copy`);
+      // @mutation corrupt-record-blocks-recovery
+      if (unread.length > 0) await corruptRecords.salvage(source, unread);
+      total.found += frames.length + unread.length;
+      total.added += added + unread.length;
+    } finally {
+      claim.release();
+    }
   }
-  return found;
+  return total;
 }

@@ -10,12 +10,14 @@
 import { APPEND_NAMESPACE, frameKey, MendlogError, type Store, type Version } from '@mendlog/core';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
+import type { Transfers } from '../transfer/transfers.js';
 import type { CorruptionRepair } from './corruption-repair.js';
 import { type CopySource, copyByListing } from './listing-copy.js';
 
 export interface PurgeAdoptionOptions {
   readonly store: Store;
   readonly peers: Peers;
+  readonly transfers: Transfers;
   readonly placement: Pick<Placement, 'replicaSet'>;
   readonly corruptRecords: CorruptionRepair;
   /** Writes coordinated here during recovery may have low counters, but are newer than the purge. */
@@ -25,7 +27,6 @@ export interface PurgeAdoptionOptions {
 export class PurgeAdoption {
   readonly #options: PurgeAdoptionOptions;
   readonly #running = new Map<string, Promise<number>>();
-  #isClosed = false;
 
   constructor(options: PurgeAdoptionOptions) {
     this.#options = options;
@@ -40,20 +41,18 @@ export class PurgeAdoption {
     let fetched = 0;
     // @mutation purge-without-fence
     if (!isSafe()) {
+      // Only the caller that starts an adoption counts its records.
+      const isFirst = !this.#running.has(partition);
       const running =
         this.#running.get(partition) ??
         this.#adopt(partition, counter).finally(() => this.#running.delete(partition));
       this.#running.set(partition, running);
-      fetched = await running;
+      const adopted = await running;
+      if (isFirst) fetched = adopted;
       if (!isSafe()) throw noSource(partition, counter);
     }
     await store.purge(partition, counter);
     return fetched;
-  }
-
-  async close(): Promise<void> {
-    this.#isClosed = true;
-    await this.settled();
   }
 
   /** Resolves when the adoptions in flight have ended. */
@@ -90,17 +89,14 @@ export class PurgeAdoption {
   }
 
   async #sourceOf(partition: string, counter: number): Promise<CopySource> {
-    const { store, peers, placement, corruptRecords } = this.#options;
-    const checkOpen = (): void => {
-      if (this.#isClosed) throw new MendlogError('CLOSED', 'the node is closing');
-    };
+    const { store, peers, placement, corruptRecords, transfers } = this.#options;
     for (const nodeId of placement.replicaSet(partition)) {
       if (!peers.features.has(nodeId, 'hasSafeWatermarks') || !peers.isAlive(nodeId)) continue;
       const peer = peers.connectionTo(nodeId);
       const { purgedTo } = await peer.call.peer.root.query({ partition });
       if (purgedTo < counter) continue;
 
-      return { store, partition, peer, purgedTo, corruptRecords, checkOpen };
+      return { store, partition, peer, purgedTo, corruptRecords, link: transfers.linkTo(nodeId) };
     }
     throw noSource(partition, counter);
   }

@@ -1,19 +1,42 @@
-/** Streams long missing ranges before a session finds the rest. Prefetches a page while storing the last. */
+/** Streams long missing ranges before a session finds the rest. Fetches a page while storing the last. */
 
-import { decodePacked, type IndexRange, MendlogError } from '@mendlog/core';
-import { missingRanges, RANGE_ROWS } from '@mendlog/core/repair';
+import { decodePacked, encodePacked, type IndexRange, MendlogError, type Store } from '@mendlog/core';
+import { firstGap, missingRanges, RANGE_ROWS, streamedPage } from '@mendlog/core/repair';
 import type { PackedRange } from '../../protocol/packed-snapshots.js';
+import { packedBytes } from '../transfer/healing-link.js';
 import { adoptTrim } from './adopt-trim.js';
-import type { SessionPeers } from './run-session.js';
+import type { RepairPeers } from './session-peers.js';
 
-/** Progress callback. Throws if the node is closing, since one partition may take hours. */
-type Moved = (records: number, bytes: number) => void;
+interface RangeRequest extends IndexRange {
+  readonly partition: string;
+  readonly format?: string | undefined;
+  readonly bytesMax?: number | undefined;
+}
 
-export async function streamRanges(
-  replicas: Pick<SessionPeers, 'store' | 'peer'>,
-  partition: string,
-  moved: Moved,
-): Promise<void> {
+/** Blocks cannot be cut, and are worth a page that is this many times too large. */
+const SHIPMENT_EXCESS_MAX = 2;
+/** Under a rate limit with smaller pages, the records of a shipment would be a burst of over a second. */
+const SHIPMENT_PAGE_BYTES_MIN = 200_000;
+/** Where counters are sparse, the peer has the same gaps. After this many empty ones, a session takes over. */
+const EMPTY_GAPS_MAX = 8;
+
+/** The first page of a range. */
+export function serveRange(
+  store: Store,
+  { partition, format, bytesMax, from, to }: RangeRequest,
+): PackedRange {
+  const shipment =
+    store.shipping?.format === format ? store.shipping?.read(partition, { from, to }) : undefined;
+  if (
+    shipment !== undefined &&
+    (bytesMax === undefined || shipment.packed.length <= SHIPMENT_EXCESS_MAX * bytesMax)
+  )
+    return { ...shipment, purgedTo: store.purgedTo(partition) };
+  const { records, ...rest } = streamedPage(store, partition, { from, to, bytesMax });
+  return { packed: encodePacked([records]), ...rest };
+}
+
+export async function streamRanges(replicas: RepairPeers, partition: string): Promise<void> {
   const { store } = replicas;
   const { sides: there } = await replicas.peer.call.peer.sides.query({ partitions: [partition] });
   const { trimmedTo = 0, purgedTo = 0 } = there[0] ?? {};
@@ -23,40 +46,76 @@ export async function streamRanges(
   const { level, ranges } = RANGE_ROWS;
   const { rows } = await replicas.peer.call.peer.rows.query({ partition, level, ranges: [...ranges] });
   for (const range of missingRanges(store.rows(partition, level, ranges), rows))
-    await streamRange(replicas, { partition, ...range }, moved);
+    await streamRange(replicas, partition, range);
 }
 
-async function streamRange(
-  { store, peer: { call } }: Pick<SessionPeers, 'store' | 'peer'>,
-  { partition, from, to }: IndexRange & { readonly partition: string },
-  moved: Moved,
-): Promise<void> {
-  const { shipping } = store;
-  const fetchPage = async (first: number): Promise<PackedRange> => {
-    const page = await call.peer.stretch.query({
-      partition,
-      from: first,
-      to,
-      ...(shipping && { format: shipping.format }),
-    });
-    if (page.next !== undefined && (page.next <= first || page.next > to))
-      throw new MendlogError(
-        'MALFORMED',
-        'range streaming made no progress: the peer returned an invalid next counter',
-      );
-    return page;
-  };
-  let prefetched: Promise<PackedRange> | undefined = fetchPage(from);
-  while (prefetched !== undefined) {
-    const { packed, purgedTo, next, recordBytes }: PackedRange = await prefetched;
-    prefetched = next === undefined ? undefined : fetchPage(next);
-    // Avoids an unhandled rejection if storing fails and the prefetched page is never awaited.
-    prefetched?.catch(() => undefined);
-    const groups =
-      shipping && recordBytes !== undefined
-        ? shipping.unpack(partition, packed)
-        : decodePacked(packed).filter((group) => group.partition === partition);
-    const { added } = await store.apply(groups, [], { purgedTo });
-    moved(added, packed.length);
+/** Skips what this replica holds, so a stream that was cut off resumes where it ended. */
+async function streamRange(replicas: RepairPeers, partition: string, range: IndexRange): Promise<void> {
+  const { runtime, store, link } = replicas;
+  const { to } = range;
+  let storing: Promise<void> | undefined;
+  let emptyGaps = 0;
+  try {
+    for (let { from } = range; from <= to && emptyGaps < EMPTY_GAPS_MAX; ) {
+      const claim = await link.intake.claim(new Map([[partition, { from, to }]]));
+      try {
+        const { gap, next } = firstGap(store, partition, { from, to });
+        if (gap !== undefined) claim.narrow(new Map([[partition, gap]]));
+        const page = gap && (await fetchPage(replicas, { partition, ...gap }));
+        const end = page?.next ?? next;
+        claim.narrow(new Map([[partition, { from, to: end - 1 }]]));
+        from = end;
+        const backoffMs = claim.backoffMs();
+        await storing;
+        storing = (
+          page === undefined
+            ? runtime.nextIteration()
+            : storePage(replicas, partition, page).then((added) => {
+                if (added === 0) emptyGaps++;
+              })
+        ).finally(claim.release);
+        // It is awaited only after the next page has arrived.
+        storing.catch(() => undefined);
+        if (backoffMs > 0) await runtime.pause(backoffMs);
+      } catch (thrown) {
+        claim.release();
+        throw thrown;
+      }
+    }
+  } finally {
+    await storing;
   }
+}
+
+async function fetchPage(
+  { store: { shipping }, peer, link }: RepairPeers,
+  range: RangeRequest,
+): Promise<PackedRange> {
+  const format = shipping &&
+    link.intake.rate.pageBytesMax >= SHIPMENT_PAGE_BYTES_MIN && { format: shipping.format };
+  const page = await link.pull(
+    (bytesMax) => peer.call.peer.stretch.query({ ...range, ...format, bytesMax }),
+    packedBytes,
+  );
+  if (page.next !== undefined && (page.next <= range.from || page.next > range.to))
+    throw new MendlogError(
+      'MALFORMED',
+      'range streaming made no progress: the peer returned an invalid next counter',
+    );
+  return page;
+}
+
+/** Returns the number of new records. */
+async function storePage(
+  { store: { shipping }, link, onProgress }: RepairPeers,
+  partition: string,
+  { packed, purgedTo, recordBytes }: PackedRange,
+): Promise<number> {
+  const isShipment = shipping !== undefined && recordBytes !== undefined;
+  const groups = isShipment
+    ? shipping.unpack(partition, packed)
+    : decodePacked(packed).filter((group) => group.partition === partition);
+  const { added } = await link.intake.store(groups, { source: { purgedTo }, isShipment });
+  onProgress(partition, { recordsCompared: added, recordsRepaired: added, bytesReceived: packed.length });
+  return added;
 }

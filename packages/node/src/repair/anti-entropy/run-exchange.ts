@@ -3,49 +3,47 @@
  * transfer as snapshots.
  */
 
+import { rowCount } from '@mendlog/core';
 import {
+  bytesOfGroups,
   checkSnapshots,
+  EMPTY_REPLICA,
   Exchange,
-  type ExchangedPartition,
+  type ExchangeOutcome,
   type ExchangeStep,
   isWhole,
   type MovedPartition,
-  type PartitionSnapshot,
+  partitionFrames,
   partitionSnapshots,
+  type ReplicaSummary,
   replicaSummary,
 } from '@mendlog/core/repair';
-import { packSnapshots, storeSnapshots, unpackSnapshots } from '../../protocol/packed-snapshots.js';
+import { packSnapshots, unpackSnapshots } from '../../protocol/packed-snapshots.js';
+import { packedBytes } from '../transfer/healing-link.js';
 import { adoptTrim } from './adopt-trim.js';
-import type { SessionPeers } from './run-session.js';
+import type { RepairPeers } from './session-peers.js';
+import { storeSnapshots } from './store-snapshots.js';
 
-export interface ExchangeReport {
-  /** Partitions that are now equal on both replicas. */
-  readonly equal: ReadonlyMap<string, ExchangedPartition>;
-  /** Partitions that need their own session. */
-  readonly left: readonly string[];
-  /** Bytes of records. */
-  readonly bytesSent: ReadonlyMap<string, number>;
-  readonly bytesReceived: ReadonlyMap<string, number>;
-}
+const ALL_COUNTERS = { from: 0, to: Number.MAX_SAFE_INTEGER };
 
 export async function runExchange(
-  { store, purges, peer: connection }: Required<Omit<SessionPeers, 'kernel' | 'runtime'>>,
+  replicas: RepairPeers,
   partitions: readonly string[],
-  /** Throws if the node is closing. */
-  checkOpen: () => void = () => {},
-): Promise<ExchangeReport> {
-  const { peer } = connection.call;
+): Promise<ExchangeOutcome> {
+  const { runtime, store, purges, link, onProgress } = replicas;
+  const { peer } = replicas.peer.call;
   const exchange = new Exchange(partitions);
-  const bytesSent = new Map<string, number>();
-  const bytesReceived = new Map<string, number>();
+  const theirs = new Map<string, ReplicaSummary>();
   const localSummaries = (names: readonly string[]) =>
     names.map((partition) => replicaSummary(store, partition));
   let step: ExchangeStep = exchange.start();
   for (;;) {
-    checkOpen();
+    link.intake.checkOpen();
     switch (step.need) {
       case 'sides': {
         const { sides } = await peer.sides.query({ partitions: [...step.partitions] });
+        for (const [i, partition] of step.partitions.entries())
+          theirs.set(partition, sides[i] ?? EMPTY_REPLICA);
         step = exchange.sides(localSummaries(step.partitions), sides);
         break;
       }
@@ -53,44 +51,94 @@ export async function runExchange(
         await Promise.all(
           step.marks.map(async ({ partition, trimTo, purgeTo }) => {
             if (trimTo > store.trimmedTo(partition)) await adoptTrim(store, { partition, counter: trimTo });
-            if (purgeTo > store.purgedTo(partition))
-              exchange.fetched(partition, await purges.raise(partition, purgeTo));
+            if (purgeTo <= store.purgedTo(partition)) return;
+            const recordsRepaired = await purges.raise(partition, purgeTo);
+            exchange.fetched(partition, recordsRepaired);
+            onProgress(partition, { recordsRepaired });
           }),
         );
         step = exchange.raised();
         break;
       case 'pull': {
-        const snapshots = unpackSnapshots(await peer.wholes.query({ partitions: [...step.partitions] }));
-        checkSnapshots(step.partitions, snapshots);
-        const taken = await storeSnapshots(store, snapshots);
-        count(bytesReceived, snapshots);
-        step = exchange.pulled(
-          snapshots.map((snapshot, i): MovedPartition => {
-            const here = replicaSummary(store, snapshot.records.partition);
-            return { here, there: snapshot.side, isWhole: isWhole(snapshot) && taken[i] === true };
-          }),
+        const claim = await link.intake.claim(
+          new Map(step.partitions.map((partition) => [partition, ALL_COUNTERS])),
         );
+        let backoffMs: number;
+        try {
+          step = exchange.rechecked(localSummaries(step.partitions));
+          if (step.need === 'pull') step = exchange.pulled(await pull(replicas, [...step.partitions]));
+          backoffMs = claim.backoffMs();
+        } finally {
+          claim.release();
+        }
+        if (backoffMs > 0) await runtime.pause(backoffMs);
         break;
       }
-      case 'push': {
-        const snapshots = partitionSnapshots(store, step.partitions);
-        const { sides, taken } = await peer.fill.mutate(packSnapshots(snapshots));
-        count(bytesSent, snapshots);
-        step = exchange.pushed(
-          snapshots.map((snapshot, i): MovedPartition => {
-            const there = sides[i] ?? snapshot.side;
-            return { here: snapshot.side, there, isWhole: isWhole(snapshot) && taken[i] === true };
-          }),
-        );
+      case 'push':
+        step = exchange.pushed(await push(replicas, step.partitions, theirs));
         break;
-      }
       case 'nothing':
-        return { ...step.outcome, bytesSent, bytesReceived };
+        for (const [partition, { recordsCompared }] of step.outcome.equal)
+          onProgress(partition, { recordsCompared });
+        return step.outcome;
     }
   }
 }
 
-function count(bytes: Map<string, number>, snapshots: readonly PartitionSnapshot[]): void {
-  for (const { records } of snapshots)
-    bytes.set(records.partition, (bytes.get(records.partition) ?? 0) + records.bytes.length);
+async function pull(
+  { store, peer, link, onProgress }: RepairPeers,
+  partitions: string[],
+): Promise<MovedPartition[]> {
+  const snapshots = unpackSnapshots(
+    await link.pull((bytesMax) => peer.call.peer.wholes.query({ partitions, bytesMax }), packedBytes),
+  );
+  checkSnapshots(partitions, snapshots);
+  const { taken, added } = await storeSnapshots({ store, intake: link.intake }, snapshots);
+  return snapshots.map((snapshot, i) => {
+    const { partition, bytes } = snapshot.records;
+    onProgress(partition, { recordsRepaired: added[i] ?? 0, bytesReceived: bytes.length });
+    return {
+      here: replicaSummary(store, partition),
+      there: snapshot.side,
+      isWhole: isWhole(snapshot) && taken[i] === true,
+    };
+  });
+}
+
+/** Updates `theirs`, the peer's last known summaries. A partition of which it wants nothing is compared again. */
+async function push(
+  { store, peer, link, onProgress }: RepairPeers,
+  partitions: readonly string[],
+  theirs: Map<string, ReplicaSummary>,
+): Promise<MovedPartition[]> {
+  const slices = link.intake.pacer.begin();
+  const snapshots = partitionSnapshots(store, partitions, link.pushBytesMax);
+  const all = snapshots.map(({ records }) => records);
+  await slices.did(bytesOfGroups(all));
+  const ours = new Map(snapshots.map(({ records, side }) => [records.partition, side]));
+  const there = (partition: string): ReplicaSummary => theirs.get(partition) ?? EMPTY_REPLICA;
+  const refused = new Set<string>();
+  await link.push(partitionFrames(all), {
+    peer,
+    async send(groups, claim) {
+      const page = groups.map((records) => ({ records, side: ours.get(records.partition) ?? EMPTY_REPLICA }));
+      const { sides, taken, added } = await peer.call.peer.fill.mutate({ ...packSnapshots(page), claim });
+      for (const [i, { partition, bytes }] of groups.entries()) {
+        const side = sides[i] ?? EMPTY_REPLICA;
+        const recordsRepaired =
+          added?.[i] ?? Math.max(0, rowCount(side.root) - rowCount(there(partition).root));
+        onProgress(partition, { recordsRepaired, bytesSent: bytes.length });
+        theirs.set(partition, side);
+        if (taken[i] !== true) refused.add(partition);
+      }
+    },
+  });
+  return snapshots.map((snapshot) => {
+    const { partition } = snapshot.records;
+    return {
+      here: snapshot.side,
+      there: there(partition),
+      isWhole: isWhole(snapshot) && !refused.has(partition),
+    };
+  });
 }

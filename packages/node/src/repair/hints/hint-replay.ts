@@ -4,14 +4,9 @@
  */
 
 import {
-  type ApplyResult,
   decodePacked,
-  encodePacked,
   formatVersion,
-  type HintBatch,
-  LIMITS,
-  type PackedGroup,
-  packItems,
+  MendlogError,
   type Store,
   type StoredHintBatch,
   toMendlogError,
@@ -27,36 +22,40 @@ import {
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import type { Peers } from '../../peers/peers.js';
+import { recordsIn, TYPICAL_RECORD_BYTES } from '../transfer/healing-pacer.js';
+import { isInterruption } from '../transfer/interruption.js';
+import type { Transfers } from '../transfer/transfers.js';
+import { DueHints } from './due-hints.js';
 import type { HintCounts, HintEnding } from './hint-counts.js';
+import type { HintDelivery } from './hint-delivery.js';
+import { hintPages } from './hint-pages.js';
 import type { HintRedirect } from './hint-redirect.js';
 
 export interface HintReplayOptions {
   readonly runtime: Runtime;
   readonly store: Store;
   readonly peers: Pick<Peers, 'isAlive'>;
-  /** Stores packed records on a live target. */
-  readonly give: (target: string, packed: Uint8Array) => Promise<Pick<ApplyResult, 'fenced'>>;
+  readonly transfers: Transfers;
+  readonly give: HintDelivery;
   /** Without it, the replicas never change. */
   readonly redirect?: Pick<HintRedirect, 'isObsolete' | 'deliver'>;
   readonly policy: HintPolicy;
   readonly log: Log;
   /** The clock for hint expiry. It must not jump ahead with the wall clock. */
   readonly nowMs: () => number;
-  /** Replay waits while this node is overloaded. */
-  readonly isBusy: () => boolean;
   /** Called with the target and partitions of hints that ended without being delivered. */
   readonly onLost: (target: string, partitions: readonly string[]) => void;
   /** Like `onLost`, for a hint so corrupt that its partitions are unknown. */
   readonly onUnreadable: (target: string) => void;
 }
 
-/** A hint, and those of its records that this node still holds. */
-interface DueHint {
-  readonly hint: StoredHintBatch;
-  readonly groups: readonly PackedGroup[];
+interface Round {
+  readonly target: string;
+  /** New hints arrive at over half the rate of the replay, so it does not yield to calls. */
+  readonly isUrgent: boolean;
+  readonly isOver: () => boolean;
 }
 
-const BATCHES_PER_READ = 16;
 const VERSIONS_LOGGED_MAX = 10;
 
 export class HintReplay {
@@ -68,39 +67,51 @@ export class HintReplay {
     this.#counts = counts;
   }
 
-  /** Runs until no hint is due, the target accepts no more, this node is busy, or `isOver` is true. */
+  /** Runs until no hint is due, the target accepts no more, or `isOver` is true. */
   async run(target: string, isOver: () => boolean): Promise<void> {
-    const { store, peers, policy, nowMs, isBusy, onLost } = this.#options;
-    while (!isOver() && !isBusy()) {
-      const page = store.hints({ target, limit: BATCHES_PER_READ });
-      const obsolete = page.filter((hint) => this.#options.redirect?.isObsolete(hint));
-      if (obsolete.length > 0) {
-        if (!(await this.#redirect(obsolete))) return;
-        continue;
-      }
-      const brought = new Map<StoredHintBatch, readonly PackedGroup[]>();
-      const { ended, due } = planReplay(page, {
+    for (let isUrgent = false; !isOver(); ) {
+      const round: Round = { target, isUrgent, isOver };
+      const pending = this.#counts.pendingFor(target);
+      const due = await this.#collect(round);
+      if (due.hints.length === 0 || !(await this.#attempt(round, due))) return;
+      const replayed = due.hints.reduce((sum, hint) => sum + hintedRecords(hint), 0);
+      isUrgent = pending - this.#counts.pendingFor(target) < replayed / 2;
+    }
+  }
+
+  /** Reads a page's worth of the oldest due hints, and ends those on the way that cannot be sent. */
+  async #collect({ target, isUrgent, isOver }: Round): Promise<DueHints> {
+    const { store, peers, policy, nowMs, redirect, transfers } = this.#options;
+    const all = new DueHints(
+      store,
+      transfers.intake.pacer.begin(isUrgent),
+      transfers.linkTo(target).pushBytesMax,
+    );
+    for (const page of hintPages(store, target)) {
+      const obsolete = page.filter((hint) => redirect?.isObsolete(hint));
+      if (isOver() || (obsolete.length > 0 && !(await this.#redirect(obsolete)))) break;
+      const rest = page.filter((hint) => !obsolete.includes(hint));
+      const { ended, due } = planReplay(rest, {
         nowMs: nowMs(),
         isTargetAlive: peers.isAlive(target),
         policy,
-        bytesOf: (hint) => {
-          const groups = this.#recordsOf(hint);
-          brought.set(hint, groups);
-          return groups.reduce((sum, { bytes }) => sum + bytes.length, 0);
-        },
       });
-      for (const { hint, as } of ended) {
-        if (as === 'damaged') {
-          await this.#endDamaged(hint);
-        } else {
-          await this.#end([hint], as);
-          onLost(target, hintedPartitions([hint]));
-        }
+      for (const { hint, as } of ended) await this.#discard(hint, as);
+      for (const hint of due) {
+        const isRetry = hint.attempts > 0;
+        if (isRetry && all.hints.length > 0) return all;
+        await all.add(hint);
+        if (isRetry || all.isFull) return all;
       }
-      if (due.length === 0 && ended.length === 0) return;
-      const sent = due.map((hint) => ({ hint, groups: brought.get(hint) ?? [] }));
-      if (sent.length > 0 && !(await this.#attempt(target, sent))) return;
+      if (ended.length + due.length < rest.length) break;
     }
+    return all;
+  }
+
+  async #discard(hint: StoredHintBatch, as: 'expired' | 'failed' | 'damaged'): Promise<void> {
+    if (as === 'damaged') return await this.#endDamaged(hint);
+    await this.#end([hint], as);
+    this.#options.onLost(hint.target, hintedPartitions([hint]));
   }
 
   /** Records go to the current replicas, and versions become repair jobs. Resolves to false if it has to wait. */
@@ -113,63 +124,50 @@ export class HintReplay {
     return true;
   }
 
-  async #attempt(target: string, due: readonly DueHint[]): Promise<boolean> {
-    const { give, peers, policy, nowMs, store, log, onLost } = this.#options;
-    const hints = due.map(({ hint }) => hint);
+  async #attempt(
+    { target, isUrgent, isOver }: Round,
+    { hints, records, unread }: DueHints,
+  ): Promise<boolean> {
+    const { give, peers, policy, nowMs, runtime, store, log, onLost, redirect } = this.#options;
+    const checkOpen = (): void => {
+      if (isOver()) throw new MendlogError('CLOSED', 'the replay was stopped');
+    };
+    // A move may have begun while the records were read.
+    if (hints.some((hint) => redirect?.isObsolete(hint))) return false;
     try {
-      const { fenced } = await give(target, encodePacked(due.flatMap(({ groups }) => groups)));
-      await this.#end(hints, 'replayed');
-      if (fenced.length > 0) {
+      const partitions = await give(target, records, { isUrgent, checkOpen });
+      await this.#end(hints, 'replayed', isUrgent);
+      if (partitions.length > 0) {
         // Sessions restore records that other replicas have, but a write at ANY may exist only here.
-        const partitions = fenced.map(({ partition }) => partition);
         const keptAtAny = hints.some(({ payload }) => payload !== undefined);
         log.warn('hinted records were rejected by a fence on the target', { target, partitions, keptAtAny });
         onLost(target, partitions);
       }
-      // Trimmed records are not missed. Anti-entropy must find unreadable ones on another replica.
-      const unread = due.flatMap((one) => this.#unreadOf(one));
-      if (unread.length > 0) onLost(target, unread);
+      // Anti-entropy must find unreadable records on another replica.
+      if (unread.size > 0) onLost(target, [...unread]);
       return true;
     } catch (thrown) {
-      const { code, message } = toMendlogError(thrown);
-      // A target that is down or overloaded does not use up an attempt: its hints stay unchanged.
-      if (!peers.isAlive(target) || code === 'OVERLOADED') return false;
-      log.warn('a hint batch failed', { target, error: message });
-      for (const hint of hints)
-        await store.putHint({
-          ...hint,
-          ...hintAfterFailure(hint, nowMs(), this.#options.runtime.random(), policy),
-        });
+      const error = toMendlogError(thrown);
+      if (!peers.isAlive(target) || isInterruption(error) || error.code === 'CLOSED') return false;
+      log.warn('a hint batch failed', { target, error: error.message });
+      // Only hints that are still stored, and few of them, since each is then retried alone.
+      const sent = new Set(hints.map(({ sequence }) => sequence));
+      const [oldest = []] = hintPages(store, target);
+      for (const hint of oldest.filter(({ sequence }) => sent.has(sequence)))
+        await store.putHint({ ...hint, ...hintAfterFailure(hint, nowMs(), runtime.random(), policy) });
       return false;
     }
   }
 
-  /** The frames of the hint's records that this node still holds. */
-  #recordsOf({ groups, payload }: HintBatch): PackedGroup[] {
-    if (payload !== undefined) return decodePacked(payload);
-    const { store } = this.#options;
-    return groups.map(({ partition, versions }) =>
-      packItems(partition, store.readVersions(partition, hintedVersions(versions), LIMITS.messageBytesMax)),
-    );
-  }
-
-  /** The partitions of which some hinted records were not sent: they were corrupt, or not flushed yet. */
-  #unreadOf({ hint, groups }: DueHint): string[] {
-    const { store } = this.#options;
-    const sent = groups.reduce((sum, { ends }) => sum + ends.length, 0);
-    if (hint.payload !== undefined || sent === hintedRecords(hint)) return [];
-    const isUnread = ({ partition, versions }: HintBatch['groups'][number], i: number) => {
-      const { trimmedTo = 0 } = store.summary(partition) ?? {};
-      const held = hintedVersions(versions).filter(({ counter }) => counter > trimmedTo);
-      // @mutation hint-ahead-of-its-records
-      return (groups[i]?.ends.length ?? 0) < held.length;
-    };
-    return hint.groups.filter(isUnread).map(({ partition }) => partition);
-  }
-
-  async #end(hints: readonly StoredHintBatch[], as: HintEnding): Promise<void> {
-    await this.#options.store.deleteHints(hints);
-    for (const hint of hints) this.#counts.ended(hint, as);
+  async #end(hints: readonly StoredHintBatch[], as: HintEnding, isUrgent = false): Promise<void> {
+    const { store, transfers } = this.#options;
+    const slices = transfers.intake.pacer.begin(isUrgent);
+    for (const rest = [...hints]; rest.length > 0; ) {
+      const slice = rest.splice(0, recordsIn(slices.bytesMax()));
+      await store.deleteHints(slice);
+      for (const hint of slice) this.#counts.ended(hint, as);
+      await slices.did(slice.length * TYPICAL_RECORD_BYTES);
+    }
   }
 
   /** Deletes a corrupt hint, so it is logged only once. */

@@ -2,7 +2,8 @@
 
 import { MendlogError } from '@mendlog/core';
 import type { MerkleComparison, TreeView } from '../../protocol/merkle-messages.js';
-import { runSession, type SessionPeers } from '../anti-entropy/run-session.js';
+import { runSession } from '../anti-entropy/run-session.js';
+import type { SessionPeers } from '../anti-entropy/session-peers.js';
 import type { MerkleTrees } from './merkle-trees.js';
 
 /** The root of this replica's tree. A missing partition counts as empty. */
@@ -23,7 +24,7 @@ export function treeView(
 
 export async function compareWithPeer(
   trees: MerkleTrees,
-  replicas: SessionPeers & { readonly exists: (partition: string) => boolean },
+  replicas: Omit<SessionPeers, 'onProgress'> & { readonly exists: (partition: string) => boolean },
   partition: string,
 ): Promise<MerkleComparison> {
   const startedMs = replicas.runtime.now();
@@ -33,7 +34,11 @@ export async function compareWithPeer(
   const here = treeView(trees, replicas, partition, there.head);
   if (!here.known && !there.known && !replicas.exists(partition))
     throw new MendlogError('NOT_FOUND', `neither node has a partition ${partition}`);
-  const report = await runSession(replicas, partition, { preview: true });
+  let bytes = 0;
+  const onProgress: SessionPeers['onProgress'] = (_, { bytesReceived = 0 }) => {
+    bytes += bytesReceived;
+  };
+  const report = await runSession({ ...replicas, onProgress }, partition, { preview: true });
   return {
     partitionId: partition,
     consistent: here.rootHash === there.rootHash,
@@ -42,7 +47,7 @@ export async function compareWithPeer(
     differences: report.differences.map(({ from, to }) => ({ from, to })),
     missingOnNode1: report.missingHere,
     missingOnNode2: report.missingThere,
-    bytesExchanged: here.rootHash.length + report.bytesSent + report.bytesReceived,
+    bytesExchanged: here.rootHash.length + bytes,
     durationMs: Math.round((replicas.runtime.now() - startedMs) * 1000) / 1000,
   };
 }

@@ -9,15 +9,18 @@ import { PurgeAdoption } from '../../repair/anti-entropy/purge-adoption.js';
 import { SummaryFingerprints } from '../../repair/anti-entropy/summary-fingerprints.js';
 import { TombstonePurger } from '../../repair/anti-entropy/tombstone-purger.js';
 import { WatermarkSync } from '../../repair/anti-entropy/watermark-sync.js';
+import { hintDelivery } from '../../repair/hints/hint-delivery.js';
 import { HintRedirect } from '../../repair/hints/hint-redirect.js';
 import { HintedHandoff } from '../../repair/hints/hinted-handoff.js';
 import { createMerkleService, type MerkleService } from '../../repair/merkle-view/merkle-service.js';
 import { MerkleTrees } from '../../repair/merkle-view/merkle-trees.js';
 import { Scrubber } from '../../repair/scrubber.js';
+import { Transfers } from '../../repair/transfer/transfers.js';
 import type { ClusterParts } from './cluster-parts.js';
 import type { ReplicationContext } from './config.js';
 
 export interface RepairParts {
+  readonly transfers: Transfers;
   readonly integrity: StoreIntegrity;
   /** Set if this node runs the divergence detector. */
   readonly fingerprints: FingerprintSource | undefined;
@@ -38,18 +41,21 @@ export interface RepairParts {
 export function startRepairParts(parts: ReplicationContext & ClusterParts): RepairParts {
   const { store, peers, catalog, recovery, survey, clocks, lineage, metrics, settings } = parts;
   const { integrity, changeTracking } = store;
-  const { isBusy } = parts.load;
+  let isClosed = false;
+  const transfers = new Transfers({ ...parts, ...settings.healing, isClosed: () => isClosed });
+  peers.onHeartbeat((_, { healingRate }) => healingRate && transfers.intake.rate.adopt(healingRate));
   const watermarkSync = new WatermarkSync(parts);
   const ledger = new ChangedPartitions(store, () => changeTracking.takeChanged());
   const corruptRecords = new CorruptionRepair({ ...parts, integrity });
   const purges = new PurgeAdoption({
     ...parts,
+    transfers,
     corruptRecords,
     recoveryOrigins: () => lineage?.recoveryOrigins ?? [],
   });
   const antiEntropy: AntiEntropy = new AntiEntropy({
     ...parts,
-    isBusy,
+    transfers,
     purges,
     corruptRecords,
     intervalMs: settings.reconciliation.intervalMs,
@@ -62,10 +68,10 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
   recovery.repairWith((partition, nodes) => antiEntropy.queue(partition, 'new-store', { nodes }));
   const hints = new HintedHandoff({
     ...parts,
-    isBusy,
+    transfers,
     policy: settings.hints,
     redirect: new HintRedirect(parts),
-    give: (target, packed) => peers.connectionTo(target).call.peer.replay.mutate({ packed }),
+    give: hintDelivery(peers, transfers),
     nowMs: () => clocks.ownTrustedMs(),
     onLost: (target, partitions) => antiEntropy.repairSoon(partitions, 'hint-lost', { target }),
     onUnreadable: () => void antiEntropy.compareAll(),
@@ -96,12 +102,14 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
   const trees = new MerkleTrees({ ...parts, options: settings.merkle });
   const merkle = createMerkleService({ ...parts, trees, exists: (partition) => catalog.exists(partition) });
   const closeRepair = async (): Promise<void> => {
+    isClosed = true;
     scrubber.close();
     if (fingerprints instanceof SummaryFingerprints) fingerprints.close();
-    await Promise.all([purger.close(), purges.close(), detector?.close()]);
+    await Promise.all([purger.close(), purges.settled(), detector?.close()]);
     await Promise.all([hints.close(), antiEntropy.close(), corruptRecords.close()]);
   };
   return {
+    transfers,
     integrity,
     fingerprints,
     detector,

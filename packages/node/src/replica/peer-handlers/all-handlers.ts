@@ -3,6 +3,7 @@
 import { handlersInEpoch } from '../../peers/epoch-calls.js';
 import type { Handlers } from '../../protocol/handler-types.js';
 import type { peer } from '../../protocol/peer-procedures.js';
+import { observedHandlers } from '../observed-calls.js';
 import type { Replica } from '../replica-lifecycle.js';
 import { catalogHandlers } from './catalog-handlers.js';
 import { membershipHandlers } from './membership-handlers.js';
@@ -26,5 +27,5 @@ export function peerHandlers(replica: Replica & NodeReports): Handlers<typeof pe
     ...tokenHandlers(replica),
     ...membershipHandlers(replica),
   };
-  return handlersInEpoch(handlers, replica.view);
+  return handlersInEpoch(observedHandlers(handlers, replica.transfers.intake.pacer), replica.view);
 }

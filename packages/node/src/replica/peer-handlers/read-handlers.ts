@@ -1,6 +1,7 @@
 /** Serves the peer calls for quorum reads of keys and ranges. */
 
 import { decodePacked, encodeItems, type Listing, type VersionRange } from '@mendlog/core';
+import { framesOf } from '@mendlog/core/quorum';
 import type { Handlers } from '../../protocol/handler-types.js';
 import { lookUpKeys } from '../../protocol/key-lookup.js';
 import { packPages } from '../../protocol/packed-pages.js';
@@ -46,8 +47,11 @@ export function readHandlers(replica: Replica): Handlers<typeof readCalls> {
       const { digests } = await serveRanges(replica, { ask: 'digests', partition, ranges }, check);
       return { digests };
     },
-    async frames({ partition, versions }) {
-      const { frames, unread, reached } = await serveRanges(replica, { ask: 'frames', partition, versions });
+    async frames({ partition, versions, bytesMax }) {
+      const { frames, unread, reached } =
+        bytesMax === undefined
+          ? await serveRanges(replica, { ask: 'frames', partition, versions })
+          : framesOf(store, partition, versions, bytesMax);
       return { packed: encodeItems(partition, frames), unread, reached };
     },
     timeRanges({ partition, replicas, fromMs, toMs, from, limit }) {

@@ -1,19 +1,15 @@
 /** Serves the peer calls for hint replay, anti-entropy, tombstone purges and the Merkle view. */
 
-import { decodePacked, encodeItems, encodePacked, MendlogError, unpackRecordItems } from '@mendlog/core';
-import {
-  partitionSnapshots,
-  replicaSummary,
-  serveItems,
-  serveSymbols,
-  streamedPage,
-} from '@mendlog/core/repair';
+import { decodePacked, encodeItems, MendlogError, unpackRecordItems } from '@mendlog/core';
+import { partitionSnapshots, replicaSummary, serveItems, serveSymbols } from '@mendlog/core/repair';
 import { runCooperatively } from '../../common/run-cooperatively.js';
 import { fingerprintResponse } from '../../protocol/fingerprint-check.js';
 import type { Handlers } from '../../protocol/handler-types.js';
-import { packSnapshots, storeSnapshots, unpackSnapshots } from '../../protocol/packed-snapshots.js';
+import { packSnapshots, unpackSnapshots } from '../../protocol/packed-snapshots.js';
 import type { repairCalls } from '../../protocol/peer-calls/repair-calls.js';
 import { purgeDigest } from '../../repair/anti-entropy/purge-digest.js';
+import { serveRange } from '../../repair/anti-entropy/range-streaming.js';
+import { storeSnapshots } from '../../repair/anti-entropy/store-snapshots.js';
 import { treeView } from '../../repair/merkle-view/compare.js';
 import { RootPages } from '../partition-summary-pages.js';
 import type { Replica } from '../replica-lifecycle.js';
@@ -22,8 +18,18 @@ export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
   const { runtime, self: nodeId, store, kernel, catalog, recovery, antiEntropy } = replica;
   const { purges, integrity, fingerprints, trees, merkle } = replica;
   const roots = new RootPages(store);
+  const { intake } = replica.transfers;
+  /** The caller requests no further page until it has this one, so holding it back yields to calls. */
+  const paced = async <Page extends { readonly packed: Uint8Array }>(read: () => Page): Promise<Page> => {
+    const slices = intake.pacer.begin();
+    const page = read();
+    await slices.did(page.packed.length);
+    return page;
+  };
   return {
-    replay: ({ packed, source }) => store.apply(decodePacked(packed), [], source),
+    offer: (offer) => intake.offered(offer),
+    replay: ({ packed, source, claim, isUrgent }) =>
+      intake.store(decodePacked(packed), { source, isUrgent }).finally(() => intake.release(claim)),
     sides: ({ partitions, from }) => ({
       sides: partitions.map((partition) => replicaSummary(store, partition)),
       // This node fetches nothing while anti-entropy is paused.
@@ -32,22 +38,21 @@ export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
           ? []
           : partitions.filter((partition) => recovery.brings(partition, from)),
     }),
-    wholes: ({ partitions }) => packSnapshots(partitionSnapshots(store, partitions)),
+    wholes: ({ partitions, bytesMax }) =>
+      paced(() => packSnapshots(partitionSnapshots(store, partitions, bytesMax))),
     async fill(input) {
       const snapshots = unpackSnapshots(input);
-      const taken = await storeSnapshots(store, snapshots);
-      return { sides: snapshots.map(({ records }) => replicaSummary(store, records.partition)), taken };
+      const stored = await storeSnapshots({ store, intake }, snapshots).finally(() =>
+        intake.release(input.claim),
+      );
+      return { sides: snapshots.map(({ records }) => replicaSummary(store, records.partition)), ...stored };
     },
-    stretch({ partition, format, ...range }) {
-      const shipment = store.shipping?.format === format ? store.shipping?.read(partition, range) : undefined;
-      if (shipment !== undefined) return { ...shipment, purgedTo: store.purgedTo(partition) };
-      const { records, ...rest } = streamedPage(store, partition, range);
-      return { packed: encodePacked([records]), ...rest };
-    },
-    items({ partition, items }) {
-      const { frames, ...rest } = serveItems(store, partition, unpackRecordItems(items));
-      return { packed: encodeItems(partition, frames), ...rest };
-    },
+    stretch: (request) => paced(() => serveRange(store, request)),
+    items: ({ partition, items, bytesMax }) =>
+      paced(() => {
+        const { frames, ...rest } = serveItems(store, partition, unpackRecordItems(items), bytesMax);
+        return { packed: encodeItems(partition, frames), ...rest };
+      }),
     symbols: async (request, caller) => ({
       answer: await runCooperatively(runtime, serveSymbols(store, kernel, request), caller),
     }),

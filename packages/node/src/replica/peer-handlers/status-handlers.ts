@@ -29,6 +29,7 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
   } = replica;
   const { catalog, clocks, tokens, tokenSync, appendKeys, fingerprints, hints, sealedSecret } = replica;
   const { totals, history } = replica;
+  const { rate } = replica.transfers.intake;
   /** Only a node of this cluster may bring an epoch. Throws BAD_CONFIG. */
   const follow = (sender: HeartbeatRequest, state: Membership | undefined): void => {
     try {
@@ -72,6 +73,7 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
         ...OWN_FEATURES,
         hasFingerprints: fingerprints !== undefined,
         hintsFor: hints.targets,
+        ...(rate.override && { healingRate: rate.override }),
         ...(hints.hasPayloads && { hasPayloads: true }),
         ...((view.epoch > 0 || view.standing !== 'member') && {
           membership: epochResponseTo(peers, membership),

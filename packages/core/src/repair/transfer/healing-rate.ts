@@ -1,0 +1,63 @@
+/**
+ * The limit on the record bytes that a node receives through healing. A page is paid for after it has arrived, and the
+ * next one waits for that. An override spreads with heartbeats, so it also reaches the node that needs it most: one
+ * that was down when it was set.
+ */
+import { PAGE_BYTES_MAX } from '../../quorum/range-reads/serve-range-request.js';
+
+export interface RateOverride {
+  /** 0 is no limit. Null returns each node to its setting. */
+  readonly bytesPerSecondMax: number | null;
+  /** The highest wins. */
+  readonly revision: number;
+}
+
+const PAGES_PER_SECOND = 10;
+
+export class HealingRate {
+  readonly configured: number;
+  #override: RateOverride | undefined;
+  #paidAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(configured: number) {
+    this.configured = configured;
+  }
+
+  get override(): RateOverride | undefined {
+    return this.#override;
+  }
+
+  /** 0 is no limit. */
+  get bytesPerSecondMax(): number {
+    return this.#override?.bytesPerSecondMax ?? this.configured;
+  }
+
+  get pageBytesMax(): number {
+    return Math.min(PAGE_BYTES_MAX, Math.ceil(this.bytesPerSecondMax / PAGES_PER_SECOND) || PAGE_BYTES_MAX);
+  }
+
+  set(bytesPerSecondMax: number | null, wallMs: number): void {
+    this.adopt({ bytesPerSecondMax, revision: Math.max(wallMs, (this.#override?.revision ?? 0) + 1) });
+  }
+
+  adopt(override: RateOverride): void {
+    if (this.#override !== undefined && !isLater(override, this.#override)) return;
+    this.#override = override;
+    this.#paidAtMs = Number.NEGATIVE_INFINITY;
+  }
+
+  /** The time of one page is credited, for the time that this one was in flight. */
+  received(bytes: number, nowMs: number): void {
+    if (this.bytesPerSecondMax === 0) return;
+    const fromMs = Math.max(this.#paidAtMs, nowMs - 1000 / PAGES_PER_SECOND);
+    this.#paidAtMs = fromMs + (1000 * bytes) / this.bytesPerSecondMax;
+  }
+
+  waitMs(nowMs: number): number {
+    return Math.max(0, Math.ceil(this.#paidAtMs - nowMs));
+  }
+}
+
+function isLater(a: RateOverride, b: RateOverride): boolean {
+  return (a.revision - b.revision || (a.bytesPerSecondMax ?? -1) - (b.bytesPerSecondMax ?? -1)) > 0;
+}

@@ -1,0 +1,31 @@
+/** Sizes the pages of a transfer from how long earlier ones took, so that a lost connection wastes about a second. */
+import { PAGE_BYTES_MAX } from '../../quorum/range-reads/serve-range-request.js';
+
+/** One second at 1 Mbit/s. */
+const FIRST_BYTES = 128 * 1024;
+const BYTES_MIN = 8 * 1024;
+const TARGET_MS = 500;
+const GROWTH_MAX = 4;
+
+export class PageSize {
+  #bytes = FIRST_BYTES;
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Between the target and twice that, the size stays: the time may be a long round trip. */
+  arrived(bytes: number, tookMs: number): void {
+    const fitting = bytes * Math.min(GROWTH_MAX, TARGET_MS / Math.max(1, tookMs));
+    if (tookMs < TARGET_MS) this.#set(Math.max(this.#bytes, fitting));
+    else if (tookMs > 2 * TARGET_MS) this.#set(Math.min(this.#bytes, fitting));
+  }
+
+  failed(): void {
+    this.#set(Math.min(FIRST_BYTES, this.#bytes / 2));
+  }
+
+  #set(bytes: number): void {
+    this.#bytes = Math.min(PAGE_BYTES_MAX, Math.max(BYTES_MIN, Math.floor(bytes)));
+  }
+}

@@ -1,0 +1,36 @@
+/** The rate limit of hint replay, anti-entropy and recovery. */
+import { z } from 'zod';
+import { NoInput } from '../../../protocol/schemas.js';
+import { mutation, query } from '../json-call.js';
+
+const Limit = z.object({
+  /** The record bytes that a node receives per second. 0 is no limit. */
+  bytesPerSecondMax: z.int(),
+  /** `override` applies to all nodes. `setting` is `healing.bytesPerSecondMax` of the node that responded. */
+  source: z.enum(['setting', 'override']),
+});
+/** The rate limit of healing. */
+export type HealingLimit = z.infer<typeof Limit>;
+
+export const healing = {
+  limit: query({
+    at: 'GET /api/healing/limit',
+    summary: 'Get the rate limit of hint replay and repairs',
+    needs: 'observe',
+    route: 'any node',
+    scope: 'cluster',
+    input: NoInput,
+    output: Limit,
+  }),
+
+  setLimit: mutation({
+    at: 'POST /api/healing/limit',
+    summary: 'Override that limit on all nodes: 0 is no limit, and null restores their settings',
+    needs: 'operate',
+    route: 'any node',
+    scope: 'cluster',
+    audit: true,
+    input: z.strictObject({ bytesPerSecondMax: z.int().min(0).nullable() }),
+    output: Limit,
+  }),
+};

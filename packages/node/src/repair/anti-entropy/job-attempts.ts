@@ -1,0 +1,189 @@
+/**
+ * Runs one attempt of a job, or of a batch of jobs, and records the outcome.
+ *
+ * A job compares one partition between this node and each live replica. Peers are revisited while a visit
+ * changes anything, so that every record reaches every replica. A peer that is down does not block the
+ * others: the job then waits for that peer only, or fails if it was started manually.
+ */
+
+import { MendlogError, toMendlogError } from '@mendlog/core';
+import {
+  type Job,
+  type JobProgress,
+  jobCompleted,
+  jobFailed,
+  jobInterrupted,
+  jobLeft,
+  jobStarted,
+} from '@mendlog/core/repair';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import type { Peers } from '../../peers/peers.js';
+import type { ReplicationMetrics } from '../../ports/metrics.js';
+import { isInterruption } from '../transfer/interruption.js';
+import { BatchComparison } from './batch-comparison.js';
+import type { Comparisons } from './comparisons.js';
+import type { JobQueue } from './job-queue.js';
+import type { PeerVisits } from './peer-visits.js';
+
+export interface JobAttemptsOptions {
+  readonly runtime: Runtime;
+  readonly peers: Peers;
+  readonly metrics: ReplicationMetrics;
+  readonly log: Log;
+  readonly queue: JobQueue;
+  readonly comparisons: Comparisons;
+  readonly visits: PeerVisits;
+  readonly isClosed: () => boolean;
+}
+
+/** Progress is added to a job as it happens, so none is left for its end. */
+const NO_PROGRESS: JobProgress = { recordsCompared: 0, recordsRepaired: 0, bytesSent: 0, bytesReceived: 0 };
+
+type PlacementCheck = (job: Job, nodeId: string) => boolean;
+
+/** The nodes that an attempt could not visit. */
+interface Unvisited {
+  readonly dead: readonly string[];
+  readonly occupied: readonly string[];
+}
+
+/** Both kinds of attempt call `onWaiting` once only slow peers remain, and reject if a job cannot be stored. */
+export class JobAttempts {
+  readonly #options: JobAttemptsOptions;
+
+  constructor(options: JobAttemptsOptions) {
+    this.#options = options;
+  }
+
+  /** The RUNNING state is not persisted: if the node stops, the jobs safely start over. */
+  async together(waiting: readonly Job[], onWaiting: () => void): Promise<void> {
+    const { runtime, peers, queue, visits } = this.#options;
+    const startedMs = runtime.now();
+    const jobs = waiting.map((job) => jobStarted(job, runtime.wallMs()));
+    for (const job of jobs) queue.update(job);
+    const nodes = [...new Set(jobs.flatMap(({ left }) => left))].filter((nodeId) => peers.isAlive(nodeId));
+    const isStillPlaced = this.#placementCheck();
+    const batch = new BatchComparison(jobs);
+    const retryAlone = (job: Job): void =>
+      queue.retryAlone(jobLeft(queue.current(job), NO_PROGRESS, job.left));
+    const skipped = await visits.run({
+      nodes,
+      visit: async (nodeId) => {
+        const due = batch.takeDue(nodeId);
+        const isPossible = due.length > 0 && due.every((job) => isStillPlaced(job, nodeId));
+        return batch.compared(due, isPossible ? await this.#exchange(nodeId, due) : undefined);
+      },
+      onWaiting(nodeIds) {
+        batch.takeLeft().forEach(retryAlone);
+        for (const job of batch.jobs) queue.waitFor(job, nodeIds);
+        onWaiting();
+      },
+    });
+    batch.takeLeft().forEach(retryAlone);
+    await Promise.all(
+      batch.jobs.map(async (job) => {
+        const dead = job.left.filter((nodeId) => !nodes.includes(nodeId));
+        const occupied = skipped.filter((nodeId) => batch.isDue(job, nodeId));
+        if (dead.length > 0 && job.reason === 'manual') retryAlone(job);
+        else await this.#end(job, { dead, occupied }, startedMs);
+      }),
+    );
+  }
+
+  async alone(waiting: Job, onWaiting: () => void): Promise<void> {
+    const { runtime, queue, isClosed } = this.#options;
+    const job = jobStarted(waiting, runtime.wallMs());
+    const startedMs = runtime.now();
+    const isStillPlaced = this.#placementCheck();
+    await queue.save(job);
+    try {
+      const { dead, occupied } = await this.#reconcile(job, isStillPlaced, onWaiting);
+      if (dead.length > 0 && job.reason === 'manual')
+        throw new MendlogError('UNREACHABLE', `${dead.join(', ')} cannot be reached`);
+      await this.#end(job, { dead, occupied }, startedMs);
+    } catch (thrown) {
+      // The job is stored as RUNNING, and starts over after a restart.
+      if (!isClosed()) await this.#fail(job, toMendlogError(thrown), startedMs);
+    }
+  }
+
+  #exchange(nodeId: string, jobs: readonly Job[]): ReturnType<Comparisons['exchange']> {
+    const byPartition = new Map(jobs.map((job) => [job.partition, job]));
+    return this.#options.comparisons.exchange(nodeId, [...byPartition.keys()], (partition, more) => {
+      const job = byPartition.get(partition);
+      if (job !== undefined) this.#addProgress(job, more);
+    });
+  }
+
+  async #reconcile(job: Job, isStillPlaced: PlacementCheck, onWaiting: () => void): Promise<Unvisited> {
+    const { peers, queue, comparisons, visits } = this.#options;
+    const dead = job.left.filter((nodeId) => !peers.isAlive(nodeId));
+    const failures = new Map<string, unknown>();
+    const occupied = await visits.run({
+      nodes: job.left.filter((nodeId) => !dead.includes(nodeId)),
+      visit: async (peerId) => {
+        try {
+          if (failures.has(peerId) || !isStillPlaced(job, peerId)) return false;
+          return await comparisons.reconcile(job, peerId, (more) => this.#addProgress(job, more));
+        } catch (thrown) {
+          failures.set(peerId, thrown);
+          return false;
+        }
+      },
+      onWaiting(nodeIds) {
+        queue.waitFor(job, nodeIds);
+        onWaiting();
+      },
+    });
+    // Thrown last, so that one failing peer does not block the others.
+    for (const failure of failures.values()) throw failure;
+    return { dead, occupied };
+  }
+
+  async #end(started: Job, { dead, occupied }: Unvisited, startedMs: number): Promise<void> {
+    const { runtime, queue, metrics } = this.#options;
+    const job = queue.current(started);
+    queue.waitFor(job, occupied);
+    // What an occupied node has must still reach the others.
+    const left = occupied.length > 0 ? job.left : dead;
+    if (left.length > 0) return await queue.save(jobLeft(job, NO_PROGRESS, left));
+    metrics.jobEnded('completed', (runtime.now() - startedMs) / 1000);
+    await queue.save(jobCompleted(job, NO_PROGRESS, runtime.wallMs()));
+  }
+
+  async #fail(started: Job, error: MendlogError, startedMs: number): Promise<void> {
+    const { runtime, queue, metrics, log } = this.#options;
+    const job = queue.current(started);
+    const fields = { job: job.id, partition: job.partition, error: error.message };
+    queue.waitFor(job, []);
+    const hasProgressed = job.recordsRepaired > started.recordsRepaired;
+    if (isInterruption(error) && (hasProgressed || job.reason !== 'manual')) {
+      log.info('an anti-entropy job was interrupted and will resume', fields);
+      return await queue.save(jobInterrupted(job, error.message, runtime.wallMs()));
+    }
+    log.warn('an anti-entropy job failed', fields);
+    metrics.jobEnded('failed', (runtime.now() - startedMs) / 1000);
+    const failure = { error: error.message, jitter: runtime.random(), progress: NO_PROGRESS };
+    await queue.save(jobFailed(job, failure, runtime.wallMs()));
+  }
+
+  #addProgress(job: Job, more: Partial<JobProgress>): void {
+    const { queue, metrics } = this.#options;
+    const progress = { ...NO_PROGRESS, ...more };
+    metrics.repaired(progress.recordsRepaired, {
+      sent: progress.bytesSent,
+      received: progress.bytesReceived,
+    });
+    queue.addProgress(job, progress);
+  }
+
+  /** Returns a check for a job that starts now. A move may end while it runs, and leave a node without the partition. */
+  #placementCheck(): PlacementCheck {
+    const { view } = this.#options.peers;
+    const { epoch } = view;
+    // @mutation job-outlasts-move
+    return (job, nodeId) =>
+      view.epoch === epoch || !job.left.includes(nodeId) || this.#options.queue.leftOf(job).includes(nodeId);
+  }
+}

@@ -1,0 +1,71 @@
+/**
+ * Takes jobs from peer to peer without letting a slow or hung one hold up the others. A visit that is overdue continues,
+ * however long it takes, but the job goes on to its next peer. Until it ends, its peer is occupied: no other visit to
+ * that peer begins, which also bounds the visits in flight.
+ */
+import type { Runtime } from '@mendlog/transport/runtime';
+
+export interface Tour {
+  readonly nodes: readonly string[];
+  /** Resolves to whether all nodes need another visit. Must not reject. */
+  readonly visit: (nodeId: string) => Promise<boolean>;
+  /** Called, repeatedly, while only occupied nodes remain. */
+  readonly onWaiting: (nodeIds: readonly string[]) => void;
+}
+
+const VISITS_MAX = 3;
+const OVERDUE_MS = 1000;
+/** Less than OVERDUE_MS, so that a waiting job gets its turn before a new one can occupy the peer. */
+const RECHECK_MS = 250;
+
+export class PeerVisits {
+  readonly #runtime: Runtime;
+  /** The peer of each overdue visit. */
+  readonly #overdue = new Map<Promise<void>, string>();
+
+  constructor(runtime: Runtime) {
+    this.#runtime = runtime;
+  }
+
+  isOccupied(nodeId: string): boolean {
+    for (const occupied of this.#overdue.values()) if (occupied === nodeId) return true;
+    return false;
+  }
+
+  /** Returns the nodes that still need a visit, because other jobs occupy them. */
+  async run({ nodes, visit, onWaiting }: Tour): Promise<string[]> {
+    const due = new Set(nodes);
+    const counts = new Map<string, number>();
+    const running = new Map<string, Promise<void>>();
+    for (;;) {
+      const next = [...due].find((nodeId) => !this.isOccupied(nodeId));
+      if (next === undefined) {
+        if (running.size === 0) return [...due];
+        onWaiting([...new Set([...running.keys(), ...due])]);
+        await this.#runtime.pause(RECHECK_MS);
+        continue;
+      }
+      due.delete(next);
+      counts.set(next, (counts.get(next) ?? 0) + 1);
+      const visiting: Promise<void> = visit(next).then((needsVisits) => {
+        running.delete(next);
+        this.#overdue.delete(visiting);
+        if (needsVisits)
+          for (const nodeId of nodes) if ((counts.get(nodeId) ?? 0) < VISITS_MAX) due.add(nodeId);
+      });
+      running.set(next, visiting);
+      await this.#untilOverdue(visiting);
+      if (running.has(next)) this.#overdue.set(visiting, next);
+    }
+  }
+
+  #untilOverdue(visiting: Promise<void>): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = this.#runtime.setTimeout(resolve, OVERDUE_MS);
+      void visiting.then(() => {
+        this.#runtime.clearTimeout(timer);
+        resolve();
+      });
+    });
+  }
+}

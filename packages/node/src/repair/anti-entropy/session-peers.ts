@@ -1,0 +1,22 @@
+import type { DigestKernel, Store } from '@mendlog/core';
+import type { JobProgress } from '@mendlog/core/repair';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { PeerConnection } from '../../peers/peers.js';
+import type { HealingLink } from '../transfer/healing-link.js';
+
+/** The two replicas of a comparison. */
+export interface SessionPeers {
+  readonly runtime: Runtime;
+  readonly kernel: DigestKernel;
+  readonly store: Store;
+  readonly peer: PeerConnection;
+  /** Called after each page, so that a transfer that fails later is counted too. Only new records count as repaired. */
+  readonly onProgress: (partition: string, more: Partial<JobProgress>) => void;
+}
+
+/** The two replicas of a comparison that also repairs them. */
+export interface RepairPeers extends SessionPeers {
+  readonly link: HealingLink;
+  /** See PurgeAdoption. */
+  readonly purges: { raise(partition: string, counter: number): Promise<number> };
+}

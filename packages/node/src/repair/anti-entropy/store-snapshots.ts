@@ -1,0 +1,43 @@
+import { frameVersion, itemsOf, type PackedGroup, type Store } from '@mendlog/core';
+import { missingVersions, type PartitionSnapshot } from '@mendlog/core/repair';
+import type { Intake } from '../transfer/intake.js';
+
+/** Returns the number of new records of each snapshot, and whether all were taken: a watermark may have risen. */
+export async function storeSnapshots(
+  { store, intake }: { readonly store: Store; readonly intake: Intake },
+  snapshots: readonly PartitionSnapshot[],
+): Promise<{ taken: boolean[]; added: number[] }> {
+  const before = snapshots.map(({ records }) => ({
+    partition: records.partition,
+    missing: missingVersions(
+      store,
+      records.partition,
+      Array.from(itemsOf(records), (frame) => frameVersion(frame)),
+    ),
+  }));
+  const byMark = new Map<number, PackedGroup[]>();
+  for (const { records, side } of snapshots) {
+    if (records.ends.length === 0) continue;
+    const alike = byMark.get(side.purgedTo);
+    if (alike === undefined) byMark.set(side.purgedTo, [records]);
+    else alike.push(records);
+  }
+  const refused = new Set<string>();
+  const take = async (groups: readonly PackedGroup[], purgedTo: number): Promise<void> => {
+    try {
+      const { trimmed, purged } = await intake.store(groups, { source: { purgedTo } });
+      for (const { partition } of [...trimmed, ...purged]) refused.add(partition);
+    } catch {
+      // One failing partition must not block the others. Its own session will report the error.
+      if (groups.length > 1) await Promise.all(groups.map((group) => take([group], purgedTo)));
+      else for (const { partition } of groups) refused.add(partition);
+    }
+  };
+  await Promise.all([...byMark].map(([purgedTo, groups]) => take(groups, purgedTo)));
+  return {
+    taken: before.map(({ partition }) => !refused.has(partition)),
+    added: before.map(
+      ({ partition, missing }) => missing.length - missingVersions(store, partition, missing).length,
+    ),
+  };
+}

@@ -1,0 +1,31 @@
+import { encodePacked } from '@mendlog/core';
+import type { PartitionFrame } from '@mendlog/core/repair';
+import type { Peers } from '../../peers/peers.js';
+import type { Transfers } from '../transfer/transfers.js';
+
+/** Stores records on a live target. Resolves to the partitions in which a fence rejected some. */
+export type HintDelivery = (
+  target: string,
+  records: readonly PartitionFrame[],
+  options: { readonly isUrgent: boolean; readonly checkOpen: () => void },
+) => Promise<readonly string[]>;
+
+export function hintDelivery(peers: Pick<Peers, 'connectionTo'>, transfers: Transfers): HintDelivery {
+  return async (target, records, { isUrgent, checkOpen }) => {
+    const peer = peers.connectionTo(target);
+    const partitions = new Set<string>();
+    await transfers.linkTo(target).push(records, {
+      peer,
+      checkOpen,
+      async send(groups, claim) {
+        const { fenced } = await peer.call.peer.replay.mutate({
+          packed: encodePacked(groups),
+          claim,
+          isUrgent,
+        });
+        for (const { partition } of fenced) partitions.add(partition);
+      },
+    });
+    return [...partitions];
+  };
+}

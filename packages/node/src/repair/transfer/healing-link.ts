@@ -1,0 +1,135 @@
+/**
+ * Moves pages of records between this node and one peer, in sizes that fit their link.
+ *
+ * A page is offered before it is sent, and the peer's intake responds with the records that it holds already. That is
+ * also how an interrupted transfer resumes, even after a restart.
+ */
+import type { PackedGroup } from '@mendlog/core';
+import {
+  bytesOfGroups,
+  firstPage,
+  framesByPartition,
+  frameVersions,
+  PageSize,
+  type PartitionFrame,
+  packFrames,
+} from '@mendlog/core/repair';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { PeerConnection } from '../../peers/peers.js';
+import { ABANDONED_CLAIMS_MAX } from '../../protocol/peer-calls/repair-calls.js';
+import type { Intake } from './intake.js';
+
+interface HealingLinkOptions {
+  readonly runtime: Runtime;
+  readonly intake: Intake;
+  /** False for a peer of an earlier release, which is sent all records. */
+  readonly takesOffers: () => boolean;
+}
+
+export interface Delivery {
+  readonly peer: PeerConnection;
+  /** Sends a page in a call that releases the claim. */
+  readonly send: (groups: PackedGroup[], claim: string) => Promise<void>;
+  /** Called before each page; throws to stop. */
+  readonly checkOpen?: () => void;
+}
+
+/** While the peer holds all that is offered, offers grow by this factor. */
+const SKIP_GROWTH = 8;
+
+export class HealingLink {
+  /** This node's. */
+  readonly intake: Intake;
+  readonly #options: HealingLinkOptions;
+  readonly #incoming = new PageSize();
+  readonly #outgoing = new PageSize();
+  /** What the peer's rate limit allows. */
+  #peerBytesMax = Number.POSITIVE_INFINITY;
+  /** The claims of pages that failed, which would keep their own retries waiting. */
+  #abandoned: string[] = [];
+
+  constructor(options: HealingLinkOptions) {
+    this.#options = options;
+    this.intake = options.intake;
+  }
+
+  get pullBytesMax(): number {
+    return Math.min(this.#incoming.bytes, this.intake.rate.pageBytesMax);
+  }
+
+  get pushBytesMax(): number {
+    return Math.min(this.#outgoing.bytes, this.#peerBytesMax);
+  }
+
+  /** Requests one page. */
+  pull<Page>(request: (bytesMax: number) => Promise<Page>, bytesOf: (page: Page) => number): Promise<Page> {
+    return this.#timed(this.#incoming, () => request(this.pullBytesMax), bytesOf);
+  }
+
+  /** Sends those of the records that the peer lacks, in as many pages as they need. */
+  async push(records: readonly PartitionFrame[], { peer, send, checkOpen }: Delivery): Promise<void> {
+    const { runtime } = this.#options;
+    let reach = 1;
+    for (let rest = records; rest.length > 0; ) {
+      this.intake.checkOpen();
+      checkOpen?.();
+      const claim = runtime.randomUUID();
+      const offered = firstPage(rest, reach * this.pushBytesMax);
+      try {
+        const { wanted, waitMs } = await this.#offer(peer, claim, offered);
+        const page = waitMs > 0 ? [] : firstPage(wanted, this.pushBytesMax);
+        const groups = packFrames(page);
+        if (page.length > 0)
+          await this.#timed(
+            this.#outgoing,
+            () => send(groups, claim),
+            () => bytesOfGroups(groups),
+          );
+        if (waitMs > 0) await runtime.pause(waitMs);
+        reach = wanted.length === 0 ? reach * SKIP_GROWTH : 1;
+        rest = wanted.slice(page.length).concat(rest.slice(offered.length));
+      } catch (thrown) {
+        this.#abandoned = [...this.#abandoned, claim].slice(-ABANDONED_CLAIMS_MAX);
+        throw thrown;
+      }
+    }
+  }
+
+  async #offer(
+    { call }: PeerConnection,
+    claim: string,
+    records: PartitionFrame[],
+  ): Promise<{ wanted: PartitionFrame[]; waitMs: number }> {
+    if (!this.#options.takesOffers()) return { wanted: records, waitMs: 0 };
+    const byPartition = [...framesByPartition(records)];
+    const groups = byPartition.map(([partition, frames]) => ({ partition, versions: frameVersions(frames) }));
+    const abandoned = this.#abandoned;
+    const { held, waitMs, bytesMax } = await call.peer.offer.mutate({ claim, abandoned, groups });
+    this.#abandoned = this.#abandoned.filter((id) => !abandoned.includes(id));
+    this.#peerBytesMax = bytesMax;
+    if (held.length === 0) return { wanted: records, waitMs };
+    const unwanted = new Set(byPartition.flatMap(([, frames]) => frames).filter((_, i) => held[i] === 1));
+    return { wanted: records.filter(({ frame }) => !unwanted.has(frame)), waitMs };
+  }
+
+  async #timed<Page>(
+    size: PageSize,
+    transfer: () => Promise<Page>,
+    bytesOf: (page: Page) => number,
+  ): Promise<Page> {
+    const { runtime } = this.#options;
+    const startedMs = runtime.now();
+    try {
+      const page = await transfer();
+      size.arrived(bytesOf(page), runtime.now() - startedMs);
+      return page;
+    } catch (thrown) {
+      size.failed();
+      throw thrown;
+    }
+  }
+}
+
+export function packedBytes({ packed }: { readonly packed: Uint8Array }): number {
+  return packed.length;
+}

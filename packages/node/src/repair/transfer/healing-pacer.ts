@@ -1,0 +1,74 @@
+/**
+ * Makes healing yield to calls. While this node serves any, healing reads and stores records in slices, and pauses
+ * after each in proportion to the time it took. It never stops: pauses are bounded, and a slice is always larger than
+ * what calls have written since the previous one.
+ */
+import { LIMITS } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+
+/** One piece of healing work. */
+export interface Slices {
+  /** The size of the next slice. Infinity if there is nothing to yield to. */
+  bytesMax(): number;
+  /** Reports work, and pauses if that completes a slice. */
+  did(bytes: number): Promise<void>;
+}
+
+const SLICE_BYTES = 32 * 1024;
+/** A node is idle this long after its last call. */
+const IDLE_AFTER_MS = 1000;
+const PAUSE_FACTOR = 3;
+const PAUSE_MS_MAX = 50;
+/** Concurrent transfers add up their pauses, up to this. */
+const WAIT_MS_MAX = 250;
+
+/** Stands in for the size of a record that has not been read yet, and for the work on a hint. */
+export const TYPICAL_RECORD_BYTES = 256;
+
+/** How many records to handle at once in a slice of this size. */
+export function recordsIn(bytes: number): number {
+  return Math.min(LIMITS.recordItemsMax, Math.ceil(bytes / TYPICAL_RECORD_BYTES));
+}
+
+export class HealingPacer {
+  readonly #runtime: Runtime;
+  #idleAtMs = Number.NEGATIVE_INFINITY;
+  #resumesAtMs = Number.NEGATIVE_INFINITY;
+  #writtenBytes = 0;
+
+  constructor(runtime: Runtime) {
+    this.#runtime = runtime;
+  }
+
+  /** Reports a read or write of a client, which this node coordinates or serves as a replica. */
+  noteCall(writtenBytes = 0): void {
+    this.#idleAtMs = this.#runtime.now() + IDLE_AFTER_MS;
+    this.#writtenBytes += writtenBytes;
+  }
+
+  /** Urgent work does not yield. */
+  begin(isUrgent = false): Slices {
+    const runtime = this.#runtime;
+    let [startedMs, written, doneBytes, sliceBytes] = [runtime.now(), this.#writtenBytes, 0, SLICE_BYTES];
+    const bytesMax = (): number =>
+      isUrgent || runtime.now() >= this.#idleAtMs ? Number.POSITIVE_INFINITY : sliceBytes;
+    return {
+      bytesMax,
+      did: async (bytes) => {
+        doneBytes += bytes;
+        if (doneBytes < bytesMax()) return;
+        await this.#pause(runtime.now() - startedMs);
+        sliceBytes = SLICE_BYTES + this.#writtenBytes - written;
+        [startedMs, written, doneBytes] = [runtime.now(), this.#writtenBytes, 0];
+      },
+    };
+  }
+
+  #pause(tookMs: number): Promise<void> {
+    const nowMs = this.#runtime.now();
+    const owedMs = Math.max(0, this.#resumesAtMs - nowMs) + Math.min(PAUSE_MS_MAX, PAUSE_FACTOR * tookMs);
+    const waitMs = Math.min(WAIT_MS_MAX, Math.ceil(owedMs));
+    this.#resumesAtMs = nowMs + waitMs;
+    return this.#runtime.pause(waitMs);
+  }
+}

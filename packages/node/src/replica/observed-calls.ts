@@ -1,0 +1,57 @@
+/** Reports the reads and writes of clients to the pacer of healing. Status requests and healing itself do not count. */
+import type { ReplicationMetrics } from '../ports/metrics.js';
+import type { Handlers } from '../protocol/handler-types.js';
+import type { peer } from '../protocol/peer-procedures.js';
+import type { RequestCaller } from '../protocol/request-caller.js';
+import type { HealingPacer } from '../repair/transfer/healing-pacer.js';
+
+/** The calls that this node coordinates, and the searches that it serves. */
+export function observedMetrics(metrics: ReplicationMetrics, pacer: HealingPacer): ReplicationMetrics {
+  return {
+    wrote(counts, seconds) {
+      pacer.noteCall(counts.reduce((sum, { bytes }) => sum + bytes, 0));
+      metrics.wrote(counts, seconds);
+    },
+    read(counts, seconds) {
+      pacer.noteCall();
+      metrics.read(counts, seconds);
+    },
+    searched(outcome, seconds) {
+      pacer.noteCall();
+      metrics.searched(outcome, seconds);
+    },
+    filtered(source, bytes) {
+      pacer.noteCall();
+      metrics.filtered(source, bytes);
+    },
+    readRepair: () => metrics.readRepair(),
+    compared: (partitions) => metrics.compared(partitions),
+    jobEnded: (ended, seconds) => metrics.jobEnded(ended, seconds),
+    repaired: (records, bytes) => metrics.repaired(records, bytes),
+    purgeEnded: (outcome) => metrics.purgeEnded(outcome),
+  };
+}
+
+/** The calls that this node serves as a replica. */
+export function observedHandlers(
+  handlers: Handlers<typeof peer>,
+  pacer: HealingPacer,
+): Handlers<typeof peer> {
+  const observed =
+    <Input, Output>(
+      handler: (input: Input, caller: RequestCaller) => Output,
+      bytesOf?: (input: Input) => number,
+    ) =>
+    (input: Input, caller: RequestCaller): Output => {
+      pacer.noteCall(bytesOf?.(input));
+      return handler(input, caller);
+    };
+  return {
+    ...handlers,
+    store: observed(handlers.store, ({ packed }) => packed.length),
+    propose: observed(handlers.propose, ({ packed }) => packed.length),
+    keys: observed(handlers.keys),
+    pages: observed(handlers.pages),
+    digests: observed(handlers.digests),
+  };
+}

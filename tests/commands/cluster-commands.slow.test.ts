@@ -274,6 +274,10 @@ describe('administration', () => {
       await nodes.kill(['node3']);
       await nodes.waitUntilSeenDown('node3', ['node1', 'node2']);
       await client.partition(name).appendMany([1, 2, 3]);
+      expect((await runScript('mendlog healing --rate 20M --json')).stdout).toBe(
+        '{"bytesPerSecondMax":20971520,"source":"override"}\n',
+      );
+      expect((await runScript('mendlog healing --reset')).stdout).toContain('no limit\tsetting');
       const hints = await runScript('mendlog hints --json');
       expect(hints.stdout).toContain('{"node":"node3","hints":3}');
       expect(hints.stderr).toBe('node3 cannot be reached: hints stored there are not included\n');

@@ -10,7 +10,7 @@ import { formatCell } from '../harness/table.js';
 import type { Timing } from '../harness/time-calls.js';
 import { writeInBatches } from '../load/bulk-writes.js';
 
-const STOPPED = 'node3';
+export const STOPPED = 'node3';
 const PARTITIONS = 16;
 const POLL_MS = 25;
 
@@ -23,18 +23,11 @@ export async function timeHintReplay(
   const { signal } = run;
   const others = nodes.urls.filter((url) => url !== nodes.url(STOPPED));
   const held = (): Promise<number> => metricSum([nodes.url(STOPPED)], 'mendlog_records', signal);
-  await using client = createClient({ nodes: others, timeoutMs: 60_000 });
   const latenciesMs: number[] = [];
   for (let round = 0; round < rounds; round++) {
     await nodes.untilConnected();
     const before = await held();
-    await nodes.stop(STOPPED);
-    await writeInBatches(hints, (numbers, batch) =>
-      client
-        .partition(`hinted-${batch % PARTITIONS}`, { codec: bytesCodec })
-        .appendMany(numbers.map(() => randomBytes(256))),
-    );
-    await untilMetric(others, { name: 'hints_pending', is: (pending) => pending >= hints, signal });
+    await missWrites(nodes, hints, signal);
     const [ms] = await Promise.all([replayMs(others, signal), nodes.startNode(STOPPED)]);
     latenciesMs.push(ms);
     const received = (await held()) - before;
@@ -46,6 +39,19 @@ export async function timeHintReplay(
     latenciesMs,
     elapsedMs: sum(latenciesMs),
   };
+}
+
+/** Stops a node, and writes records until the others hold this many hints for it. */
+export async function missWrites(nodes: ClusterNodes, hints: number, signal: AbortSignal): Promise<void> {
+  const others = nodes.urls.filter((url) => url !== nodes.url(STOPPED));
+  await using client = createClient({ nodes: others, timeoutMs: 60_000 });
+  await nodes.stop(STOPPED);
+  await writeInBatches(hints, (numbers, batch) =>
+    client
+      .partition(`hinted-${batch % PARTITIONS}`, { codec: bytesCodec })
+      .appendMany(numbers.map(() => randomBytes(256))),
+  );
+  await untilMetric(others, { name: 'hints_pending', is: (pending) => pending >= hints, signal });
 }
 
 /**

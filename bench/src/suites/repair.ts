@@ -1,9 +1,11 @@
 /** Times the two kinds of repair that follow a missed write directly: read repair and hint replay. */
+
 import { COUNT, flag, SECONDS } from '../harness/flags.js';
 import type { Run } from '../harness/run.js';
 import { defineSuite, type OptionsOf } from '../harness/suite.js';
 import { printTable } from '../harness/table.js';
 import { type Timing, timingRow } from '../harness/time-calls.js';
+import { timeCallsDuringReplay } from '../repair/calls-during-replay.js';
 import { timeHintReplay } from '../repair/hint-replay.js';
 import { timeReadRepair } from '../repair/read-repair.js';
 
@@ -14,7 +16,13 @@ const FLAGS = {
 };
 
 export default defineSuite(FLAGS, async (run, options) => {
-  printTable('Values of 256 bytes:', (await timeRepair(run, options)).map(timingRow));
+  const timings = await timeRepair(run, options);
+  run.progress('Timing appends during a hint replay ...');
+  await using nodes = await run.startNodes({ node: { reconciliation: { intervalMs: 0 } } });
+  timings.push(
+    ...(await timeCallsDuringReplay(run, nodes, { ...options, hints: options.hints * options.rounds })),
+  );
+  printTable('Values of 256 bytes:', timings.map(timingRow));
 });
 
 export async function timeRepair(run: Run, options: OptionsOf<typeof FLAGS>): Promise<Timing[]> {

@@ -1,6 +1,5 @@
 // Replay planning: a problem with one hint must not block the others.
 import { expect, test } from 'vitest';
-import { LIMITS } from '../../src/common/limits.js';
 import { hintOf } from '../../src/conformance/hint-cases.js';
 import type { StoredHintBatch } from '../../src/ports/store.js';
 import { planReplay } from '../../src/repair/hints/replay-plan.js';
@@ -13,11 +12,8 @@ function hint(sequence: number, of: Partial<StoredHintBatch> = {}): StoredHintBa
 }
 
 /** Sequence numbers: the hints to discard, and the hints to send. */
-function planned(
-  hints: readonly StoredHintBatch[],
-  { nowMs = createdAtMs, isTargetAlive = true, bytes = 1 } = {},
-) {
-  const { ended, due } = planReplay(hints, { nowMs, isTargetAlive, policy, bytesOf: () => bytes });
+function planned(hints: readonly StoredHintBatch[], { nowMs = createdAtMs, isTargetAlive = true } = {}) {
+  const { ended, due } = planReplay(hints, { nowMs, isTargetAlive, policy });
   return {
     ended: ended.map((one) => `${one.hint.sequence} ${one.as}`),
     due: due.map(({ sequence }) => sequence),
@@ -50,12 +46,4 @@ test('replay plan: a hint that failed before is retried alone once it is due', (
   expect(planned(hints.slice(1)).due).toEqual([]);
   expect(planned(hints, { nowMs: createdAtMs + 100 }).due).toEqual([1]);
   expect(planned(hints.slice(1), { nowMs: createdAtMs + 100 }).due).toEqual([2]);
-});
-
-test('replay plan: a batch holds as many hints as fit in a message, and at least one (bytes, records)', () => {
-  const hints = [hint(1), hint(2), hint(3)];
-  expect(planned(hints, { bytes: LIMITS.batchBytesTarget / 2 }).due).toEqual([1, 2]);
-  expect(planned(hints, { bytes: LIMITS.batchBytesTarget + 1 }).due).toEqual([1]);
-  const counters = Array.from({ length: LIMITS.batchRecordsMax }, (_, i) => i + 1);
-  expect(planned([hint(1, { groups: hintOf('n2', ...counters).groups }), hint(2)]).due).toEqual([1]);
 });

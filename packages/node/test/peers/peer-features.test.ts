@@ -15,6 +15,7 @@ test('features: the released flags are still announced', () => {
     hasRestrictions: true,
     hasQueries: true,
     hasRules: true,
+    hasOffers: true,
   });
 });
 

@@ -89,6 +89,8 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'antiEntropy.preview': ['observe', 'operate'],
   'antiEntropy.trigger': ['operate'],
   'antiEntropy.cancel': ['operate'],
+  'healing.limit': ['observe'],
+  'healing.setLimit': ['operate'],
   'antiEntropy.pause': ['operate'],
   'antiEntropy.resume': ['operate'],
   'processes.list': ['observe', 'operate'],

@@ -74,7 +74,7 @@ let warned: unknown[];
 let answer: () => unknown;
 
 beforeEach(() => {
-  gate = new AdmissionControl({ isBusy: () => false, callsMax: 4, bytesMax: 1000 });
+  gate = new AdmissionControl({ callsMax: 4, bytesMax: 1000 });
   asked = [];
   warned = [];
   answer = () => {

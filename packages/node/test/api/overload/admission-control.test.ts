@@ -8,8 +8,8 @@ const OVERLOADED = expect.objectContaining({ code: 'OVERLOADED', details: { retr
 
 const declarationOf = (path: string) => declaredCalls.get(path) ?? expect.unreachable(path);
 
-function gateOf({ isBusy = false } = {}) {
-  return new AdmissionControl({ isBusy: () => isBusy, callsMax: 8, bytesMax: 800 });
+function gateOf() {
+  return new AdmissionControl({ callsMax: 8, bytesMax: 800 });
 }
 
 /** How many calls of the path are let in. */
@@ -45,11 +45,5 @@ describe('admission control', () => {
     gate.leave(100);
     expect(fill(gate, 'peer.keys', 101)).toBe(0);
     expect(fill(gate, 'peer.keys', 100)).toBe(1);
-  });
-
-  test('admission control: a busy node rejects only hint replay', () => {
-    const gate = gateOf({ isBusy: true });
-    expect(fill(gate, 'peer.replay')).toBe(0);
-    expect(fill(gate, 'batches.write')).toBe(6);
   });
 });

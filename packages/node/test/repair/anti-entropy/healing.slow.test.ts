@@ -89,6 +89,85 @@ describe('hints', () => {
   }, 40_000);
 });
 
+describe('transfers', () => {
+  const recordsOf = (partition: string, numbers: number[]) => [
+    groupOf(
+      partition,
+      numbers.map((counter) => frame(counter, 'x'.repeat(1000))),
+    ),
+  ];
+
+  test.each([
+    { records: 60, held: 0 },
+    { records: 3000, held: 0 },
+    { records: 3000, held: 1200 },
+  ])(
+    'transfers: jobs on all nodes send and count each missing record once (%o)',
+    async ({ records, held }) => {
+      await using cluster = await TestCluster.start(3);
+      for (const service of cluster.services) await service.setPaused(true);
+      for (const id of ['n1', 'n2']) await cluster.storeOnlyOn(id, recordsOf('p', counters(1, records)));
+      if (held > 0)
+        await cluster.storeOnlyOn(
+          'n3',
+          recordsOf(
+            'p',
+            counters(1, held).map((i) => 2 * i),
+          ),
+        );
+      for (const id of cluster.ids)
+        await cluster.ask(id, (call) => call.peer.repair.mutate({ partition: 'p', reason: 'manual' }));
+      await Promise.all(cluster.services.map((service) => service.setPaused(false)));
+      const ended = cluster.services.map((service) =>
+        jobsOf(service, ([job]) => job?.status === 'COMPLETED'),
+      );
+      const jobs = (await Promise.all(ended)).flat();
+      await cluster.converged();
+      expect(jobs.reduce((sum, job) => sum + job.recordsRepaired, 0)).toBe(records - held);
+      expect(jobs.reduce((sum, job) => sum + job.bytesSent + job.bytesReceived, 0)).toBeLessThan(
+        1400 * (records - held),
+      );
+    },
+  );
+
+  test('transfers: a slow peer does not hold up repairs between the others', async () => {
+    await using cluster = await TestCluster.start(3);
+    await cluster.stop('n3');
+    await cluster.start('n3', { healing: { bytesPerSecondMax: 1 } });
+    await cluster.allSeen();
+    const { service } = cluster.node('n1');
+    for (const [i, prefix] of ['a', 'b', 'a'].entries()) {
+      const partitionId = partitionOf('n1', prefix);
+      await cluster.storeOnlyOn(
+        'n1',
+        recordsOf(
+          partitionId,
+          counters(1, 500).map((n) => 500 * i + n),
+        ),
+      );
+      await service.trigger({ partitionId, nodes: ['n3', 'n2'] });
+      await expect.poll(() => cluster.recordsOn('n2'), { timeout: 20_000 }).toBe(500 * (i + 1));
+    }
+    expect(await cluster.recordsOn('n3')).toBeLessThan(10);
+    await cluster.client('n1').cluster.setHealingLimit(0);
+    await jobsOf(service, (jobs) => jobs.every(({ status }) => status === 'COMPLETED'));
+    await cluster.converged();
+  });
+
+  test('transfers: a rate limit reaches a node that was down when it was set', async () => {
+    await using cluster = await TestCluster.start(3);
+    await cluster.stop('n3');
+    const admin = cluster.client('n1').cluster;
+    await expect(admin.setHealingLimit(-1)).rejects.toMatchObject({ code: 'BAD_REQUEST' });
+    await admin.setHealingLimit(1000);
+    await cluster.start('n3');
+    const limit = () => cluster.ask('n3', (call) => call.healing.limit.query());
+    expect(await limit()).toEqual({ bytesPerSecondMax: 1000, source: 'override' });
+    await admin.setHealingLimit(null);
+    await expect.poll(limit, { timeout: 20_000 }).toEqual({ bytesPerSecondMax: 0, source: 'setting' });
+  });
+});
+
 describe('anti-entropy', () => {
   test('anti-entropy: scheduled runs find divergent partitions and skip identical ones', async () => {
     // A memory store has no divergence detector, which would race the schedule.

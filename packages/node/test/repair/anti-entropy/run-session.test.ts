@@ -1,11 +1,14 @@
 // A session as a node runs it, with a peer that does not answer as it should.
+
 import { encodePacked, itemsOf, MemoryStore, packItems, unpackRecordItems } from '@mendlog/core';
 import { replicaSummary, serveItems } from '@mendlog/core/repair';
 import { expect, test } from 'vitest';
 import { counters, frame, groupOf } from '../../../../storage/test/support/records.js';
 import { framesOf, hex } from '../../../../storage/test/support/store-digests.js';
 import { kernel, tagKeyOf } from '../../../../storage/test/support/test-store.js';
-import { runSession, type SessionPeers } from '../../../src/repair/anti-entropy/run-session.js';
+import { runSession } from '../../../src/repair/anti-entropy/run-session.js';
+import type { SessionPeers } from '../../../src/repair/anti-entropy/session-peers.js';
+import { transfersOf } from '../../support/transfers.js';
 
 const RECORDS = 2000;
 /** In eight segments. */
@@ -43,7 +46,13 @@ function sidesWith(change: (items: Items) => Items): { sides: SessionPeers; here
     },
   };
   // Of a connection the session calls nothing else here.
-  const sides = { store: here, kernel, peer: { call: { peer } } } as unknown as SessionPeers;
+  const sides = {
+    store: here,
+    kernel,
+    link: transfersOf(here).linkTo('there'),
+    onProgress() {},
+    peer: { call: { peer } },
+  } as unknown as SessionPeers;
   return { sides, here };
 }
 

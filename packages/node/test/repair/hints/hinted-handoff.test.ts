@@ -1,7 +1,7 @@
-// Hint replay pauses without loss while this node or the target is busy. A corrupt, rejected or manually
+// Hint replay pauses without loss while the target is overloaded. A corrupt, rejected or manually
 // dropped hint does not affect the others.
 
-import { decodePacked, itemsOf, MemoryStore, MendlogError, readCounter } from '@mendlog/core';
+import { MemoryStore, MendlogError, readCounter } from '@mendlog/core';
 import { HINT_POLICY_DEFAULT } from '@mendlog/core/repair';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
@@ -10,6 +10,7 @@ import { kernel, tagKeyOf } from '../../../../storage/test/support/test-store.js
 import { fakeTimersOf } from '../../../../transport/test/fake-timers.js';
 import { silentLog } from '../../../src/common/log.js';
 import { HintedHandoff, type HintedHandoffOptions } from '../../../src/repair/hints/hinted-handoff.js';
+import { transfersOf } from '../../support/transfers.js';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 
@@ -28,32 +29,34 @@ async function setUp({
   };
   for (const counter of counters(1, hints)) await write(counter);
   const asked: number[][] = [];
+  const urgencies: boolean[] = [];
   const lost: string[] = [];
   const handoff = new HintedHandoff({
     runtime: systemRuntime,
     store,
-    isBusy: () => false,
+    transfers: transfersOf(store),
     policy: HINT_POLICY_DEFAULT,
     log: silentLog,
     nowMs: () => Date.now(),
     onLost: (target, partitions) => lost.push(`${target} ${partitions.join()}`),
     onUnreadable: (target) => lost.push(target),
     peers: { self: 'n1', isAlive: () => true, onAlive() {} },
-    async give(_, packed) {
-      const brought = decodePacked(packed)
-        .flatMap((group) => [...itemsOf(group)])
-        .map((item) => readCounter(new DataView(item.buffer, item.byteOffset), 2));
+    async give(_, records, { isUrgent }) {
+      urgencies.push(isUrgent);
+      const brought = records.map(({ frame: item }) =>
+        readCounter(new DataView(item.buffer, item.byteOffset), 2),
+      );
       asked.push(brought);
       await give(brought);
-      return { fenced: [] };
+      return [];
     },
     ...options,
   });
   const attempts = () => store.hints({ limit: 100 }).map((hint) => hint.attempts);
-  return { store, write, handoff, asked, lost, attempts };
+  return { store, write, handoff, asked, lost, attempts, urgencies };
 }
 
-const refusing = (code: 'OVERLOADED' | 'DISK_FULL') => async () => {
+const refusing = (code: 'OVERLOADED' | 'CONNECTION_LOST' | 'DISK_FULL') => async () => {
   throw new MendlogError(code, `it says ${code}`);
 };
 
@@ -65,14 +68,23 @@ describe('hinted handoff', () => {
     useRealTimers();
   });
 
-  test('hinted handoff: a busy node pauses replay until it is no longer busy', async () => {
-    let isBusy = true;
-    const { handoff, asked } = await setUp({ isBusy: () => isBusy, give: refusing('DISK_FULL') });
+  test('hinted handoff: a lost connection uses up no attempt', async () => {
+    const { handoff, asked, attempts } = await setUp({ give: refusing('CONNECTION_LOST') });
     await vi.advanceTimersByTimeAsync(5000);
-    expect(asked).toEqual([]);
-    isBusy = false;
+    expect([asked.length, attempts()]).toEqual([10, [0]]);
+    await handoff.close();
+  });
+
+  test('hinted handoff: a replay stops yielding while it does not gain on new hints', async () => {
+    const { handoff, write, urgencies } = await setUp({
+      async give([counter = 0]) {
+        if (counter > 1) return;
+        await write(2);
+        handoff.noteStored([hintFor('n2', groupOf('p', [frame(2)]))]);
+      },
+    });
     await vi.advanceTimersByTimeAsync(500);
-    expect(asked).toEqual([[1]]);
+    expect(urgencies).toEqual([false, true]);
     await handoff.close();
   });
 
@@ -135,21 +147,24 @@ describe('hinted handoff', () => {
     await handoff.close();
   });
 
-  test('hinted handoff: a drop during replay removes only the remaining hints, and later ones are replayed (hints=40)', async () => {
+  test('hinted handoff: a drop during replay removes only the remaining hints, and later ones are replayed (hints=5000)', async () => {
     let proceed = () => {};
     const held = new Promise<void>((resolve) => {
       proceed = resolve;
     });
-    const { handoff, asked, write, store } = await setUp({ hints: 40, give: () => held });
+    const { handoff, asked, write, store } = await setUp({ hints: 5000, give: () => held });
     await vi.advanceTimersByTimeAsync(500);
-    expect(asked).toEqual([counters(1, 16)]);
+    const replayed = asked[0]?.length ?? 0;
+    expect(replayed).toBeGreaterThan(1000);
+    expect(replayed).toBeLessThanOrEqual(4096);
+    expect(asked).toEqual([counters(1, replayed)]);
     const dropped = handoff.drop('n2', 1);
     proceed();
-    expect(await dropped).toBe(24);
-    expect(handoff.stats()).toMatchObject({ pending: 0, replayed: 16, dropped: 24 });
-    await write(41);
+    expect(await dropped).toBe(5000 - replayed);
+    expect(handoff.stats()).toMatchObject({ pending: 0, replayed, dropped: 5000 - replayed });
+    await write(5001);
     await vi.advanceTimersByTimeAsync(500);
-    expect([asked.at(-1), store.hintTargets()]).toEqual([[41], []]);
+    expect([asked.at(-1), store.hintTargets()]).toEqual([[5001], []]);
     await handoff.close();
   });
 

@@ -5,7 +5,16 @@ import type { peer } from './peer-procedures.js';
 type PeerCallName = keyof typeof peer;
 
 const CONTROL: readonly PeerCallName[] = ['heartbeat', 'totals'];
-const BULK: readonly PeerCallName[] = ['replay', 'wholes', 'fill', 'stretch', 'items', 'symbols', 'roots'];
+const BULK: readonly PeerCallName[] = [
+  'offer',
+  'replay',
+  'wholes',
+  'fill',
+  'stretch',
+  'items',
+  'symbols',
+  'roots',
+];
 
 /** The calls that do not take the call lane, by path. */
 export const PEER_LANES: ReadonlyMap<string, Lane> = new Map([

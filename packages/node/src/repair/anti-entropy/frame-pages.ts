@@ -24,7 +24,7 @@ export async function framePage(
   peer: PeerConnection,
   request: { partition: string; versions: Version[]; bytesMax?: number },
 ): Promise<FramesResponse> {
-  const { packed, unread, reached } = await peer.call.peer.frames.query(request);
+  const { packed, unread, reached } = await peer.call.peer.frames.query(request, { lane: 'bulk' });
   if (!(reached >= 1)) throw new MendlogError('MALFORMED', 'a response covers none of the requested records');
   return { frames: decodePacked(packed).flatMap((group) => [...itemsOf(group)]), unread, reached };
 }

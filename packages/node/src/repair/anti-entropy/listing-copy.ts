@@ -89,7 +89,7 @@ async function remoteListing(
     },
   ] = await Promise.all([
     peer.call.peer.root.query({ partition }),
-    peer.call.peer.list.query({ ranges: [{ partition, range }] }),
+    peer.call.peer.list.query({ ranges: [{ partition, range }] }, { lane: 'bulk' }),
   ]);
   if (listing === undefined || summary.purgedTo < purgedTo)
     throw new MendlogError('UNAVAILABLE', `the source of ${partition} lost its store during the copy`);

@@ -44,7 +44,10 @@ export async function streamRanges(replicas: RepairPeers, partition: string): Pr
   if (trimmedTo < store.trimmedTo(partition) || purgedTo < store.purgedTo(partition)) return;
   if (trimmedTo > store.trimmedTo(partition)) await adoptTrim(store, { partition, counter: trimmedTo });
   const { level, ranges } = RANGE_ROWS;
-  const { rows } = await replicas.peer.call.peer.rows.query({ partition, level, ranges: [...ranges] });
+  const { rows } = await replicas.peer.call.peer.rows.query(
+    { partition, level, ranges: [...ranges] },
+    { lane: 'bulk' },
+  );
   for (const range of missingRanges(store.rows(partition, level, ranges), rows))
     await streamRange(replicas, partition, range);
 }

@@ -65,7 +65,7 @@ export async function runSession(
       }
       case 'rows': {
         const ranges = [...step.ranges];
-        const { rows } = await peer.rows.query({ partition, level: step.level, ranges });
+        const { rows } = await peer.rows.query({ partition, level: step.level, ranges }, { lane: 'bulk' });
         received(rows.length);
         step = session.rows(store.rows(partition, step.level, ranges), rows);
         break;
@@ -85,7 +85,7 @@ export async function runSession(
       }
       case 'listings': {
         const ranges = step.ranges.map((range) => ({ partition, range }));
-        const request = async () => (await peer.list.query({ ranges })).listings;
+        const request = async () => (await peer.list.query({ ranges }, { lane: 'bulk' })).listings;
         const here = step.ranges.map((range) => store.list(partition, range));
         const listings = await (link?.pull(request, listedBytes) ?? request());
         received(listedBytes(listings));

@@ -34,7 +34,7 @@ import type { HintRedirect } from './hint-redirect.js';
 export interface HintReplayOptions {
   readonly runtime: Runtime;
   readonly store: Store;
-  readonly peers: Pick<Peers, 'isAlive'>;
+  readonly peers: Pick<Peers, 'canStore'>;
   readonly transfers: Transfers;
   readonly give: HintDelivery;
   /** Without it, the replicas never change. */
@@ -93,7 +93,7 @@ export class HintReplay {
       const rest = page.filter((hint) => !obsolete.includes(hint));
       const { ended, due } = planReplay(rest, {
         nowMs: nowMs(),
-        isTargetAlive: peers.isAlive(target),
+        isTargetAlive: peers.canStore(target),
         policy,
       });
       for (const { hint, as } of ended) await this.#discard(hint, as);
@@ -148,7 +148,7 @@ export class HintReplay {
       return true;
     } catch (thrown) {
       const error = toMendlogError(thrown);
-      if (!peers.isAlive(target) || isInterruption(error) || error.code === 'CLOSED') return false;
+      if (!peers.canStore(target) || isInterruption(error) || error.code === 'CLOSED') return false;
       log.warn('a hint batch failed', { target, error: error.message });
       // Only hints that are still stored, and few of them, since each is then retried alone.
       const sent = new Set(hints.map(({ sequence }) => sequence));

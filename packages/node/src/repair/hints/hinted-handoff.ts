@@ -15,7 +15,7 @@ import { type HintPlace, hintPages, hintsOf, pendingHints } from './hint-pages.j
 import { HintReplay, type HintReplayOptions } from './hint-replay.js';
 
 export interface HintedHandoffOptions extends HintReplayOptions {
-  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'onAlive'>;
+  readonly peers: Pick<Peers, 'self' | 'canStore' | 'onAlive'>;
 }
 
 const TICK_MS = 500;

@@ -40,7 +40,7 @@ async function setUp({
     nowMs: () => Date.now(),
     onLost: (target, partitions) => lost.push(`${target} ${partitions.join()}`),
     onUnreadable: (target) => lost.push(target),
-    peers: { self: 'n1', isAlive: () => true, onAlive() {} },
+    peers: { self: 'n1', canStore: () => true, onAlive() {} },
     async give(_, records, { isUrgent }) {
       urgencies.push(isUrgent);
       const brought = records.map(({ frame: item }) =>
@@ -169,8 +169,8 @@ describe('hinted handoff', () => {
   });
 
   test('hinted handoff: hints for a removed node expire', async () => {
-    const isAlive = () => false;
-    const { handoff, store } = await setUp({ hints: 100, peers: { self: 'n1', isAlive, onAlive() {} } });
+    const canStore = () => false;
+    const { handoff, store } = await setUp({ hints: 100, peers: { self: 'n1', canStore, onAlive() {} } });
     await vi.advanceTimersByTimeAsync(1000);
     expect(store.hintTargets()).toEqual(['n2']);
     vi.setSystemTime(Date.now() + HINT_POLICY_DEFAULT.expiryMs);

@@ -214,7 +214,7 @@ function isValidSummary({ root, trimmedTo, purgedTo }: ReplicaSummary): boolean 
 /** Copying is cheaper than comparing digests if the partition is tiny or nearly all of it differs. */
 function isMovedWhole(here: number, there: number): boolean {
   const more = Math.max(here, there);
-  return more <= LIMITS.snapshotRecordsMax && (more <= FEW_RECORDS || 16 * Math.min(here, there) <= more);
+  return more <= LIMITS.snapshotRecordsMax && (more <= FEW_RECORDS || 8 * Math.min(here, there) <= more);
 }
 
 /** Estimates the records gained. At least 1 if the root changed, since records may replace others. */

@@ -1,5 +1,5 @@
 /**
- * Range streaming, for counter ranges in which a replica lacks most records, as after a disk loss. The
+ * Range streaming, for counter ranges in which a replica lacks many records, as after a disk loss. The
  * records are requested page by page, because identifying them first would cost more than it saves.
  */
 
@@ -16,14 +16,15 @@ import { recordsOfRows } from './rows-of-records.js';
 const LEVEL = 1;
 export const RANGE_ROWS = { level: LEVEL, ranges: [allRows(LEVEL)] } as const;
 
-/** The ascending counter ranges to stream, given both replicas' indexed rows for RANGE_ROWS. */
+/** The ascending counter ranges whose gaps to stream, given both replicas' indexed rows for RANGE_ROWS. */
 export function missingRanges(here: Uint8Array, there: Uint8Array): IndexRange[] {
   const recordsHere = recordsOfRows(here);
   const missing = [...recordsOfRows(there)]
     .filter(
-      ([index, records]) =>
-        records >= LIMITS.streamedRecordsMin && 2 * (recordsHere.get(index) ?? 0) <= records,
-    )
+([index, records]) => {
+const held = recordsHere.get(index) ?? 0;
+return (2 * held <= records ? records : records - held) >= LIMITS.streamedRecordsMin;
+}    )
     .map(([index]) => index);
   const span = rowSpan(LEVEL);
   return joinedRanges(missing, (index) => ({ from: index * span, to: (index + 1) * span - 1 }));

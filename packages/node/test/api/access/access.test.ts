@@ -89,7 +89,7 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'antiEntropy.preview': ['observe', 'operate'],
   'antiEntropy.trigger': ['operate'],
   'antiEntropy.cancel': ['operate'],
-  'healing.limit': ['observe'],
+  'healing.limit': ['observe', 'operate'],
   'healing.setLimit': ['operate'],
   'antiEntropy.pause': ['operate'],
   'antiEntropy.resume': ['operate'],

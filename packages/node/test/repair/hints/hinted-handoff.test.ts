@@ -16,15 +16,15 @@ const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 
 /** Hints of a record each for n2, which seems to be alive; `give` is asked with the counters that are brought. */
 async function setUp({
-  hints = 1,
+  hints = 1, valueBytes = 1,
   give = async () => {},
   ...options
-}: { hints?: number; give?: (counters: readonly number[]) => Promise<void> } & Partial<
+}: { hints?: number; valueBytes?: number; give?: (counters: readonly number[]) => Promise<void> } & Partial<
   Omit<HintedHandoffOptions, 'give'>
 > = {}) {
   const store = new MemoryStore({ storeId: 'in memory', kernel, tagKeyOf });
   const write = (counter: number) => {
-    const group = groupOf('p', [frame(counter)]);
+    const group = groupOf('p', [frame(counter, 'x'.repeat(valueBytes))]);
     return store.apply([group], [hintFor('n2', group)]);
   };
   for (const counter of counters(1, hints)) await write(counter);
@@ -147,24 +147,24 @@ describe('hinted handoff', () => {
     await handoff.close();
   });
 
-  test('hinted handoff: a drop during replay removes only the remaining hints, and later ones are replayed (hints=5000)', async () => {
+  test('hinted handoff: a drop during replay removes only the remaining hints, and later ones are replayed (hints=200)', async () => {
     let proceed = () => {};
     const held = new Promise<void>((resolve) => {
       proceed = resolve;
     });
-    const { handoff, asked, write, store } = await setUp({ hints: 5000, give: () => held });
+    const { handoff, asked, write, store } = await setUp({ hints: 200, valueBytes: 1000, give: () => held });
     await vi.advanceTimersByTimeAsync(500);
     const replayed = asked[0]?.length ?? 0;
-    expect(replayed).toBeGreaterThan(1000);
-    expect(replayed).toBeLessThanOrEqual(4096);
+    expect(replayed).toBeGreaterThan(100);
+    expect(replayed).toBeLessThan(200);
     expect(asked).toEqual([counters(1, replayed)]);
     const dropped = handoff.drop('n2', 1);
     proceed();
-    expect(await dropped).toBe(5000 - replayed);
-    expect(handoff.stats()).toMatchObject({ pending: 0, replayed, dropped: 5000 - replayed });
-    await write(5001);
+    expect(await dropped).toBe(200 - replayed);
+    expect(handoff.stats()).toMatchObject({ pending: 0, replayed, dropped: 200 - replayed });
+    await write(201);
     await vi.advanceTimersByTimeAsync(500);
-    expect([asked.at(-1), store.hintTargets()]).toEqual([[5001], []]);
+    expect([asked.at(-1), store.hintTargets()]).toEqual([[201], []]);
     await handoff.close();
   });
 

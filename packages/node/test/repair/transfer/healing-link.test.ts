@@ -92,7 +92,7 @@ test.each([700, 3000])(
   async (resetMs) => {
     const { sender, held, copies } = setUp({ bytesPerMs: 125, resetMs });
     void retried(sender());
-    await vi.advanceTimersByTimeAsync(45_000);
+    await vi.advanceTimersByTimeAsync(90_000);
     expect([held(), copies()]).toEqual([RECORDS, 1]);
   },
 );
@@ -100,9 +100,9 @@ test.each([700, 3000])(
 test('transfer: a stream that is cut off resumes behind what it has stored', async () => {
   const { stream, held, copies } = setUp({ bytesPerMs: 125, resetMs: 3000 });
   void retried(stream);
-  await vi.advanceTimersByTimeAsync(45_000);
+  await vi.advanceTimersByTimeAsync(90_000);
   // From there on, a session takes over.
-  expect(held()).toBeGreaterThan(RECORDS / 2);
+  expect(held()).toBeGreaterThan(RECORDS - 1000);
   expect(copies()).toBeLessThan((1.02 * held()) / RECORDS);
 });
 

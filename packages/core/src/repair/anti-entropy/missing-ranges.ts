@@ -20,11 +20,10 @@ export const RANGE_ROWS = { level: LEVEL, ranges: [allRows(LEVEL)] } as const;
 export function missingRanges(here: Uint8Array, there: Uint8Array): IndexRange[] {
   const recordsHere = recordsOfRows(here);
   const missing = [...recordsOfRows(there)]
-    .filter(
-([index, records]) => {
-const held = recordsHere.get(index) ?? 0;
-return (2 * held <= records ? records : records - held) >= LIMITS.streamedRecordsMin;
-}    )
+    .filter(([index, records]) => {
+      const held = recordsHere.get(index) ?? 0;
+      return (2 * held <= records ? records : records - held) >= LIMITS.streamedRecordsMin;
+    })
     .map(([index]) => index);
   const span = rowSpan(LEVEL);
   return joinedRanges(missing, (index) => ({ from: index * span, to: (index + 1) * span - 1 }));

@@ -16,7 +16,8 @@ const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 
 /** Hints of a record each for n2, which seems to be alive; `give` is asked with the counters that are brought. */
 async function setUp({
-  hints = 1, valueBytes = 1,
+  hints = 1,
+  valueBytes = 1,
   give = async () => {},
   ...options
 }: { hints?: number; valueBytes?: number; give?: (counters: readonly number[]) => Promise<void> } & Partial<

@@ -14,6 +14,7 @@ const FLAGS = [
   'hasQueries', // `evaluate` and the partition option `timeZone`; orders search results within a millisecond
   'hasRules', // stores and applies retention rules
   'hasSearchBatches', // `names`, `outlines` and `filterParts`
+  'hasOffers', // `offer`, and the rate limit of healing
 ] as const;
 
 export type FeatureFlags = { readonly [Flag in (typeof FLAGS)[number]]?: true };

@@ -16,6 +16,7 @@ test('features: the released flags are still announced', () => {
     hasQueries: true,
     hasRules: true,
     hasSearchBatches: true,
+    hasOffers: true,
   });
 });
 

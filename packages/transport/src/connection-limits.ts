@@ -3,7 +3,6 @@
  * that the client can reject excess calls without sending them.
  */
 import { LIMITS } from '@mendlog/core';
-import type { Lane } from './socket.js';
 
 export interface Grant {
   /** Calls and subscriptions. */
@@ -15,9 +14,9 @@ export interface Grant {
 /** The control lane may exceed a grant by this much, so that a backlog cannot shut out heartbeats. */
 const CONTROL_RESERVE: Grant = { calls: 64, bytes: LIMITS.messageBytesMax };
 
-/** Whether a connection may have this much in flight, including a new call in this lane. */
-export function isWithin(grant: Grant, { calls, bytes }: Grant, lane: Lane): boolean {
-  if (lane !== 'control') return calls <= grant.calls && bytes <= grant.bytes;
+/** Whether a connection may have this much in flight, including a new call. */
+export function isWithin(grant: Grant, { calls, bytes }: Grant, isControl: boolean): boolean {
+  if (!isControl) return calls <= grant.calls && bytes <= grant.bytes;
   return calls <= grant.calls + CONTROL_RESERVE.calls && bytes <= grant.bytes + CONTROL_RESERVE.bytes;
 }
 

@@ -60,7 +60,11 @@ export class PendingCalls {
 
   /** Throws OVERLOADED if a request of this size would exceed the grant. */
   checkCapacity(bytes: number, lane: Lane): void {
-    const full = !isWithin(this.#grant, { calls: this.#calls.size + 1, bytes: this.#bytes + bytes }, lane);
+    const full = !isWithin(
+      this.#grant,
+      { calls: this.#calls.size + 1, bytes: this.#bytes + bytes },
+      lane === 'control',
+    );
     if (full) throw new MendlogError('OVERLOADED', `too many calls in flight to ${this.#url}; retry later`);
   }
 

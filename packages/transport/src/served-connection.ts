@@ -228,7 +228,7 @@ export class ServedConnection implements SocketEvents {
     return isWithin(
       this.#options.grant,
       { calls: this.#running + 1, bytes: this.#runningBytes + bytes },
-      lane,
+      lane === 'control',
     );
   }
 

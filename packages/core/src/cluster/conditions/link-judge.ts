@@ -2,9 +2,11 @@
 import { HoldDown } from './hold-down.js';
 import type { LinkCondition, LinkState } from './node-condition.js';
 
-const ROUND_TRIPS = 6;
+const ROUND_TRIPS = 7;
+/** Heartbeats in quick succession, as after a start, count as one. */
+const SAMPLE_MS = 200;
 /** A smaller change of the round trip is ignored, on top of one by half. */
-const LATENCY_STEP_MS = 4;
+const LATENCY_STEP_MS = 8;
 /** A link is slow if messages have waited this long at two checks in a row, although data was moving. */
 const BACKLOG_MS = 250;
 /** It is reported for this long, to cover the gaps between transfers. */
@@ -26,6 +28,7 @@ export class LinkJudge {
   readonly #slowness = new HoldDown(5000);
   readonly #distance = new HoldDown(1000);
   #roundTrips: number[] = [];
+  #sampledMs = Number.NEGATIVE_INFINITY;
   #latencyMs = 0;
   #backlogChecks = 0;
   #slowUntilMs = Number.NEGATIVE_INFINITY;
@@ -36,7 +39,10 @@ export class LinkJudge {
 
   /** `lagMs` is that of both nodes together. A round trip waits twice for each event loop. */
   roundTrip(tookMs: number, lagMs: number, nowMs: number): void {
-    this.#roundTrips = [...this.#roundTrips, tookMs].slice(-ROUND_TRIPS);
+    const sentMs = nowMs - tookMs;
+    const earlierMs = sentMs - this.#sampledMs < SAMPLE_MS ? this.#roundTrips.pop() : undefined;
+    if (earlierMs === undefined) this.#sampledMs = sentMs;
+    this.#roundTrips = [...this.#roundTrips, Math.min(tookMs, earlierMs ?? tookMs)].slice(-ROUND_TRIPS);
     if (this.#roundTrips.length < ROUND_TRIPS) return;
     const shortestMs = Math.min(...this.#roundTrips);
     if (shortestMs - 2 * lagMs > 1.5 * this.#latencyMs + LATENCY_STEP_MS)

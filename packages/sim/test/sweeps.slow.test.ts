@@ -124,6 +124,8 @@ describe('simulator', { timeout: 1_200_000 }, () => {
         'record repaired',
         'table repaired',
         'space reclaimed',
+        'database shrunk',
+        'checkpoint during a shrink',
       ])
         expect(perRun(name), name).toBeGreaterThan(0.2);
       expect(perRun('journal loss reported')).toBeGreaterThan(0);

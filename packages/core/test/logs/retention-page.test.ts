@@ -22,6 +22,7 @@ const storeWith = ({ records, cleanedTo }: Pick<PartitionSummary, 'records' | 'c
   list: () => ({ entries, truncated: false, trimmedTo: 5, head: 9 }),
   readRange: () => ({ frames, truncated: false }),
   oldestSegments: () => [],
+  usage: { skipOlder: (_partition: string, from: number) => from },
 });
 
 describe('retention', () => {

@@ -19,14 +19,24 @@ function isPino(log: Log | (Log & PinoLike)): log is Log & PinoLike {
   return 'bindings' in log && typeof log.bindings === 'function';
 }
 
+/** JSON leaves out the message of an Error, and pino adds it only in the field `err`. */
+function withMessage(fields: Readonly<Record<string, unknown>>): object {
+  return Object.fromEntries(
+    Object.entries(fields).map(([name, value]) => [
+      name,
+      value instanceof Error && name !== 'err' ? { ...value, message: value.message } : value,
+    ]),
+  );
+}
+
 /** Adapts an application's logger to the argument order of `Log`. Defaults to a silent logger. */
 export function logOf(given: Log | undefined): Log {
   if (!given || !isPino(given)) return given ?? silentLog;
   const pino: PinoLike = given;
   return {
-    debug: (message, fields = {}) => pino.debug(fields, message),
-    info: (message, fields = {}) => pino.info(fields, message),
-    warn: (message, fields = {}) => pino.warn(fields, message),
+    debug: (message, fields = {}) => pino.debug(withMessage(fields), message),
+    info: (message, fields = {}) => pino.info(withMessage(fields), message),
+    warn: (message, fields = {}) => pino.warn(withMessage(fields), message),
   };
 }
 

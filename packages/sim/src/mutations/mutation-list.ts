@@ -575,7 +575,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'corrupt-record-not-counted',
     breaks: 'retention trims a live record in place of a corrupt one',
-    change: { statement: 'corrupt.counter = Number.POSITIVE_INFINITY;' },
+    change: { condition: 'false' },
     simulation: 'retention',
     invariants: ['I12'],
     needs: all(busy, faults('corrupt records')),

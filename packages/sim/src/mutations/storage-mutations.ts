@@ -24,6 +24,16 @@ const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change'>[] = [
     change: { statement: 'void files.create(segmentName(file.number), chunks).catch(() => {})' },
   },
   {
+    name: 'shrink-misses-commits',
+    breaks: 'the copy that replaces the database lacks the updates made meanwhile',
+    change: { statement: 'void changes' },
+  },
+  {
+    name: 'shrink-refuses-writes',
+    breaks: 'a shrink keeps the disk space that a write needs',
+    change: { statement: 'void state' },
+  },
+  {
     name: 'file-names-not-flushed',
     breaks: 'a checkpoint does not flush the names of its files',
     change: { condition: 'false' },

@@ -7,6 +7,7 @@ import {
   compressBlocks,
   type DecodedCommand,
   type EngineSettings,
+  ShrinkingDatabase,
 } from '@mendlog/storage/engine';
 import type { SimProcess } from '../world/process.js';
 import type { Random } from '../world/random.js';
@@ -18,6 +19,8 @@ import { SimFiles } from './sim-files.js';
 interface OpenOptions extends Pick<BlockStoreOptions, 'onLoss' | 'hasPeers'> {
   readonly process: SimProcess;
   readonly condition: DriveCondition;
+  /** Without it, the database does not shrink. */
+  readonly onDatabase?: (database: ShrinkingDatabase) => void;
   readonly store: MemoryStoreOptions;
   /** Called once for each command that takes effect, however often it is replayed. */
   readonly onCommand: (command: DecodedCommand) => void;
@@ -40,13 +43,22 @@ export class BlockVolume {
     if (source !== undefined) this.#reported = source.#reported;
   }
 
-  open({ process, condition, store, onCommand, onLoss, hasPeers }: OpenOptions): BlockStore {
+  open({ process, condition, store, onCommand, onDatabase, onLoss, hasPeers }: OpenOptions): BlockStore {
     const world = this.#world;
     const access = driveAccess(world, process, condition);
+    const onFailure = (cause: unknown): void => {
+      world.trace.note(process.host, `background work has failed: ${cause}`);
+      if (!(cause instanceof MendlogError) || cause.code === 'INTERNAL')
+        world.violated('I8', `${(cause as Error).stack}`);
+    };
+    const file = this.database.port(access, this.files);
+    const shrinking =
+      onDatabase && new ShrinkingDatabase(file, { runtime: process, settings: this.settings, onFailure });
+    if (shrinking !== undefined) onDatabase?.(shrinking);
     return new BlockStore({
       runtime: process,
       files: this.files.port(access),
-      database: this.database.port(access),
+      database: shrinking ?? file,
       settings: this.settings,
       kernel: store.kernel,
       tagKeyOf: store.tagKeyOf,
@@ -58,11 +70,7 @@ export class BlockVolume {
       hasPeers,
       onLoss,
       onRepair: () => world.count('table repaired'),
-      onFailure(cause) {
-        world.trace.note(process.host, `background work has failed: ${cause}`);
-        if (!(cause instanceof MendlogError) || cause.code === 'INTERNAL')
-          world.violated('I8', `${(cause as Error).stack}`);
-      },
+      onFailure,
       onCommand: (command, sequence, index) => {
         if ((sequence - this.#reported.sequence || index - this.#reported.index) <= 0) return;
         this.#reported = { sequence, index };
@@ -75,6 +83,7 @@ export class BlockVolume {
   /** The process has died. Its unflushed writes stay in the page cache unless the power is cut. */
   crash(isPowerCut: boolean): void {
     this.database.crash(this.#world);
+    this.files.takenBytes = 0;
     if (isPowerCut) this.files.cutPower(this.#world);
   }
 }
@@ -90,6 +99,7 @@ function tinySettings(random: Random): EngineSettings {
     inlineBytes: random.of([1, 100, 200]),
     smallBytes: random.of([1, 100, 200]),
     stepRows: random.of([1, 3]),
+    shrinkStepBytes: 400,
     bucketRunsMax: random.of([2, 512]),
     cacheBytes: random.of([2000, 20_000, 2 ** 20]),
     queueBytesMax: 2 ** 24,

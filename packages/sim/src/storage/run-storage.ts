@@ -1,7 +1,8 @@
 /**
  * The `storage` simulation: one block store, concurrent calls, and every fault of a drive.
  *
- *   calls, crashes and corruption --> healing --> a damaged journal, or reclaiming space on a full disk
+ *   calls, shrinks, crashes and corruption --> healing --> a shrink that fills the disk
+ *     --> a damaged journal, or reclaiming space on a full disk
  */
 
 import type { World } from '../world/world.js';
@@ -27,6 +28,7 @@ export async function runStorage(world: World): Promise<void> {
     shutdown: often(0.5),
     drive: often(3),
     renew: often(0.3),
+    shrink: often(4),
     row: often(1),
     block: hasCollisions ? 0 : often(1.5),
   };
@@ -38,12 +40,13 @@ export async function runStorage(world: World): Promise<void> {
   if (world.violations.length > 0) return;
   await heal(rig);
   rig.check();
+  await shrinkOnTightDisk(rig);
   await (random.chance(0.4) ? damageJournal(rig) : reclaimSpace(rig));
 }
 
 async function step(
   rig: StoreRig,
-  kind: 'write' | 'other' | 'check' | 'crash' | 'shutdown' | 'drive' | 'renew' | 'row' | 'block',
+  kind: 'write' | 'other' | 'check' | 'crash' | 'shutdown' | 'drive' | 'renew' | 'shrink' | 'row' | 'block',
 ): Promise<void> {
   const { random } = rig.world;
   switch (kind) {
@@ -68,6 +71,8 @@ async function step(
         slowMsMax: random.of([0, 0, 40]),
       });
       return rig.world.trace.note('fault', textOf(rig.condition));
+    case 'shrink':
+      return void rig.shrink();
     case 'renew':
       await heal(rig);
       rig.mirror.meta.storeId = random.uuid();
@@ -79,14 +84,31 @@ async function step(
   }
 }
 
-/** Makes calls for a while, until a file has just been deleted or a write has just failed. */
+/** Makes calls for a while, until a file has just been deleted or replaced, or a write has just failed. */
 async function untilDelicate(rig: StoreRig): Promise<void> {
   const { counts, random, scheduler } = rig.world;
-  const event = random.of(['file deleted', 'file deleted', 'call failed: DISK_FAILED']);
+  const event = random.of(['file deleted', 'file deleted', 'database shrunk', 'call failed: DISK_FAILED']);
   for (let left = 40, before = counts[event]; left > 0 && counts[event] === before; left--) {
     if (random.chance(0.15)) await step(rig, random.of(['write', 'other']));
     await scheduler.sleep(2);
   }
+}
+
+/** A disk that has room for writes before and after a shrink does not refuse them in between. */
+async function shrinkOnTightDisk(rig: StoreRig): Promise<void> {
+  const { world, volume } = rig;
+  const refusals = (): number => world.counts['call failed: DISK_FULL'] ?? 0;
+  await rig.shrink();
+  const before = refusals();
+  volume.database.hasLargeCopies = true;
+  const shrunk = rig.shrink();
+  if (world.random.chance(0.5)) await rig.store.checkpoint().catch((cause: unknown) => rig.failed(cause));
+  for (let writes = world.random.between(1, 8); writes > 0; writes--) await rig.write();
+  await shrunk;
+  volume.database.hasLargeCopies = false;
+  if (refusals() > before) world.violated('I22', 'a shrink has made the disk refuse a write');
+  await rig.store.checkpoint();
+  rig.check();
 }
 
 /** The store either has everything, or says that it may not. */

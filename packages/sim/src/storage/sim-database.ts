@@ -1,21 +1,33 @@
 /** Sorted tables with atomic commits. Lookups use binary search, so a corrupt key hides rows as it does in LMDB. */
 
 import { MendlogError } from '@mendlog/core';
-import type { Database, RowChange, StoredRow } from '@mendlog/storage/engine';
+import type { DatabaseFile, RowChange, StoredRow } from '@mendlog/storage/engine';
 import type { Random } from '../world/random.js';
 import type { World } from '../world/world.js';
 import { type DriveAccess, driveFailure, withFlippedBit } from './sim-drive.js';
+import type { SimFiles } from './sim-files.js';
+
+const PAGE_BYTES = 128;
 
 export class SimDatabase {
   readonly tables = new Map<string, StoredRow[]>();
   /** A failed commit that a crash may revive. */
   #inDoubt: readonly RowChange[] = [];
+  /** A copy takes all the free space of the disk, as a large one would. */
+  hasLargeCopies = false;
+  #copy: SimDatabase | undefined;
+  /** The file that a shrink has replaced, while a crash may bring it back. */
+  #replaced: SimDatabase | undefined;
+  #unusedBytes = 0;
 
   constructor(source?: SimDatabase) {
-    for (const [name, rows] of source?.tables ?? []) this.tables.set(name, [...rows]);
+    if (source !== undefined) this.#takeRows(source);
   }
 
   crash({ random }: World): void {
+    if (this.#replaced !== undefined && random.chance(0.5)) this.#takeRows(this.#replaced);
+    this.#replaced = undefined;
+    this.#copy = undefined;
     this.#apply(this.#inDoubt.length > 0 && random.chance(0.5) ? this.#inDoubt : []);
   }
 
@@ -30,14 +42,52 @@ export class SimDatabase {
     return flipped.findIndex((byte, i) => byte !== row[part][i]);
   }
 
-  port({ world, delay, fails }: DriveAccess): Database {
+  port(access: DriveAccess, files: SimFiles, event = 'checkpoint'): DatabaseFile {
+    const { world, condition, delay, fails } = access;
+    const isReplaceable = (): boolean => this.#inDoubt.length === 0;
     return {
+      get isReplaceable() {
+        return isReplaceable();
+      },
+      rowCount: (table) => this.#rows(table).length,
+      // Only a copy takes space from the files.
+      pageUse: () => ({ pageBytes: PAGE_BYTES, usedBytes: 0, spareBytes: Number.POSITIVE_INFINITY }),
+      space: () => ({
+        pageBytes: PAGE_BYTES,
+        usedBytes: this.#usedBytes,
+        unusedBytes: this.#unusedBytes,
+        diskFreeBytes: files.freeBytes(condition),
+      }),
+      createCopy: async () => {
+        await delay();
+        if (fails()) throw driveFailure();
+        this.#copy = new SimDatabase();
+        files.takenBytes = this.hasLargeCopies ? files.capacityBytes : this.#usedBytes;
+        return this.#copy.port(access, files, 'commit to a copy');
+      },
+      replaceWithCopy: async (signal) => {
+        await delay();
+        signal.throwIfAborted();
+        if (fails()) throw driveFailure();
+        if (this.#copy === undefined || !isReplaceable()) return;
+        this.#replaced = new SimDatabase(this);
+        this.#takeRows(this.#copy);
+        this.#unusedBytes = 0;
+        world.count('database shrunk');
+        await delay();
+        this.#replaced = undefined;
+      },
+      removeCopy: async () => {
+        await delay();
+        this.#copy = undefined;
+        files.takenBytes = 0;
+      },
       get: (table, key) => {
         const [rows, at, isThere] = this.#find(table, key);
         return isThere ? rows[at]?.value : undefined;
       },
       keys: (table, from, direction) => this.#keys(table, from, direction),
-      rows: (table) => this.#rows(table),
+      rows: (table, from) => this.#rows(table).slice(from && this.#find(table, from)[1]),
       commit: async (changes) => {
         await delay();
         if (fails()) throw driveFailure();
@@ -46,7 +96,8 @@ export class SimDatabase {
           throw new MendlogError('WRITE_TIMEOUT', 'the disk failed during the commit');
         }
         this.#apply(changes);
-        world.count('checkpoint');
+        world.count(event);
+        if (this.#copy !== undefined) world.count('checkpoint during a shrink');
         await delay();
       },
       commitSync: (changes, cleared = []) => {
@@ -58,6 +109,17 @@ export class SimDatabase {
     };
   }
 
+  get #usedBytes(): number {
+    return [...this.tables.values()]
+      .flat()
+      .reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+  }
+
+  #takeRows(source: SimDatabase): void {
+    this.tables.clear();
+    for (const [name, rows] of source.tables) this.tables.set(name, [...rows]);
+  }
+
   *#keys(table: string, from: Buffer, direction: 1 | -1): Generator<Buffer> {
     const [rows, at, isThere] = this.#find(table, from);
     for (let i = direction < 0 && !isThere ? at - 1 : at; i >= 0 && i < rows.length; i += direction)
@@ -66,8 +128,10 @@ export class SimDatabase {
 
   #apply(changes: readonly RowChange[]): void {
     this.#inDoubt = [];
+    this.#replaced = undefined;
     for (const { table, key, value } of changes) {
       const [rows, at, isThere] = this.#find(table, key);
+      if (isThere && value === undefined) this.#unusedBytes += PAGE_BYTES;
       rows.splice(at, isThere ? 1 : 0, ...(value === undefined ? [] : [{ key, value }]));
     }
   }

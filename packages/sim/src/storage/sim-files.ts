@@ -4,7 +4,7 @@ import { MendlogError } from '@mendlog/core';
 import type { Files } from '@mendlog/storage/engine';
 import type { Random } from '../world/random.js';
 import type { World } from '../world/world.js';
-import { type DriveAccess, driveFailure } from './sim-drive.js';
+import { type DriveAccess, type DriveCondition, driveFailure } from './sim-drive.js';
 
 /** Immutable, so that a snapshot shares it. */
 interface SimFile {
@@ -19,6 +19,8 @@ const NEW_FILE: SimFile = { visible: EMPTY, durable: EMPTY, isNameDurable: false
 
 export class SimFiles {
   capacityBytes = 2 ** 30;
+  /** What a copy of the database takes. */
+  takenBytes = 0;
   /** Reads of these fail for now. */
   readonly unreadable = new Set<string>();
   readonly #files: Map<string, SimFile>;
@@ -34,6 +36,10 @@ export class SimFiles {
 
   bytes(part = ''): number {
     return this.names(part).reduce((sum, name) => sum + this.#file(name).visible.length, 0);
+  }
+
+  freeBytes({ isFull }: DriveCondition): number {
+    return isFull ? 0 : Math.max(0, this.capacityBytes - this.takenBytes - this.bytes());
   }
 
   /** Changes a file behind the store's back. Undefined deletes it. */
@@ -55,7 +61,7 @@ export class SimFiles {
   }
 
   port({ world, condition, delay, fails }: DriveAccess): Files {
-    const freeBytes = (): number => (condition.isFull ? 0 : Math.max(0, this.capacityBytes - this.bytes()));
+    const freeBytes = (): number => this.freeBytes(condition);
     const cache = (name: string, offset: number, bytes: Uint8Array): void => {
       const file = this.#file(name);
       const fitting = bytes.subarray(0, Math.max(0, file.visible.length + freeBytes() - offset));

@@ -10,7 +10,7 @@ import {
   itemsOf,
   type TailRecord,
 } from '@mendlog/core';
-import type { BlockStore } from '@mendlog/storage/engine';
+import type { BlockStore, ShrinkingDatabase } from '@mendlog/storage/engine';
 import { Disk } from '../cluster/disk.js';
 import { SimProcess } from '../world/process.js';
 import type { World } from '../world/world.js';
@@ -32,6 +32,7 @@ export class StoreRig {
   readonly mayFillUp: boolean;
   hasReportedLoss = false;
   mayHaveMoved = false;
+  #database: ShrinkingDatabase | undefined;
   #running: { readonly store: BlockStore; readonly process: SimProcess } | undefined;
   /** The writes that have not been acknowledged, by their contents. */
   readonly #writes = new Map<string, { isRefused: boolean; result?: ApplyResult | undefined }>();
@@ -55,6 +56,7 @@ export class StoreRig {
         this.#running = { process, store: this.#open(process) };
       } catch (cause) {
         if (this.condition.failureRate === 0 || codeOf(cause) !== 'DISK_FAILED') throw cause;
+        process.exit();
         this.world.count('start interrupted');
       }
     }
@@ -66,6 +68,10 @@ export class StoreRig {
     this.#running?.process.exit();
     this.#running = undefined;
     this.volume.crash(isPowerCut);
+  }
+
+  async shrink(): Promise<void> {
+    if (this.#running !== undefined) await this.#database?.shrink();
   }
 
   note(event: string): void {
@@ -157,6 +163,9 @@ export class StoreRig {
       condition,
       store: mirror.storeOptions,
       hasPeers: this.damage === 'journal',
+      onDatabase: (database) => {
+        this.#database = database;
+      },
       onLoss: (what) => {
         this.hasReportedLoss = true;
         if (this.damage !== 'journal') world.violated('I22', what);

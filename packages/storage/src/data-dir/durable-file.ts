@@ -14,7 +14,7 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { open } from 'node:fs/promises';
+import { open, rm, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { codeOf } from '@mendlog/core';
 
@@ -36,6 +36,24 @@ export function writeDurably(path: string, text: string): void {
   renamePatiently(temporary, path);
   if (isWindows()) flushFile(path);
   else flushFolder(dirname(path));
+}
+
+/** Like writeDurably(), but flushes in another thread. It gives way to a write that has overtaken it. One at a time. */
+export async function writeInBackground(
+  path: string,
+  text: string,
+  isOvertaken: () => boolean,
+): Promise<void> {
+  const temporary = `${path}.next`;
+  try {
+    await writeFile(temporary, text);
+    await flushToDisk(temporary);
+    if (isOvertaken()) return;
+    renamePatiently(temporary, path);
+    await flushToDisk(isWindows() ? path : dirname(path));
+  } finally {
+    await rm(temporary, { force: true });
+  }
 }
 
 /** Windows refuses to rename a file while another program, such as a virus scanner, has it open. */

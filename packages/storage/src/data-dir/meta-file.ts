@@ -11,7 +11,7 @@ import { z } from 'zod';
 import { ClusterIdentityShape } from '../formats/cluster-identity-schema.js';
 import { secretCheckText } from '../formats/secret-check.js';
 import { checkedJson, parseCheckedJson } from './checked-json.js';
-import { writeDurably } from './durable-file.js';
+import { writeDurably, writeInBackground } from './durable-file.js';
 
 export const STORE_FORMAT = 11;
 /** Earlier formats are migrated: see storage/conversion. */
@@ -155,6 +155,14 @@ export function peekMeta(folder: string): StoreMeta {
 
 export function writeMeta(dataDir: string, meta: StoreMeta): void {
   writeDurably(join(dataDir, FILE), checkedJson(FILE, meta));
+}
+
+export function writeMetaInBackground(
+  dataDir: string,
+  meta: StoreMeta,
+  isOvertaken: () => boolean,
+): Promise<void> {
+  return writeInBackground(join(dataDir, FILE), checkedJson(FILE, meta), isOvertaken);
 }
 
 function parse(path: string): StoreMeta {

@@ -2,11 +2,13 @@
 
 import { randomUUID } from 'node:crypto';
 import { chownToDirOwner } from './dir-owner.js';
-import { type StoreMeta, writeMeta } from './meta-file.js';
+import { type StoreMeta, writeMeta, writeMetaInBackground } from './meta-file.js';
 
 export class OpenMeta {
   readonly #dataDir: string;
   #current: StoreMeta;
+  #updates = 0;
+  #noting: Promise<void> | undefined;
 
   constructor(dataDir: string, meta: StoreMeta) {
     this.#dataDir = dataDir;
@@ -21,7 +23,30 @@ export class OpenMeta {
   update(fields: Partial<StoreMeta>): void {
     this.#current = { ...this.#current, ...fields };
     writeMeta(this.#dataDir, this.#current);
+    this.#updates++;
     chownToDirOwner(this.#dataDir);
+  }
+
+  /** Like update(), but a disk that hangs or is full does not stop the caller. */
+  note(fields: Partial<StoreMeta>): void {
+    this.#current = { ...this.#current, ...fields };
+    this.#noting ??= this.#writeNotes();
+  }
+
+  /** Set while notes are being written. Never rejects. */
+  get noting(): Promise<void> | undefined {
+    return this.#noting;
+  }
+
+  async #writeNotes(): Promise<void> {
+    for (let written: StoreMeta | undefined; written !== this.#current; ) {
+      const updates = this.#updates;
+      written = this.#current;
+      await writeMetaInBackground(this.#dataDir, written, () => this.#updates > updates)
+        .then(() => chownToDirOwner(this.#dataDir))
+        .catch(() => {});
+    }
+    this.#noting = undefined;
   }
 
   /** The store ID vouches for all acknowledged writes, so a store that may have lost any takes a new one. */

@@ -7,6 +7,7 @@ import { totalBytes } from './encoding/frames.js';
 import type { StoreState } from './index/store-state.js';
 import { type Command, type DecodedCommand, encodeCommand } from './journal/commands.js';
 import type { Journal } from './journal/journal.js';
+import { loadOf, sumOfLoads } from './maintenance/checkpoint-cost.js';
 import type { Checkpointer } from './maintenance/checkpointer.js';
 import type { DiskReserve } from './maintenance/disk-reserve.js';
 import type { BlockStoreOptions } from './store-options.js';
@@ -117,21 +118,41 @@ export class CommitQueue {
   async #makeRoom(batch: readonly Waiting[]): Promise<void> {
     const { state, journal, checkpointer, reserve } = this.#options;
     if (!batch.some(({ hasRecords }) => hasRecords)) return;
-    const bytes = totalBytes(batch.map(({ encoded }) => encoded));
-    const isShort = !reserve.admits(bytes);
-    if (isShort) await checkpointer.reclaim();
-    if (isShort && !reserve.admits(bytes)) {
-      const error = new MendlogError('DISK_FULL', 'the disk is full: nothing was written');
-      this.#options.watch?.refused('reserve', error, () => reserve.admits(bytes));
-      throw error;
-    }
+    if (!reserve.hasPlenty) await this.#admit(batch);
     while (!journal.hasRoom(true) || state.tables.changedRows >= 2 * state.settings.checkpointRows)
       await checkpointer.run();
   }
 
+  /** Rejects with DISK_FULL unless the batch and its checkpoint fit beside the reserve. */
+  async #admit(batch: readonly Waiting[]): Promise<void> {
+    const { state, checkpointer, reserve, watch } = this.#options;
+    const bytes = totalBytes(batch.map(({ encoded }) => encoded));
+    const rows = batch.map(loadOf).reduce(sumOfLoads);
+    const fits = (): boolean => reserve.admits(bytes, rows);
+    if (fits()) return;
+    await checkpointer.reclaim();
+    if (fits()) return;
+    // @mutation shrink-refuses-writes
+    await state.tables.database.runningShrink?.cancel();
+    if (fits()) return;
+    const error = new MendlogError('DISK_FULL', 'the disk is full: nothing was written');
+    watch?.refused('reserve', error, fits);
+    throw error;
+  }
+
+  async #waitForJournal(): Promise<void> {
+    const { journal, checkpointer } = this.#options;
+    try {
+      while (!journal.hasRoom(false)) await checkpointer.run();
+    } catch (cause) {
+      // It may take a trim to make room for the checkpoint.
+      if (codeOf(cause) !== 'DISK_FULL' || !journal.mayOverrun) throw cause;
+    }
+  }
+
   async #commit(batch: Waiting[]): Promise<void> {
-    const { state, journal, checkpointer, storeId, onExecuted, onBroken } = this.#options;
-    while (!journal.hasRoom(false)) await checkpointer.run();
+    const { state, journal, storeId, onExecuted, onBroken } = this.#options;
+    if (!journal.hasRoom(false)) await this.#waitForJournal();
     if (this.#failure !== undefined) throw this.#failure;
     if (state.row.storeId !== storeId()) {
       const renewal = encodeCommand({ kind: 'renew', storeId: storeId() });
@@ -170,12 +191,12 @@ export class CommitQueue {
     const { state, journal, checkpointer, reserve } = this.#options;
     const [commands, hasRecords] = [batch.map(({ encoded }) => encoded), batch.some((one) => one.hasRecords)];
     try {
-      return await journal.write(commands, hasRecords);
+      return await reserve.beforeShrink(() => journal.write(commands, hasRecords));
     } catch (cause) {
       if (hasRecords || codeOf(cause) !== 'DISK_FULL') throw cause;
       // After a checkpoint, the journal starts over in space that it already has.
       await checkpointer.run().catch(() => {});
-      await reserve.free(totalBytes(commands) + state.settings.checkpointBytes / 4);
+      await reserve.free(totalBytes(commands) + state.settings.checkpointBytes / 4, 'journal');
       return await journal.write(commands, hasRecords);
     }
   }

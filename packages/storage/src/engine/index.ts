@@ -2,7 +2,8 @@
 export { BlockStore } from './block-store.js';
 export { compressBlocks } from './encoding/compress-blocks.js';
 export type { DecodedCommand } from './journal/commands.js';
-export type { Database, RowChange, StoredRow } from './ports/database.js';
+export { ShrinkingDatabase } from './maintenance/shrinking-database.js';
+export type { Database, DatabaseFile, RowChange, StoredRow } from './ports/database.js';
 export type { Files } from './ports/files.js';
 export type { EngineSettings } from './settings/checkpoint-and-block-sizes.js';
 export type { BlockStoreOptions } from './store-options.js';

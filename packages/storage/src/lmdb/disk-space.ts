@@ -23,6 +23,8 @@ const COMMIT_BYTES_MIN = 64 * 1024;
 const RESERVE_SHARE = 1 / 8;
 const RESERVE_BYTES_MIN = 512 * 1024;
 const RESERVE_BYTES_MAX = 64 * 1024 ** 2;
+/** The file never returns preallocated space, so it leaves the last of the disk to the journal and the segments. */
+const FREE_SHARE_MAX = 1 / 4;
 /** With this much free, nothing is preallocated. */
 const PLENTY_BYTES = 2 * 1024 ** 3;
 
@@ -52,8 +54,7 @@ export class DiskSpace {
     const end = this.#use.end();
     const reserve = Math.min(Math.max(RESERVE_SHARE * end, RESERVE_BYTES_MIN), RESERVE_BYTES_MAX);
     this.#allocate(end, { least: COMMIT_BYTES + reserve, more: reserve, free });
-    // Preallocation may have moved the free space into the file.
-    if (free < COMMIT_BYTES_MIN && freeBytes(this.folder) + this.#use.room() < COMMIT_BYTES_MIN)
+    if (free < COMMIT_BYTES_MIN && free + this.#use.room() < COMMIT_BYTES_MIN)
       throw new MendlogError('DISK_FULL', 'the disk is full: nothing was written');
   }
 
@@ -87,8 +88,8 @@ export class DiskSpace {
   #allocate(end: number, { least, more, free }: { least: number; more: number; free: number }): void {
     if (end + least <= this.#allocatedTo) return;
     const ahead = Math.max(this.#allocatedTo - end, 0);
-    const bytes = Math.min(least + more, ahead + free);
-    if (bytes <= ahead) return;
+    const bytes = least + more;
+    if (bytes - ahead > FREE_SHARE_MAX * free) return;
     allocate(join(this.folder, 'data.mdb'), end, bytes);
     // Advance even on failure, so that a disk without preallocation is not retried each time.
     this.#allocatedTo = end + bytes;

@@ -17,7 +17,7 @@ import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { Key } from 'lmdb';
 import { copyPermissions } from '../data-dir/dir-owner.js';
-import { flushFile, flushFolder, renamePatiently } from '../data-dir/durable-file.js';
+import { flushFile, flushFolder, flushToDisk, renamePatiently } from '../data-dir/durable-file.js';
 import { DiskWatch } from '../system/disk-watch.js';
 import { diskError, freeBytes, unknownOutcome } from '../system/store-error.js';
 import { copyEnvironment } from './copy-environment.js';
@@ -69,6 +69,9 @@ export class Environment {
   #hasCommitted = false;
   /** Until then, a power cut could bring back the file that this or an earlier process has replaced. */
   #isNameFlushed = false;
+  #flushingName: Promise<void> | undefined;
+  #pageUse = { pageBytes: 0, usedBytes: 0, spareBytes: 0 };
+  #isPageUseStale = true;
 
   constructor(path: string, options: EnvironmentOptions) {
     this.path = path;
@@ -103,13 +106,17 @@ export class Environment {
     this.#hasCommitted = true;
     const commit = this.#commit(write);
     this.#commits.add(commit);
-    await commit.finally(() => this.#commits.delete(commit));
+    await commit.finally(() => {
+      this.#commits.delete(commit);
+      this.#isPageUseStale = true;
+    });
   }
 
   async #commit(write: () => void): Promise<void> {
+    if (!this.#isNameFlushed) await this.#flushName();
     if (this.#trouble !== undefined) await isInTime(this.#trouble.attempts.next(), OUTCOME_TIMEOUT_MS);
     if (this.#trouble !== undefined || this.#isClosed) throw this.#refusal();
-    this.#prepareCommit();
+    this.#room.check();
     try {
       await this.#opened.write(write);
     } catch (cause) {
@@ -125,7 +132,10 @@ export class Environment {
 
   /** A synchronous commit. Throws LMDB's errors unchanged. */
   commitSync(write: () => void): void {
-    this.#prepareCommit();
+    this.#room.check();
+    if (!this.#isNameFlushed) flushFolder(this.path);
+    this.#isNameFlushed = true;
+    this.#isPageUseStale = true;
     this.#opened.root.transactionSync(write);
     if (this.#drive !== undefined) flushFile(join(this.path, 'data.mdb'));
   }
@@ -149,6 +159,17 @@ export class Environment {
     return { pageBytes, usedBytes, unusedBytes: end - usedBytes, diskFreeBytes: freeBytes(this.path) };
   }
 
+  /** Measured once per commit. */
+  pageUse(): Record<'pageBytes' | 'usedBytes' | 'spareBytes', number> {
+    if (this.#isPageUseStale && this.#opened.failure === undefined && !this.#isClosed) {
+      const spareBytes = Math.max(0, this.#freeBytesInFile());
+      this.#pageUse = { pageBytes: this.#opened.pageBytes, usedBytes: this.#usedBytes(), spareBytes };
+      this.#isPageUseStale = false;
+    }
+    // LMDB does not reuse the pages of a snapshot that is being read.
+    return this.#copies.size > 0 ? { ...this.#pageUse, spareBytes: 0 } : this.#pageUse;
+  }
+
   /** Takes over the files of a closed environment, if it is replaceable. The caller must not commit meanwhile. */
   async replaceWith(folder: string, signal: AbortSignal): Promise<void> {
     await this.#opened.idle();
@@ -157,6 +178,7 @@ export class Environment {
     for (const name of FILES) copyPermissions(join(this.path, name), join(folder, name));
     this.#opened.retire();
     this.#isNameFlushed = false;
+    this.#isPageUseStale = true;
     this.#room.forgetAllocation();
     try {
       for (const name of FILES) renamePatiently(join(folder, name), join(this.path, name));
@@ -167,17 +189,22 @@ export class Environment {
         this.#trouble = this.#beginRecovery(cause);
       }
     }
-    this.#prepareCommit();
+    await this.#flushName();
   }
 
-  #prepareCommit(): void {
-    this.#room.check();
-    try {
-      if (!this.#isNameFlushed) flushFolder(this.path);
-    } catch (cause) {
-      throw diskError(cause, this.path);
-    }
-    this.#isNameFlushed = true;
+  #flushName(): Promise<void> {
+    // Concurrent commits share it, and so keep their order.
+    this.#flushingName ??= flushToDisk(this.path)
+      .then(
+        () => {
+          this.#isNameFlushed = true;
+        },
+        (cause: unknown) => Promise.reject(diskError(cause, this.path)),
+      )
+      .finally(() => {
+        this.#flushingName = undefined;
+      });
+    return this.#flushingName;
   }
 
   /**
@@ -202,7 +229,7 @@ export class Environment {
 
   /** Free pages, plus the space preallocated past the last page. */
   #freeBytesInFile(): number {
-    const { blocks } = statSync(join(this.path, 'data.mdb'));
+    const { blocks = 0 } = statSync(join(this.path, 'data.mdb'), { throwIfNoEntry: false }) ?? {};
     return blocks * BLOCK_BYTES - this.#usedBytes();
   }
 

@@ -106,13 +106,14 @@ export class LmdbStore extends BlockStore {
   }
 
   /** A node must not serve before this resolves. */
-  ready(): Promise<void> {
-    return this.lineage.begun;
+  async ready(): Promise<void> {
+    await Promise.all([this.lineage.begun, this.#parts.meta.noting]);
   }
 
   override apply(...given: Parameters<BlockStore['apply']>): Promise<ApplyResult> {
     if (this.#closed === undefined) this.lineage.markHasData();
-    return super.apply(...given);
+    const [applied, { noting }] = [super.apply(...given), this.#parts.meta];
+    return noting === undefined ? applied : applied.finally(() => noting);
   }
 
   /** Why the disk rejects writes, or undefined if it accepts them. */
@@ -128,6 +129,7 @@ export class LmdbStore extends BlockStore {
   async putLayout(layout: KnownLayout): Promise<void> {
     await this.putDocuments('notes', [['layout', layout]]);
     this.#notePeers();
+    await this.#parts.meta.noting;
   }
 
   membership(): MembershipNote | undefined {
@@ -138,6 +140,7 @@ export class LmdbStore extends BlockStore {
     await this.putDocuments('notes', [['membership', note]]);
     if (note.membership !== undefined) this.lineage.markHasEpochs();
     this.#notePeers();
+    await this.#parts.meta.noting;
   }
 
   /** Runs a whole scrub, yielding to the event loop between its steps. */
@@ -167,7 +170,7 @@ export class LmdbStore extends BlockStore {
       logId: meta.current.logId ?? '',
       complete: this.voteNote()?.storeId === this.storeId,
       changes: this.counters.changes,
-      copyDatabase: (to) => ports.database.copyTo(to, signal),
+      copyDatabase: (to) => ports.database.file.copyTo(to, signal),
       openCopy: (onDamage) =>
         LmdbStore.open({ dataDir: folder, nodeId, kernel, secret, compresses, onDamage }),
     };
@@ -188,6 +191,7 @@ export class LmdbStore extends BlockStore {
     if (this.#backups.size > 0) await Promise.allSettled(this.#backups);
     await super.close();
     this.lineage.close();
+    await this.#parts.meta.noting;
     chownToDirOwner(this.#options.dataDir);
     this.#parts.watch.close();
     this.#parts.lock.release();

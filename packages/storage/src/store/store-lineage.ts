@@ -10,7 +10,6 @@ import {
   type StorePosition,
   type StoreRun,
 } from '@mendlog/core/repair';
-import type { StoreMeta } from '../data-dir/meta-file.js';
 import type { OpenMeta } from '../data-dir/open-meta.js';
 import type { BlockStore } from '../engine/block-store.js';
 
@@ -65,15 +64,15 @@ export class StoreLineage implements Lineage {
   }
 
   markHasData(): void {
-    if (this.#meta.current.hasData !== true) this.#note({ hasData: true });
+    if (this.#meta.current.hasData !== true) this.#meta.note({ hasData: true });
   }
 
   markHasEpochs(): void {
-    if (this.#meta.current.hasEpochs !== true) this.#note({ hasEpochs: true });
+    if (this.#meta.current.hasEpochs !== true) this.#meta.note({ hasEpochs: true });
   }
 
   markHasPeers(hasPeers: boolean): void {
-    if ((this.#meta.current.hasPeers ?? false) !== hasPeers) this.#note({ hasPeers });
+    if ((this.#meta.current.hasPeers ?? false) !== hasPeers) this.#meta.note({ hasPeers });
   }
 
   get isRenewed(): boolean {
@@ -101,11 +100,15 @@ export class StoreLineage implements Lineage {
   }
 
   addRecoveryOrigin(origin: string): void {
-    this.#note({ recoveryOrigins: [...this.recoveryOrigins, origin].slice(-RUNS_MAX) });
+    try {
+      this.#meta.update({ recoveryOrigins: [...this.recoveryOrigins, origin].slice(-RUNS_MAX) });
+    } catch {
+      // A full disk must not stop the node. The origin stays in memory, and is written with the next change.
+    }
   }
 
   endRecovery(): void {
-    this.#note({ restoredFrom: undefined, recoveryOrigins: undefined });
+    this.#meta.note({ restoredFrom: undefined, recoveryOrigins: undefined });
   }
 
   get importedInto(): readonly string[] {
@@ -119,19 +122,11 @@ export class StoreLineage implements Lineage {
 
   forgetImport(partition: string): void {
     const left = this.importedInto.filter((other) => other !== partition);
-    this.#note({ importedInto: left.length > 0 ? left : undefined });
+    this.#meta.note({ importedInto: left.length > 0 ? left : undefined });
   }
 
   close(): void {
     if (this.hasData) this.markHasData();
-  }
-
-  #note(fields: Partial<StoreMeta>): void {
-    try {
-      this.#meta.update(fields);
-    } catch {
-      // A full disk must not stop the node. The fields stay in memory, and are written with the next change.
-    }
   }
 
   seenPositions(): SeenPositions | undefined {

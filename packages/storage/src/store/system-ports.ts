@@ -4,16 +4,17 @@ import { mkdirSync, statfsSync } from 'node:fs';
 import { partitionKey } from '@mendlog/merkle';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { compressionThread } from '../compression/compression-thread.js';
+import { ShrinkingDatabase } from '../engine/maintenance/shrinking-database.js';
 import { settingsForDisk } from '../engine/settings/checkpoint-and-block-sizes.js';
 import type { BlockStoreOptions } from '../engine/store-options.js';
-import { ShrinkingDatabase } from '../engine/system/shrinking-database.js';
+import { LmdbDatabase } from '../engine/system/lmdb-database.js';
 import { SystemFiles } from '../engine/system/system-files.js';
 import type { DiskWatch } from '../system/disk-watch.js';
 import type { LmdbStoreOptions } from './store-options.js';
 
 export interface SystemPorts
   extends Pick<BlockStoreOptions, 'runtime' | 'files' | 'settings' | 'compress' | 'kernel' | 'tagKeyOf'> {
-  readonly database: ShrinkingDatabase;
+  readonly database: ShrinkingDatabase<LmdbDatabase>;
 }
 
 type PortOptions = Pick<
@@ -35,7 +36,11 @@ export function withSystemPorts<Result>(
   const settings = { ...settingsForDisk(disk.blocks * disk.bsize), ...options.settings };
   const [files, database] = [
     new SystemFiles(folder),
-    new ShrinkingDatabase(folder, { settings, watch, onRepair: onDamage, onFailure }),
+    new ShrinkingDatabase(new LmdbDatabase(folder, { watch, onRepair: onDamage }), {
+      runtime: systemRuntime,
+      settings,
+      onFailure,
+    }),
   ];
   try {
     return create({

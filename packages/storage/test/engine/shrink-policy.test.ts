@@ -9,10 +9,9 @@ test('shrink policy: needs enough free pages, and room for the copy', () => {
   const policy = newPolicy();
   expect(policy.isDue(SPACE, 40_000)).toBe(true);
   expect(policy.isDue({ ...SPACE, unusedBytes: 14e6 }, 40_000)).toBe(false);
-  expect([102e6, 100e6].map((diskFreeBytes) => missingBytes({ ...SPACE, diskFreeBytes }))).toEqual([
-    0,
-    2 ** 20,
-  ]);
+  expect(
+    [102e6, 100e6].map((diskFreeBytes) => missingBytes({ ...SPACE, diskFreeBytes }, settingsForDisk(1e12))),
+  ).toEqual([0, 2 ** 20]);
 });
 
 test('shrink policy: keeps the pages that recent commits needed', () => {

@@ -2,12 +2,13 @@
 import { chmodSync, cpSync, mkdirSync, readdirSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf, putKey } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, expect, test, vi } from 'vitest';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
-import { flushFolder, renamePatiently } from '../../src/data-dir/durable-file.js';
+import { flushToDisk, renamePatiently } from '../../src/data-dir/durable-file.js';
+import { ShrinkingDatabase } from '../../src/engine/maintenance/shrinking-database.js';
 import { settingsForDisk } from '../../src/engine/settings/checkpoint-and-block-sizes.js';
 import { LmdbDatabase } from '../../src/engine/system/lmdb-database.js';
-import { ShrinkingDatabase } from '../../src/engine/system/shrinking-database.js';
 import { NUMBER_KEYS } from '../../src/engine/tables/row-format.js';
 import { TABLE_NAMES, TABLES } from '../../src/engine/tables/schema.js';
 import { openLmdb } from '../../src/lmdb/open-lmdb.js';
@@ -38,7 +39,7 @@ const changesOf = (numbers: number[], text?: string) =>
     }),
   );
 
-const rowsOf = (database: LmdbDatabase) =>
+const rowsOf = (database: Pick<LmdbDatabase, 'rows'>) =>
   TABLE_NAMES.map((table) =>
     Array.from(database.rows(table), ({ key, value }) => key.toString('hex') + value.toString('hex')).join(),
   );
@@ -49,10 +50,11 @@ async function setUp() {
   const path = join(folder.path, 'log');
   const failures: string[] = [];
   const options = {
+    runtime: systemRuntime,
     settings: settingsForDisk(1e12),
     onFailure: (cause: unknown) => failures.push(messageOf(cause)),
   };
-  const database = new ShrinkingDatabase(path, options);
+  const database = new ShrinkingDatabase(new LmdbDatabase(path), options);
   const model = new LmdbDatabase(join(folder.path, 'model'));
   const commit = async (changes: ReturnType<typeof changesOf>) => {
     model.commitSync(changes);
@@ -68,7 +70,7 @@ async function setUp() {
     commit,
     before: fileOf(path),
     async expectRowsIn(other: string) {
-      const reopened = new ShrinkingDatabase(other, options);
+      const reopened = new LmdbDatabase(other);
       expect(reopened.isVerified).toBe(true);
       expect(rowsOf(reopened)).toEqual(rowsOf(model));
       expect(readdirSync(other).sort()).toEqual(['data.mdb', 'lock.mdb']);
@@ -117,7 +119,9 @@ test('shrinking: a crash before or after either rename loses nothing', async () 
 
 test('shrinking: no commit succeeds until the rename is flushed', async () => {
   await using setup = await setUp();
-  vi.mocked(flushFolder).mockImplementation((path) => (path === setup.path ? failWith('EIO')() : undefined));
+  vi.mocked(flushToDisk).mockImplementation(async (path) =>
+    path === setup.path ? failWith('EIO')() : undefined,
+  );
   await setup.database.shrink();
   await expect(setup.database.commit(changesOf([1], 'refused'))).rejects.toMatchObject({
     code: 'DISK_FAILED',
@@ -128,14 +132,19 @@ test('shrinking: no commit succeeds until the rename is flushed', async () => {
 });
 
 test.each([
-  ['flush the copy', flushFolder, true],
+  ['flush the copy', flushToDisk, true],
   ['rename the copy', renamePatiently, true],
   ['open the new file', openLmdb, false],
 ] as const)('shrinking: the database stays usable after a failure to %s', async (_, step, keepsFile) => {
   await using setup = await setUp();
-  const shrunk = setup.database.shrink();
-  vi.mocked(step).mockImplementationOnce(failWith('EIO'));
-  await shrunk;
+  const { file } = setup.database;
+  const copy = vi.spyOn(file, 'createCopy').mockImplementationOnce(async () => {
+    const created = await file.createCopy();
+    vi.mocked(step).mockImplementationOnce(failWith('EIO'));
+    return created;
+  });
+  await setup.database.shrink();
+  expect(copy).toHaveBeenCalled();
   expect(fileOf(setup.path).ino === setup.before.ino).toBe(keepsFile);
   await eventually(
     { for: 'a commit' },
@@ -192,7 +201,7 @@ test('shrinking: backups that are taken meanwhile are whole', async () => {
   for (let i = 0; isRunning; i++) {
     backup = `${setup.path}-${i}`;
     mkdirSync(backup);
-    await setup.database.copyTo(backup);
+    await setup.database.file.copyTo(backup);
   }
   expect(fileOf(setup.path).ino).toBe(setup.before.ino);
   await setup.expectRowsIn(backup);

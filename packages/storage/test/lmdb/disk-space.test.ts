@@ -33,7 +33,8 @@ test.each([
   { free: GIB, end: 0, room: 1280 * KIB },
   { free: GIB, end: 80_000 * KIB, room: 20_256 * KIB },
   { free: GIB, end: 100 * GIB, room: (128 * KIB + 256) * KIB },
-  { free: 100 * KIB, end: 0, room: 100 * KIB },
+  { free: 100 * KIB, end: 0, room: 0 },
+  { free: 30_000 * KIB, end: 80_000 * KIB, room: 0 },
 ])(
   'disk space: when space is low, the file gets a reserve that grows with its size (free=$free, end=$end)',
   ({ free, end, room }) => {

@@ -41,7 +41,9 @@ export interface RetentionPage {
  * the totals still include trimmed records, which would cause live ones to be trimmed in their place.
  */
 export function retentionPage(
-  store: Pick<CompleteStore, 'summary' | 'readRange' | 'list' | 'oldestSegments'>,
+  store: Pick<CompleteStore, 'summary' | 'readRange' | 'list' | 'oldestSegments'> & {
+    readonly usage: Pick<CompleteStore['usage'], 'skipOlder'>;
+  },
   partition: string,
   {
     retention,
@@ -64,20 +66,38 @@ export function retentionPage(
   const [first] = store.oldestSegments(partition, 1);
   const limit = Math.min(PAGE_RECORDS, (first?.records ?? PAGE_RECORDS) + 1);
   const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit };
-  const { frames } = store.readRange(partition, range, PAGE_BYTES_MAX);
+  const { frames, truncated } = store.readRange(partition, range, PAGE_BYTES_MAX);
   const oldest = frames.map((frame) => {
     const { timeMs, version } = decodeFrame(frame);
     const isTombstone = frameIsTombstone(frame);
     return { version, counter: version.counter, timeMs, bytes: frame.length, isTombstone };
   });
-  // A corrupt record is counted and listed, but not read. Its size is unknown, so the page ends with it.
+  // Corrupt records are counted and listed, but not read. Their sizes are unknown, so the page ends with them.
   const listed = versionsOfEntries([store.list(partition, range).entries]);
-  const gap = oldest.findIndex(({ version }, i) => compareVersions(version, listed[i] ?? version) !== 0);
-  const [corrupt, next] = [listed[gap], oldest[gap]];
-  if (corrupt !== undefined && next !== undefined)
-    // @mutation corrupt-record-not-counted
-    oldest.splice(gap, 0, { ...next, counter: corrupt.counter, bytes: 0, isTombstone: false });
-  const last = corrupt?.counter ?? oldest.at(-1)?.counter;
+  const gap = listed.findIndex(
+    (version, i) => compareVersions(version, oldest[i]?.version ?? VERSION_HIGHEST) !== 0,
+  );
+  const next = oldest[gap];
+  const corrupt =
+    gap < 0 || (next === undefined && truncated)
+      ? []
+      : listed.slice(gap).filter((version) => compareVersions(version, next?.version ?? VERSION_HIGHEST) < 0);
+  let last = oldest.at(-1)?.counter;
+  // @mutation corrupt-record-not-counted
+  if (corrupt[0] !== undefined) {
+    const beforeMs = (nowMs ?? 0) - (retention.maxAgeMs ?? Number.POSITIVE_INFINITY);
+    const newerFrom = beforeMs > 0 ? store.usage.skipOlder(partition, corrupt[0].counter, beforeMs) : 0;
+    // Unless the store knows better, each is as new as the next intact record. The first may be all the excess bytes.
+    const standIns = corrupt.map((version, i) => ({
+      version,
+      counter: version.counter,
+      timeMs: version.counter < newerFrom ? 0 : (next?.timeMs ?? Number.POSITIVE_INFINITY),
+      bytes: (corrupt[i + 1] ?? version).counter > version.counter ? bytes : 0,
+      isTombstone: false,
+    }));
+    oldest.splice(gap, 0, ...standIns);
+    last = corrupt.at(-1)?.counter;
+  }
   const expiredTo = retentionCut(oldest, totals, retention, nowMs);
   if (expiredTo === undefined || last === undefined) return undefined;
   const cut = Math.min(expiredTo, last);
@@ -85,7 +105,7 @@ export function retentionPage(
   const goneBytes = gone.reduce((sum, record) => sum + record.bytes, 0);
   return {
     cut,
-    isWhole: cut === last,
+    isWhole: cut >= (corrupt[0]?.counter ?? last),
     tombstones: { records: gone.length, bytes: goneBytes },
   };
 }

@@ -18,7 +18,7 @@ export interface RetentionPassPorts {
   readonly primaries: readonly string[];
   readonly store: Pick<
     CompleteStore,
-    'summary' | 'readRange' | 'list' | 'head' | 'tombstones' | 'purgedTo' | 'oldestSegments'
+    'summary' | 'readRange' | 'list' | 'head' | 'tombstones' | 'purgedTo' | 'oldestSegments' | 'usage'
   >;
   /** The retention policy in the locally committed options. */
   retention(): Retention | undefined;

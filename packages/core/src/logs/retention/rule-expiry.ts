@@ -66,6 +66,10 @@ function* beforeFirstKept(store: Reads, partition: string, search: RecordSearch)
       for (const [i, version] of listed.slice(0, Math.max(1, frames.length)).entries()) {
         const frame = frames[i];
         const isRead = frame !== undefined && compareVersions(frameVersion(frame), version) === 0;
+        if (!isRead && search.skip(version.counter) > version.counter) {
+          from = version;
+          break;
+        }
         if (!isRead || search.isKept(frame)) return version.counter - 1;
         from = versionAfter(version) ?? VERSION_HIGHEST;
       }

@@ -9,6 +9,7 @@ import {
   type DecodedSecret,
   type DigestKernel,
   MendlogError,
+  messageOf,
   NO_NOTES,
   type NodeNotes,
   type Store,
@@ -88,7 +89,10 @@ async function storeInFolder(
       onDamage,
       ...migrationNotices(options, credentialsOf(kernel, accepted).server.psk, log),
       onFailure: (error) =>
-        log.warn('storage maintenance failed; it will be tried again', { error, folder: dataDir }),
+        log.warn('storage maintenance failed; it will be tried again', {
+          error: messageOf(error),
+          folder: dataDir,
+        }),
       onDiskTrouble: (reason) => {
         if (reason === undefined) log.info('the disk accepts writes again');
         else log.warn('the disk refuses writes', { reason, folder: dataDir });

@@ -87,7 +87,7 @@ export const BLOCK_ROWS: RowsFormat<number, Block> = {
   keys: NUMBER_KEYS,
   values: tupleFormat(
     (block: Block) => {
-      const { id, records, frameBytes, dead, deadRecords, deadBytes, stored } = block;
+      const { id, records, frameBytes, dead, deadRecords, deadBytes, written, stored } = block;
       return [
         id,
         packRuns(block),
@@ -97,9 +97,10 @@ export const BLOCK_ROWS: RowsFormat<number, Block> = {
         deadRecords,
         deadBytes,
         stored && packStored(stored),
+        written && ([written.fromMs, written.toMs - written.fromMs] as const),
       ] as const;
     },
-    ([id, runs, records, frameBytes, dead, deadRecords, deadBytes, stored]) => ({
+    ([id, runs, records, frameBytes, dead, deadRecords, deadBytes, stored, written]) => ({
       id,
       runs: unpackRuns(id, runs),
       records,
@@ -107,10 +108,11 @@ export const BLOCK_ROWS: RowsFormat<number, Block> = {
       dead: dead ?? NONE_DEAD,
       deadRecords,
       deadBytes,
+      written: written && { fromMs: written[0], toMs: written[0] + written[1] },
       stored: stored && unpackStored(stored),
     }),
   ),
-  cachedBytes: ({ runs }) => 550 + 80 * runs.length,
+  cachedBytes: ({ runs }) => 620 + 80 * runs.length,
 };
 
 export const CONTENT_ROWS: RowsFormat<number, Uint8Array> = {

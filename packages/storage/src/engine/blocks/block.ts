@@ -8,6 +8,7 @@ import {
   frameHasKey,
   frameIsTombstone,
   type IndexRange,
+  type TimeWindow,
   type Version,
 } from '@mendlog/core';
 import type { BlockFormat } from '../encoding/block-encoding.js';
@@ -44,6 +45,8 @@ export interface Block {
   deadRecords: number;
   /** An estimate, since records are trimmed without reading them. */
   deadBytes: number;
+  /** Bounds on the write times, which outlast its contents. Earlier releases neither store nor keep them. */
+  written: TimeWindow | undefined;
   /** Undefined until a checkpoint has written it. */
   stored: StoredBlock | undefined;
 }
@@ -67,6 +70,7 @@ export function emptyBlock(id: number): Block {
     dead: NONE_DEAD,
     deadRecords: 0,
     deadBytes: 0,
+    written: undefined,
     stored: undefined,
   };
 }
@@ -98,6 +102,19 @@ export function addRun(block: Block, run: Run, frameBytes: number): void {
     (last.placeholder ?? run.placeholder) === undefined;
   if (continues) last.records += run.records;
   else block.runs.push(run);
+}
+
+/** Call before the record is added. The time of a placeholder is not that of its record. */
+export function addWriteTime(block: Block, { placeholder }: Run, timeMs: number): void {
+  const { written, records } = block;
+  if (placeholder !== undefined) block.written = undefined;
+  else if (records === 0) block.written = { fromMs: timeMs, toMs: timeMs };
+  else if (written !== undefined && (timeMs < written.fromMs || timeMs > written.toMs))
+    block.written = { fromMs: Math.min(written.fromMs, timeMs), toMs: Math.max(written.toMs, timeMs) };
+}
+
+export function mayBeWrittenIn({ written }: Readonly<Block>, { fromMs, toMs }: TimeWindow): boolean {
+  return written === undefined || (written.fromMs <= toMs && written.toMs >= fromMs);
 }
 
 /** `places` are the starts and ends of live records. */
@@ -183,8 +200,8 @@ function isDead(dead: Uint8Array, place: number): boolean {
 
 /** The same block at another location. */
 export function storedAt(block: Readonly<Block>, stored: StoredBlock): Block {
-  const { id, runs, records, frameBytes, dead, deadRecords, deadBytes } = block;
-  return { id, runs, records, frameBytes, dead, deadRecords, deadBytes, stored };
+  const { id, runs, records, frameBytes, dead, deadRecords, deadBytes, written } = block;
+  return { id, runs, records, frameBytes, dead, deadRecords, deadBytes, written, stored };
 }
 
 export function positionOf({ run, counter }: Located): number {

@@ -1,12 +1,12 @@
 /** The blocks that no checkpoint has written yet. Their contents are views of the journal's commands. */
 
-import { itemAt, itemStart } from '@mendlog/core';
+import { frameTimeMs, itemAt, itemStart } from '@mendlog/core';
 import { lowerBound } from '../../bytes/lower-bound.js';
 import type { BlockContents, EncodedBlock } from '../encoding/block-encoding.js';
 import { isWorthCompressing } from '../encoding/compress-blocks.js';
 import { type FrameSlice, type HashedFrames, joinFrames, sliceBytes, tagAt } from '../encoding/frames.js';
 import { RAW_RECORD_BYTES } from '../encoding/raw-encoding.js';
-import { addRun, type Block, emptyBlock, partOfRun, type Run } from './block.js';
+import { addRun, addWriteTime, type Block, emptyBlock, partOfRun, type Run } from './block.js';
 import type { BlockOwner } from './block-owner.js';
 
 /** Bounds the row of a block of tiny records. A compressed block has at most this many runs. */
@@ -125,7 +125,9 @@ export class Memtable<Owner extends BlockOwner> {
     return block;
   }
 
+  /** The records of the slice have one write time. */
   add(block: Block, run: Run, slice: FrameSlice): void {
+    addWriteTime(block, run, frameTimeMs(itemAt(slice.frames, slice.from)));
     this.bytes += sliceBytes(slice) + RAW_RECORD_BYTES * run.records;
     this.blocks.get(block.id)?.add(slice);
     addRun(block, run, sliceBytes(slice));

@@ -17,6 +17,8 @@ interface JournalOptions extends JournalLayout {
 
 /** Pages that records leave free, for trims on a full disk. */
 const SPARE_PAGES = 16;
+/** The size of a file, in checkpoints, up to which trims may wait for a checkpoint that does not fit. */
+const OVERRUN_MAX = 4;
 const IDLE_PAGES = 2 * SPARE_PAGES;
 
 export class Journal {
@@ -52,6 +54,13 @@ export class Journal {
     return (
       !this.needsCheckpoint ||
       this.#active.end < (hasRecords ? checkpointBytes : this.#active.bytes - pageBytes)
+    );
+  }
+
+  /** Whether a commit may make the file grow although a checkpoint is due. */
+  get mayOverrun(): boolean {
+    return (
+      this.#damagedTo <= this.checkpointed && this.#active.end < OVERRUN_MAX * this.#options.checkpointBytes
     );
   }
 

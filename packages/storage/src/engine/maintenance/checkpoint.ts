@@ -17,9 +17,11 @@ import type { Journal } from '../journal/journal.js';
 import type { RowChange } from '../ports/database.js';
 import type { Files } from '../ports/files.js';
 import type { FrozenRows } from '../tables/tables.js';
+import { growthOf } from './checkpoint-cost.js';
 import type { DiskReserve } from './disk-reserve.js';
 import { type EncodeOptions, encodeBlocks, unwrittenBlocks } from './encode-blocks.js';
 import { type EncodedPending, type PendingBlock, placeBlocks } from './place-blocks.js';
+import { withTrimmedKeysFirst } from './trimmed-keys.js';
 
 export interface CheckpointOptions extends EncodeOptions {
   readonly files: Files;
@@ -145,9 +147,13 @@ async function commitRows(
   const changes: RowChange[] = [];
   for (const source of [frozen.changes(new Set(written.map(({ block }) => block))), changesOfBlocks(written)])
     for (const change of source) if (changes.push(change) % TURN_ROWS === 0) await runtime.nextIteration();
-  // The database copies each page that it changes.
-  await reserve.free(2 * changes.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0));
-  await state.tables.database.commit(changes);
+  const { database } = state.tables;
+  for (const commit of reserve.admits(0) ? [changes] : withTrimmedKeysFirst(state, changes)) {
+    const bytes = commit.reduce((sum, { key, value }) => sum + (value ? key.length + value.length : 0), 0);
+    // The free pages of the file may be too scattered for a large value.
+    await reserve.free(Math.max(2 * bytes, growthOf({ rows: commit.length, bytes }, database.pageUse())));
+    await database.commit(commit);
+  }
 }
 
 /** These replace the frozen rows, which do not have the new locations. */

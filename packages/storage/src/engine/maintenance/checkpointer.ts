@@ -45,10 +45,10 @@ export class Checkpointer {
     return this.#running;
   }
 
-  /** Frees the space of what was trimmed, without waiting for the next tick. Never rejects. */
+  /** Frees the space of what was trimmed, and what is set aside for changed rows, before the next tick. Never rejects. */
   async reclaim(): Promise<void> {
     await this.#running?.catch(() => {});
-    if (this.#hasGarbage) await this.run().catch(() => {});
+    if (this.#hasGarbage || this.#options.state.tables.changedRows > 0) await this.run().catch(() => {});
   }
 
   /** Call after each commit. */
@@ -61,7 +61,8 @@ export class Checkpointer {
   /** Call every second. */
   runIfDue(): void {
     const { state, reserve } = this.#options;
-    const isOld = this.#hasChanges && (this.idleMs >= state.settings.checkpointMs || this.#isShort);
+    const isOld =
+      this.#hasChanges && (this.idleMs >= state.settings.checkpointMs || this.#isShort || reserve.isExposed);
     if (isOld || this.#failure !== undefined || reserve.needsAdjusting || this.#hasGarbage) this.#start();
   }
 
@@ -108,7 +109,7 @@ export class Checkpointer {
       // A failed command may have left the state half changed.
       if (this.#isStopped) return;
       compacted = this.#filesToCompact();
-      await writeCheckpoint(this.#options, compacted);
+      await reserve.beforeShrink(() => writeCheckpoint(this.#options, compacted));
       this.#failure = undefined;
       await reserve.adjust();
     } catch (cause) {

@@ -14,7 +14,7 @@ import { indexRun, linkBlock } from '../writes/add-records.js';
 import { FrameRuns } from '../writes/frame-runs.js';
 import { markRemoved } from '../writes/remove-records.js';
 
-/** The write time of a corrupt record is unknown, so every time range has to include it. */
+/** If the write time of a corrupt record is unknown, every time range has to include it. */
 const ANY_TIME: TimeWindow = { fromMs: 0, toMs: Number.MAX_SAFE_INTEGER };
 
 /** A key table is kept unless it is corrupt, since the keys of corrupt and trimmed records are nowhere else. */
@@ -96,7 +96,11 @@ function indexBlock(
 
 function indexCorrupt(partition: Partition, record: Located): void {
   const hashes = hashesOf(partition, [record]);
-  const row = partition.digests.add(segmentOf(record.counter), sumOfHashes(hashes), ANY_TIME);
+  const row = partition.digests.add(
+    segmentOf(record.counter),
+    sumOfHashes(hashes),
+    record.block.written ?? ANY_TIME,
+  );
   row.isPartial ||= hashes.isPartial;
   row.hasHadTombstones ||= record.run.kind === 'tombstone';
   linkBlock(row, record.block.id);

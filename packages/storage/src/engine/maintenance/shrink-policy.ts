@@ -1,27 +1,21 @@
 /** Decides when the database's free pages are worth copying it to a smaller file. */
 
+import type { DatabaseSpace } from '../ports/database.js';
 import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.js';
 
-export interface DatabaseSpace {
-  readonly pageBytes: number;
-  readonly usedBytes: number;
-  /** Free pages inside the file. */
-  readonly unusedBytes: number;
-  readonly diskFreeBytes: number;
-}
-
-type Settings = Pick<EngineSettings, 'checkpointBytes' | 'checkpointMs'>;
+type Settings = Pick<EngineSettings, 'checkpointBytes' | 'checkpointMs' | 'shrinkStepBytes'>;
 
 /** Free pages that the file may keep, as a share of the used ones. */
 const UNUSED_SHARE_MAX = 0.1;
-/** Even a new copy has some free pages, and some preallocated space. */
-const SLACK_BYTES = 1024 * 1024;
 /** Copying takes at most a tenth of the time. */
 const PAUSE_FACTOR = 9;
 
-/** How much more free disk space a copy needs. It fills its pages, so it is no larger than the used ones. */
-export function missingBytes({ usedBytes, diskFreeBytes }: DatabaseSpace): number {
-  return Math.max(0, usedBytes + SLACK_BYTES - diskFreeBytes);
+/** How much more free disk space a copy needs. It takes at most the used pages, and the free ones of a step. */
+export function missingBytes(
+  { usedBytes, diskFreeBytes }: DatabaseSpace,
+  { shrinkStepBytes }: Settings,
+): number {
+  return Math.max(0, usedBytes + shrinkStepBytes - diskFreeBytes);
 }
 
 export class ShrinkPolicy {
@@ -60,7 +54,8 @@ export class ShrinkPolicy {
 
   #isWorthwhile({ usedBytes, unusedBytes }: DatabaseSpace, workingBytes: number): boolean {
     const toleratedBytes =
-      UNUSED_SHARE_MAX * usedBytes + Math.max(SLACK_BYTES, this.#settings.checkpointBytes / 2);
+      UNUSED_SHARE_MAX * usedBytes +
+      Math.max(this.#settings.shrinkStepBytes, this.#settings.checkpointBytes / 2);
     return unusedBytes > toleratedBytes + workingBytes;
   }
 

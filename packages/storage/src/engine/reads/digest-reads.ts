@@ -13,10 +13,11 @@ import {
   type TimeWindow,
   tooManyRows,
 } from '@mendlog/core';
+import { mayBeWrittenIn } from '../blocks/block.js';
 import { addSum, type DigestSum, digestOf, emptySum, SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.js';
 import { overlapOf, rowsWithin, type SpanRow } from '../index/digest-tree.js';
 import type { Partition } from '../index/partition.js';
-import { recordsOfSegment } from '../index/records.js';
+import { frameOf, recordsOfSegment } from '../index/records.js';
 import type { Rows } from '../tables/rows.js';
 
 export function digestRows(
@@ -49,10 +50,11 @@ export function countersOfRow(level: number, index: number): IndexRange {
 }
 
 export function rangesOfTime(
-  { digests, visible }: Partition,
+  partition: Partition,
   time: TimeWindow,
   { from, limit }: { from: number; limit: number },
 ): TimeRanges {
+  const { digests, visible } = partition;
   const wanted = overlapOf(visible, { from, to: visible.to });
   const overlaps = ({ fromMs, toMs }: TimeWindow): boolean => fromMs <= time.toMs && toMs >= time.fromMs;
   const ranges: { from: number; to: number }[] = [];
@@ -63,7 +65,10 @@ export function rangesOfTime(
     if (!overlaps(times)) continue;
     for (const [segment, row] of digests.within(overlapOf(wanted, countersOfRow(1, span)))) {
       if (!overlaps(row)) continue;
-      const [counters, last] = [segmentCounters(segment), ranges.at(-1)];
+      const isEdge = row.fromMs < time.fromMs || row.toMs > time.toMs;
+      const counters = isEdge ? withoutCorruptEnds(partition, segment, time) : segmentCounters(segment);
+      const last = ranges.at(-1);
+      if (counters === undefined) continue;
       if (last?.to === counters.from - 1) last.to = counters.to;
       else if (ranges.length >= limit) return { ranges, next: counters.from };
       else ranges.push({ ...counters });
@@ -72,12 +77,20 @@ export function rangesOfTime(
   return { ranges, next: undefined };
 }
 
+/** The counters of a segment, less the blocks of other times if one is corrupt: it would fail the read. */
+function withoutCorruptEnds(partition: Partition, segment: number, time: TimeWindow): IndexRange | undefined {
+  const records = recordsOfSegment(partition, segment, partition.visible);
+  if (records.every((record) => mayBeWrittenIn(record.block, time) || frameOf(partition, record, 'scan')))
+    return segmentCounters(segment);
+  const counters = records.filter(({ block }) => mayBeWrittenIn(block, time)).map(({ counter }) => counter);
+  return counters.length === 0 ? undefined : { from: Math.min(...counters), to: Math.max(...counters) };
+}
+
+/** A corrupt record of unknown size counts as empty, here and in the partition's totals. */
 export function* oldestSegments(partition: Partition, limit: number): Generator<SegmentTotals> {
   let left = limit;
-  for (const [segment, { sum, toMs, hasHadTombstones, isPartial }] of partition.digests.within(
-    partition.visible,
-  )) {
-    if (left-- === 0 || hasHadTombstones || isPartial) return;
+  for (const [segment, { sum, toMs, hasHadTombstones }] of partition.digests.within(partition.visible)) {
+    if (left-- === 0 || hasHadTombstones) return;
     const to = recordsOfSegment(partition, segment).reduce((last, { counter }) => Math.max(last, counter), 0);
     yield { to, records: sum[SUM_RECORDS], bytes: sum[SUM_BYTES], toMs };
   }

@@ -10,18 +10,20 @@ import {
   isSameRow,
   LruCache,
   MendlogError,
+  packItems,
   type RequiredTokens,
   rowCount,
   segmentCounters,
   type TimeWindow,
 } from '@mendlog/core';
-import { isSameDigest, joinTimes, NO_TIME } from '@mendlog/query';
+import { ALL_TIME, isSameDigest, joinTimes, NO_TIME } from '@mendlog/query';
 import { type Block, countersOf, countPlaces, livePlaces } from '../blocks/block.js';
 import { joinFrames } from '../encoding/frames.js';
 import { mayHaveToken, SUMMARY_RULES } from '../encoding/token-filter.js';
 import { SUM_RECORDS } from '../index/digest-sum.js';
 import { overlapOf, segmentOf } from '../index/digest-tree.js';
 import type { Partition } from '../index/partition.js';
+import { frameOf, recordsOfSegment } from '../index/records.js';
 import { countersOfRow, digestRows } from './digest-reads.js';
 
 /** Consecutive segments, all of whose blocks have a current summary. */
@@ -45,6 +47,7 @@ interface Listing {
 
 /** The memory of a listed block. */
 const LISTED_BYTES = 900;
+const UNKNOWN_TIMES = { times: ALL_TIME, detectedTimes: { absolute: ALL_TIME, local: NO_TIME } };
 
 export class SearchReads {
   /** Spans whose records are all compressed. The digest proves a listing, so the index is not read again. */
@@ -86,7 +89,40 @@ export function rangesWithin(
   counters: IndexRange,
   tokens: RequiredTokens,
 ): CompressedRange[] {
-  return withTokens(listingOf(partition, stretchesOf(partition, counters)), tokens);
+  const listing = listingOf(partition, stretchesOf(partition, counters));
+  const last = segmentOf(counters.to);
+  // One is enough, because a search continues from the end of the counters.
+  if (listing.ranges.at(-1)?.counters.to !== segmentCounters(last).to) listDamaged(partition, last, listing);
+  return withTokens(listing, tokens);
+}
+
+/**
+ * Lists a segment with corrupt records even if some of its blocks are not compressed. The summary of a lost block then
+ * rules it out of most searches, whereas reading the segment's records would fail them all.
+ */
+function listDamaged(partition: Partition, segment: number, listing: Listing): void {
+  const { digests, staleSegments, blocks, storage, visible } = partition;
+  const row = digests.segments.get(segment);
+  if (row === undefined || !(row.isPartial || staleSegments.has(segment))) return;
+  const [counters, records] = [segmentCounters(segment), recordsOfSegment(partition, segment, visible)];
+  if (records.length !== row.sum[SUM_RECORDS]) return;
+  const listed = [...new Set(records.map(({ block }) => block.id))].map((id): ListedBlock => {
+    if (storage.reader.formatOf(blocks.expect(id))?.summary?.rules === SUMMARY_RULES)
+      return listedBlock(partition, id, counters, listing);
+    const frames = records
+      .filter(({ block }) => block.id === id)
+      .map((record) => frameOf(partition, record, 'scan'));
+    const read = () =>
+      frames.every((frame) => frame !== undefined) ? packItems(partition.row.name, frames) : undefined;
+    return { ...UNKNOWN_TIMES, counters, mayHave: () => true, read };
+  });
+  // Times are cached by digest, which does not tell one lost segment from another.
+  listing.ranges.push({
+    ...UNKNOWN_TIMES,
+    counters,
+    records: records.length,
+    blocks: listed.sort(latestFirst),
+  });
 }
 
 function withTokens({ ranges }: Listing, tokens: RequiredTokens): CompressedRange[] {

@@ -1,6 +1,7 @@
 /** Answers the questions of retention rules from the index, without reading any block. See StoreUsage. */
 
 import { type IndexRange, rowIndexOf, type StoreUsage, segmentCounters } from '@mendlog/core';
+import { mayBeWrittenIn } from '../blocks/block.js';
 import { overlapOf, rowsWithin, segmentOf } from '../index/digest-tree.js';
 import type { Partition } from '../index/partition.js';
 import { findRecord, recordsOfSegment } from '../index/records.js';
@@ -35,10 +36,14 @@ function approximateTimeMs({ digests, visible }: Partition, counter: number): nu
   const [first] = digests.within(visible);
   const [last] = digests.within(visible, -1);
   if (row === undefined || first === undefined || last === undefined) return undefined;
+  // The time of a corrupt record cannot be read instead.
+  if (row.isPartial) return row.toMs;
   return row.toMs - row.fromMs <= TIME_SHARE_MAX * (last[1].toMs - first[1].fromMs) ? row.toMs : undefined;
 }
 
-function skipOlder({ digests, row: { head } }: Partition, from: number, beforeMs: number): number {
+function skipOlder(partition: Partition, from: number, beforeMs: number): number {
+  const [{ digests }, { head }] = [partition, partition.row];
+  const later = { fromMs: beforeMs, toMs: Number.POSITIVE_INFINITY };
   let rows = 0;
   for (const [span, { toMs }] of rowsWithin(digests.spans, {
     from: rowIndexOf(from, 1),
@@ -47,8 +52,15 @@ function skipOlder({ digests, row: { head } }: Partition, from: number, beforeMs
     const counters = overlapOf({ from, to: head }, countersOfRow(1, span));
     if (rows++ === ROWS_MAX) return counters.from;
     if (toMs < beforeMs) continue;
-    for (const [segment, row] of digests.within(counters))
-      if (row.toMs >= beforeMs) return Math.max(from, segmentCounters(segment).from);
+    for (const [segment, row] of digests.within(counters)) {
+      if (row.toMs < beforeMs) continue;
+      return recordsOfSegment(partition, segment, counters)
+        .filter(({ block }) => mayBeWrittenIn(block, later))
+        .reduce(
+          (first, { counter }) => Math.min(first, counter),
+          Math.min(head, segmentCounters(segment).to) + 1,
+        );
+    }
   }
   return Math.max(from, head + 1);
 }

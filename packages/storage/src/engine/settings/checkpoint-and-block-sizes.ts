@@ -19,6 +19,8 @@ export interface EngineSettings {
   readonly inlineBytes: number;
   /** Digest rows per step of a trim or purge. */
   readonly stepRows: number;
+  /** Bytes of rows per step of shrinking the database. */
+  readonly shrinkStepBytes: number;
   /** Runs in a row of append keys. Further keys with its prefix get a row each. */
   readonly bucketRunsMax: number;
   /** For each of the caches: rows, decoded blocks, block directories, heads and search listings. Filters get twice as much. */
@@ -44,6 +46,7 @@ export function settingsForDisk(diskBytes: number): EngineSettings {
     smallBytes: 16 * KIB,
     inlineBytes: 32 * KIB,
     stepRows: 32,
+    shrinkStepBytes: MIB,
     bucketRunsMax: 512,
     cacheBytes: 32 * MIB,
     queueBytesMax: 256 * MIB,

@@ -1,37 +1,44 @@
 /** The Database port on an LMDB environment. */
 
+import { rmSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { MendlogError, messageOf } from '@mendlog/core';
 import { Environment } from '../../lmdb/environment.js';
+import { openLmdb } from '../../lmdb/open-lmdb.js';
 import type { Table } from '../../lmdb/table.js';
 import { corruptionIn } from '../../lmdb/validate-file.js';
 import type { TableChecks } from '../../lmdb/validate-pages.js';
 import type { DiskWatch } from '../../system/disk-watch.js';
 import { diskError } from '../../system/store-error.js';
-import type { Database, RowChange, StoredRow } from '../ports/database.js';
+import type { DatabaseFile, DatabaseSpace, PageUse, RowChange, StoredRow } from '../ports/database.js';
 import { isIntactRow, TABLE_NAMES, TABLES, type TableSchema } from '../tables/schema.js';
 import { salvageTables } from './salvage-tables.js';
 
 /** Holds the row that the environment rewrites to probe a disk that has failed. */
 const PROBE_TABLE = 'probe';
 const SECOND_COPIES = new Set(Object.values(TABLES).flatMap(({ copies }) => copies.slice(1)));
+const ALL_TABLES = [...TABLE_NAMES, PROBE_TABLE];
 const PROBE = Buffer.from('probe');
 
-export interface DatabaseOptions {
+interface DatabaseOptions {
   readonly watch?: DiskWatch | undefined;
   readonly onRepair?: ((what: string) => void) | undefined;
 }
 
-export class LmdbDatabase implements Database {
+export class LmdbDatabase implements DatabaseFile {
   readonly isVerified: boolean;
   readonly mayHideRows: boolean;
-  protected readonly environment: Environment;
+  readonly #environment: Environment;
+  readonly #copyFolder: string;
   readonly #tables = new Map<string, Table<Buffer, Buffer>>();
 
   /** Throws LOG_DAMAGED if the file has pages that LMDB would crash on, and the other tables cannot replace them. */
   constructor(folder: string, { watch, onRepair }: DatabaseOptions = {}) {
-    const names = [...TABLE_NAMES, PROBE_TABLE];
+    this.#copyFolder = join(folder, 'shrinking');
+    rmSync(this.#copyFolder, { recursive: true, force: true });
     const corruptionBy = (checks: TableChecks): unknown =>
-      corruptionIn(folder, new Map(names.map((name) => [name, checks])));
+      corruptionIn(folder, new Map(ALL_TABLES.map((name) => [name, checks])));
     const { isVerified, sample } = verifyRows(folder);
     this.isVerified = isVerified;
     this.mayHideRows = !this.isVerified && corruptionBy({ isOrdered: true }) !== undefined;
@@ -43,11 +50,11 @@ export class LmdbDatabase implements Database {
         });
       onRepair?.(`${messageOf(cause)}; its tables were copied to a new file`);
     }
-    this.environment = new Environment(folder, { watch, touch: () => this.#touch() });
-    for (const name of names)
-      this.#tables.set(name, this.environment.table({ name, keyEncoding: 'binary', encoding: 'binary' }));
+    this.#environment = new Environment(folder, { watch, touch: () => this.#touch() });
+    for (const name of ALL_TABLES)
+      this.#tables.set(name, this.#environment.table({ name, keyEncoding: 'binary', encoding: 'binary' }));
     if (sample === undefined || this.#reads(sample)) return;
-    void this.environment.close();
+    void this.#environment.close();
     throw new MendlogError(
       'BAD_CONFIG',
       `${folder} is intact, but LMDB misreads it: is a second copy of the package lmdb loaded in this process?`,
@@ -81,29 +88,60 @@ export class LmdbDatabase implements Database {
   }
 
   async commit(changes: readonly RowChange[]): Promise<void> {
-    await this.environment.commit(() => this.#apply(changes));
+    await this.#environment.commit(() => this.#apply(changes));
     // With a corrupt meta page, LMDB opens the previous transaction, whose files are about to be deleted.
-    await this.environment.commit(() => this.#touch()).catch(() => {});
+    await this.#environment.commit(() => this.#touch()).catch(() => {});
   }
 
   commitSync(changes: readonly RowChange[], cleared: readonly string[] = []): void {
     try {
-      this.environment.commitSync(() => {
+      this.#environment.commitSync(() => {
         for (const table of cleared) this.#table(table).clearSync();
         this.#apply(changes);
       });
     } catch (cause) {
-      throw diskError(cause, this.environment.path);
+      throw diskError(cause, this.#environment.path);
     }
+  }
+
+  pageUse(): PageUse {
+    return this.#environment.pageUse();
+  }
+
+  space(): DatabaseSpace {
+    return this.#environment.space();
+  }
+
+  get isReplaceable(): boolean {
+    return this.#environment.isReplaceable;
+  }
+
+  async createCopy(): Promise<DatabaseFile> {
+    // Creating a table commits on this thread, which must not wait for the disk. The copy's first step flushes them.
+    const root = openLmdb(this.#copyFolder, { noSync: true });
+    try {
+      for (const name of ALL_TABLES) root.openDB({ name, keyEncoding: 'binary' });
+    } finally {
+      await root.close();
+    }
+    return new LmdbDatabase(this.#copyFolder);
+  }
+
+  replaceWithCopy(signal: AbortSignal): Promise<void> {
+    return this.#environment.replaceWith(this.#copyFolder, signal);
+  }
+
+  removeCopy(): Promise<void> {
+    return rm(this.#copyFolder, { recursive: true, force: true });
   }
 
   /** Copies a snapshot into an existing directory. */
   copyTo(folder: string, signal?: AbortSignal): Promise<void> {
-    return this.environment.copyTo(folder, signal);
+    return this.#environment.copyTo(folder, signal);
   }
 
   close(): Promise<void> {
-    return this.environment.close();
+    return this.#environment.close();
   }
 
   #touch(): void {

@@ -136,7 +136,9 @@ export class Rows<Key extends RowKey, Value> {
     this.#changed ??= new RowChanges();
     if (!this.#changed.set(key, value)) return;
     this.#cached?.delete(key);
-    this.#tables.countChange(this);
+    const bytes =
+      (typeof key === 'string' ? key.length : 0) + (value instanceof Uint8Array ? value.length : 0);
+    this.#tables.countChange(this, value === null ? 0 : bytes);
   }
 
   #pending(key: Key): Value | null | undefined {

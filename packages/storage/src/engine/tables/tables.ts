@@ -11,6 +11,14 @@ export interface FrozenRows {
   end(isCommitted: boolean): void;
 }
 
+/** Changed rows, with the size of their keys and of the values that may be large. */
+export interface RowLoad {
+  readonly rows: number;
+  readonly bytes: number;
+}
+
+export const NO_ROWS: RowLoad = { rows: 0, bytes: 0 };
+
 interface TrackedRows {
   freeze(): FrozenRows;
   clearCache(): void;
@@ -30,13 +38,21 @@ export class Tables {
   readonly #changed = new Set<TrackedRows>();
   readonly #caching = new Set<TrackedRows>();
   #cachedBytes = 0;
+  #changedBytes = 0;
+  #frozen = NO_ROWS;
 
   constructor(options: TablesOptions) {
     this.database = options.database;
     this.#options = options;
   }
 
-  countChange(rows: TrackedRows): void {
+  /** What the running checkpoint and the next one have to write. */
+  get unwritten(): RowLoad {
+    return { rows: this.changedRows + this.#frozen.rows, bytes: this.#changedBytes + this.#frozen.bytes };
+  }
+
+  countChange(rows: TrackedRows, bytes: number): void {
+    this.#changedBytes += bytes;
     this.changedRows++;
     this.#changed.add(rows);
   }
@@ -55,12 +71,15 @@ export class Tables {
   freeze(): FrozenRows {
     const all = [...this.#changed].map((rows) => rows.freeze());
     this.#changed.clear();
+    this.#frozen = { rows: this.changedRows, bytes: this.#changedBytes };
     this.changedRows = 0;
+    this.#changedBytes = 0;
     return {
       *changes(except) {
         for (const frozen of all) yield* frozen.changes(except);
       },
-      end(isCommitted) {
+      end: (isCommitted) => {
+        this.#frozen = NO_ROWS;
         for (const frozen of all) frozen.end(isCommitted);
       },
     };

@@ -1,13 +1,11 @@
 /** Copies a database in steps and in key order, which fills the pages. The source may commit between steps. */
 
-import type { RowChange } from '../ports/database.js';
+import type { DatabaseFile, RowChange } from '../ports/database.js';
 import { isIntactRow, TABLE_NAMES, TABLES, type TableSchema } from '../tables/schema.js';
 import { corruptRowError } from '../tables/tables.js';
-import type { LmdbDatabase } from './lmdb-database.js';
 
 /** Work per turn of the event loop. */
 const STEP_ROWS = 2048;
-const STEP_BYTES = 1024 * 1024;
 
 interface TableCursor {
   readonly schema: TableSchema;
@@ -16,12 +14,12 @@ interface TableCursor {
 }
 
 export class DatabaseCopy {
-  readonly #source: LmdbDatabase;
-  readonly #target: LmdbDatabase;
+  readonly #source: DatabaseFile;
+  readonly #target: DatabaseFile;
   /** The tables that are not complete yet. Second copies come last, away from the first. */
   readonly #remaining = new Map<string, TableCursor>();
 
-  constructor(source: LmdbDatabase, target: LmdbDatabase) {
+  constructor(source: DatabaseFile, target: DatabaseFile) {
     this.#source = source;
     this.#target = target;
     for (const copy of [0, 1])
@@ -35,8 +33,8 @@ export class DatabaseCopy {
     return this.#remaining.size === 0;
   }
 
-  async step(): Promise<void> {
-    await this.#target.commit(this.#nextRows());
+  async step(bytesMax: number): Promise<void> {
+    await this.#target.commit(this.#nextRows(bytesMax));
   }
 
   /** Repeats a commit of the source, except for the rows that later steps will read. */
@@ -55,7 +53,7 @@ export class DatabaseCopy {
       if (this.#source.rowCount(table) !== this.#target.rowCount(table)) throw corruptRowError(table);
   }
 
-  #nextRows(): RowChange[] {
+  #nextRows(bytesMax: number): RowChange[] {
     const rows: RowChange[] = [];
     let bytes = 0;
     for (const [table, cursor] of this.#remaining) {
@@ -63,7 +61,7 @@ export class DatabaseCopy {
         if (key.compare(cursor.from) < 0 || !isIntactRow(cursor.schema, { key, value }))
           throw corruptRowError(table);
         cursor.from = key;
-        if (rows.length === STEP_ROWS || bytes >= STEP_BYTES) return rows;
+        if (rows.length === STEP_ROWS || bytes >= bytesMax) return rows;
         rows.push({ table, key, value });
         bytes += key.length + value.length;
       }

@@ -1,0 +1,186 @@
+/**
+ * Returns LMDB's free pages to the disk, which LMDB never does. Reads and commits go on meanwhile.
+ *
+ *   copy the rows in steps, and repeat each commit in the copy --> compare the row counts --> rename it over data.mdb
+ *
+ * At the rename, both files are flushed and hold the same rows. So a crash may leave either.
+ */
+
+import { MendlogError, messageOf, toMendlogError } from '@mendlog/core';
+import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type {
+  Database,
+  DatabaseFile,
+  DatabaseSpace,
+  PageUse,
+  RowChange,
+  StoredRow,
+} from '../ports/database.js';
+import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.js';
+import { DatabaseCopy } from './database-copy.js';
+import { missingBytes, ShrinkPolicy } from './shrink-policy.js';
+
+interface ShrinkingOptions {
+  readonly runtime: Runtime;
+  readonly settings: EngineSettings;
+  /** Nothing is lost, and it is tried again later. */
+  readonly onFailure?: ((cause: unknown) => void) | undefined;
+}
+
+const TICK_MS = 1000;
+/** The reason for an abort that is not a failure of the copy. */
+const CANCELLED = Symbol('cancelled');
+
+export class ShrinkingDatabase<File extends DatabaseFile = DatabaseFile> implements Database {
+  readonly file: File;
+  readonly isVerified: boolean | undefined;
+  readonly mayHideRows: boolean | undefined;
+  readonly #options: ShrinkingOptions;
+  readonly #policy: ShrinkPolicy;
+  readonly #timer: Timer;
+  /** The last commit or step. They take turns. */
+  #lastTurn: Promise<void> | undefined;
+  #shrinking: Promise<void> | undefined;
+  #abort = new AbortController();
+  #copy: DatabaseCopy | undefined;
+
+  constructor(file: File, options: ShrinkingOptions) {
+    const { runtime, settings } = options;
+    this.file = file;
+    this.isVerified = file.isVerified;
+    this.mayHideRows = file.mayHideRows;
+    this.#options = options;
+    this.#policy = new ShrinkPolicy(settings, runtime.now());
+    this.#timer = runtime
+      .setInterval(() => void this.#shrinkIf((space) => this.#policy.isDue(space, runtime.now())), TICK_MS)
+      .unref();
+  }
+
+  get(table: string, key: Buffer): Buffer | undefined {
+    return this.file.get(table, key);
+  }
+
+  keys(table: string, from: Buffer, direction: 1 | -1): Iterable<Buffer> {
+    return this.file.keys(table, from, direction);
+  }
+
+  rows(table: string): Iterable<StoredRow> {
+    return this.file.rows(table);
+  }
+
+  pageUse(): PageUse {
+    return this.file.pageUse();
+  }
+
+  get runningShrink(): Database['runningShrink'] {
+    const [ended, abort] = [this.#shrinking, this.#abort];
+    return (
+      ended && {
+        cancel() {
+          abort.abort(new MendlogError('DISK_FULL', 'writes need the disk space'));
+          return ended;
+        },
+      }
+    );
+  }
+
+  commit(changes: readonly RowChange[]): Promise<void> {
+    this.#policy.noteCommit(
+      changes.filter(({ value }) => value !== undefined).length,
+      this.#options.runtime.now(),
+    );
+    return this.#inTurn(async () => {
+      try {
+        await this.file.commit(changes);
+      } catch (cause) {
+        this.#abort.abort(CANCELLED);
+        throw cause;
+      }
+      // @mutation shrink-misses-commits
+      await this.#copy?.follow(changes).catch((cause) => this.#abort.abort(cause));
+    });
+  }
+
+  commitSync(changes: readonly RowChange[], cleared?: readonly string[]): void {
+    this.#abort.abort(CANCELLED);
+    this.file.commitSync(changes, cleared);
+  }
+
+  /** Joins the running attempt or starts one. Never rejects. */
+  shrink(): Promise<void> {
+    const startMs = this.#options.runtime.now();
+    this.#shrinking ??= this.#replaceWithCopy()
+      .finally(() => this.file.removeCopy())
+      .catch((cause) => this.#report(cause))
+      .finally(() => {
+        this.#policy.noteAttempt(startMs, this.#options.runtime.now());
+        this.#shrinking = undefined;
+      });
+    return this.#shrinking;
+  }
+
+  async close(): Promise<void> {
+    this.#options.runtime.clearInterval(this.#timer);
+    // After a failed start, the files have to be closed on return.
+    if (this.#lastTurn !== undefined || this.#shrinking !== undefined) {
+      this.#abort.abort(CANCELLED);
+      await Promise.all([this.#shrinking, this.#lastTurn]);
+      await this.#shrinkIf((space) => this.#policy.isDueOnClose(space));
+    }
+    await this.file.close();
+  }
+
+  async #shrinkIf(isDue: (space: DatabaseSpace) => boolean): Promise<void> {
+    try {
+      if (this.#shrinking === undefined && this.file.isReplaceable && isDue(this.file.space()))
+        await this.shrink();
+    } catch {
+      // The directory is inaccessible, which writes report.
+    }
+  }
+
+  async #replaceWithCopy(): Promise<void> {
+    this.#abort = new AbortController();
+    const { signal } = this.#abort;
+    const { settings } = this.#options;
+    // The last attempt may have failed to remove its rows.
+    await this.file.removeCopy();
+    const missing = missingBytes(this.file.space(), settings);
+    if (missing > 0)
+      throw new MendlogError(
+        'DISK_FULL',
+        `the copy needs ${Math.ceil(missing / 1e6)} MB more of free disk space`,
+      );
+    const target = await this.file.createCopy();
+    const copy = new DatabaseCopy(this.file, target);
+    this.#copy = copy;
+    const onError = (cause: unknown): void => this.#abort.abort(cause);
+    while (!copy.isComplete && !signal.aborted)
+      await this.#inTurn(() => copy.step(settings.shrinkStepBytes)).catch(onError);
+    await this.#inTurn(async () => {
+      this.#copy = undefined;
+      try {
+        signal.throwIfAborted();
+        copy.checkRowCounts();
+      } finally {
+        await target.close();
+      }
+      await this.file.replaceWithCopy(signal);
+    });
+  }
+
+  #inTurn(work: () => Promise<void>): Promise<void> {
+    const turn = Promise.resolve(this.#lastTurn).then(work);
+    this.#lastTurn = turn.catch(() => {});
+    return turn;
+  }
+
+  #report(cause: unknown): void {
+    if (cause !== CANCELLED)
+      this.#options.onFailure?.(
+        new MendlogError(toMendlogError(cause).code, `could not shrink data.mdb: ${messageOf(cause)}`, {
+          cause,
+        }),
+      );
+  }
+}

@@ -1,0 +1,34 @@
+/**
+ * The keys of a trim may be spread over their whole table, so deleting them in one commit can take as much free space
+ * as the table has. They can go ahead of their checkpoint instead, in small commits that reuse each other's pages:
+ * the trim is in the journal, so a replay removes their records whether or not it finds the keys.
+ */
+
+import { PUT_ROWS } from '../index/put-rows.js';
+import type { StoreState } from '../index/store-state.js';
+import type { RowChange } from '../ports/database.js';
+import { scopeOf } from '../tables/row-format.js';
+import { rowsFitting } from './checkpoint-cost.js';
+import { inParts } from './place-blocks.js';
+
+/** Divides the changes of a checkpoint into commits. Only the last one has to be atomic. */
+export function withTrimmedKeysFirst(state: StoreState, changes: readonly RowChange[]): RowChange[][] {
+  const trimmed: RowChange[] = [];
+  const others: RowChange[] = [];
+  for (const change of changes) (deletesTrimmedKey(state, change) ? trimmed : others).push(change);
+  trimmed.sort((a, b) => a.key.compare(b.key));
+  const rows = rowsFitting(state.settings.checkpointBytes / 2, state.tables.database.pageUse());
+  return [...inParts(trimmed, rows, () => 1), others];
+}
+
+function deletesTrimmedKey(
+  { tables, partitionsById }: StoreState,
+  { table, key, value }: RowChange,
+): boolean {
+  if (value !== undefined || !PUT_ROWS.table.copies.includes(table)) return false;
+  const stored = tables.database.get(table, key);
+  const intact = stored && PUT_ROWS.table.unseal(key, stored);
+  // A partition is forgotten only after all its records were trimmed.
+  const { trimmedTo = Number.POSITIVE_INFINITY } = partitionsById.get(scopeOf(key))?.row ?? {};
+  return intact !== undefined && PUT_ROWS.values.decode(intact).counter <= trimmedTo;
+}

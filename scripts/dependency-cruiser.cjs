@@ -64,6 +64,7 @@ const LAYERS = {
     'compression',
     'backup',
     'store',
+    'salvage',
     'legacy',
     'conversion',
   ],

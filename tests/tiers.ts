@@ -46,7 +46,7 @@ export const SHARDS: Record<string, string[]> = {
     'packages/{storage,merkle,query}/test/**',
     'packages/node/test/{storage,backup}/**',
     ...system('power-cut', 'full-disk', 'full-disk-compression', 'failed-writes'),
-    ...system('data-dir-owner', 'containers'),
+    ...system('data-dir-owner', 'containers', 'full-disk-keys', 'main-thread-flushes'),
   ],
   cluster: [
     'packages/{node,client,transport,testing,transfer,chaos,embedded}/test/**',

@@ -85,6 +85,17 @@ program
   );
 
 program
+  .command('salvage')
+  .description('export the intact records of a damaged store')
+  .requiredOption('--data <dir>', 'the damaged store, such as data/set-aside/store-1')
+  .requiredOption('--to <dir>', 'empty directory that gets an export of each partition')
+  .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
+  .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
+  .action((options) =>
+    run(async (signal) => await (await import('./offline/salvage.js')).runSalvage(options, signal)),
+  );
+
+program
   .command('migrate')
   .description('convert the data of a stopped node to the current store format, as its start would')
   .option('--data <dir>', 'data directory of the node')

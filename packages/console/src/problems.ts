@@ -50,6 +50,12 @@ export function problemsOf({ status, nodes }: Health, replicas: Replicas | undef
         todo: 'Restore one replica from a backup, write the key again, or trim the partition.',
         isSevere: true,
       });
+    for (const place of node.lostStores ?? [])
+      problems.push({
+        what: `${id} has moved a damaged store to ${place}, and no replica has its records.`,
+        todo: 'Get them out with mendlog salvage, or restore a backup. Then remove that directory.',
+        isSevere: true,
+      });
     for (const { partitionId, consumer } of node.heldBack?.first ?? [])
       problems.push({
         what: `Retention of ${partitionId} is waiting for the consumer ${consumer}.`,

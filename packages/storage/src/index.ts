@@ -7,6 +7,8 @@ export { type DataDirLock, lockDataDir } from './data-dir/data-dir-lock.js';
 export { readMeta, type StoreMeta } from './data-dir/meta-file.js';
 export { secretOfFolder } from './data-dir/stored-secret.js';
 export { isUnused, openMigrated, openStore, setAsideUnused } from './open-store.js';
+export { type SalvageReport, salvageStore } from './salvage/salvage-store.js';
+export { SetAsideStores } from './data-dir/set-aside.js';
 export type { IntegrityReport } from './store/integrity-report.js';
 export { LmdbStore } from './store/lmdb-store.js';
 export type { LmdbStoreOptions } from './store/store-options.js';

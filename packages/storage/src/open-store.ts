@@ -1,19 +1,13 @@
 /**
  * Opens a node's store. If the log is so corrupt that its acknowledged writes are unknown, the store is set
- * aside for inspection and the node starts empty: its peers have the records.
+ * aside and the node starts empty. Its peers have the records, or else `mendlog salvage` gets them out.
  */
 
-import { existsSync, mkdirSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import { type MigrationOptions, migrateStore } from './conversion/migrate-store.js';
 import { lockDataDir } from './data-dir/data-dir-lock.js';
-import { renamePatiently } from './data-dir/durable-file.js';
+import { setAside } from './data-dir/set-aside.js';
 import { LmdbStore, type ReplaceStore } from './store/lmdb-store.js';
-
-/** Limit on stores set aside in one directory. Repeated log loss points to a deeper fault. */
-const SET_ASIDE_MAX = 3;
-const SET_ASIDE_FOLDER = 'set-aside';
 
 /** Migrates an earlier store format first. Rejects like migrateStore() and LmdbStore.open(). */
 export async function openMigrated(options: MigrationOptions, replace?: ReplaceStore): Promise<LmdbStore> {
@@ -25,7 +19,7 @@ export async function openMigrated(options: MigrationOptions, replace?: ReplaceS
 export function openStore(options: MigrationOptions): Promise<LmdbStore> {
   return openMigrated(options, (damage) => {
     const place = setAside(options.dataDir, damage);
-    options.onDamage?.(`${damage.message}; it is set aside in ${place}, and this node starts empty`);
+    options.onDamage?.(`${damage.message}; mendlog salvage can export its intact records; it is set aside in ${place}, and this node starts empty`);
   });
 }
 
@@ -47,24 +41,4 @@ export function setAsideUnused(dataDir: string, node: string): string {
   } finally {
     lock.release();
   }
-}
-
-function setAside(dataDir: string, cause: MendlogError): string {
-  const folder = join(dataDir, SET_ASIDE_FOLDER);
-  mkdirSync(folder, { recursive: true });
-  const before = readdirSync(folder).filter((name) => name.startsWith('store-')).length;
-  if (before >= SET_ASIDE_MAX) {
-    throw new MendlogError(
-      'LOG_DAMAGED',
-      `${cause.message}; ${before} stores are set aside in ${folder} already; check the disk, then remove them`,
-      { cause },
-    );
-  }
-  const place = join(folder, `store-${before + 1}`);
-  mkdirSync(place, { recursive: true });
-  // Move the log first: without it, the directory counts as wiped even if this is interrupted.
-  for (const name of ['log', 'index', 'meta.json']) {
-    if (existsSync(join(dataDir, name))) renamePatiently(join(dataDir, name), join(place, name));
-  }
-  return place;
 }

@@ -64,6 +64,7 @@ function problems({
   isSilent,
   isOpen,
   lostRecords,
+  lostStores = [],
   heldBack,
   heldByKeys,
   isIndexCorrupt,
@@ -82,6 +83,7 @@ function problems({
       : [
           `no intact copy of ${counted(lostRecords.count, 'record')}: ${lostRecords.first.map(({ partitionId, version }) => `${partitionId} ${version}`).join(', ')}`,
         ]),
+    ...lostStores.map((place) => `its damaged store is in ${place}: run mendlog salvage, then remove it`),
     ...(heldBack?.first ?? []).map(
       ({ partitionId, consumer }) => `retention of ${partitionId} waits for the consumer ${consumer}`,
     ),

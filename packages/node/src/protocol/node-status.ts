@@ -41,6 +41,8 @@ export interface NodeTotals {
   readonly flushes?: 'stalled' | 'slow' | undefined;
   readonly steppedAside?: AsideReason | undefined;
   readonly lostRecords?: LostRecords | undefined;
+  /** Damaged stores in the data directory whose records no replica has, until an operator removes them. */
+  readonly lostStores?: string[] | undefined;
   readonly heldBack?: HeldBack | undefined;
   readonly heldByKeys?: HeldByKeys | undefined;
   /** A restart rebuilds the index. */

@@ -25,3 +25,10 @@ test('log: a logger that takes the message first is called as before', () => {
   logOf(own).info('node listens', { node: 'n1' });
   expect(calls).toEqual([['node listens', { node: 'n1' }]]);
 });
+
+test('log: pino receives an error with its message and its code', () => {
+  const lines: string[] = [];
+  const log = logOf(pino({}, { write: (line: string) => lines.push(line) }));
+  log.warn('failed', { error: Object.assign(new Error('no space'), { code: 'ENOSPC' }) });
+  expect(JSON.parse(lines.join()).error).toEqual({ message: 'no space', code: 'ENOSPC' });
+});

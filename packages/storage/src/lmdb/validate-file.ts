@@ -19,10 +19,12 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { codeOf, MendlogError } from '@mendlog/core';
-import { checkPages, type LmdbSchema, type TableChecks, u64 } from './validate-pages.js';
+import { checkPages, type LmdbSchema, type Snapshot, u64 } from './validate-pages.js';
 
+const META_PAGE = 8;
 const MAGIC = 0xbeefc0de;
 const DATA_VERSION = 2;
+const MAP_BYTES_AT = 40;
 const FREE_PAGES_AT = 48;
 const TABLES_AT = 96;
 const LAST_PAGE_AT = 144;
@@ -31,6 +33,9 @@ const BOOT_AT = 160;
 const PAGE_BYTES_MAX = 65_536;
 /** 16 TiB in pages of 4 KiB. */
 const PAGES_MAX = 2 ** 32;
+/** LMDB does not write the pages that a transaction both takes and frees. */
+const UNWRITTEN_BYTES_MAX = 1024 ** 3;
+const PAGE_SIZES = [4096, 8192, 16_384, 32_768, PAGE_BYTES_MAX];
 const META_BYTES = 176;
 /** Flags a snapshot that was written without a flush. */
 const IS_UNFLUSHED = 0x1000;
@@ -45,34 +50,7 @@ const FREE_FLAGS = { mask: 0x207f, integerKeys: 0x08 };
  */
 export function makeLmdbFileSafe(folder: string, schema: LmdbSchema): void {
   removeForeignLock(join(folder, 'lock.mdb'));
-  walkFile(folder, schema, false);
-}
-
-/**
- * Reads what is left of a table in a corrupt file, without LMDB. Returns the number of rows that it should have, or
- * undefined if the table cannot be found.
- */
-export function walkTable(
-  folder: string,
-  name: string,
-  onRow: (key: Buffer, value: Buffer) => void,
-): number | undefined {
-  let expected: number | undefined;
-  const checks: TableChecks = {
-    isIntact(key, value) {
-      onRow(key, value);
-      return true;
-    },
-    onCount(rows) {
-      expected = rows;
-    },
-  };
-  try {
-    walkFile(folder, new Map([[name, checks]]), true);
-  } catch (cause) {
-    if (codeOf(cause) !== 'MALFORMED') throw cause;
-  }
-  return expected;
+  checkFile(folder, schema);
 }
 
 /** Like makeLmdbFileSafe(), but returns the corruption, if there is any. */
@@ -86,7 +64,7 @@ export function corruptionIn(folder: string, schema: LmdbSchema): unknown {
   }
 }
 
-function walkFile(folder: string, schema: LmdbSchema, isPartial: boolean): void {
+function checkFile(folder: string, schema: LmdbSchema): void {
   const path = join(folder, 'data.mdb');
   let file: number;
   try {
@@ -100,15 +78,12 @@ function walkFile(folder: string, schema: LmdbSchema, isPartial: boolean): void 
     // A crash while creating the file leaves it empty, and LMDB initializes it.
     if (size === 0) return;
     const { snapshot, pageBytes, pages } = readMetaPages(file, path);
+    if (pages * pageBytes > 2 * size + UNWRITTEN_BYTES_MAX)
+      throw new MendlogError('MALFORMED', `${path} is damaged: most of its pages are beyond its end`);
     if (size < pages * pageBytes) ftruncateSync(file, pages * pageBytes);
-    checkPages(
-      { file, path, pageBytes, pages, schema, isPartial, transaction: u64(snapshot, TRANSACTION_AT) },
-      snapshot,
-      {
-        free: FREE_PAGES_AT,
-        tables: TABLES_AT,
-      },
-    );
+    const repairs = checkPages(snapshotOf(snapshot, { file, path, pageBytes, pages }), schema);
+    // Only now is it certain that no other value owns these pages.
+    for (const [number, header] of repairs) writeSync(file, header, 0, header.length, number * pageBytes);
   } finally {
     closeSync(file);
   }
@@ -133,8 +108,7 @@ function readMetaPages(file: number, path: string): { snapshot: Buffer; pageByte
   const isKnown = pageBytes >= 2 * META_BYTES && pageBytes <= PAGE_BYTES_MAX;
   const second = isKnown ? readMeta(file, pageBytes) : first;
   for (const meta of [first, second]) {
-    const isMeta = meta.readUInt32LE(24) === MAGIC && meta.readUInt32LE(28) === DATA_VERSION;
-    if (!isKnown || !isMeta || !hasOurFlags(meta) || meta.readUInt32LE(FREE_PAGES_AT) !== pageBytes)
+    if (!isKnown || !isMeta(meta, pageBytes))
       throw new MendlogError('MALFORMED', `${path} is not an LMDB database`);
   }
   // With overlapping sync, the last flushed snapshot is stored between the two meta pages.
@@ -143,6 +117,42 @@ function readMetaPages(file: number, path: string): { snapshot: Buffer; pageByte
   const pages = Math.max(...[first, second].map((meta) => u64(meta, LAST_PAGE_AT) + 1));
   if (pages > PAGES_MAX) throw new MendlogError('MALFORMED', `${path} is not an LMDB database`);
   return { snapshot, pageBytes, pages };
+}
+
+function isMeta(meta: Buffer, pageBytes: number): boolean {
+  return (
+    (meta.readUInt16LE(18) & META_PAGE) !== 0 &&
+    meta.readUInt32LE(24) === MAGIC &&
+    meta.readUInt32LE(28) === DATA_VERSION &&
+    meta.readUInt32LE(FREE_PAGES_AT) === pageBytes &&
+    u64(meta, MAP_BYTES_AT) < PAGES_MAX * pageBytes &&
+    hasOurFlags(meta)
+  );
+}
+
+function snapshotOf(meta: Buffer, place: Pick<Snapshot, 'file' | 'path' | 'pageBytes' | 'pages'>): Snapshot {
+  const [free, tables] = [meta.subarray(FREE_PAGES_AT), meta.subarray(TABLES_AT)];
+  return { ...place, free, tables, transaction: u64(meta, TRANSACTION_AT) };
+}
+
+/** The page size of a damaged file, by the first of its pages that still has its number. */
+export function pageBytesOf(file: number): number | undefined {
+  for (let number = 1, { size } = fstatSync(file); number * 4096 < size; number++) {
+    const found = PAGE_SIZES.find((bytes) => u64(readMeta(file, number * bytes), 0) === number);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/** The snapshots of a damaged file whose meta pages are valid, newest first. LMDB keeps the last two intact. */
+export function snapshotsIn(file: number, path: string): Snapshot[] {
+  const pageBytes = pageBytesOf(file);
+  if (pageBytes === undefined) return [];
+  const pages = Math.ceil((2 * fstatSync(file).size + UNWRITTEN_BYTES_MAX) / pageBytes);
+  return [readMeta(file, 0), readMeta(file, pageBytes)]
+    .filter((meta) => isMeta(meta, pageBytes))
+    .map((meta) => snapshotOf(meta, { file, path, pageBytes, pages }))
+    .sort((a, b) => b.transaction - a.transaction);
 }
 
 function hasOurFlags(meta: Buffer): boolean {

@@ -16,19 +16,19 @@
  * numbers: a negative number is the length of a run that starts at the next number, and 0 is unused.
  */
 
-import { readSync, writeSync } from 'node:fs';
+import { readSync } from 'node:fs';
 import { codeOf, MendlogError } from '@mendlog/core';
 import type { RowChecksum } from './row-checksum.js';
 
-const PAGE_HEADER_BYTES = 24;
-const NODE_HEADER_BYTES = 8;
+export const PAGE_HEADER_BYTES = 24;
+export const NODE_HEADER_BYTES = 8;
 const TABLE_BYTES = 48;
-const OWN_PAGES_BYTES = 24;
+export const OWN_PAGES_BYTES = 24;
 
 const BRANCH_PAGE = 1;
 const LEAF_PAGE = 2;
 const OVERFLOW_PAGE = 4;
-const IN_OWN_PAGES = 1;
+export const IN_OWN_PAGES = 1;
 const IS_TABLE = 2;
 const NO_PAGE = -1;
 /** Deeper than any real tree. */
@@ -62,10 +62,11 @@ interface TableWalk extends TableChecks {
   previous?: PageNode;
 }
 
-export interface LmdbFile {
-  readonly schema: LmdbSchema;
-  /** Walks only the tables of the schema, skips what is corrupt, and changes nothing. LMDB must not open the file on that basis. */
-  readonly isPartial: boolean;
+/** What a meta page describes. */
+export interface Snapshot {
+  /** The table of free pages, and the table of tables. */
+  readonly free: Buffer;
+  readonly tables: Buffer;
   /** The snapshot's transaction. LMDB would treat a later page as dirty, and write to read-only memory. */
   readonly transaction: number;
   readonly file: number;
@@ -75,15 +76,34 @@ export interface LmdbFile {
   readonly pages: number;
 }
 
-/** Throws MALFORMED if the tables described in a meta page are not safe for LMDB to open. */
-export function checkPages(lmdb: LmdbFile, meta: Buffer, places: { free: number; tables: number }): void {
-  const walk = new PageWalk(lmdb);
-  if (!lmdb.isPartial) walk.table(meta, places.free, { isIntact: (_, list) => walk.freePages(list) });
-  walk.table(meta, places.tables, {});
-  if (lmdb.isPartial) return;
-  // Only now is it certain that no other value owns these pages.
-  for (const [number, header] of walk.repairs)
-    writeSync(lmdb.file, header, 0, header.length, number * lmdb.pageBytes);
+interface LmdbFile extends Snapshot {
+  readonly schema: LmdbSchema;
+  /** Walks only the tables of the schema, and skips what is corrupt. */
+  readonly isPartial: boolean;
+  readonly isFree?: PageTest | undefined;
+}
+
+export type PageTest = (page: number) => boolean;
+
+/** Throws MALFORMED if a snapshot is not safe for LMDB to open. Returns the page headers that have to be rewritten. */
+export function checkPages(snapshot: Snapshot, schema: LmdbSchema): ReadonlyMap<number, Buffer> {
+  const walk = new PageWalk({ ...snapshot, schema, isPartial: false });
+  walk.table(snapshot.free, 0, { isIntact: (_, list) => walk.freePages(list) });
+  // LMDB cannot open a table whose node says that it is a row.
+  walk.table(snapshot.tables, 0, { isIntact: (key) => !schema.has(tableName(key)) });
+  return walk.repairs;
+}
+
+/** Tells the pages that no table uses, which may still hold outdated rows. Throws MALFORMED. */
+export function freePagesOf(snapshot: Snapshot): PageTest {
+  const walk = new PageWalk({ ...snapshot, schema: new Map(), isPartial: false });
+  walk.table(snapshot.free, 0, { isIntact: (_, list) => walk.freePages(list) });
+  return (page) => walk.hasVisited(page);
+}
+
+/** Visits what is left of the schema's tables. It may throw MALFORMED afterwards. */
+export function walkRemains(snapshot: Snapshot, schema: LmdbSchema, isFree: PageTest | undefined): void {
+  new PageWalk({ ...snapshot, schema, isFree, isPartial: true }).table(snapshot.tables, 0, {});
 }
 
 class PageWalk {
@@ -107,6 +127,10 @@ class PageWalk {
     const found = depth === 0 ? 0 : this.#nodesBelow(u64(bytes, at + 40), depth - 1, { ...checks });
     if (depth === 0 && i64(bytes, at + 40) !== NO_PAGE) this.#fail('an empty table with a root page');
     if (found !== nodes) this.#fail(`a table with ${found} keys instead of ${nodes}`);
+  }
+
+  hasVisited(page: number): boolean {
+    return ((this.#visited[Math.floor(page / 8)] ?? 0) & (1 << (page & 7))) !== 0;
   }
 
   /** Returns false if the list is truncated. */
@@ -186,7 +210,7 @@ class PageWalk {
 
   #checkTable(node: PageNode, bytes: number): void {
     const { page, valueAt } = node;
-    const checks = this.#lmdb.schema.get(keyOf(node).toString('latin1').replace(/\0$/, ''));
+    const checks = this.#lmdb.schema.get(tableName(keyOf(node)));
     if (checks === undefined && this.#lmdb.isPartial) return;
     // Mendlog's tables have no flags.
     const isTable = bytes === TABLE_BYTES && page.readUInt16LE(valueAt + 4) === 0;
@@ -248,17 +272,19 @@ class PageWalk {
     const end = first + count;
     if (first < 0 || end > this.#lmdb.pages) this.#fail('pages beyond its end');
     for (let number = first; number < end; number++) {
-      const bit = 1 << (number & 7);
+      if (this.hasVisited(number) || this.#lmdb.isFree?.(number)) this.#fail(`page ${number} twice`);
       const at = Math.floor(number / 8);
-      const visited = this.#visited[at] ?? 0;
-      if ((visited & bit) !== 0) this.#fail(`page ${number} twice`);
-      this.#visited[at] = visited | bit;
+      this.#visited[at] = (this.#visited[at] ?? 0) | (1 << (number & 7));
     }
   }
 
   #fail(what: string): never {
     throw new MendlogError('MALFORMED', `${this.#lmdb.path} is damaged: it has ${what}`);
   }
+}
+
+function tableName(key: Buffer): string {
+  return key.toString('latin1').replace(/\0$/, '');
 }
 
 function keyOf({ page, keyAt, valueAt }: PageNode): Buffer {

@@ -79,17 +79,14 @@ afterAll(() => {
 });
 
 test.each(PAGE_SIZES)(
-  `log: losing any page of a table loses no record (pageBytes=%d)`,
+  `log: losing any one page loses no record (pageBytes=%d)`,
   async (pageBytes) => {
     const sound = await open(originalOf(pageBytes));
     const expected = heldIn(sound);
     await sound.close();
     const pages = pagesIn(readFileSync(join(join(originalOf(pageBytes), 'log'), 'data.mdb')), pageBytes);
-    const original = readFileSync(join(originalOf(pageBytes), 'log/data.mdb'));
-    // All but the page that names the tables.
-    const some = pages.filter((at) => !original.subarray(at, at + pageBytes).includes('blocks copy'));
-    expect(some.length).toBeGreaterThan(3);
-    for (const at of some) {
+    expect(pages.length).toBeGreaterThan(3);
+    for (const at of [0, pageBytes, ...pages]) {
       using folder = changed(pageBytes, (file) => file.fill(0, at, at + pageBytes));
       const store = await open(folder.path);
       expect({ at, held: heldIn(store) }).toEqual({ at, held: expected });

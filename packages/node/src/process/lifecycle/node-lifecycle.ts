@@ -124,6 +124,7 @@ export async function startNode<Server extends NodeServer>(
     flushes: diskMonitor.problem,
     steppedAside: conditions.aside,
     lostRecords: replica.corruptRecords.lost,
+    lostStores: storage.setAside?.lost(replica.placement.replicationFactor, storage.lineage?.cluster),
     heldBack: replica.retention.heldBack,
     heldByKeys: replica.retention.heldByKeys,
     isIndexCorrupt: disk.isIndexCorrupt || undefined,

@@ -14,7 +14,7 @@ import {
   type NodeNotes,
   type Store,
 } from '@mendlog/core';
-import { isUnused, openStore, setAsideUnused } from '@mendlog/storage';
+import { isUnused, openStore, SetAsideStores, setAsideUnused } from '@mendlog/storage';
 import type { BackupManifest, BackupOptions } from '@mendlog/storage/backup';
 import { loadTokens, loadTrustedTime, saveTokens, saveTrustedTime } from '@mendlog/storage/data-dir';
 import { credentialsOf } from '../../api/access/credentials.js';
@@ -41,6 +41,7 @@ interface StoreDisk {
 
 export interface NodeStore extends StoragePorts {
   readonly disk: StoreDisk;
+  readonly setAside?: SetAsideStores;
   readonly secrets: ChosenSecrets;
   /** Call only after the rest of the node has stopped using the store. */
   close(): Promise<void>;
@@ -124,6 +125,7 @@ async function storeInFolder(
   return {
     store,
     disk: store,
+    setAside: new SetAsideStores(dataDir),
     lineage: store.lineage,
     notes,
     place: dataDir,

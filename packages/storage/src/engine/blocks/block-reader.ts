@@ -140,30 +140,14 @@ export class BlockReader {
   }
 
   #decode(owner: BlockOwner, block: Readonly<Block>): BlockContents {
-    const [encoding, source] = [encodingOf(block), this.#sourceOf(owner, block)];
-    const encoded = source.readVerified();
-    const contents = (encoded ? tryDecode(encoding, encoded, source) : encoding.open?.(source)) ?? UNREADABLE;
+    const contents = decodeBlock(block, this.#sourceOf(owner, block));
     this.#opened.delete(block.id);
     this.#decoded.set(block.id, contents, block.frameBytes + RAW_RECORD_BYTES * block.records + ENTRY_BYTES);
     return contents;
   }
 
   #sourceOf(owner: BlockOwner, block: Readonly<Block>): BlockSource {
-    const { id, records, frameBytes } = block;
-    return {
-      id,
-      records,
-      frameBytes,
-      hash: owner.hash,
-      read: (start, length) => this.#read(owner, block, start, length),
-      readVerified: () => {
-        const { bytes, checksum } = storedOf(block);
-        const encoded = this.#read(owner, block, 0, bytes);
-        // @mutation block-not-verified
-        const isIntact = encoded.length === bytes && crc32(encoded) === checksum;
-        return isIntact ? encoded : undefined;
-      },
-    };
+    return sourceOf(block, { hash: owner.hash, read: (start, length) => this.#read(owner, block, start, length) });
   }
 
   #read({ contents }: BlockOwner, block: Readonly<Block>, start: number, length: number): Uint8Array {
@@ -174,6 +158,30 @@ export class BlockReader {
       ? (contents.get(block.id)?.slice(start, start + length) ?? NO_BYTES)
       : plainView(this.#files.read(segmentName(file), offset + start, length));
   }
+}
+
+export function sourceOf(block: Readonly<Block>, { hash, read }: Pick<BlockSource, 'hash' | 'read'>): BlockSource {
+  const { id, records, frameBytes } = block;
+  return {
+    id,
+    records,
+    frameBytes,
+    hash,
+    read,
+    readVerified: () => {
+      const { bytes, checksum } = storedOf(block);
+      const encoded = read(0, bytes);
+      // @mutation block-not-verified
+      const isIntact = encoded.length === bytes && crc32(encoded) === checksum;
+      return isIntact ? encoded : undefined;
+    },
+  };
+}
+
+/** All of an intact block, or what is left of a corrupt one. */
+export function decodeBlock(block: Readonly<Block>, source: BlockSource): BlockContents {
+  const [encoding, encoded] = [encodingOf(block), source.readVerified()];
+  return (encoded ? tryDecode(encoding, encoded, source) : encoding.open?.(source)) ?? UNREADABLE;
 }
 
 /** Keeps a copy, because a short read is a view of a shared buffer. */

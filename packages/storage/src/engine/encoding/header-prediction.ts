@@ -115,6 +115,35 @@ export function joinHeaders(split: Uint8Array, records: number, frameBytes: numb
   return { bytes, ends };
 }
 
+/** Like joinHeaders(), for a block whose row is lost: it tries the sizes that add up. */
+export function joinHeadersOfAnySize(split: Uint8Array): Frames | undefined {
+  for (let records = 1; PLANES * records <= split.length; records++) {
+    // The first plane has only the high bits of masks.
+    if ((split[records - 1] ?? 0) >> (WORDS - 8) > 0) break;
+    const payloadBytes = payloadBytesOf(split, records);
+    for (let appends = records; payloadBytes !== undefined && appends >= 0; appends--) {
+      const headerBytes = APPEND_HEADER_BYTES * appends + FRAME_HEADER_BYTES * (records - appends);
+      try {
+        return joinHeaders(split, records, headerBytes + payloadBytes);
+      } catch {
+        // Fewer of them have an append key.
+      }
+    }
+  }
+  return undefined;
+}
+
+/** Undefined unless this many records take exactly all the bytes. */
+function payloadBytesOf(split: Uint8Array, records: number): number | undefined {
+  const plane = (number: number, i: number): number => split[number * records + i] ?? 0;
+  let [payloadBytes, otherBytes] = [0, PLANES * records];
+  for (let i = 0; i < records && payloadBytes + otherBytes <= split.length; i++) {
+    payloadBytes += (plane(2, i) << 16) | (plane(3, i) << 8) | plane(4, i);
+    for (let mask = (plane(0, i) << 8) | plane(1, i); mask !== 0; mask &= mask - 1) otherBytes += 4;
+  }
+  return payloadBytes + otherBytes === split.length ? payloadBytes : undefined;
+}
+
 function predict(words: Int32Array): void {
   words[VERSION + 1] = (words[VERSION + 1] as number) + 1;
   words[KEY + 1] = (words[KEY + 1] as number) + 1;

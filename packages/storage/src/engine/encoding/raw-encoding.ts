@@ -58,7 +58,7 @@ export function encodeRaw({ bytes, ends, tags }: HashedFrames, id: number): Enco
   return { format, chunks };
 }
 
-function directoryBytes(records: number): number {
+export function directoryBytes(records: number): number {
   return (4 + TAG_BYTES) * records + CRC_BYTES;
 }
 

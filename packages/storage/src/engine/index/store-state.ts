@@ -4,9 +4,10 @@ import { type AppendClaim, type DigestKernel, packAppendClaims, unpackAppendClai
 import { BLOCK_ROWS, CONTENT_ROWS } from '../blocks/block-rows.js';
 import { Blocks } from '../blocks/blocks.js';
 import type { PositionCounter } from '../blocks/positions.js';
+import type { StoredRow } from '../ports/database.js';
 import type { Files } from '../ports/files.js';
 import type { EngineSettings } from '../settings/checkpoint-and-block-sizes.js';
-import { scopeOf } from '../tables/row-format.js';
+import { objectFormat, scopeOf, TEXT_KEYS } from '../tables/row-format.js';
 import { Rows } from '../tables/rows.js';
 import { TABLES } from '../tables/schema.js';
 import type { FrozenRows, Tables } from '../tables/tables.js';
@@ -54,6 +55,13 @@ interface StateOptions extends Pick<PartitionContext, 'tables' | 'settings' | 'k
 }
 
 export const STORE_ROW_KEY = 'store';
+
+/** Undefined unless this row of the metadata table is the store's, and intact. */
+export function storeRowIn({ key, value }: StoredRow): StoreRow | undefined {
+  if (!key.equals(TEXT_KEYS.encode(METADATA_SCOPES.store, STORE_ROW_KEY))) return undefined;
+  const intact = TABLES.metadata.unseal(key, value);
+  return intact && objectFormat<StoreRow>().decode(intact);
+}
 
 export class StoreState implements PartitionContext {
   readonly tables: Tables;

@@ -43,6 +43,12 @@ export function journalTitle({ salt }: JournalLayout): Buffer {
   return Buffer.from(`mendlog journal 2 ${salt}\n`);
 }
 
+/** Undefined unless the file begins with a title. */
+export function saltInTitle(file: Buffer): number | undefined {
+  const salt = /^mendlog journal 2 (\d+)\n/.exec(file.toString('latin1'))?.[1];
+  return salt === undefined ? undefined : Number(salt);
+}
+
 export function wholePages(bytes: number, { pageBytes }: JournalLayout): number {
   return Math.ceil(bytes / pageBytes) * pageBytes;
 }

@@ -1,7 +1,7 @@
 /** Reads the journal when the engine opens, and decides whether acknowledged commits are missing. */
 
 import type { Files } from '../ports/files.js';
-import { type JournalCommit, type JournalLayout, journalTitle, scanJournal } from './journal-format.js';
+import { type JournalCommit, type JournalLayout, journalTitle, type ScannedFile, scanJournal } from './journal-format.js';
 
 export const JOURNAL_FILES = ['journal-0', 'journal-1'] as const;
 
@@ -38,21 +38,37 @@ export function createJournal(files: Files, layout: JournalLayout): void {
     files.writeSync(name, 0, Buffer.concat([journalTitle(layout)], 2 * layout.pageBytes));
 }
 
-export function recoverJournal(files: Files, options: RecoveryOptions): RecoveredJournal {
-  const { checkpointed, pageBytes } = options;
+/** The commits after a checkpoint, in order. It changes nothing. */
+export function readJournal(files: Files, checkpointed: number, layout: JournalLayout): { scans: (ScannedFile & Pick<JournalFile, 'name' | 'bytes'>)[]; commits: JournalCommit[] } {
   const sizes = files.list();
   const scans = JOURNAL_FILES.map((name) => {
     const bytes = sizes.get(name) ?? 0;
-    return { name, bytes, ...scanJournal(files.read(name, 0, bytes), checkpointed, options) };
+    return { name, bytes, ...scanJournal(files.read(name, 0, bytes), checkpointed, layout) };
   });
-  const commits = scans.flatMap((scan) => scan.commits).sort(bySequence);
+  return { scans, commits: scans.flatMap((scan) => scan.commits).sort(bySequence) };
+}
+
+/** Whether the journal has all the commands since this checkpoint. */
+export function continuesFrom(files: Files, checkpointed: number, layout: JournalLayout): boolean {
+  const { scans, commits } = readJournal(files, checkpointed, layout);
+  return scans.every(({ isWhole }) => isWhole) && !isAnyMissing(commits, checkpointed);
+}
+
+function isAnyMissing(commits: readonly JournalCommit[], checkpointed: number): boolean {
+  const last = commits.at(-1)?.sequence ?? checkpointed;
+  return last - checkpointed > commits.filter(({ commands }) => commands.length > 0).length;
+}
+
+export function recoverJournal(files: Files, options: RecoveryOptions): RecoveredJournal {
+  const { checkpointed, pageBytes } = options;
+  const { scans, commits } = readJournal(files, checkpointed, options);
   const last = commits.at(-1)?.sequence ?? checkpointed;
   const begun = scans
     .flatMap(({ broken }) => broken)
     .flatMap((stamps) => stamps.filter((sequence) => sequence === last + 1 || stamps[0] === stamps[1]))
     .reduce((a, b) => Math.max(a, b), last);
   // @mutation journal-gap-unnoticed
-  const hasGap = last - checkpointed > commits.filter(({ commands }) => commands.length > 0).length;
+  const hasGap = isAnyMissing(commits, checkpointed);
   const hasLoss =
     hasGap || begun - last > (options.hasPeers ? 0 : 1) || scans.some(({ isWhole }) => !isWhole);
   if (hasLoss) options.onLoss('the journal is damaged or missing: some of the last records may be lost');

@@ -33,11 +33,12 @@ export interface EngineSettings {
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
+export const JOURNAL_PAGE_BYTES = 4 * KIB;
 
 /** The journal and the reserve take five checkpoints, so checkpoints are smaller on a small disk. */
 export function settingsForDisk(diskBytes: number): EngineSettings {
   return {
-    pageBytes: 4 * KIB,
+    pageBytes: JOURNAL_PAGE_BYTES,
     checkpointBytes: Math.min(8 * MIB, Math.max(256 * KIB, Math.floor(diskBytes / 64))),
     checkpointRows: 65_536,
     checkpointMs: 30_000,

@@ -8,7 +8,7 @@ import { Environment } from '../../lmdb/environment.js';
 import { openLmdb } from '../../lmdb/open-lmdb.js';
 import type { Table } from '../../lmdb/table.js';
 import { corruptionIn } from '../../lmdb/validate-file.js';
-import type { TableChecks } from '../../lmdb/validate-pages.js';
+import type { LmdbSchema, TableChecks } from '../../lmdb/validate-pages.js';
 import type { DiskWatch } from '../../system/disk-watch.js';
 import { diskError } from '../../system/store-error.js';
 import type { DatabaseFile, DatabaseSpace, PageUse, RowChange, StoredRow } from '../ports/database.js';
@@ -37,14 +37,14 @@ export class LmdbDatabase implements DatabaseFile {
   constructor(folder: string, { watch, onRepair }: DatabaseOptions = {}) {
     this.#copyFolder = join(folder, 'shrinking');
     rmSync(this.#copyFolder, { recursive: true, force: true });
-    const corruptionBy = (checks: TableChecks): unknown =>
-      corruptionIn(folder, new Map(ALL_TABLES.map((name) => [name, checks])));
+    const schemaOf = (checks: TableChecks): LmdbSchema => new Map(ALL_TABLES.map((name) => [name, checks]));
+    const corruptionBy = (checks: TableChecks): unknown => corruptionIn(folder, schemaOf(checks));
     const { isVerified, sample } = verifyRows(folder);
     this.isVerified = isVerified;
     this.mayHideRows = !this.isVerified && corruptionBy({ isOrdered: true }) !== undefined;
     const cause = this.mayHideRows ? corruptionBy({}) : undefined;
     if (cause !== undefined) {
-      if (!salvageTables(folder))
+      if (!salvageTables(folder, schemaOf({})))
         throw new MendlogError('LOG_DAMAGED', `the log in ${folder} is damaged: ${messageOf(cause)}`, {
           cause,
         });
@@ -89,7 +89,7 @@ export class LmdbDatabase implements DatabaseFile {
 
   async commit(changes: readonly RowChange[]): Promise<void> {
     await this.#environment.commit(() => this.#apply(changes));
-    // With a corrupt meta page, LMDB opens the previous transaction, whose files are about to be deleted.
+    // The previous snapshot stands in for a corrupt meta page or table of tables, so it must have these rows too.
     await this.#environment.commit(() => this.#touch()).catch(() => {});
   }
 
@@ -99,6 +99,7 @@ export class LmdbDatabase implements DatabaseFile {
         for (const table of cleared) this.#table(table).clearSync();
         this.#apply(changes);
       });
+      this.#environment.commitSync(() => this.#touch());
     } catch (cause) {
       throw diskError(cause, this.#environment.path);
     }

@@ -1,32 +1,42 @@
-/** Replaces an LMDB file that has corrupt pages with a new one, made of the rows that can still be read. */
+/**
+ * Replaces an LMDB file that has corrupt pages with a new one, made of the rows that can still be read.
+ *
+ * Each commit is followed by one that changes no row. So LMDB's previous snapshot has the same rows, and is a second
+ * copy of the meta page and the table of tables. The journal proves that it is not outdated.
+ */
 
 import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RootDatabase } from 'lmdb';
 import { flushFile, flushFolder, renamePatiently } from '../../data-dir/durable-file.js';
 import { openLmdb } from '../../lmdb/open-lmdb.js';
-import { walkTable } from '../../lmdb/validate-file.js';
+import { DamagedFile, unlessMalformed } from '../../lmdb/damaged-file.js';
+import { checkPages, freePagesOf, type LmdbSchema, type PageTest, type Snapshot, type TableChecks, walkRemains } from '../../lmdb/validate-pages.js';
+import { type StoreRow, storeRowIn } from '../index/store-state.js';
+import { continuesFrom } from '../journal/recover-journal.js';
+import { JOURNAL_PAGE_BYTES } from '../settings/checkpoint-and-block-sizes.js';
+import { SystemFiles } from './system-files.js';
 import { freeBytes } from '../../system/store-error.js';
 import { RESERVE_FILES } from '../maintenance/disk-reserve.js';
 import { NUMBER_KEY_BYTES } from '../tables/row-format.js';
 import { INDEX_TABLES, isIntactRow, originalKey, TABLES, type TableSchema } from '../tables/schema.js';
 
+interface Source {
+  readonly snapshot: Snapshot;
+  /** A corrupt page number may lead to such a page, whose rows are intact but outdated. */
+  readonly isFree?: PageTest | undefined;
+}
+
 /** It fails its checksum, so the engine rebuilds the table that has it. */
 const CORRUPT_ROW = Buffer.of(0);
 
 /** Returns false, having changed no data, if both copies of a row are lost. */
-export function salvageTables(folder: string): boolean {
+export function salvageTables(folder: string, schema: LmdbSchema): boolean {
   if (freeBytes(folder) < 2 * statSync(join(folder, 'data.mdb')).size)
     for (const name of RESERVE_FILES) rmSync(join(folder, name), { force: true });
   const path = join(folder, 'salvaged');
-  rmSync(path, { recursive: true, force: true });
   try {
-    const root = openLmdb(path);
-    try {
-      if (!Object.values(TABLES).every((table) => copyTable(folder, table, root))) return false;
-    } finally {
-      void root.close();
-    }
+    if (!copyBestSource(folder, schema, path)) return false;
     flushFile(join(path, 'data.mdb'));
     renamePatiently(join(path, 'data.mdb'), join(folder, 'data.mdb'));
     flushFolder(folder);
@@ -36,8 +46,65 @@ export function salvageTables(folder: string): boolean {
   }
 }
 
+function copyBestSource(folder: string, schema: LmdbSchema, path: string): boolean {
+  using file = new DamagedFile(join(folder, 'data.mdb'));
+  const all = file.snapshots();
+  const [newest, previous] = all;
+  // With a damaged journal, only the last snapshot will do. The engine then reports the loss.
+  const last = previous !== undefined && newest?.transaction === previous.transaction + 1 ? newest : undefined;
+  const current = all.filter((snapshot) => snapshot === last || isCurrent(folder, snapshot));
+  const sources: Source[] = [
+    ...current.filter((snapshot) => unlessMalformed(() => checkPages(snapshot, schema))).map((snapshot) => ({ snapshot })),
+    ...current.map((snapshot) => ({ snapshot, isFree: unlessMalformed(() => freePagesOf(snapshot)) })),
+    // The damage may be in the list of free pages.
+    ...current.map((snapshot) => ({ snapshot })),
+  ];
+  return sources.some((source) => {
+    rmSync(path, { recursive: true, force: true });
+    const root = openLmdb(path);
+    try {
+      return Object.values(TABLES).every((table) => copyTable(source, table, root));
+    } finally {
+      void root.close();
+    }
+  });
+}
+
+/** Whether replaying the journal on the snapshot gives the store's last state. */
+function isCurrent(folder: string, snapshot: Snapshot): boolean {
+  let row: StoreRow | undefined;
+  for (const name of TABLES.metadata.copies)
+    walkTable({ snapshot }, name, (key, value) => {
+      row ??= storeRowIn({ key, value });
+    });
+  const files = new SystemFiles(folder);
+  try {
+    return row !== undefined && continuesFrom(files, row.sequence, { salt: row.salt, pageBytes: JOURNAL_PAGE_BYTES });
+  } finally {
+    files.close();
+  }
+}
+
+/** Returns the number of rows that the table should have, or undefined if it cannot be found. */
+function walkTable({ snapshot, isFree }: Source, name: string, onRow: (key: Buffer, value: Buffer) => void): number | undefined {
+  let expected: number | undefined;
+  const checks: TableChecks = {
+    isIntact(key, value) {
+      onRow(key, value);
+      return true;
+    },
+    onCount(rows) {
+      expected = rows;
+    },
+  };
+  unlessMalformed(() => walkRemains(snapshot, new Map([[name, checks]]), isFree));
+  return expected;
+}
+
 /** Merges the intact rows of its copies. Returns false if some are missing, and the engine cannot do without them. */
-function copyTable(folder: string, table: TableSchema, root: RootDatabase): boolean {
+function copyTable(given: Source, table: TableSchema, root: RootDatabase): boolean {
+  // Outdated contents fail the checksum in their block's row.
+  const source = table === TABLES.contents ? { snapshot: given.snapshot } : given;
   return table.copies.every((name) => {
     const target = root.openDB<Buffer, Buffer>({ name, keyEncoding: 'binary', encoding: 'binary' });
     let rows = 0;
@@ -49,7 +116,7 @@ function copyTable(folder: string, table: TableSchema, root: RootDatabase): bool
       target.putSync(key, value);
       rows++;
     };
-    const expected = root.transactionSync(() => table.copies.map((source) => walkTable(folder, source, add)));
+    const expected = root.transactionSync(() => table.copies.map((copy) => walkTable(source, copy, add)));
     if (expected.includes(rows)) return true;
     if (INDEX_TABLES.includes(table)) target.putSync(CORRUPT_ROW, CORRUPT_ROW);
     return table.copies.length === 1;

@@ -71,6 +71,7 @@ export async function healthOf({
       status === 'DOWN' || withoutVote !== undefined || flushes === 'stalled',
   );
   const isHealthy =
+    nodes.every(({ lostStores }) => lostStores === undefined) &&
     out.length === 0 &&
     nodes.every(
       ({ flushes, links = [] }) => flushes === undefined && links.every(({ state }) => state === 'up'),

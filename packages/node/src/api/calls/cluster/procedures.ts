@@ -43,6 +43,8 @@ const HealthReport = z.object({
           first: z.array(z.object({ partitionId: PartitionId, version: z.string() })),
         })
         .optional(),
+      /** Damaged stores in the data directory whose records no replica has, until an operator removes them. */
+      lostStores: z.array(z.string()).optional(),
       /** Partitions that keep expired records because their consumer has not handled them, and the first few. */
       heldBack: z
         .object({

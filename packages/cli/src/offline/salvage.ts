@@ -1,0 +1,56 @@
+/** `mendlog salvage`: exports the intact records of a store that cannot be opened. */
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { MendlogError } from '@mendlog/core';
+import { exportPartition } from '@mendlog/node/backup';
+import { LmdbStore, type SalvageReport, SetAsideStores, salvageStore } from '@mendlog/storage';
+import { TargetDirectory } from '@mendlog/storage/backup';
+import { counted } from '../terminal/format-numbers.js';
+import { type FolderOptions, storeOptionsOf } from './stopped-node.js';
+
+/** Consumer positions and retention rules, which cannot be imported. */
+const RESERVED_PREFIX = '__mendlog.';
+
+export async function runSalvage(options: FolderOptions & { readonly to: string }, signal: AbortSignal): Promise<number> {
+  const { dataDir, nodeId, kernel, secret } = storeOptionsOf(options);
+  for (const place of new SetAsideStores(dataDir).lost(1, undefined) ?? [])
+    warn(`this reads the current store; for the one that was set aside, give --data ${join(dataDir, place)}`);
+  const { path: to } = new TargetDirectory(options.to);
+  const scratch = join(to, 'unfinished');
+  const target = LmdbStore.open({ dataDir: scratch, nodeId, kernel, secret });
+  try {
+    const report = await salvageStore({ dataDir, kernel, secret, target, signal });
+    const files = await writeExports(target, report, { to, signal });
+    for (const [partition, records] of report.missing) warn(`${partition} lacks ${counted(records, 'record')}`);
+    if (files === 0) throw new MendlogError('NOT_FOUND', `${dataDir} has no intact records`);
+    if (report.isUncertain)
+      warn('some changes are unknown: records may be missing, and deleted ones may have returned');
+    if (report.unassigned.size > 0)
+      warn(`${join(to, 'unassigned')} has ${counted(report.unassigned.size, 'block')} of unknown partitions: their records are not verified, and may have been trimmed or replaced`);
+    return 0;
+  } finally {
+    await target.close();
+    await rm(scratch, { recursive: true, force: true });
+  }
+}
+
+/** Returns the number of files. */
+async function writeExports(store: LmdbStore, { unassigned }: SalvageReport, { to, signal }: { to: string; signal: AbortSignal }): Promise<number> {
+  const taken = new Set<string>();
+  for (const { partition, records } of store.partitions()) {
+    if (records === 0 || partition.startsWith(RESERVED_PREFIX)) continue;
+    let name = encodeURIComponent(partition).replace(/^\./, '%2E');
+    // Some file systems ignore case.
+    while (taken.has(name.toLowerCase())) name += '+';
+    taken.add(name.toLowerCase());
+    const path = join(to, unassigned.has(partition) ? 'unassigned' : '', `${name}.jsonl`);
+    await mkdir(dirname(path), { recursive: true });
+    await writeFile(path, exportPartition(store, partition), { signal, flush: true });
+    process.stdout.write(`${path}: ${counted(records, 'record')}\n`);
+  }
+  return taken.size;
+}
+
+function warn(what: string): void {
+  process.stderr.write(`mendlog: ${what}\n`);
+}

@@ -1,0 +1,100 @@
+// Blocks and stores of which no replica has an intact copy.
+
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Client, textCodec } from '@mendlog/client';
+import { describe, expect, test } from 'vitest';
+import { lineFrame } from '../../../storage/test/support/log-lines.js';
+import { counters, groupOf } from '../../../storage/test/support/records.js';
+import { TestCluster } from '../support/test-cluster.js';
+
+const DAY_MS = 86_400_000;
+/** The last lost records share a digest row with the first intact ones. */
+const LOST = 1100;
+const KEPT = 20;
+const PATIENCE = { timeout: 20_000 };
+
+const linesAt = (timeMs: number, from: number, to: number) =>
+  groupOf('app', counters(from, to).map((n) => lineFrame(n, { timeMs, value: Buffer.from(JSON.stringify({ time: timeMs, msg: `request ${n}` })) })));
+
+async function withLostBlock(nodes: number): Promise<TestCluster> {
+  const cluster = await TestCluster.start(nodes, { retention: { intervalMs: 200 } });
+  const [old, recent] = [linesAt(Date.now() - 7 * DAY_MS, 1, LOST), linesAt(Date.now(), LOST + 1, LOST + KEPT)];
+  for (const id of cluster.ids) await cluster.storeOnlyOn(id, [old]);
+  await cluster.stopAll();
+  for (const id of cluster.ids) rmSync(join(cluster.dataDirOf(id), 'log/0000000001.segment'));
+  await cluster.startAll();
+  await cluster.allSeen();
+  for (const id of cluster.ids) await cluster.storeOnlyOn(id, [recent]);
+  return cluster;
+}
+
+async function countOf(records: AsyncIterable<unknown>): Promise<number> {
+  let count = 0;
+  for await (const _ of records) count++;
+  return count;
+}
+
+const healthOf = (cluster: TestCluster) => cluster.node('n1').service.health();
+const appOf = (client: Client) => client.partition('app', { codec: textCodec });
+
+describe.each([1, 3])('on %i nodes', (nodes) => {
+  test('lost block: fails only the reads that may need its records', async () => {
+    await using cluster = await withLostBlock(nodes);
+    const client = cluster.client('n1');
+    const today = { fromTimeMs: Date.now() - DAY_MS };
+    const expectToday = async () => {
+      expect((await client.query('app', '* | stats count() as n', today)).rows).toEqual([{ n: KEPT }]);
+      expect((await client.count('app', '', today)).total).toBe(KEPT);
+      expect(await countOf(client.search('app', 'request', today))).toBe(KEPT);
+      expect(await countOf(appOf(client).scan(today))).toBe(KEPT);
+    };
+    await expectToday();
+    await expect(client.count('app', 'request')).rejects.toMatchObject({ code: 'READ_TIMEOUT' });
+    await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ status: 'DEGRADED' });
+    await expectToday();
+  }, 60_000);
+
+  test.each([
+    ['maxAgeMs', (client: Client) => appOf(client).update({ retention: { maxAgeMs: DAY_MS } })],
+    ['maxRecords', (client: Client) => appOf(client).update({ retention: { maxRecords: KEPT } })],
+    ['maxBytes', (client: Client) => appOf(client).update({ retention: { maxBytes: linesAt(Date.now(), LOST + 1, LOST + KEPT).bytes.length + 10 } })],
+    ['a rule', (client: Client) => client.retention.set('app*', { maxAgeMs: DAY_MS })],
+  ])('lost block: expires by %s, and takes no intact record with it', async (limit, setLimit) => {
+    await using cluster = await withLostBlock(nodes);
+    const client = cluster.client('n1');
+    await expect(countOf(appOf(client).scan())).rejects.toMatchObject({ code: 'READ_TIMEOUT' });
+    await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ status: 'DEGRADED' });
+    await setLimit(client);
+    // Lost records count as empty, so it takes an intact one to exceed a size.
+    const more = [linesAt(Date.now(), LOST + KEPT + 1, LOST + KEPT + 1)];
+    if (limit === 'maxBytes') for (const id of cluster.ids) await cluster.storeOnlyOn(id, more);
+    await expect.poll(() => appOf(client).details(), PATIENCE).toMatchObject({ records: KEPT });
+    await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ status: 'UP' });
+    expect(await countOf(appOf(client).scan())).toBe(KEPT);
+  }, 60_000);
+
+  test('lost store: health names it across restarts, until it is removed', async () => {
+    await using cluster = await TestCluster.start(nodes);
+    await appOf(cluster.client('n1')).append('line');
+    await cluster.stopAll();
+    for (const id of cluster.ids) rmSync(join(cluster.dataDirOf(id), 'log/data.mdb'));
+    await cluster.startAll();
+    await cluster.stopAll();
+    await cluster.startAll();
+    await cluster.allSeen();
+    expect(await healthOf(cluster)).toMatchObject({ status: 'DEGRADED', nodes: cluster.ids.map(() => ({ lostStores: ['set-aside/store-1'] })) });
+    for (const id of cluster.ids) rmSync(join(cluster.dataDirOf(id), 'set-aside/store-1'), { recursive: true });
+    expect(await healthOf(cluster)).toMatchObject({ status: 'UP' });
+  });
+});
+
+test('lost store: needs no operator if the other replicas have its records', async () => {
+  await using cluster = await TestCluster.start();
+  await appOf(cluster.client('n1')).append('line', { consistency: 'ALL' });
+  await cluster.stop('n1');
+  rmSync(join(cluster.dataDirOf('n1'), 'log/data.mdb'));
+  await cluster.start('n1');
+  await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ status: 'UP' });
+  expect(await cluster.recordsOn('n1')).toBe(1);
+});

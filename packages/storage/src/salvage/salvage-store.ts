@@ -1,0 +1,157 @@
+/**
+ * Copies the intact records of a store that cannot be opened into an empty one. It only reads the damaged store.
+ *
+ *   blocks whose rows survive --> the journal --> the other blocks, each as a partition of its own
+ */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { itemsOf, MendlogError, packItems, TAG_BYTES } from '@mendlog/core';
+import { partitionKey } from '@mendlog/merkle';
+import { checkSecret, readMeta, STORE_FORMAT } from '../data-dir/meta-file.js';
+import type { BlockStore } from '../engine/block-store.js';
+import { type Block, IN_DATABASE, liveRecords, type StoredBlock } from '../engine/blocks/block.js';
+import { decodeBlock, sourceOf } from '../engine/blocks/block-reader.js';
+import { isSegmentName, segmentName } from '../engine/blocks/segment-files.js';
+import { storedBytesOf } from '../engine/encoding/block-encoding.js';
+import type { Frames } from '../engine/encoding/frames.js';
+import { SUM_RECORDS } from '../engine/index/digest-sum.js';
+import { type DecodedCommand, decodeCommands } from '../engine/journal/commands.js';
+import { saltInTitle } from '../engine/journal/journal-format.js';
+import { continuesFrom, JOURNAL_FILES, readJournal } from '../engine/journal/recover-journal.js';
+import { JOURNAL_PAGE_BYTES } from '../engine/settings/checkpoint-and-block-sizes.js';
+import { SystemFiles } from '../engine/system/system-files.js';
+import type { LmdbStoreOptions } from '../store/store-options.js';
+import { findBlocks } from './find-blocks.js';
+import { type SurvivingRows, survivingRows } from './surviving-rows.js';
+
+interface SalvageOptions extends Pick<LmdbStoreOptions, 'dataDir' | 'kernel' | 'secret'> {
+  readonly target: BlockStore;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface SalvageReport {
+  /** How many records each partition is known to lack. */
+  readonly missing: ReadonlyMap<string, number>;
+  /** The partitions that stand for a block without a row. It may have been trimmed, and is not verified. */
+  readonly unassigned: ReadonlySet<string>;
+  /** Some changes are unknown, so records may be missing, and deleted ones may have returned. */
+  readonly isUncertain: boolean;
+}
+
+interface Salvage extends SalvageOptions {
+  readonly files: SystemFiles;
+  readonly rows: SurvivingRows;
+}
+
+/** Rejects with BAD_CONFIG, FORMAT_UNKNOWN, or an error of the target. */
+export async function salvageStore(options: SalvageOptions): Promise<SalvageReport> {
+  const { dataDir } = options;
+  const [{ format, secretCheck }, folder] = [readMeta(dataDir), join(dataDir, 'log')];
+  if (format !== STORE_FORMAT)
+    throw new MendlogError('FORMAT_UNKNOWN', `${dataDir} has store format ${format}, but only format ${STORE_FORMAT} can be salvaged`);
+  if (!existsSync(folder)) throw new MendlogError('BAD_CONFIG', `there is nothing to salvage: ${folder} is missing`);
+  checkSecret(dataDir, secretCheck, options);
+  const salvage = { ...options, files: new SystemFiles(folder), rows: survivingRows(join(folder, 'data.mdb')) };
+  try {
+    const missing = await copyAssigned(salvage);
+    const isJournalWhole = await replayJournal(salvage);
+    const unassigned = await copyUnassigned(salvage);
+    await options.target.cleaned();
+    return { missing, unassigned, isUncertain: salvage.rows.mayBeOutdated || !isJournalWhole };
+  } finally {
+    salvage.files.close();
+  }
+}
+
+async function copyAssigned(salvage: Salvage): Promise<Map<string, number>> {
+  const { rows, target, signal } = salvage;
+  for (const { partitionId, block } of rows.blocks) {
+    signal?.throwIfAborted();
+    const owner = rows.partitions.get(partitionId);
+    if (owner?.isDiscarded === false)
+      await target.apply([packItems(owner.name, intactFrames(salvage, owner.name, block))], [], 'repair');
+  }
+  const missing = new Map<string, number>();
+  for (const { name, root, trimmedTo, isDiscarded } of rows.partitions.values()) {
+    if (isDiscarded) continue;
+    const records = root[SUM_RECORDS] - (target.summary(name)?.records ?? 0);
+    if (records > 0) missing.set(name, records);
+    await target.run({ kind: 'trim', partition: name, counter: trimmedTo, retried: new Uint8Array(0) });
+  }
+  return missing;
+}
+
+function intactFrames({ files, rows, kernel, secret }: Salvage, partition: string, block: Block): Uint8Array[] {
+  if (block.stored === undefined) return [];
+  const { file, offset } = block.stored;
+  const read = (start: number, length: number): Uint8Array =>
+    file === IN_DATABASE
+      ? (rows.contents.get(block.id) ?? Buffer.alloc(0)).subarray(start, start + length)
+      : files.read(segmentName(file), offset + start, length);
+  const hash = ({ bytes, ends }: Frames): Uint8Array => {
+    const tags = new Uint8Array(ends.length * TAG_BYTES);
+    kernel.groupTags(partitionKey(kernel, secret, partition), Uint32Array.of(ends.length), bytes, ends, tags);
+    return tags;
+  };
+  const contents = decodeBlock(block, sourceOf(block, { read, hash }));
+  return liveRecords(block)
+    .map(({ run, place }) => (run.placeholder ? undefined : contents.frame(place)))
+    .filter((frame) => frame !== undefined);
+}
+
+/** Returns whether it has all the commands since the last checkpoint. */
+async function replayJournal({ files, rows, target, signal }: Salvage): Promise<boolean> {
+  const pageBytes = JOURNAL_PAGE_BYTES;
+  const salt = JOURNAL_FILES.map((name) => saltInTitle(files.read(name, 0, pageBytes))).find(Boolean);
+  const layout = { salt: rows.store?.salt ?? salt ?? -1, pageBytes };
+  const checkpointed = rows.store?.sequence ?? 0;
+  for (const { commands } of readJournal(files, checkpointed, layout).commits) {
+    signal?.throwIfAborted();
+    await Promise.all(decodeCommands(commands).map((command) => replay(target, command)));
+  }
+  return continuesFrom(files, checkpointed, layout);
+}
+
+async function replay(target: BlockStore, { command, frames }: DecodedCommand): Promise<void> {
+  if (command.kind === 'trim' || command.kind === 'discard' || command.kind === 'remove') await target.run(command);
+  if (command.kind !== 'apply' || command.tags !== undefined) return;
+  const all = [...itemsOf({ partition: '', ...frames })];
+  const groups = command.groups.map(([name, to], i) => packItems(name, all.slice(command.groups[i - 1]?.[1], to)));
+  await target.apply(groups, [], 'repair');
+}
+
+async function copyUnassigned(salvage: Salvage): Promise<Set<string>> {
+  const names = new Set<string>();
+  for (const { place, start, bytes } of unassignedBytes(salvage))
+    for (const { offset, frames } of findBlocks(bytes)) {
+      salvage.signal?.throwIfAborted();
+      const partition = `unassigned-${place}-${start + offset}`;
+      await salvage.target.apply([{ partition, ...frames }], [], 'repair');
+      names.add(partition);
+    }
+  return names;
+}
+
+/** What the rows of known partitions do not account for. */
+function* unassignedBytes({ files, rows }: Salvage): Generator<{ place: string; start: number; bytes: Buffer }> {
+  const small = new Map(rows.contents);
+  const assigned = new Map<string, StoredBlock[]>();
+  for (const { partitionId, block } of rows.blocks) {
+    if (block.stored === undefined || !rows.partitions.has(partitionId)) continue;
+    const name = segmentName(block.stored.file);
+    const own = assigned.get(name) ?? [];
+    assigned.set(name, own);
+    own.push(block.stored);
+    small.delete(block.id);
+  }
+  for (const [id, bytes] of small) yield { place: `row${id}`, start: 0, bytes };
+  for (const [name, size] of files.list()) {
+    if (!isSegmentName(name)) continue;
+    const blocks = (assigned.get(name) ?? []).sort((a, b) => a.offset - b.offset);
+    for (const [i, start] of [0, ...blocks.map((one) => one.offset + storedBytesOf(one))].entries()) {
+      const length = (blocks[i]?.offset ?? size) - start;
+      if (length > 0) yield { place: name.replace('.segment', ''), start, bytes: files.read(name, start, length) };
+    }
+  }
+}

@@ -81,7 +81,8 @@ function checkFile(folder: string, schema: LmdbSchema): void {
     if (pages * pageBytes > 2 * size + UNWRITTEN_BYTES_MAX)
       throw new MendlogError('MALFORMED', `${path} is damaged: most of its pages are beyond its end`);
     if (size < pages * pageBytes) ftruncateSync(file, pages * pageBytes);
-    const repairs = checkPages(snapshotOf(snapshot, { file, path, pageBytes, pages }), schema);
+    const own = Math.min(pages, u64(snapshot, LAST_PAGE_AT) + 1);
+    const repairs = checkPages(snapshotOf(snapshot, { file, path, pageBytes, pages: own }), schema);
     // Only now is it certain that no other value owns these pages.
     for (const [number, header] of repairs) writeSync(file, header, 0, header.length, number * pageBytes);
   } finally {

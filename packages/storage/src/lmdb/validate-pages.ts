@@ -25,6 +25,7 @@ export const NODE_HEADER_BYTES = 8;
 const TABLE_BYTES = 48;
 export const OWN_PAGES_BYTES = 24;
 
+const META_PAGES = 2;
 const BRANCH_PAGE = 1;
 const LEAF_PAGE = 2;
 const OVERFLOW_PAGE = 4;
@@ -98,7 +99,7 @@ export function checkPages(snapshot: Snapshot, schema: LmdbSchema): ReadonlyMap<
 export function freePagesOf(snapshot: Snapshot): PageTest {
   const walk = new PageWalk({ ...snapshot, schema: new Map(), isPartial: false });
   walk.table(snapshot.free, 0, { isIntact: (_, list) => walk.freePages(list) });
-  return (page) => walk.hasVisited(page);
+  return (page) => page >= META_PAGES && walk.hasVisited(page);
 }
 
 /** Visits what is left of the schema's tables. It may throw MALFORMED afterwards. */
@@ -116,7 +117,7 @@ class PageWalk {
   constructor(lmdb: LmdbFile) {
     this.#lmdb = lmdb;
     this.#visited = new Uint8Array(Math.ceil(lmdb.pages / 8));
-    this.#visit(0, 2);
+    this.#visit(0, META_PAGES);
   }
 
   table(bytes: Buffer, at: number, checks: TableChecks): void {

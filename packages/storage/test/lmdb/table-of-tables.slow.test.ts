@@ -128,3 +128,22 @@ test('salvage: counts the records of a missing file', async () => {
   const { missing } = await salvageStore({ dataDir: folder.path, kernel, secret, target: target.store });
   expect(Object.fromEntries(missing)).toEqual({ columns: 500, rows: 30, keyed: 150 });
 });
+
+test('meta page: a last page that is too low is repaired', async () => {
+  using folder = damaged((file, { metas: [at = 0] }) => file.writeUInt32LE(2, at + 144));
+  const store = openStore(folder.path);
+  expect(heldIn(store)).toEqual(expected.held);
+  await store.close();
+});
+
+test('table of tables: a root that points to an outdated page revives nothing', async () => {
+  const { length } = readFileSync(join(original.path, 'log/data.mdb'));
+  for (let root = 2; root < length / 4096; root++) {
+    using folder = damaged((file, { tables }) => {
+      for (const at of tables) file.writeUInt32LE(root, file.indexOf('blocks\0', at) + 'blocks\0'.length + 40);
+    });
+    const store = openStore(folder.path);
+    expect(heldIn(store), `page ${root}`).toEqual(expected.held);
+    await store.close();
+  }
+}, 60_000);

@@ -24,10 +24,13 @@ test.each([
   async ({ mib, keys, keyBytes, batch, leftMib }) => {
     using disk = smallDisk(mib * MIB);
     const failures: string[] = [];
-    const open = () => openStore(join(disk.path, 'data'), { onFailure: (cause) => failures.push(String(cause)) });
+    const open = () =>
+      openStore(join(disk.path, 'data'), { onFailure: (cause) => failures.push(String(cause)) });
     let [store, head] = [open(), 0];
     const put = (count: number, valueBytes: number) => {
-      const frames = counters(head + 1, head + count).map((n) => frameOf(n, 'v'.repeat(valueBytes), { key: keyOf(n % keys, keyBytes) }));
+      const frames = counters(head + 1, head + count).map((n) =>
+        frameOf(n, 'v'.repeat(valueBytes), { key: keyOf(n % keys, keyBytes) }),
+      );
       head += count;
       return store.apply([groupOf('keys', frames)], []).then(() => 'ok', codeOf);
     };
@@ -48,7 +51,9 @@ test.each([
       await store.trim('keys', head - keys / 4);
       await store.cleaned();
       await store.checkpoint();
-      await expect.poll(() => store.apply([groupOf('new', [frame(1)])], []), PATIENCE).toMatchObject({ added: 1 });
+      await expect
+        .poll(() => store.apply([groupOf('new', [frame(1)])], []), PATIENCE)
+        .toMatchObject({ added: 1 });
       expect(failures).toEqual([]);
       await store.close();
       store = open();

@@ -25,12 +25,23 @@ const PROGRAM = `
 test('hung disk: the first write, checkpoints and a shrink flush in other threads', () => {
   using folder = temporaryFolder();
   const [library, dataDir] = [join(folder.path, 'flushes.so'), join(folder.path, 'data')];
-  execFileSync('cc', ['-shared', '-fPIC', '-o', library, join(import.meta.dirname, 'support/main-thread-flushes.c'), '-ldl']);
-  const { status, stderr } = spawnSync(process.execPath, ['--input-type=module', '--eval', PROGRAM, dataDir], {
-    cwd: join(import.meta.dirname, '../../packages/cli'),
-    env: { ...process.env, LD_PRELOAD: library },
-    encoding: 'utf8',
-  });
+  execFileSync('cc', [
+    '-shared',
+    '-fPIC',
+    '-o',
+    library,
+    join(import.meta.dirname, 'support/main-thread-flushes.c'),
+    '-ldl',
+  ]);
+  const { status, stderr } = spawnSync(
+    process.execPath,
+    ['--input-type=module', '--eval', PROGRAM, dataDir],
+    {
+      cwd: join(import.meta.dirname, '../../packages/cli'),
+      env: { ...process.env, LD_PRELOAD: library },
+      encoding: 'utf8',
+    },
+  );
   expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
   expect(statSync(join(dataDir, 'log/data.mdb')).size).toBeLessThan(7e6);
 });

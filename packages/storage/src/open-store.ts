@@ -19,7 +19,9 @@ export async function openMigrated(options: MigrationOptions, replace?: ReplaceS
 export function openStore(options: MigrationOptions): Promise<LmdbStore> {
   return openMigrated(options, (damage) => {
     const place = setAside(options.dataDir, damage);
-    options.onDamage?.(`${damage.message}; mendlog salvage can export its intact records; it is set aside in ${place}, and this node starts empty`);
+    options.onDamage?.(
+      `${damage.message}; mendlog salvage can export its intact records; it is set aside in ${place}, and this node starts empty`,
+    );
   });
 }
 

@@ -11,7 +11,10 @@ import { type FolderOptions, storeOptionsOf } from './stopped-node.js';
 /** Consumer positions and retention rules, which cannot be imported. */
 const RESERVED_PREFIX = '__mendlog.';
 
-export async function runSalvage(options: FolderOptions & { readonly to: string }, signal: AbortSignal): Promise<number> {
+export async function runSalvage(
+  options: FolderOptions & { readonly to: string },
+  signal: AbortSignal,
+): Promise<number> {
   const { dataDir, nodeId, kernel, secret } = storeOptionsOf(options);
   for (const place of new SetAsideStores(dataDir).lost(1, undefined) ?? [])
     warn(`this reads the current store; for the one that was set aside, give --data ${join(dataDir, place)}`);
@@ -21,12 +24,15 @@ export async function runSalvage(options: FolderOptions & { readonly to: string 
   try {
     const report = await salvageStore({ dataDir, kernel, secret, target, signal });
     const files = await writeExports(target, report, { to, signal });
-    for (const [partition, records] of report.missing) warn(`${partition} lacks ${counted(records, 'record')}`);
+    for (const [partition, records] of report.missing)
+      warn(`${partition} lacks ${counted(records, 'record')}`);
     if (files === 0) throw new MendlogError('NOT_FOUND', `${dataDir} has no intact records`);
     if (report.isUncertain)
       warn('some changes are unknown: records may be missing, and deleted ones may have returned');
     if (report.unassigned.size > 0)
-      warn(`${join(to, 'unassigned')} has ${counted(report.unassigned.size, 'block')} of unknown partitions: their records are not verified, and may have been trimmed or replaced`);
+      warn(
+        `${join(to, 'unassigned')} has ${counted(report.unassigned.size, 'block')} of unknown partitions: their records are not verified, and may have been trimmed or replaced`,
+      );
     return 0;
   } finally {
     await target.close();
@@ -35,7 +41,11 @@ export async function runSalvage(options: FolderOptions & { readonly to: string 
 }
 
 /** Returns the number of files. */
-async function writeExports(store: LmdbStore, { unassigned }: SalvageReport, { to, signal }: { to: string; signal: AbortSignal }): Promise<number> {
+async function writeExports(
+  store: LmdbStore,
+  { unassigned }: SalvageReport,
+  { to, signal }: { to: string; signal: AbortSignal },
+): Promise<number> {
   const taken = new Set<string>();
   for (const { partition, records } of store.partitions()) {
     if (records === 0 || partition.startsWith(RESERVED_PREFIX)) continue;

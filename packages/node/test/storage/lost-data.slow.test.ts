@@ -15,11 +15,19 @@ const KEPT = 20;
 const PATIENCE = { timeout: 20_000 };
 
 const linesAt = (timeMs: number, from: number, to: number) =>
-  groupOf('app', counters(from, to).map((n) => lineFrame(n, { timeMs, value: Buffer.from(JSON.stringify({ time: timeMs, msg: `request ${n}` })) })));
+  groupOf(
+    'app',
+    counters(from, to).map((n) =>
+      lineFrame(n, { timeMs, value: Buffer.from(JSON.stringify({ time: timeMs, msg: `request ${n}` })) }),
+    ),
+  );
 
 async function withLostBlock(nodes: number): Promise<TestCluster> {
   const cluster = await TestCluster.start(nodes, { retention: { intervalMs: 200 } });
-  const [old, recent] = [linesAt(Date.now() - 7 * DAY_MS, 1, LOST), linesAt(Date.now(), LOST + 1, LOST + KEPT)];
+  const [old, recent] = [
+    linesAt(Date.now() - 7 * DAY_MS, 1, LOST),
+    linesAt(Date.now(), LOST + 1, LOST + KEPT),
+  ];
   for (const id of cluster.ids) await cluster.storeOnlyOn(id, [old]);
   await cluster.stopAll();
   for (const id of cluster.ids) rmSync(join(cluster.dataDirOf(id), 'log/0000000001.segment'));
@@ -58,21 +66,31 @@ describe.each([1, 3])('on %i nodes', (nodes) => {
   test.each([
     ['maxAgeMs', (client: Client) => appOf(client).update({ retention: { maxAgeMs: DAY_MS } })],
     ['maxRecords', (client: Client) => appOf(client).update({ retention: { maxRecords: KEPT } })],
-    ['maxBytes', (client: Client) => appOf(client).update({ retention: { maxBytes: linesAt(Date.now(), LOST + 1, LOST + KEPT).bytes.length + 10 } })],
+    [
+      'maxBytes',
+      (client: Client) =>
+        appOf(client).update({
+          retention: { maxBytes: linesAt(Date.now(), LOST + 1, LOST + KEPT).bytes.length + 10 },
+        }),
+    ],
     ['a rule', (client: Client) => client.retention.set('app*', { maxAgeMs: DAY_MS })],
-  ])('lost block: expires by %s, and takes no intact record with it', async (limit, setLimit) => {
-    await using cluster = await withLostBlock(nodes);
-    const client = cluster.client('n1');
-    await expect(countOf(appOf(client).scan())).rejects.toMatchObject({ code: 'READ_TIMEOUT' });
-    await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ status: 'DEGRADED' });
-    await setLimit(client);
-    // Lost records count as empty, so it takes an intact one to exceed a size.
-    const more = [linesAt(Date.now(), LOST + KEPT + 1, LOST + KEPT + 1)];
-    if (limit === 'maxBytes') for (const id of cluster.ids) await cluster.storeOnlyOn(id, more);
-    await expect.poll(() => appOf(client).details(), PATIENCE).toMatchObject({ records: KEPT });
-    await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ status: 'UP' });
-    expect(await countOf(appOf(client).scan())).toBe(KEPT);
-  }, 60_000);
+  ])(
+    'lost block: expires by %s, and takes no intact record with it',
+    async (limit, setLimit) => {
+      await using cluster = await withLostBlock(nodes);
+      const client = cluster.client('n1');
+      await expect(countOf(appOf(client).scan())).rejects.toMatchObject({ code: 'READ_TIMEOUT' });
+      await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ status: 'DEGRADED' });
+      await setLimit(client);
+      // Lost records count as empty, so it takes an intact one to exceed a size.
+      const more = [linesAt(Date.now(), LOST + KEPT + 1, LOST + KEPT + 1)];
+      if (limit === 'maxBytes') for (const id of cluster.ids) await cluster.storeOnlyOn(id, more);
+      await expect.poll(() => appOf(client).details(), PATIENCE).toMatchObject({ records: KEPT });
+      await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ status: 'UP' });
+      expect(await countOf(appOf(client).scan())).toBe(KEPT);
+    },
+    60_000,
+  );
 
   test('lost store: health names it across restarts, until it is removed', async () => {
     await using cluster = await TestCluster.start(nodes);
@@ -83,8 +101,12 @@ describe.each([1, 3])('on %i nodes', (nodes) => {
     await cluster.stopAll();
     await cluster.startAll();
     await cluster.allSeen();
-    expect(await healthOf(cluster)).toMatchObject({ status: 'DEGRADED', nodes: cluster.ids.map(() => ({ lostStores: ['set-aside/store-1'] })) });
-    for (const id of cluster.ids) rmSync(join(cluster.dataDirOf(id), 'set-aside/store-1'), { recursive: true });
+    expect(await healthOf(cluster)).toMatchObject({
+      status: 'DEGRADED',
+      nodes: cluster.ids.map(() => ({ lostStores: ['set-aside/store-1'] })),
+    });
+    for (const id of cluster.ids)
+      rmSync(join(cluster.dataDirOf(id), 'set-aside/store-1'), { recursive: true });
     expect(await healthOf(cluster)).toMatchObject({ status: 'UP' });
   });
 });

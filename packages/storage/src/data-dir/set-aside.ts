@@ -53,7 +53,9 @@ export class SetAsideStores {
    */
   lost(replicationFactor: number, cluster: ClusterIdentity | undefined): string[] | undefined {
     const isOfOtherCluster = (founders: readonly string[]): boolean =>
-      founders.length > 0 && cluster?.origin === 'founded' && !founders.some((one) => cluster.founders.includes(one));
+      founders.length > 0 &&
+      cluster?.origin === 'founded' &&
+      !founders.some((one) => cluster.founders.includes(one));
     const places = this.#damaged
       .filter(({ founders }) => replicationFactor === 1 || isOfOtherCluster(founders))
       .map(({ place }) => place)

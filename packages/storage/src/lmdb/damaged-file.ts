@@ -3,7 +3,16 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { codeOf } from '@mendlog/core';
 import { pageBytesOf, snapshotsIn } from './validate-file.js';
-import { freePagesOf, IN_OWN_PAGES, NODE_HEADER_BYTES, OWN_PAGES_BYTES, PAGE_HEADER_BYTES, type PageTest, type Snapshot, u64 } from './validate-pages.js';
+import {
+  freePagesOf,
+  IN_OWN_PAGES,
+  NODE_HEADER_BYTES,
+  OWN_PAGES_BYTES,
+  PAGE_HEADER_BYTES,
+  type PageTest,
+  type Snapshot,
+  u64,
+} from './validate-pages.js';
 
 export interface LooseRow {
   readonly key: Buffer;
@@ -31,7 +40,9 @@ export class DamagedFile implements Disposable {
 
   /** Undefined if no list of them is intact. */
   freePages(): PageTest | undefined {
-    return this.snapshots().map((snapshot) => unlessMalformed(() => freePagesOf(snapshot))).find(Boolean);
+    return this.snapshots()
+      .map((snapshot) => unlessMalformed(() => freePagesOf(snapshot)))
+      .find(Boolean);
   }
 
   /** Whatever looks like a row, on all other pages. Only its checksum can tell whether it is one, and of which table. */

@@ -23,7 +23,8 @@ const matcher = loadMatcher();
 
 export function* findBlocks(bytes: Buffer): Generator<{ offset: number; frames: Frames }> {
   for (let offset = 0; offset + BLOCK_BYTES_MIN <= bytes.length; ) {
-    const found = valid(rawAt, bytes, offset) ?? valid(columnsAt, bytes, offset) ?? valid(brotliAt, bytes, offset);
+    const found =
+      valid(rawAt, bytes, offset) ?? valid(columnsAt, bytes, offset) ?? valid(brotliAt, bytes, offset);
     if (found?.frames !== undefined) yield { offset, frames: found.frames };
     offset += found?.bytes ?? 1;
   }
@@ -47,7 +48,10 @@ function rawAt(bytes: Buffer, at: number): Found | undefined {
     const end = copyAt + 4 * records;
     if (frameBytes < start + FRAME_HEADER_BYTES || end > bytes.length) break;
     if (bytes.compare(bytes, copyAt, end, at, at + 4 * records) === 0)
-      return { frames: RAW_ENCODING.decode(bytes.subarray(at), { records, frameBytes }).all, bytes: end - at };
+      return {
+        frames: RAW_ENCODING.decode(bytes.subarray(at), { records, frameBytes }).all,
+        bytes: end - at,
+      };
     start = frameBytes;
   }
   return undefined;
@@ -56,7 +60,8 @@ function rawAt(bytes: Buffer, at: number): Found | undefined {
 /** It begins with the stored and the plain size of its head. */
 function columnsAt(bytes: Buffer, at: number): Found | undefined {
   const [stored, plain] = [bytes.readUInt32LE(at), bytes.readUInt32LE(at + 4)];
-  if (stored < FRAME_HEADER_BYTES || stored > plain || plain > HEAD_BYTES_MAX || at + stored > bytes.length) return undefined;
+  if (stored < FRAME_HEADER_BYTES || stored > plain || plain > HEAD_BYTES_MAX || at + stored > bytes.length)
+    return undefined;
   return { frames: matcher.decodeColumns(bytes.subarray(at)), bytes: stored };
 }
 

@@ -49,10 +49,18 @@ export async function salvageStore(options: SalvageOptions): Promise<SalvageRepo
   const { dataDir } = options;
   const [{ format, secretCheck }, folder] = [readMeta(dataDir), join(dataDir, 'log')];
   if (format !== STORE_FORMAT)
-    throw new MendlogError('FORMAT_UNKNOWN', `${dataDir} has store format ${format}, but only format ${STORE_FORMAT} can be salvaged`);
-  if (!existsSync(folder)) throw new MendlogError('BAD_CONFIG', `there is nothing to salvage: ${folder} is missing`);
+    throw new MendlogError(
+      'FORMAT_UNKNOWN',
+      `${dataDir} has store format ${format}, but only format ${STORE_FORMAT} can be salvaged`,
+    );
+  if (!existsSync(folder))
+    throw new MendlogError('BAD_CONFIG', `there is nothing to salvage: ${folder} is missing`);
   checkSecret(dataDir, secretCheck, options);
-  const salvage = { ...options, files: new SystemFiles(folder), rows: survivingRows(join(folder, 'data.mdb')) };
+  const salvage = {
+    ...options,
+    files: new SystemFiles(folder),
+    rows: survivingRows(join(folder, 'data.mdb')),
+  };
   try {
     const missing = await copyAssigned(salvage);
     const isJournalWhole = await replayJournal(salvage);
@@ -82,7 +90,11 @@ async function copyAssigned(salvage: Salvage): Promise<Map<string, number>> {
   return missing;
 }
 
-function intactFrames({ files, rows, kernel, secret }: Salvage, partition: string, block: Block): Uint8Array[] {
+function intactFrames(
+  { files, rows, kernel, secret }: Salvage,
+  partition: string,
+  block: Block,
+): Uint8Array[] {
   if (block.stored === undefined) return [];
   const { file, offset } = block.stored;
   const read = (start: number, length: number): Uint8Array =>
@@ -114,10 +126,13 @@ async function replayJournal({ files, rows, target, signal }: Salvage): Promise<
 }
 
 async function replay(target: BlockStore, { command, frames }: DecodedCommand): Promise<void> {
-  if (command.kind === 'trim' || command.kind === 'discard' || command.kind === 'remove') await target.run(command);
+  if (command.kind === 'trim' || command.kind === 'discard' || command.kind === 'remove')
+    await target.run(command);
   if (command.kind !== 'apply' || command.tags !== undefined) return;
   const all = [...itemsOf({ partition: '', ...frames })];
-  const groups = command.groups.map(([name, to], i) => packItems(name, all.slice(command.groups[i - 1]?.[1], to)));
+  const groups = command.groups.map(([name, to], i) =>
+    packItems(name, all.slice(command.groups[i - 1]?.[1], to)),
+  );
   await target.apply(groups, [], 'repair');
 }
 
@@ -134,7 +149,10 @@ async function copyUnassigned(salvage: Salvage): Promise<Set<string>> {
 }
 
 /** What the rows of known partitions do not account for. */
-function* unassignedBytes({ files, rows }: Salvage): Generator<{ place: string; start: number; bytes: Buffer }> {
+function* unassignedBytes({
+  files,
+  rows,
+}: Salvage): Generator<{ place: string; start: number; bytes: Buffer }> {
   const small = new Map(rows.contents);
   const assigned = new Map<string, StoredBlock[]>();
   for (const { partitionId, block } of rows.blocks) {
@@ -151,7 +169,8 @@ function* unassignedBytes({ files, rows }: Salvage): Generator<{ place: string; 
     const blocks = (assigned.get(name) ?? []).sort((a, b) => a.offset - b.offset);
     for (const [i, start] of [0, ...blocks.map((one) => one.offset + storedBytesOf(one))].entries()) {
       const length = (blocks[i]?.offset ?? size) - start;
-      if (length > 0) yield { place: name.replace('.segment', ''), start, bytes: files.read(name, start, length) };
+      if (length > 0)
+        yield { place: name.replace('.segment', ''), start, bytes: files.read(name, start, length) };
     }
   }
 }

@@ -25,7 +25,13 @@ type TableRow = LooseRow & { readonly table: TableSchema };
 const WANTED: readonly TableSchema[] = [TABLES.metadata, TABLES.blocks, TABLES.contents];
 
 export function survivingRows(path: string): SurvivingRows {
-  const rows: SurvivingRows = { store: undefined, mayBeOutdated: true, partitions: new Map(), blocks: [], contents: new Map() };
+  const rows: SurvivingRows = {
+    store: undefined,
+    mayBeOutdated: true,
+    partitions: new Map(),
+    blocks: [],
+    contents: new Map(),
+  };
   if (!existsSync(path)) return rows;
   using file = new DamagedFile(path);
   const isFree = file.freePages();
@@ -49,7 +55,8 @@ function newestOf(rows: Iterable<LooseRow>): Iterable<TableRow> {
 function add(rows: SurvivingRows, { table, key, value }: TableRow): void {
   const [scope, intact] = [scopeOf(key), table.unseal(key, value)];
   if (intact === undefined) return;
-  if (table === TABLES.blocks) rows.blocks.push({ partitionId: scope, block: BLOCK_ROWS.values.decode(intact) });
+  if (table === TABLES.blocks)
+    rows.blocks.push({ partitionId: scope, block: BLOCK_ROWS.values.decode(intact) });
   else if (table === TABLES.contents) {
     // Scope 0 has the records of hints.
     if (scope > 0) rows.contents.set(NUMBER_KEYS.decode(key), intact);

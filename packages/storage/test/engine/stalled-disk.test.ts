@@ -12,10 +12,14 @@ afterEach(() => void vi.restoreAllMocks());
 test('hung disk: writes beyond the queue are refused, and the others finish when the disk returns', async () => {
   await using opened = new TestStore({ settings: { queueBytesMax: 100_000 } });
   const { store } = opened;
-  const write = (n: number) => store.apply([groupOf('p', [frame(n, 'x'.repeat(10_000))])], []).then(() => 'ok', codeOf);
+  const write = (n: number) =>
+    store.apply([groupOf('p', [frame(n, 'x'.repeat(10_000))])], []).then(() => 'ok', codeOf);
   await write(1);
   let resume: (() => void) | undefined;
-  vi.spyOn(SystemFiles.prototype, 'write').mockImplementationOnce(async function (this: SystemFiles, ...given) {
+  vi.spyOn(SystemFiles.prototype, 'write').mockImplementationOnce(async function (
+    this: SystemFiles,
+    ...given
+  ) {
     await new Promise<void>((resolve) => {
       resume = resolve;
     });

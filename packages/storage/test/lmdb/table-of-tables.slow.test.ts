@@ -18,7 +18,11 @@ const PARTITIONS = ['columns', 'rows', 'keyed', 'small', 'dropped', 'journal'];
 const META_BYTES = 168;
 const original = temporaryFolder();
 const heldIn = (store: Store) => PARTITIONS.map((name) => joined(framesOf(store, name)));
-const puts = (from: number, to: number) => groupOf('keyed', counters(from, to).map((n) => frameOf(n, `v${n}`, { key: `k${n % 200}` })));
+const puts = (from: number, to: number) =>
+  groupOf(
+    'keyed',
+    counters(from, to).map((n) => frameOf(n, `v${n}`, { key: `k${n % 200}` })),
+  );
 let expected: { held: string[]; storeId: string; inFiles: string[] };
 
 beforeAll(async () => {
@@ -57,24 +61,36 @@ function damaged(change: (file: Buffer, layout: ReturnType<typeof layoutOf>) => 
   return folder;
 }
 
-const eraseTables = (file: Buffer, { tables: [at = 0], pageBytes }: ReturnType<typeof layoutOf>) => file.fill(0, at, at + pageBytes);
+const eraseTables = (file: Buffer, { tables: [at = 0], pageBytes }: ReturnType<typeof layoutOf>) =>
+  file.fill(0, at, at + pageBytes);
 
-test(`table of tables: a flipped bit there or in a meta page changes no record (MENDLOG_TEST_SEED=${SEED})`, async () => {
-  const next = seededNumbers(SEED);
-  const below = (end: number) => Math.floor((next() / 2 ** 32) * end);
-  for (let round = 0; round < scaled(40); round++) {
-    using folder = damaged((file, { metas, tables: [page = 0], pageBytes }) => {
-      const places = [...metas.map((meta) => meta + below(META_BYTES)), page + below(48), page + pageBytes - 1 - below(660)];
-      const at = places[round % places.length] ?? 0;
-      file.writeUInt8(file.readUInt8(at) ^ (1 << below(8)), at);
-    });
-    for (const start of [1, 2]) {
-      const store = openStore(folder.path);
-      expect([heldIn(store), store.storeId], `round ${round}, start ${start}`).toEqual([expected.held, expected.storeId]);
-      await store.close();
+test(
+  `table of tables: a flipped bit there or in a meta page changes no record (MENDLOG_TEST_SEED=${SEED})`,
+  async () => {
+    const next = seededNumbers(SEED);
+    const below = (end: number) => Math.floor((next() / 2 ** 32) * end);
+    for (let round = 0; round < scaled(40); round++) {
+      using folder = damaged((file, { metas, tables: [page = 0], pageBytes }) => {
+        const places = [
+          ...metas.map((meta) => meta + below(META_BYTES)),
+          page + below(48),
+          page + pageBytes - 1 - below(660),
+        ];
+        const at = places[round % places.length] ?? 0;
+        file.writeUInt8(file.readUInt8(at) ^ (1 << below(8)), at);
+      });
+      for (const start of [1, 2]) {
+        const store = openStore(folder.path);
+        expect([heldIn(store), store.storeId], `round ${round}, start ${start}`).toEqual([
+          expected.held,
+          expected.storeId,
+        ]);
+        await store.close();
+      }
     }
-  }
-}, scaled(60_000));
+  },
+  scaled(60_000),
+);
 
 test('table of tables: a store recovers before its first checkpoint', async () => {
   await using opened = new TestStore();
@@ -99,16 +115,19 @@ test('table of tables: a previous snapshot that lacks a trim is not used', async
   expect(() => openStore(folder.path)).toThrow(expect.objectContaining({ code: 'LOG_DAMAGED' }));
 });
 
-test.each(['tables', 'metas'] as const)('salvage: finds exactly the live records without both %s', async (part) => {
-  using folder = damaged((file, layout) => {
-    for (const at of layout[part]) file.fill(0, at, at + layout.pageBytes);
-  });
-  expect(() => openStore(folder.path)).toThrow(expect.objectContaining({ code: 'LOG_DAMAGED' }));
-  await using target = new TestStore();
-  const report = await salvageStore({ dataDir: folder.path, kernel, secret, target: target.store });
-  expect(heldIn(target.store)).toEqual(expected.held);
-  expect([report.missing.size, report.isUncertain]).toEqual([0, part === 'metas']);
-});
+test.each(['tables', 'metas'] as const)(
+  'salvage: finds exactly the live records without both %s',
+  async (part) => {
+    using folder = damaged((file, layout) => {
+      for (const at of layout[part]) file.fill(0, at, at + layout.pageBytes);
+    });
+    expect(() => openStore(folder.path)).toThrow(expect.objectContaining({ code: 'LOG_DAMAGED' }));
+    await using target = new TestStore();
+    const report = await salvageStore({ dataDir: folder.path, kernel, secret, target: target.store });
+    expect(heldIn(target.store)).toEqual(expected.held);
+    expect([report.missing.size, report.isUncertain]).toEqual([0, part === 'metas']);
+  },
+);
 
 test('salvage: finds the blocks of each encoding without data.mdb', async () => {
   using folder = damaged(() => {});
@@ -140,7 +159,8 @@ test('table of tables: a root that points to an outdated page revives nothing', 
   const { length } = readFileSync(join(original.path, 'log/data.mdb'));
   for (let root = 2; root < length / 4096; root++) {
     using folder = damaged((file, { tables }) => {
-      for (const at of tables) file.writeUInt32LE(root, file.indexOf('blocks\0', at) + 'blocks\0'.length + 40);
+      for (const at of tables)
+        file.writeUInt32LE(root, file.indexOf('blocks\0', at) + 'blocks\0'.length + 40);
     });
     const store = openStore(folder.path);
     expect(heldIn(store), `page ${root}`).toEqual(expected.held);

@@ -147,7 +147,10 @@ export class BlockReader {
   }
 
   #sourceOf(owner: BlockOwner, block: Readonly<Block>): BlockSource {
-    return sourceOf(block, { hash: owner.hash, read: (start, length) => this.#read(owner, block, start, length) });
+    return sourceOf(block, {
+      hash: owner.hash,
+      read: (start, length) => this.#read(owner, block, start, length),
+    });
   }
 
   #read({ contents }: BlockOwner, block: Readonly<Block>, start: number, length: number): Uint8Array {
@@ -160,7 +163,10 @@ export class BlockReader {
   }
 }
 
-export function sourceOf(block: Readonly<Block>, { hash, read }: Pick<BlockSource, 'hash' | 'read'>): BlockSource {
+export function sourceOf(
+  block: Readonly<Block>,
+  { hash, read }: Pick<BlockSource, 'hash' | 'read'>,
+): BlockSource {
   const { id, records, frameBytes } = block;
   return {
     id,

@@ -1,7 +1,13 @@
 /** Reads the journal when the engine opens, and decides whether acknowledged commits are missing. */
 
 import type { Files } from '../ports/files.js';
-import { type JournalCommit, type JournalLayout, journalTitle, type ScannedFile, scanJournal } from './journal-format.js';
+import {
+  type JournalCommit,
+  type JournalLayout,
+  journalTitle,
+  type ScannedFile,
+  scanJournal,
+} from './journal-format.js';
 
 export const JOURNAL_FILES = ['journal-0', 'journal-1'] as const;
 
@@ -39,7 +45,11 @@ export function createJournal(files: Files, layout: JournalLayout): void {
 }
 
 /** The commits after a checkpoint, in order. It changes nothing. */
-export function readJournal(files: Files, checkpointed: number, layout: JournalLayout): { scans: (ScannedFile & Pick<JournalFile, 'name' | 'bytes'>)[]; commits: JournalCommit[] } {
+export function readJournal(
+  files: Files,
+  checkpointed: number,
+  layout: JournalLayout,
+): { scans: (ScannedFile & Pick<JournalFile, 'name' | 'bytes'>)[]; commits: JournalCommit[] } {
   const sizes = files.list();
   const scans = JOURNAL_FILES.map((name) => {
     const bytes = sizes.get(name) ?? 0;

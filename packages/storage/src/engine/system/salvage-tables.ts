@@ -9,17 +9,25 @@ import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RootDatabase } from 'lmdb';
 import { flushFile, flushFolder, renamePatiently } from '../../data-dir/durable-file.js';
-import { openLmdb } from '../../lmdb/open-lmdb.js';
 import { DamagedFile, unlessMalformed } from '../../lmdb/damaged-file.js';
-import { checkPages, freePagesOf, type LmdbSchema, type PageTest, type Snapshot, type TableChecks, walkRemains } from '../../lmdb/validate-pages.js';
+import { openLmdb } from '../../lmdb/open-lmdb.js';
+import {
+  checkPages,
+  freePagesOf,
+  type LmdbSchema,
+  type PageTest,
+  type Snapshot,
+  type TableChecks,
+  walkRemains,
+} from '../../lmdb/validate-pages.js';
+import { freeBytes } from '../../system/store-error.js';
 import { type StoreRow, storeRowIn } from '../index/store-state.js';
 import { continuesFrom } from '../journal/recover-journal.js';
-import { JOURNAL_PAGE_BYTES } from '../settings/checkpoint-and-block-sizes.js';
-import { SystemFiles } from './system-files.js';
-import { freeBytes } from '../../system/store-error.js';
 import { RESERVE_FILES } from '../maintenance/disk-reserve.js';
+import { JOURNAL_PAGE_BYTES } from '../settings/checkpoint-and-block-sizes.js';
 import { NUMBER_KEY_BYTES } from '../tables/row-format.js';
 import { INDEX_TABLES, isIntactRow, originalKey, TABLES, type TableSchema } from '../tables/schema.js';
+import { SystemFiles } from './system-files.js';
 
 interface Source {
   readonly snapshot: Snapshot;
@@ -51,10 +59,13 @@ function copyBestSource(folder: string, schema: LmdbSchema, path: string): boole
   const all = file.snapshots();
   const [newest, previous] = all;
   // With a damaged journal, only the last snapshot will do. The engine then reports the loss.
-  const last = previous !== undefined && newest?.transaction === previous.transaction + 1 ? newest : undefined;
+  const last =
+    previous !== undefined && newest?.transaction === previous.transaction + 1 ? newest : undefined;
   const current = all.filter((snapshot) => snapshot === last || isCurrent(folder, snapshot));
   const sources: Source[] = [
-    ...current.filter((snapshot) => unlessMalformed(() => checkPages(snapshot, schema))).map((snapshot) => ({ snapshot })),
+    ...current
+      .filter((snapshot) => unlessMalformed(() => checkPages(snapshot, schema)))
+      .map((snapshot) => ({ snapshot })),
     ...current.map((snapshot) => ({ snapshot, isFree: unlessMalformed(() => freePagesOf(snapshot)) })),
     // The damage may be in the list of free pages.
     ...current.map((snapshot) => ({ snapshot })),
@@ -79,14 +90,21 @@ function isCurrent(folder: string, snapshot: Snapshot): boolean {
     });
   const files = new SystemFiles(folder);
   try {
-    return row !== undefined && continuesFrom(files, row.sequence, { salt: row.salt, pageBytes: JOURNAL_PAGE_BYTES });
+    return (
+      row !== undefined &&
+      continuesFrom(files, row.sequence, { salt: row.salt, pageBytes: JOURNAL_PAGE_BYTES })
+    );
   } finally {
     files.close();
   }
 }
 
 /** Returns the number of rows that the table should have, or undefined if it cannot be found. */
-function walkTable({ snapshot, isFree }: Source, name: string, onRow: (key: Buffer, value: Buffer) => void): number | undefined {
+function walkTable(
+  { snapshot, isFree }: Source,
+  name: string,
+  onRow: (key: Buffer, value: Buffer) => void,
+): number | undefined {
   let expected: number | undefined;
   const checks: TableChecks = {
     isIntact(key, value) {

@@ -113,9 +113,9 @@ export class Environment {
   }
 
   async #commit(write: () => void): Promise<void> {
-    if (!this.#isNameFlushed) await this.#flushName();
     if (this.#trouble !== undefined) await isInTime(this.#trouble.attempts.next(), OUTCOME_TIMEOUT_MS);
     if (this.#trouble !== undefined || this.#isClosed) throw this.#refusal();
+    if (!this.#isNameFlushed) await this.#flushName();
     this.#room.check();
     try {
       await this.#opened.write(write);

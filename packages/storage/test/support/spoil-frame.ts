@@ -6,7 +6,8 @@ import { expect } from 'vitest';
 import { BLOCK_ROWS } from '../../src/engine/blocks/block-rows.js';
 import { isSegmentName, segmentName } from '../../src/engine/blocks/segment-files.js';
 import { LmdbDatabase } from '../../src/engine/system/lmdb-database.js';
-import { walkTable } from '../../src/lmdb/validate-file.js';
+import { DamagedFile } from '../../src/lmdb/damaged-file.js';
+import { walkRemains } from '../../src/lmdb/validate-pages.js';
 
 /** Changes a byte of a frame in the blocks of a closed store. */
 export function spoilFrame(dataDir: string, bytes: Uint8Array, offset: number): void {
@@ -38,7 +39,10 @@ export function segmentPaths(dataDir: string): string[] {
 
 export function storedBlocks(dataDir: string) {
   const rows: Buffer[] = [];
-  walkTable(join(dataDir, 'log'), 'blocks', (_, value) => rows.push(value.subarray(0, -4)));
+  const isIntact = (_: Buffer, value: Buffer) => rows.push(value.subarray(0, -4)) > 0;
+  using file = new DamagedFile(join(dataDir, 'log/data.mdb'));
+  const [newest] = file.snapshots();
+  if (newest !== undefined) walkRemains(newest, new Map([['blocks', { isIntact }]]), undefined);
   return rows.map((row) => BLOCK_ROWS.values.decode(row).stored);
 }
 

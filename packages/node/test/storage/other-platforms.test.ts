@@ -126,7 +126,9 @@ test.each(['darwin', 'win32'] as const)(
     });
     await put('red');
     events.push('acknowledged');
-    expect(events).toEqual(['flushed red in data.mdb', 'acknowledged']);
+    // Windows cannot flush a directory.
+    const names = name === 'win32' ? [] : [`flushed  in ${basename(folder.path)}`];
+    expect(events).toEqual([...names, 'flushed red in data.mdb', 'acknowledged']);
     await environment.close();
   },
 );
@@ -136,6 +138,8 @@ test('macOS: a failed flush is reported and retried, and has an unknown outcome 
   runAs('darwin');
   const watch = new DiskWatch();
   const { environment, put } = openLog(folder.path, watch);
+  // The first commit also flushes the directory.
+  await put('blue');
   let isFailing = true;
   onAsyncFlush(() => (isFailing ? Promise.reject(systemError('EIO')) : undefined));
   const untilReported = () =>

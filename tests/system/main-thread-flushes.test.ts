@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../support/temporary-folder.js';
 
+const COMPILER = 'cc';
 const PROGRAM = `
   import { createClient } from '@mendlog/client';
   import { createNode } from '@mendlog/node';
@@ -25,7 +26,7 @@ const PROGRAM = `
 test('hung disk: the first write, checkpoints and a shrink flush in other threads', () => {
   using folder = temporaryFolder();
   const [library, dataDir] = [join(folder.path, 'flushes.so'), join(folder.path, 'data')];
-  execFileSync('cc', [
+  execFileSync(COMPILER, [
     '-shared',
     '-fPIC',
     '-o',

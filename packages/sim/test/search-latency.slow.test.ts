@@ -2,6 +2,7 @@
 import { LIMITS } from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
 import { Connection } from '@mendlog/transport/connection';
+import { decodeFrame } from '@mendlog/transport/link-frames';
 import { decodeRequest } from '@mendlog/transport/messages';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Cluster } from '../src/cluster/cluster.js';
@@ -73,12 +74,18 @@ async function withCluster(
     await write('ALL');
     const calls: string[] = [];
     cluster.network.tap = ({ connection, role, bytes }) => {
-      const message = role === 'client' && connection.startsWith('a=>') ? decodeRequest(bytes) : {};
+      const message = role === 'client' && connection.startsWith('a=>') ? requestIn(bytes) : {};
       if ('path' in message) calls.push(String(message.path));
     };
     await body({ cluster, search, calls, write, trim, count, time });
   };
   await scheduler.drive(run(), 5_000_000);
+}
+
+/** The requests of these tests are small enough to be sent whole. */
+function requestIn(bytes: Uint8Array) {
+  const frame = decodeFrame(bytes);
+  return frame.kind === 'message' ? decodeRequest(frame.bytes) : {};
 }
 
 function machineOf({ machines }: Cluster, id: string): Machine {
@@ -160,7 +167,7 @@ test.each(
 )('search: a node that %s from the call %s on costs less than a second', (fault, call) =>
   withCluster(5, 200, async ({ cluster, count }) => {
     cluster.network.tap = ({ connection, role, bytes }) => {
-      const message = role === 'client' ? decodeRequest(bytes) : {};
+      const message = role === 'client' ? requestIn(bytes) : {};
       if (!('path' in message) || message.path !== `peer.${call}`) return;
       cluster.network.tap = undefined;
       FAULTS[fault]?.(cluster, connection.slice(-1));

@@ -38,6 +38,8 @@ export const LIMITS = {
   unansweredReadRoundsMax: 256,
   /** Outstanding range reads in a node. */
   rangeReadsMax: 4096,
+  /** Each time this passes without enough responses, a range read is also sent to one more replica. */
+  rangeReadCheckMs: 50,
   /** Binary client connections per node. */
   connectionsMax: 1024,
   /** Connections from other nodes and gateways. Clients cannot use these slots. */

@@ -17,6 +17,9 @@ export interface ReplicaPorts {
   distanceTo?(node: string): number;
 }
 
+/** How long a fetch or a repair may take, if other replicas are near. */
+const OVERDUE_MS = 200;
+
 export class ReplicaSelection<Ask extends { readonly node: string }, Response> {
   /** The full replica set. */
   readonly replicas: readonly string[];
@@ -26,6 +29,8 @@ export class ReplicaSelection<Ask extends { readonly node: string }, Response> {
   readonly excluded: Map<string, Exclusion>;
   /** Slow replicas, which are tried after the others. */
   readonly late = new Set<string>();
+  /** The replica on which this read was stuck. */
+  passedOver: string | undefined;
   /** Pending requests by ID. */
   readonly waiting = new Map<number, Ask>();
   /** Responses, in arrival order. */
@@ -43,13 +48,19 @@ export class ReplicaSelection<Ask extends { readonly node: string }, Response> {
 
   /**
    * The replicas that can be queried next, best first: by distance, with this node before equally near ones. Then
-   * come late ones, those that may be recovering, and finally impaired ones.
+   * come late ones, the one that was passed over, those that may be recovering, and finally impaired ones.
    */
   candidates(ports: ReplicaPorts, isNodeInSync: (node: string) => boolean): string[] {
     const queried = new Set<string>();
     for (const { node } of this.waiting.values()) queried.add(node);
     const rankOf = (node: string) =>
-      ports.isImpaired?.(node) ? 3 : !isNodeInSync(node) ? 2 : this.late.has(node) ? 1 : 0;
+      ports.isImpaired?.(node)
+        ? 4
+        : !isNodeInSync(node)
+          ? 3
+          : node === this.passedOver
+            ? 2
+            : Number(this.late.has(node));
     const distanceOf = (node: string) => (ports.distanceTo?.(node) ?? 0) - (node === ports.self ? 1 : 0);
     return this.replicas
       .filter((node) => !this.excluded.has(node) && !this.responses.has(node) && !queried.has(node))
@@ -59,12 +70,30 @@ export class ReplicaSelection<Ask extends { readonly node: string }, Response> {
       .map(({ node }) => node);
   }
 
-  /** The ID of a pending request to an impaired replica, if enough others are left to do without it. */
-  stuckRequest(ports: ReplicaPorts, isNodeInSync: (node: string) => boolean): number | undefined {
-    const [id] = [...this.waiting].find(([, { node }]) => ports.isImpaired?.(node)) ?? [];
+  /**
+   * A pending request that the read should give up, to start over with other replicas: one to an impaired replica, or
+   * the first that is overdue. Enough others must be left. That replica is then tried last, but not excluded.
+   */
+  takeStuck(
+    ports: ReplicaPorts,
+    isNodeInSync: (node: string) => boolean,
+    waitedMs: (ask: Ask) => number,
+  ): number | undefined {
     const isFit = (node: string) =>
       !this.excluded.has(node) && ports.isAlive(node) && !ports.isImpaired?.(node) && isNodeInSync(node);
-    return id !== undefined && this.replicas.filter(isFit).length >= this.needed ? id : undefined;
+    for (const [id, ask] of this.waiting) {
+      const { node } = ask;
+      const others = this.replicas.filter((other) => other !== node && isFit(other));
+      if (others.length < this.needed) continue;
+      // Starting over takes a few round trips, which must be worth it.
+      const distances = others.map((other) => ports.distanceTo?.(other) ?? 0).sort((a, b) => a - b);
+      const isOverdue =
+        this.passedOver === undefined && waitedMs(ask) > OVERDUE_MS + 3 * (distances[this.needed - 1] ?? 0);
+      if (!isOverdue && !ports.isImpaired?.(node)) continue;
+      this.passedOver = node;
+      return id;
+    }
+    return undefined;
   }
 
   /** Builds the error for too few replicas. `canBeAsked` is called only for live nodes. */

@@ -43,8 +43,8 @@ interface ConditionsOptions {
 interface PeerState {
   readonly judge: LinkJudge;
   report?: NodeCondition | undefined;
-  /** Its forwarded calls were given up, and it has not recovered since. */
-  isBypassed?: boolean;
+  /** Why its forwarded calls were given up, unless it has recovered since. */
+  bypassedFor?: string | undefined;
 }
 
 /** Distances that exceed any round trip in milliseconds. */
@@ -108,7 +108,7 @@ export class Conditions implements ClusterConditions {
 
   isBypassed(nodeId: string): boolean {
     const peer = this.#options.peers.get(nodeId);
-    return peer !== undefined && this.#stateOf(peer).isBypassed === true;
+    return peer !== undefined && this.#stateOf(peer).bypassedFor !== undefined;
   }
 
   /** Orders live nodes by how soon they are expected to respond. */
@@ -197,15 +197,15 @@ export class Conditions implements ClusterConditions {
     this.#aside = reason;
   }
 
-  /** Gives up the calls that wait for an unfit peer, once, if a majority is left to take them. */
+  /** Gives up the calls that wait for an unfit peer, once for each cause, if a majority is left to take them. */
   #bypassIfUnfit(peer: WatchedPeer, voters: readonly string[]): void {
     const state = this.#stateOf(peer);
     const why = peer.alive ? this.#whyUnfit(peer.id) : undefined;
-    if (why === undefined) state.isBypassed = false;
-    else if (!state.isBypassed) {
-      state.isBypassed =
-        voters.filter((nodeId) => this.#whyUnfit(nodeId) === undefined).length >= majorityOf(voters);
-      if (state.isBypassed) peer.connection.abandon(canFailOver, why);
+    if (why === undefined) state.bypassedFor = undefined;
+    else if (why !== state.bypassedFor) {
+      if (voters.filter((nodeId) => this.#whyUnfit(nodeId) === undefined).length < majorityOf(voters)) return;
+      state.bypassedFor = why;
+      peer.connection.abandon(canFailOver, why);
     }
   }
 
@@ -215,8 +215,8 @@ export class Conditions implements ClusterConditions {
     // A gateway's own link says nothing about the coordinator, so its calls would only come back.
     if (link?.state === 'slow' && this.#options.diskMonitor !== undefined) return 'is behind a slow link';
     const [report, voters] = [this.conditionOf(nodeId), this.#options.voters()];
-    const lost = report?.links.filter((one) => isBroken(one) && voters.includes(one.to)).length ?? 0;
-    return voters.length - lost < majorityOf(voters) ? 'cannot reach a quorum' : undefined;
+    const lost = voters.filter((other) => isBroken(linkTo(report, other)));
+    return voters.length - lost.length < majorityOf(voters) ? `cannot reach ${lost.join(', ')}` : undefined;
   }
 
   #lagWith({ report }: PeerState): number {

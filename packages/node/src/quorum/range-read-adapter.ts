@@ -1,6 +1,6 @@
 /** The I/O ports of core's range reads: requests to replicas, read repair and timers. */
 
-import { type DigestKernel, decodeItems, type Store, toMendlogError } from '@mendlog/core';
+import { type DigestKernel, decodeItems, LIMITS, type Store, toMendlogError } from '@mendlog/core';
 import type { RangeQuery, RangeReadCoordinator, RangeReadPorts, RangeResponse } from '@mendlog/core/quorum';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { Log } from '../common/log.js';
@@ -26,9 +26,6 @@ export interface RangeReadAdapterOptions extends Pick<RequestSettings, 'readTime
   /** Optional comparisons are skipped while this node is overloaded. */
   readonly isBusy: () => boolean;
 }
-
-/** Each time this passes without enough responses, the read is also sent to one more replica. */
-const SLOW_MS = 50;
 
 /** `reads` is a getter, because the state machine is created after its ports. */
 export function rangeReadPorts(
@@ -99,7 +96,7 @@ export function rangeReadPorts(
     distanceTo: (node) => peers.conditions.distanceTo(node),
     isInSyncOn: (partition, node) => recovery.isInSyncOn(partition, node),
     startTimers(read, deadlineMs) {
-      const slow = runtime.setInterval(() => reads().isSlow(read), SLOW_MS);
+      const slow = runtime.setInterval(() => reads().isSlow(read), LIMITS.rangeReadCheckMs);
       const leftMs = Math.min(readTimeoutMs, deadlineMs - runtime.now());
       const end = runtime.setTimeout(() => reads().timeUp(read), leftMs);
       running.set(read, { slow, end });

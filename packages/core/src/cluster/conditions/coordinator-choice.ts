@@ -5,7 +5,7 @@
  */
 import { majorityOf } from '../../quorum/consistency-levels.js';
 import type { ReplicaSet } from '../../quorum/replica-set.js';
-import { isBroken, linkTo, type NodeCondition } from './node-condition.js';
+import { isBroken, type LinkCondition, linkTo, type NodeCondition } from './node-condition.js';
 
 /** Why a node leaves coordination to the others. */
 export const ASIDE_REASONS = ['no quorum', 'disk', 'links', 'distance'] as const;
@@ -67,14 +67,28 @@ function eligibleAmong(replicas: ReplicaSet, cluster: ClusterConditions): string
 function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterConditions): Handicap {
   if (cluster.isSuspected(nodeId)) return 'suspected';
   const condition = cluster.conditionOf(nodeId);
-  const working = replicas.map((other) => linkTo(condition, other)).filter((link) => !isBroken(link));
-  if (working.length < majorityOf(replicas)) return 'no quorum';
+  if (!hasMajority(condition, replicas, isBroken)) return 'no quorum';
   if (condition?.disk === 'stalled') return 'stalled';
-  if (working.filter((link) => !link?.isAvoided).length < majorityOf(replicas)) return 'links';
+  if (!hasMajority(condition, replicas, isUnreliable)) return 'links';
   if (condition?.disk !== undefined) return 'disk';
-  return replicas.some((other) => linkTo(cluster.conditionOf(other), nodeId)?.isAvoided)
-    ? 'hard to reach'
-    : 'none';
+  // A node that is being cut off finds its peers silent one after another, so its word does not count against them.
+  const isAvoidedBy = (report: NodeCondition | undefined): boolean => {
+    const link = linkTo(report, nodeId);
+    return link?.isAvoided === true && link.state !== 'silent' && hasMajority(report, replicas, isUnreliable);
+  };
+  return replicas.some((other) => isAvoidedBy(cluster.conditionOf(other))) ? 'hard to reach' : 'none';
+}
+
+function isUnreliable(link: LinkCondition | undefined): boolean {
+  return isBroken(link) || link?.isAvoided === true;
+}
+
+function hasMajority(
+  condition: NodeCondition | undefined,
+  replicas: ReplicaSet,
+  isOut: (link: LinkCondition | undefined) => boolean,
+): boolean {
+  return replicas.filter((other) => !isOut(linkTo(condition, other))).length >= majorityOf(replicas);
 }
 
 /** The round trip to the farthest member of a node's nearest majority, which includes itself. */

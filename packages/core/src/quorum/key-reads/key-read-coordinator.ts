@@ -113,20 +113,32 @@ export class KeyReadCoordinator {
     this.#proceed(round);
   }
 
-  /** The round is slow: it stops blocking other rounds and may query one more replica, or leave an impaired one. */
+  /** The round is slow: it stops blocking other rounds and may query one more replica, or pass over one. */
   isSlow(id: number): void {
     const round = this.#rounds.get(id);
     if (round === undefined || this.#isGivenUp(round)) return;
     this.#release(round);
     if (round.phase !== 'asking') {
-      const stuck = round.stuckRequest(this.#ports, (node) => this.#isInSync(round, node));
-      if (stuck !== undefined) this.failed(stuck);
+      this.#passOverStuck(round);
       return;
     }
     const [node] = this.#usable(round);
     if (node === undefined || !this.#speculation.isDue(round.waiting.values(), this.#ports.elapsedMs()))
       return;
     this.#query({ round, node, reads: round.reads }, true);
+  }
+
+  #passOverStuck(round: KeyReadRound): void {
+    const nowMs = this.#ports.elapsedMs();
+    const id = round.takeStuck(
+      this.#ports,
+      (node) => this.#isInSync(round, node),
+      ({ sinceMs }) => nowMs - sinceMs,
+    );
+    const ask = id === undefined ? undefined : this.#take(id);
+    if (ask === undefined || ask.isExtra) return;
+    this.#again(round, ask.reads);
+    this.#proceed(round);
   }
 
   /** A node's store was replaced, so its earlier responses are void. The affected reads are restarted. */
@@ -260,7 +272,7 @@ export class KeyReadCoordinator {
       if (!gone.has(read)) continue;
       const excluded = new Map([...round.excluded, ...read.excluded]);
       if (without !== undefined) excluded.set(without.node, without.why);
-      this.#queue.again(read, excluded);
+      this.#queue.again({ ...read, passedOver: round.passedOver }, excluded);
     }
     round.winners = left.map((i) => round.winners[i]);
     round.reads = left.map((i) => round.reads[i] as PendingRead);

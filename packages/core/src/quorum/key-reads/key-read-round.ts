@@ -16,6 +16,8 @@ export interface PendingRead {
   readonly repair: ReadRepairMode;
   /** Replicas that do not count, and why. */
   readonly excluded: ReadonlyMap<string, Exclusion>;
+  /** See ReplicaSelection. */
+  readonly passedOver?: string | undefined;
   /** Whether the request's response has reached its byte limit. */
   readonly isOverfull: () => boolean;
   readonly end: (outcome: KeyOutcome) => void;
@@ -40,6 +42,7 @@ export class KeyReadRound extends ReplicaSelection<RoundRequest, KeyResponses> {
   constructor(id: number, reads: PendingRead[]) {
     const [{ replicas, needed, repair, excluded }] = reads as [PendingRead];
     super(replicas, needed, excluded);
+    this.passedOver = reads.find(({ passedOver }) => passedOver !== undefined)?.passedOver;
     this.id = id;
     this.reads = reads;
     this.repair = repair;

@@ -143,7 +143,7 @@ export class RangeReadCoordinator {
       this.#within(ask.read, () => this.#settle(ask.read, true));
   }
 
-  /** The queried replicas are slow, so one more is queried if available. An impaired one is replaced. */
+  /** The queried replicas are slow, so one more is queried if available. A stuck fetch or repair starts over. */
   isSlow(id: number): void {
     const read = this.#reads.get(id);
     if (read === undefined) return;
@@ -151,10 +151,10 @@ export class RangeReadCoordinator {
       this.#fail(read, requestAbandoned());
       return;
     }
-    const stuck = read.stuckRequest(this.#ports, (node) => this.#ports.isInSyncOn(read.partition, node));
-    if (stuck !== undefined) {
-      this.#ports.drop(stuck);
-      this.failed(stuck);
+    read.waitedMs += LIMITS.rangeReadCheckMs;
+    if (read.isStuck()) {
+      read.round = undefined;
+      this.#within(read, () => this.#proceed(read));
       return;
     }
     const requested = [...read.waiting.values()];
@@ -386,6 +386,7 @@ export class RangeReadCoordinator {
     this.#forget(read);
     read.responses.clear();
     read.phase = phase;
+    read.waitedMs = 0;
   }
 
   #forget(read: RangeRead): void {

@@ -49,6 +49,8 @@ export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
   phase: Phase = 'page';
   round: ListedRanges | undefined;
   isOver = false;
+  /** Roughly how long this phase has taken. */
+  waitedMs = 0;
   readonly #ports: Pick<RangeReadPorts, 'self' | 'isAlive' | 'isInSyncOn'>;
   readonly #tasks: readonly RangeTask[];
   #page: { readonly node: string; readonly pages: readonly RangePage[] } | undefined;
@@ -82,6 +84,13 @@ export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
   concerns(node: string): boolean {
     const isQueried = [...this.waiting.values()].some((ask) => ask.node === node);
     return isQueried || this.responses.has(node) || this.#page?.node === node || this.#chosen.includes(node);
+  }
+
+  /** Only a fetch or a repair depends on one replica. Other requests can be sent to a further one. */
+  isStuck(): boolean {
+    if (this.phase !== 'frames' && this.phase !== 'repair') return false;
+    const isNodeInSync = (node: string) => this.#ports.isInSyncOn(this.partition, node);
+    return this.takeStuck(this.#ports, isNodeInSync, () => this.waitedMs) !== undefined;
   }
 
   /** The replicas that can still be queried in this phase. */
@@ -126,7 +135,7 @@ export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
   listers(): string[] {
     const usable = this.usable();
     if (usable.length < this.needed) throw this.tooFewLeft();
-    const isChosen = (node: string) => this.#chosen.includes(node);
+    const isChosen = (node: string) => this.#chosen.includes(node) && node !== this.passedOver;
     return [...usable.filter(isChosen), ...usable.filter((node) => !isChosen(node))].slice(0, this.needed);
   }
 

@@ -247,8 +247,8 @@ export class BlockStore extends StoreReads implements Store {
   }
 
   /** Resolves when the command is flushed and executed. */
-  async run(command: Command): Promise<void> {
-    await this.#submit(command);
+  async run(command: Command, groups?: readonly Frames[]): Promise<void> {
+    await this.#submit(command, groups);
   }
 
   onArrival(listener: (arrived: Arrived) => void): () => void {

@@ -6,7 +6,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { itemsOf, MendlogError, packItems, TAG_BYTES } from '@mendlog/core';
+import { MendlogError, packItems, TAG_BYTES } from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
 import { checkSecret, readMeta, STORE_FORMAT } from '../data-dir/meta-file.js';
 import type { BlockStore } from '../engine/block-store.js';
@@ -16,13 +16,13 @@ import { isSegmentName, segmentName } from '../engine/blocks/segment-files.js';
 import { storedBytesOf } from '../engine/encoding/block-encoding.js';
 import type { Frames } from '../engine/encoding/frames.js';
 import { SUM_RECORDS } from '../engine/index/digest-sum.js';
-import { type DecodedCommand, decodeCommands } from '../engine/journal/commands.js';
-import { saltInTitle } from '../engine/journal/journal-format.js';
+import { type JournalCommit, saltInTitle } from '../engine/journal/journal-format.js';
 import { continuesFrom, JOURNAL_FILES, readJournal } from '../engine/journal/recover-journal.js';
 import { JOURNAL_PAGE_BYTES } from '../engine/settings/checkpoint-and-block-sizes.js';
 import { SystemFiles } from '../engine/system/system-files.js';
 import type { LmdbStoreOptions } from '../store/store-options.js';
 import { findBlocks } from './find-blocks.js';
+import { replayJournal } from './replay-journal.js';
 import { type SurvivingRows, survivingRows } from './surviving-rows.js';
 
 interface SalvageOptions extends Pick<LmdbStoreOptions, 'dataDir' | 'kernel' | 'secret'> {
@@ -62,17 +62,20 @@ export async function salvageStore(options: SalvageOptions): Promise<SalvageRepo
     rows: survivingRows(join(folder, 'data.mdb')),
   };
   try {
-    const missing = await copyAssigned(salvage);
-    const isJournalWhole = await replayJournal(salvage);
+    const { commits, isWhole } = journalOf(salvage);
+    const isExact = isWhole && hasAllWatermarks(salvage.rows);
+    const missing = await copyAssigned(salvage, isExact);
+    for (const [name, records] of await replayJournal(commits, { ...options, isExact }))
+      missing.set(name, (missing.get(name) ?? 0) + records);
     const unassigned = await copyUnassigned(salvage);
     await options.target.cleaned();
-    return { missing, unassigned, isUncertain: salvage.rows.mayBeOutdated || !isJournalWhole };
+    return { missing, unassigned, isUncertain: !isExact };
   } finally {
     salvage.files.close();
   }
 }
 
-async function copyAssigned(salvage: Salvage): Promise<Map<string, number>> {
+async function copyAssigned(salvage: Salvage, isExact: boolean): Promise<Map<string, number>> {
   const { rows, target, signal } = salvage;
   for (const { partitionId, block } of rows.blocks) {
     signal?.throwIfAborted();
@@ -81,11 +84,13 @@ async function copyAssigned(salvage: Salvage): Promise<Map<string, number>> {
       await target.apply([packItems(owner.name, intactFrames(salvage, owner.name, block))], [], 'repair');
   }
   const missing = new Map<string, number>();
-  for (const { name, root, trimmedTo, isDiscarded } of rows.partitions.values()) {
+  for (const [id, { name, root, head, trimmedTo, fencedTo, purgedTo, isDiscarded }] of rows.partitions) {
     if (isDiscarded) continue;
     const records = root[SUM_RECORDS] - (target.summary(name)?.records ?? 0);
     if (records > 0) missing.set(name, records);
-    await target.run({ kind: 'trim', partition: name, counter: trimmedTo, retried: new Uint8Array(0) });
+    const retried = rows.retried.get(id) ?? new Uint8Array(0);
+    const fences = isExact ? { fencedTo, purgedTo } : { fencedTo: 0, purgedTo: 0 };
+    await target.run({ kind: 'restorePartition', partition: name, head, trimmedTo, retried, ...fences });
   }
   return missing;
 }
@@ -112,28 +117,18 @@ function intactFrames(
     .filter((frame) => frame !== undefined);
 }
 
-/** Returns whether it has all the commands since the last checkpoint. */
-async function replayJournal({ files, rows, target, signal }: Salvage): Promise<boolean> {
+/** It is whole if it has all the commands since the last checkpoint. */
+function journalOf({ files, rows }: Salvage): { commits: JournalCommit[]; isWhole: boolean } {
   const pageBytes = JOURNAL_PAGE_BYTES;
   const salt = JOURNAL_FILES.map((name) => saltInTitle(files.read(name, 0, pageBytes))).find(Boolean);
   const layout = { salt: rows.store?.salt ?? salt ?? -1, pageBytes };
   const checkpointed = rows.store?.sequence ?? 0;
-  for (const { commands } of readJournal(files, checkpointed, layout).commits) {
-    signal?.throwIfAborted();
-    await Promise.all(decodeCommands(commands).map((command) => replay(target, command)));
-  }
-  return continuesFrom(files, checkpointed, layout);
+  const { commits } = readJournal(files, checkpointed, layout);
+  return { commits, isWhole: continuesFrom(files, checkpointed, layout) };
 }
 
-async function replay(target: BlockStore, { command, frames }: DecodedCommand): Promise<void> {
-  if (command.kind === 'trim' || command.kind === 'discard' || command.kind === 'remove')
-    await target.run(command);
-  if (command.kind !== 'apply' || command.tags !== undefined) return;
-  const all = [...itemsOf({ partition: '', ...frames })];
-  const groups = command.groups.map(([name, to], i) =>
-    packItems(name, all.slice(command.groups[i - 1]?.[1], to)),
-  );
-  await target.apply(groups, [], 'repair');
+function hasAllWatermarks({ mayBeOutdated, blocks, partitions }: SurvivingRows): boolean {
+  return !mayBeOutdated && blocks.every(({ partitionId }) => partitions.has(partitionId));
 }
 
 async function copyUnassigned(salvage: Salvage): Promise<Set<string>> {

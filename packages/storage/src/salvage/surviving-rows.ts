@@ -15,6 +15,8 @@ export interface SurvivingRows {
   /** Free pages could not be told from used ones, so deleted rows may be among them. */
   mayBeOutdated: boolean;
   readonly partitions: Map<number, PartitionRow>;
+  /** The trimmed retries of each partition. */
+  readonly retried: Map<number, Buffer>;
   readonly blocks: { readonly partitionId: number; readonly block: Block }[];
   /** The small blocks, by ID. */
   readonly contents: Map<number, Buffer>;
@@ -29,6 +31,7 @@ export function survivingRows(path: string): SurvivingRows {
     store: undefined,
     mayBeOutdated: true,
     partitions: new Map(),
+    retried: new Map(),
     blocks: [],
     contents: new Map(),
   };
@@ -62,5 +65,6 @@ function add(rows: SurvivingRows, { table, key, value }: TableRow): void {
     if (scope > 0) rows.contents.set(NUMBER_KEYS.decode(key), intact);
   } else if (scope === METADATA_SCOPES.partitions)
     rows.partitions.set(NUMBER_KEYS.decode(key), PARTITION_ROWS.values.decode(intact));
+  else if (scope === METADATA_SCOPES.retried) rows.retried.set(NUMBER_KEYS.decode(key), intact);
   else rows.store ??= storeRowIn({ key, value });
 }

@@ -79,7 +79,8 @@ export class Blocks<Owner extends BlockOwner> {
     owner.smallBlocks.delete(id);
     if (stored === undefined) this.memtable.delete(owner, block);
     else if (stored.file !== IN_DATABASE) {
-      if (this.segments.release(id, stored)) this.#count(stored, -1);
+      if (this.segments.release(id, { owner, stored, counter: countersOf(block).to }))
+        this.#count(stored, -1);
     } else if (this.#inDatabase.delete(id)) {
       this.#count(stored, -1);
       owner.contents.delete(id);

@@ -16,6 +16,13 @@ export interface SegmentFile<Owner> {
   isUnreadable: boolean;
 }
 
+/** Where the records of a released block were, and their highest counter. */
+interface Release<Owner> {
+  readonly owner: Owner;
+  readonly stored: StoredBlock;
+  readonly counter: number;
+}
+
 const SMALL_FILES_MAX = 16;
 const NAME = /^(\d+)\.segment$/;
 
@@ -34,6 +41,8 @@ export class SegmentFiles<Owner> {
   readonly #files = new Map<number, SegmentFile<Owner>>();
   readonly #withDeadBytes = new Set<SegmentFile<Owner>>();
   readonly #pinned = new Set<number>();
+  /** Those that no checkpoint has committed, oldest first. */
+  readonly #releases: Release<Owner>[] = [];
   readonly #small = new Set<SegmentFile<Owner>>();
   readonly #smallBytes: number;
   #lastNumber = 0;
@@ -64,9 +73,11 @@ export class SegmentFiles<Owner> {
   }
 
   /** Returns false if it was released before. */
-  release(id: number, stored: StoredBlock): boolean {
+  release(id: number, release: Release<Owner>): boolean {
+    const { stored } = release;
     const file = this.#files.get(stored.file);
     if (file?.blocks.delete(id) !== true) return false;
+    this.#releases.push(release);
     this.#count(file, -storedBytesOf(stored));
     return true;
   }
@@ -74,6 +85,17 @@ export class SegmentFiles<Owner> {
   /** The files to delete: those without a live block. */
   dead(): SegmentFile<Owner>[] {
     return this.isHeld() ? [] : [...this.#withDeadBytes].filter(({ blocks }) => blocks.size === 0);
+  }
+
+  /**
+   * The dead files that may go before the next checkpoint. A replay trims a record without reading it, whereas it finds
+   * a replaced one by its key, and a corrupt key table is rebuilt from the blocks.
+   */
+  trimmed(isTrimmed: (owner: Owner, counter: number) => boolean): SegmentFile<Owner>[] {
+    const needed = new Set(this.#pinned);
+    for (const { owner, stored, counter } of this.#releases)
+      if (!isTrimmed(owner, counter)) needed.add(stored.file);
+    return this.dead().filter(({ number }) => !needed.has(number));
   }
 
   /** The emptiest files, so that the others have at most this many dead bytes, and small ones if there are many. */
@@ -95,12 +117,13 @@ export class SegmentFiles<Owner> {
     this.#pinned.add(number);
   }
 
-  isPinned({ number }: SegmentFile<Owner>): boolean {
-    return this.#pinned.has(number);
-  }
-
-  unpinAll(): void {
-    this.#pinned.clear();
+  /** Call when a checkpoint takes its rows, and call the result if it commits them. */
+  beginCheckpoint(): () => void {
+    const { length } = this.#releases;
+    return () => {
+      this.#releases.splice(0, length);
+      this.#pinned.clear();
+    };
   }
 
   forget(file: SegmentFile<Owner>): void {

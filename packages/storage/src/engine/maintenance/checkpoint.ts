@@ -44,6 +44,7 @@ export async function writeCheckpoint(
   const { memtable, segments } = state.storage;
   const { sequence } = state.row;
   const dead = segments.dead();
+  const onCommitted = segments.beginCheckpoint();
   const fresh = unwrittenBlocks(memtable);
   // Editing a row makes it part of the frozen state.
   const moving = new Map(
@@ -78,17 +79,17 @@ export async function writeCheckpoint(
     // @mutation files-of-doubtful-commit-deleted
     if (codeOf(cause) !== 'WRITE_TIMEOUT') await deleteFiles(options, created);
     else for (const file of created) segments.pin(file.number);
-    // A replay would find their records corrupt, and then remove them again. So a drop makes room for the checkpoint.
+    // A replay would find their records corrupt, and then trim them again. So a drop makes room for the checkpoint.
     if (codeOf(cause) === 'DISK_FULL')
       await deleteFiles(
         options,
-        segments.dead().filter((file) => !segments.isPinned(file)),
+        segments.trimmed(({ row }, counter) => Math.min(counter, row.head) <= row.trimmedTo),
       );
     throw cause;
   }
   frozen.end(true);
   journal.checkpointed = sequence;
-  segments.unpinAll();
+  onCommitted();
   for (const block of written) adopt(state, block);
   await deleteFiles(options, dead);
 }

@@ -13,6 +13,8 @@ import { inParts } from './place-blocks.js';
 
 /** Divides the changes of a checkpoint into commits. Only the last one has to be atomic. */
 export function withTrimmedKeysFirst(state: StoreState, changes: readonly RowChange[]): RowChange[][] {
+  // A backup may have copied the journal before the trim.
+  if (state.storage.segments.isHeld()) return [[...changes]];
   const trimmed: RowChange[] = [];
   const others: RowChange[] = [];
   for (const change of changes) (deletesTrimmedKey(state, change) ? trimmed : others).push(change);

@@ -2,7 +2,7 @@
  * Replaces an LMDB file that has corrupt pages with a new one, made of the rows that can still be read.
  *
  * Each commit is followed by one that changes no row. So LMDB's previous snapshot has the same rows, and is a second
- * copy of the meta page and the table of tables. The journal proves that it is not outdated.
+ * copy of the meta page and the table of tables. The journal and the segment files prove that it is not outdated.
  */
 
 import { rmSync, statSync } from 'node:fs';
@@ -21,6 +21,9 @@ import {
   walkRemains,
 } from '../../lmdb/validate-pages.js';
 import { freeBytes } from '../../system/store-error.js';
+import { IN_DATABASE } from '../blocks/block.js';
+import { BLOCK_ROWS } from '../blocks/block-rows.js';
+import { segmentName } from '../blocks/segment-files.js';
 import { type StoreRow, storeRowIn } from '../index/store-state.js';
 import { continuesFrom } from '../journal/recover-journal.js';
 import { RESERVE_FILES } from '../maintenance/disk-reserve.js';
@@ -92,11 +95,24 @@ function isCurrent(folder: string, snapshot: Snapshot): boolean {
   try {
     return (
       row !== undefined &&
-      continuesFrom(files, row.sequence, { salt: row.salt, pageBytes: JOURNAL_PAGE_BYTES })
+      continuesFrom(files, row.sequence, { salt: row.salt, pageBytes: JOURNAL_PAGE_BYTES }) &&
+      hasAllFiles(snapshot, files.list())
     );
   } finally {
     files.close();
   }
+}
+
+/** Compaction is not journaled. A snapshot from before one would take the only copy of the moved blocks for dead. */
+function hasAllFiles(snapshot: Snapshot, sizes: ReadonlyMap<string, number>): boolean {
+  let hasAll = true;
+  for (const name of TABLES.blocks.copies)
+    walkTable({ snapshot }, name, (key, value) => {
+      const intact = TABLES.blocks.unseal(key, value);
+      const file = (intact && BLOCK_ROWS.values.decode(intact).stored?.file) ?? IN_DATABASE;
+      hasAll &&= file === IN_DATABASE || sizes.has(segmentName(file));
+    });
+  return hasAll;
 }
 
 /** Returns the number of rows that the table should have, or undefined if it cannot be found. */

@@ -1,0 +1,90 @@
+// What a checkpoint removes ahead of its commit on a full disk, and the snapshot from before that commit.
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, expect, test, vi } from 'vitest';
+import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
+import { DiskReserve } from '../../src/engine/maintenance/disk-reserve.js';
+import { LmdbDatabase } from '../../src/engine/system/lmdb-database.js';
+import { Environment } from '../../src/lmdb/environment.js';
+import { fillDiskWhere } from '../support/full-disk.js';
+import { counters, frameOf, groupOf } from '../support/records.js';
+import { segmentPaths, spoilIndex } from '../support/spoil-frame.js';
+import { TestStore } from '../support/test-store.js';
+
+afterEach(() => void vi.restoreAllMocks());
+
+const KEYS = 10;
+const puts = (from: number, to: number) => [
+  groupOf(
+    'p',
+    counters(from, to).map((n) => frameOf(n, `v${n}`, { key: `k${n % KEYS}` })),
+  ),
+];
+
+async function withKeysInFile(): Promise<TestStore> {
+  const opened = new TestStore({ settings: { inlineBytes: 1 } });
+  await opened.store.apply(puts(1, KEYS), []);
+  await opened.store.checkpoint();
+  return opened;
+}
+
+test.each([
+  { trimmedTo: 0, files: 1 },
+  { trimmedTo: KEYS - 1, files: 1 },
+  { trimmedTo: KEYS, files: 0 },
+])(
+  'full disk: replaced puts do not return when the keys are rebuilt (trimmed to $trimmedTo)',
+  async ({ trimmedTo, files }) => {
+    await using opened = await withKeysInFile();
+    fillDiskWhere((part) => part === 'database');
+    await opened.store.apply(puts(KEYS + 1, 2 * KEYS), []);
+    await opened.store.trim('p', trimmedTo);
+    await expect(opened.store.checkpoint()).rejects.toMatchObject({ code: 'DISK_FULL' });
+    await opened.reopen(() => spoilIndex(opened.dataDir, ['puts']));
+    expect(opened.store.summary('p')?.records).toBe(KEYS);
+    expect(segmentPaths(opened.dataDir)).toHaveLength(files);
+  },
+);
+
+test('full disk: a backup has the keys of all its records, despite a concurrent trim', async () => {
+  await using opened = await withKeysInFile();
+  using backup = temporaryFolder();
+  const { store } = opened;
+  vi.spyOn(LmdbDatabase.prototype, 'copyTo').mockImplementationOnce(async function (this: LmdbDatabase, to) {
+    let commits = 0;
+    vi.spyOn(DiskReserve.prototype, 'admits').mockReturnValue(false);
+    fillDiskWhere((part) => part === 'database' && ++commits > 1);
+    await store.trim('p', KEYS / 2);
+    await Promise.allSettled([store.checkpoint()]);
+    await this.copyTo(to);
+    vi.restoreAllMocks();
+  });
+  const { partitions } = await store.backup(backup.path);
+  const copy = new LmdbDatabase(join(backup.path, 'log'));
+  const keys = copy.rowCount('puts');
+  await copy.close();
+  expect(keys).toBe(partitions[0]?.records);
+});
+
+test('corrupt page: a previous snapshot from before a compaction is not used', async () => {
+  await using opened = await withKeysInFile();
+  const { commit } = Environment.prototype;
+  // As in earlier releases, the checkpoint's commit is the last.
+  vi.spyOn(Environment.prototype, 'commit').mockResolvedValue().mockImplementationOnce(commit);
+  const [first] = segmentPaths(opened.dataDir);
+  await opened.store.apply(puts(KEYS + 1, 2 * KEYS - 1), []);
+  await opened.store.checkpoint();
+  expect(segmentPaths(opened.dataDir)).not.toContain(first);
+  await opened.reopen(() => {
+    vi.restoreAllMocks();
+    const path = join(opened.dataDir, 'log/data.mdb');
+    const file = readFileSync(path);
+    const pageBytes = file.readUInt32LE(48);
+    const meta = file.readUInt32LE(152) > file.readUInt32LE(pageBytes + 152) ? 0 : pageBytes;
+    const table = file.indexOf('spans\0', file.readUInt32LE(meta + 136) * pageBytes) + 'spans\0'.length;
+    const root = file.readUInt32LE(table + 40) * pageBytes;
+    writeFileSync(path, file.fill(0, root, root + pageBytes));
+  });
+  expect(await opened.store.verify()).toMatchObject({ findings: [], records: KEYS });
+});

@@ -18,6 +18,7 @@ async function open() {
     onMessage: ({ length }: Uint8Array) =>
       void arrivals.push([length, Math.round(scheduler.nowMs / 100) * 100]),
     onPong() {},
+    onProgress() {},
     onClose() {},
   };
   network.listeners.set('b', {

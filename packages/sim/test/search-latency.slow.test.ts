@@ -102,8 +102,10 @@ function moveApart({ network, scenario: { nodeIds } }: Cluster): void {
 
 test.each([3, 5].flatMap((nodes) => [64, 640, 2000].map((partitions) => [nodes, partitions] as const)))(
   'search: round trips do not depend on the number of partitions (nodes=%i, partitions=%i)',
-  (nodes, partitions) =>
-    withCluster(nodes, partitions, async ({ cluster, search, calls, count, time }) => {
+  (nodes, partitions) => {
+    // This counts the steps of a search. The next test adds the round trips in which a new link opens its window.
+    Object.assign(LIMITS, { firstWindowBytes: LIMITS.messageBytesMax });
+    return withCluster(nodes, partitions, async ({ cluster, search, calls, count, time }) => {
       moveApart(cluster);
       const trips = async (call: () => Promise<object>, result: object): Promise<number> =>
         Math.floor((await time(async () => expect(await call()).toMatchObject(result))) / ROUND_TRIP_MS);
@@ -126,8 +128,15 @@ test.each([3, 5].flatMap((nodes) => [64, 640, 2000].map((partitions) => [nodes, 
           ? { stats: 3, count: 3, search: 3, page: 3, empty: 3, unknownFields: 7 }
           : { stats: 5, count: 4, search: 4, page: 5, empty: 5, unknownFields: 11 },
       );
-    }),
+    });
+  },
 );
+
+test('search: links that have carried little data add at most two round trips (nodes=3, partitions=2000)', () =>
+  withCluster(3, 2000, async ({ cluster, count }) => {
+    moveApart(cluster);
+    expect(Math.floor((await count(2000)) / ROUND_TRIP_MS)).toBeLessThanOrEqual(3 + 2);
+  }));
 
 test('search: trimmed partitions take no more round trips', () =>
   withCluster(3, 64, async ({ cluster, write, trim, count }) => {

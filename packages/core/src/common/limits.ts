@@ -18,6 +18,8 @@ export const LIMITS = {
   batchBytesTarget: 256 * KIB,
   /** Bytes of one message on a connection. */
   messageBytesMax: 8 * MIB,
+  /** Bytes in flight between two nodes before their link is measured: about as many as TCP begins with. */
+  firstWindowBytes: 16 * KIB,
   /** Bytes of one REST or JSON body: a value in base64 and its envelope. */
   jsonBodyBytesMax: 2 * MIB,
   /** Bytes waiting in a node's or a client's write queue. */

@@ -5,7 +5,12 @@ import { Transfers } from '../../src/repair/transfer/transfers.js';
 
 /** The transfers of a node without a cluster, whose peers run this release. */
 export function transfersOf(store: Store, runtime: Runtime = systemRuntime): Transfers {
-  const peers = { view: { epoch: 0, expect() {} }, features: { has: () => true }, nodeIds: [] };
+  const peers = {
+    view: { epoch: 0, expect() {} },
+    features: { has: () => true },
+    conditions: { distanceTo: () => 0 },
+    nodeIds: [],
+  };
   return new Transfers({ runtime, store, peers, bytesPerSecondMax: 0, isClosed: () => false });
 }
 

@@ -7,12 +7,12 @@
  * may just have had little to send. A late receipt can also mean a longer path, so the sender then lets the link drain
  * and measures the round trip again.
  */
+import { LIMITS } from '@mendlog/core';
 
 const QUEUE_MS = 100;
 const BYTES_MIN = 8 * 1024;
-const BYTES_FIRST = 16 * 1024;
 const BYTES_MAX = 16 * 1024 * 1024;
-/** The link may change while it is unused, so the window starts over after this long without a receipt. */
+/** The link may change while it is unused, so after this long without a receipt the window allows for no queue. */
 const STALE_MS = 2000;
 
 interface Progress {
@@ -27,7 +27,7 @@ interface Mark extends Progress {
 
 export class SendWindow {
   readonly #marks: Mark[] = [];
-  #size = BYTES_FIRST;
+  #size: number = LIMITS.firstWindowBytes;
   #bytesPerMs = 0;
   /** The round trip of the empty link. Undefined until it is measured. */
   #baseMs: number | undefined;
@@ -57,7 +57,7 @@ export class SendWindow {
   freeBytes(nowMs: number): number {
     const [oldest] = this.#marks;
     if (oldest === undefined && nowMs - this.#delivered.atMs > STALE_MS) {
-      this.#size = Math.min(this.#size, BYTES_FIRST);
+      this.#size = Math.min(this.#size, LIMITS.firstWindowBytes + this.#bytesPerMs * this.baseMs);
       this.#delivered = { bytes: this.#delivered.bytes, atMs: nowMs };
     }
     if (this.#isDraining || (oldest !== undefined && this.#isLate(nowMs - oldest.atMs))) return 0;

@@ -17,6 +17,7 @@ export function hintDelivery(peers: Pick<Peers, 'connectionTo'>, transfers: Tran
     await transfers.linkTo(target).push(records, {
       peer,
       checkOpen,
+      isUrgent,
       async send(groups, claim) {
         const { fenced } = await peer.call.peer.replay.mutate({
           packed: encodePacked(groups),

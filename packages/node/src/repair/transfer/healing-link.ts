@@ -24,6 +24,7 @@ interface HealingLinkOptions {
   readonly intake: Intake;
   /** False for a peer of an earlier release, which is sent all records. */
   readonly takesOffers: () => boolean;
+  readonly latencyMs: () => number;
 }
 
 export interface Delivery {
@@ -32,10 +33,14 @@ export interface Delivery {
   readonly send: (groups: PackedGroup[], claim: string) => Promise<void>;
   /** Called before each page; throws to stop. */
   readonly checkOpen?: () => void;
+  /** Does not yield to calls. */
+  readonly isUrgent?: boolean;
 }
 
 /** While the peer holds all that is offered, offers grow by this factor. */
 const SKIP_GROWTH = 8;
+/** A page takes two round trips, so a far peer gets larger ones even while healing yields. */
+const BYTES_PER_LATENCY_MS = 8 * 1024;
 
 export class HealingLink {
   /** This node's. */
@@ -67,14 +72,20 @@ export class HealingLink {
   }
 
   /** Sends those of the records that the peer lacks, in as many pages as they need. */
-  async push(records: readonly PartitionFrame[], { peer, send, checkOpen }: Delivery): Promise<void> {
+  async push(
+    records: readonly PartitionFrame[],
+    { peer, send, checkOpen, isUrgent }: Delivery,
+  ): Promise<void> {
     const { runtime } = this.#options;
+    const slices = this.intake.pacer.begin(isUrgent);
     let reach = 1;
     for (let rest = records; rest.length > 0; ) {
       this.intake.checkOpen();
       checkOpen?.();
       const claim = runtime.randomUUID();
-      const offered = firstPage(rest, reach * this.pushBytesMax);
+      // A page is packed, compressed and looked up in one go, while calls wait.
+      const yieldingBytes = slices.bytesMax() + BYTES_PER_LATENCY_MS * this.#options.latencyMs();
+      const offered = firstPage(rest, reach * Math.min(this.pushBytesMax, yieldingBytes));
       try {
         const { wanted, waitMs } = await this.#offer(peer, claim, offered);
         const page = waitMs > 0 ? [] : firstPage(wanted, this.pushBytesMax);

@@ -13,6 +13,7 @@ interface TransfersOptions {
   readonly peers: {
     readonly view: Pick<Peers['view'], 'epoch' | 'expect'>;
     readonly features: Pick<Peers['features'], 'has'>;
+    readonly conditions: Pick<Peers['conditions'], 'distanceTo'>;
     readonly nodeIds: readonly string[];
   };
   /** 0 is no limit. */
@@ -42,7 +43,12 @@ export class Transfers {
     if (known !== undefined) return known;
     for (const id of this.#links.keys()) if (!peers.nodeIds.includes(id)) this.#links.delete(id);
     const takesOffers = (): boolean => peers.features.has(nodeId, 'hasOffers');
-    const link = new HealingLink({ runtime, intake: this.intake, takesOffers });
+    const link = new HealingLink({
+      runtime,
+      intake: this.intake,
+      takesOffers,
+      latencyMs: () => peers.conditions.distanceTo(nodeId),
+    });
     this.#links.set(nodeId, link);
     return link;
   }

@@ -63,7 +63,7 @@ export interface ClientOptions {
   readonly consistency?: Level | undefined;
   /** Timeout of each attempt of a call, and of the initial connection. Defaults to 5000; may be Infinity. */
   readonly timeoutMs?: number | undefined;
-  /** How long a node may leave a ping unanswered before calls move to another. Defaults to 500. */
+  /** How long a node may leave a ping unanswered before calls move to another. Defaults to 400. */
   readonly suspectAfterMs?: number | undefined;
   /** Called when the circuit breaker of a repeatedly failing node opens, half-opens or closes. */
   readonly onCircuit?: ((event: CircuitEvent) => void) | undefined;

@@ -45,6 +45,6 @@ export const NOTICE_ID = 0;
 export const CONDITION_ID = -1;
 
 export interface ConditionNotice {
-  /** Why the node has stepped aside as coordinator, or null. */
+  /** Why the node has stepped aside as coordinator, or null. Here, `no quorum` includes one behind slow links. */
   readonly aside: string | null;
 }

@@ -4,13 +4,16 @@
  *
  * It pings a node that has sent nothing between two checks. If no byte follows, the node is first suspected, so that
  * calls can move to another, and later silent. Silence is counted in checks, not time, so that if this process itself
- * stalls, pending input is read before the next check.
+ * stalls, pending input is read before the next check. A node that has recently been late is busy or far away, and gets
+ * twice that time.
  */
 import type { Runtime, Timer } from './runtime.js';
 
-const SUSPECT_AFTER_MS_DEFAULT = 500;
+const SUSPECT_AFTER_MS_DEFAULT = 400;
 const SUSPECT_CHECKS = 5;
 const SILENT_CHECKS = 20;
+/** How long a late response is remembered. */
+const LATE_CHECKS = 50;
 
 export interface SilenceDetectorOptions {
   readonly runtime: Runtime;
@@ -27,13 +30,14 @@ export class SilenceDetector {
   #timer: Timer | undefined;
   #wasHeard = true;
   #silentChecks = 0;
+  #patience = { checks: SUSPECT_CHECKS, checksLeft: 0 };
 
   constructor(options: SilenceDetectorOptions) {
     this.#options = options;
   }
 
   get isSuspected(): boolean {
-    return this.#silentChecks > SUSPECT_CHECKS;
+    return this.#silentChecks > this.#patience.checks;
   }
 
   get isSilent(): boolean {
@@ -42,6 +46,8 @@ export class SilenceDetector {
 
   heard(): void {
     const { isSuspected } = this;
+    const checks = 2 * Math.min(this.#silentChecks, SUSPECT_CHECKS);
+    if (!isSuspected && checks >= this.#patience.checks) this.#patience = { checks, checksLeft: LATE_CHECKS };
     this.#wasHeard = true;
     this.#silentChecks = 0;
     if (isSuspected) this.#options.onSuspicion?.();
@@ -63,11 +69,12 @@ export class SilenceDetector {
   }
 
   #check(): void {
+    if (this.#silentChecks === 0 && --this.#patience.checksLeft === 0) this.#patience.checks = SUSPECT_CHECKS;
     if (this.#silentChecks === 0 && !this.#options.isWaiting()) this.stop();
     else if (this.#wasHeard) this.#wasHeard = false;
     else {
       if (this.#silentChecks++ % SUSPECT_CHECKS === 0) this.#options.ping();
-      if (this.#silentChecks === SUSPECT_CHECKS + 1) this.#options.onSuspicion?.();
+      if (this.#silentChecks === this.#patience.checks + 1) this.#options.onSuspicion?.();
     }
   }
 }

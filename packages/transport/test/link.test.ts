@@ -106,6 +106,16 @@ test('link: a path that becomes longer is not taken for a slow one', () => {
   expect(b.received).toHaveLength(2);
 });
 
+test('link: a burst that follows a sudden slowdown does not clog the wire', () => {
+  const { a, advance, shape } = wired({ mbit: 1000, rttMs: 1 });
+  for (const mbit of [1000, 1000, 1]) {
+    shape.mbit = mbit;
+    a.link.send(noise(MIB));
+    advance(1000);
+  }
+  expect(a.wire.queueMsMax).toBeLessThan(500);
+});
+
 test('link: small calls are compressed together, but only if the wire is the limit', () => {
   const shareSentAt = (mbit: number) => {
     const { a, b, advance } = wired({ mbit, rttMs: 1 });

@@ -19,6 +19,7 @@ describe('silence', () => {
     const side = { waiting: true, pings: 0 };
     const silence = new SilenceDetector({
       runtime: systemRuntime,
+      suspectAfterMs: 500,
       isWaiting: () => side.waiting,
       ping: () => {
         side.pings++;
@@ -47,6 +48,19 @@ describe('silence', () => {
     expect(silence.isSuspected).toBe(true);
     silence.heard();
     expect(silence.isSuspected).toBe(false);
+  });
+
+  test('silence: a node that was late gets twice that time, until it has been prompt for a while', () => {
+    const { silence } = watched();
+    const isSuspectedAfter = (ms: number) => {
+      vi.advanceTimersByTime(ms);
+      const { isSuspected } = silence;
+      silence.heard();
+      return isSuspected;
+    };
+    expect([400, 900, 1100, 1200].map(isSuspectedAfter)).toEqual([false, false, false, true]);
+    for (let i = 0; i < 50; i++) isSuspectedAfter(100);
+    expect(isSuspectedAfter(700)).toBe(true);
   });
 
   test('silence: any message resets the count', () => {

@@ -15,6 +15,8 @@ export interface ReplicaPorts {
   isImpaired?(node: string): boolean;
   /** Lower for a node that is expected to respond sooner. By default all are equal. */
   distanceTo?(node: string): number;
+  /** How long events wait in this process. */
+  lagMs?(): number;
 }
 
 /** How long a fetch or a repair may take, if other replicas are near. */
@@ -85,10 +87,11 @@ export class ReplicaSelection<Ask extends { readonly node: string }, Response> {
       const { node } = ask;
       const others = this.replicas.filter((other) => other !== node && isFit(other));
       if (others.length < this.needed) continue;
-      // Starting over takes a few round trips, which must be worth it.
+      // Starting over takes a few round trips, which must be worth it. Under overload it only adds work.
       const distances = others.map((other) => ports.distanceTo?.(other) ?? 0).sort((a, b) => a - b);
       const isOverdue =
-        this.passedOver === undefined && waitedMs(ask) > OVERDUE_MS + 3 * (distances[this.needed - 1] ?? 0);
+        this.passedOver === undefined &&
+        waitedMs(ask) > OVERDUE_MS + 20 * (ports.lagMs?.() ?? 0) + 3 * (distances[this.needed - 1] ?? 0);
       if (!isOverdue && !ports.isImpaired?.(node)) continue;
       this.passedOver = node;
       return id;

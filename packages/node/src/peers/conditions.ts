@@ -17,7 +17,7 @@ import { majorityOf, type ReplicaSet } from '@mendlog/core/quorum';
 import type { Connection } from '@mendlog/transport/connection';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../common/log.js';
-import { canFailOver } from '../protocol/call-routing.js';
+import { canFailOver, needsOnlyMajority } from '../protocol/call-routing.js';
 import type { DiskMonitor } from './disk-monitor.js';
 import { LoopLag } from './loop-lag.js';
 
@@ -50,6 +50,7 @@ interface PeerState {
 /** Distances that exceed any round trip in milliseconds. */
 const AVOIDED = 10_000;
 const IMPAIRED = 100_000;
+const STALLED = 'has a stalled disk';
 
 export class Conditions implements ClusterConditions {
   readonly #options: ConditionsOptions;
@@ -80,6 +81,11 @@ export class Conditions implements ClusterConditions {
   /** Why this node leaves coordination to the others. A partition with other replicas than all may differ. */
   get aside(): AsideReason | undefined {
     return this.#aside;
+  }
+
+  /** Clients should not wait for the calls that this node has taken. */
+  get isStuck(): boolean {
+    return this.#whyStuck(this.#own) !== undefined;
   }
 
   /** Calls back when `own` or `aside` has changed in a way that others should know at once. */
@@ -146,7 +152,7 @@ export class Conditions implements ClusterConditions {
     this.#lag.tick(nowMs);
     for (const peer of this.#options.peers.values()) {
       const state = this.#stateOf(peer);
-      state.judge.backlog(peer.hasTraffic ? peer.connection.backlogMs : 0, this.#lagWith(state), nowMs);
+      if (peer.hasTraffic) state.judge.backlog(peer.connection.backlogMs, this.#lagWith(state), nowMs);
     }
     this.#options.diskMonitor?.probe();
     this.update();
@@ -205,7 +211,9 @@ export class Conditions implements ClusterConditions {
     else if (why !== state.bypassedFor) {
       if (voters.filter((nodeId) => this.#whyUnfit(nodeId) === undefined).length < majorityOf(voters)) return;
       state.bypassedFor = why;
-      peer.connection.abandon(canFailOver, why);
+      // A coordinator completes its writes without its own disk.
+      if (why !== STALLED) peer.connection.abandon(canFailOver, why);
+      if (this.isImpaired(peer.id)) peer.connection.abandon(needsOnlyMajority, why);
     }
   }
 
@@ -214,9 +222,16 @@ export class Conditions implements ClusterConditions {
     if (isBroken(link)) return 'has stopped responding';
     // A gateway's own link says nothing about the coordinator, so its calls would only come back.
     if (link?.state === 'slow' && this.#options.diskMonitor !== undefined) return 'is behind a slow link';
-    const [report, voters] = [this.conditionOf(nodeId), this.#options.voters()];
-    const lost = voters.filter((other) => isBroken(linkTo(report, other)));
-    return voters.length - lost.length < majorityOf(voters) ? `cannot reach ${lost.join(', ')}` : undefined;
+    const report = this.conditionOf(nodeId);
+    return this.#whyStuck(report) ?? (report?.disk === 'stalled' ? STALLED : undefined);
+  }
+
+  #whyStuck(report: NodeCondition | undefined): string | undefined {
+    const voters = this.#options.voters();
+    const lost = voters.filter((other) => (linkTo(report, other)?.state ?? 'up') !== 'up');
+    return voters.length - lost.length < majorityOf(voters)
+      ? `cannot reach ${lost.join(', ')} in time`
+      : undefined;
   }
 
   #lagWith({ report }: PeerState): number {

@@ -42,6 +42,8 @@ export class DiskMonitor {
         this.#stalledChecks < REFUSE_CHECKS
           ? this.#timed(store.apply(...args))
           : Promise.reject(stalledError()),
+      trim: (...args) => this.#timed(store.trim(...args)),
+      fence: (...args) => this.#timed(store.fence(...args)),
       putCatalogEntries: (...args) => this.#timed(store.putCatalogEntries(...args)),
     };
     this.store = Object.assign(Object.create(store), timed);

@@ -22,7 +22,12 @@ export const PEER_LANES: ReadonlyMap<string, Lane> = new Map([
   ...BULK.map((name): [string, Lane] => [`peer.${name}`, 'bulk']),
 ]);
 
-/** Whether the caller would rather repeat this call on another node than wait. Changes by an operator wait. */
+/** Whether the caller would rather repeat this call on another node than wait. */
 export function canFailOver(path: string): boolean {
   return /^(peer\.(write|propose)|batches\.(write|get|read|scan|entries)|search\.\w+)$/.test(path);
+}
+
+/** The steps of partition changes and trims, which wait for every working node although a majority is enough. */
+export function needsOnlyMajority(path: string): boolean {
+  return /^peer\.(mergeCatalog|trim|fence)$/.test(path);
 }

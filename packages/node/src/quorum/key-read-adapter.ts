@@ -17,6 +17,7 @@ import { lookUpKeys, unpackKeyResponses } from '../protocol/key-lookup.js';
 import { timeLeftMs } from '../protocol/request-caller.js';
 import { sendReadRepair } from '../repair/read-repair.js';
 import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
+import { replicaPorts } from './replica-ports.js';
 import type { TracedWork } from './traced-work.js';
 
 export interface KeyReadAdapterOptions {
@@ -64,11 +65,8 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
   };
 
   return {
-    self: peers.self,
+    ...replicaPorts(peers),
     replicaSet: (partition) => placement.replicaSet(partition),
-    isAlive: (node) => peers.isAlive(node),
-    isImpaired: (node) => peers.conditions.isImpaired(node),
-    distanceTo: (node) => peers.conditions.distanceTo(node),
     isInSyncOn: (partition, node) => recovery.isInSyncOn(partition, node),
     elapsedMs: () => runtime.now(),
     schedule: () => void runtime.setImmediate(() => reads().pump()),

@@ -13,6 +13,7 @@ import { timeLeftMs } from '../protocol/request-caller.js';
 import { sendReadRepair } from '../repair/read-repair.js';
 import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
 import type { RequestSettings } from '../settings/node-settings.js';
+import { replicaPorts } from './replica-ports.js';
 
 export interface RangeReadAdapterOptions extends Pick<RequestSettings, 'readTimeoutMs' | 'readRepairChance'> {
   readonly runtime: Runtime;
@@ -89,11 +90,8 @@ export function rangeReadPorts(
   };
 
   return {
-    self: peers.self,
+    ...replicaPorts(peers),
     replicaSet: (partition) => placement.replicaSet(partition),
-    isAlive: (node) => peers.isAlive(node),
-    isImpaired: (node) => peers.conditions.isImpaired(node),
-    distanceTo: (node) => peers.conditions.distanceTo(node),
     isInSyncOn: (partition, node) => recovery.isInSyncOn(partition, node),
     startTimers(read, deadlineMs) {
       const slow = runtime.setInterval(() => reads().isSlow(read), LIMITS.rangeReadCheckMs);

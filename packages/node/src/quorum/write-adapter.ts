@@ -18,6 +18,7 @@ import { timeLeftMs } from '../protocol/request-caller.js';
 import { adoptTrim } from '../repair/anti-entropy/adopt-trim.js';
 import type { HintedHandoff } from '../repair/hints/hinted-handoff.js';
 import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
+import { replicaPorts } from './replica-ports.js';
 import type { TracedWork } from './traced-work.js';
 
 export interface WriteAdapterOptions {
@@ -137,12 +138,9 @@ export function writePorts(
   };
 
   return {
-    self: peers.self,
+    ...replicaPorts(peers),
     incarnation,
     replicaSet: (partition) => placement.replicaSet(partition),
-    isAlive: (node) => peers.isAlive(node),
-    isImpaired: (node) => peers.conditions.isImpaired(node),
-    distanceTo: (node) => peers.conditions.distanceTo(node),
     isInSyncOn: (partition, node) => recovery.isInSyncOn(partition, node),
     storedHead: (partition) => store.head(partition),
     nowMs,

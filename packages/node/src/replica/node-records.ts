@@ -39,6 +39,8 @@ export function nodeRecords(options: NodeRecordsOptions): RecordService {
     },
     write: (groups, how, caller = LOCAL_CALLER) =>
       routeWrites(groups, {
+        runtime: options.runtime,
+        peers,
         coordinatorOf(partition) {
           peers.view.expectMember();
           if (how.level !== 'ANY') return coordinatorOf(options, partition);

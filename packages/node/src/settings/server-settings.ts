@@ -90,8 +90,8 @@ export const SERVER_SETTINGS = {
     /** How long clients' calls in flight may take before their connections are closed. Defaults to 5 s. */
     timeoutMs: integer([1, TIMER_MS_MAX], 5000, { meaning: 'how long a shutdown waits for calls in flight' }),
   },
-  /** How long a node may leave a ping unanswered before its calls move to other nodes. Defaults to 500. */
-  suspectAfterMs: integer([50, 3_600_000], 500, {
+  /** How long a node may leave a ping unanswered before its calls move to other nodes. Defaults to 400. */
+  suspectAfterMs: integer([50, 3_600_000], 400, {
     key: 'timeouts.suspectMs',
     meaning: 'silence after which calls move to other nodes',
   }),

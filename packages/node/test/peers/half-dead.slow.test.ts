@@ -23,6 +23,11 @@ class HangingStore extends MemoryStore {
     await this.hang;
     return await super.apply(...write);
   }
+
+  override async putCatalogEntries(...write: Parameters<MemoryStore['putCatalogEntries']>) {
+    await this.hang;
+    await super.putCatalogEntries(...write);
+  }
 }
 
 const newStore = () =>
@@ -93,6 +98,36 @@ test('hung disk: the node steps aside, says why, refuses to queue records, and r
     resume();
   }
   await untilWell(cluster, 301);
+});
+
+test('hung disk: partitions are still created, and retention still trims', async () => {
+  const store = newStore();
+  await using cluster = await TestCluster.start(
+    3,
+    { retention: { intervalMs: 100 } },
+    ({ dataDir: _, ...options }) =>
+      createNode({ ...options, store: options.id === 'n1' ? store : newStore() }),
+  );
+  let resume = () => {};
+  store.hang = new Promise((resolve) => {
+    resume = resolve;
+  });
+  try {
+    const name =
+      [...'abcdefghijklmnopqrstuvwxyz'].find(
+        (one) => preferenceList(one, cluster.ids, 3).primaries.join() === 'n2,n1,n3',
+      ) ?? '';
+    const client = cluster.client('n2', { timeoutMs: 4500 });
+    await client.createPartition(name, { retention: { maxRecords: 5 } });
+    await client.partition(name).appendMany(Array.from({ length: 50 }, String));
+    await eventually(
+      { for: 'the trim' },
+      () => cluster.recordsOn('n3'),
+      (records) => records === 5,
+    );
+  } finally {
+    resume();
+  }
 });
 
 test('firewall: a node that cannot dial out does not coordinate, and health shows the direction', async () => {

@@ -6,9 +6,40 @@ import { routeWrites } from '../../src/quorum/route-writes.js';
 
 const groupOf = (partition: string) => packItems(partition, [encodeDraft({ value: Buffer.from('x') })]);
 
+const PARTS = {
+  runtime: { pause: async () => {} },
+  peers: { self: 'n1', isAlive: (node: string) => node !== 'down' },
+};
+
 describe('route writes', () => {
+  test.each([
+    { missing: 'n1', refusals: 2, sends: 3, ok: true },
+    { missing: 'n1', refusals: 99, sends: 5, ok: false },
+    { missing: 'down', refusals: 99, sends: 1, ok: false },
+  ])(
+    'route writes: a refusal is routed again, a few times, if this node reaches the missing replica (%o)',
+    async ({ missing, refusals, sends, ok }) => {
+      const sent: string[] = [];
+      const groups = ['a', 'b'].map((partition) => packItems(partition, []));
+      const outcomes = await routeWrites(groups, {
+        ...PARTS,
+        coordinatorOf: () => 'n2',
+        send: async (_, part) =>
+          part.map(
+            ({ partition }): WriteOutcome =>
+              sent.push(partition) <= refusals + 1 && partition === 'b'
+                ? { ok: false, error: { code: 'UNAVAILABLE', message: '', details: { missing: [missing] } } }
+                : { ok: true, firstCounter: 1, origin: '', acks: 2, level: 'QUORUM' },
+          ),
+      });
+      expect(sent.join('')).toBe(`a${'b'.repeat(sends)}`);
+      expect(outcomes).toMatchObject([{ ok: true }, { ok }]);
+    },
+  );
+
   test('route writes: outcomes are in the order of the groups, whichever nodes coordinate them', async () => {
     const outcomes = await routeWrites(['p1', 'q1', 'p2', 'none'].map(groupOf), {
+      ...PARTS,
       coordinatorOf(partition) {
         if (partition !== 'none') return partition.slice(0, 1);
         throw new MendlogError('UNAVAILABLE', 'nobody');
@@ -35,6 +66,7 @@ describe('route writes', () => {
     'route writes: a coordinator that does not answer may have written (%s is %s)',
     async (thrown, reported) => {
       const outcomes = await routeWrites([groupOf('p')], {
+        ...PARTS,
         coordinatorOf: () => 'n2',
         send: () => Promise.reject(new MendlogError(thrown, 'no answer')),
       });

@@ -134,9 +134,10 @@ export class Link implements MessageSocket {
   #pump(): void {
     for (let lane = this.#nextLane(); lane !== undefined; lane = this.#nextLane()) {
       // @mutation send-window-ignored
-      if (this.#window.freeBytes(this.#clock.now()) <= 0) return;
+      if (this.#window.freeBytes(this.#clock.now()) <= 0) break;
       this.#sendChunk(lane);
     }
+    this.#markIfDue(this.#clock.now());
   }
 
   #nextLane(): StreamLane | undefined {
@@ -148,7 +149,10 @@ export class Link implements MessageSocket {
   #sendChunk(lane: StreamLane): void {
     const writer = this.#writers[lane];
     const chunk = writer.takeChunk(
-      Math.min(CHUNK_BYTES_MAX, Math.floor((this.#window.size / 4) * this.#ratios[lane])),
+      Math.min(
+        CHUNK_BYTES_MAX,
+        Math.floor((this.#window.sizeAt(this.#clock.now()) / 4) * this.#ratios[lane]),
+      ),
     );
     const frame = chunkFrame(lane, chunk, lane === 'bulk' || this.#window.bytesPerMs < FAST_BYTES_PER_MS);
     const nowMs = this.#clock.now();
@@ -163,7 +167,7 @@ export class Link implements MessageSocket {
 
   #transmit(frame: Uint8Array, nowMs: number): void {
     this.#socket.send(frame);
-    this.#window.sent(frame.length);
+    this.#window.sent(frame.length, nowMs);
     this.#markIfDue(nowMs);
   }
 

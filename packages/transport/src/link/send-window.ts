@@ -4,16 +4,24 @@
  *
  * The sender puts marks between its frames, and their receipts give the delivery rate, as in BBR (Cardwell et al., ACM
  * Queue, 2016). A higher rate widens the window. A lower one narrows it only if its receipt is late, because the sender
- * may just have had little to send. A late receipt can also mean a longer path, so the sender then lets the link drain
+ * may just have had little to send. A very late one can also mean a longer path, so the sender then lets the link drain
  * and measures the round trip again.
+ *
+ * A link can become slow at any moment, so a window that is not being used shrinks, as in RFC 2861.
  */
 import { LIMITS } from '@mendlog/core';
 
 const QUEUE_MS = 100;
 const BYTES_MIN = 8 * 1024;
 const BYTES_MAX = 16 * 1024 * 1024;
-/** The link may change while it is unused, so after this long without a receipt the window allows for no queue. */
-const STALE_MS = 2000;
+/** The window is at most this many times what was delivered in about the last 100 ms, on top of what fills the path. */
+const GROWTH_MAX = 3;
+/** A round trip this short is processing time, and holds no data. */
+const LOCAL_MS = 2;
+/** There, a receipt costs more than waiting for one, so marks are further apart. */
+const LOCAL_MARK_BYTES = 32 * 1024;
+/** After this long without a receipt, the idle time is left out of the next measurement. */
+const IDLE_MS = 2000;
 
 interface Progress {
   readonly bytes: number;
@@ -23,6 +31,8 @@ interface Progress {
 interface Mark extends Progress {
   /** What was known to be delivered when the mark was sent. */
   readonly delivered: Progress;
+  /** How long before it the last bytes were sent. */
+  readonly idleMs: number;
 }
 
 export class SendWindow {
@@ -32,11 +42,15 @@ export class SendWindow {
   /** The round trip of the empty link. Undefined until it is measured. */
   #baseMs: number | undefined;
   #sentBytes = 0;
+  #sentMs = 0;
   #delivered: Progress = { bytes: 0, atMs: Number.NEGATIVE_INFINITY };
+  /** Delivered bytes, which count for less as they age. */
+  #recent: Progress = { bytes: 0, atMs: 0 };
   #isDraining = false;
 
-  get size(): number {
-    return this.#size;
+  sizeAt(nowMs: number): number {
+    const pathBytes = this.#bytesPerMs * Math.max(0, this.baseMs - LOCAL_MS);
+    return Math.min(this.#size, LIMITS.firstWindowBytes + pathBytes + GROWTH_MAX * this.#recentAt(nowMs));
   }
 
   /** The link carries at least this much. */
@@ -56,15 +70,14 @@ export class SendWindow {
   /** The bytes that may be sent now. */
   freeBytes(nowMs: number): number {
     const [oldest] = this.#marks;
-    if (oldest === undefined && nowMs - this.#delivered.atMs > STALE_MS) {
-      this.#size = Math.min(this.#size, LIMITS.firstWindowBytes + this.#bytesPerMs * this.baseMs);
+    if (oldest === undefined && nowMs - this.#delivered.atMs > IDLE_MS)
       this.#delivered = { bytes: this.#delivered.bytes, atMs: nowMs };
-    }
     if (this.#isDraining || (oldest !== undefined && this.#isLate(nowMs - oldest.atMs))) return 0;
-    return this.#size - (this.#sentBytes - this.#delivered.bytes);
+    return this.sizeAt(nowMs) - (this.#sentBytes - this.#delivered.bytes);
   }
 
-  sent(bytes: number): void {
+  sent(bytes: number, nowMs: number): void {
+    this.#sentMs = nowMs;
     this.#sentBytes += bytes;
   }
 
@@ -72,11 +85,18 @@ export class SendWindow {
   takeMark(nowMs: number): boolean {
     const last = this.#marks.at(-1) ?? this.#delivered;
     const unmarked = this.#sentBytes - last.bytes;
+    const spacing = this.baseMs > LOCAL_MS ? BYTES_MIN : LOCAL_MARK_BYTES;
     const isDue =
       (this.#baseMs === undefined && this.#marks.length === 0) ||
-      unmarked >= (this.#isDraining ? 1 : this.#size / 4) ||
+      unmarked >= (this.#isDraining ? 1 : Math.min(this.sizeAt(nowMs) / 4, spacing)) ||
       (unmarked >= BYTES_MIN && nowMs - last.atMs >= QUEUE_MS / 2);
-    if (isDue) this.#marks.push({ bytes: this.#sentBytes, atMs: nowMs, delivered: this.#delivered });
+    if (isDue)
+      this.#marks.push({
+        bytes: this.#sentBytes,
+        atMs: nowMs,
+        delivered: this.#delivered,
+        idleMs: nowMs - this.#sentMs,
+      });
     return isDue;
   }
 
@@ -85,11 +105,13 @@ export class SendWindow {
     if (mark === undefined) return;
     const tookMs = nowMs - mark.atMs;
     this.#baseMs = Math.min(this.#baseMs ?? tookMs, tookMs);
+    const fresh = this.#aged(mark.bytes - this.#delivered.bytes, mark.idleMs);
+    this.#recent = { bytes: this.#recentAt(nowMs) + fresh, atMs: nowMs };
     this.#delivered = { bytes: mark.bytes, atMs: nowMs };
     const rate = (mark.bytes - mark.delivered.bytes) / Math.max(1, nowMs - mark.delivered.atMs);
     const size = Math.min(BYTES_MAX, Math.max(BYTES_MIN, rate * this.#horizonMs));
     const isLate = this.#isLate(tookMs);
-    if (isLate || size > this.#size) this.#size = size;
+    if (tookMs > this.#horizonMs || size > this.#size) this.#size = size;
     if (isLate || rate > this.#bytesPerMs) this.#bytesPerMs = rate;
     this.#isDraining ||= isLate;
     if (this.#isDraining && mark.bytes === this.#sentBytes) {
@@ -101,6 +123,14 @@ export class SendWindow {
   /** With a factor of 2, two senders that took each other's queue for the base would outbid one another for ever. */
   get #horizonMs(): number {
     return 1.25 * this.baseMs + QUEUE_MS;
+  }
+
+  #recentAt(nowMs: number): number {
+    return this.#aged(this.#recent.bytes, nowMs - this.#recent.atMs);
+  }
+
+  #aged(bytes: number, ageMs: number): number {
+    return bytes * Math.exp(-ageMs / this.#horizonMs);
   }
 
   #isLate(tookMs: number): boolean {

@@ -7,8 +7,10 @@ const ROUND_TRIPS = 7;
 const SAMPLE_MS = 200;
 /** A smaller change of the round trip is ignored, on top of one by half. */
 const LATENCY_STEP_MS = 8;
-/** A link is slow if messages have waited this long at two checks in a row, although data was moving. */
-const BACKLOG_MS = 250;
+/** A link is slow if messages wait at two or more checks in a row, for this long in total, although data is moving. */
+const BACKLOG_MS = 450;
+/** A shorter wait ends the row. */
+const WAIT_MS_MIN = 60;
 /** It is reported for this long, to cover the gaps between transfers. */
 const SLOW_REPORT_MS = 3000;
 /** A link that has only just gone down says little: nodes connect to one another in no particular order. */
@@ -26,18 +28,18 @@ export class LinkJudge {
   readonly #silence = new HoldDown(2000);
   /** Longer, because a slow link looks fine as soon as it is avoided. */
   readonly #slowness = new HoldDown(5000);
-  readonly #distance = new HoldDown(1000);
+  readonly #distance = new HoldDown(2000);
   #roundTrips: number[] = [];
   #sampledMs = Number.NEGATIVE_INFINITY;
   #latencyMs = 0;
-  #backlogChecks = 0;
+  #backlogMs = 0;
   #slowUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(to: string) {
     this.#to = to;
   }
 
-  /** `lagMs` is that of both nodes together. A round trip waits twice for each event loop. */
+  /** `lagMs` is that of both nodes together. It averages half an iteration, and a round trip takes up to two. */
   roundTrip(tookMs: number, lagMs: number, nowMs: number): void {
     const sentMs = nowMs - tookMs;
     const earlierMs = sentMs - this.#sampledMs < SAMPLE_MS ? this.#roundTrips.pop() : undefined;
@@ -45,17 +47,18 @@ export class LinkJudge {
     this.#roundTrips = [...this.#roundTrips, Math.min(tookMs, earlierMs ?? tookMs)].slice(-ROUND_TRIPS);
     if (this.#roundTrips.length < ROUND_TRIPS) return;
     const shortestMs = Math.min(...this.#roundTrips);
-    if (shortestMs - 2 * lagMs > 1.5 * this.#latencyMs + LATENCY_STEP_MS)
+    if (shortestMs - 4 * lagMs > 1.5 * this.#latencyMs + LATENCY_STEP_MS)
       this.#latencyMs = Math.round(shortestMs);
     const isAsFar = this.#latencyMs > 0 && 1.5 * shortestMs >= this.#latencyMs;
     if (!this.#distance.observe(isAsFar, nowMs) && this.#latencyMs > 0)
       this.#latencyMs = shortestMs > LATENCY_STEP_MS ? Math.round(shortestMs) : 0;
   }
 
-  /** Call at each heartbeat interval, with 0 if nothing has arrived in it. */
+  /** Call after each heartbeat interval in which traffic has arrived. */
   backlog(waitedMs: number, lagMs: number, nowMs: number): void {
-    this.#backlogChecks = waitedMs > BACKLOG_MS + 10 * lagMs ? this.#backlogChecks + 1 : 0;
-    if (this.#backlogChecks >= 2) this.#slowUntilMs = nowMs + SLOW_REPORT_MS;
+    const networkMs = Math.min(BACKLOG_MS - 1, waitedMs - 6 * lagMs);
+    this.#backlogMs = networkMs > WAIT_MS_MIN ? this.#backlogMs + networkMs : 0;
+    if (this.#backlogMs >= BACKLOG_MS) this.#slowUntilMs = nowMs + SLOW_REPORT_MS;
   }
 
   judge({ isAlive, isSuspected, stableMs }: LinkObservation, nowMs: number): LinkCondition {

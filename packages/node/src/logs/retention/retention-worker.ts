@@ -107,7 +107,7 @@ export class RetentionWorker {
       },
       store,
       retention: () => catalog.optionsOf(partition).retention,
-      isInSync: (nodeId) => peers.isAlive(nodeId) && recovery.isInSyncOn(partition, nodeId),
+      isInSync: (nodeId) => peers.canStore(nodeId) && recovery.isInSyncOn(partition, nodeId),
       nowMs: () => clocks.sureMs(),
     });
     const onTrim = this.#options.observer?.retentionPass(partition);
@@ -129,7 +129,7 @@ export class RetentionWorker {
       } else if (step.need === 'level' && waitFor !== undefined) {
         // The trim needs every replica anyway, so the pass can count writes at ONE too.
         const others = placement.oldReplicas(partition).filter((nodeId) => nodeId !== peers.self);
-        const areAllUp = others.every((nodeId) => peers.isAlive(nodeId));
+        const areAllUp = others.every((nodeId) => peers.canStore(nodeId));
         if (!areAllUp || !(await this.#syncWith(partition, others))) return false;
         step = pass.synced(true);
       } else step = await this.#perform(partition, pass, step);

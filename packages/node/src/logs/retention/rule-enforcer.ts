@@ -137,11 +137,11 @@ export class RuleEnforcer {
         throw new MendlogError('UNAVAILABLE', `the repair with ${nodeId} was incomplete`);
   }
 
-  /** Asks all live replicas, so that a write at ONE is seen too. */
+  /** Asks all working replicas, so that a write at ONE is seen too. */
   async #ask(request: ClearanceRequest): Promise<Map<string, Clearance>> {
     const { peers, placement, usage } = this.#options;
     const clearances = new Map<string, Clearance>();
-    const live = placement.replicaSet(request.partition).filter((nodeId) => peers.isAlive(nodeId));
+    const live = peers.worthWaitingFor(placement.replicaSet(request.partition));
     const askOne = (nodeId: string): Promise<Clearance> =>
       nodeId === peers.self
         ? usage.clearance(request)

@@ -123,7 +123,7 @@ export class UsageSurvey {
   async #onEveryNode(call: (nodeId: string) => Promise<void>): Promise<string[]> {
     const { peers } = this.#options;
     const missing = new Set(peers.nodeIds);
-    const live = peers.nodeIds.filter((nodeId) => peers.isAlive(nodeId));
+    const live = peers.worthWaitingFor(peers.nodeIds);
     await Promise.allSettled(live.map((nodeId) => call(nodeId).then(() => missing.delete(nodeId))));
     return [...missing].sort();
   }

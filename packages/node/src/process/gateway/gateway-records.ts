@@ -17,6 +17,8 @@ export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placem
     isStandalone: false,
     write: (groups, options, caller = LOCAL_CALLER) =>
       routeWrites(groups, {
+        runtime,
+        peers: nodes.peers,
         coordinatorOf,
         async send(nodeId, part) {
           const input = {

@@ -188,7 +188,10 @@ export async function startNode<Server extends NodeServer>(
   const notify = (): void => server.notify();
   view.onChange(notify);
   view.onAddress(notify);
-  const announce = (): void => server.announce({ aside: conditions.aside ?? null });
+  const announce = (): void =>
+    server.announce({
+      aside: conditions.aside && conditions.isStuck ? 'no quorum' : (conditions.aside ?? null),
+    });
   conditions.onChange(announce);
   announce();
   metrics.observe(metricSourcesOf(replica, { totals, disk, forecast, gate, faults: server.faults }));
@@ -199,6 +202,8 @@ export async function startNode<Server extends NodeServer>(
     const shutdown = phase === 'starting' ? {} : options.shutdown;
     phase = 'shutting down';
     forecast.close();
+    if (diskMonitor.problem === 'stalled')
+      log.warn('the shutdown waits for a stalled disk; killing the process loses no acknowledged write');
     closing ??= drainServer(runtime, server, shutdown).then(() => shutDown({ replica, server, storage }));
     return closing;
   };

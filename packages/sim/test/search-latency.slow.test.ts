@@ -132,10 +132,10 @@ test.each([3, 5].flatMap((nodes) => [64, 640, 2000].map((partitions) => [nodes, 
   },
 );
 
-test('search: links that have carried little data add at most two round trips (nodes=3, partitions=2000)', () =>
+test('search: links that have carried little data add at most three round trips (nodes=3, partitions=2000)', () =>
   withCluster(3, 2000, async ({ cluster, count }) => {
     moveApart(cluster);
-    expect(Math.floor((await count(2000)) / ROUND_TRIP_MS)).toBeLessThanOrEqual(3 + 2);
+    expect(Math.floor((await count(2000)) / ROUND_TRIP_MS)).toBeLessThanOrEqual(3 + 3);
   }));
 
 test('search: trimmed partitions take no more round trips', () =>

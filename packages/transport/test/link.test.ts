@@ -83,6 +83,10 @@ test.each([
   { mbit: 10, rttMs: 80 },
 ])('link: transfers in both directions fill the wire, and other lanes overtake them (%o)', (shape) => {
   const { a, b, advance } = wired(shape);
+  // A connection begins with a heartbeat and its response.
+  for (const { link } of [a, b]) link.send(text(10), 'control');
+  advance(shape.rttMs + 1);
+  b.received.length = 0;
   for (const { link } of [a, b]) link.send(noise(4 * MIB), 'bulk');
   advance(1500);
   a.link.send(text(10), 'control');

@@ -25,6 +25,9 @@ import { SendWindow } from './send-window.js';
 
 /** 200 Mbit/s. On a faster link, compressing calls would take about as long as it saves. */
 const FAST_BYTES_PER_MS = 25_000;
+/** Above 20 Mbit/s, a call that has waited less than this may only be waiting for a busy receiver. */
+const WAIT_MS = 50;
+const SLOW_BYTES_PER_MS = 2500;
 /** Limits how far a chunk overshoots the window if it compresses less than the one before. */
 const RATIO_MAX = 8;
 
@@ -148,13 +151,15 @@ export class Link implements MessageSocket {
 
   #sendChunk(lane: StreamLane): void {
     const writer = this.#writers[lane];
+    const hasWaited = this.#clock.now() - (writer.sinceMs ?? 0) > WAIT_MS;
+    const isLimited = this.#window.bytesPerMs < (hasWaited ? FAST_BYTES_PER_MS : SLOW_BYTES_PER_MS);
     const chunk = writer.takeChunk(
       Math.min(
         CHUNK_BYTES_MAX,
         Math.floor((this.#window.sizeAt(this.#clock.now()) / 4) * this.#ratios[lane]),
       ),
     );
-    const frame = chunkFrame(lane, chunk, lane === 'bulk' || this.#window.bytesPerMs < FAST_BYTES_PER_MS);
+    const frame = chunkFrame(lane, chunk, lane === 'bulk' || isLimited);
     const nowMs = this.#clock.now();
     this.#lastLane = lane;
     // The rest of a queue may be too short to tell.

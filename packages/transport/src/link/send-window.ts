@@ -31,8 +31,8 @@ interface Progress {
 interface Mark extends Progress {
   /** What was known to be delivered when the mark was sent. */
   readonly delivered: Progress;
-  /** How long before it the last bytes were sent. */
-  readonly idleMs: number;
+  /** The last frame before it. */
+  readonly frame: Progress;
 }
 
 export class SendWindow {
@@ -42,7 +42,7 @@ export class SendWindow {
   /** The round trip of the empty link. Undefined until it is measured. */
   #baseMs: number | undefined;
   #sentBytes = 0;
-  #sentMs = 0;
+  #frame: Progress = { bytes: 0, atMs: 0 };
   #delivered: Progress = { bytes: 0, atMs: Number.NEGATIVE_INFINITY };
   /** Delivered bytes, which count for less as they age. */
   #recent: Progress = { bytes: 0, atMs: 0 };
@@ -77,7 +77,7 @@ export class SendWindow {
   }
 
   sent(bytes: number, nowMs: number): void {
-    this.#sentMs = nowMs;
+    this.#frame = { bytes, atMs: nowMs };
     this.#sentBytes += bytes;
   }
 
@@ -95,7 +95,7 @@ export class SendWindow {
         bytes: this.#sentBytes,
         atMs: nowMs,
         delivered: this.#delivered,
-        idleMs: nowMs - this.#sentMs,
+        frame: this.#frame,
       });
     return isDue;
   }
@@ -105,13 +105,18 @@ export class SendWindow {
     if (mark === undefined) return;
     const tookMs = nowMs - mark.atMs;
     this.#baseMs = Math.min(this.#baseMs ?? tookMs, tookMs);
-    const fresh = this.#aged(mark.bytes - this.#delivered.bytes, mark.idleMs);
+    const fresh = this.#aged(mark.bytes - this.#delivered.bytes, mark.atMs - mark.frame.atMs);
     this.#recent = { bytes: this.#recentAt(nowMs) + fresh, atMs: nowMs };
     this.#delivered = { bytes: mark.bytes, atMs: nowMs };
-    const rate = (mark.bytes - mark.delivered.bytes) / Math.max(1, nowMs - mark.delivered.atMs);
+    // Both are lower bounds. The second is the better one if the sender pauses between frames.
+    const rate = Math.max(
+      (mark.bytes - mark.delivered.bytes) / Math.max(1, nowMs - mark.delivered.atMs),
+      mark.frame.bytes / Math.max(1, nowMs - mark.frame.atMs),
+    );
     const size = Math.min(BYTES_MAX, Math.max(BYTES_MIN, rate * this.#horizonMs));
     const isLate = this.#isLate(tookMs);
-    if (tookMs > this.#horizonMs || size > this.#size) this.#size = size;
+    if (isLate || size > this.#size) this.#size = size;
+    else if (tookMs > this.#horizonMs) this.#size = Math.min(this.#size, 1.25 * size);
     if (isLate || rate > this.#bytesPerMs) this.#bytesPerMs = rate;
     this.#isDraining ||= isLate;
     if (this.#isDraining && mark.bytes === this.#sentBytes) {

@@ -116,7 +116,7 @@ export class SendWindow {
     const size = Math.min(BYTES_MAX, Math.max(BYTES_MIN, rate * this.#horizonMs));
     const isLate = this.#isLate(tookMs);
     if (isLate || size > this.#size) this.#size = size;
-    else if (tookMs > this.#horizonMs) this.#size = Math.min(this.#size, 1.25 * size);
+    else if (tookMs > this.#horizonMs) this.#size = Math.min(this.#size, 1.5 * size);
     if (isLate || rate > this.#bytesPerMs) this.#bytesPerMs = rate;
     this.#isDraining ||= isLate;
     if (this.#isDraining && mark.bytes === this.#sentBytes) {

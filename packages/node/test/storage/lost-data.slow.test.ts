@@ -22,8 +22,8 @@ const linesAt = (timeMs: number, from: number, to: number) =>
     ),
   );
 
-async function withLostBlock(nodes: number): Promise<TestCluster> {
-  const cluster = await TestCluster.start(nodes, { retention: { intervalMs: 200 } });
+async function withLostBlock(nodes: number, options = {}): Promise<TestCluster> {
+  const cluster = await TestCluster.start(nodes, { retention: { intervalMs: 200 }, ...options });
   const [old, recent] = [
     linesAt(Date.now() - 7 * DAY_MS, 1, LOST),
     linesAt(Date.now(), LOST + 1, LOST + KEPT),
@@ -47,21 +47,25 @@ const healthOf = (cluster: TestCluster) => cluster.node('n1').service.health();
 const appOf = (client: Client) => client.partition('app', { codec: textCodec });
 
 describe.each([1, 3])('on %i nodes', (nodes) => {
-  test('lost block: fails only the reads that may need its records', async () => {
-    await using cluster = await withLostBlock(nodes);
-    const client = cluster.client('n1');
-    const today = { fromTimeMs: Date.now() - DAY_MS };
-    const expectToday = async () => {
-      expect((await client.query('app', '* | stats count() as n', today)).rows).toEqual([{ n: KEPT }]);
-      expect((await client.count('app', '', today)).total).toBe(KEPT);
-      expect(await countOf(client.search('app', 'request', today))).toBe(KEPT);
-      expect(await countOf(appOf(client).scan(today))).toBe(KEPT);
-    };
-    await expectToday();
-    await expect(client.count('app', 'request')).rejects.toMatchObject({ code: 'READ_TIMEOUT' });
-    await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ status: 'DEGRADED' });
-    await expectToday();
-  }, 60_000);
+  test.each([{}, { compression: 'none' }])(
+    'lost block: fails only the reads that may need its records, with %j',
+    async (options) => {
+      await using cluster = await withLostBlock(nodes, options);
+      const client = cluster.client('n1');
+      const today = { fromTimeMs: Date.now() - DAY_MS };
+      const expectToday = async () => {
+        expect((await client.query('app', '* | stats count() as n', today)).rows).toEqual([{ n: KEPT }]);
+        expect((await client.count('app', '', today)).total).toBe(KEPT);
+        expect(await countOf(client.search('app', 'request', today))).toBe(KEPT);
+        expect(await countOf(appOf(client).scan(today))).toBe(KEPT);
+      };
+      await expectToday();
+      await expect(client.count('app', 'request')).rejects.toMatchObject({ code: 'READ_TIMEOUT' });
+      await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ status: 'DEGRADED' });
+      await expectToday();
+    },
+    60_000,
+  );
 
   test.each([
     ['maxAgeMs', (client: Client) => appOf(client).update({ retention: { maxAgeMs: DAY_MS } })],
@@ -110,6 +114,23 @@ describe.each([1, 3])('on %i nodes', (nodes) => {
     expect(await healthOf(cluster)).toMatchObject({ status: 'UP' });
   });
 });
+
+test('lost block: a replica that was filled after the loss answers for other times too', async () => {
+  await using cluster = await withLostBlock(3);
+  await expect(countOf(appOf(cluster.client('n1')).scan({ consistency: 'ALL' }))).rejects.toThrow();
+  await cluster.stop('n3');
+  cluster.wipe('n3');
+  await cluster.start('n3');
+  await expect.poll(() => cluster.recordsOn('n3'), PATIENCE).toBe(LOST + KEPT);
+  const client = cluster.client('n3');
+  const countSince = (days: number, consistency: 'ONE' | 'ALL') =>
+    client.count('app', '', { fromTimeMs: Date.now() - days * DAY_MS, consistency });
+  await expect.poll(() => countSince(1, 'ALL'), PATIENCE).toMatchObject({ total: KEPT });
+  await cluster.stop('n1');
+  await cluster.stop('n2');
+  await expect.poll(() => countSince(1, 'ONE'), PATIENCE).toMatchObject({ total: KEPT });
+  await expect(countSince(8, 'ONE')).rejects.toMatchObject({ code: 'READ_TIMEOUT' });
+}, 60_000);
 
 test('lost store: needs no operator if the other replicas have its records', async () => {
   await using cluster = await TestCluster.start();

@@ -56,7 +56,7 @@ function unpackTimes(packed: PackedTimes): TimeWindow {
   return packed === undefined ? NO_TIME : { fromMs: packed[0], toMs: packed[1] };
 }
 
-function packStored({ file, offset, encoding, bytes, checksum, summary }: StoredBlock) {
+function packStored({ file, offset, encoding, bytes, checksum, summary, eventTimes }: StoredBlock) {
   const packed =
     summary &&
     ([
@@ -69,13 +69,14 @@ function packStored({ file, offset, encoding, bytes, checksum, summary }: Stored
       packTimes(summary.detectedTimes.absolute),
       packTimes(summary.detectedTimes.local),
     ] as const);
-  return [file, offset, encoding, bytes, checksum, packed] as const;
+  return [file, offset, encoding, bytes, checksum, packed, eventTimes] as const;
 }
 
-function unpackStored([file, offset, encoding, bytes, checksum, packed]: ReturnType<
+function unpackStored([file, offset, encoding, bytes, checksum, packed, eventTimes]: ReturnType<
   typeof packStored
 >): StoredBlock {
-  if (packed === undefined) return { file, offset, encoding, bytes, checksum, summary: undefined };
+  if (packed === undefined)
+    return { file, offset, encoding, bytes, checksum, summary: undefined, eventTimes };
   const [rules, fromMs, toMs, filterBytes, filterChecksum, head, absolute, local] = packed;
   const detectedTimes = { absolute: unpackTimes(absolute), local: unpackTimes(local) };
   const summary = { rules, times: { fromMs, toMs }, detectedTimes, filterBytes, filterChecksum, head };

@@ -1,6 +1,6 @@
 /** The interface between the engine and the encodings of its blocks. */
 
-import type { DetectedTimes, TimeWindow } from '@mendlog/core';
+import type { EventTimes } from './event-times.js';
 import type { Frames } from './frames.js';
 
 /** The records of a block, by their place in it. Results are views, which must not be changed. */
@@ -36,12 +36,8 @@ export interface BlockEncoding {
   open?(source: BlockSource): BlockContents;
 }
 
-/** What lets a search skip a block. */
-interface SearchSummary {
-  /** The version of the rules that found its tokens and event times. */
-  readonly rules: number;
-  readonly times: TimeWindow;
-  readonly detectedTimes: DetectedTimes;
+/** What lets a search skip a block. The version of its rules covers the tokens too. */
+interface SearchSummary extends EventTimes {
   /** The token filter follows the encoded records. 0 if there is none. */
   readonly filterBytes: number;
   readonly filterChecksum: number;
@@ -55,6 +51,8 @@ export interface BlockFormat {
   readonly bytes: number;
   readonly checksum: number;
   readonly summary: SearchSummary | undefined;
+  /** Packed, for text without a summary. Earlier releases neither store nor keep them. */
+  readonly eventTimes?: Uint8Array | undefined;
 }
 
 export interface EncodedBlock {

@@ -6,6 +6,7 @@ import { distinctBytes } from '../../bytes/distinct-bytes.js';
 import type { EncodedBlock } from './block-encoding.js';
 import { BROTLI_ENCODING, encodeBrotli } from './brotli-encoding.js';
 import { COLUMN_ENCODING } from './column-encoding.js';
+import { packEventTimes } from './event-times.js';
 import { checksumOf, type Frames, joinFrames } from './frames.js';
 import { buildFilter, SUMMARY_RULES } from './token-filter.js';
 
@@ -28,11 +29,21 @@ const matcher = loadMatcher();
 export function isWorthCompressing(frames: Frames): boolean {
   const { bytes, ends } = frames;
   if (bytes.length > MEAN_FRAME_BYTES_MAX * ends.length) return false;
-  if (distinctBytes(bytes.subarray(-SAMPLE_BYTES)) > DISTINCT_MAX) return false;
+  if (isBinary(frames)) return false;
   let puts = 0;
   for (let i = 0, start = 0; i < ends.length; start = ends[i++] as number)
     if (frameHasKey(bytes, start) && frameAppendKeyAt(bytes, start) === 0) puts++;
   return puts <= PUT_SHARE_MAX * ends.length;
+}
+
+function isBinary({ bytes }: Frames): boolean {
+  return distinctBytes(bytes.subarray(-SAMPLE_BYTES)) > DISTINCT_MAX;
+}
+
+/** For a block that stays raw. It takes about 5 ms per MiB, which binary values are not worth. */
+export function findEventTimes(frames: Frames): Uint8Array | undefined {
+  if (isBinary(frames)) return undefined;
+  return packEventTimes({ ...matcher.summarize(frames, { wantsColumns: false }), rules: SUMMARY_RULES });
 }
 
 /** Takes about 10 ms per MiB, so a node calls it in a worker thread. `prefersColumns` is for the simulator's tiny blocks. */

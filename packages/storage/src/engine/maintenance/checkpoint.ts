@@ -136,8 +136,9 @@ function placed(
   file: number,
   offset: number,
 ): WrittenBlock {
-  const { encoding, bytes, checksum, summary } = format;
-  return { partition, block, format, chunks, stored: { file, offset, encoding, bytes, checksum, summary } };
+  const { encoding, bytes, checksum, summary, eventTimes } = format;
+  const stored = { file, offset, encoding, bytes, checksum, summary, eventTimes };
+  return { partition, block, format, chunks, stored };
 }
 
 async function commitRows(

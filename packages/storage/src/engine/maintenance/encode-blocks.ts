@@ -2,7 +2,7 @@
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { MemoryBlock, Memtable } from '../blocks/memtable.js';
 import type { EncodedBlock } from '../encoding/block-encoding.js';
-import { isWorthCompressing } from '../encoding/compress-blocks.js';
+import { findEventTimes, isWorthCompressing } from '../encoding/compress-blocks.js';
 import { type Frames, joinSlices } from '../encoding/frames.js';
 import { encodeRaw } from '../encoding/raw-encoding.js';
 import type { Partition } from '../index/partition.js';
@@ -19,7 +19,7 @@ export interface EncodeOptions {
 type Unwritten = PendingBlock & { readonly contents: MemoryBlock<Partition> };
 
 /** Work per turn of the event loop. */
-const TURN_BYTES = 1024 * 1024;
+const TURN_BYTES = 512 * 1024;
 /** The fixed cost of a block, as bytes. */
 const BLOCK_COST = 4096;
 
@@ -83,7 +83,8 @@ async function encodePart(
   const results = wanted.length === 0 ? [] : await compress?.(wanted.map(({ frames }) => frames));
   for (const [i, { contents }] of wanted.entries()) contents.encoded = results?.[i];
   return joined.map(({ partition, block, contents, frames }) => {
-    const { format, chunks } = contents.encoded ?? encodeRaw(frames, block.id);
-    return { partition, block, format, chunks };
+    if (contents.encoded) return { partition, block, ...contents.encoded };
+    const { format, chunks } = encodeRaw(frames, block.id);
+    return { partition, block, format: { ...format, eventTimes: findEventTimes(frames) }, chunks };
   });
 }

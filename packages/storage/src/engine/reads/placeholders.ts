@@ -1,13 +1,28 @@
-/** Builds placeholders for corrupt records from the indexes alone. */
+/** Builds placeholders for corrupt records from the indexes alone. Their value bounds the event time, if that is known. */
 
-import { encodeFrame, formatVersion, type Placeholder, type Version } from '@mendlog/core';
-import { hasPutKey } from '../blocks/block.js';
+import { decodeFrame, encodeFrame, formatVersion, type Placeholder, type Version } from '@mendlog/core';
+import { hasPutKey, type Located } from '../blocks/block.js';
+import { packEventTimes } from '../encoding/event-times.js';
 import { tagAt } from '../encoding/frames.js';
 import { segmentOf } from '../index/digest-tree.js';
 import type { Partition } from '../index/partition.js';
 import { findRecord, hashesOf, putKeysOf } from '../index/records.js';
 
 const NO_VALUE = new Uint8Array(0);
+
+/** In packEventTimes() format. */
+export function eventTimesOfLost(
+  partition: Partition,
+  { block, run, place }: Located,
+): Uint8Array | undefined {
+  const { storage } = partition;
+  if (run.placeholder) {
+    const frame = storage.contents(partition, block, 'scan').frame(place);
+    return frame && decodeFrame(frame).value;
+  }
+  const { summary, eventTimes } = storage.reader.formatOf(block) ?? {};
+  return summary === undefined ? eventTimes : packEventTimes(summary);
+}
 
 export function placeholdersOf(partition: Partition, versions: readonly Version[]): Placeholder[] {
   const records = versions.flatMap((version) => findRecord(partition, version) ?? []);
@@ -23,7 +38,7 @@ export function placeholdersOf(partition: Partition, versions: readonly Version[
     const frame = encodeFrame({
       version: record,
       timeMs,
-      value: NO_VALUE,
+      value: (record.run.kind === 'tombstone' ? undefined : eventTimesOfLost(partition, record)) ?? NO_VALUE,
       ...(append && { append: { id: Buffer.from(append.key, 'latin1'), attempt: append.attempt } }),
       ...(put !== undefined && { key: Buffer.from(put, 'latin1').toString() }),
       ...(put !== undefined && record.run.kind === 'tombstone' && { tombstone: true }),

@@ -17,7 +17,8 @@ import {
   type TimeWindow,
 } from '@mendlog/core';
 import { ALL_TIME, isSameDigest, joinTimes, NO_TIME } from '@mendlog/query';
-import { type Block, countersOf, countPlaces, livePlaces } from '../blocks/block.js';
+import { type Block, countersOf, countPlaces, type Located, livePlaces } from '../blocks/block.js';
+import { unpackEventTimes } from '../encoding/event-times.js';
 import { joinFrames } from '../encoding/frames.js';
 import { mayHaveToken, SUMMARY_RULES } from '../encoding/token-filter.js';
 import { SUM_RECORDS } from '../index/digest-sum.js';
@@ -25,6 +26,7 @@ import { overlapOf, segmentOf } from '../index/digest-tree.js';
 import type { Partition } from '../index/partition.js';
 import { frameOf, recordsOfSegment } from '../index/records.js';
 import { countersOfRow, digestRows } from './digest-reads.js';
+import { eventTimesOfLost } from './placeholders.js';
 
 /** Consecutive segments, all of whose blocks have a current summary. */
 interface Stretch {
@@ -97,25 +99,27 @@ export function rangesWithin(
 }
 
 /**
- * Lists a segment with corrupt records even if some of its blocks are not compressed. The summary of a lost block then
- * rules it out of most searches, whereas reading the segment's records would fail them all.
+ * Lists a segment with corrupt records even if some of its blocks are not compressed. The times of a lost block then
+ * rule it out of most searches, whereas reading the segment's records would fail them all.
  */
 function listDamaged(partition: Partition, segment: number, listing: Listing): void {
-  const { digests, staleSegments, blocks, storage, visible } = partition;
+  const { digests, corrupt, blocks, storage, visible } = partition;
   const row = digests.segments.get(segment);
-  if (row === undefined || !(row.isPartial || staleSegments.has(segment))) return;
+  if (row === undefined || (!row.isPartial && corrupt.size === 0)) return;
   const [counters, records] = [segmentCounters(segment), recordsOfSegment(partition, segment, visible)];
-  if (records.length !== row.sum[SUM_RECORDS]) return;
-  const listed = [...new Set(records.map(({ block }) => block.id))].map((id): ListedBlock => {
-    if (storage.reader.formatOf(blocks.expect(id))?.summary?.rules === SUMMARY_RULES)
-      return listedBlock(partition, id, counters, listing);
-    const frames = records
-      .filter(({ block }) => block.id === id)
-      .map((record) => frameOf(partition, record, 'scan'));
-    const read = () =>
-      frames.every((frame) => frame !== undefined) ? packItems(partition.row.name, frames) : undefined;
-    return { ...UNKNOWN_TIMES, counters, mayHave: () => true, read };
-  });
+  // The set of corrupt records forgets some if there are many.
+  const isDamaged =
+    row.isPartial || records.some((record) => frameOf(partition, record, 'scan') === undefined);
+  if (!isDamaged || records.length !== row.sum[SUM_RECORDS]) return;
+  const listed = [...new Set(records.map(({ block }) => block.id))].flatMap((id) =>
+    storage.reader.formatOf(blocks.expect(id))?.summary?.rules === SUMMARY_RULES
+      ? listedBlock(partition, id, counters, listing)
+      : listedRecords(
+          partition,
+          records.filter(({ block }) => block.id === id),
+          counters,
+        ),
+  );
   // Times are cached by digest, which does not tell one lost segment from another.
   listing.ranges.push({
     ...UNKNOWN_TIMES,
@@ -123,6 +127,22 @@ function listDamaged(partition: Partition, segment: number, listing: Listing): v
     records: records.length,
     blocks: listed.sort(latestFirst),
   });
+}
+
+/** The intact records as one block, and each lost one as another. */
+function listedRecords(
+  partition: Partition,
+  records: readonly Located[],
+  counters: IndexRange,
+): ListedBlock[] {
+  const frames = records.map((record) => frameOf(partition, record, 'scan'));
+  const intact = frames.filter((frame) => frame !== undefined);
+  const lost = records
+    .filter((_, i) => frames[i] === undefined)
+    .map((record) => unpackEventTimes(eventTimesOfLost(partition, record)))
+    .map((known) => ({ ...(known?.rules === SUMMARY_RULES ? known : UNKNOWN_TIMES), read: () => undefined }));
+  const readable = { ...UNKNOWN_TIMES, read: () => packItems(partition.row.name, intact) };
+  return [readable, ...lost].map((part) => ({ ...part, counters, mayHave: () => true }));
 }
 
 function withTokens({ ranges }: Listing, tokens: RequiredTokens): CompressedRange[] {

@@ -1,0 +1,31 @@
+/** Bounds on the event times of some records. They are stored apart from them, so a search can rule out lost ones. */
+import type { DetectedTimes, TimeWindow } from '@mendlog/core';
+
+export interface EventTimes {
+  /** The version of the rules that found them. */
+  readonly rules: number;
+  readonly times: TimeWindow;
+  readonly detectedTimes: DetectedTimes;
+}
+
+const PACKED_BYTES = 7 * 8;
+
+/** Seven little-endian doubles. */
+export function packEventTimes({ rules, times, detectedTimes: { absolute, local } }: EventTimes): Uint8Array {
+  const packed = Buffer.alloc(PACKED_BYTES);
+  const numbers = [rules, ...[times, absolute, local].flatMap(({ fromMs, toMs }) => [fromMs, toMs])];
+  for (const [i, number] of numbers.entries()) packed.writeDoubleLE(number, 8 * i);
+  return packed;
+}
+
+export function unpackEventTimes(packed: Uint8Array | undefined): EventTimes | undefined {
+  if (packed?.length !== PACKED_BYTES) return undefined;
+  const view = new DataView(packed.buffer, packed.byteOffset);
+  const numberAt = (i: number): number => view.getFloat64(8 * i, true);
+  const windowAt = (i: number): TimeWindow => ({ fromMs: numberAt(i), toMs: numberAt(i + 1) });
+  return {
+    rules: numberAt(0),
+    times: windowAt(1),
+    detectedTimes: { absolute: windowAt(3), local: windowAt(5) },
+  };
+}

@@ -58,6 +58,8 @@ export interface ConnectionOptions extends ConnectionKey {
   readonly onSuspicion?: () => void;
   /** Called when the node reports a change of its disk or its links. `aside` is up to date by then. */
   readonly onCondition?: () => void;
+  /** Called up to ten times a second while a message travels in parts, in either direction. */
+  readonly onProgress?: () => void;
   readonly onOpen?: () => void;
   /** Called when the node reports that the members of the cluster may have changed. */
   readonly onNotice?: () => void;
@@ -142,6 +144,11 @@ export class Connection<Calls extends object> {
     return this.#arrivals;
   }
 
+  /** The size of the requests in flight. */
+  get pendingBytes(): number {
+    return this.#pending.bytes;
+  }
+
   /** See Link. It is 0 without lanes. */
   get backlogMs(): number {
     return this.#link?.backlogMs ?? 0;
@@ -221,6 +228,7 @@ export class Connection<Calls extends object> {
         onProgress: () => {
           this.#progressMs = this.#ports.runtime.now();
           this.#arrived();
+          this.#options.onProgress?.();
         },
         onMessage: (bytes) => this.#receiveFrame(bytes),
         onClose: (code, reason) => {

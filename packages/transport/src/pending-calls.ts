@@ -80,6 +80,11 @@ export class PendingCalls {
     return false;
   }
 
+  /** The size of their requests. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
   has(id: number): boolean {
     return this.#calls.has(id);
   }

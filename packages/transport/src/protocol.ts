@@ -48,3 +48,6 @@ export interface ConditionNotice {
   /** Why the node has stepped aside as coordinator, or null. Here, `no quorum` includes one behind slow links. */
   readonly aside: string | null;
 }
+
+/** How long a ping may stay unanswered before calls move to another node. */
+export const SUSPECT_AFTER_MS_DEFAULT = 400;

@@ -7,9 +7,9 @@
  * stalls, pending input is read before the next check. A node that has recently been late is busy or far away, and gets
  * twice that time.
  */
+import { SUSPECT_AFTER_MS_DEFAULT } from './protocol.js';
 import type { Runtime, Timer } from './runtime.js';
 
-const SUSPECT_AFTER_MS_DEFAULT = 400;
 const SUSPECT_CHECKS = 5;
 const SILENT_CHECKS = 20;
 /** How long a late response is remembered. */

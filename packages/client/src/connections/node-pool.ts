@@ -9,11 +9,13 @@ import { type ErrorCode, isDraining, MendlogError, rankedMembers, toMendlogError
 import { replacementOf } from '@mendlog/core/cluster';
 import type { Layout, NodeCalls } from '@mendlog/node';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
+import { SUSPECT_AFTER_MS_DEFAULT } from '@mendlog/transport/protocol';
 import { isLoopback } from '@mendlog/transport/psk';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import { CircuitBreaker, type CircuitEvent } from './circuit-breaker.js';
 import { Failover } from './failover.js';
+import { SlowLinks } from './slow-links.js';
 
 export type NodeConnection = Connection<NodeCalls>;
 
@@ -86,12 +88,7 @@ export class NodePool {
   #lastReplicaSet: readonly NodeConnection[] = [];
   readonly #timeoutMs: number;
   readonly #suspectAfterMs: number | undefined;
-  /** With fewer than three replicas, no quorum is left without the node. */
-  readonly #failover = new Failover(() =>
-    Math.min(this.replicationFactor, membersIn(this.#layout).length) < 3
-      ? []
-      : this.#open.filter((other) => this.#belongs(other)),
-  );
+  readonly #failover: Failover;
   readonly #keys: readonly ConnectionKey[];
   /** Seed URLs, excluding in-process nodes. */
   readonly #seedUrls: string[] = [];
@@ -122,6 +119,14 @@ export class NodePool {
     this.#network = network;
     this.runtime = network.runtime;
     this.#onCircuit = onCircuit;
+    // With fewer than three replicas, no quorum is left without the node.
+    this.#failover = new Failover(
+      new SlowLinks(this.runtime, suspectAfterMs ?? SUSPECT_AFTER_MS_DEFAULT),
+      () =>
+        Math.min(this.replicationFactor, membersIn(this.#layout).length) < 3
+          ? []
+          : this.#open.filter((other) => this.#belongs(other)),
+    );
     for (const node of nodes) {
       const local = isLocal(node) ? node : undefined;
       const url = local?.url ?? String(node);
@@ -216,7 +221,7 @@ export class NodePool {
     );
   }
 
-  /** The node has gone silent or lost its quorum, and another responds. */
+  /** The node is silent, cut off or behind a slow link, and another responds. */
   isBypassed(connection: NodeConnection): boolean {
     return this.#failover.isBypassed(connection);
   }
@@ -402,6 +407,7 @@ export class NodePool {
         timeoutMs: this.#timeoutMs,
         suspectAfterMs: this.#suspectAfterMs,
         onSuspicion: () => void this.#failover.review(connection),
+        onProgress: () => void this.#failover.reviewLink(connection),
         onCondition: () => void this.#conditionChanged(connection),
         ...firstKey,
         otherKeys,

@@ -48,6 +48,7 @@ export {
 } from './conditions/coordinator-choice.js';
 export { FlushTimes } from './conditions/flush-times.js';
 export { HoldDown } from './conditions/hold-down.js';
+export { type Blame, blameForLinks } from './conditions/link-blame.js';
 export { LinkJudge } from './conditions/link-judge.js';
 export {
   type DiskCondition,

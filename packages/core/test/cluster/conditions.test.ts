@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import {
   asideReasonOf,
+  blameForLinks,
   chooseCoordinator,
   FlushTimes,
   HoldDown,
@@ -19,6 +20,17 @@ const links = (targets: string, how: Partial<LinkCondition>) => ({
 const far = (targets: string, latencyMs = 80) => links(targets, { latencyMs });
 const cut = (targets: string) => links(targets, { state: 'down', isAvoided: true });
 const slow = (targets: string) => links(targets, { state: 'slow', isAvoided: true });
+const blameFor = (reports: Record<string, Partial<NodeCondition>>, previous = new Map()) =>
+  blameForLinks(
+    new Map(Object.entries(reports).map(([id, one]) => [id, { links: [], lagMs: 0, ...one }])),
+    previous,
+  );
+
+test('blame: stays with the cause while its links recover one by one', () => {
+  const recovering = blameFor({ a: slow('b') }, blameFor({ a: slow('bc') }));
+  expect([...recovering]).toEqual([['a', 'cause']]);
+  expect(blameFor({}, recovering).size).toBe(0);
+});
 
 test.each<[string, Record<string, Partial<NodeCondition>>, string, string?]>([
   ['all are well', {}, 'a'],
@@ -30,11 +42,15 @@ test.each<[string, Record<string, Partial<NodeCondition>>, string, string?]>([
   ['only the last sees both sides', { a: cut('b'), b: cut('a') }, 'c', 'links'],
   ['the first is behind a slow link', { a: slow('bc'), b: slow('a') }, 'b', 'links'],
   ['the last is behind a slow link', { a: slow('c') }, 'a'],
+  ['the last blames the first for its slow links', { b: slow('c'), c: slow('a') }, 'a'],
+  ['a node that is no replica has a slow link to the first', { d: slow('a') }, 'b', 'links'],
   ['the first is far', { a: far('bc'), b: far('a'), c: far('a') }, 'b', 'distance'],
   ['the second is far', { a: far('b'), b: far('ac'), c: far('b') }, 'a'],
   ['all are far apart', { a: far('bc', 90), b: far('ac', 60), c: far('ab', 60) }, 'a'],
 ])('coordinator: %s', (_, reports, coordinator, reason) => {
+  const blame = blameFor(reports);
   const cluster = {
+    blameOf: (id: string) => blame.get(id),
     isAlive: () => true,
     isSuspected: () => false,
     conditionOf: (id: string) => ({ links: [], lagMs: 0, ...reports[id] }),
@@ -48,6 +64,7 @@ test('coordinator: a suspected replica is chosen only if there is no other', () 
     isAlive: () => true,
     isSuspected: (id: string) => id === 'a',
     conditionOf: () => undefined,
+    blameOf: () => undefined,
   };
   expect([chooseCoordinator(REPLICAS, cluster), chooseCoordinator(['a'], cluster)]).toEqual(['b', 'a']);
 });

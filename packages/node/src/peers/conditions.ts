@@ -5,19 +5,20 @@
 import {
   type AsideReason,
   asideReasonOf,
+  type Blame,
+  blameForLinks,
   type ClusterConditions,
   chooseCoordinator,
-  isBroken,
   type LinkCondition,
   LinkJudge,
   linkTo,
   type NodeCondition,
 } from '@mendlog/core/cluster';
-import { majorityOf, type ReplicaSet } from '@mendlog/core/quorum';
+import type { ReplicaSet } from '@mendlog/core/quorum';
 import type { Connection } from '@mendlog/transport/connection';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../common/log.js';
-import { canFailOver, needsOnlyMajority } from '../protocol/call-routing.js';
+import { Bypass, type BypassOptions } from './bypass.js';
 import type { DiskMonitor } from './disk-monitor.js';
 import { LoopLag } from './loop-lag.js';
 
@@ -29,35 +30,32 @@ export interface WatchedPeer {
   readonly hasTraffic: boolean;
 }
 
-interface ConditionsOptions {
+interface ConditionsOptions extends BypassOptions {
   readonly runtime: Runtime;
-  readonly self: string;
   readonly log: Log;
   readonly heartbeatMs: number;
   /** A gateway has none. */
   readonly diskMonitor?: DiskMonitor | undefined;
   readonly peers: ReadonlyMap<string, WatchedPeer>;
-  readonly voters: () => readonly string[];
 }
 
 interface PeerState {
   readonly judge: LinkJudge;
   report?: NodeCondition | undefined;
-  /** Why its forwarded calls were given up, unless it has recovered since. */
-  bypassedFor?: string | undefined;
 }
 
 /** Distances that exceed any round trip in milliseconds. */
 const AVOIDED = 10_000;
 const IMPAIRED = 100_000;
-const STALLED = 'has a stalled disk';
 
 export class Conditions implements ClusterConditions {
   readonly #options: ConditionsOptions;
   readonly #states = new WeakMap<WatchedPeer, PeerState>();
   readonly #lag: LoopLag;
+  readonly #bypass: Bypass;
   readonly #listeners: (() => void)[] = [];
   #own: NodeCondition = { links: [], lagMs: 0 };
+  #blame = new Map<string, Blame>();
   #aside: AsideReason | undefined;
   /** What the listeners were last called for. */
   #announced = '';
@@ -69,6 +67,7 @@ export class Conditions implements ClusterConditions {
 
   constructor(options: ConditionsOptions) {
     this.#options = options;
+    this.#bypass = new Bypass(options, this);
     this.#lag = new LoopLag(options.heartbeatMs);
     this.#livenessChangedMs = options.runtime.now();
     if (options.diskMonitor !== undefined) options.diskMonitor.onStall = () => this.update();
@@ -85,7 +84,7 @@ export class Conditions implements ClusterConditions {
 
   /** Clients should not wait for the calls that this node has taken. */
   get isStuck(): boolean {
-    return this.#whyStuck(this.#own) !== undefined;
+    return this.#bypass.isStuck(this.#options.self);
   }
 
   /** Calls back when `own` or `aside` has changed in a way that others should know at once. */
@@ -107,6 +106,10 @@ export class Conditions implements ClusterConditions {
     return peer?.alive && !peer.connection.isSuspected ? this.#stateOf(peer).report : undefined;
   }
 
+  blameOf(nodeId: string): Blame | undefined {
+    return this.#blame.get(nodeId);
+  }
+
   /** The node is alive, but silent or unable to flush. */
   isImpaired(nodeId: string): boolean {
     return !this.#isAllWell && (this.isSuspected(nodeId) || this.conditionOf(nodeId)?.disk === 'stalled');
@@ -114,7 +117,11 @@ export class Conditions implements ClusterConditions {
 
   isBypassed(nodeId: string): boolean {
     const peer = this.#options.peers.get(nodeId);
-    return peer !== undefined && this.#stateOf(peer).bypassedFor !== undefined;
+    return peer !== undefined && this.#bypass.has(peer);
+  }
+
+  latencyTo(nodeId: string): number {
+    return linkTo(this.#own, nodeId)?.latencyMs ?? 0;
   }
 
   /** Orders live nodes by how soon they are expected to respond. */
@@ -122,7 +129,10 @@ export class Conditions implements ClusterConditions {
     if (this.#isAllWell) return 0;
     if (this.isImpaired(nodeId)) return IMPAIRED;
     const link = linkTo(this.#own, nodeId);
-    const isAvoided = link?.isAvoided === true || this.conditionOf(nodeId)?.disk !== undefined;
+    const isAvoided =
+      link?.isAvoided === true ||
+      (nodeId !== this.#options.self && this.blameOf(nodeId) === 'cause') ||
+      this.conditionOf(nodeId)?.disk !== undefined;
     return (link?.latencyMs ?? 0) + (isAvoided ? AVOIDED : 0);
   }
 
@@ -162,18 +172,24 @@ export class Conditions implements ClusterConditions {
   update(): void {
     const { self, peers, diskMonitor } = this.#options;
     const lagMs = this.#lag.meanMs;
-    const reports = [...peers.keys()].flatMap((nodeId) => this.conditionOf(nodeId) ?? []);
+    const reports = new Map<string, NodeCondition>();
+    for (const nodeId of peers.keys()) {
+      const report = this.conditionOf(nodeId);
+      if (report !== undefined) reports.set(nodeId, report);
+    }
     const disk = diskMonitor?.judge(
-      reports.flatMap(({ flushMs }) => flushMs ?? []),
+      [...reports.values()].flatMap(({ flushMs }) => flushMs ?? []),
       lagMs,
     );
     this.#own = { links: this.#judgeLinks(), lagMs, flushMs: diskMonitor?.flushMs, ...(disk && { disk }) };
-    this.#isAllWell = [this.#own, ...reports].every(
+    reports.set(self, this.#own);
+    this.#blame = blameForLinks(reports, this.#blame);
+    this.#isAllWell = [...reports.values()].every(
       (report) => report.disk === undefined && !report.links.some(({ to }) => this.isAlive(to)),
     );
     const voters = this.#options.voters();
     this.#setAside(voters.includes(self) ? asideReasonOf(self, voters, this) : undefined);
-    for (const peer of peers.values()) this.#bypassIfUnfit(peer, voters);
+    for (const peer of peers.values()) this.#bypass.review(peer);
     const essence = `${this.#aside} ${essenceOf(this.#own)}`;
     if (essence === this.#announced) return;
     this.#announced = essence;
@@ -201,37 +217,6 @@ export class Conditions implements ClusterConditions {
     }
     this.#hasCoordinated ||= reason === undefined;
     this.#aside = reason;
-  }
-
-  /** Gives up the calls that wait for an unfit peer, once for each cause, if a majority is left to take them. */
-  #bypassIfUnfit(peer: WatchedPeer, voters: readonly string[]): void {
-    const state = this.#stateOf(peer);
-    const why = peer.alive ? this.#whyUnfit(peer.id) : undefined;
-    if (why === undefined) state.bypassedFor = undefined;
-    else if (why !== state.bypassedFor) {
-      if (voters.filter((nodeId) => this.#whyUnfit(nodeId) === undefined).length < majorityOf(voters)) return;
-      state.bypassedFor = why;
-      // A coordinator completes its writes without its own disk.
-      if (why !== STALLED) peer.connection.abandon(canFailOver, why);
-      if (this.isImpaired(peer.id)) peer.connection.abandon(needsOnlyMajority, why);
-    }
-  }
-
-  #whyUnfit(nodeId: string): string | undefined {
-    const link = linkTo(this.#own, nodeId);
-    if (isBroken(link)) return 'has stopped responding';
-    // A gateway's own link says nothing about the coordinator, so its calls would only come back.
-    if (link?.state === 'slow' && this.#options.diskMonitor !== undefined) return 'is behind a slow link';
-    const report = this.conditionOf(nodeId);
-    return this.#whyStuck(report) ?? (report?.disk === 'stalled' ? STALLED : undefined);
-  }
-
-  #whyStuck(report: NodeCondition | undefined): string | undefined {
-    const voters = this.#options.voters();
-    const lost = voters.filter((other) => (linkTo(report, other)?.state ?? 'up') !== 'up');
-    return voters.length - lost.length < majorityOf(voters)
-      ? `cannot reach ${lost.join(', ')} in time`
-      : undefined;
   }
 
   #lagWith({ report }: PeerState): number {

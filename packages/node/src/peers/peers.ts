@@ -123,6 +123,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       ...this.#timeouts,
       peers: this.#peers,
       voters: () => this.#voters,
+      replicationFactor: () => this.view.current.roster.replicationFactor,
     });
     this.view = options.view ?? new MembershipView({ ...options, replicationFactor: 1 });
     this.view.fetch = () => this.#beatSoon();

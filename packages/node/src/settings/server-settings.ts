@@ -1,4 +1,5 @@
 /** The settings that nodes and gateways share. */
+import { SUSPECT_AFTER_MS_DEFAULT } from '@mendlog/transport/protocol';
 import { z } from 'zod';
 import { parseNetwork } from '../common/parse-network.js';
 import { originOf } from '../common/parse-origin.js';
@@ -91,7 +92,7 @@ export const SERVER_SETTINGS = {
     timeoutMs: integer([1, TIMER_MS_MAX], 5000, { meaning: 'how long a shutdown waits for calls in flight' }),
   },
   /** How long a node may leave a ping unanswered before its calls move to other nodes. Defaults to 400. */
-  suspectAfterMs: integer([50, 3_600_000], 400, {
+  suspectAfterMs: integer([50, 3_600_000], SUSPECT_AFTER_MS_DEFAULT, {
     key: 'timeouts.suspectMs',
     meaning: 'silence after which calls move to other nodes',
   }),

@@ -167,3 +167,33 @@ test('slow link: a record that takes longer than every timeout arrives, and nobo
   expect(lines).not.toContain('peer is down');
   expect(await cluster.node('n1').service.hintStats()).toMatchObject({ pending: 0, replayed: 1 });
 });
+
+/** A client that reaches these nodes through one link of 1 Mbit/s, and the others directly. */
+async function clientBehindSlowLink(cluster: TestCluster, ids: string[]) {
+  const out = new LinkGate();
+  const nodes = [];
+  for (const id of cluster.ids) {
+    const link = new Link({ out: ids.includes(id) ? out : new LinkGate(), back: new LinkGate() });
+    onTestFinished(() => link.close());
+    link.setTarget(Number(new URL(cluster.urlOf(id)).port));
+    nodes.push({ id, url: `http://127.0.0.1:${await link.listen()}`, connect: () => undefined });
+  }
+  const partition = cluster.client('n2', { nodes }).partition(LED_BY_N1, { codec: bytesCodec });
+  await partition.append(randomBytes(1), { consistency: 'ALL' });
+  out.set('open', 0, 1_000_000);
+  return partition;
+}
+
+test('slow link: a client leaves a node to which its appends would not get within their timeout', async () => {
+  await using cluster = await TestCluster.start(3);
+  const partition = await clientBehindSlowLink(cluster, ['n1']);
+  await Promise.all(Array.from({ length: 10 }, () => partition.append(randomBytes(400_000))));
+  await untilWell(cluster, 11);
+});
+
+test('slow link: a client stays if the link is its own, so its puts keep their outcome', async () => {
+  await using cluster = await TestCluster.start(3);
+  const partition = await clientBehindSlowLink(cluster, [...cluster.ids]);
+  await partition.put('key', randomBytes(200_000));
+  await untilWell(cluster, 2);
+});

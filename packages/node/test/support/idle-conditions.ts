@@ -11,5 +11,6 @@ export function idleConditions(): Conditions {
     heartbeatMs: 250,
     peers: new Map(),
     voters: () => [],
+    replicationFactor: () => 3,
   });
 }

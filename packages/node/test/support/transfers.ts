@@ -8,7 +8,7 @@ export function transfersOf(store: Store, runtime: Runtime = systemRuntime): Tra
   const peers = {
     view: { epoch: 0, expect() {} },
     features: { has: () => true },
-    conditions: { distanceTo: () => 0 },
+    conditions: { latencyTo: () => 0 },
     nodeIds: [],
   };
   return new Transfers({ runtime, store, peers, bytesPerSecondMax: 0, isClosed: () => false });

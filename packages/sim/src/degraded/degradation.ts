@@ -17,6 +17,7 @@ export const LASTING_FAULTS = [
   'frozen node',
   'cut off from peers',
   'bridged partition',
+  'link collapses',
 ] as const;
 export type LastingFaultKind = (typeof LASTING_FAULTS)[number];
 

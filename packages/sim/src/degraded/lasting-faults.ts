@@ -27,6 +27,8 @@ const FAR_ROUND_TRIP_MS = 80;
 /** Healing may take this long, plus a multiple of the time that one link needs for the backlog. */
 const HEALING = { baseMs: 10_000, transfers: 3 };
 const DOWN_MS = 500;
+/** The bulk writes over a collapsing link. They end before a long fault does, which keeps the run cheap. */
+const BULK = { bytesPerMs: 400, beforeMs: 500, totalMs: 5000 };
 
 export const lastingFaults: Record<
   LastingFaultKind,
@@ -73,6 +75,7 @@ export const lastingFaults: Record<
 
   'slow link (hints)': (target) => returnOverSlowLink(target, 'hints'),
   'slow link (empty disk)': (target) => returnOverSlowLink(target, 'empty disk'),
+  'link collapses': collapseUnderLoad,
 };
 
 function block({ cluster, victim }: Target, how: 'cut' | 'refuse', links: readonly Link[]): LastingFault {
@@ -118,5 +121,29 @@ async function returnOverSlowLink(target: Target, cause: 'hints' | 'empty disk')
     healingMsMax:
       HEALING.baseMs + Math.ceil((HEALING.transfers * 1000 * records * recordBytes) / bytesPerSecond),
     end,
+  };
+}
+
+/** The victim's links to its peers, or one of them, drop to a third of the write rate while data is on its way. */
+async function collapseUnderLoad({ cluster, victim, healthy, partitions }: Target): Promise<LastingFault> {
+  const { random, scheduler } = cluster.world;
+  const everyMs = random.of([50, 250, 1000]);
+  const write = async (): Promise<void> => {
+    await using client = cluster.connect('loader');
+    const backlog = client.partition(partitions.backlog, { codec: bytesCodec });
+    await Promise.allSettled(
+      Array.from({ length: BULK.totalMs / everyMs }, async (_, i) => {
+        await scheduler.sleep(i * everyMs);
+        await backlog.append(random.bytes(BULK.bytesPerMs * everyMs));
+      }),
+    );
+  };
+  void write();
+  await scheduler.sleep(BULK.beforeMs);
+  const peers = random.chance(0.75) ? healthy : healthy.slice(0, 1);
+  return {
+    details: `1 Mbit/s to [${peers}], a write every ${everyMs} ms`,
+    suspects: [],
+    end: cluster.network.shape(linksBetween([victim], peers), { bytesPerSecond: MBIT_BYTES }),
   };
 }

@@ -5,6 +5,7 @@
  */
 import { majorityOf } from '../../quorum/consistency-levels.js';
 import type { ReplicaSet } from '../../quorum/replica-set.js';
+import type { Blame } from './link-blame.js';
 import { isBroken, type LinkCondition, linkTo, type NodeCondition } from './node-condition.js';
 
 /** Why a node leaves coordination to the others. */
@@ -16,6 +17,7 @@ export interface ClusterConditions {
   isSuspected(nodeId: string): boolean;
   /** Undefined for a node that is down, is suspected or runs an earlier release. */
   conditionOf(nodeId: string): NodeCondition | undefined;
+  blameOf(nodeId: string): Blame | undefined;
 }
 
 /** From best to worst. */
@@ -69,12 +71,14 @@ function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterCondit
   const condition = cluster.conditionOf(nodeId);
   if (!hasMajority(condition, replicas, isBroken)) return 'no quorum';
   if (condition?.disk === 'stalled') return 'stalled';
-  if (!hasMajority(condition, replicas, isUnreliable)) return 'links';
+  const blame = cluster.blameOf(nodeId);
+  if (blame === 'cause' || !hasMajority(condition, replicas, isUnreliable)) return 'links';
   if (condition?.disk !== undefined) return 'disk';
-  // A node that is being cut off finds its peers silent one after another, so its word does not count against them.
+  if (blame === 'reported') return 'hard to reach';
+  // The word of a node that is itself cut off does not count.
   const isAvoidedBy = (report: NodeCondition | undefined): boolean => {
     const link = linkTo(report, nodeId);
-    return link?.isAvoided === true && link.state !== 'silent' && hasMajority(report, replicas, isUnreliable);
+    return link?.isAvoided === true && link.state === 'down' && hasMajority(report, replicas, isUnreliable);
   };
   return replicas.some((other) => isAvoidedBy(cluster.conditionOf(other))) ? 'hard to reach' : 'none';
 }

@@ -9,7 +9,7 @@ const SAMPLE_MS = 200;
 const LATENCY_STEP_MS = 8;
 /** A link is slow if messages wait at two or more checks in a row, for this long in total, although data is moving. */
 const BACKLOG_MS = 450;
-/** A shorter wait ends the row. */
+/** Two shorter waits end the row. One check may just fall between two commits. */
 const WAIT_MS_MIN = 60;
 /** It is reported for this long, to cover the gaps between transfers. */
 const SLOW_REPORT_MS = 3000;
@@ -33,6 +33,7 @@ export class LinkJudge {
   #sampledMs = Number.NEGATIVE_INFINITY;
   #latencyMs = 0;
   #backlogMs = 0;
+  #shortWaits = 0;
   #slowUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(to: string) {
@@ -57,7 +58,12 @@ export class LinkJudge {
   /** Call after each heartbeat interval in which traffic has arrived. */
   backlog(waitedMs: number, lagMs: number, nowMs: number): void {
     const networkMs = Math.min(BACKLOG_MS - 1, waitedMs - 6 * lagMs);
-    this.#backlogMs = networkMs > WAIT_MS_MIN ? this.#backlogMs + networkMs : 0;
+    if (networkMs <= WAIT_MS_MIN) {
+      if (++this.#shortWaits > 1) this.#backlogMs = 0;
+      return;
+    }
+    this.#shortWaits = 0;
+    this.#backlogMs += networkMs;
     if (this.#backlogMs >= BACKLOG_MS) this.#slowUntilMs = nowMs + SLOW_REPORT_MS;
   }
 

@@ -13,7 +13,7 @@ interface TransfersOptions {
   readonly peers: {
     readonly view: Pick<Peers['view'], 'epoch' | 'expect'>;
     readonly features: Pick<Peers['features'], 'has'>;
-    readonly conditions: Pick<Peers['conditions'], 'distanceTo'>;
+    readonly conditions: Pick<Peers['conditions'], 'latencyTo'>;
     readonly nodeIds: readonly string[];
   };
   /** 0 is no limit. */
@@ -47,7 +47,7 @@ export class Transfers {
       runtime,
       intake: this.intake,
       takesOffers,
-      latencyMs: () => peers.conditions.distanceTo(nodeId),
+      latencyMs: () => peers.conditions.latencyTo(nodeId),
     });
     this.#links.set(nodeId, link);
     return link;

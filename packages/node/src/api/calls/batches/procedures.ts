@@ -32,6 +32,9 @@ export const batches = {
     audit: false,
   }).returns<PackedOutcomes>(),
 
+  /** Does nothing. A client times it to compare its links to the nodes. */
+  probe: query(z.object({ padding: Bytes }), { ...SMALL_READ, needs: 'token' }).returns<null>(),
+
   /** Groups of record keys. */
   get: query(
     z.object({ packed: Bytes, consistency: AnyLevel.optional() }),

@@ -1,0 +1,72 @@
+/**
+ * Finds a link on which this client's requests queue although its link to another node is much faster. If the
+ * bottleneck is the client's own, the other link fails the comparison, and nothing moves.
+ */
+import { toMendlogError } from '@mendlog/core';
+import { HoldDown } from '@mendlog/core/cluster';
+import type { NodeCalls } from '@mendlog/node';
+import type { Connection } from '@mendlog/transport/connection';
+import type { Clock } from '@mendlog/transport/runtime';
+
+type NodeConnection = Connection<NodeCalls>;
+
+/** Less than this in flight holds up nothing for long. */
+const QUEUED_BYTES_MIN = 32 * 1024;
+const PADDING_BYTES_MAX = 4 * 1024 * 1024;
+const AVOIDED_MS = 10_000;
+/** Padding takes from the link, so a failed comparison is repeated ever more rarely. */
+const PAUSE_MS = 250;
+
+export class SlowLinks {
+  readonly #clock: Clock;
+  readonly #waitMs: number;
+  readonly #slow = new WeakMap<NodeConnection, HoldDown>();
+  readonly #checking = new WeakSet<NodeConnection>();
+  readonly #pause = new HoldDown(PAUSE_MS);
+
+  /** `waitMs` is how long a request may queue. */
+  constructor(clock: Clock, waitMs: number) {
+    this.#clock = clock;
+    this.#waitMs = waitMs;
+  }
+
+  has(connection: NodeConnection): boolean {
+    return this.#slow.get(connection)?.observe(false, this.#clock.now()) ?? false;
+  }
+
+  /** Resolves to true if it has found the link slow. */
+  async check(connection: NodeConnection, other: NodeConnection): Promise<boolean> {
+    const { pendingBytes, arrivals } = connection;
+    if (pendingBytes < QUEUED_BYTES_MIN || this.#checking.has(connection)) return false;
+    if (this.#pause.observe(false, this.#clock.now())) return false;
+    this.#checking.add(connection);
+    try {
+      if ((await probe(connection, 0, this.#waitMs)) !== 'late') return false;
+      // A slow link keeps reporting progress. A busy process does not.
+      if (connection.arrivals < arrivals + 2) return false;
+      // Two connections through one bottleneck get half of it each, and this would take twice as long.
+      const bytes = Math.min(PADDING_BYTES_MAX, Math.ceil(pendingBytes / 2));
+      const isSlow =
+        (await probe(other, bytes, this.#waitMs / 2)) === 'prompt' && connection.pendingBytes >= bytes;
+      if (isSlow && !this.#slow.has(connection)) this.#slow.set(connection, new HoldDown(AVOIDED_MS));
+      (isSlow ? this.#slow.get(connection) : this.#pause)?.observe(true, this.#clock.now());
+      return isSlow;
+    } finally {
+      this.#checking.delete(connection);
+    }
+  }
+}
+
+/** A node of an earlier release refuses it. */
+async function probe(
+  connection: NodeConnection,
+  bytes: number,
+  timeoutMs: number,
+): Promise<'prompt' | 'late' | 'refused'> {
+  try {
+    await connection.call.batches.probe.query({ padding: new Uint8Array(bytes) }, { timeoutMs });
+    return 'prompt';
+  } catch (thrown) {
+    return connection.isOpen && toMendlogError(thrown).code === 'CONNECTION_LOST' ? 'late' : 'refused';
+  }
+}

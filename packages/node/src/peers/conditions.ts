@@ -84,7 +84,11 @@ export class Conditions implements ClusterConditions {
 
   /** Clients should not wait for the calls that this node has taken. */
   get isStuck(): boolean {
-    return this.#bypass.isStuck(this.#options.self);
+    const { self, peers } = this.#options;
+    const links = [...this.#own.links, ...[...peers.keys()].map((id) => linkTo(this.conditionOf(id), self))];
+    // It would forward their writes over that link.
+    if (this.#aside === 'links' && links.some((link) => link?.state === 'slow')) return true;
+    return this.#bypass.isStuck(self);
   }
 
   /** Calls back when `own` or `aside` has changed in a way that others should know at once. */
@@ -190,7 +194,7 @@ export class Conditions implements ClusterConditions {
     const voters = this.#options.voters();
     this.#setAside(voters.includes(self) ? asideReasonOf(self, voters, this) : undefined);
     for (const peer of peers.values()) this.#bypass.review(peer);
-    const essence = `${this.#aside} ${essenceOf(this.#own)}`;
+    const essence = `${this.#aside} ${this.isStuck} ${essenceOf(this.#own)}`;
     if (essence === this.#announced) return;
     this.#announced = essence;
     for (const listener of this.#listeners) listener();

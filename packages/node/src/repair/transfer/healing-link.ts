@@ -17,6 +17,7 @@ import {
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { PeerConnection } from '../../peers/peers.js';
 import { ABANDONED_CLAIMS_MAX } from '../../protocol/peer-calls/repair-calls.js';
+import { TYPICAL_RECORD_BYTES } from './healing-pacer.js';
 import type { Intake } from './intake.js';
 
 interface HealingLinkOptions {
@@ -97,6 +98,7 @@ export class HealingLink {
             () => bytesOfGroups(groups),
           );
         if (waitMs > 0) await runtime.pause(waitMs);
+        else await slices.did(bytesOfGroups(groups) + offered.length * TYPICAL_RECORD_BYTES);
         reach = wanted.length === 0 ? reach * SKIP_GROWTH : 1;
         rest = wanted.slice(page.length).concat(rest.slice(offered.length));
       } catch (thrown) {

@@ -20,6 +20,8 @@ const PAYLOAD_SCOPE = 0;
 export class HintRows {
   readonly #hints: Rows<string, HintRow>;
   readonly #payloads: Rows<number, Uint8Array>;
+  /** For each target that may have hints, a sequence below which it has none. Skipping deleted rows is slow. */
+  #starts: Map<string, number> | undefined;
 
   constructor(tables: Tables) {
     this.#hints = namedRows(tables, 'hints');
@@ -28,6 +30,7 @@ export class HintRows {
 
   put({ payload, ...hint }: StoredHintBatch): void {
     this.delete(hint);
+    this.#starts?.set(hint.target, Math.min(hint.sequence, this.#starts.get(hint.target) ?? hint.sequence));
     this.#hints.set(keyOf(hint), { hint, payloadChecksum: payload && checksumOf([payload]) });
     if (payload !== undefined) this.#payloads.set(hint.sequence, payload);
   }
@@ -38,23 +41,37 @@ export class HintRows {
   }
 
   targets(): string[] {
-    const targets: string[] = [];
+    return [...this.#allStarts().keys()].filter((target) => this.#keysOf(target, 0, 1).length > 0).sort();
+  }
+
+  #keysOf(target: string, from: number, limit: number): string[] {
+    const [starts, prefix] = [this.#allStarts(), prefixOf(target)];
+    const start = starts.get(target);
+    if (start === undefined) return [];
+    const keys = this.#hints
+      .keys(keyOf({ target, sequence: Math.max(start, from) }), limit)
+      .filter((key) => key.startsWith(prefix));
+    if (from > start || limit === 0) return keys;
+    if (keys[0] === undefined) starts.delete(target);
+    else starts.set(target, Number(keys[0].slice(prefix.length)));
+    return keys;
+  }
+
+  #allStarts(): Map<string, number> {
+    if (this.#starts !== undefined) return this.#starts;
+    const starts = new Map<string, number>();
     for (let [key] = this.#hints.keys('', 1); key !== undefined; ) {
-      const { target } = this.#hints.expect(key).hint;
-      targets.push(target);
+      const { target, sequence } = this.#hints.expect(key).hint;
+      starts.set(target, sequence);
       [key] = this.#hints.keys(keyOf({ target, sequence: Number.MAX_SAFE_INTEGER }), 1);
     }
-    return targets;
+    this.#starts = starts;
+    return starts;
   }
 
   /** See Store.hints(). */
   read({ target, after = 0, limit }: { target?: string; after?: number; limit: number }): StoredHintBatch[] {
-    const keys =
-      target === undefined
-        ? this.#hints.keys('', limit)
-        : this.#hints
-            .keys(keyOf({ target, sequence: after + 1 }), limit)
-            .filter((key) => key.startsWith(prefixOf(target)));
+    const keys = target === undefined ? this.#hints.keys('', limit) : this.#keysOf(target, after + 1, limit);
     return keys.map((key) => {
       const { hint, payloadChecksum } = this.#hints.expect(key);
       if (payloadChecksum === undefined) return hint;

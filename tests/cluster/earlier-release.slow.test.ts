@@ -385,3 +385,26 @@ test('release 4378b67: queries and searches return correct results during the up
     '--no-time-zone',
   );
 });
+
+test('release bd029b3: its block summaries hide no level or time that it did not detect', async () => {
+  let release = sameFormat;
+  await using cluster = await TestCluster.start(1, {}, (options) => release.createNode(options));
+  const timereported = new Date(WRITTEN_MS).toISOString();
+  const events = Array.from({ length: 20_000 }, (_, n) => ({
+    message: `order ${n}`,
+    priority: 'err',
+    timereported,
+  }));
+  await cluster.withClient((client) => client.partition('syslog').appendMany(events));
+  const range = { fromTimeMs: WRITTEN_MS, toTimeMs: WRITTEN_MS };
+  for (const [next, n] of [
+    [sameFormat, 0],
+    [today, events.length],
+  ] as const) {
+    await cluster.stop('n1');
+    release = next;
+    await cluster.start('n1');
+    await using client = createClient({ nodes: [cluster.urlOf('n1')] });
+    expect((await client.query('syslog', '_level:error | stats count() as n', range)).rows).toEqual([{ n }]);
+  }
+});

@@ -12,6 +12,7 @@ pub mod names;
 mod object;
 mod pairs;
 pub mod stated_time;
+mod structured_data;
 mod timestamp;
 mod traits;
 mod words;

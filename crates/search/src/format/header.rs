@@ -4,8 +4,8 @@ use super::layout::{Part, Shape, Step};
 use super::level::Level;
 use super::stated_time::StatedTime;
 use super::traits::{Traits, of_line};
-use super::words::{after_gap, after_structured, has_shape, later_level, leading_level, value_length};
-use super::{Event, pairs, timestamp};
+use super::words::{after_gap, has_shape, later_level, leading_level, value_length};
+use super::{Event, structured_data, timestamp};
 use crate::fields::{Fields, Source};
 use crate::number::small_integer;
 
@@ -16,8 +16,7 @@ struct Progress<'a> {
     rest: &'a [u8],
     time: Option<StatedTime>,
     level: Option<Level>,
-    /// A part of the header that may contain pairs.
-    pairs: Option<&'a [u8]>,
+    structured: Option<&'a [u8]>,
 }
 
 pub struct Reader<'a> {
@@ -58,7 +57,7 @@ impl<'a> Reader<'a> {
 
     /// Appends the header's fields, and returns the rest of the line.
     pub fn finish(self, fields: &mut Fields) -> (Event, Source<'a>) {
-        let Progress { rest, time, level, pairs } = self.progress;
+        let Progress { rest, time, level, structured } = self.progress;
         let first = fields.list.len();
         let has_priority = self.values.first().is_some_and(|value| value.1 == Shape::Priority);
         let is_default_level = has_priority && level == Some(Level::Info);
@@ -71,8 +70,8 @@ impl<'a> Reader<'a> {
             let name = fields.store(name.as_bytes());
             fields.push_inferred(name, value);
         }
-        if let Some(text) = pairs {
-            pairs::read(self.line.part(text), fields, first);
+        if let Some(text) = structured {
+            structured_data::read(self.line.part(text), fields, first);
         }
         (Event { time, level, is_default_level, ..Event::default() }, self.line.part(rest))
     }
@@ -114,8 +113,8 @@ impl<'a> Reader<'a> {
             Part::Time | Part::SyslogTime | Part::KlogTime => return self.time(part, text),
             Part::Gap => return Some(after_gap(text)),
             Part::Structured => {
-                let rest = after_structured(text)?;
-                self.progress.pairs = Some(&text[..text.len() - rest.len()]);
+                let rest = structured_data::after(text)?;
+                self.progress.structured = Some(&text[..text.len() - rest.len()]);
                 return Some(rest);
             }
             Part::Level => leading_level(text)?,

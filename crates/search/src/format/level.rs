@@ -60,6 +60,13 @@ impl Level {
         [Fatal, Fatal, Fatal, Error, Warn, Info, Info, Debug][priority as usize % 8]
     }
 
+    /// Only the keywords of syslog.conf, which have no `critical`.
+    pub fn of_syslog_keyword(text: &[u8]) -> Option<Self> {
+        const KEYWORDS: [&str; 11] =
+            ["emerg", "panic", "alert", "crit", "err", "error", "warning", "warn", "notice", "info", "debug"];
+        Self::named(text).filter(|_| KEYWORDS.iter().any(|word| text.eq_ignore_ascii_case(word.as_bytes())))
+    }
+
     pub fn parse(text: &[u8], scale: Scale) -> Option<Self> {
         let index = match (scale, small_integer(text), text) {
             (_, None, [letter] | [letter, b'1'..=b'5']) => return Self::of_letter(*letter),

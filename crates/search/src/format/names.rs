@@ -15,6 +15,8 @@ pub const ENVELOPE_OBJECTS: [&[u8]; 7] =
 enum Role {
     Time,
     Level(Scale),
+    /// The severity that a syslog daemon gives to a line. Jobs and tickets have priorities too, in other words.
+    Priority,
     Message,
     /// A message that may be another logger's whole line.
     Line,
@@ -27,6 +29,7 @@ fn role_of(name: &[u8]) -> Option<(Role, u8)> {
     Some(match name {
         b"time" | b"timestamp" | b"@timestamp" | b"ts" | b"@t" | b"_time" => (Role::Time, 0),
         b"__REALTIME_TIMESTAMP" => (Role::Time, 0),
+        b"timereported" | b"ISODATE" => (Role::Time, 1),
         b"t.$date" | b"datetime.date" | b"record.time.timestamp" => (Role::Time, 1),
         b"instant.epochSecond" | b"timestamp.seconds" | b"timestampSeconds" => (Role::Time, 3),
         b"Time" | b"Timestamp" | b"TimeStamp" | b"timeStamp" | b"timeMillis" | b"timeUnixNano" => {
@@ -51,6 +54,8 @@ fn role_of(name: &[u8]) -> Option<(Role, u8)> {
             (Role::Level(Scale::Common), 2)
         }
         b"PRIORITY" | b"detected_level" | b"L" | b"at" => (Role::Level(Scale::Common), 3),
+        b"syslogseverity" | b"syslogseverity-text" => (Role::Level(Scale::Common), 3),
+        b"priority" => (Role::Priority, 3),
         b"levelno" => (Role::Level(Scale::Python), 3),
         b"s" => (Role::Level(Scale::Letter), 3),
 
@@ -93,6 +98,7 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, bool)
         fields.list[first..].iter_mut().for_each(|field| field.prefix_length = 0);
     }
     let (mut time, mut level, mut message) = (Best::NONE, Best::NONE, Best::NONE);
+    let mut priority = Best::NONE;
     for field in &fields.list[first..] {
         let name = &fields.get(field.name)[usize::from(field.prefix_length)..];
         let Some((role, rank)) = role_of(name) else { continue };
@@ -114,6 +120,7 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, bool)
             }
             Role::Level(_) if name.len() <= 2 && field.kind != Kind::Text => {}
             Role::Level(scale) => level.offer(rank, Level::parse(value, scale)),
+            Role::Priority => priority.offer(rank, Level::of_syslog_keyword(value)),
             Role::Message | Role::Line if field.kind == Kind::Literal && value == b"null" => {}
             Role::Message | Role::Line => {
                 message.offer(rank, Some((field.value, matches!(role, Role::Line))))
@@ -122,9 +129,10 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, bool)
     }
     let is_whole_line = message.value.is_none();
     let (message, may_be_line) = message.value.unwrap_or((line, false));
-    let is_default_level = level.rank >= DEMOTION || level.rank == 3 && level.value == Some(Level::Info);
     // A record with a level of its own comes from a logger, unless it is known as an envelope.
     let unwraps = may_be_line && (is_envelope || level.value.is_none());
+    let level = if level.value.is_some() { level } else { priority };
+    let is_default_level = level.rank >= DEMOTION || level.rank == 3 && level.value == Some(Level::Info);
     (Event { time: time.value, level: level.value, message, is_whole_line, is_default_level }, unwraps)
 }
 
@@ -136,6 +144,8 @@ fn marks_envelope(name: &[u8]) -> bool {
             | b"scope.name"
             | b"resource.service.name"
             | b"PRIORITY"
+            | b"syslogseverity"
+            | b"syslogseverity-text"
             | b"stream"
     ) || name.starts_with(b"labels.")
         || name.starts_with(b"_labels.")

@@ -2,7 +2,6 @@
 
 use super::layout::Shape;
 use super::level::Level;
-use super::pairs::quoted;
 use crate::time::parse_iso;
 
 /// Words between a time and its level.
@@ -67,20 +66,6 @@ pub fn after_gap(mut text: &[u8]) -> &[u8] {
         text = rest;
     }
     text
-}
-
-pub fn after_structured(mut text: &[u8]) -> Option<&[u8]> {
-    if !text.starts_with(b"[") {
-        return text.strip_prefix(b"-");
-    }
-    loop {
-        text = &text[memchr::memchr2(b'"', b']', text)?..];
-        text = match text {
-            [b']', b'[', rest @ ..] => rest,
-            [b']', rest @ ..] => return Some(rest),
-            _ => quoted(text)?.1,
-        };
-    }
 }
 
 /// The level with which `text` starts, and the rest.

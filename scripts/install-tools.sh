@@ -83,10 +83,11 @@ install() {
       need syslog-ng syslog-ng-core syslog-ng-mod-http
       need logrotate logrotate
       need zstd zstd
+      need openssl openssl
       cached "$cache/rsyslog" "$(cat /etc/debian_version scripts/unpack-rsyslog.sh)" scripts/unpack-rsyslog.sh "$cache/rsyslog"
       ;;
     python) cached "$cache/python" "$(python3 -VV; cat tests/system/requirements.txt)" python_environment ;;
-    conda) conda_environment "$cache/conda" actionlint kubernetes-helm=4.2.0 seaweedfs=4.18 ;;
+    conda) conda_environment "$cache/conda" actionlint kubernetes-helm=4.2.0 seaweedfs=4.18 rclone=1.73.3 ;;
     node-versions) for version in 20.19 22 24; do conda_environment "$cache/node/$version" "nodejs=$version"; done ;;
     *) die "there is no tool $1" ;;
   esac

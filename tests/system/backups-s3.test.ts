@@ -2,14 +2,17 @@
 import { startCluster } from '@mendlog/testing';
 import { backupCluster, listBackups, pruneBackups } from '@mendlog/transfer';
 import { expect, test } from 'vitest';
-import { BUCKET, startS3 } from '../../bench/src/targets/s3-server.js';
+import { BUCKET, startRclone, startS3 } from '../../bench/src/targets/s3-server.js';
 import { S3Store } from '../../packages/transfer/src/stores/s3-store.js';
 import { runMendlog } from '../support/command.js';
 import { temporaryFolder } from '../support/temporary-folder.js';
 
-test('S3: backups and prunes run concurrently, and a dropped partition is restored', async () => {
+test.each([
+  ['SeaweedFS', startS3],
+  ['rclone', startRclone],
+])('S3: backups and prunes run concurrently, and a dropped partition is restored (%s)', async (_, start) => {
   using folder = temporaryFolder();
-  await using server = await startS3(folder.path);
+  await using server = await start(folder.path);
   await using cluster = await startCluster({ nodes: 1 });
   const { client } = cluster;
   const [from, s3] = [`s3://${BUCKET}/nightly`, server.options];

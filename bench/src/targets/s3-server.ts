@@ -1,4 +1,4 @@
-/** SeaweedFS on loopback, with one bucket and test credentials. It needs `weed` on the PATH. */
+/** S3 servers on loopback, with one bucket and test credentials. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CreateBucketCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
@@ -19,6 +19,7 @@ export interface S3Server extends AsyncDisposable {
   readonly env: Readonly<Record<string, string>>;
 }
 
+/** SeaweedFS. It needs `weed` on the PATH. */
 export async function startS3(folder: string): Promise<S3Server> {
   const ports = await freePorts(8);
   const [dir, config] = [join(folder, 's3'), join(folder, 's3.json')];
@@ -30,7 +31,6 @@ export async function startS3(folder: string): Promise<S3Server> {
     `-${part}.port=${ports[2 * i]}`,
     `-${part}.port.grpc=${ports[2 * i + 1]}`,
   ]);
-  const options = { endpoint: `http://127.0.0.1:${ports[0]}`, region: 'us-east-1', credentials };
   const command = [
     ...[
       'weed',
@@ -49,6 +49,21 @@ export async function startS3(folder: string): Promise<S3Server> {
       ...listeners,
     ],
   ];
+  return await serve(command, `127.0.0.1:${ports[0]}`);
+}
+
+/** It needs `rclone` on the PATH. */
+export async function startRclone(folder: string): Promise<S3Server> {
+  const address = `127.0.0.1:${(await freePorts(1))[0]}`;
+  const key = `${credentials.accessKeyId},${credentials.secretAccessKey}`;
+  return await serve(
+    ['rclone', 'serve', 's3', folder, '--config=', `--addr=${address}`, `--auth-key=${key}`],
+    address,
+  );
+}
+
+async function serve(command: readonly string[], address: string): Promise<S3Server> {
+  const options = { endpoint: `http://${address}`, region: 'us-east-1', credentials };
   const server = new ServerProcess(command, async () => {
     const client = new S3Client({ ...options, forcePathStyle: true, maxAttempts: 1 });
     await client.send(new CreateBucketCommand({ Bucket: BUCKET })).catch(() => undefined);
@@ -59,8 +74,8 @@ export async function startS3(folder: string): Promise<S3Server> {
   await server.start();
   const env = {
     AWS_ENDPOINT_URL: options.endpoint,
-    AWS_ACCESS_KEY_ID: accessKey,
-    AWS_SECRET_ACCESS_KEY: secretKey,
+    AWS_ACCESS_KEY_ID: credentials.accessKeyId,
+    AWS_SECRET_ACCESS_KEY: credentials.secretAccessKey,
     AWS_EC2_METADATA_DISABLED: 'true',
   };
   return { server, options, env, [Symbol.asyncDispose]: () => server.kill() };

@@ -54,6 +54,13 @@ async function startServer(script: Respond[], config = '') {
   };
 }
 
+test('S3: a range may come with the checksum of the whole object', async () => {
+  using s3 = await startServer([
+    (response) => response.writeHead(206, { 'x-amz-checksum-crc32': 'NhCmhg==' }).end('he'),
+  ]);
+  expect(new TextDecoder().decode(await s3.store.getStart('a', 2))).toBe('he');
+});
+
 test('S3: a download survives throttling and a dropped connection', async () => {
   using s3 = await startServer([refuse(429), refuse(503), cut]);
   expect(new TextDecoder().decode(await s3.store.get('a'))).toBe('hello');

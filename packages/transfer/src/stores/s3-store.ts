@@ -60,6 +60,8 @@ export class S3Store implements ObjectStore {
     this.#prefix = path.replace(/\/*$/, '/').replace(/^\/+/, '');
     this.#client = new sdk.S3Client({
       requestHandler: TIMEOUTS,
+      // Some servers send the checksum of the whole object with a range of it. Backups have checksums of their own.
+      responseChecksumValidation: 'WHEN_REQUIRED',
       forcePathStyle: isCompatible,
       ...(isCompatible && { region: compatibleRegion(sdk) }),
       ...options,

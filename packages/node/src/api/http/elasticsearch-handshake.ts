@@ -28,11 +28,14 @@ const DOCUMENTS: ReadonlyMap<string, object> = new Map<string, object>([
 
 /** Shippers install these at startup, and send nothing until they have succeeded. */
 const SETUP = /^(?:_(?:index_|component_)?template|_ilm\/policy|_ingest\/pipeline|_data_stream)\/[^/]+$/;
+/** Logstash creates the first index of its rollover alias, with a name such as `<logstash-{now/d}-000001>`. */
+const INDEX = /^(?:<.+>|[^_/][^/]*)$/;
 
 /** `path` is relative to /elasticsearch. Returns undefined if the request is no part of a handshake. */
 export function handshakeResponse(method: string, path: string): object | undefined {
   // Bulk helpers end with a refresh. Acknowledged records are readable without one.
   if (/^(?:[^/]+\/)?_refresh$/.test(path)) return { _shards: { total: 1, successful: 1, failed: 0 } };
   if (method === 'GET') return SETUP.test(path) ? {} : DOCUMENTS.get(path);
+  if (method === 'PUT' && INDEX.test(path)) return { acknowledged: true };
   return (method === 'PUT' || method === 'POST') && SETUP.test(path) ? { acknowledged: true } : undefined;
 }

@@ -8,6 +8,10 @@ import { sendJson } from './rest-responses.js';
 
 /** The JSON of one result, apart from its index and a full reason. */
 const RESULT_BYTES_MAX = 128;
+/** By default, Vector drops the failed items of a successful request. */
+const RETRIES_ONLY_REQUESTS = /^vector\//i;
+/** The bulk helper of these clients, which pino-elasticsearch uses, stops sending after a failed request. */
+const RETRIES_ONLY_ITEMS = /^(?:elasticsearch|elastic-transport|opensearch)-js\//;
 
 export function responseBytesOf(items: readonly BulkItem[]): number {
   return items.reduce((sum, { partition }) => sum + RESULT_BYTES_MAX + partition.length, 0);
@@ -25,14 +29,14 @@ export function sendOutcomes(
   tookMs: number,
 ): void {
   const temporary = outcomes.find(({ error }) => error !== undefined && isTemporary(error))?.error;
-  if (temporary !== undefined && ignoresStatus(response)) {
+  if (temporary !== undefined && failsAsWhole(response, outcomes)) {
     sendError(response, temporary);
     return;
   }
   let errors = 0;
   const items = outcomes.map(({ item: { action, partition }, error }) => {
     if (error === undefined) return { [action]: { _index: partition, status: 201, result: 'created' } };
-    // 429 is the only status of an item that all clients retry.
+    // 429 is the only status of an item that clients retry.
     const status = isTemporary(error) ? 429 : error.code === 'FORBIDDEN' ? 403 : 400;
     const reason = ++errors <= INGEST_LIMITS.bulkReasonsMax ? reasonOf(error) : error.code;
     return { [action]: { _index: partition, status, error: { type: typeOf(error), reason } } };
@@ -49,6 +53,13 @@ export function sendError(response: ServerResponse, error: ErrorShape): void {
   if (status === 401) response.appendHeader('www-authenticate', 'Basic realm="mendlog"');
   if (isTemporary(error) && ignoresStatus(response)) sendUnfinished(response, status, body);
   else sendJson(response, status, body);
+}
+
+/** Whether the sender is more certain to retry a temporary failure of the request than one of its items. */
+function failsAsWhole(response: ServerResponse, outcomes: readonly ItemOutcome[]): boolean {
+  const agent = response.req.headers['user-agent'] ?? '';
+  if (ignoresStatus(response) || RETRIES_ONLY_REQUESTS.test(agent)) return true;
+  return !RETRIES_ONLY_ITEMS.test(agent) && outcomes.every(({ error }) => error !== undefined);
 }
 
 /**

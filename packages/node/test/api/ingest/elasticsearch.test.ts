@@ -1,9 +1,12 @@
 // Elasticsearch's bulk API. tests/system/elasticsearch-senders.test.ts has real senders.
+import { IncomingMessage, ServerResponse } from 'node:http';
+import { Socket } from 'node:net';
 import { MendlogError } from '@mendlog/core';
 import { createGateway, createNode } from '@mendlog/node';
 import { ownerProof } from '@mendlog/transport/psk';
 import { afterAll, describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
+import { sendOutcomes } from '../../../src/api/http/elasticsearch-responses.js';
 import { parseBulk } from '../../../src/api/ingest/bulk-items.js';
 import { BulkWrite } from '../../../src/api/ingest/bulk-write.js';
 import { storeEvents } from '../../../src/api/ingest/store-events.js';
@@ -144,6 +147,8 @@ describe.each([
     ['GET', '/_license', 200, '"active"'],
     ['GET', '/_cluster/health?timeout=5s', 200, '"green"'],
     ['PUT', '/_index_template/app', 200, '"acknowledged":true'],
+    ['PUT', '/%3Clogstash-%7Bnow%2Fd%7D-000001%3E', 200, '"acknowledged":true'],
+    ['PUT', '/app/_doc/1', 404, 'bulk API'],
     ['PUT', '/app/_doc/_bulk', 200, '"items":[]'],
     ['POST', '/_bulk?consistency=MOST', 400, 'consistency'],
     ['POST', '/app/_refresh', 200, '"failed":0'],
@@ -157,16 +162,21 @@ describe.each([
   });
 });
 
-test('elasticsearch: items that the cluster cannot store get a retryable status', async () => {
+test('elasticsearch: what the cluster cannot store fails in the way that its sender retries', async () => {
   using own = temporaryFolder();
   const stopped = await createNode({ id: 'n1', dataDir: own.path });
   await using alone = await createGateway({ listen: ['127.0.0.1:0'], nodes: { n1: stopped.url ?? '' } });
   await stopped.close();
-  const { answer } = await post(
-    `${alone.urls[0]}/elasticsearch/_bulk`,
-    item('app') + item('app', '{}', 'update'),
-  );
-  expect(resultsIn(answer)).toEqual(['index app 429', 'update app 400']);
+  const send = (agent: string) =>
+    post(`${alone.urls[0]}/elasticsearch/_bulk`, item('app') + item('app', '{}', 'update'), {
+      'user-agent': agent,
+    });
+  const [whole, items] = await Promise.all([send('Logstash/8.19.0'), send('elasticsearch-js/9.0.0')]);
+  expect(whole).toMatchObject({
+    status: 503,
+    answer: { error: { type: 'es_rejected_execution_exception' } },
+  });
+  expect(resultsIn(items.answer)).toEqual(['index app 429', 'update app 400']);
 }, 30_000);
 
 test('elasticsearch: after a batch fails, exactly the stored items are reported as stored', async () => {
@@ -184,4 +194,13 @@ test('elasticsearch: after a batch fails, exactly the stored items are reported 
   const confirmed = write.outcomes().filter(({ error }) => error === undefined);
   expect(confirmed.map(({ item }) => String(item.value)).sort()).toEqual(stored.sort());
   expect(confirmed).toHaveLength(3 * 2048);
+
+  const statuses = ['Logstash/8.19.0', 'Vector/0.50.0'].map((agent) => {
+    const response = new ServerResponse(
+      Object.assign(new IncomingMessage(new Socket()), { headers: { 'user-agent': agent } }),
+    );
+    sendOutcomes(response, write.outcomes(), 0);
+    return response.statusCode;
+  });
+  expect(statuses).toEqual([200, 503]);
 });

@@ -13,7 +13,7 @@ function framed(text: string, chunkBytes: number): string[] {
   const messages: Buffer[] = [];
   for (let at = 0; at < bytes.length; at += chunkBytes)
     messages.push(...framer.push(bytes.subarray(at, at + chunkBytes)));
-  return [...messages, framer.end()].map(String).filter((message) => message !== '');
+  return [...messages, ...framer.end()].map(String).filter((message) => message !== '');
 }
 
 test('syslog: a stream may mix both framing methods, at any chunk boundary', () => {
@@ -34,6 +34,44 @@ test('syslog: a message that ends with NUL keeps its newlines', () => {
     '<14>three',
     '<14>four',
   ]);
+});
+
+const counted = (messages: string[]) => messages.map((one) => `${one.length} ${one}`).join('');
+const endedBy = (end: string) => (messages: string[]) => messages.join(end) + end;
+
+test.each([
+  ['a reply code', endedBy('\n'), ['<12>replied:', '550 <a@example.com>: unknown', '<11>b', '<11>c']],
+  ['a number before a priority', endedBy('\n'), ['<12>a', '12 <3> x', '<11>b', '900 <3> y', '<11>c']],
+  ['numbers without priorities', endedBy('\n'), ['5 users logged in', '404 not found', '2 ab']],
+  ['a number beyond the end', endedBy('\r\n'), ['404 not found', 'b']],
+  ['lengths without priorities', counted, ['{"a":1}', 'two\nlines', '7 days', '<14>a\n<14>b']],
+  ['a single length', counted, ['two\nlines']],
+  ['tracebacks', endedBy('\0'), ['<11>a\n  b\n<3 c', '<11>d\n5 e\n<module>', '<14>f']],
+])('syslog: chunk boundaries do not change the messages (%s)', (_, frame, messages) => {
+  const text = frame(messages);
+  for (let size = 1; size <= text.length; size++) expect(framed(text, size), `${size}`).toEqual(messages);
+});
+
+test('syslog: a pause does not end a message of a sender that uses NUL', () => {
+  const framer = new SyslogFramer();
+  const messages = ['<11>a\0<11>b\n', 'c\0'].flatMap((text) => [
+    ...framer.push(Buffer.from(text)),
+    ...framer.settle(),
+  ]);
+  expect(messages.map(String)).toEqual(['<11>a', '<11>b\nc']);
+});
+
+test('syslog: the only message of a connection that stays open is delivered', async () => {
+  const queue = new MessageQueue();
+  const listener = await listen(TCP, queue);
+  for (const text of ['<14>a\n', '2 {}', '404 b\n']) connect(listener.port, TCP.host).resume().write(text);
+  await eventually(
+    'the messages',
+    () => queue.length,
+    (length) => length === 3,
+  );
+  await listener.close();
+  expect(queue.nextBatch().map(String).sort()).toEqual(['404 b', '<14>a', '{}']);
 });
 
 test.each(['', '300004 '])(
@@ -69,7 +107,7 @@ test('syslog: a full queue applies backpressure to a stream, and no message is l
   expect([await listener.close(), longest]).toEqual([true, 256]);
 });
 
-test('syslog: connections beyond the limit of 512 are refused', async () => {
+test('syslog: connections beyond the limit of 512 are refused and counted', async () => {
   const queue = new MessageQueue();
   const listener = await listen(TCP, queue);
   const senders: Socket[] = [];
@@ -81,5 +119,5 @@ test('syslog: connections beyond the limit of 512 are refused', async () => {
   await once(connect(listener.port, TCP.host).resume(), 'close');
   for (const sender of senders) sender.end('<14>hello');
   await listener.close();
-  expect(queue.length).toBe(512);
+  expect([queue.length, listener.refused()]).toEqual([512, 1]);
 });

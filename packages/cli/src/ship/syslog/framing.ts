@@ -1,16 +1,22 @@
 /**
  * Splits a syslog stream into messages (RFC 6587). A message either follows its length, as in `9 <14>hello`, or ends
- * with LF or NUL. Python ends messages with NUL and leaves the newlines of a traceback inside them, so once a
- * connection has sent a NUL, a newline that more text follows ends a message only before a priority.
+ * with LF or NUL. Python ends messages with NUL, and leaves the newlines of a traceback inside them.
+ *
+ * A number or a newline can also be mere text, so the framer learns the sender's method from its messages. Where the
+ * bytes so far allow two readings, it waits for more, or for `settle()`. The end of a chunk never decides.
  */
 import { characterStart } from '../character-start.js';
 
 /** A longer message is split, which bounds the memory of a connection. */
 export const MESSAGE_BYTES_MAX = 64 * 1024;
 
-const LENGTH = /([1-9]\d{0,8}) (?=<)/y;
-const LINE_END = /\n/g;
-const NUL_END = /\0|\n(?=<\d|<?$)/g;
+const LENGTH = /^[1-9]\d{0,8} /;
+const PRIORITY = /^<\d{1,3}>/;
+const START = /^(?:[1-9]\d{0,8} |<\d{1,3}>)/;
+const PART_OF_START = /^<?\d{0,9}$/;
+const LINE_END = /[\n\0]/;
+/** A terminator that cannot be text. */
+const CERTAIN_END = /\0|\n(?=(?:\d{1,9} )?<\d{1,3}>)/;
 const TRAILERS: readonly (number | undefined)[] = [0, 10, 13];
 
 export class SyslogFramer {
@@ -18,43 +24,91 @@ export class SyslogFramer {
   #rest: Buffer = Buffer.alloc(0);
   /** The bytes that remain of a message whose length is known. */
   #remaining = 0;
-  #terminator = LINE_END;
+  #method: 'unknown' | 'counted' | 'lines' | 'nul' = 'unknown';
+
+  get isWaiting(): boolean {
+    return this.#rest.length > 0;
+  }
 
   /** Returns the messages that the chunk completes. */
   push(chunk: Buffer): Buffer[] {
-    if (chunk.includes(0)) this.#terminator = NUL_END;
-    const bytes = Buffer.concat([this.#rest, chunk]);
+    return this.#split(Buffer.concat([this.#rest, chunk]), false);
+  }
+
+  /** Returns the messages that were held back only because more bytes might have changed their reading. */
+  settle(): Buffer[] {
+    return this.#split(this.#rest, true);
+  }
+
+  /** Returns all that is left when the connection has closed. The last message may be incomplete. */
+  end(): Buffer[] {
+    return [...this.settle(), withoutTrailer(this.#rest)];
+  }
+
+  #split(bytes: Buffer, isSettling: boolean): Buffer[] {
     const text = bytes.toString('latin1');
     const messages: Buffer[] = [];
     let start = 0;
-    for (;;) {
-      if (this.#remaining === 0) start = this.#afterLength(text, start);
-      const isCounted = this.#remaining > 0;
-      this.#terminator.lastIndex = start;
-      const end = isCounted ? start + this.#remaining : (this.#terminator.exec(text)?.index ?? Infinity);
+    while (start < bytes.length) {
+      if (this.#remaining === 0 && TRAILERS.includes(bytes[start])) {
+        start++;
+        continue;
+      }
+      const mustDecide = isSettling || bytes.length - start > MESSAGE_BYTES_MAX;
+      const prefix = this.#remaining > 0 ? 0 : this.#readLength(text.slice(start), mustDecide);
+      if (prefix === undefined) break;
+      start += prefix;
+      const end = start + (this.#remaining || this.#findTerminator(text.slice(start), mustDecide));
       const isTooLong = Math.min(end, bytes.length) - start > MESSAGE_BYTES_MAX;
       if (!isTooLong && end > bytes.length) break;
       const cut = isTooLong ? characterStart(bytes, start + MESSAGE_BYTES_MAX) : end;
       messages.push(isTooLong ? bytes.subarray(start, cut) : withoutTrailer(bytes.subarray(start, cut)));
       this.hasSplit ||= isTooLong;
-      if (isCounted) this.#remaining = end - cut;
-      start = isCounted || isTooLong ? cut : cut + 1;
+      if (this.#remaining > 0) this.#remaining = end - cut;
+      start = cut;
     }
     this.#rest = Buffer.from(bytes.subarray(start));
     return messages;
   }
 
-  /** Returns what arrived of the last message before the connection closed. */
-  end(): Buffer {
-    return withoutTrailer(this.#rest);
+  /** Returns the size of the length with which the text starts: 0 if there is none, undefined if that is still open. */
+  #readLength(text: string, mustDecide: boolean): number | undefined {
+    const [prefix] = LENGTH.exec(text) ?? [];
+    if (prefix === undefined) return 0;
+    const [length, body] = [Number(prefix), text.slice(prefix.length)];
+    const [isFirst, hasPriority] = [this.#method === 'unknown', PRIORITY.test(body)];
+    if (this.#method !== 'counted' && !(isFirst && hasPriority)) {
+      const isLength = (isFirst || hasPriority) && fitsLength(body, length);
+      if (isLength === undefined && !mustDecide) return undefined;
+      const isLongFrame = text.length > MESSAGE_BYTES_MAX && !LINE_END.test(body.slice(0, length - 1));
+      if (!(isLength ?? (body.length === length || isLongFrame))) return 0;
+    }
+    if (isFirst) this.#method = 'counted';
+    this.#remaining = length;
+    return prefix.length;
   }
 
-  #afterLength(text: string, start: number): number {
-    LENGTH.lastIndex = start;
-    const [prefix = '', length = 0] = LENGTH.exec(text) ?? [];
-    this.#remaining = Number(length);
-    return start + prefix.length;
+  /** Returns Infinity if the message has not ended yet. */
+  #findTerminator(text: string, mustDecide: boolean): number {
+    let end = text.search(LINE_END);
+    if (end < 0) return Infinity;
+    if (this.#method !== 'lines') {
+      const certain = text.search(CERTAIN_END);
+      // What follows a stray NUL has no priority.
+      const expectsNul = this.#method === 'nul' && PRIORITY.test(text);
+      if (certain < 0 && (expectsNul || !mustDecide)) return Infinity;
+      if (text[certain] === '\0') end = certain;
+    }
+    this.#method = text[end] === '\0' ? 'nul' : 'lines';
+    return end;
   }
+}
+
+/** Whether a message of this length ends where another starts, and swallows none. Undefined until the text shows it. */
+function fitsLength(text: string, length: number): boolean | undefined {
+  if (CERTAIN_END.test(text.slice(0, length - 1))) return false;
+  const next = text.slice(length);
+  return PART_OF_START.test(next) ? undefined : START.test(next);
 }
 
 export function withoutTrailer(message: Buffer): Buffer {

@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type TlsOptions } from 'node:tls';
 import { MendlogError, messageOf, textOf } from '@mendlog/core';
+import { asClientIssuers } from '@mendlog/node/config';
 import { expandPath } from '../../common/expand-path.js';
 import { whyUnreadable } from '../../common/file-errors.js';
 
@@ -54,7 +55,12 @@ function tlsOptions({ tlsCert, tlsKey, tlsClientCa }: SyslogOptions): TlsOptions
     );
   }
   if (tlsClientCa === undefined) return own;
-  return { ...own, ca: readCertificate(tlsClientCa), requestCert: true, rejectUnauthorized: true };
+  return {
+    ...own,
+    ca: asClientIssuers(readCertificate(tlsClientCa)),
+    requestCert: true,
+    rejectUnauthorized: true,
+  };
 }
 
 /** Node.js would take an empty list of issuers to mean the public ones. */

@@ -12,6 +12,8 @@ import type { MessageQueue } from './message-queue.js';
 
 export interface Listener {
   readonly port: number;
+  /** The connections that were closed unread, because there were too many. */
+  refused(): number;
   /** Reads what has already been sent, for a bounded time. Resolves to false if some of it stayed unread. */
   close(): Promise<boolean>;
 }
@@ -19,6 +21,8 @@ export interface Listener {
 const CONNECTIONS_MAX = 512;
 const RECEIVE_BUFFER_BYTES = 4 * 1024 * 1024;
 const KEEP_ALIVE_MS = 60_000;
+/** How long a message waits for the bytes that would show how it is framed. */
+const SETTLE_MS = 1000;
 const QUIET_MS = 100;
 const CLOSE_MS_MAX = 4000;
 const TLS_HANDSHAKE = '1603';
@@ -48,6 +52,7 @@ async function listenForDatagrams({ host, port }: ListenAddress, queue: MessageQ
   }
   return {
     port: socket.address().port,
+    refused: () => 0,
     async close() {
       await untilQuiet(() => datagrams);
       socket.close();
@@ -71,7 +76,11 @@ async function listenForStreams({ host, port, tls }: ListenAddress, queue: Messa
   server.on('connection', (socket: Socket) =>
     keepUntilClosed(connections, socket.setKeepAlive(true, KEEP_ALIVE_MS)),
   );
-  server.on('drop', () => warnRarely(`refused a sender: the limit is ${CONNECTIONS_MAX} connections`));
+  let refused = 0;
+  server.on('drop', () => {
+    refused++;
+    warnRarely(`refused a sender: the limit is ${CONNECTIONS_MAX} connections`);
+  });
   server.on('tlsClientError', (cause: Error, socket: TLSSocket) => {
     warnRarely(
       `refused a sender: the TLS handshake failed with ${socket.authorizationError ?? codeOf(cause)}`,
@@ -82,6 +91,7 @@ async function listenForStreams({ host, port, tls }: ListenAddress, queue: Messa
   server.on('error', (cause: Error) => warnRarely(`cannot accept a connection: ${cause.message}`));
   return {
     port: (server.address() as AddressInfo).port,
+    refused: () => refused,
     async close() {
       server.close();
       for (const socket of senders) socket.end();
@@ -100,6 +110,15 @@ async function listenForStreams({ host, port, tls }: ListenAddress, queue: Messa
 function receive(socket: Socket, queue: MessageQueue): void {
   const framer = new SyslogFramer();
   let isFirst = true;
+  let timer: NodeJS.Timeout | undefined;
+  const add = (messages: readonly Buffer[]): void => {
+    for (const message of messages) queue.add(message);
+  };
+  const settle = (): void => {
+    // The bytes that would decide may be waiting unread.
+    timer = socket.isPaused() ? timer?.refresh() : undefined;
+    if (timer === undefined) add(framer.settle());
+  };
   socket.on('data', (chunk: Buffer) => {
     if (isFirst && chunk.toString('hex', 0, 2) === TLS_HANDSHAKE) {
       warnRarely('refused a sender: it uses TLS, which needs a tls:// listener');
@@ -107,11 +126,17 @@ function receive(socket: Socket, queue: MessageQueue): void {
       return;
     }
     isFirst = false;
-    for (const message of framer.push(chunk)) queue.add(message);
+    const messages = framer.push(chunk);
+    add(messages);
+    if (messages.length > 0) timer?.refresh();
+    if (framer.isWaiting) timer ??= setTimeout(settle, SETTLE_MS);
     if (framer.hasSplit) warnRarely('a message over 64 KiB is stored as several records');
   });
   socket.on('error', (cause) => warnRarely(`the connection of a sender failed with ${codeOf(cause)}`));
-  socket.on('close', () => queue.add(framer.end()));
+  socket.on('close', () => {
+    clearTimeout(timer);
+    add(framer.end());
+  });
 }
 
 function keepUntilClosed(sockets: Set<Socket>, socket: Socket): void {

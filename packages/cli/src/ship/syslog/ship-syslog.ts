@@ -13,6 +13,8 @@ import { MessageQueue } from './message-queue.js';
 interface SyslogReport {
   readonly isClean: boolean;
   readonly droppedDatagrams: number;
+  /** Absent if there were none. */
+  readonly refusedConnections?: number;
   readonly unacknowledged: number;
 }
 
@@ -29,7 +31,12 @@ export async function shipSyslog(
   const listeners = await listenOnAll(options, queue);
   const kernelDrops = kernelDropCounter();
   let droppedDatagrams = 0;
+  let refusedConnections = 0;
   const reportDrops = (): void => {
+    const refused = listeners.reduce((sum, listener) => sum + listener.refused(), 0);
+    if (refused > refusedConnections)
+      warn(`possible loss: ${counted(refused, 'connection')} over the limit refused so far`);
+    refusedConnections = refused;
     const inKernel = kernelDrops();
     if (queue.dropped + inKernel === droppedDatagrams) return;
     droppedDatagrams = queue.dropped + inKernel;
@@ -53,7 +60,12 @@ export async function shipSyslog(
     if (queue.length > 0)
       warn(`possible loss: stopped before ${counted(queue.length, 'message')} could be acknowledged`);
   });
-  return { isClean: isAllRead && queue.length === 0, droppedDatagrams, unacknowledged: queue.length };
+  return {
+    isClean: isAllRead && queue.length === 0,
+    droppedDatagrams,
+    ...(refusedConnections > 0 && { refusedConnections }),
+    unacknowledged: queue.length,
+  };
 }
 
 async function sendAll(queue: MessageQueue, writer: BatchWriter, isDone: () => boolean): Promise<void> {

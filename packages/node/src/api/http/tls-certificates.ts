@@ -7,6 +7,7 @@ import { readFileSync, unwatchFile, watchFile } from 'node:fs';
 import { DEFAULT_CIPHERS, DEFAULT_MAX_VERSION, type Server, type TlsOptions } from 'node:tls';
 import { MendlogError, messageOf, toMendlogError } from '@mendlog/core';
 import { pskServerOptions, type ServerPsk } from '@mendlog/transport/psk';
+import { asClientIssuers } from '../../common/client-issuers.js';
 import type { Log } from '../../common/log.js';
 
 export interface CertificateFiles {
@@ -46,7 +47,11 @@ export function tlsOptions(psk: ServerPsk, files: CertificateFiles | undefined):
     ciphers: [...suites, pskOptions.ciphers].join(':'),
     ...(clientCaFile === undefined
       ? {}
-      : { ca: readPem(clientCaFile), requestCert: true, rejectUnauthorized: true }),
+      : {
+          ca: asClientIssuers(readPem(clientCaFile).toString()),
+          requestCert: true,
+          rejectUnauthorized: true,
+        }),
   };
 }
 

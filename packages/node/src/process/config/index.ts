@@ -1,4 +1,5 @@
 export { isLoopback, ownerProof } from '@mendlog/transport/psk';
+export { asClientIssuers } from '../../common/client-issuers.js';
 /** Configuration checks that run before a node or gateway starts. Loads neither storage nor the server. */
 
 export { nearestName } from '@mendlog/core';

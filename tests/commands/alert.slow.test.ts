@@ -1,5 +1,5 @@
 // `mendlog alert` as a process, with real nodes and a local webhook.
-import { writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { startCluster } from '../../packages/testing/dist/index.js';
@@ -65,7 +65,7 @@ test(
       .partition('api')
       .appendMany([{ msg: 'failed' }, { msg: 'failed', time: Date.now() + 3_600_000 }]);
     const once = (partition: string, ...args: string[]) =>
-      runMendlog(['alert', partition, 'failed', '--once', '--webhook-file', file, ...args], {
+      runMendlog(['alert', partition, 'failed', '--once', '--no-late', '--webhook-file', file, ...args], {
         env: { MENDLOG_CLUSTER: cluster.urls[0] },
       });
 
@@ -86,11 +86,97 @@ test(
   TIMEOUT_MS,
 );
 
+test(
+  'alert: late lines are posted once, also across a restart and from a new partition',
+  async () => {
+    await using cluster = await startCluster({ nodes: 1 });
+    using webhook = await startWebhook();
+    using folder = temporaryFolder();
+    const log = (partition: string, leadMs: number) =>
+      cluster.client.partition(partition).appendMany(Array(3).fill({ level: 50, time: Date.now() + leadMs }));
+    const args = [
+      'alert',
+      'api*',
+      '_level:error',
+      '--every',
+      '100ms',
+      '--state',
+      folder.path,
+      '--webhook',
+      webhook.url,
+    ];
+    const env = { MENDLOG_CLUSTER: cluster.urls[0] };
+    await log('api', 0);
+    await log('other', -600_000);
+    await using alert = mendlog(args, { env });
+    await webhook.until(1);
+    expect((await runMendlog(args, { env })).stderr).toContain('the same alert is already using');
+    await log('api', -600_000);
+    await webhook.until(2);
+    await log('api', -600_000);
+    await eventually(
+      'the rest of the run',
+      () => alert.stderr,
+      (text) => text.includes('3 more'),
+    );
+    alert.kill('SIGTERM');
+    await alert.ended;
+
+    await log('api-east', 3_600_000);
+    const { stdout } = await runMendlog([...args, '--once', '--json'], { env });
+    expect(JSON.parse(stdout)).toMatchObject({ state: 'firing', count: 3, late: 3 });
+    const posts = await webhook.until(3);
+    expect(posts.map(headingOf)).toEqual(['Firing', 'Late', 'Late']);
+    expect(posts[1]).toMatch(/3 matches dated outside the last 5m.*"level":50/s);
+
+    for (const name of readdirSync(folder.path)) writeFileSync(join(folder.path, name), '{}');
+    expect((await runMendlog(args, { env })).stderr).toContain('is corrupt; delete it');
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'alert: --state covers the time between two runs, and keeps what the webhook did not take',
+  async () => {
+    await using cluster = await startCluster({ nodes: 1 });
+    using webhook = await startWebhook([503]);
+    using folder = temporaryFolder();
+    const api = cluster.client.partition('api');
+    const args = [
+      'alert',
+      'api',
+      'failed',
+      '--over',
+      '1s',
+      '--once',
+      '--state',
+      folder.path,
+      '--webhook',
+      webhook.url,
+    ];
+    const run = async () => (await runMendlog(args, { env: { MENDLOG_CLUSTER: cluster.urls[0] } })).status;
+    await api.append('started');
+    expect(await run()).toBe(0);
+    await api.append('payment failed');
+    const endMs = Date.now() + 1000;
+    await eventually('the end of the period', Date.now, (nowMs) => nowMs > endMs);
+    expect([await run(), await run(), await run()]).toEqual([4, 0, 0]);
+    expect(await webhook.until(2)).toEqual([
+      expect.stringMatching(/Firing.*1 match in 1s.*is late.*payment failed/s),
+      expect.stringContaining('Resolved'),
+    ]);
+  },
+  TIMEOUT_MS,
+);
+
 test.each([
   [['error'], 'specify --webhook'],
   [['error', '--webhook', ''], 'must be one URL'],
   [['error', '--once', '--every', '6m'], 'must not be longer than --over'],
   [['error', '--once', '--timeout', '1y'], 'at most 1d'],
+  [['error', '--once', '--for', '1m'], 'add --state'],
+  [['error', '--once', '--above', '1', '--below', '2'], 'must not exceed --above'],
+  [['error', '--once', '--state', ''], '--state is empty'],
   [['* | stats count()', '--once'], 'counts the matches itself'],
   [['error', '--once'], '--cluster is empty'],
 ])(

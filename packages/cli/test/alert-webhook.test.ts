@@ -53,6 +53,16 @@ test('webhook: a post without a response times out', async () => {
   });
 });
 
+test('webhook: a stop waits for the post in flight, and leaves the others unsent', async () => {
+  using server = await startWebhook();
+  const stop = new AbortController();
+  const webhook = new Webhook(new URL(server.url), { signal: stop.signal, warn() {} });
+  for (const body of ['{"text":"a"}', '{"text":"b"}']) webhook.enqueue(body);
+  stop.abort();
+  await webhook[Symbol.asyncDispose]();
+  expect([server.posts.length, webhook.unsent]).toEqual([1, ['{"text":"b"}']]);
+});
+
 test('alert message: log text cannot become markup, and the length is bounded', () => {
   const line = '```\n<!channel> <https://example.com|here> &amp; \x1b[2J'.repeat(1000);
   const { text } = JSON.parse(

@@ -1,11 +1,11 @@
-/** `mendlog alert`: counts the matches of a filter at intervals, and posts each change of state to a webhook. */
+/** `mendlog alert`: checks a rule at intervals, and prints, saves and posts what is new. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { patternsOf, warn } from '../search/partition-argument.js';
-import { safeJson, safeText } from '../terminal/terminal-text.js';
-import { Checker } from './checker.js';
-import { summaryOf, webhookBody } from './message.js';
-import { type AlertOptions, consoleUrlOf, intervalMsOf, webhookUrlOf } from './options.js';
-import { type AlertRule, expectFilter, type Finding } from './rule.js';
+import { warn } from '../search/partition-argument.js';
+import { Checker, NO_PROGRESS } from './checker.js';
+import { ClusterCalls } from './cluster-calls.js';
+import { jsonLines, textLines, webhookBody } from './message.js';
+import { type AlertOptions, consoleUrlOf, intervalMsOf, ruleOf, webhookUrlOf } from './options.js';
+import { StateFile } from './state-file.js';
 import { Webhook } from './webhook.js';
 
 export async function runAlert(
@@ -14,52 +14,39 @@ export async function runAlert(
   options: AlertOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  expectFilter(query);
-  const rule: AlertRule = {
-    patterns: patternsOf(names, query),
-    query: query.trim() || '*',
-    overMs: options.over,
-    above: options.above,
-  };
+  const rule = ruleOf(names, query, options);
   const intervalMs = intervalMsOf(options);
   const consoleUrl = consoleUrlOf(options);
   const webhookUrl = webhookUrlOf(options);
-  const webhook = webhookUrl && new Webhook(webhookUrl, { signal, warn });
-  await using checker = new Checker(rule, options, signal);
-  const print = (finding: Finding) => process.stdout.write(`${lineOf(rule, finding, options)}\n`);
-  const bodyOf = async (finding: Finding) =>
-    webhookBody(rule, finding, {
-      samples: await checker.samplesFor(finding),
-      consoleUrl: consoleUrl ?? checker.url,
-    });
+  const { once, json, timeout: timeoutMs, late: findsLateLines } = options;
 
-  let last = await checker.check();
-  const error = last.state === 'unknown' ? last.error : undefined;
-  // These are mistakes in the command, which no later check can correct.
-  if (error?.code === 'BAD_CONFIG' || error?.code === 'BAD_REQUEST') throw error;
-  print(last);
-  if (options.once) {
-    const failure = last.state === 'ok' ? undefined : ((await webhook?.post(await bodyOf(last))) ?? error);
-    if (failure !== undefined) throw failure;
-    return 0;
-  }
-  if (last.state !== 'ok') webhook?.enqueue(await bodyOf(last));
-  for (;;) {
-    const elapsedMs = Math.max(0, Date.now() - last.timeMs);
-    await delay(Math.max(0, intervalMs - elapsedMs), undefined, { signal });
-    const finding = await checker.check();
-    if (finding.state !== last.state) {
-      print(finding);
-      webhook?.enqueue(await bodyOf(finding));
+  using stateFile = options.state === undefined ? undefined : new StateFile(options.state, rule);
+  const saved = stateFile?.load() ?? { progress: NO_PROGRESS, unsent: [] };
+  let { progress } = saved;
+  const save = (unsent: readonly string[]) => stateFile?.save({ progress, unsent });
+  await using webhook = webhookUrl && new Webhook(webhookUrl, { signal, warn, retries: !once, onSent: save });
+  for (const body of saved.unsent) webhook?.enqueue(body);
+  await using calls = new ClusterCalls(options, signal);
+  const checker = new Checker(rule, progress, { calls, intervalMs, timeoutMs, findsLateLines, signal });
+
+  for (let isFirst = true; ; isFirst = false) {
+    const startMs = performance.now();
+    const { finding, news } = await checker.check();
+    const error = finding.state === 'unknown' ? finding.error : undefined;
+    // These are mistakes in the command, which no later check can correct.
+    if (isFirst && (error?.code === 'BAD_CONFIG' || error?.code === 'BAD_REQUEST')) throw error;
+    for (const { subject, samples } of news)
+      webhook?.enqueue(webhookBody(rule, subject, { samples, consoleUrl: consoleUrl ?? calls.url }));
+    ({ progress } = checker);
+    save(webhook?.unsent ?? saved.unsent);
+    const subjects = news.map(({ subject }) => subject);
+    if (isFirst && !subjects.includes(finding)) subjects.push(finding);
+    process.stdout.write(json ? jsonLines(subjects, finding) : textLines(rule, subjects));
+    if (once) {
+      const failure = (await webhook?.settled()) ?? error;
+      if (failure !== undefined) throw failure;
+      return 0;
     }
-    last = finding;
+    await delay(Math.max(0, startMs + intervalMs - performance.now()), undefined, { signal });
   }
-}
-
-function lineOf(rule: AlertRule, finding: Finding, { json }: AlertOptions): string {
-  const { timeMs, ...rest } = finding;
-  const time = new Date(timeMs).toISOString();
-  return json
-    ? safeJson(JSON.stringify({ time, ...rest }))
-    : safeText(`${time} ${finding.state}: ${summaryOf(rule, finding)}`);
 }

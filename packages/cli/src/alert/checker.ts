@@ -1,109 +1,156 @@
-/** Runs the queries of an alert. It keeps its client, which knows the other nodes when the first one fails. */
-import { setTimeout as delay } from 'node:timers/promises';
-import type { Client, QueryOptions } from '@mendlog/client';
+/**
+ * One check of an alert:
+ *
+ *   note the heads --> count the period, and those of missed checks --> read the arrivals up to the heads
+ *
+ * In this order, the counts have seen every arrival that is read. So a match is either counted or found to be late.
+ */
 import { MendlogError, toMendlogError } from '@mendlog/core';
-import type { ConsistencyLevel } from '@mendlog/core/quorum';
-import { type ClusterOptions, connectCluster, type RunningCluster } from '../connection/connect-cluster.js';
 import { warn } from '../search/partition-argument.js';
-import type { AlertRule, Finding } from './rule.js';
+import { Arrivals, type Heads, type Position } from './arrivals.js';
+import type { ClusterCalls } from './cluster-calls.js';
+import { FIRST_JUDGEMENT, type Judgement, judge } from './judge.js';
+import { type Coverage, LateLines } from './late-lines.js';
+import { missedReadings } from './missed-checks.js';
+import { AlertQueries } from './queries.js';
+import { type AlertRule, type Finding, type LateNotice, periodOf, type Reading } from './rule.js';
 
-const SAMPLES = 5;
-/** A failed query is repeated once after this time, so that a failover raises no alert. */
-const RETRY_MS = 1000;
-
-export interface CheckOptions extends ClusterOptions {
-  readonly timeout: number;
-  readonly consistency?: ConsistencyLevel;
+/** What a check needs to know of the earlier ones. */
+export interface Progress {
+  readonly judgement: Judgement;
+  /** The time of the last count, or else of the first attempt. */
+  readonly checkedMs?: number | undefined;
+  /** The partitions that existed at this time have a position. */
+  readonly listedMs?: number | undefined;
+  readonly positions: readonly [partition: string, Position][];
 }
 
-export class Checker implements AsyncDisposable {
-  readonly #rule: AlertRule;
-  readonly #options: CheckOptions;
-  readonly #signal: AbortSignal;
-  #cluster: RunningCluster | undefined;
-  #warnings: readonly string[] = [];
+export interface News {
+  readonly subject: Finding | LateNotice;
+  readonly samples: readonly string[];
+}
 
-  constructor(rule: AlertRule, options: CheckOptions, signal: AbortSignal) {
+interface CheckerOptions {
+  readonly calls: ClusterCalls;
+  readonly intervalMs: number;
+  readonly timeoutMs: number;
+  readonly findsLateLines: boolean;
+  readonly signal: AbortSignal;
+}
+
+export const NO_PROGRESS: Progress = { judgement: FIRST_JUDGEMENT, positions: [] };
+
+/** Each takes a query, and missed checks can add many findings. */
+const SAMPLED_FINDINGS_MAX = 10;
+/** The time for noting the heads, and again for reading the arrivals, by which each may delay a message. */
+const ARRIVALS_MS_MAX = 10_000;
+/** The webhook hears of it when this many checks in a row cannot read the arrivals. */
+const ARRIVAL_FAILURES_MAX = 3;
+
+export class Checker {
+  readonly #rule: AlertRule;
+  readonly #options: CheckerOptions;
+  readonly #queries: AlertQueries;
+  readonly #arrivals: Arrivals | undefined;
+  #judgement: Judgement;
+  #checkedMs: number | undefined;
+  #listedMs: number | undefined;
+  #arrivalFailures = 0;
+
+  constructor(rule: AlertRule, progress: Progress, options: CheckerOptions) {
+    const { calls, findsLateLines } = options;
     this.#rule = rule;
     this.#options = options;
-    this.#signal = signal;
+    this.#queries = new AlertQueries(rule, calls);
+    this.#arrivals = findsLateLines ? new Arrivals(rule, calls, progress.positions) : undefined;
+    this.#judgement = progress.judgement;
+    this.#checkedMs = progress.checkedMs;
+    this.#listedMs = findsLateLines ? progress.listedMs : undefined;
   }
 
-  /** Undefined until a node or gateway has responded. */
-  get url(): string | undefined {
-    return this.#cluster?.url;
+  /** A copy. It must be saved together with the news of the checks so far. */
+  get progress(): Progress {
+    const positions = structuredClone([...(this.#arrivals?.positions ?? [])]);
+    return { judgement: this.#judgement, checkedMs: this.#checkedMs, listedMs: this.#listedMs, positions };
   }
 
   /** Rejects only if the command is interrupted. */
-  async check(): Promise<Finding> {
+  async check(): Promise<{ readonly finding: Finding; readonly news: readonly News[] }> {
+    const { intervalMs, timeoutMs, signal } = this.#options;
+    const { overMs } = this.#rule;
+    const heads = await this.#arrivals?.heads(Math.min(timeoutMs, ARRIVALS_MS_MAX)).catch(toMendlogError);
     const timeMs = Date.now();
-    try {
-      const count = await this.#count(timeMs).catch(async () => {
-        await delay(RETRY_MS, undefined, { signal: this.#signal });
-        return await this.#count(timeMs);
-      });
-      return { timeMs, count, state: count > this.#rule.above ? 'firing' : 'ok' };
-    } catch (thrown) {
-      this.#signal.throwIfAborted();
-      return { timeMs, state: 'unknown', error: toMendlogError(thrown) };
-    }
-  }
+    const previousMs = this.#checkedMs ?? timeMs;
+    const counted = await this.#queries.count(timeMs).catch(toMendlogError);
+    signal.throwIfAborted();
+    this.#checkedMs = counted instanceof MendlogError ? previousMs : timeMs;
+    if (counted instanceof MendlogError) return await this.#judge([], { timeMs, error: counted });
 
-  /** Never rejects, because an alert without samples is better than none. */
-  async samplesFor(finding: Finding): Promise<string[]> {
-    if (finding.state === 'unknown' || finding.count === 0) return [];
-    const { patterns, query } = this.#rule;
-    const newest = await this.#ask(finding.timeMs, (client, range) =>
-      client.query(patterns, `${query} | fields _raw`, { ...range, limit: SAMPLES }),
-    ).catch(() => undefined);
-    return newest?.rows.map(({ _raw = '' }) => String(_raw)) ?? [];
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#cluster?.[Symbol.asyncDispose]();
-  }
-
-  async #count(timeMs: number): Promise<number> {
-    const { patterns, query } = this.#rule;
-    const {
-      rows,
-      partitions,
-      warnings = [],
-    } = await this.#ask(timeMs, (client, range) =>
-      client.query(patterns, `${query} | stats count() as matches`, range),
+    const gap = { fromMs: previousMs, toMs: timeMs, overMs, intervalMs };
+    const missed = await missedReadings(gap, (window, widthMs) =>
+      this.#queries.countBuckets(window, widthMs),
     );
-    if (partitions.length === 0)
-      throw new MendlogError('NOT_FOUND', `there is no partition ${patterns.join(' or ')}`);
-    const missing = patterns.filter((name) => !name.endsWith('*') && !partitions.includes(name));
-    const current = [...warnings, ...missing.map((name) => `there is no partition ${name}`)];
-    for (const warning of current) if (!this.#warnings.includes(warning)) warn(warning);
-    this.#warnings = current;
-    return Number(rows[0]?.matches ?? 0);
+    const { finding, news } = await this.#judge(missed, { timeMs, count: counted.count });
+    const countedFromMs = (missed[0]?.timeMs ?? timeMs) - overMs;
+    const coverage = { overMs, intervalMs, timeMs, previousMs, countedFromMs };
+    const late = heads === undefined ? [] : await this.#lateNews(heads, counted.partitions, coverage);
+    signal.throwIfAborted();
+    return { finding, news: [...news, ...late] };
   }
 
-  async #ask<Result>(
-    toTimeMs: number,
-    send: (client: Client, range: QueryOptions) => Promise<Result>,
-  ): Promise<Result> {
-    const { timeout, consistency } = this.#options;
-    this.#signal.throwIfAborted();
-    // In Node.js 20, AbortSignal.any() would leave a reference on the command's signal for every check.
-    const call = new AbortController();
-    const abort = () => call.abort();
-    const { signal } = call;
-    const timer = setTimeout(abort, timeout);
-    this.#signal.addEventListener('abort', abort);
+  async #judge(missed: readonly Reading[], current: Reading): Promise<{ finding: Finding; news: News[] }> {
+    const changes: Finding[] = [];
+    const apply = (reading: Reading): Finding => {
+      const { after, finding, isNews } = judge(this.#rule, this.#judgement, reading);
+      this.#judgement = after;
+      if (isNews) changes.push(finding);
+      return finding;
+    };
+    missed.forEach(apply);
+    const finding = apply(current);
+    const news = changes.map(async (subject, index) => {
+      const hasSamples =
+        'count' in subject && subject.count > 0 && changes.length - index <= SAMPLED_FINDINGS_MAX;
+      // An alert without samples is better than none.
+      return {
+        subject,
+        samples: hasSamples ? await this.#queries.samples(subject.timeMs).catch(() => []) : [],
+      };
+    });
+    return { finding, news: await Promise.all(news) };
+  }
+
+  /** A failure here leaves the state alone, and a later check reads on from the same positions. */
+  async #lateNews(
+    heads: Heads | MendlogError,
+    partitions: readonly string[],
+    coverage: Coverage,
+  ): Promise<News[]> {
+    const { timeMs, previousMs } = coverage;
+    const { timeoutMs, signal } = this.#options;
+    const late = new LateLines(coverage);
+    const news: News[] = [];
+    this.#listedMs ??= previousMs;
     try {
-      this.#cluster ??= await connectCluster(this.#options, signal);
-      const fromTimeMs = Math.max(0, toTimeMs - this.#rule.overMs);
-      return await send(this.#cluster.client, { fromTimeMs, toTimeMs, consistency, signal });
+      if (heads instanceof MendlogError) throw heads;
+      const sinceMs = periodOf(this.#rule, this.#listedMs).fromMs;
+      const untilMs = performance.now() + Math.min(timeoutMs / 2, ARRIVALS_MS_MAX);
+      this.#listedMs = timeMs;
+      const own = new Map(partitions.map((name) => [name, heads.get(name) ?? 0]));
+      if (!(await this.#arrivals?.read(own, { late, sinceMs, untilMs })))
+        warn(
+          'more records have arrived than one check can read, so late lines among them are not reported yet',
+        );
+      this.#arrivalFailures = 0;
     } catch (thrown) {
-      throw signal.aborted
-        ? new MendlogError('READ_TIMEOUT', `the cluster did not respond within ${timeout / 1000} s`)
-        : thrown;
-    } finally {
-      clearTimeout(timer);
-      this.#signal.removeEventListener('abort', abort);
+      signal.throwIfAborted();
+      const error = toMendlogError(thrown);
+      if (++this.#arrivalFailures === 1) warn(`cannot look for late lines: ${error.message}`);
+      if (this.#arrivalFailures === ARRIVAL_FAILURES_MAX)
+        news.push({ subject: { timeMs, error }, samples: [] });
     }
+    const { notice, samples, continued } = late;
+    if (continued > 0) warn(`late matches are still arriving: ${continued} more`);
+    return notice === undefined ? news : [{ subject: notice, samples }, ...news];
   }
 }

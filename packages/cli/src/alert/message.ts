@@ -1,12 +1,20 @@
 /** Words an alert, for a terminal and for Slack. Text from logs, queries and errors cannot become markup. */
-import { safeText } from '../terminal/terminal-text.js';
-import type { AlertRule, Finding } from './rule.js';
+import { safeJson, safeText } from '../terminal/terminal-text.js';
+import { type AlertRule, type Finding, type LateNotice, periodOf } from './rule.js';
+
+type Subject = Finding | LateNotice;
 
 /** With five samples, these keep a message below the 4,000 characters at which Slack may split it. */
 const LINE_LENGTH_MAX = 350;
 const LINK_LENGTH_MAX = 1200;
 
-const HEADINGS = { firing: 'Firing', ok: 'Resolved', unknown: 'Cannot check' } as const;
+const HEADINGS = {
+  firing: 'Firing',
+  ok: 'Resolved',
+  pending: 'Pending',
+  unknown: 'Cannot check',
+  late: 'Late',
+} as const;
 const UNITS = [
   ['d', 86_400_000],
   ['h', 3_600_000],
@@ -16,29 +24,52 @@ const UNITS = [
 /** Slack has no escape for a backtick, which could end the code block, so it is written as in JSON. */
 const ESCAPES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '`': '\\u0060' };
 
-export function summaryOf({ overMs, above }: AlertRule, finding: Finding): string {
-  if (finding.state === 'unknown') return `${finding.error.code}: ${finding.error.message}`;
-  const [unit, unitMs] = UNITS.find(([, ms]) => overMs % ms === 0) ?? ['ms', 1];
-  const matches = finding.count === 1 ? '1 match' : `${finding.count} matches`;
-  return `${matches} in ${overMs / unitMs}${unit} (threshold ${above})`;
+export function textLines(rule: AlertRule, subjects: readonly Subject[]): string {
+  return subjects
+    .map((one) => `${safeText(`${iso(one.timeMs)} ${kindOf(one)}: ${summaryOf(rule, one)}`)}\n`)
+    .join('');
+}
+
+/** Every line has a state, so late notices become fields of the current finding. */
+export function jsonLines(subjects: readonly Subject[], current: Finding): string {
+  const lines = new Map<Finding, object>();
+  for (const one of subjects) {
+    if ('state' in one) lines.set(one, { ...lines.get(one) });
+    else
+      lines.set(current, {
+        ...lines.get(current),
+        ...('late' in one ? { late: one.late } : { lateError: one.error }),
+      });
+  }
+  return [...lines]
+    .map(
+      ([{ timeMs, ...rest }, late]) =>
+        `${safeJson(JSON.stringify({ time: iso(timeMs), ...rest, ...late }))}\n`,
+    )
+    .join('');
 }
 
 export function webhookBody(
   rule: AlertRule,
-  finding: Finding,
+  subject: Subject,
   { samples, consoleUrl }: { readonly samples: readonly string[]; readonly consoleUrl: string | undefined },
 ): string {
-  const summary = summaryOf(rule, finding);
-  const isUnknown = finding.state === 'unknown';
-  const details = isUnknown ? [summary] : samples;
-  const time = new Date(finding.timeMs).toISOString();
+  const summary = summaryOf(rule, subject);
+  const hasFailed = 'error' in subject;
+  const details = hasFailed ? [summary] : samples;
   const lines = [
-    `*${HEADINGS[finding.state]}* \`${literal(`${rule.patterns.join(',')} ${rule.query}`)}\``,
-    `${isUnknown ? 'The query failed' : summary} at ${time}`,
+    `*${HEADINGS[kindOf(subject)]}* \`${literal(`${rule.patterns.join(',')} ${rule.query}`)}\``,
+    `${hasFailed ? 'The query failed' : summary} at ${iso(subject.timeMs)}`,
+    ...(subject.missed ? ['This message is late, because the check could not run at that time.'] : []),
+    ...('late' in subject
+      ? ['Late lines that follow these without a pause get no message of their own.']
+      : []),
     ...(details.length > 0 ? ['```', ...details.map(literal), '```'] : []),
   ];
   if (consoleUrl !== undefined) {
-    const range = { from: new Date(Math.max(0, finding.timeMs - rule.overMs)).toISOString(), to: time };
+    const { fromMs, toMs } = 'dated' in subject ? subject.dated : periodOf(rule, subject.timeMs);
+    // An event time may have a fraction of a millisecond.
+    const range = { from: iso(fromMs), to: iso('dated' in subject ? toMs + 1 : toMs) };
     const period = { partition: rule.patterns.join(','), ...range };
     const link = [{ ...period, query: rule.query }, period, range]
       .map((search) => `${consoleUrl}/#/search?${new URLSearchParams(search)}`.replaceAll('&', '&amp;'))
@@ -47,6 +78,27 @@ export function webhookBody(
   }
   // A preview would make Slack fetch a URL from a log line.
   return JSON.stringify({ text: lines.join('\n'), unfurl_links: false, unfurl_media: false });
+}
+
+function kindOf(subject: Subject): keyof typeof HEADINGS {
+  return 'state' in subject ? subject.state : 'late';
+}
+
+function summaryOf({ overMs, above, below }: AlertRule, subject: Subject): string {
+  if ('error' in subject)
+    return `${'state' in subject ? '' : 'cannot look for late lines: '}${subject.error.code}: ${subject.error.message}`;
+  const [unit, unitMs] = UNITS.find(([, ms]) => overMs % ms === 0) ?? ['ms', 1];
+  const period = `${overMs / unitMs}${unit}`;
+  const count = 'late' in subject ? subject.late : subject.count;
+  const matches = count === 1 ? '1 match' : `${count} matches`;
+  if ('dated' in subject)
+    return `${matches} dated outside the last ${period} (${iso(subject.dated.fromMs)} to ${iso(subject.dated.toMs)}) had arrived`;
+  const limits = [below !== undefined && `minimum ${below}`, above !== undefined && `threshold ${above}`];
+  return `${matches} in ${period} (${limits.filter(Boolean).join(', ')})`;
+}
+
+function iso(timeMs: number): string {
+  return new Date(timeMs).toISOString();
 }
 
 function literal(text: string): string {

@@ -1,11 +1,17 @@
 /** Checks the options of `mendlog alert` before it starts. Each function throws BAD_CONFIG. */
 import { readFileSync } from 'node:fs';
 import { MendlogError, messageOf, textOf } from '@mendlog/core';
-import type { CheckOptions } from './checker.js';
+import { patternsOf } from '../search/partition-argument.js';
+import type { CheckOptions } from './cluster-calls.js';
+import { type AlertRule, expectFilter } from './rule.js';
 
 export interface AlertOptions extends CheckOptions {
   readonly over: number;
-  readonly above: number;
+  readonly above?: number;
+  readonly below?: number;
+  readonly for?: number;
+  readonly late: boolean;
+  readonly state?: string;
   readonly every?: number;
   readonly webhook?: string;
   readonly webhookFile?: string;
@@ -15,6 +21,20 @@ export interface AlertOptions extends CheckOptions {
 
 const DAY_MS = 86_400_000;
 const DEFAULT_INTERVAL_MS_MAX = 30_000;
+
+/** Also throws BAD_REQUEST, for the query. */
+export function ruleOf(names: string, query: string, options: AlertOptions): AlertRule {
+  expectFilter(query);
+  const { over: overMs, for: forMs, below, above = below === undefined ? 0 : undefined } = options;
+  if (above !== undefined && below !== undefined && below > above)
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `every count is above ${above} or below ${below}: --below must not exceed --above`,
+    );
+  if (forMs !== undefined && options.once && options.state === undefined)
+    throw new MendlogError('BAD_CONFIG', '--for takes several checks: add --state, or remove --once');
+  return { patterns: patternsOf(names, query), query: query.trim() || '*', overMs, above, below, forMs };
+}
 
 export function intervalMsOf({
   over,

@@ -1,18 +1,41 @@
 /** What an alert watches, and what one check of it finds. */
-import { MendlogError } from '@mendlog/core';
+import { MendlogError, type TimeWindow } from '@mendlog/core';
 import { parsePipeline } from '@mendlog/query';
 
 export interface AlertRule {
   readonly patterns: readonly string[];
   readonly query: string;
   readonly overMs: number;
-  readonly above: number;
+  readonly above?: number | undefined;
+  readonly below?: number | undefined;
+  /** How long the count must stay beyond a threshold before the alert fires. */
+  readonly forMs?: number | undefined;
 }
 
-export type Finding = { readonly timeMs: number } & (
-  | { readonly state: 'ok' | 'firing'; readonly count: number }
-  | { readonly state: 'unknown'; readonly error: MendlogError }
-);
+interface Checked {
+  readonly timeMs: number;
+  /** The check was due at `timeMs`, and has been made up for since. */
+  readonly missed?: true;
+}
+
+type Count = Checked & { readonly count: number };
+type Failure = Checked & { readonly error: MendlogError };
+
+export type Reading = Count | Failure;
+
+export type Finding =
+  | (Count & { readonly state: 'ok' | 'pending' | 'firing' })
+  | (Failure & { readonly state: 'unknown' });
+
+/** The number of late matches and their event times, or why they cannot be found. It is not a state. */
+export type LateNotice = (Checked & { readonly late: number; readonly dated: TimeWindow }) | Failure;
+
+/** The lines that a message shows. */
+export const SAMPLES_MAX = 5;
+
+export function periodOf({ overMs }: AlertRule, timeMs: number): TimeWindow {
+  return { fromMs: Math.max(0, timeMs - overMs), toMs: timeMs };
+}
 
 /** Throws BAD_REQUEST. */
 export function expectFilter(query: string): void {

@@ -6,21 +6,30 @@ import { codeOf, MendlogError, messageOf } from '@mendlog/core';
 const WEBHOOK_LIMITS = { timeoutMs: 10_000, retryMs: 1000, retryMsMax: 60_000, waitingMax: 100 };
 /** These refuse the message itself, so a retry would only hold up the later ones. */
 const FINAL_STATUSES = [400, 413, 422];
+/** A post that is in flight at a stop may still be confirmed, so that a restart does not repeat it. */
+const STOP_MS_MAX = 3000;
 
 interface WebhookOptions extends Partial<typeof WEBHOOK_LIMITS> {
   readonly signal: AbortSignal;
   readonly warn: (message: string) => void;
+  /** If false, sending ends at the first failure. */
+  readonly retries?: boolean;
+  /** Called when a message has been confirmed, or refused for good. */
+  readonly onSent?: (unsent: readonly string[]) => void;
 }
 
-export class Webhook {
+export class Webhook implements AsyncDisposable {
   readonly #url: URL;
   readonly #headers: Record<string, string> = { 'content-type': 'application/json' };
   readonly #options: Required<WebhookOptions>;
-  readonly #waiting: string[] = [];
-  #isSending = false;
+  /** The first is the one being sent. */
+  readonly #unsent: string[] = [];
+  readonly #closed = new AbortController();
+  #sending: Promise<void> | undefined;
+  #failure: MendlogError | undefined;
 
   constructor(url: URL, options: WebhookOptions) {
-    this.#options = { ...WEBHOOK_LIMITS, ...options };
+    this.#options = { ...WEBHOOK_LIMITS, retries: true, onSent() {}, ...options };
     // fetch refuses a URL with credentials.
     this.#url = new URL(url.origin + url.pathname + url.search);
     const credentials = percentDecoded(`${url.username}:${url.password}`);
@@ -28,20 +37,30 @@ export class Webhook {
       this.#headers.authorization = `Basic ${Buffer.from(credentials).toString('base64')}`;
   }
 
+  get unsent(): readonly string[] {
+    return this.#unsent;
+  }
+
   /** Returns at once, so that a slow webhook delays no check. */
   enqueue(body: string): void {
     const { waitingMax, warn } = this.#options;
-    if (this.#waiting.push(body) > waitingMax) {
-      this.#waiting.shift();
+    if (this.#unsent.push(body) > waitingMax + 1) {
+      this.#unsent.splice(1, 1);
       warn(`${waitingMax} messages are waiting for the webhook; dropped the oldest`);
     }
-    if (!this.#isSending) void this.#sendWaiting();
+    if (this.#unsent.length === 1) this.#sending = this.#sendAll();
+  }
+
+  /** Without retries: resolves when sending has ended, to the first error if there was one. */
+  async settled(): Promise<MendlogError | undefined> {
+    await this.#sending;
+    return this.#failure;
   }
 
   /** Tries once, and resolves to the error if that fails. */
   async post(body: string): Promise<MendlogError | undefined> {
     const timeout = AbortSignal.timeout(this.#options.timeoutMs);
-    const signal = AbortSignal.any([this.#options.signal, timeout]);
+    const signal = AbortSignal.any([this.#closed.signal, timeout]);
     const name = `the webhook at ${this.#url.origin}`;
     try {
       // After a redirect, fetch would send a GET without the message, and report success.
@@ -63,22 +82,38 @@ export class Webhook {
     }
   }
 
-  async #sendWaiting(): Promise<void> {
-    this.#isSending = true;
-    for (let body = this.#waiting.shift(); body !== undefined; body = this.#waiting.shift())
-      await this.#deliver(body);
-    this.#isSending = false;
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.race([this.#sending, delay(STOP_MS_MAX, undefined, { ref: false })]);
+    this.#closed.abort();
+    await this.#sending;
   }
 
-  async #deliver(body: string): Promise<void> {
-    const { signal, warn, retryMs, retryMsMax } = this.#options;
-    for (let waitMs = retryMs; ; waitMs = Math.min(2 * waitMs, retryMsMax)) {
+  async #sendAll(): Promise<void> {
+    for (
+      let body = this.#unsent[0];
+      body !== undefined && (await this.#deliver(body));
+      body = this.#unsent[0]
+    ) {
+      this.#unsent.shift();
+      this.#options.onSent(this.#unsent);
+    }
+  }
+
+  /** Resolves to false if the message is still to be sent. */
+  async #deliver(body: string): Promise<boolean> {
+    const { warn, retries, retryMs, retryMsMax } = this.#options;
+    const signal = AbortSignal.any([this.#options.signal, this.#closed.signal]);
+    for (let waitMs = retryMs; !signal.aborted; waitMs = Math.min(2 * waitMs, retryMsMax)) {
       const error = await this.post(body);
-      if (error === undefined) return;
-      if (signal.aborted) return warn('stopped before the webhook confirmed a message');
-      if (!error.retryable) return warn(`${error.message}; dropped the message`);
-      warn(`${error.message}; retrying in ${waitMs / 1000} s`);
+      if (error === undefined) return true;
+      this.#failure ??= error;
+      if (!retries) return !error.retryable;
+      if (signal.aborted) break;
+      warn(`${error.message}; ${error.retryable ? `retrying in ${waitMs / 1000} s` : 'dropped the message'}`);
+      if (!error.retryable) return true;
       await delay(waitMs, undefined, { signal }).catch(() => {});
     }
+    warn('stopped before the webhook confirmed a message');
+    return false;
   }
 }

@@ -89,11 +89,19 @@ function addAlert(program: Command): void {
     new Option(flags, description).argParser(durationMs);
 
   clusterCommand(program, 'alert')
-    .description('post to a webhook when too many records match, and when that ends')
+    .description('post to a webhook when too many or too few records match, and when that ends')
     .argument('<partitions>', "comma-separated names or prefixes, such as 'api*'")
     .argument('<query>', "a filter, such as '_level:>=error'")
     .addOption(duration('--over <duration>', 'count the matches of this last period').default(300_000, '5m'))
-    .option('--above <n>', 'fire at more matches than this', integerFrom(0, Number.MAX_SAFE_INTEGER), 0)
+    .option(
+      '--above <n>',
+      'fire at more matches than this (default: 0, unless --below is given)',
+      integerFrom(0, Number.MAX_SAFE_INTEGER),
+    )
+    .option('--below <n>', 'fire at fewer matches than this', integerFrom(1, Number.MAX_SAFE_INTEGER))
+    .addOption(duration('--for <duration>', 'fire only when that has lasted this long'))
+    .option('--no-late', 'do not report matches that arrive with a time outside the period')
+    .option('--state <dir>', 'remember what was checked and posted, for a restart')
     .option('--webhook <url>', 'where to post, such as a Slack incoming webhook')
     .addOption(new Option('--webhook-file <file>', 'read that URL from a file').conflicts('webhook'))
     .addOption(

@@ -1,0 +1,69 @@
+/** The connection of an alert. It keeps its client, which knows the other nodes when the first one fails. */
+import { setMaxListeners } from 'node:events';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Client } from '@mendlog/client';
+import { MendlogError } from '@mendlog/core';
+import type { ConsistencyLevel } from '@mendlog/core/quorum';
+import { type ClusterOptions, connectCluster, type RunningCluster } from '../connection/connect-cluster.js';
+
+const RETRY_MS = 1000;
+
+export interface CheckOptions extends ClusterOptions {
+  readonly timeout: number;
+  readonly consistency?: ConsistencyLevel;
+}
+
+type Call<Result> = (
+  client: Client,
+  how: { readonly signal: AbortSignal; readonly consistency: ConsistencyLevel | undefined },
+) => Promise<Result>;
+
+export class ClusterCalls implements AsyncDisposable {
+  readonly #options: CheckOptions;
+  readonly #signal: AbortSignal;
+  #cluster: RunningCluster | undefined;
+
+  constructor(options: CheckOptions, signal: AbortSignal) {
+    this.#options = options;
+    this.#signal = signal;
+  }
+
+  /** Undefined until a node or gateway has responded. */
+  get url(): string | undefined {
+    return this.#cluster?.url;
+  }
+
+  async send<Result>(call: Call<Result>, timeoutMs: number = this.#options.timeout): Promise<Result> {
+    this.#signal.throwIfAborted();
+    // In Node.js 20, AbortSignal.any() would leave a reference on the command's signal for every check.
+    const controller = new AbortController();
+    const abort = () => controller.abort();
+    const { signal } = controller;
+    setMaxListeners(0, signal);
+    const timer = setTimeout(abort, timeoutMs);
+    this.#signal.addEventListener('abort', abort);
+    try {
+      this.#cluster ??= await connectCluster(this.#options, signal);
+      return await call(this.#cluster.client, { signal, consistency: this.#options.consistency });
+    } catch (thrown) {
+      throw signal.aborted
+        ? new MendlogError('READ_TIMEOUT', `the cluster did not respond within ${timeoutMs / 1000} s`)
+        : thrown;
+    } finally {
+      clearTimeout(timer);
+      this.#signal.removeEventListener('abort', abort);
+    }
+  }
+
+  /** Repeats a failed call once, so that a failover raises no alert. */
+  sendWithRetry<Result>(call: Call<Result>): Promise<Result> {
+    return this.send(call).catch(async () => {
+      await delay(RETRY_MS, undefined, { signal: this.#signal });
+      return await this.send(call);
+    });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#cluster?.[Symbol.asyncDispose]();
+  }
+}

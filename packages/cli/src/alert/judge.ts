@@ -1,0 +1,37 @@
+/** Decides the state of an alert from its counts, and which changes of state are announced. */
+import type { AlertRule, Finding, Reading } from './rule.js';
+
+export interface Judgement {
+  /** The state of the latest message. */
+  readonly announced: 'ok' | 'firing' | 'unknown';
+  /** By the latest count. Unlike `announced`, it outlasts failed checks. */
+  readonly isFiring: boolean;
+  /** Every count since then has been beyond a threshold. */
+  readonly beyondSinceMs?: number | undefined;
+}
+
+export const FIRST_JUDGEMENT: Judgement = { announced: 'ok', isFiring: false };
+
+export function judge(
+  { above = Infinity, below = 0, forMs = 0 }: AlertRule,
+  before: Judgement,
+  reading: Reading,
+): { readonly after: Judgement; readonly finding: Finding; readonly isNews: boolean } {
+  if ('error' in reading)
+    return {
+      after: { ...before, announced: 'unknown' },
+      finding: { ...reading, state: 'unknown' },
+      isNews: before.announced !== 'unknown' || reading.missed === true,
+    };
+  const { count, timeMs, missed } = reading;
+  const isBeyond = count > above || count < below;
+  // The clock may have been set back.
+  const sinceMs = Math.min(before.beyondSinceMs ?? timeMs, timeMs);
+  const isFiring = isBeyond && (before.isFiring || timeMs - sinceMs >= forMs);
+  const state = isFiring ? 'firing' : isBeyond ? 'pending' : 'ok';
+  // That an outage began quietly must not be announced as Resolved, ahead of the errors during it.
+  const isNews = state !== 'pending' && (missed ? isFiring !== before.isFiring : state !== before.announced);
+  const announced = isNews ? state : before.announced;
+  const after = { announced, isFiring, beyondSinceMs: isBeyond ? sinceMs : undefined };
+  return { after, finding: { ...reading, state }, isNews };
+}

@@ -1,0 +1,57 @@
+/** The queries of an alert, which select records by event time. */
+import { MendlogError, type TimeWindow } from '@mendlog/core';
+import { warn } from '../search/partition-argument.js';
+import type { ClusterCalls } from './cluster-calls.js';
+import { type AlertRule, periodOf, SAMPLES_MAX } from './rule.js';
+
+export class AlertQueries {
+  readonly #rule: AlertRule;
+  readonly #calls: ClusterCalls;
+  #warnings: readonly string[] = [];
+
+  constructor(rule: AlertRule, calls: ClusterCalls) {
+    this.#rule = rule;
+    this.#calls = calls;
+  }
+
+  count(timeMs: number): Promise<{ readonly count: number; readonly partitions: readonly string[] }> {
+    const { patterns, query } = this.#rule;
+    const range = rangeOf(periodOf(this.#rule, timeMs));
+    return this.#calls.sendWithRetry(async (client, how) => {
+      const result = await client.query(patterns, `${query} | stats count() as matches`, {
+        ...range,
+        ...how,
+      });
+      const { rows, partitions, warnings = [] } = result;
+      if (partitions.length === 0)
+        throw new MendlogError('NOT_FOUND', `there is no partition ${patterns.join(' or ')}`);
+      const missing = patterns.filter((name) => !name.endsWith('*') && !partitions.includes(name));
+      const current = [...warnings, ...missing.map((name) => `there is no partition ${name}`)];
+      for (const warning of current) if (!this.#warnings.includes(warning)) warn(warning);
+      this.#warnings = current;
+      return { count: Number(rows[0]?.matches ?? 0), partitions };
+    });
+  }
+
+  async countBuckets(window: TimeWindow, widthMs: number): Promise<Map<number, number>> {
+    const { patterns, query } = this.#rule;
+    const text = `${query} | stats by (_time:${widthMs}ms) count() as matches`;
+    const { rows } = await this.#calls.sendWithRetry((client, how) =>
+      client.query(patterns, text, { ...rangeOf(window), ...how }),
+    );
+    return new Map(rows.map(({ _time, matches }) => [Date.parse(String(_time)), Number(matches)]));
+  }
+
+  async samples(timeMs: number): Promise<string[]> {
+    const { patterns, query } = this.#rule;
+    const range = rangeOf(periodOf(this.#rule, timeMs));
+    const { rows } = await this.#calls.send((client, how) =>
+      client.query(patterns, `${query} | fields _raw`, { ...range, ...how, limit: SAMPLES_MAX }),
+    );
+    return rows.map(({ _raw = '' }) => String(_raw));
+  }
+}
+
+function rangeOf({ fromMs, toMs }: TimeWindow) {
+  return { fromTimeMs: fromMs, toTimeMs: toMs };
+}

@@ -1,4 +1,4 @@
-// The settings in the manual, with the real senders: through a restart of both sides, up to a firing alert.
+// The settings in the manual, with the real senders: through a restart of Mendlog, up to a firing alert.
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
@@ -79,6 +79,7 @@ test.each([
     const settings = documented
       .replace('5514', `${port + 1}`)
       .replace('localhost:8080', listen)
+      .replace('/var/lib/syslog-ng', cwd)
       .replace('TOKEN', token);
     const log = (phase: string) => logErrors(cwd, numbered(phase, LINES));
     const untilStored = (messages: string[], toTimeMs?: number) => {
@@ -100,17 +101,21 @@ test.each([
     };
     await Promise.all([log('stopping'), stopReceivers()]);
     await log('down');
-    // What the daemon has not read from its socket is lost when it stops, so other messages follow.
-    await logErrors(cwd, Array(50).fill('down 0'));
-    await stopCleanly(sender);
-    rmSync(join(cwd, 'socket'), { force: true });
-    await using _restartedSender = start(cwd, settings);
-    await log('restarted');
+    const restartSender = async () => {
+      // What the daemon has not read from its socket is lost when it stops, so other messages follow.
+      await logErrors(cwd, Array(LINES).fill('down 0'));
+      await stopCleanly(sender);
+      rmSync(join(cwd, 'socket'), { force: true });
+      return start(cwd, settings);
+    };
+    // As the manual says, rsyslog discards the batch that it is retrying when it is stopped.
+    await using _restartedSender = start === syslogNg ? await restartSender() : undefined;
+    await log('still down');
     const outageEndMs = Date.now();
     await using _restartedNode = await startNode();
     await using _restartedShipper = startShipper();
     await log('up');
-    await untilStored(['stopping', 'down', 'restarted', 'up'].flatMap((phase) => numbered(phase, LINES)));
+    await untilStored(['stopping', 'down', 'still down', 'up'].flatMap((phase) => numbered(phase, LINES)));
     // They are dated by when they were logged.
     await untilStored(numbered('down', LINES), outageEndMs);
 

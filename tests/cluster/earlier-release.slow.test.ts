@@ -387,7 +387,7 @@ test('release 4378b67: queries and searches return correct results during the up
 });
 
 test('release bd029b3: its block summaries hide no level or time that it did not detect', async () => {
-  let release = sameFormat;
+  let release: Release = sameFormat;
   await using cluster = await TestCluster.start(1, {}, (options) => release.createNode(options));
   const timereported = new Date(WRITTEN_MS).toISOString();
   const events = Array.from({ length: 20_000 }, (_, n) => ({

@@ -118,7 +118,7 @@ impl Needle {
     }
 }
 
-/// Whether the byte is ASCII and has no short escape in JSON.
+/// Whether the byte is ASCII and has no short escape in JSON, or in syslog's structured data.
 pub fn is_literal(byte: u8) -> bool {
-    matches!(byte, b' '..=b'~') && !matches!(byte, b'"' | b'\\' | b'/')
+    matches!(byte, b' '..=b'~') && !matches!(byte, b'"' | b'\\' | b'/' | b']')
 }

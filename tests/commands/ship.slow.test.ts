@@ -1,5 +1,5 @@
 // `mendlog ship` against real nodes: stops, kills, outages, tokens and mistakes.
-import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { type Client, createClient } from '@mendlog/client';
@@ -120,6 +120,27 @@ test('ship: a state directory is rejected if it is in use, belongs to another pa
   const file = at('app.state/ship.positions');
   writeFileSync(file, readFileSync(file, 'utf8').replace('"acknowledged":4', '"acknowledged":2'));
   expectOneSentence(await ship(...filesOf('app')).ended, /ship.positions is corrupt; delete it/);
+});
+
+test('ship: {name} gives each log a partition, and one that is refused repeats nothing in the others', async () => {
+  const args = ['{name}', '*-named.log', '--state', 'named.state', '--once'];
+  for (const name of ['app-named', 'closed-named']) log(name, [name]);
+  expect((await ship(...args).ended).status).toBe(1);
+  log('app-named', ['rotated']);
+  renameSync(at('app-named.log'), at('app-old-named.log'));
+  const env = { MENDLOG_CLUSTER: node.url, MENDLOG_CLUSTER_SECRET: secret };
+  expect((await runMendlog(['ship', ...args], { cwd: folder.path, env })).status).toBe(0);
+  expect(await storedLines(client, 'app-named')).toEqual(['app-named', 'rotated']);
+  expect(await storedLines(client, 'closed-named')).toEqual(['closed-named']);
+});
+
+test('ship: --once ships the rest and fails if a directory cannot be listed', async () => {
+  log('app-rest', ['one']);
+  // Unlike a missing permission, this also stops root.
+  symlinkSync('loop', at('loop'));
+  const { status, stderr } = await ship(...filesOf('app-rest'), 'loop/*.log', '--once').ended;
+  expect([status, await storedLines(client, 'app-rest')]).toEqual([3, ['one']]);
+  expect(stderr).toMatch(/cannot read .*loop:/);
 });
 
 test('ship: a rejected write stops the shipper without saving its position', async () => {

@@ -1,30 +1,28 @@
 // Appending lines to a cluster that rejects some of them, temporarily or permanently.
-import { MendlogError, type WriteResult } from '@mendlog/client';
+import { MendlogError } from '@mendlog/client';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { LineAppender } from '../src/records/line-appender.js';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-const RESULT: WriteResult = { version: '1-0k3v9x2m7q1ab', id: 1, acks: 2 };
-
-/** `respond` throws to reject an append. */
-function appenderOf(respond: (text: string) => unknown, onEnough = () => {}) {
+/** `respond` is given the first line of a batch, and throws to reject the batch. */
+function appenderOf(respond: (text: string, attempt: number) => unknown, onEnough = () => {}) {
   const stored: string[] = [];
-  const append = async (value: Uint8Array) => {
-    const text: string = JSON.parse(Buffer.from(value).toString());
-    await respond(text);
-    stored.push(text);
-    return RESULT;
-  };
-  return { stored, appender: new LineAppender({ append }, { format: 'text', onEnough }) };
+  const prepare = vi.fn((values: readonly Uint8Array[]) => async (attempt: number) => {
+    const texts = values.map((value) => Buffer.from(value).toString().trim());
+    await respond(texts[0] ?? '', attempt);
+    stored.push(...texts);
+  });
+  return { stored, prepare, appender: new LineAppender({ prepare }, { format: 'bytes', onEnough }) };
 }
 
+/** Each line fills a batch. */
 function appendAll(appender: LineAppender, count: number): void {
-  for (let i = 1; i <= count; i++) appender.append(Buffer.from(String(i)));
+  for (let i = 1; i <= count; i++) appender.append(Buffer.from(String(i).padEnd(300_000)));
 }
 
-test('lines: a line that an overloaded cluster rejects is retried until it is accepted (refusals=20)', async () => {
+test('lines: a line that an overloaded cluster rejects is retried before later lines are sent (refusals=20)', async () => {
   let refusals = 0;
   const { appender, stored } = appenderOf((text) => {
     if (text === '2' && refusals++ < 20) throw new MendlogError('OVERLOADED', 'busy');
@@ -33,39 +31,37 @@ test('lines: a line that an overloaded cluster rejects is retried until it is ac
   const ended = appender.allEnded();
   await vi.runAllTimersAsync();
   await ended;
-  expect(stored).toEqual(['1', '3', '2']);
+  expect(stored).toEqual(['1', '2', '3']);
   expect(appender).toMatchObject({ written: 3, failed: undefined, mayProceed: true });
 });
 
 test('lines: the first failure is reported, and stops the input', async () => {
   const onEnough = vi.fn();
   const { appender, stored } = appenderOf((text) => {
-    if (Number(text) >= 3) throw new MendlogError(text === '3' ? 'UNAVAILABLE' : 'WRITE_TIMEOUT', text);
+    if (text === '3') throw new MendlogError('WRITE_TIMEOUT', text);
   }, onEnough);
   appendAll(appender, 5);
   const ended = appender.allEnded();
   await vi.runAllTimersAsync();
   await ended;
   expect(stored).toEqual(['1', '2']);
-  expect(appender).toMatchObject({ written: 2, mayProceed: false, failed: { number: 3, recordsBefore: 2 } });
-  // Two timeouts: those lines may have been written.
-  expect(appender.inDoubt).toBe(2);
+  expect(appender).toMatchObject({ written: 2, mayProceed: false, failed: { number: 3 } });
+  // That line may have been written, and the later ones were not sent.
+  expect(appender.inDoubt).toBe(1);
   // The failure is signalled immediately, because the next line may take a long time.
   expect(onEnough).toHaveBeenCalledOnce();
 });
 
-test('lines: a line that may be stored is not appended again, also if the client gave up during a lookup', async () => {
-  let appends = 0;
-  const { appender } = appenderOf(() => {
-    const details = { lookupError: 'UNAVAILABLE', needsMajority: true };
-    if (appends++ === 0) throw new MendlogError('WRITE_TIMEOUT', 'no majority', { details });
+test('lines: a line that may be stored is sent again under its key, as a later attempt', async () => {
+  const { appender, prepare } = appenderOf((_, attempt) => {
+    if (attempt === 0) throw new MendlogError('WRITE_TIMEOUT', 'no majority');
   });
   appendAll(appender, 1);
   const ended = appender.allEnded();
   await vi.runAllTimersAsync();
   await ended;
-  expect(appends).toBe(1);
-  expect(appender).toMatchObject({ written: 0, inDoubt: 1, failed: { error: { code: 'WRITE_TIMEOUT' } } });
+  expect(prepare).toHaveBeenCalledOnce();
+  expect(appender).toMatchObject({ written: 1, inDoubt: 0, failed: undefined });
 });
 
 test('lines: after a stop, missing responses are awaited only briefly', async () => {

@@ -7,6 +7,7 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  statSync,
   symlinkSync,
   utimesSync,
   writeFileSync,
@@ -17,7 +18,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { type TemporaryFolder, temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { BatchReader } from '../src/ship/files/batch-reader.js';
 import { FileTracker } from '../src/ship/files/file-tracker.js';
-import type { ReadOptions } from '../src/ship/files/followed-file.js';
+import type { ReadOptions } from '../src/ship/files/record-reader.js';
 import type { ShipState } from '../src/ship/files/state-directory.js';
 
 const MIB = 1024 * 1024;
@@ -60,16 +61,17 @@ function stop(): ShipState {
 
 /** Ships for longer than any timeout, and returns the records. */
 async function drain(options: ReadOptions = {}, seconds = 16): Promise<string[]> {
-  const reader = new BatchReader(options);
+  const reader = new BatchReader({ partition: 'app', ...options });
   const records: string[] = [];
   for (const endMs = nowMs + 1000 * seconds; nowMs < endMs; nowMs += 1000) {
     await tracker.scan();
     for (;;) {
-      const { values, ends } = await reader.read(tracker.files);
-      if (ends.size === 0) break;
+      const [part] = await reader.read(tracker.generations);
+      if (part === undefined) break;
+      const { values, ends } = part;
       expect(values.length).toBeLessThanOrEqual(4096);
       records.push(...values.map((value) => Buffer.from(value).toString()));
-      for (const [file, offset] of ends) file.acknowledge(offset);
+      for (const [generation, offset] of ends) generation.acknowledged = offset;
     }
   }
   return records;
@@ -172,7 +174,7 @@ test('ship: a truncation between a scan and a read does not mix old and new cont
   await tracker.scan();
   Array.from(rotate('copy', 'app.log.1'));
   log(['new']);
-  expect((await new BatchReader({}).read(tracker.files)).values).toEqual([]);
+  expect(await new BatchReader({ partition: 'app' }).read(tracker.generations)).toEqual([]);
   expect(await drain()).toEqual(['old', 'new']);
 });
 
@@ -186,7 +188,7 @@ test('ship: a file that is truncated in the middle of a scan is still followed',
   await scanning;
   log(['new']);
   expect(await drain()).toEqual(['first', ...BANNER, 'new']);
-  expect(tracker.files.filter(({ hasUnread }) => hasUnread)).toEqual([]);
+  expect(tracker.generations.filter(({ hasUnread }) => hasUnread)).toEqual([]);
 });
 
 test('ship: a copy that lacks the last lines is not shipped again', async () => {
@@ -198,6 +200,17 @@ test('ship: a copy that lacks the last lines is not shipped again', async () => 
   writeFileSync(at('app.log'), '');
   expect(await drain()).toEqual([]);
   expect(stderr).toContain('was still written to after it was copied');
+});
+
+test('ship: a copy that was unfinished when its original was last seen is not shipped again', async () => {
+  log(['one', 'two', 'late']);
+  log(['one'], 'app.log.1');
+  start('app*');
+  await tracker.scan();
+  log(['two'], 'app.log.1');
+  utimesSync(at('app.log.1'), new Date(), statSync(at('app.log')).mtime);
+  writeFileSync(at('app.log'), '');
+  expect([await drain(), tracker.possibleLosses]).toEqual([['one', 'two'], 1]);
 });
 
 test('ship: identical files are each read, and links, old rotations and neighbors are not', async () => {
@@ -236,7 +249,7 @@ test('ship: a deleted file is read to its end and then no longer tracked', async
   await tracker.scan();
   appendFileSync(at('app.log'), 'two');
   rmSync(at('app.log'));
-  expect([await drain(), tracker.files, stderr]).toEqual([['one', 'two'], [], '']);
+  expect([await drain(), tracker.followed, stderr]).toEqual([['one', 'two'], [], '']);
 });
 
 test('ship: saved positions survive a missing directory and a change of pattern', async () => {
@@ -322,9 +335,9 @@ test('ship: a large backlog does not hold up another log', async () => {
   for (const name of ['a', 'b']) log(lines(name, 20_000), `${name}.log`);
   start('*.log');
   await tracker.scan();
-  const reader = new BatchReader({});
-  for (let i = 0; i < 2; i++) await reader.read(tracker.files);
-  expect(tracker.files.map(({ offset }) => offset > 0)).toEqual([true, true]);
+  const reader = new BatchReader({ partition: 'app' });
+  for (let i = 0; i < 2; i++) await reader.read(tracker.generations);
+  expect(tracker.generations.map(({ offset }) => offset > 0)).toEqual([true, true]);
 });
 
 test('ship: the numbers of followed files and open files are bounded', async () => {
@@ -335,4 +348,88 @@ test('ship: the numbers of followed files and open files are bounded', async () 
   expect(new Set(await drain({}, 1)).size).toBe(600);
   expect(readdirSync('/dev/fd').length - before).toBeLessThanOrEqual(256);
   expect(stderr).toContain('more than 600 files match');
+});
+
+test.each(['running', 'stopped'])('ship: logs that begin alike are both shipped whole (%s)', async (when) => {
+  log(BANNER, 'a.log');
+  start('*.log');
+  expect(await drain()).toEqual(BANNER);
+  log(BANNER, 'b.log');
+  expect(await drain()).toEqual([]);
+  expect(stderr).toMatch(/b.log only repeats .*a.log/);
+  if (when === 'stopped') start('*.log', stop());
+  for (const name of ['a', 'b']) log([name], `${name}.log`);
+  expect(await drain()).toEqual(['a', ...BANNER, 'b']);
+});
+
+test.each(['rename', 'rename and gzip'])(
+  'ship: a job that logs the same line each night loses none (%s)',
+  async (how) => {
+    log(['done']);
+    start('*.log');
+    for (let night = 1; night < 5; night++) {
+      expect(await drain()).toEqual(['done']);
+      const saved = stop();
+      Array.from(rotate(how, `app.log.${night}`));
+      for (const end of ['', '.gz']) rmSync(at(`app.log.${night - 2}${end}`), { force: true });
+      log(['done']);
+      start('*.log', saved);
+    }
+  },
+);
+
+test('ship: a day that was written and gzipped during a stop is shipped', async () => {
+  start('*.log');
+  writeFileSync(at('app-2026-01-30.log.gz'), gzipSync('friday\n'));
+  writeFileSync(at('other.txt.gz'), gzipSync('unrelated\n'));
+  expect(await drain()).toEqual(['friday']);
+});
+
+test.each(['utf8', 'utf16le'] as const)(
+  'ship: lines in reserved space are shipped once (%s)',
+  async (encoding) => {
+    writeFileSync(at('app.log'), Buffer.alloc(2 * MIB));
+    start('*.log');
+    let text = '';
+    for (const line of ['one', 'two', 'three']) {
+      expect(await drain({ once: true }, 2)).toEqual([]);
+      text += `${line}\n`;
+      writeFileSync(at('app.log'), text, { encoding, flag: 'r+' });
+      // A write through a memory map need not change the time.
+      utimesSync(at('app.log'), 1, 1);
+      expect(await drain({}, 1)).toEqual([line]);
+    }
+    const saved = stop();
+    Array.from(rotate('copy and gzip', 'app.log.1'));
+    start('*.log', saved);
+    expect([await drain(), stderr]).toEqual([[], '']);
+  },
+);
+
+test('ship: an unreadable archive is reported only if its lines were not shipped', async () => {
+  const pack = (name: string, seconds: number): void => {
+    writeFileSync(at(name), Buffer.from('fd377a585a00', 'hex'));
+    utimesSync(at(name), seconds, seconds);
+  };
+  log(['new']);
+  log(['old'], 'app.log.1');
+  utimesSync(at('app.log.1'), 9, 9);
+  start('app*');
+  expect(await drain()).toEqual(['old', 'new']);
+  pack('app.log.2.xz', 9);
+  rmSync(at('app.log.1'));
+  expect([await drain(), tracker.isIncomplete]).toEqual([[], false]);
+  pack('app.log.1.xz', 20);
+  expect([await drain(), tracker.isIncomplete]).toEqual([[], true]);
+});
+
+test('ship: the number of remembered files is bounded', async () => {
+  mkdirSync(at('logs'));
+  for (const name of lines('file', 1001)) log([name], `logs/${name}`);
+  start('logs/*');
+  await drain({}, 1);
+  start('logs/*', stop());
+  rmSync(at('logs'), { recursive: true });
+  await drain({}, 6);
+  expect(tracker.generations.length).toBe(1000);
 });

@@ -21,6 +21,8 @@ export interface ClusterOptions {
 export interface RunningCluster extends AsyncDisposable {
   /** URL of the node or gateway that responded first. */
   readonly url: string;
+  /** That URL, and the others that the user gave. The nodes may be reachable only through them. */
+  readonly addresses: readonly string[];
   readonly health: Health;
   readonly client: Client;
 }
@@ -63,9 +65,10 @@ export async function connectCluster(
           'UNAUTHORIZED',
           `refusing to send the token to ${url} without TLS: pass the secret with --secret-file, or the address with --cluster`,
         );
-  // Use only the address that responded: the client would wait for the others.
-  const client = createClient({ nodes: [url], ...(isAnonymous ? {} : credentials), timeoutMs });
-  return { url, health, client, [Symbol.asyncDispose]: () => client.close() };
+  // A default port may belong to another cluster, and the client finds the peers by itself.
+  const addresses = [...new Set([url, ...(isNamed ? urls : [])])];
+  const client = createClient({ nodes: addresses, ...(isAnonymous ? {} : credentials), timeoutMs });
+  return { url, addresses, health, client, [Symbol.asyncDispose]: () => client.close() };
 }
 
 function localUrls(basePort: number): string[] {

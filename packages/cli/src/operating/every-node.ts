@@ -1,44 +1,45 @@
 /** Sends a per-node request, such as for jobs, to all nodes: through a gateway, or to each directly. */
 import { MendlogError, toMendlogError } from '@mendlog/core';
-import type { Health } from '@mendlog/node';
+import type { RunningCluster } from '../connection/connect-cluster.js';
 import { type RestCall, restCall } from '../connection/rest-call.js';
 import { shownUrl } from '../terminal/format-numbers.js';
 
 interface Kernels {
-  readonly nodes: readonly object[];
+  readonly nodes: readonly { readonly node: string }[];
   readonly unreachable?: readonly string[];
 }
 
+/** An address, and the nodes for which it responds. */
+interface Route {
+  url: string;
+  readonly ids: readonly string[];
+}
+
 export class EveryNode {
-  /** One URL per node, or a single URL that covers all nodes. */
-  readonly #urls: readonly string[];
+  /** One route per node, or a single route that covers all nodes. */
+  readonly #routes: readonly Route[];
+  readonly #addresses: readonly string[];
   readonly #signal: AbortSignal;
   readonly #missing: Set<string>;
 
-  private constructor(urls: readonly string[], missing: Iterable<string>, signal: AbortSignal) {
-    this.#urls = urls;
-    this.#missing = new Set(missing);
+  private constructor(routes: readonly Route[], { addresses, health }: RunningCluster, signal: AbortSignal) {
+    this.#routes = routes;
+    this.#addresses = addresses;
+    this.#missing = new Set(health.nodes.filter(({ status }) => status === 'DOWN').map(({ id }) => id));
     this.#signal = signal;
   }
 
-  static async of(
-    { url, health }: { readonly url: string; readonly health: Health },
-    signal: AbortSignal,
-  ): Promise<EveryNode> {
-    const down = health.nodes.filter(({ status }) => status === 'DOWN').map(({ id }) => id);
-    // The cheapest request that shows whether this URL responds for all nodes or only for itself.
-    const { nodes, unreachable = [] } = await restCall<Kernels>(`${url}/api/merkle/health`, { signal });
-    const coversAllNodes = nodes.length + unreachable.length >= health.nodes.length;
-    const alive = health.nodes.filter(({ id }) => !down.includes(id));
+  static async of(cluster: RunningCluster, signal: AbortSignal): Promise<EveryNode> {
+    const { url, health } = cluster;
+    const first = await routeAt(url, signal);
+    if (first.ids.length >= health.nodes.length) return new EveryNode([first], cluster, signal);
+    const alive = health.nodes.filter(({ status }) => status !== 'DOWN');
     // Nodes are listed with http:// even if they serve HTTPS. On another port, the HTTPS is that of a proxy.
     const { protocol, port } = new URL(url);
     const isSecured =
       protocol === 'https:' && alive.some((node) => new URL(shownUrl(node.url, true)).port === port);
-    return new EveryNode(
-      coversAllNodes ? [url] : alive.map((node) => shownUrl(node.url, isSecured)),
-      down,
-      signal,
-    );
+    const routes = alive.map((node) => ({ url: shownUrl(node.url, isSecured), ids: [node.id] }));
+    return new EveryNode(routes, cluster, signal);
   }
 
   /** The nodes that no response covers, including those that a response lists as unreachable. */
@@ -49,21 +50,21 @@ export class EveryNode {
   /** Rejects with UNREACHABLE if no node responds, or with the error that a node returns. */
   async request<Body extends object>(path: string, call: Omit<RestCall, 'signal'> = {}): Promise<Body[]> {
     const responses = await Promise.all(
-      this.#urls.map(async (url) => {
-        try {
-          return [await restCall<Body>(`${url}${path}`, { ...call, signal: this.#signal })];
-        } catch (thrown) {
-          const error = toMendlogError(thrown);
-          if (error.code !== 'UNREACHABLE') throw error;
-          this.#missing.add(url);
-          return [];
-        }
+      this.#routes.map(async (route) => {
+        const send = () =>
+          restCall<Body>(`${route.url}${path}`, { ...call, signal: this.#signal }).catch(unlessUnreachable);
+        const response = (await send()) ?? ((await this.#reroute(route)) ? await send() : undefined);
+        if (response === undefined) this.#missing.add(route.url);
+        return response === undefined ? [] : [response];
       }),
     );
     for (const response of responses.flat())
       for (const node of unreachableIn(response)) this.#missing.add(node);
     if (responses.flat().length > 0) return responses.flat();
-    throw new MendlogError('UNREACHABLE', `no response from any of ${this.#urls.join(', ')}`);
+    throw new MendlogError(
+      'UNREACHABLE',
+      `no response from any of ${this.#routes.map(({ url }) => url).join(', ')}`,
+    );
   }
 
   /** Warns on stderr that the results are incomplete. */
@@ -73,6 +74,28 @@ export class EveryNode {
         `${this.missing.join(', ')} cannot be reached: ${what} stored there are not included\n`,
       );
   }
+
+  /** Moves the route to another given address that responds for the same nodes, if there is one. */
+  async #reroute(route: Route): Promise<boolean> {
+    for (const url of this.#addresses.filter((address) => address !== route.url)) {
+      const other = await routeAt(url, this.#signal).catch(() => this.#signal.throwIfAborted());
+      if (other?.ids.join() !== route.ids.join()) continue;
+      route.url = url;
+      return true;
+    }
+    return false;
+  }
+}
+
+/** Uses the cheapest request that shows whether a URL responds for all nodes or only for itself. */
+async function routeAt(url: string, signal: AbortSignal): Promise<Route> {
+  const { nodes, unreachable = [] } = await restCall<Kernels>(`${url}/api/merkle/health`, { signal });
+  return { url, ids: [...nodes.map(({ node }) => node), ...unreachable].sort() };
+}
+
+function unlessUnreachable(thrown: unknown): undefined {
+  const error = toMendlogError(thrown);
+  if (error.code !== 'UNREACHABLE') throw error;
 }
 
 function unreachableIn(response: object): readonly string[] {

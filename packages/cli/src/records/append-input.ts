@@ -1,7 +1,6 @@
 /** Appends standard input: decodes it, splits it into lines, joins those of one event, and reports. */
 
 import { fstatSync } from 'node:fs';
-import type { Partition } from '@mendlog/client';
 import { MendlogError, messageOf } from '@mendlog/core';
 import type { WriteLevel } from '@mendlog/core/quorum';
 import { PARTLY_WRITTEN } from '../common/exit-status.js';
@@ -10,7 +9,7 @@ import { Progress } from '../terminal/progress.js';
 import { BadLines } from './bad-lines.js';
 import { decodedInput } from './decoded-input.js';
 import { inputLines } from './input-lines.js';
-import { LineAppender } from './line-appender.js';
+import { type BatchTarget, LineAppender } from './line-appender.js';
 import { LineJoiner } from './line-joiner.js';
 import { warnAboutLines } from './line-warnings.js';
 import type { ValueFormat } from './value-format.js';
@@ -25,7 +24,7 @@ export interface InputOptions {
 }
 
 export async function appendInput(
-  partition: Partition<Uint8Array>,
+  partition: BatchTarget & { readonly name: string },
   options: InputOptions,
   signal: AbortSignal,
 ): Promise<number> {
@@ -129,12 +128,10 @@ function report(name: string, { written, failed, inDoubt }: LineAppender, { seco
 
 function failureOf({ written, failed, inDoubt }: LineAppender): MendlogError | undefined {
   if (failed === undefined) return undefined;
-  const { error, number, recordsBefore, isInvalid } = failed;
-  const behind = written - recordsBefore;
+  const { error, number, isInvalid } = failed;
   const parts = [
     `line ${number}: ${error.message}`,
     ...(number > 1 ? ['all earlier lines were written'] : []),
-    ...(behind > 0 ? [`later lines written: ${behind}`] : []),
     ...(isInvalid ? ['use --keep-going to continue past such lines'] : []),
   ];
   const details = { isPartlyWritten: written + inDoubt > 0 };

@@ -1,8 +1,10 @@
 /** `mendlog append`: appends the values on the command line, or one record per line of stdin. */
 import { existsSync } from 'node:fs';
 import { bytesCodec } from '@mendlog/client';
+import { poolOf } from '@mendlog/client/internal';
 import { MendlogError } from '@mendlog/core';
 import { isOutcomeUnknown } from '@mendlog/core/quorum';
+import { BatchSender } from '../connection/batch-sender.js';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { appendInput, type InputOptions } from './append-input.js';
 import { printWritten } from './put-delete.js';
@@ -27,7 +29,10 @@ export async function runAppend(
   const given = values.map((value) => storedValue(Buffer.from(value), options.format));
   await using cluster = await connectCluster(options, signal, { timeoutMs: TIMEOUT_MS });
   const partition = cluster.client.partition(name, { codec: bytesCodec });
-  if (given.length === 0) return await appendInput(partition, options, signal);
+  if (given.length === 0) {
+    const sender = new BatchSender(poolOf(cluster.client), options.consistency);
+    return await appendInput({ name, prepare: (batch) => sender.prepare(name, batch) }, options, signal);
+  }
   const path = values.find((value) => /\w\.\w+$/.test(value) && existsSync(value));
   if (path !== undefined && !options.json)
     process.stderr.write(

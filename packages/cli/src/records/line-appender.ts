@@ -1,43 +1,39 @@
 /**
- * Appends lines at full speed, with a bounded number in flight. Order is preserved at no cost, because the
- * batches of a single partition are full either way.
+ * Appends lines in order. One batch is in flight, and a bounded number of lines wait behind it.
  *
- * A line rejected because the cluster is busy or unavailable is retried for a while, so it may end up after
- * later lines. The first permanent failure stops the input. In-flight appends are then awaited, so that the
- * report of what was written is accurate.
+ * If the cluster is busy or unavailable, the batch is retried for a while. The first permanent failure stops the
+ * input, and no later line is sent.
  */
-import type { AppendOptions, Partition } from '@mendlog/client';
-import { type MendlogError, toMendlogError } from '@mendlog/core';
-import {
-  type AppendBudget,
-  decideRetry,
-  FIRST_SEND,
-  requestedDelayMs,
-  type WriteLevel,
-} from '@mendlog/core/quorum';
+import { type Backoff, backoffMs, LIMITS, type MendlogError, toMendlogError } from '@mendlog/core';
+import { type AppendBudget, decideRetry, FIRST_SEND, requestedDelayMs } from '@mendlog/core/quorum';
+import type { SendBatch } from '../connection/batch-sender.js';
 import { storedValue, type ValueFormat } from './value-format.js';
 
-interface Line {
-  /** 1-based line number. */
-  readonly number: number;
-  /** Number of records produced by earlier lines. An empty line may produce none. */
-  readonly recordsBefore: number;
+export interface BatchTarget {
+  prepare(values: readonly Uint8Array[]): SendBatch;
 }
 
-export interface FailedLine extends Line {
+interface Batch {
+  /** The number of its first line. */
+  readonly number: number;
+  readonly values: Uint8Array[];
+  bytes: number;
+}
+
+export interface FailedLine {
+  /** 1-based line number. */
+  readonly number: number;
   readonly error: MendlogError;
   /** The line itself is invalid, and was not sent. */
   readonly isInvalid?: boolean;
 }
 
-const IN_FLIGHT_MAX = 4096;
-const IN_FLIGHT_BYTES_MAX = 16 * 1024 * 1024;
+const WAITING_BATCHES_MAX = 3;
 const RETRY_WINDOW_MS = 15_000;
-const PAUSE_MS = 100;
-/** Each call of `append()` has a new key, so a line that may have been stored is not sent again. */
+const PAUSE: Backoff = { firstMs: 50, maxMs: 500 };
 const BUDGET: AppendBudget = {
   sendsMax: Number.POSITIVE_INFINITY,
-  attemptsMax: 1,
+  maySkipLookup: true,
   waitsOut: ({ retryable }) => retryable,
 };
 /** How long to wait for in-flight appends after a stop. */
@@ -45,7 +41,6 @@ const DRAIN_MS = 2000;
 
 export interface LineAppenderOptions {
   readonly format: ValueFormat;
-  readonly consistency?: WriteLevel | undefined;
   /** Called at the first failure, or when it is stopped: no more lines are wanted. */
   readonly onEnough?: () => void;
   /** Returns the value to store for an invalid line, or undefined to skip it. By default the line fails. */
@@ -53,31 +48,24 @@ export interface LineAppenderOptions {
 }
 
 export class LineAppender {
-  readonly #partition: Pick<Partition<Uint8Array>, 'append'>;
+  readonly #target: BatchTarget;
   readonly #format: ValueFormat;
-  readonly #how: AppendOptions;
+  readonly #batches: Batch[] = [];
   readonly #onEnough: (() => void) | undefined;
   readonly #onInvalid: LineAppenderOptions['onInvalid'];
   #written = 0;
   #lines = 0;
-  #records = 0;
-  /** Number of failed appends that may still have been applied. */
-  #unknown = 0;
+  #inDoubt = 0;
   #failed: FailedLine | undefined;
-  #inFlight = 0;
-  #inFlightBytes = 0;
+  #isSending = false;
   #isStopped = false;
   #drainTimer: NodeJS.Timeout | undefined;
   #isOver = false;
   #waiting: { readonly until: () => boolean; readonly resolve: () => void } | undefined;
 
-  constructor(
-    partition: Pick<Partition<Uint8Array>, 'append'>,
-    { format, consistency, onEnough, onInvalid }: LineAppenderOptions,
-  ) {
-    this.#partition = partition;
+  constructor(target: BatchTarget, { format, onEnough, onInvalid }: LineAppenderOptions) {
+    this.#target = target;
     this.#format = format;
-    this.#how = { consistency, pipeline: 'ordered' };
     this.#onEnough = onEnough;
     this.#onInvalid = onInvalid;
   }
@@ -94,7 +82,7 @@ export class LineAppender {
 
   /** Number of records whose outcome is unknown. */
   get inDoubt(): number {
-    return this.#inFlight + this.#unknown;
+    return this.#inDoubt;
   }
 
   /** The earliest failed line. Once all appends have settled, every line before it is written. */
@@ -121,70 +109,79 @@ export class LineAppender {
   /** `lineCount` is the number of input lines that were joined into this one. */
   append(line: Uint8Array, lineCount = 1): void {
     if (!this.mayProceed) return;
-    const at = { number: this.#lines + 1, recordsBefore: this.#records };
+    const number = this.#lines + 1;
     this.#lines += lineCount;
     // JSON Lines input often has blank lines at the end or as separators.
     if (this.#format === 'json' && line.every(isBlank)) return;
-    const value = this.#valueOf(line, at);
+    const value = this.#valueOf(line, number);
     if (value === undefined) return;
-    this.#records++;
-    this.#inFlight++;
-    this.#inFlightBytes += value.length;
-    this.#partition.append(value, this.#how).then(
-      () => this.#end(value),
-      (thrown) => void this.#retry(at, value, toMendlogError(thrown)),
-    );
+    const last = this.#batches.at(-1);
+    if (last && last.values.length < LIMITS.batchRecordsMax && last.bytes < LIMITS.batchBytesTarget) {
+      last.values.push(value);
+      last.bytes += value.length;
+    } else this.#batches.push({ number, values: [value], bytes: value.length });
+    if (this.#isSending) return;
+    this.#isSending = true;
+    queueMicrotask(() => void this.#sendAll());
   }
 
   get isFull(): boolean {
-    return this.#inFlight >= IN_FLIGHT_MAX || this.#inFlightBytes >= IN_FLIGHT_BYTES_MAX;
+    return this.#batches.length >= WAITING_BATCHES_MAX;
   }
 
-  /** Resolves once in-flight appends are down to half the limit, or the appender has stopped. */
+  /** Resolves once more lines fit, or the appender has stopped. */
   async waitForCapacity(): Promise<void> {
-    await this.#until(
-      () =>
-        !this.mayProceed ||
-        (this.#inFlight <= IN_FLIGHT_MAX / 2 && this.#inFlightBytes <= IN_FLIGHT_BYTES_MAX / 2),
-    );
+    await this.#until(() => !this.mayProceed || !this.isFull);
   }
 
   /** Resolves once the outcome of all is known, or a while after a stop. */
   async allEnded(): Promise<void> {
-    await this.#until(() => this.#inFlight === 0 || this.#isOver);
+    await this.#until(() => !this.#isSending || this.#isOver);
     clearTimeout(this.#drainTimer);
   }
 
-  #valueOf(line: Uint8Array, at: Line): Uint8Array | undefined {
+  #valueOf(line: Uint8Array, number: number): Uint8Array | undefined {
     try {
       return storedValue(line, this.#format);
     } catch (thrown) {
-      if (this.#onInvalid === undefined) this.#fail({ ...at, isInvalid: true }, thrown);
-      return this.#onInvalid?.(line, at.number);
+      if (this.#onInvalid === undefined) this.#fail({ number, isInvalid: true }, thrown);
+      return this.#onInvalid?.(line, number);
     }
   }
 
-  async #retry(line: Line, value: Uint8Array, refusal: MendlogError): Promise<void> {
-    const beganMs = performance.now();
-    let error = refusal;
-    for (let send = FIRST_SEND; ; ) {
-      const isExpired = !this.mayProceed || performance.now() - beganMs >= RETRY_WINDOW_MS;
-      const { action, next } = decideRetry(error, send, { ...BUDGET, isExpired });
-      if (action === 'outcome unknown') this.#unknown++;
-      if (action !== 'retry') break;
-      send = next;
-      const pauseMs = Math.max(PAUSE_MS, requestedDelayMs(error));
-      await new Promise((resolve) => setTimeout(resolve, pauseMs));
+  async #sendAll(): Promise<void> {
+    for (let batch = this.#batches.shift(); batch && !this.#isOver; batch = this.#batches.shift()) {
+      // Later, so that the next lines are prepared while this batch is on its way.
+      setImmediate(() => this.#wakeWaiter());
       try {
-        await this.#partition.append(value, this.#how);
-        this.#end(value);
-        return;
+        await this.#send(batch.values);
       } catch (thrown) {
-        error = toMendlogError(thrown);
+        this.#fail({ number: batch.number }, thrown);
+        break;
       }
     }
-    this.#fail(line, error);
-    this.#release(value);
+    this.#isSending = false;
+    this.#wakeWaiter();
+  }
+
+  async #send(values: readonly Uint8Array[]): Promise<void> {
+    const sendBatch = this.#target.prepare(values);
+    let failedMs: number | undefined;
+    for (let send = FIRST_SEND; ; ) {
+      this.#inDoubt = values.length;
+      const refusal = await sendBatch(send.attempt).then(() => undefined, toMendlogError);
+      if (refusal === undefined) break;
+      failedMs ??= performance.now();
+      const isExpired = this.#isStopped || performance.now() - failedMs >= RETRY_WINDOW_MS;
+      const { action, error, next } = decideRetry(refusal, send, { ...BUDGET, isExpired });
+      if (next.unknown === undefined) this.#inDoubt = 0;
+      if (action !== 'retry') throw error;
+      const pauseMs = Math.max(backoffMs(PAUSE, send.sends, Math.random()), requestedDelayMs(refusal));
+      await new Promise((resolve) => setTimeout(resolve, pauseMs));
+      send = next;
+    }
+    this.#inDoubt = 0;
+    this.#written += values.length;
   }
 
   #fail(line: Omit<FailedLine, 'error'>, thrown: unknown): void {
@@ -192,17 +189,6 @@ export class LineAppender {
     if (this.#failed === undefined || line.number < this.#failed.number)
       this.#failed = { ...line, error: toMendlogError(thrown) };
     if (wasRunning) this.#onEnough?.();
-  }
-
-  #end(value: Uint8Array): void {
-    this.#written++;
-    this.#release(value);
-  }
-
-  #release(value: Uint8Array): void {
-    this.#inFlight--;
-    this.#inFlightBytes -= value.length;
-    this.#wakeWaiter();
   }
 
   #wakeWaiter(): void {

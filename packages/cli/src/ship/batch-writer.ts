@@ -1,21 +1,14 @@
 /**
- * Writes batches, one at a time and each as a whole, for as long as an outage lasts. Every attempt carries the
- * same append keys, so one copy remains. The client's append() would give up its keys after four attempts.
+ * Writes batches, one at a time for each partition, for as long as an outage lasts.
+ * The client's append() would give up its keys after four attempts.
  */
+import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import { type NodePool, poolOf } from '@mendlog/client/internal';
-import {
-  type Backoff,
-  backoffMs,
-  type Draft,
-  draftsOfAttempt,
-  encodeDrafts,
-  MendlogError,
-  newAppendDrafts,
-  toMendlogError,
-} from '@mendlog/core';
+import { poolOf } from '@mendlog/client/internal';
+import { type Backoff, backoffMs, toMendlogError } from '@mendlog/core';
 import { type AppendBudget, decideRetry, FIRST_SEND, type WriteLevel } from '@mendlog/core/quorum';
 import { unlessAborted } from '../common/signals.js';
+import { BatchSender, type SendBatch } from '../connection/batch-sender.js';
 import { type ClusterOptions, connectCluster, type RunningCluster } from '../connection/connect-cluster.js';
 import { warn } from './messages.js';
 
@@ -24,8 +17,8 @@ export interface WriterOptions extends ClusterOptions {
   readonly consistency?: WriteLevel;
 }
 
-/** A batch is closed at either size. The margin to the protocol's limit holds the parts of a split line. */
-export const BATCH = { records: 4000, bytes: 1024 * 1024 } as const;
+/** A batch is closed at any of these. The margin to the protocol's limit holds the parts of a split line. */
+export const BATCH = { records: 4000, bytes: 1024 * 1024, partitions: 64 } as const;
 
 const TIMEOUT_MS = 20_000;
 /** How long writes continue after a stop. Docker kills a process after 10 s. */
@@ -46,42 +39,56 @@ export class BatchWriter implements AsyncDisposable {
   readonly #options: WriterOptions;
   readonly #ended = new AbortController();
   #cluster: RunningCluster | undefined;
-  /** The last counter written. It keeps batches in order at levels below a majority. */
-  #floor = 0;
+  #sender: BatchSender | undefined;
+  /** When the current outage was last reported. */
+  #reportedMs: number | undefined;
 
   constructor(options: WriterOptions, stop: AbortSignal) {
     this.#options = options;
+    setMaxListeners(2 * BATCH.partitions, this.#ended.signal);
     stop.addEventListener('abort', () => setTimeout(() => this.#ended.abort(), DRAIN_MS).unref());
   }
 
   /**
    * Resolves to true once the values are acknowledged; an empty batch only connects. Resolves to false a while
    * after a stop, or earlier if `mayGiveUp` allows it and nothing was stored. Rejects if waiting cannot help.
+   * The first write must end before others begin.
    */
-  async write(values: readonly Uint8Array[], mayGiveUp: () => boolean): Promise<boolean> {
+  async write(
+    values: readonly Uint8Array[],
+    mayGiveUp: () => boolean,
+    partition = this.#options.partition,
+  ): Promise<boolean> {
     const { signal } = this.#ended;
-    let drafts: Draft[] | undefined;
-    let reportedMs: number | undefined;
-    for (let send = FIRST_SEND; this.inDoubt > 0 || !mayGiveUp(); ) {
+    let sendBatch: SendBatch | undefined;
+    let inDoubt = 0;
+    const setInDoubt = (count: number): void => {
+      this.inDoubt += count - inDoubt;
+      inDoubt = count;
+    };
+    for (let send = FIRST_SEND; inDoubt > 0 || !mayGiveUp(); ) {
       try {
-        const pool = await unlessAborted(signal, this.#connect());
-        drafts ??= newAppendDrafts(pool.runtime, this.#options.partition, values);
-        this.inDoubt = values.length;
-        if (values.length > 0)
-          await unlessAborted(signal, this.#send(pool, draftsOfAttempt(drafts, send.attempt)));
-        this.inDoubt = 0;
+        signal.throwIfAborted();
+        this.#sender ??= await unlessAborted(signal, this.#connect());
+        if (values.length > 0) {
+          sendBatch ??= this.#sender.prepare(partition, values);
+          setInDoubt(values.length);
+          await unlessAborted(signal, sendBatch(send.attempt));
+        }
+        setInDoubt(0);
         this.written += values.length;
-        if (reportedMs !== undefined) warn('the cluster is available again');
+        if (this.#reportedMs !== undefined) warn('the cluster is available again');
+        this.#reportedMs = undefined;
         return true;
       } catch (thrown) {
         if (signal.aborted) break;
         const error = toMendlogError(thrown);
         const { action, next } = decideRetry(error, send, BUDGET);
-        if (next.unknown === undefined) this.inDoubt = 0;
+        if (next.unknown === undefined) setInDoubt(0);
         // The refusal says what to correct, and `inDoubt` reports an earlier unknown outcome.
         if (action !== 'retry') throw error;
-        if (send.sends > 1 && performance.now() - (reportedMs ?? -REPORT_MS) >= REPORT_MS) {
-          reportedMs = performance.now();
+        if (send.sends > 1 && performance.now() - (this.#reportedMs ?? -REPORT_MS) >= REPORT_MS) {
+          this.#reportedMs = performance.now();
           warn(`waiting for the cluster: ${error.message}`);
         }
         await delay(backoffMs(PAUSE, send.sends, Math.random()));
@@ -96,34 +103,16 @@ export class BatchWriter implements AsyncDisposable {
     await this.#cluster?.client.close();
   }
 
-  async #connect(): Promise<NodePool> {
-    const { signal } = this.#ended;
-    signal.throwIfAborted();
-    this.#cluster ??= await connectCluster(this.#options, signal, { timeoutMs: TIMEOUT_MS });
+  async #connect(): Promise<BatchSender> {
+    this.#cluster = await connectCluster(this.#options, this.#ended.signal, { timeoutMs: TIMEOUT_MS });
     const { client } = this.#cluster;
     try {
       await poolOf(client).ready();
-      return poolOf(client);
+      return new BatchSender(poolOf(client), this.#options.consistency);
     } catch (thrown) {
-      // Until it is ready, the client knows only the one address that responded first.
-      this.#cluster = undefined;
+      // Without --cluster, the client knows only the address that responded first until it is ready.
       await client.close();
       throw thrown;
     }
-  }
-
-  async #send(pool: NodePool, drafts: readonly Draft[]): Promise<void> {
-    const { partition, consistency } = this.#options;
-    const packed = encodeDrafts([{ partition, drafts, floor: this.#floor }]);
-    await pool.request(partition, async ({ call }) => {
-      const {
-        counters: [first],
-        refused: [refusal],
-      } = await call.batches.write.mutate({ packed, consistency });
-      if (refusal !== undefined) throw MendlogError.fromShape(refusal[1]);
-      if (first === undefined)
-        throw new MendlogError('INTERNAL', 'the response has no result for this write');
-      this.#floor = first + drafts.length - 1;
-    });
   }
 }

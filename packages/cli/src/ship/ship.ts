@@ -3,6 +3,7 @@ import { checkPartitionName, MendlogError } from '@mendlog/core';
 import { PARTLY_WRITTEN } from '../common/exit-status.js';
 import { counted } from '../terminal/format-numbers.js';
 import { BatchWriter, type WriterOptions } from './batch-writer.js';
+import { NAME } from './files/partition-names.js';
 import { type FileOptions, shipFiles } from './files/ship-files.js';
 import { warn } from './messages.js';
 import type { SyslogOptions } from './syslog/listen-options.js';
@@ -22,7 +23,12 @@ export async function runShip(options: ShipOptions, signal: AbortSignal): Promis
 }
 
 function checkOptions({ partition, patterns, syslog = [], tlsCert, tlsKey, tlsClientCa }: ShipOptions): void {
-  checkPartitionName(partition);
+  if (syslog.length > 0 && partition.includes(NAME))
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `${NAME} stands for the name of a file, and cannot be used with --syslog`,
+    );
+  checkPartitionName(partition.replaceAll(NAME, 'x'));
   if (patterns.length > 0 && syslog.length > 0)
     throw new MendlogError('BAD_CONFIG', 'files and --syslog cannot be combined; run one shipper for each');
   if (patterns.length + syslog.length === 0 || patterns.includes(''))

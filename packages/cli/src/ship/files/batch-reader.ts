@@ -1,48 +1,79 @@
-/** Fills batches from the followed files. Logs take turns, and the generations of each are read in order. */
+/** Fills batches. Logs take turns, and the generations of each are read in order. */
 import { BATCH } from '../batch-writer.js';
-import type { FollowedFile, ReadOptions } from './followed-file.js';
+import { byOrigin, type Generation } from './generation.js';
+import type { LogFile } from './log-file.js';
+import { partitionFor } from './partition-names.js';
+import { type ReadOptions, RecordReader } from './record-reader.js';
 
-export interface Batch {
+/** The share of a batch that goes to one partition. */
+export interface BatchPart {
+  readonly partition: string;
   readonly values: Uint8Array[];
   /** The offsets to save once the values are acknowledged. */
-  readonly ends: Map<FollowedFile, number>;
+  readonly ends: Map<Generation, number>;
+}
+
+export interface BatchOptions extends ReadOptions {
+  /** May contain {name}. */
+  readonly partition: string;
 }
 
 export class BatchReader {
-  readonly #options: ReadOptions;
-  /** The logs with unread content, in the order of their turns. */
-  readonly #origins = new Set<string>();
+  readonly #options: BatchOptions;
+  readonly #readers = new WeakMap<Generation, RecordReader>();
+  /** The logs that have not had their turn in this round, the next one last. */
+  #round: Generation[][] = [];
+  #lastGzip: LogFile | undefined;
 
-  constructor(options: ReadOptions) {
+  constructor(options: BatchOptions) {
     this.#options = options;
   }
 
-  async read(files: readonly FollowedFile[]): Promise<Batch> {
-    const unread = new Map<string, FollowedFile[]>();
-    for (const file of files.filter(({ hasUnread }) => hasUnread)) {
-      const { origin } = file.position;
-      unread.set(origin, [...(unread.get(origin) ?? []), file]);
-      this.#origins.add(origin);
+  async read(generations: readonly Generation[]): Promise<BatchPart[]> {
+    const parts = new Map<string, BatchPart>();
+    let [bytes, records] = [0, 0];
+    for (const [generation, file] of this.#turns(generations)) {
+      const reader = this.#readers.get(generation) ?? new RecordReader(generation, this.#options);
+      this.#readers.set(generation, reader);
+      const read = await reader.read(file, BATCH.records - records);
+      if (read === undefined) continue;
+      const partition = partitionFor(this.#options.partition, generation.name);
+      const part: BatchPart = parts.get(partition) ?? { partition, values: [], ends: new Map() };
+      parts.set(partition, part);
+      part.values.push(...read.values);
+      part.ends.set(generation, generation.offset);
+      bytes += read.bytes;
+      records += read.values.length;
+      if (bytes >= BATCH.bytes || records >= BATCH.records || parts.size >= BATCH.partitions) break;
     }
-    const batch: Batch = { values: [], ends: new Map() };
-    let bytes = 0;
-    for (const origin of this.#origins) {
-      this.#origins.delete(origin);
-      for (const file of unread.get(origin) ?? []) {
-        // Each decompression keeps a window in memory.
-        if (
-          file.isGzip &&
-          files.some((other) => other !== file && other.isDecompressing && other.position.origin !== origin)
-        )
-          break;
-        const part = await file.read(BATCH.records - batch.values.length, this.#options);
-        if (part === undefined) continue;
-        batch.values.push(...part.values);
-        batch.ends.set(file, file.offset);
-        bytes += part.bytes;
-        if (bytes >= BATCH.bytes || batch.values.length >= BATCH.records) return batch;
-      }
-    }
-    return batch;
+    return [...parts.values()];
   }
+
+  /** The rest of this round, and then one more. */
+  *#turns(generations: readonly Generation[]): Generator<[Generation, LogFile]> {
+    yield* this.#restOfRound();
+    this.#round = unreadLogs(generations).reverse();
+    yield* this.#restOfRound();
+  }
+
+  *#restOfRound(): Generator<[Generation, LogFile]> {
+    for (let log = this.#round.pop(); log !== undefined; log = this.#round.pop())
+      for (const generation of log) {
+        const { source } = generation;
+        if (source === undefined || !generation.hasUnread) continue;
+        // Each decompression keeps a window in memory, so one ends before the next begins.
+        const busy = this.#lastGzip;
+        if (source.isGzip && busy?.isDecompressing && !log.some((other) => other.source === busy)) break;
+        if (source.isGzip) this.#lastGzip = source;
+        yield [generation, source];
+        if (generation.isSearching) break;
+      }
+  }
+}
+
+function unreadLogs(generations: readonly Generation[]): Generation[][] {
+  const logs = byOrigin(generations.filter(({ hasUnread }) => hasUnread));
+  // A rotation can be found later than the file that has replaced it.
+  const rank = ({ isRotated, main }: Generation): number => Number(!isRotated && main.status === 'listed');
+  return [...logs.values()].map((log) => log.sort((a, b) => rank(a) - rank(b)));
 }

@@ -1,133 +1,93 @@
-/** A file that is not followed yet. It is either new, or a copy of content that already has a position. */
-
+/** Examines the files that belong to no generation yet. */
 import { isUtf8 } from 'node:buffer';
-import { closeSync } from 'node:fs';
-import { basename } from 'node:path';
+import { closeSync, fstatSync } from 'node:fs';
 import { codeOf, compressionOf } from '@mendlog/core';
-import {
-  type Fingerprint,
-  isSame,
-  readAt,
-  readFingerprint,
-  SAMPLE_BYTES,
-  startsLike,
-} from './fingerprint.js';
-import { gzipFingerprint } from './gzip-reader.js';
-import { type ListedFile, openListed, reportUnreadable } from './list-files.js';
-import { COMPRESSED, familyOf } from './rotated-names.js';
-import type { Position } from './state-directory.js';
+import { type Fingerprint, readAt, readFingerprint, SAMPLE_BYTES } from './fingerprint.js';
+import { gzipContent } from './gzip-reader.js';
+import { type ListedFile, openListed, stampOf } from './list-files.js';
+import { type FileContext, LogFile } from './log-file.js';
+import { contentEnd } from './reserved-space.js';
+import { COMPRESSED, unpacked } from './rotated-names.js';
+import type { SavedFile } from './state-directory.js';
 
-/** Less content than this may well be written twice, so it does not identify a file without a rotated name. */
-const DISTINCT_BYTES = 1024;
-/** Compressors keep the modification time, but some round it. */
-const TIME_SLACK_MS = 2000;
-/** The times of concurrent writes to two files can be out of order by this much. */
-const CLOCK_TICK_MS = 100;
-
-export interface Contents {
-  readonly stored: Fingerprint;
-  /** Differs from `stored` if the file is gzipped. */
+export interface Candidate extends ListedFile {
+  readonly file: LogFile;
   readonly content: Fingerprint;
-  readonly isGzip: boolean;
 }
 
-export class Candidate {
-  file: ListedFile;
-  /** The file cannot be decompressed. If it changes, it becomes another candidate. */
-  isInvalid = false;
-  readonly #signal: AbortSignal;
-  #contents: Contents | undefined;
+export interface Examined {
+  readonly candidates: Candidate[];
+  readonly failures: Map<ListedFile, unknown>;
+  /** Files that are left to the next scan. */
+  readonly postponed: ListedFile[];
+}
 
-  constructor(file: ListedFile, signal: AbortSignal) {
-    this.file = file;
-    this.#signal = signal;
+/** An error says why the content cannot be decompressed. */
+type Contents = Pick<SavedFile, 'seen' | 'gunzipped'> | Error;
+
+export class Examiner {
+  readonly #context: FileContext;
+  /** The compressed files of the last scan, so that each is decompressed only once. */
+  #compressed = new Map<string, Contents | undefined>();
+
+  constructor(context: FileContext) {
+    this.#context = context;
   }
 
-  /** Returns undefined if the file cannot be read now. */
-  async contents(): Promise<Contents | undefined> {
-    this.#contents ??= await this.#withFile(async (fd) => {
+  async examine(files: readonly ListedFile[], all: Iterable<ListedFile>): Promise<Examined> {
+    const examined: Examined = { candidates: [], failures: new Map(), postponed: [] };
+    const before = this.#compressed;
+    this.#compressed = new Map();
+    if (files.length === 0) return examined;
+    const times = new Map([...all].map(({ path, modifiedMs }) => [path, modifiedMs]));
+    // Live logs come last, so that none looks shorter than its copy.
+    for (const listed of files.toSorted((a, b) => Number(b.isRotation) - Number(a.isRotation))) {
+      const { path, id, modifiedMs, createdMs } = listed;
+      const key = `${path} ${stampOf(listed)}`;
+      const mayBeUnfinished = COMPRESSED.test(path) && (times.get(unpacked(path)) ?? Infinity) <= modifiedMs;
+      try {
+        const contents =
+          mayBeUnfinished && !before.has(key)
+            ? undefined
+            : (before.get(key) ?? (await this.#contentsOf(listed)));
+        if (COMPRESSED.test(path) || contents instanceof Error) this.#compressed.set(key, contents);
+        if (contents === undefined) examined.postponed.push(listed);
+        else if (!(contents instanceof Error)) {
+          const { seen, gunzipped } = contents;
+          const saved = { path, id, modifiedMs, createdMs, seen, gunzipped, gunzippedBytes: gunzipped?.size };
+          examined.candidates.push({
+            file: new LogFile(saved, this.#context),
+            content: gunzipped ?? seen,
+            ...listed,
+          });
+        } else if (!mayBeUnfinished || unpacked(path) === listed.origin)
+          examined.failures.set(listed, contents);
+      } catch (cause) {
+        examined.failures.set(listed, cause);
+      }
+    }
+    return examined;
+  }
+
+  async #contentsOf(listed: ListedFile): Promise<Contents | undefined> {
+    const fd = openListed(listed);
+    if (fd === undefined) return undefined;
+    try {
+      const { size } = fstatSync(fd);
       const head = readAt(fd, 0, SAMPLE_BYTES);
-      const stored = readFingerprint(fd, this.file.size);
       if (head.toString('hex', 0, 3) === '1f8b08')
-        return { stored, content: await gzipFingerprint(fd, Infinity, this.#signal), isGzip: true };
+        return { seen: readFingerprint(fd, size), gunzipped: await gzipContent(fd, this.#context.signal) };
       // The magic number of bzip2 is ordinary text.
       const compression = isUtf8(head)
         ? undefined
-        : (compressionOf(head) ?? COMPRESSED.exec(this.file.path)?.[1]);
-      if (compression === undefined) return { stored, content: stored, isGzip: false };
-      this.isInvalid = true;
-      throw new Error(
+        : (compressionOf(head) ?? COMPRESSED.exec(listed.path)?.[1]);
+      if (compression === undefined) return { seen: readFingerprint(fd, contentEnd(fd, size)) };
+      return new Error(
         `it is compressed with ${compression}, so lines that were not shipped before are missing; rotate with gzip`,
       );
-    });
-    return this.#contents;
-  }
-
-  /** Whether this file has all that was seen of another, under a name or inode that explains why. */
-  async continues({ id, path, origin, seen, modifiedMs, gunzippedBytes }: Position): Promise<boolean> {
-    const { file } = this;
-    const isRelated =
-      // Device numbers can change with a reboot.
-      (file.id.split(':')[1] === id.split(':')[1] && file.path === path) ||
-      (file.isRotation && familyOf(file.path) === familyOf(origin)) ||
-      (seen.size >= DISTINCT_BYTES && basename(file.path).startsWith(basename(path)));
-    if (!isRelated || file.modifiedMs < modifiedMs - TIME_SLACK_MS) return false;
-    const contents = await this.contents();
-    if (contents === undefined) return false;
-    const { stored, content, isGzip } = contents;
-    if (gunzippedBytes !== undefined) return isSame(seen, stored);
-    if (content.size <= seen.size || !startsLike(seen, content)) return isSame(seen, content);
-    const start = await this.#withFile(async (fd) =>
-      isGzip ? await gzipFingerprint(fd, seen.size, this.#signal) : readFingerprint(fd, seen.size),
-    );
-    return start !== undefined && isSame(seen, start);
-  }
-
-  /** Whether this file was copied from another before that one's last lines were written. */
-  async isEarlyCopyOf({ origin, seen, modifiedMs }: Position): Promise<boolean> {
-    const { file } = this;
-    if (!file.isRotation || file.origin !== origin || file.modifiedMs > modifiedMs + CLOCK_TICK_MS)
-      return false;
-    const content = (await this.contents())?.content;
-    return (
-      content !== undefined &&
-      content.head.length > 0 &&
-      content.size < seen.size &&
-      startsLike(content, seen)
-    );
-  }
-
-  /** Returns undefined if the file cannot be read now. */
-  async positionAt(offset: number): Promise<Position | undefined> {
-    const contents = await this.contents();
-    if (contents === undefined) return undefined;
-    const { path, origin, id, modifiedMs } = this.file;
-    const { stored, content, isGzip } = contents;
-    const gunzippedBytes = isGzip ? content.size : undefined;
-    return {
-      path,
-      origin,
-      id,
-      seen: stored,
-      modifiedMs,
-      gunzippedBytes,
-      acknowledged: Math.min(offset, content.size),
-    };
-  }
-
-  async #withFile<Result>(read: (fd: number) => Promise<Result>): Promise<Result | undefined> {
-    const fd = this.isInvalid ? undefined : openListed(this.file);
-    if (fd === undefined) return undefined;
-    try {
-      return await read(fd);
     } catch (cause) {
-      if (this.#signal.aborted) return undefined;
-      const isCorrupt = String(codeOf(cause)).startsWith('Z_');
-      this.isInvalid ||= isCorrupt;
-      return reportUnreadable(
-        this.file.path,
-        isCorrupt ? new Error('the gzip data is incomplete or corrupt') : cause,
-      );
+      if (String(codeOf(cause)).startsWith('Z_')) return new Error('the gzip data is incomplete or corrupt');
+      throw cause;
     } finally {
       closeSync(fd);
     }

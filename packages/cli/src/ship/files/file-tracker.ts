@@ -1,221 +1,249 @@
 /**
- * Decides which files to follow. Each scan
+ * Keeps track of which files hold which generation. Each scan
  *
- *   1. finds the followed files by their inodes, and checks their content;
- *   2. moves the position of a truncated or vanished file to its copy, or reports a possible loss;
- *   3. follows the remaining matches and rotations from their start, unless they are copies of a followed file.
+ *   1. finds the known files by their inodes, and checks their content;
+ *   2. recognizes each other file by its content, as a successor, a copy or a new generation;
+ *   3. continues in a copy where a main file is gone, or reports a possible loss.
  *
  * A rotation can happen in the middle of a scan, so a doubtful case is left to the next one.
  */
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { counted } from '../../terminal/format-numbers.js';
 import { warn, warnRarely } from '../messages.js';
-import { Candidate } from './candidate.js';
-import { FollowedFile } from './followed-file.js';
-import { type ListedFile, listFiles, matchingPaths, stampOf } from './list-files.js';
+import { type Candidate, Examiner } from './candidate.js';
+import { byOrigin, Generation } from './generation.js';
+import { isShippedArchive, TIME_SLACK_MS } from './identity-rules.js';
+import { type ListedFile, Listing } from './list-files.js';
+import type { FileContext } from './log-file.js';
+import { type Matches, matchPatterns } from './match-patterns.js';
 import { OpenFiles } from './open-files.js';
-import { COMPRESSED, familyOf } from './rotated-names.js';
+import { logName } from './partition-names.js';
+import { Recognizer } from './recognizer.js';
+import { firstWord } from './rotated-names.js';
 import type { Position, ShipState } from './state-directory.js';
+import { Unreadable } from './unreadable.js';
 
-const ABSENT_MAX = 1000;
-/** Scans that look for a copy before its original is given up. */
+/** Generations without a file that are remembered, of the absent and of the ended ones. */
+const REMEMBERED_MAX = 1000;
+/** Scans that look for a successor before a main file is given up. */
 const SEARCHES_MAX = 6;
 
 export class FileTracker implements Disposable {
-  /** The generations of a log are in order, oldest first. */
-  files: FollowedFile[];
+  /** Those of one log are in order, oldest first. */
+  generations: Generation[];
   filesMax = 10_000;
   possibleLosses = 0;
-  /** Files that the last scan should have followed, but could not. */
-  skipped = 0;
   readonly #patterns: readonly string[];
   readonly #sinceMs: number;
-  readonly #signal: AbortSignal;
-  readonly #openFiles = new OpenFiles();
-  #absent: Position[];
-  /** Kept from scan to scan, so that a file is decompressed only once. */
-  #candidates = new Map<string, Candidate>();
+  readonly #context: FileContext;
+  readonly #examiner: Examiner;
+  #hasPostponed = false;
 
   constructor(patterns: readonly string[], saved: ShipState, signal: AbortSignal) {
     this.#patterns = patterns;
     this.#sinceMs = saved.sinceMs;
-    this.#signal = signal;
-    const matches = matchingPaths(patterns);
+    this.#context = { openFiles: new OpenFiles(), unreadable: new Unreadable(), signal };
+    this.#examiner = new Examiner(this.#context);
     const current = new Set(patterns.map((pattern) => resolve(pattern)));
     const isNarrowed = saved.patterns.some((pattern) => !current.has(pattern));
-    const isWanted = ({ path, origin }: Position): boolean =>
-      !isNarrowed || matches.has(origin) || matches.has(path);
-    this.files = saved.files.filter(isWanted).map((position) => new FollowedFile(position, this.#openFiles));
-    this.#absent = [...saved.absent, ...saved.files.filter((position) => !isWanted(position))].slice(
-      -ABSENT_MAX,
-    );
+    const matches = isNarrowed ? matchPatterns(patterns, this.#context.unreadable).names : undefined;
+    const restore = (position: Position, isAbsent: boolean): Generation => {
+      const generation = new Generation(position, this.#context);
+      const isDropped = matches !== undefined && !matches.has(position.origin) && !matches.has(position.path);
+      if (isDropped) for (const copy of generation.copies) copy.end('missing');
+      if (isDropped || isAbsent) generation.giveUp(position.hasEnded ? 'ended' : 'absent');
+      return generation;
+    };
+    this.generations = [
+      ...saved.absent.map((position) => restore(position, true)),
+      ...saved.files.map((position) => restore(position, false)),
+    ];
+  }
+
+  get followed(): Generation[] {
+    return this.generations.filter(({ phase }) => phase === 'followed');
   }
 
   get state(): ShipState {
     return {
       sinceMs: this.#sinceMs,
       patterns: this.#patterns.map((pattern) => resolve(pattern)),
-      files: this.files.map(({ position }) => position),
-      absent: this.#absent,
+      files: this.followed.map(({ position }) => position),
+      absent: this.generations.filter(({ phase }) => phase !== 'followed').map(({ position }) => position),
     };
   }
 
+  /** Whether all that can be read has been read. */
+  get isCaughtUp(): boolean {
+    const { paths } = this.#context.unreadable;
+    const isDone = ({ isSearching, hasUnread, source }: Generation): boolean =>
+      !isSearching && (!hasUnread || paths.has(source?.path ?? ''));
+    return !this.#hasPostponed && this.generations.every(isDone);
+  }
+
+  /** Whether lines were reported as possibly lost, or as unreadable since the last scan began. */
+  get isIncomplete(): boolean {
+    return this.possibleLosses + this.#context.unreadable.paths.size > 0;
+  }
+
   async scan(): Promise<void> {
-    const listed = listFiles(
-      matchingPaths(this.#patterns),
-      this.state.files,
-      this.files.some(({ status }) => status !== 'listed'),
+    const { unreadable, signal } = this.#context;
+    unreadable.paths.clear();
+    const matches = matchPatterns(this.#patterns, unreadable);
+    const known = this.generations.flatMap(({ files, origin, isSearching }) =>
+      files
+        .filter(({ isGone }) => isSearching || !isGone)
+        .map(({ saved: { path, id } }) => ({ path, id, origin })),
     );
-    // The newest first: a missing file must not take back an inode that has been reused since.
-    for (const file of this.files.toReversed()) {
-      file.observe(listed.get(file.position.id));
-      if (!file.needsCopy) listed.delete(file.position.id);
-    }
-    const candidates = this.#candidatesAmong([...listed.values()]);
-    for (const file of this.files) if (file.status !== 'listed') await this.#findCopy(file, candidates);
-    await this.#followNew([...candidates].filter(({ file }) => this.#isWanted(file)));
+    const listing = new Listing(matches, known, unreadable);
+    const claimed = this.#observe(listing.files);
+    const mayBeSuccessor = this.#successorFilter(listing);
+    const unknown = [...listing.files.values()].filter(
+      (file) =>
+        !claimed.has(file.id) &&
+        !(file.isRotation && file.size === 0) &&
+        (this.#isWanted(file) || mayBeSuccessor(file)),
+    );
+    for (const { main } of this.generations) if (main.content === undefined) await main.learnContent();
+    const { candidates, failures, postponed } = await this.#examiner.examine(unknown, listing.files.values());
+    this.#hasPostponed = postponed.length > 0;
+    if (candidates.length > 0) await this.#recognize(candidates, matches, claimed.size);
+    if (signal.aborted) return;
+    if (failures.size > 0) this.#reportFailures(failures);
+    this.#settleSearches();
   }
 
   [Symbol.dispose](): void {
-    for (const file of this.files) file.close();
+    for (const generation of this.generations) generation.close();
   }
 
-  #isWanted({ isMatch, isRotation, modifiedMs }: ListedFile): boolean {
-    return isMatch || (isRotation && modifiedMs >= this.#sinceMs);
-  }
-
-  #candidatesAmong(files: readonly ListedFile[]): Set<Candidate> {
-    const before = this.#candidates;
-    this.#candidates = new Map();
-    for (const file of files.toSorted(oldestFirst)) {
-      const isBeingCompressed =
-        COMPRESSED.test(file.path) &&
-        file.path.replace(COMPRESSED, '') !== file.origin &&
-        existsSync(file.path.replace(COMPRESSED, ''));
-      if (isBeingCompressed || (file.isRotation && file.size === 0)) continue;
-      const candidate = before.get(stampOf(file)) ?? new Candidate(file, this.#signal);
-      candidate.file = file;
-      this.#candidates.set(stampOf(file), candidate);
+  /** Returns the ids of the files that still belong to their generations. */
+  #observe(listed: ReadonlyMap<string, ListedFile>): Set<string> {
+    const claimed = new Set<string>();
+    const find = (id: string) => (claimed.has(id) ? undefined : listed.get(id));
+    // A missing file comes last: it must not take back an inode that has been reused since.
+    const missing = this.followed.filter(({ main }) => main.status === 'missing');
+    const present = this.followed.filter(({ main }) => !main.isGone).reverse();
+    const dropped = new Set<Generation>();
+    for (const generation of [...present, ...missing]) {
+      const { main } = generation;
+      const { size, path } = main;
+      const file = find(main.saved.id);
+      generation.observe(file);
+      // A file that was empty may turn out to be a copy.
+      const isFilled = main.size > 0 && file?.path === path && file.isMatch;
+      if (size === 0 && (main.isGone || isFilled)) dropped.add(generation);
+      else if (!main.isGone) claimed.add(main.saved.id);
+      if (generation.rewind())
+        this.#reportLoss(
+          `an earlier release did not read what was written into the reserved space of ${path}`,
+        );
     }
-    return new Set(this.#candidates.values());
-  }
-
-  async #findCopy(file: FollowedFile, candidates: Set<Candidate>): Promise<void> {
-    const { position, needsCopy } = file;
-    if (file.size === 0) {
-      if (needsCopy) this.files = this.files.filter((other) => other !== file);
-      return;
+    for (const generation of dropped) generation.close();
+    this.generations = this.generations.filter((generation) => !dropped.has(generation));
+    for (const copy of this.generations.flatMap(({ copies }) => copies)) {
+      if (!copy.isGone) copy.observeAsCopy(find(copy.saved.id));
+      if (!copy.isGone) claimed.add(copy.saved.id);
     }
-    // An open file may still be written to. It is left only for a replacement, as an editor or rsync creates one.
-    const eligible = [...candidates].filter(
-      (one) => needsCopy || (!file.isRotated && one.file.path === position.path),
-    );
-    const whole = await firstOf(eligible, (one) => one.continues(position));
-    const copy =
-      whole ??
-      (needsCopy && file.searches >= staleScans(file)
-        ? await firstOf(
-            eligible,
-            async (one) => this.#isWanted(one.file) && (await one.isEarlyCopyOf(position)),
-          )
-        : undefined);
-    const moved = await copy?.positionAt(position.acknowledged);
-    if (this.#signal.aborted) return;
-    if (copy !== undefined && moved !== undefined) {
-      if (whole === undefined && file.status !== 'drained')
-        this.#reportLoss(`${position.path} was still written to after it was copied to ${moved.path}`);
-      candidates.delete(copy);
-      file.continueIn(moved);
-    } else if (needsCopy && ++file.searches >= SEARCHES_MAX) this.#giveUp(file);
+    return claimed;
   }
 
-  #giveUp(file: FollowedFile): void {
-    const { position, status, size, isRotated } = file;
-    this.files = this.files.filter((other) => other !== file);
-    if (status === 'missing' && !existsSync(position.origin))
-      this.#absent = [...this.#absent, position].slice(-ABSENT_MAX);
-    const unshipped = size - position.acknowledged;
-    if (unshipped === 0 && (status === 'drained' || isRotated)) return;
-    const event = status === 'truncated' ? 'truncated or replaced' : 'deleted or moved away';
-    this.#reportLoss(
-      `${position.path} was ${event}, and no readable copy was found; ${position.acknowledged} of at least ${counted(size, 'byte')} had been shipped`,
-    );
+  #isWanted({ isMatch, path, origin, modifiedMs }: ListedFile): boolean {
+    return isMatch || (path !== origin && modifiedMs >= this.#sinceMs);
+  }
+
+  /** Selects the files that are not wanted for themselves, but may continue one that is gone. */
+  #successorFilter(listing: Listing): (file: ListedFile) => boolean {
+    const sinceMs = new Map<string, number>();
+    for (const { main } of this.followed.filter(({ main }) => main.status !== 'listed'))
+      for (const key of [main.saved.id, firstWord(main.path)])
+        sinceMs.set(key, Math.min(sinceMs.get(key) ?? Infinity, main.saved.modifiedMs - TIME_SLACK_MS));
+    if (sinceMs.size > 0) listing.addOthers();
+    return ({ id, path, modifiedMs }) =>
+      modifiedMs >= (sinceMs.get(firstWord(path)) ?? sinceMs.get(id) ?? Infinity);
+  }
+
+  async #recognize(candidates: readonly Candidate[], matches: Matches, knownFiles: number): Promise<void> {
+    const { unreadable, signal } = this.#context;
+    const recognizer = new Recognizer(this.generations);
+    const names = new Map(this.generations.map(({ origin, name }) => [origin, name]));
+    const left = await recognizer.assignSuccessors(candidates);
+    const added: Generation[] = [];
+    let count = knownFiles + candidates.length - left.length;
+    for (const candidate of left.filter((one) => this.#isWanted(one))) {
+      const { path, origin, file } = candidate;
+      if (count++ >= this.filesMax) {
+        unreadable.paths.add(path);
+        warnRarely(
+          `more than ${this.filesMax} files match, and the others are not read; use several shippers`,
+        );
+        continue;
+      }
+      // A comparison that was interrupted, or whose file has changed, proves nothing.
+      const verdict = file.isGone ? 'in doubt' : await recognizer.assignCopy(candidate);
+      if (signal.aborted) break;
+      this.#hasPostponed ||= verdict === 'in doubt';
+      if (verdict !== 'new') continue;
+      const name =
+        (path === origin ? undefined : names.get(origin)) ??
+        logName(matches.names.get(origin) ?? basename(origin));
+      const generation = new Generation({ origin, name, acknowledged: 0, ...file.saved }, this.#context);
+      generation.observe(candidate);
+      recognizer.add(generation);
+      added.push(generation);
+    }
+    this.generations = this.generations.concat(added.sort(oldestFirst));
+  }
+
+  #reportFailures(failures: ReadonlyMap<ListedFile, unknown>): void {
+    const logs = byOrigin(this.generations);
+    for (const [file, cause] of failures) {
+      const log = logs.get(file.origin) ?? [];
+      const shipped = log.findIndex((generation) => isShippedArchive(file, generation));
+      // A generation accounts for one archive.
+      if (shipped !== -1) log.splice(shipped, 1);
+      else if (this.#isWanted(file)) this.#context.unreadable.report(file.path, cause);
+    }
+  }
+
+  #settleSearches(): void {
+    const gone = new Set<Generation>();
+    for (const generation of this.generations.filter(({ isSearching }) => isSearching)) {
+      const { main, longestCopy, origin } = generation;
+      // The scan that misses a file may not have listed its successor, which can be longer than a known copy.
+      if (++generation.searches > 1 && longestCopy?.size === main.size) generation.continueIn(longestCopy);
+      else if (generation.searches >= SEARCHES_MAX) {
+        const loss = lossOf(generation);
+        if (loss !== undefined) this.#reportLoss(loss);
+        generation.giveUp(main.status === 'missing' && !existsSync(origin) ? 'absent' : 'ended');
+        if (longestCopy === undefined) gone.add(generation);
+      }
+    }
+    // Those that have been gone for the longest are forgotten first.
+    const counts = { followed: 0, absent: 0, ended: 0 };
+    this.generations = [...this.generations.filter((generation) => !gone.has(generation)), ...gone]
+      .reverse()
+      .filter(({ source, phase }) => source !== undefined || ++counts[phase] <= REMEMBERED_MAX)
+      .reverse();
   }
 
   #reportLoss(reason: string): void {
     this.possibleLosses++;
     warn(`possible loss: ${reason}`);
   }
-
-  async #followNew(candidates: readonly Candidate[]): Promise<void> {
-    this.skipped = 0;
-    // Live logs come first, so that their copies are recognized.
-    for (const candidate of candidates.toSorted(
-      (a, b) => Number(a.file.isRotation) - Number(b.file.isRotation),
-    )) {
-      const { origin, isRotation } = candidate.file;
-      if (isRotation && (await this.#mayBeCopy(candidate))) continue;
-      const position = await this.#firstPosition(candidate);
-      const file = position && new FollowedFile(position, this.#openFiles);
-      if (!file?.refresh()) {
-        file?.close();
-        this.skipped++;
-        continue;
-      }
-      const live = isRotation
-        ? this.files.findIndex((other) => other.status === 'listed' && other.position.path === origin)
-        : -1;
-      this.files.splice(live === -1 ? this.files.length : live, 0, file);
-    }
-  }
-
-  async #firstPosition(candidate: Candidate): Promise<Position | undefined> {
-    if (this.files.length >= this.filesMax) {
-      warnRarely(`more than ${this.filesMax} files match, and the others are not read; use several shippers`);
-      return undefined;
-    }
-    const returned = await firstOf(
-      this.#absent.filter(({ origin }) => origin === candidate.file.origin),
-      (position) => candidate.continues(position),
-    );
-    if (this.#signal.aborted) return undefined;
-    this.#absent = this.#absent.filter((position) => position !== returned);
-    return await candidate.positionAt(returned?.acknowledged ?? 0);
-  }
-
-  /** A copy exists before its original is truncated or deleted, and has to wait for that position. */
-  async #mayBeCopy(candidate: Candidate): Promise<boolean> {
-    const contents = await candidate.contents();
-    if (contents === undefined) return false;
-    const family = familyOf(candidate.file.path);
-    return this.files.some((file) => {
-      if (familyOf(file.position.origin) !== family) return false;
-      if (file.needsCopy) return file.searches <= staleScans(file);
-      const { path, origin } = file.position;
-      const mayBeOriginal =
-        file.status === 'detached' ||
-        (file.isRotated ? !existsSync(path) : origin === candidate.file.origin || contents.isGzip);
-      // The refresh comes last: a truncation before the comparison would make a copy look new.
-      return mayBeOriginal && (file.startsWith(contents.content) || !file.refresh());
-    });
-  }
 }
 
-/** The scan that notices a truncation may have listed the copy before it was complete. */
-function staleScans({ status, isRotated }: FollowedFile): number {
-  return status === 'truncated' && !isRotated ? 1 : 0;
+function lossOf({ main, longestCopy, acknowledged, isRotated }: Generation): string | undefined {
+  const { path, size, status } = main;
+  if (acknowledged >= size && (status === 'drained' || isRotated || size === 0)) return undefined;
+  if (longestCopy !== undefined)
+    return `${path} was still written to after it was copied to ${longestCopy.path}`;
+  const event = status === 'truncated' ? 'truncated or replaced' : 'deleted or moved away';
+  return `${path} was ${event}, and no readable copy was found; ${acknowledged} of at least ${counted(size, 'byte')} had been shipped`;
 }
 
 /** Among files with the same time, app.log.2 is older than app.log.1. */
-function oldestFirst(a: ListedFile, b: ListedFile): number {
-  return a.modifiedMs - b.modifiedMs || (a.path < b.path ? 1 : -1);
-}
-
-async function firstOf<Item>(
-  items: readonly Item[],
-  accepts: (item: Item) => Promise<boolean>,
-): Promise<Item | undefined> {
-  for (const item of items) if (await accepts(item)) return item;
-  return undefined;
+function oldestFirst({ main: a }: Generation, { main: b }: Generation): number {
+  return a.saved.modifiedMs - b.saved.modifiedMs || (a.path < b.path ? 1 : -1);
 }

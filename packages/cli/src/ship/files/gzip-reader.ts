@@ -2,6 +2,7 @@
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip, type Gunzip } from 'node:zlib';
 import { type Fingerprint, fingerprintOf, readAt, SAMPLE_BYTES } from './fingerprint.js';
+import { characterEnd, lengthWithoutZeros } from './reserved-space.js';
 
 const CHUNK_BYTES = 128 * 1024;
 
@@ -46,19 +47,32 @@ export class GzipReader implements Disposable {
   }
 }
 
-/** Describes up to `sizeMax` bytes of the content. Rejects if the file is incomplete or corrupt. */
-export async function gzipFingerprint(
+/** Describes the content, without its reserved space. Rejects if the file is incomplete or corrupt. */
+export async function gzipContent(fd: number, signal: AbortSignal): Promise<Fingerprint> {
+  const { all, end } = await survey(fd, Infinity, signal);
+  return end === all.size ? all : await gzipFingerprint(fd, end, signal);
+}
+
+/** Describes the first `size` bytes of the content. */
+export async function gzipFingerprint(fd: number, size: number, signal: AbortSignal): Promise<Fingerprint> {
+  return (await survey(fd, size, signal)).all;
+}
+
+async function survey(
   fd: number,
   sizeMax: number,
   signal: AbortSignal,
-): Promise<Fingerprint> {
+): Promise<{ all: Fingerprint; end: number }> {
   using reader = new GzipReader(fd);
   const first = await reader.read(0, Math.min(sizeMax, SAMPLE_BYTES));
-  let [size, last] = [first.length, first];
+  let [size, last, end] = [first.length, first, lengthWithoutZeros(first)];
   for (;;) {
     signal.throwIfAborted();
     const chunk = await reader.read(size, Math.min(sizeMax - size, CHUNK_BYTES));
-    if (chunk.length === 0) return fingerprintOf(size, first, last);
+    if (chunk.length === 0)
+      return { all: fingerprintOf(size, first, last), end: characterEnd(first, end, size) };
+    const length = lengthWithoutZeros(chunk);
+    if (length > 0) end = size + length;
     size += chunk.length;
     last = Buffer.concat([last, chunk.subarray(-SAMPLE_BYTES)]).subarray(-SAMPLE_BYTES);
   }

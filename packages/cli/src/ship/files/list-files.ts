@@ -1,103 +1,105 @@
 /** Lists the files that match the patterns, and the rotations beside them. */
-import {
-  type BigIntStats,
-  closeSync,
-  constants,
-  existsSync,
-  fstatSync,
-  lstatSync,
-  openSync,
-  readdirSync,
-  realpathSync,
-} from 'node:fs';
-import { basename, dirname, join, sep } from 'node:path';
-import { codeOf } from '@mendlog/core';
-import { globSync } from 'tinyglobby';
-import { whyUnreadable } from '../../common/file-errors.js';
+import { type BigIntStats, closeSync, constants, fstatSync, lstatSync, openSync, readdirSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { warnRarely } from '../messages.js';
-import { COMPRESSED, formerNames } from './rotated-names.js';
+import type { Matches } from './match-patterns.js';
+import { COMPRESSED, formerNames, unnumberedName } from './rotated-names.js';
 import type { Position } from './state-directory.js';
+import { isMissing, type Unreadable } from './unreadable.js';
 
-export interface ListedFile extends Readonly<Pick<Position, 'path' | 'origin' | 'id' | 'modifiedMs'>> {
+type Place = Readonly<Pick<Position, 'path' | 'origin' | 'id'>>;
+
+export interface ListedFile extends Place {
   readonly size: number;
+  readonly modifiedMs: number;
+  readonly createdMs: number;
   readonly isMatch: boolean;
   readonly isRotation: boolean;
 }
 
-const STATE_FILE = /^ship\.(lock|positions(\.new)?)$/;
+export class Listing {
+  /** By id. */
+  readonly files = new Map<string, ListedFile>();
+  readonly #matches: Matches;
+  readonly #unreadable: Unreadable;
+  readonly #origins: ReadonlySet<string>;
+  readonly #originsByName: ReadonlyMap<string, string>;
+  readonly #others: string[] = [];
 
-/** Resolves symbolic links, because a file is rotated in the directory where it is stored. */
-export function matchingPaths(patterns: readonly string[]): Set<string> {
-  const paths = patterns
-    .flatMap((pattern) =>
-      existsSync(pattern)
-        ? pattern
-        : globSync(pattern.replaceAll(sep, '/'), { absolute: true, expandDirectories: false }),
-    )
-    .flatMap((path) => ifReadable(path, () => realpathSync.native(path)) ?? []);
-  return new Set(paths.filter((path) => !STATE_FILE.test(basename(path))));
-}
+  constructor(matches: Matches, known: readonly Place[], unreadable: Unreadable) {
+    this.#matches = matches;
+    this.#unreadable = unreadable;
+    this.#origins = new Set([...matches.names.keys(), ...known.map(({ origin }) => origin)]);
+    this.#originsByName = new Map([...this.#origins].map((path) => [basename(path), path]));
+    const wanted = new Set([...this.#origins, ...known.map(({ path }) => path)]);
+    const neighbors = [...new Set([...wanted, ...matches.vacant].map(dirname))].flatMap((directory) =>
+      (unreadable.attempt(directory, () => readdirSync(directory)) ?? []).map((name) =>
+        join(directory, name),
+      ),
+    );
+    for (const path of new Set([...wanted, ...neighbors])) {
+      const origin = this.#originOf(path);
+      if (origin !== undefined || wanted.has(path)) this.#add(path, origin);
+      else this.#others.push(path);
+    }
+    if (known.some(({ id }) => !this.files.has(id))) this.addOthers();
+  }
 
-/** Returns the files by id. `withOthers` adds the rest of their directories, to find a file under any new name. */
-export function listFiles(
-  matches: ReadonlySet<string>,
-  known: readonly Position[],
-  withOthers: boolean,
-): Map<string, ListedFile> {
-  const origins = new Set([...matches, ...known.map(({ origin }) => origin)]);
-  const originsByName = new Map([...origins].map((path) => [basename(path), path]));
-  const wanted = new Set([...origins, ...known.map(({ path }) => path)]);
-  const neighbors = [...new Set([...wanted].map(dirname))].flatMap((directory) =>
-    (ifReadable(directory, () => readdirSync(directory)) ?? []).map((name) => join(directory, name)),
-  );
-  const listed = new Map<string, ListedFile>();
-  for (const path of new Set([...wanted, ...neighbors])) {
-    const isMatch = matches.has(path);
+  /** Adds the rest of the directories, to find a file under any new name. */
+  addOthers(): void {
+    for (const path of this.#others.splice(0)) this.#add(path, undefined);
+  }
+
+  /** The log of which the path is a rotation. */
+  #originOf(path: string): string | undefined {
     const names = formerNames(basename(path));
-    const origin =
-      names.map((name) => join(dirname(path), name)).find((former) => origins.has(former)) ??
-      (isMatch ? names.flatMap((name) => originsByName.get(name) ?? [])[0] : undefined);
-    if (origin === undefined && !wanted.has(path) && !withOthers) continue;
-    const stats = ifReadable(path, () => lstatSync(path, { bigint: true }));
+    if (names.length === 0) return undefined;
+    const isMatch = this.#matches.names.has(path);
+    if (isMatch && COMPRESSED.test(path)) names.push(unnumberedName(basename(path)));
+    const paths = names.map((name) => join(dirname(path), name));
+    return (
+      paths.find((former) => this.#origins.has(former)) ??
+      (isMatch
+        ? names.flatMap((name) => this.#originsByName.get(name) ?? [])[0]
+        : paths.findLast((former) => this.#matches.vacant.has(former)))
+    );
+  }
+
+  #add(path: string, origin: string | undefined): void {
+    const isMatch = this.#matches.names.has(path);
+    const stats = this.#unreadable.attempt(path, () =>
+      lstatSync(path, { bigint: true, throwIfNoEntry: false }),
+    );
     if (isMatch && stats?.isFile() === false) warnRarely(`cannot read ${path}: it is not a regular file`);
-    if (!stats?.isFile() || listed.has(idOf(stats))) continue;
-    listed.set(idOf(stats), {
+    if (!stats?.isFile() || this.files.has(idOf(stats))) return;
+    this.files.set(idOf(stats), {
       path,
       origin: origin ?? path,
       id: idOf(stats),
       size: Number(stats.size),
       modifiedMs: Number(stats.mtimeMs),
+      createdMs: Number(stats.birthtimeMs),
       isMatch,
-      isRotation: origin !== undefined || (isMatch && COMPRESSED.test(path)),
+      isRotation: origin !== undefined || COMPRESSED.test(path),
     });
   }
-  return listed;
 }
 
-/** Returns undefined if the file is unreadable, or if its path now leads to another file. */
+/** Returns undefined if the path no longer leads to the file. */
 export function openListed({ path, id }: Pick<ListedFile, 'path' | 'id'>): number | undefined {
-  const fd = ifReadable(path, () => openSync(path, constants.O_RDONLY | constants.O_NONBLOCK));
-  if (fd === undefined || idOf(fstatSync(fd, { bigint: true })) === id) return fd;
-  closeSync(fd);
+  try {
+    const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+    if (idOf(fstatSync(fd, { bigint: true })) === id) return fd;
+    closeSync(fd);
+  } catch (cause) {
+    if (!isMissing(cause)) throw cause;
+  }
   return undefined;
 }
 
-/** Changes whenever the file is written. */
+/** Changes whenever the file is written, except through a memory map. */
 export function stampOf({ id, size, modifiedMs }: ListedFile): string {
   return `${id} ${size} ${modifiedMs}`;
-}
-
-/** One unreadable file must not stop the others. A missing one is normal during a rotation. */
-export function reportUnreadable(path: string, cause: unknown): undefined {
-  if (codeOf(cause) !== 'ENOENT') warnRarely(`cannot read ${path}: ${whyUnreadable(cause)}`);
-}
-
-export function ifReadable<Result>(path: string, read: () => Result): Result | undefined {
-  try {
-    return read();
-  } catch (cause) {
-    return reportUnreadable(path, cause);
-  }
 }
 
 function idOf({ dev, ino }: BigIntStats): string {

@@ -20,3 +20,18 @@ export function formerNames(name: string): string[] {
 export function familyOf(path: string): string {
   return formerNames(basename(path))[0] ?? basename(path);
 }
+
+/** The name or path without the extension of a compressor. */
+export function unpacked(path: string): string {
+  return path.replace(COMPRESSED, '');
+}
+
+/** Returns app.log for app-2.log.gz. */
+export function unnumberedName(name: string): string {
+  return unpacked(name).replace(/[_-]\d+(?=\.[a-z]+$)/, '');
+}
+
+/** Returns app for app.log.Mon and app-old.log. */
+export function firstWord(path: string): string {
+  return basename(path).replace(/(?<=.)[._~-].*/s, '');
+}

@@ -8,14 +8,14 @@ import { expandPath } from '../../common/expand-path.js';
 import { counted } from '../../terminal/format-numbers.js';
 import type { BatchWriter } from '../batch-writer.js';
 import { warn } from '../messages.js';
-import { type Batch, BatchReader } from './batch-reader.js';
+import { type BatchOptions, type BatchPart, BatchReader } from './batch-reader.js';
+import { Checkpoints } from './checkpoints.js';
 import { FileTracker } from './file-tracker.js';
-import type { ReadOptions } from './followed-file.js';
-import { matchingPaths } from './list-files.js';
+import { matchPatterns } from './match-patterns.js';
 import { StateDirectory } from './state-directory.js';
+import { Unreadable } from './unreadable.js';
 
-export interface FileOptions extends ReadOptions {
-  readonly partition: string;
+export interface FileOptions extends BatchOptions {
   readonly patterns: readonly string[];
   readonly state?: string;
 }
@@ -43,8 +43,9 @@ export async function shipFiles(
   using directory = new StateDirectory(expandPath(options.state), options.partition);
   using tracker = new FileTracker(patterns, directory.load(), signal);
   for (const pattern of patterns)
-    if (matchingPaths([pattern]).size === 0) warn(`no file matches ${pattern} yet`);
+    if (matchPatterns([pattern], new Unreadable()).names.size === 0) warn(`no file matches ${pattern} yet`);
 
+  const checkpoints = new Checkpoints(directory, tracker);
   let scanAtMs = 0;
   const scanIfDue = async (): Promise<void> => {
     const beganMs = performance.now();
@@ -52,59 +53,52 @@ export async function shipFiles(
     await tracker.scan();
     const nowMs = performance.now();
     scanAtMs = nowMs + Math.min(Math.max(SCAN_MS, 10 * (nowMs - beganMs)), SCAN_MS_MAX);
-    directory.save(tracker.state);
+    checkpoints.save();
   };
   await scanIfDue();
-  if (
-    options.once &&
-    !signal.aborted &&
-    tracker.files.length + tracker.possibleLosses + tracker.skipped === 0
-  )
+  const found = tracker.generations.filter(({ source }) => source !== undefined).length;
+  if (options.once && !signal.aborted && found === 0 && tracker.isCaughtUp && !tracker.isIncomplete)
     throw new MendlogError('NOT_FOUND', `there is no file to ship at ${patterns.join(', ')}`);
-  warn(`following ${counted(tracker.files.length, 'file')}`);
+  warn(`following ${counted(found, 'file')}`);
 
   const reader = new BatchReader(options);
   // The first batch is empty, so that a wrong address or token is reported before there is a line to send.
-  let batch: Batch = { values: [], ends: new Map() };
-  for (;;) {
-    const write = new PendingWrite(writer.write(batch.values, () => signal.aborted));
+  const nothing: BatchPart = { partition: options.partition, values: [], ends: new Map() };
+  for (let batch = [nothing]; ; ) {
+    const write = new PendingWrite(
+      batch.map(({ values, partition }) => writer.write(values, () => signal.aborted, partition)),
+    );
     await nextIteration();
-    const next = await reader.read(tracker.files);
-    while (!(await write.settlesWithin(SCAN_MS))) await scanIfDue();
-    if (!(await write.isAcknowledged)) break;
-    for (const [file, offset] of batch.ends) file.acknowledge(offset);
-    if (batch.ends.size > 0) directory.save(tracker.state);
-    batch = next;
-    if (batch.ends.size === 0) {
-      if (
-        options.once &&
-        tracker.files.every((file) => !file.needsCopy && (file.isUnreadable || !file.hasUnread))
-      )
-        break;
-      await delay(SCAN_MS);
-    }
+    const next = await reader.read(tracker.generations);
+    const isLast = options.once && next.length === 0 && tracker.isCaughtUp;
+    while (!(await write.settlesWithin(SCAN_MS))) if (!isLast) await scanIfDue();
+    const outcomes = await write.outcomes;
+    const isStored = outcomes.map((outcome) => outcome.status === 'fulfilled' && outcome.value);
+    checkpoints.acknowledge(batch.filter((_, i) => isStored[i]));
+    for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
+    if (isLast || isStored.includes(false)) break;
+    batch = next.length > 0 ? next : [nothing];
+    if (next.length === 0) await delay(SCAN_MS);
     await scanIfDue();
   }
+  checkpoints.save();
 
-  const { possibleLosses, skipped, files } = tracker;
+  const { possibleLosses } = tracker;
   if (writer.inDoubt > 0)
     warn(
       `stopped before ${counted(writer.inDoubt, 'record')} could be acknowledged; the next start may repeat them`,
     );
-  const isIncomplete =
-    signal.aborted || possibleLosses + skipped > 0 || files.some((file) => file.isUnreadable);
+  const isIncomplete = signal.aborted || tracker.isIncomplete;
   return { isClean: writer.inDoubt === 0 && !(options.once && isIncomplete), possibleLosses };
 }
 
 /** Promise.race() would keep a reaction for every wait, and an outage can take days. */
 class PendingWrite {
-  readonly isAcknowledged: Promise<boolean>;
+  readonly outcomes: Promise<PromiseSettledResult<boolean>[]>;
   readonly #settled = new AbortController();
 
-  constructor(isAcknowledged: Promise<boolean>) {
-    this.isAcknowledged = isAcknowledged;
-    const settle = (): void => this.#settled.abort();
-    isAcknowledged.then(settle, settle);
+  constructor(parts: readonly Promise<boolean>[]) {
+    this.outcomes = Promise.allSettled(parts).finally(() => this.#settled.abort());
   }
 
   settlesWithin(ms: number): Promise<boolean> {

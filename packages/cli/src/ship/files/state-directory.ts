@@ -1,6 +1,9 @@
-/** The locked directory in which a shipper saves its positions, as one line of JSON followed by its SHA-256. */
+/**
+ * The locked directory in which a shipper saves its positions, as one line of JSON followed by its SHA-256. Between two
+ * saves, each batch appends its offsets in the same form, so that its cost does not grow with the number of files.
+ */
 import { createHash } from 'node:crypto';
-import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
+import { appendFileSync, closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { codeOf, MendlogError } from '@mendlog/core';
 import { flushNames, tryLockFile, writeDurably } from '@mendlog/storage/files';
@@ -10,17 +13,27 @@ import type { Fingerprint } from './fingerprint.js';
 
 const FORMAT = 1;
 
-export interface Position {
+export interface SavedFile {
   path: string;
-  /** The path of the log that this file is, or is a rotation of. */
-  origin: string;
   /** Device and inode. */
   id: string;
   /** The file as it was last seen, and its modification time then. */
   seen: Fingerprint;
   modifiedMs: number;
-  /** The decompressed size, if the file is gzipped. */
+  createdMs?: number;
+  /** The decompressed size and content, if the file is gzipped. */
   gunzippedBytes: number | undefined;
+  gunzipped?: Fingerprint | undefined;
+}
+
+/** A generation and its main file. */
+export interface Position extends SavedFile {
+  /** The path of the log that this file is, or is a rotation of. */
+  origin: string;
+  /** The value of {name}. */
+  name?: string;
+  copies?: readonly SavedFile[] | undefined;
+  hasEnded?: boolean | undefined;
   /** The content before this offset is stored in the cluster. */
   acknowledged: number;
 }
@@ -30,9 +43,12 @@ export interface ShipState {
   readonly sinceMs: number;
   readonly patterns: readonly string[];
   readonly files: readonly Position[];
-  /** Files that may return, such as those of a file system that is not mounted. */
+  /** Files that are gone. Their content may return, as when a file system is mounted again. */
   readonly absent: readonly Position[];
 }
+
+/** Pairs of an index in `files` and its acknowledged offset. */
+export type Offsets = readonly (readonly [number, number])[];
 
 export class StateDirectory implements Disposable {
   readonly #file: string;
@@ -63,12 +79,8 @@ export class StateDirectory implements Disposable {
       if (codeOf(cause) === 'ENOENT') return { sinceMs: Date.now(), patterns: [], files: [], absent: [] };
       throw new MendlogError('BAD_CONFIG', `cannot read ${this.#file}: ${whyUnreadable(cause)}`, { cause });
     }
-    const [json = '', checksum] = text.trim().split(/\r?\n/);
-    if (checksum !== checksumOf(json))
-      throw new MendlogError(
-        'MALFORMED',
-        `${this.#file} is corrupt; delete it to ship the files again from their start`,
-      );
+    const [json = '', checksum, ...appended] = text.trim().split(/\r?\n/);
+    if (checksum !== checksumOf(json)) throw this.#corrupt();
     const { format, partition, ...state } = JSON.parse(json);
     if (format !== FORMAT)
       throw new MendlogError('FORMAT_UNKNOWN', `${this.#file} has format ${format}; use a newer release`);
@@ -77,6 +89,13 @@ export class StateDirectory implements Disposable {
         'BAD_CONFIG',
         `${this.#file} belongs to partition ${partition}; use another --state for ${this.#partition}`,
       );
+    for (let i = 0; i < appended.length; i += 2) {
+      const [offsets = '', sum] = appended.slice(i, i + 2);
+      if (sum === checksumOf(offsets))
+        for (const [index, offset] of JSON.parse(offsets)) state.files[index].acknowledged = offset;
+      // A crash can tear the last entry, whose batch is then repeated.
+      else if (i + 2 < appended.length) throw this.#corrupt();
+    }
     return state;
   }
 
@@ -91,8 +110,25 @@ export class StateDirectory implements Disposable {
     this.#saved = json;
   }
 
+  /** Updates the state that this object saved last. */
+  advance(offsets: Offsets): void {
+    const json = JSON.stringify(offsets);
+    try {
+      appendFileSync(this.#file, `${json}\n${checksumOf(json)}\n`, { flush: true });
+    } catch (cause) {
+      throw outputFailure(this.#file, cause);
+    }
+  }
+
   [Symbol.dispose](): void {
     closeSync(this.#lock);
+  }
+
+  #corrupt(): MendlogError {
+    return new MendlogError(
+      'MALFORMED',
+      `${this.#file} is corrupt; delete it to ship the files again from their start`,
+    );
   }
 }
 

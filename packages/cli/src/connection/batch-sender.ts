@@ -1,0 +1,45 @@
+/** Appends a batch as a whole, so that its records stay in order however often it has to be sent. */
+import type { NodePool } from '@mendlog/client/internal';
+import { draftsOfAttempt, encodeDrafts, MendlogError, newAppendDrafts } from '@mendlog/core';
+import type { WriteLevel } from '@mendlog/core/quorum';
+
+/** Every attempt carries the same append keys, so one copy remains. */
+export type SendBatch = (attempt: number) => Promise<void>;
+
+const FLOORS_MAX = 10_000;
+
+export class BatchSender {
+  readonly #pool: NodePool;
+  readonly #consistency: WriteLevel | undefined;
+  /** The last counter written to each partition. It keeps batches in order at levels below a majority. */
+  readonly #floors = new Map<string, number>();
+
+  constructor(pool: NodePool, consistency: WriteLevel | undefined) {
+    this.#pool = pool;
+    this.#consistency = consistency;
+  }
+
+  prepare(partition: string, values: readonly Uint8Array[]): SendBatch {
+    const drafts = newAppendDrafts(this.#pool.runtime, partition, values);
+    const floor = this.#floors.get(partition) ?? 0;
+    return async (attempt) => {
+      const packed = encodeDrafts([{ partition, drafts: draftsOfAttempt(drafts, attempt), floor }]);
+      await this.#pool.request(partition, async ({ call }) => {
+        const {
+          counters: [first],
+          refused: [refusal],
+        } = await call.batches.write.mutate({ packed, consistency: this.#consistency });
+        if (refusal !== undefined) throw MendlogError.fromShape(refusal[1]);
+        if (first === undefined)
+          throw new MendlogError('INTERNAL', 'the response has no result for this write');
+        this.#setFloor(partition, first + drafts.length - 1);
+      });
+    };
+  }
+
+  #setFloor(partition: string, floor: number): void {
+    this.#floors.delete(partition);
+    const [oldest = partition] = this.#floors.set(partition, floor).keys();
+    if (this.#floors.size > FLOORS_MAX) this.#floors.delete(oldest);
+  }
+}

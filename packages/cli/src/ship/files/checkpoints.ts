@@ -1,0 +1,33 @@
+/** Saves a tracker's state: all of it after a scan, and only the new offsets after a batch. */
+import type { BatchPart } from './batch-reader.js';
+import type { FileTracker } from './file-tracker.js';
+import type { Generation } from './generation.js';
+import type { Offsets, StateDirectory } from './state-directory.js';
+
+export class Checkpoints {
+  readonly #directory: StateDirectory;
+  readonly #tracker: FileTracker;
+  /** The place of each followed generation in the saved state. */
+  #indexes = new Map<Generation, number>();
+
+  constructor(directory: StateDirectory, tracker: FileTracker) {
+    this.#directory = directory;
+    this.#tracker = tracker;
+  }
+
+  save(): void {
+    this.#directory.save(this.#tracker.state);
+    this.#indexes = new Map(this.#tracker.followed.map((generation, index) => [generation, index]));
+  }
+
+  acknowledge(parts: readonly BatchPart[]): void {
+    const ends = parts.flatMap((part) => [...part.ends]);
+    for (const [generation, offset] of ends) generation.acknowledged = offset;
+    const offsets: Offsets = ends.map(([generation, offset]) => [
+      this.#indexes.get(generation) ?? -1,
+      offset,
+    ]);
+    if (offsets.some(([index]) => index === -1)) this.save();
+    else if (offsets.length > 0) this.#directory.advance(offsets);
+  }
+}

@@ -1,0 +1,42 @@
+/** Finds the few generations with which a file is worth comparing, so that a scan takes linear time. */
+import type { Candidate } from './candidate.js';
+import type { Fingerprint } from './fingerprint.js';
+import type { Generation } from './generation.js';
+import { unpacked } from './rotated-names.js';
+
+/** Thousands of logs can begin alike. Beyond this number, a copy is found only by its name or its whole content. */
+const PER_KEY_MAX = 16;
+
+export class GenerationIndex {
+  /** Numbers are checksums. A collision only costs a comparison. */
+  readonly #byKey = new Map<string | number, Generation[]>();
+
+  /** Later ones displace earlier ones. */
+  add(generation: Generation): void {
+    const { origin, main, files } = generation;
+    const head = main.content?.head ?? [];
+    const keys = [origin, main.saved.id, ...head, ...head.slice(-1).map(asLongest)];
+    for (const { path, content } of files) keys.push(unpacked(path), content ? wholeKey(content) : path);
+    for (const key of keys) {
+      const generations = this.#byKey.get(key);
+      if (generations === undefined) this.#byKey.set(key, [generation]);
+      else if (generations.at(-1) !== generation && generations.push(generation) > PER_KEY_MAX)
+        generations.shift();
+    }
+  }
+
+  /** Those with a related name, the same content, content that may be longer, and content that may be shorter. */
+  near({ path, origin, id, content }: Candidate): Generation[] {
+    const { head } = content;
+    const keys = [unpacked(path), origin, id, wholeKey(content), ...head.slice(-1), ...head.map(asLongest)];
+    return [...new Set(keys.flatMap((key) => this.#byKey.get(key)?.toReversed() ?? []))];
+  }
+}
+
+function wholeKey({ size, tail, head }: Fingerprint): string {
+  return `${size} ${tail} ${head.at(-1)}`;
+}
+
+function asLongest(checksum: number): number {
+  return -checksum;
+}

@@ -1,0 +1,140 @@
+/**
+ * The lines that a log received between two rotations, and how far they are shipped. Several files can hold them. The
+ * main file holds all that was seen, and only it may grow. A copy holds all or the start of it.
+ */
+import { basename } from 'node:path';
+import type { ListedFile } from './list-files.js';
+import { type FileContext, LogFile } from './log-file.js';
+import { logName } from './partition-names.js';
+import type { Position } from './state-directory.js';
+
+/** How long a writer may take to finish with a file that was rotated or deleted. */
+export const WRITER_IDLE_MS = 5000;
+/** Copies that are remembered after they are gone. */
+const GONE_COPIES_MAX = 8;
+
+/** followed: its main file exists or is searched for. absent: that file may return to its path. ended: it will not. */
+type Phase = 'followed' | 'absent' | 'ended';
+
+export class Generation {
+  readonly name: string;
+  origin: string;
+  main: LogFile;
+  copies: LogFile[];
+  phase: Phase = 'followed';
+  acknowledged: number;
+  /** The content before this offset is acknowledged or part of a batch. */
+  offset: number;
+  /** Scans that have found no successor for the main file. */
+  searches = 0;
+
+  constructor(position: Position, context: FileContext) {
+    const { origin, name, acknowledged, copies = [], hasEnded: _, ...main } = position;
+    this.name = name ?? logName(basename(origin));
+    this.origin = origin;
+    this.main = new LogFile(main, context);
+    this.copies = copies.map((copy) => new LogFile(copy, context));
+    this.acknowledged = acknowledged;
+    this.offset = acknowledged;
+  }
+
+  get position(): Position {
+    const { origin, name, acknowledged } = this;
+    const copies = this.copies.length > 0 ? this.copies.map(({ saved }) => saved) : undefined;
+    return {
+      origin,
+      name,
+      acknowledged,
+      copies,
+      hasEnded: this.phase === 'ended' || undefined,
+      ...this.main.saved,
+    };
+  }
+
+  get files(): LogFile[] {
+    return [this.main, ...this.copies];
+  }
+
+  get isRotated(): boolean {
+    return this.main.path !== this.origin || this.main.isGzip;
+  }
+
+  get isSearching(): boolean {
+    return this.phase === 'followed' && this.main.isGone;
+  }
+
+  get longestCopy(): LogFile | undefined {
+    return this.copies.filter(({ isGone }) => !isGone).sort((a, b) => b.size - a.size)[0];
+  }
+
+  /** The file to read. */
+  get source(): LogFile | undefined {
+    return this.phase === 'followed' ? this.main : this.longestCopy;
+  }
+
+  get hasUnread(): boolean {
+    return this.offset < (this.source?.size ?? 0);
+  }
+
+  /** Brings the main file up to date. `listed` is the file that now has its inode. */
+  observe(listed: ListedFile | undefined): void {
+    const { main } = this;
+    main.observe(listed);
+    if (!main.isGone) this.searches = 0;
+    if (main.status === 'listed' && listed?.isMatch && listed.origin === listed.path)
+      this.origin = listed.path;
+    if (main.status === 'deleted' && this.acknowledged >= main.size && main.idleMs >= WRITER_IDLE_MS)
+      main.end('drained');
+    this.prioritize();
+  }
+
+  /** Tells the open files what closing the main file would risk. */
+  prioritize(): void {
+    const { main } = this;
+    const isListed = main.status === 'listed';
+    if (main.isDecompressing) main.priority = 4;
+    else if (this.hasUnread) main.priority = isListed ? 2 : 3;
+    else main.priority = isListed && !this.isRotated ? 1 : 0;
+  }
+
+  addCopy(file: LogFile): void {
+    const gone = this.copies.filter(({ isGone }) => isGone).slice(-GONE_COPIES_MAX);
+    this.copies = [...gone, ...this.copies.filter(({ isGone }) => !isGone), file];
+  }
+
+  continueIn(file: LogFile): void {
+    this.close();
+    this.main = file;
+    this.copies = this.copies.filter((copy) => copy !== file);
+    this.phase = 'followed';
+    this.searches = 0;
+    file.refresh();
+  }
+
+  giveUp(phase: 'absent' | 'ended'): void {
+    this.phase = phase;
+    this.main.end('missing');
+  }
+
+  /** Earlier releases counted reserved space as shipped. Returns whether the position was in it. */
+  rewind(): boolean {
+    const { size, isGzip } = this.main;
+    if (this.acknowledged <= size || isGzip) return false;
+    [this.acknowledged, this.offset] = [size, size];
+    return true;
+  }
+
+  close(): void {
+    for (const file of this.files) file.close();
+  }
+}
+
+export function byOrigin(generations: readonly Generation[]): Map<string, Generation[]> {
+  const logs = new Map<string, Generation[]>();
+  for (const generation of generations) {
+    const log = logs.get(generation.origin) ?? [];
+    logs.set(generation.origin, log);
+    log.push(generation);
+  }
+  return logs;
+}

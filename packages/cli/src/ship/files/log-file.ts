@@ -1,0 +1,223 @@
+/**
+ * One file on disk, under whatever name it gets. The fingerprint is checked after every read, so bytes that replaced
+ * the content are never taken for its continuation.
+ */
+import { closeSync, fstatSync } from 'node:fs';
+import { type Encoding, encodingOf, windowBytes } from './cut-records.js';
+import {
+  type Fingerprint,
+  holds,
+  isSame,
+  readAt,
+  readFingerprint,
+  SAMPLE_BYTES,
+  startsLike,
+} from './fingerprint.js';
+import { GzipReader, gzipContent, gzipFingerprint } from './gzip-reader.js';
+import { type ListedFile, openListed, stampOf } from './list-files.js';
+import type { OpenFiles } from './open-files.js';
+import { contentEnd, contentEndAfter } from './reserved-space.js';
+import type { SavedFile } from './state-directory.js';
+import type { Unreadable } from './unreadable.js';
+
+/** How often all the reserved space of a changing file is searched. */
+const RESERVE_SEARCH_MS = 10_000;
+
+/** What the files of one shipper share. */
+export interface FileContext {
+  readonly openFiles: OpenFiles;
+  readonly unreadable: Unreadable;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * listed: it is at its path. moved, deleted: it is not, but is still open. In the other states it is gone: it was
+ * deleted and then read to its end, is not found, or has other content.
+ */
+type Status = 'listed' | 'moved' | 'deleted' | 'drained' | 'missing' | 'truncated';
+
+export class LogFile {
+  readonly saved: SavedFile;
+  status: Status = 'listed';
+  priority = 0;
+  readonly #context: FileContext;
+  #fd: number | undefined;
+  #gzip: GzipReader | undefined;
+  #encoding: Encoding = 'utf8';
+  #stamp = '';
+  #grownMs: number;
+  #endedMs = 0;
+  /** Set while the file ends with reserved space: when it was searched, and the modification time then. */
+  #reserve: { readonly searchedMs: number; readonly mtimeMs: number } | undefined;
+
+  constructor(saved: SavedFile, context: FileContext) {
+    this.saved = saved;
+    this.#context = context;
+    this.#grownMs = performance.now() - Math.max(0, Date.now() - saved.modifiedMs);
+  }
+
+  get path(): string {
+    return this.saved.path;
+  }
+
+  /** The size of the content. */
+  get size(): number {
+    return this.saved.gunzippedBytes ?? this.saved.seen.size;
+  }
+
+  /** Earlier releases did not save this for a gzipped file. */
+  get content(): Fingerprint | undefined {
+    return this.isGzip ? this.saved.gunzipped : this.saved.seen;
+  }
+
+  get isGzip(): boolean {
+    return this.saved.gunzippedBytes !== undefined;
+  }
+
+  get isDecompressing(): boolean {
+    return this.#gzip !== undefined;
+  }
+
+  get isGone(): boolean {
+    return this.status === 'drained' || this.status === 'missing' || this.status === 'truncated';
+  }
+
+  /** How long ago the file was found to be gone. */
+  get goneMs(): number {
+    return this.isGone ? performance.now() - this.#endedMs : 0;
+  }
+
+  get idleMs(): number {
+    return performance.now() - this.#grownMs;
+  }
+
+  /** Notes a rename, growth, truncation or deletion. `listed` is the file that now has this one's inode. */
+  observe(listed: ListedFile | undefined): void {
+    const { path } = this;
+    if (listed === undefined || this.#mayBeReused(listed)) {
+      this.status = this.#fd === undefined ? 'missing' : 'moved';
+      this.refresh();
+      return;
+    }
+    this.status = 'listed';
+    this.saved.path = listed.path;
+    const mayHaveChanged =
+      this.#stamp !== stampOf(listed) || this.#reserve !== undefined || path !== listed.path;
+    if (mayHaveChanged && this.refresh()) this.#stamp = stampOf(listed);
+    if (this.isGone) this.saved.path = path;
+  }
+
+  /** A copy that grows may be a log of its own, so it counts as gone and is examined like a new file. */
+  observeAsCopy(listed: ListedFile | undefined): void {
+    const { seen, modifiedMs } = this.saved;
+    this.observe(listed);
+    if (this.status !== 'listed' || this.saved.seen !== seen) this.end('missing');
+    Object.assign(this.saved, { seen, modifiedMs });
+  }
+
+  /** Extends the fingerprint to the end of the content. Returns whether the file is readable and intact. */
+  refresh(): boolean {
+    const isIntact = this.#context.unreadable.attempt(this.path, () => {
+      const fd = this.#open();
+      if (fd === undefined) return false;
+      const { size, mtimeMs, nlink } = fstatSync(fd);
+      const end = this.isGzip ? size : this.#contentEnd(fd, size, mtimeMs);
+      const seen = end === this.saved.seen.size ? undefined : readFingerprint(fd, end);
+      // A gzipped file that has grown is examined like a new one.
+      if (seen !== undefined && this.isGzip) this.end('truncated');
+      if (this.isGone || !this.#verify(fd)) return false;
+      if (seen?.size === end) {
+        Object.assign(this.saved, { seen, modifiedMs: mtimeMs });
+        this.#grownMs = performance.now();
+      }
+      if (nlink === 0 && this.status === 'moved') this.status = 'deleted';
+      return true;
+    });
+    return isIntact === true;
+  }
+
+  /** Completes what an earlier release saved of a gzipped file. */
+  async learnContent(): Promise<void> {
+    const gunzipped = await this.#read((fd) => gzipContent(fd, this.#context.signal));
+    if (gunzipped !== undefined) Object.assign(this.saved, { gunzipped, gunzippedBytes: gunzipped.size });
+  }
+
+  /** Resolves to undefined if the answer needs a read, and that fails. */
+  async startsWith(start: Fingerprint): Promise<boolean | undefined> {
+    const { content } = this;
+    if (content === undefined || start.size > content.size || !startsLike(start, content)) return false;
+    if (start.size === content.size) return isSame(start, content);
+    return await this.#read(async (fd) =>
+      this.isGzip
+        ? isSame(start, await gzipFingerprint(fd, start.size, this.#context.signal))
+        : holds(fd, start),
+    );
+  }
+
+  /** Offsets must not descend. Resolves to undefined if the file is gone or unreadable. */
+  readWindow(offset: number): Promise<{ window: Buffer; encoding: Encoding } | undefined> {
+    return this.#read(async (fd) => {
+      if (this.#gzip === undefined) {
+        if (this.isGzip) this.#gzip = new GzipReader(fd);
+        this.#encoding = encodingOf((await this.#gzip?.read(0, SAMPLE_BYTES)) ?? readAt(fd, 0, SAMPLE_BYTES));
+      }
+      const length = Math.min(this.size - offset, windowBytes(this.#encoding));
+      const window = (await this.#gzip?.read(offset, length)) ?? readAt(fd, offset, length);
+      return { window, encoding: this.#encoding };
+    });
+  }
+
+  end(status: 'drained' | 'missing' | 'truncated'): void {
+    this.status = status;
+    this.#stamp = '';
+    this.#endedMs = performance.now();
+    this.close();
+  }
+
+  close(): void {
+    this.#gzip?.[Symbol.dispose]();
+    if (this.#fd !== undefined) closeSync(this.#fd);
+    [this.#gzip, this.#fd] = [undefined, undefined];
+    this.#context.openFiles.remove(this);
+  }
+
+  /** Unless the file is open, its inode under another name may be a new file. */
+  #mayBeReused({ path, createdMs }: ListedFile): boolean {
+    if (this.#fd !== undefined || path === this.path) return false;
+    return this.size === 0 || createdMs !== (this.saved.createdMs ?? createdMs);
+  }
+
+  #contentEnd(fd: number, size: number, mtimeMs: number): number {
+    const [reserve, nowMs] = [this.#reserve, performance.now()];
+    if (reserve && (reserve.mtimeMs === mtimeMs || nowMs - reserve.searchedMs < RESERVE_SEARCH_MS))
+      return contentEndAfter(fd, this.size, size);
+    const end = contentEnd(fd, size);
+    this.#reserve = end < size ? { searchedMs: nowMs, mtimeMs } : undefined;
+    return end;
+  }
+
+  async #read<Result>(read: (fd: number) => Promise<Result>): Promise<Result | undefined> {
+    try {
+      const fd = this.#open();
+      if (fd === undefined) return undefined;
+      const result = await read(fd);
+      return this.#verify(fd) ? result : undefined;
+    } catch (cause) {
+      this.close();
+      return this.#context.signal.aborted ? undefined : this.#context.unreadable.report(this.path, cause);
+    }
+  }
+
+  #verify(fd: number): boolean {
+    if (!holds(fd, this.saved.seen)) this.end('truncated');
+    return !this.isGone;
+  }
+
+  #open(): number | undefined {
+    if (this.isGone) return undefined;
+    this.#fd ??= openListed(this.saved);
+    if (this.#fd === undefined) this.end('missing');
+    else this.#context.openFiles.use(this);
+    return this.#fd;
+  }
+}

@@ -1,0 +1,71 @@
+/** Expands the patterns. A glob library alone would hide what it may not list, and logs that have only rotations left. */
+import { accessSync, constants, type Dirent, existsSync, readdirSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, posix, resolve, sep } from 'node:path';
+import { globSync, isDynamicPattern } from 'tinyglobby';
+import { formerNames } from './rotated-names.js';
+import type { Unreadable } from './unreadable.js';
+
+/** Symbolic links are resolved, because a file is rotated in the directory where it is stored. */
+export interface Matches {
+  /** The name under which each path matches. */
+  readonly names: Map<string, string>;
+  /** Paths that would match, and of which a rotation exists. */
+  readonly vacant: Set<string>;
+}
+
+type Entry = Pick<Dirent, 'name' | 'isFile' | 'isDirectory' | 'isSymbolicLink'>;
+
+const STATE_FILE = /^ship\.(lock|positions(\.new)?)$/;
+const GLOB = { absolute: true, expandDirectories: false } as const;
+
+export function matchPatterns(patterns: readonly string[], unreadable: Unreadable): Matches {
+  const matches: Matches = { names: new Map(), vacant: new Set() };
+  const realPath = (path: string) => unreadable.attempt(path, () => realpathSync.native(path));
+  for (const pattern of patterns)
+    for (const path of existsSync(pattern) ? [pattern] : expand(pattern.replaceAll(sep, '/'), unreadable)) {
+      const [name, real] = [basename(path), realPath(path)];
+      if (STATE_FILE.test(name)) continue;
+      if (real === undefined) matches.vacant.add(join(realPath(dirname(path)) ?? dirname(path), name));
+      else if (!matches.names.has(real) || name === basename(real)) matches.names.set(real, name);
+    }
+  return matches;
+}
+
+function expand(pattern: string, unreadable: Unreadable): string[] {
+  let hasFailed = false;
+  const list = new Proxy(readdirSync, {
+    apply(_target, _this, [directory]: [string]): Entry[] {
+      try {
+        return entriesOf(directory);
+      } catch {
+        hasFailed = true;
+        return [];
+      }
+    },
+  });
+  const paths = globSync(pattern, { ...GLOB, fs: { readdirSync: list } });
+  // The library also enters directories in which nothing can match.
+  if (hasFailed)
+    for (const directory of directoriesOf(pattern.endsWith('**') ? `${pattern}/*` : pattern))
+      unreadable.attempt(resolve(directory), () => accessSync(directory, constants.R_OK | constants.X_OK));
+  return paths;
+}
+
+/** Adds, as files, the former names of rotations and the links that cannot be followed. */
+function entriesOf(directory: string): Entry[] {
+  const entries = readdirSync(directory, { withFileTypes: true });
+  const names = new Set(entries.flatMap((entry) => (entry.isFile() ? formerNames(entry.name) : [])));
+  for (const entry of entries)
+    if (entry.isSymbolicLink() && !existsSync(join(directory, entry.name))) names.add(entry.name);
+    else names.delete(entry.name);
+  names.delete('');
+  const kind = { isFile: () => true, isDirectory: () => false, isSymbolicLink: () => false };
+  return [...entries, ...[...names].map((name) => ({ name, ...kind }))];
+}
+
+/** The directories that a pattern leads through. */
+function directoriesOf(pattern: string): string[] {
+  const parent = posix.dirname(pattern);
+  if (!isDynamicPattern(parent)) return [parent];
+  return [...directoriesOf(parent), ...globSync(parent, { ...GLOB, onlyDirectories: true })];
+}

@@ -1,0 +1,75 @@
+/** Reads the records of one generation, and decides when its last line or record is complete. */
+import { warnAboutLines } from '../../records/line-warnings.js';
+import { warnRarely } from '../messages.js';
+import { type CutOptions, cutRecords } from './cut-records.js';
+import { type Generation, WRITER_IDLE_MS } from './generation.js';
+import type { LogFile } from './log-file.js';
+
+/** How long a record waits for its next line. */
+const RECORD_IDLE_MS = 1000;
+
+export interface ReadOptions {
+  readonly multiline?: RegExp;
+  readonly once?: boolean;
+}
+
+export class RecordReader {
+  readonly #generation: Generation;
+  readonly #options: ReadOptions;
+  #hasMatched = false;
+  /** The size and flush mode with which the rest of the file was found incomplete. */
+  #incomplete = '';
+
+  constructor(generation: Generation, options: ReadOptions) {
+    this.#generation = generation;
+    this.#options = options;
+  }
+
+  /** Returns the next records, and the size of the buffer that they keep in memory. */
+  async read(
+    file: LogFile,
+    recordsMax: number,
+  ): Promise<{ values: Uint8Array[]; bytes: number } | undefined> {
+    const generation = this.#generation;
+    const { offset } = generation;
+    const { path, size } = file;
+    const { multiline } = this.#options;
+    const flushAtEnd = this.#flushMode(file);
+    const attempt = `${size} ${flushAtEnd}`;
+    if (this.#incomplete === attempt) {
+      if (file.idleMs >= WRITER_IDLE_MS)
+        warnRarely(`the last line of ${path} has no newline yet; waiting for it`);
+      return undefined;
+    }
+    const found = await file.readWindow(offset);
+    if (found === undefined) return undefined;
+    const { window, encoding } = found;
+    const { values, bytes, hasMatched, hasSplit } = cutRecords(window, {
+      encoding,
+      flush: offset + window.length === size ? flushAtEnd : 'nothing',
+      recordsMax,
+      multiline,
+      hasMatched: this.#hasMatched,
+    });
+    if (hasSplit) warnRarely(`${path} has a line over 1 MiB, which is stored as several records`);
+    if (offset === 0 && values[0] !== undefined) {
+      warnAboutLines(values[0], (message) => warnRarely(`${path}: ${message}`));
+      if (multiline && !hasMatched) warnRarely(`no line of ${path} has matched --multiline so far`);
+    }
+    this.#hasMatched = hasMatched;
+    this.#incomplete = bytes === 0 ? attempt : '';
+    generation.offset += bytes;
+    if (file.isGzip && !generation.hasUnread) file.close();
+    generation.prioritize();
+    return bytes === 0 ? undefined : { values, bytes: window.length };
+  }
+
+  /** A buffered writer can pause in the middle of a line for hours, so a live log's partial line has no timeout. */
+  #flushMode({ isGzip, idleMs, status }: LogFile): CutOptions['flush'] {
+    const { isRotated, phase } = this.#generation;
+    if (isGzip || phase !== 'followed') return 'line';
+    if (idleMs < RECORD_IDLE_MS) return 'nothing';
+    const isAbandoned = (isRotated || status !== 'listed') && idleMs >= WRITER_IDLE_MS;
+    return this.#options.once || isAbandoned ? 'line' : 'record';
+  }
+}

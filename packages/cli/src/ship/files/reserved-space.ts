@@ -1,0 +1,35 @@
+/** Some loggers reserve space, which reads as zeros, and fill it later. A file's content ends before those zeros. */
+import { isUtf16Log } from '@mendlog/core';
+import { readAt, SAMPLE_BYTES } from './fingerprint.js';
+
+const ZEROS = Buffer.alloc(128 * 1024);
+
+export function lengthWithoutZeros(bytes: Buffer): number {
+  if (bytes.equals(ZEROS.subarray(0, bytes.length))) return 0;
+  return bytes.findLastIndex((byte) => byte !== 0) + 1;
+}
+
+/** In UTF-16, the last character may end with a zero byte. */
+export function characterEnd(head: Buffer, end: number, size: number): number {
+  return end % 2 === 1 && end < size && isUtf16Log(head) ? end + 1 : end;
+}
+
+/** Searches backward from the end of the file, and so reads all its reserved space. */
+export function contentEnd(fd: number, size: number): number {
+  for (let [to, step] = [size, 2]; to > 0; [to, step] = [to - step, ZEROS.length]) {
+    const from = Math.max(0, to - step);
+    const length = lengthWithoutZeros(readAt(fd, from, to - from));
+    if (from + length === size) return size;
+    if (length > 0) return characterEnd(readAt(fd, 0, SAMPLE_BYTES), from + length, size);
+  }
+  return 0;
+}
+
+/** Searches forward from an earlier end, and so misses content behind a long run of zeros. */
+export function contentEndAfter(fd: number, earlier: number, size: number): number {
+  for (let end = earlier; ; ) {
+    const length = lengthWithoutZeros(readAt(fd, end, Math.min(ZEROS.length, Math.max(0, size - end))));
+    if (length === 0) return characterEnd(readAt(fd, 0, SAMPLE_BYTES), end, size);
+    end += length;
+  }
+}

@@ -1,0 +1,95 @@
+// Random appends, renames, copies, truncations, gzip, gunzip, links, outages, restarts and kills.
+import { join } from 'node:path';
+import { Seeded } from '@mendlog/core/conformance';
+import { afterEach, expect, test, vi } from 'vitest';
+import { replay, SEED, scaled } from '../../../tests/support/seed.js';
+import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
+import { BANNER, RandomLogs } from './support/random-logs.js';
+import { SteppedShipper, type Stored } from './support/stepped-shipper.js';
+
+afterEach(() => void vi.restoreAllMocks());
+
+const SEEDS = Array.from({ length: scaled(25) }, (_, i) => SEED + i);
+const generationOf = (line: string): string => line.split(' ', 2).join(' ');
+
+test.each(SEEDS)(
+  'ship: each line is stored once, or its file is named in a report (seed=%i)',
+  async (seed) => {
+    using folder = temporaryFolder();
+    let [stderr, nowMs] = ['', 0];
+    vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+    vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
+      stderr += text;
+      return true;
+    });
+    const random = new Seeded(seed);
+    const logs = new RandomLogs(folder.path, random);
+    const pattern = join(folder.path, random.of(['*.log', '*']));
+    const start = () => new SteppedShipper('{name}', [pattern], join(folder.path, 'state'));
+    let shipper = start();
+    const [stored, killed]: [Stored[], Stored[]] = [[], []];
+    /** The names under which each line existed at a scan. Nothing can know of a line that never did. */
+    const visible = new Map<string, Set<string>>();
+    const scan = async (): Promise<boolean> => {
+      logs.history.push('scan');
+      nowMs += 1000;
+      for (const [name, lines] of logs.files)
+        for (const line of lines) visible.set(line, (visible.get(line) ?? new Set<string>()).add(name));
+      await shipper.scan();
+      return true;
+    };
+    const send = async (): Promise<void> => {
+      logs.history.push('send');
+      stored.push(...(await shipper.send(random.percent(50) ? scan : undefined)));
+    };
+    const restart = async (): Promise<void> => {
+      if (random.percent(30)) killed.push(...(await shipper.send(async () => false)));
+      logs.history.push('stop');
+      shipper[Symbol.dispose]();
+      for (let i = random.below(6); i > 0; i--) logs.change();
+      shipper = start();
+      await scan();
+    };
+    const steps: [() => unknown, number][] = [
+      [() => logs.change(), 5],
+      [scan, 2],
+      [send, 2],
+      [restart, 1],
+    ];
+
+    await scan();
+    for (let i = 0; i < 50; i++) await random.weighted(steps)();
+    for (let i = 0; i < 2 || (i < 30 && !shipper.tracker.isCaughtUp); i++) await scan().then(send);
+    const { isCaughtUp } = shipper.tracker;
+    shipper[Symbol.dispose]();
+
+    const lines = stored.map(({ line }) => line);
+    const arrived = new Set([...lines, ...killed.map(({ line }) => line)]);
+    const remaining = new Set([...logs.files.values()].flat());
+    const isReported = (names: Set<string>): boolean =>
+      [...names].some((name) => stderr.includes(`possible loss: ${join(folder.path, name)} `));
+    const own = lines.filter((line) => line !== BANNER);
+    const numberOf = (line: string): number => Number(line.split(' ')[2]);
+    const faults = {
+      repeated: own.filter((line, i) => own.indexOf(line) !== i),
+      lost: [...visible].flatMap(([line, names]) =>
+        arrived.has(line) || (!remaining.has(line) && isReported(names)) ? [] : line,
+      ),
+      'without its banner': lines.filter((line, i) => line.endsWith('below') && lines[i - 1] !== BANNER),
+      reordered: own.filter((line, i) =>
+        own
+          .slice(i)
+          .some((later) => generationOf(later) === generationOf(line) && numberOf(later) < numberOf(line)),
+      ),
+      misplaced: stored.flatMap(({ line, partition }) => {
+        const log = line.slice(0, 3);
+        return line === BANNER || partition === log || !visible.get(line)?.has(`${log}.log`) ? [] : line;
+      }),
+    };
+    const found = Object.entries(faults).flatMap(([kind, of]) =>
+      of.map((line) => `${kind}: ${line.slice(0, 12)}`),
+    );
+    const story = `${replay('ship-model', seed)}\n${pattern}: ${logs.history.join('; ')}\n${stderr}`;
+    expect([found, isCaughtUp], story).toEqual([[], true]);
+  },
+);

@@ -1,0 +1,72 @@
+// The state directory: what a released shipper left in it, and what a crash does.
+import { createHash } from 'node:crypto';
+import {
+  appendFileSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { type TemporaryFolder, temporaryFolder } from '../../../tests/support/temporary-folder.js';
+import { SteppedShipper } from './support/stepped-shipper.js';
+
+let folder: TemporaryFolder;
+const at = (name: string): string => join(folder.path, name);
+beforeEach(() => {
+  folder = temporaryFolder();
+});
+afterEach(() => folder[Symbol.dispose]());
+
+async function run(): Promise<string[]> {
+  using shipper = new SteppedShipper('app', [at('*.log')], at('state'));
+  await shipper.scan();
+  const stored = await shipper.send();
+  expect(shipper.tracker).toMatchObject({ isCaughtUp: true, isIncomplete: false });
+  return stored.map(({ line }) => line);
+}
+
+/** The fixture has the logs in base64, and the positions with placeholders for the directory and the inodes. */
+function restoreReleased(hasSameInodes: boolean): void {
+  const { logs, positions }: { logs: Record<string, string>; positions: object } = JSON.parse(
+    readFileSync(join(import.meta.dirname, 'fixtures/ship-bd029b3.json'), 'utf8'),
+  );
+  let json = JSON.stringify(positions).replaceAll('<directory>', folder.path);
+  for (const [name, base64] of Object.entries(logs)) {
+    writeFileSync(at(name), base64, 'base64');
+    const { dev, ino } = statSync(at(name));
+    json = json.replace(`<id of ${name}>`, `${hasSameInodes ? dev : dev + 1}:${ino}`);
+  }
+  mkdirSync(at('state'));
+  writeFileSync(at('state/ship.positions'), `${json}\n${createHash('sha256').update(json).digest('hex')}\n`);
+}
+
+test.each([
+  ['before', true],
+  ['after', true],
+  ['after', false],
+])(
+  'ship: the state of bd029b3 resumes without repeats (gunzip %s the upgrade, same inodes: %s)',
+  async (when, isSame) => {
+    restoreReleased(isSame);
+    if (when === 'after') expect(await run()).toEqual([]);
+    writeFileSync(at('app.log.2'), gunzipSync(readFileSync(at('app.log.2.gz'))));
+    rmSync(at('app.log.2.gz'));
+    appendFileSync(at('app.log'), 'new\n');
+    expect([await run(), await run()]).toEqual([['new'], []]);
+  },
+);
+
+test('ship: a crash while offsets are saved repeats only their batch', async () => {
+  for (const line of ['one', 'two']) {
+    appendFileSync(at('app.log'), `${line}\n`);
+    expect(await run()).toEqual([line]);
+  }
+  const file = at('state/ship.positions');
+  truncateSync(file, statSync(file).size - 9);
+  expect([await run(), await run()]).toEqual([['two'], []]);
+});

@@ -33,21 +33,22 @@ test('commands: the second address is used when the first fails, although it was
   const port = await freeBasePort();
   const urlAt = (offset: number): string => `http://127.0.0.1:${port + offset}`;
   const dataDir = join(folder.path, 'data');
-  await using node = await createNode({
+  await using _node = await createNode({
     id: 'n1',
     dataDir,
     listen: `127.0.0.1:${port}`,
     peers: { n1: urlAt(3) },
   });
-  await node.client().partition('app').append('zero');
   using first = await forward(port + 1, port);
   const cluster = [urlAt(1), urlAt(2)];
   const start = (line: string) =>
     mendlog([...line.split(' '), '--cluster', cluster.join()], { cwd: folder.path });
   await using _ship = start('ship app app.log --state state');
-  await using tail = start('tail app -f');
+
   const { signal } = new AbortController();
   await using running = await connectCluster({ cluster }, signal);
+  await running.client.partition('app').append('zero');
+  await using tail = start('tail app -f');
   const nodes = await EveryNode.of(running, signal);
   const passes = async (line: string): Promise<void> => {
     appendFileSync(join(folder.path, 'app.log'), `${line}\n`);

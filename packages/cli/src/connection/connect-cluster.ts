@@ -3,6 +3,7 @@
  * `peers` in the configuration (as on a node's machine), and the ports of `npm start`.
  */
 import { type Client, type ClientOptions, createClient } from '@mendlog/client';
+import { poolOf } from '@mendlog/client/internal';
 import { type ErrorCode, MendlogError, toMendlogError } from '@mendlog/core';
 import type { Health } from '@mendlog/node';
 import { readConfig } from '../common/config.js';
@@ -68,6 +69,7 @@ export async function connectCluster(
   // A default port may belong to another cluster, and the client finds the peers by itself.
   const addresses = [...new Set([url, ...(isNamed ? urls : [])])];
   const client = createClient({ nodes: addresses, ...(isAnonymous ? {} : credentials), timeoutMs });
+  poolOf(client).routeThroughSeeds();
   return { url, addresses, health, client, [Symbol.asyncDispose]: () => client.close() };
 }
 

@@ -15,6 +15,7 @@ import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import { CircuitBreaker, type CircuitEvent } from './circuit-breaker.js';
 import { Failover } from './failover.js';
+import { SeedRoutes } from './seed-routes.js';
 import { SlowLinks } from './slow-links.js';
 
 export type NodeConnection = Connection<NodeCalls>;
@@ -105,6 +106,7 @@ export class NodePool {
   readonly #reported = new WeakMap<NodeConnection, number>();
   #ready: Promise<void> | undefined;
   #replacementTimer: Timer | undefined;
+  #seedRoutes: SeedRoutes | undefined;
   #closed = false;
 
   constructor(
@@ -334,10 +336,26 @@ export class NodePool {
     const urlOf = new Map(nodes.map(({ id, url }) => [id, addressOf(url)]));
     return rankedMembers(partition, nodes).flatMap((id) => {
       const url = urlOf.get(id) ?? '';
-      const [connection, attempted] = [this.#connections.get(url), this.#attempts.get(url)];
+      const [own, attempted] = [this.#connections.get(url), this.#attempts.get(url)];
+      const connection = own?.isOpen ? own : (this.#seedRoutes?.to(id) ?? own);
       if (connection === undefined || attempted === undefined) return [];
       return connection.isOpen && !this.#belongs(connection) ? [] : [{ id, connection, attempted }];
     });
+  }
+
+  /** Lets `nodesFor()` reach a node through a seed while its own address fails. It needs the observe permission. */
+  routeThroughSeeds(): void {
+    this.#seedRoutes = new SeedRoutes(() => this.#reviewRoutes());
+  }
+
+  #reviewRoutes(): void {
+    if (this.#seedRoutes === undefined || this.#layout === undefined || this.#closed) return;
+    const members = addressesIn(this.#layout);
+    if (this.#seedUrls.every((url) => members.has(addressOf(url)))) return;
+    // Tails ask for their nodes again when the layout is a new object.
+    this.#layout = { ...this.#layout };
+    if ([...members].some((url) => this.#connections.get(url)?.failure !== undefined))
+      for (const seed of this.#open) if (!members.has(seed.url)) void this.#seedRoutes.identify(seed);
   }
 
   close(): void {
@@ -414,11 +432,14 @@ export class NodePool {
         connect,
         onOpen: () => {
           resolve();
+          this.#reviewRoutes();
           this.#watchForReplacement();
         },
         onClose: () => {
           this.#noticed.delete(connection);
           this.#reported.delete(connection);
+          this.#seedRoutes?.forget(connection);
+          this.#reviewRoutes();
           this.#watchForReplacement();
           resolve();
         },

@@ -378,6 +378,18 @@ test.each(['rename', 'rename and gzip'])(
   },
 );
 
+test('ship: a short log with a new inode is continued only if it has grown', async () => {
+  log(['done']);
+  utimesSync(at('app.log'), 1, 1);
+  start('*.log');
+  await drain();
+  for (const texts of [['done'], ['done', 'more']]) {
+    rmSync(at('app.log'));
+    log(texts);
+    expect(await drain()).toEqual(texts.slice(-1));
+  }
+});
+
 test('ship: a day that was written and gzipped during a stop is shipped', async () => {
   start('*.log');
   writeFileSync(at('app-2026-01-30.log.gz'), gzipSync('friday\n'));

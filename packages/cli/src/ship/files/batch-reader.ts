@@ -23,7 +23,7 @@ export class BatchReader {
   readonly #readers = new WeakMap<Generation, RecordReader>();
   /** The logs that have not had their turn in this round, the next one last. */
   #round: Generation[][] = [];
-  #lastGzip: LogFile | undefined;
+  #lastGzip: Generation | undefined;
 
   constructor(options: BatchOptions) {
     this.#options = options;
@@ -63,8 +63,8 @@ export class BatchReader {
         if (source === undefined || !generation.hasUnread) continue;
         // Each decompression keeps a window in memory, so one ends before the next begins.
         const busy = this.#lastGzip;
-        if (source.isGzip && busy?.isDecompressing && !log.some((other) => other.source === busy)) break;
-        if (source.isGzip) this.#lastGzip = source;
+        if (source.isGzip && busy?.source?.isDecompressing && !log.includes(busy)) break;
+        if (source.isGzip) this.#lastGzip = generation;
         yield [generation, source];
         if (generation.isSearching) break;
       }

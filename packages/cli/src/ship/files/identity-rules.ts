@@ -28,9 +28,9 @@ export function maySucceed(candidate: Candidate, generation: Generation, livePat
   const isDistinct = main.size >= DISTINCT_BYTES;
   if (main.status === 'listed' || main.size === 0) return false;
   // An open file may still be written to. It is left only for a replacement, as an editor or rsync creates one.
-  if (!main.isGone) return candidate.path === main.path && (isDistinct || main.status === 'deleted');
+  if (!main.isGone) return candidate.path === main.path && (isDistinct || isReplacement(candidate, main));
   if (phase === 'ended' && !isDistinct) return isNamedAfter(candidate, main) && hasTimeOf(candidate, main);
-  if (candidate.path === main.path) return isDistinct || main.isGzip || main.status !== 'truncated';
+  if (candidate.path === main.path) return isDistinct || isRotated || isReplacement(candidate, main);
   if (unpacked(candidate.path) === unpacked(main.path)) return true;
   if (livePaths.has(candidate.path)) return false;
   const isUnchanged = candidate.content.size === main.size;
@@ -94,10 +94,18 @@ export function isEarlyCopy(
   );
 }
 
-/** Whether a file that cannot be decompressed was made from a rotation that is shipped. */
-export function isShippedArchive(listed: ListedFile, { main, acknowledged, isRotated }: Generation): boolean {
-  const isShipped = isRotated && main.status !== 'listed' && acknowledged >= main.size;
+/** Whether a file that cannot be decompressed was made from one that is shipped. */
+export function isShippedArchive(listed: ListedFile, { main, acknowledged }: Generation): boolean {
+  const isShipped = main.status !== 'listed' && acknowledged >= main.size;
   return isShipped && COMPRESSED.test(listed.path) && hasTimeOf(listed, main);
+}
+
+/** Whether a short file continues the one that had its path, rather than being the same message written again. */
+function isReplacement(candidate: Candidate, former: LogFile): boolean {
+  if (former.status === 'truncated' || former.status === 'moved') return false;
+  // Device numbers can change with a reboot.
+  const isSameInode = candidate.id.split(':')[1] === former.saved.id.split(':')[1];
+  return isSameInode || candidate.content.size > former.size || hasTimeOf(candidate, former);
 }
 
 /** As app.log.1.gz and app.log.1.bak are named after app.log.1, and that after app.log.1.gz. */

@@ -1,6 +1,6 @@
 /** Expands the patterns. A glob library alone would hide what it may not list, and logs that have only rotations left. */
 import { accessSync, constants, type Dirent, existsSync, readdirSync, realpathSync } from 'node:fs';
-import { basename, dirname, join, posix, resolve, sep } from 'node:path';
+import { basename, dirname, join, parse, posix, resolve, sep } from 'node:path';
 import { globSync, isDynamicPattern } from 'tinyglobby';
 import { formerNames } from './rotated-names.js';
 import type { Unreadable } from './unreadable.js';
@@ -43,7 +43,8 @@ function expand(pattern: string, unreadable: Unreadable): string[] {
       }
     },
   });
-  const paths = globSync(pattern, { ...GLOB, fs: { readdirSync: list } });
+  // From the working directory, the search would have to list the ancestors of the pattern too.
+  const paths = globSync(pattern, { ...GLOB, cwd: parse(pattern).root, fs: { readdirSync: list } });
   // The library also enters directories in which nothing can match.
   if (hasFailed)
     for (const directory of directoriesOf(pattern.endsWith('**') ? `${pattern}/*` : pattern))
@@ -67,5 +68,8 @@ function entriesOf(directory: string): Entry[] {
 function directoriesOf(pattern: string): string[] {
   const parent = posix.dirname(pattern);
   if (!isDynamicPattern(parent)) return [parent];
-  return [...directoriesOf(parent), ...globSync(parent, { ...GLOB, onlyDirectories: true })];
+  return [
+    ...directoriesOf(parent),
+    ...globSync(parent, { ...GLOB, cwd: parse(parent).root, onlyDirectories: true }),
+  ];
 }

@@ -6,7 +6,7 @@ import { type BrowserSearch, searchOver } from './search.js';
 import { SocketCaller } from './socket.js';
 
 export { type ErrorCode, MendlogError } from '@mendlog/core';
-export type { QueryResult } from '@mendlog/query';
+export { logsql, type QueryResult, type QueryValue } from '@mendlog/query';
 export type { BrowserRecord } from './record.js';
 export type { CountOptions, CountResult, QueryOptions, SearchHit, SearchOptions } from './search.js';
 
@@ -28,6 +28,12 @@ export interface WriteResult {
   readonly id: number;
   /** Number of replicas that had flushed the record when the node responded. */
   readonly acks: number;
+}
+
+/** The options of `partition.append()`. */
+export interface AppendOptions {
+  /** For 24 hours, calls with the same key, partition and token store one record and return its version. */
+  readonly idempotencyKey?: string | undefined;
 }
 
 export interface ScanOptions {
@@ -81,8 +87,8 @@ export class BrowserPartition {
   }
 
   /** Appends a record. */
-  append(value: unknown): Promise<WriteResult> {
-    return this.#write('append', { message: textOf(value) });
+  append(value: unknown, { idempotencyKey }: AppendOptions = {}): Promise<WriteResult> {
+    return this.#write('append', { message: textOf(value), idempotencyKey });
   }
 
   /** Stores a value under a key, replacing the previous record. */

@@ -1,6 +1,7 @@
 /** Options of the calls on a partition. */
 
 import { MendlogError } from '@mendlog/core';
+import { checkIdempotencyKey } from '@mendlog/core/logs';
 import type { Level, WriteLevel, WriteOrder } from '@mendlog/core/quorum';
 import { namesOf } from './option-names.js';
 
@@ -29,9 +30,15 @@ export interface WriteOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The options of `append()` and `appendMany()`. */
+/** The options of `append()`, `appendAll()` and `appendMany()`. */
 export interface AppendOptions extends WriteOptions {
-  /** Defaults to true. If false, the record has no idempotency key and is not retried. For bulk loads. */
+  /**
+   * Up to 255 characters that identify this append, such as a request ID. For 24 hours, calls with the same key,
+   * partition and token store one record and return its version. A different value gets IDEMPOTENCY_CONFLICT. Of
+   * several values, each gets the key followed by `#` and its index.
+   */
+  readonly idempotencyKey?: string | undefined;
+  /** Defaults to true. If false, the record is smaller, and is not retried. For bulk loads. */
   readonly idempotent?: boolean | undefined;
   /**
    * With `ordered`, concurrent appends get versions in call order, even across retries. Only one batch per
@@ -77,7 +84,12 @@ const CALL_OPTIONS = { consistency: true, signal: true } as const;
 const WRITE_OPTIONS = { ...CALL_OPTIONS, order: true } as const;
 
 export const OPTION_NAMES = {
-  append: namesOf<AppendOptions>({ ...WRITE_OPTIONS, idempotent: true, pipeline: true }),
+  append: namesOf<AppendOptions>({
+    ...WRITE_OPTIONS,
+    idempotencyKey: true,
+    idempotent: true,
+    pipeline: true,
+  }),
   write: namesOf<WriteOptions>(WRITE_OPTIONS),
   read: namesOf<CallOptions>(CALL_OPTIONS),
   entries: namesOf<EntriesOptions>({
@@ -98,6 +110,29 @@ export const OPTION_NAMES = {
     onUnreadable: true,
   }),
 };
+
+/** Throws BAD_REQUEST. */
+export function checkAppend({ pipeline, idempotent, idempotencyKey }: AppendOptions): void {
+  if (idempotencyKey !== undefined) {
+    checkIdempotencyKey(idempotencyKey);
+    if (pipeline !== undefined || idempotent === false)
+      throw new MendlogError(
+        'BAD_REQUEST',
+        'idempotencyKey cannot be combined with pipeline or idempotent: false',
+      );
+  }
+  if (pipeline === undefined) return;
+  if (pipeline !== 'ordered')
+    throw new MendlogError('BAD_REQUEST', `pipeline is ${String(pipeline)}: expected 'ordered' or undefined`);
+  if (idempotent === false)
+    throw new MendlogError('BAD_REQUEST', "pipeline: 'ordered' needs retries; remove idempotent: false");
+}
+
+/** The options for one of several values. An invalid key is left for checkAppend(). */
+export function optionsAt(options: AppendOptions, index: number): AppendOptions {
+  const { idempotencyKey: key } = options;
+  return typeof key === 'string' && key !== '' ? { ...options, idempotencyKey: `${key}#${index}` } : options;
+}
 
 /** Throws BAD_REQUEST with the client's option names; a node would report its own field names. */
 export function checkScan({ fromTimeMs, toTimeMs, limit, reverse }: ScanOptions): void {

@@ -24,7 +24,7 @@ import {
   type Token,
   TokenAdmin,
 } from './admin/token-admin.js';
-import { type Codec, jsonCodec, type Schema } from './codec.js';
+import { type Codec, jsonCodec, type Schema, type SchemaWithInput } from './codec.js';
 import type { CircuitEvent } from './connections/circuit-breaker.js';
 import { type LocalNode, NodePool } from './connections/node-pool.js';
 import { newRetryBudget } from './connections/retry-budget.js';
@@ -42,6 +42,7 @@ import {
   type SearchHit,
   type SearchOptions,
 } from './reads/search.js';
+import { KeyedAppends } from './writes/keyed-appends.js';
 import { OrderedAppends } from './writes/ordered-appends.js';
 import { PendingWrites } from './writes/pending-writes.js';
 import { type AppendRetries, appendRetrier, DEFAULT_RETRIES } from './writes/resend-append.js';
@@ -79,7 +80,11 @@ export type ValueOptions<T> =
  */
 export interface Client extends AsyncDisposable {
   /** Returns a partition handle. Values are JSON by default; pass a `codec`, or a `schema` to validate. */
-  partition(name: string): Partition<unknown>;
+  partition<T = unknown>(name: string): Partition<T>;
+  partition<T, Input>(
+    name: string,
+    options: { readonly schema: SchemaWithInput<T, Input>; readonly codec?: never },
+  ): Partition<T, T | Input>;
   partition<T>(name: string, options: ValueOptions<T>): Partition<T>;
   /** Lists all partitions by name. Throws UNAVAILABLE if unreachable nodes could make the list incomplete. */
   partitions(options?: ChangeOptions): AsyncGenerator<PartitionTotals, void, undefined>;
@@ -195,14 +200,12 @@ export function createClientOn(
     pending,
     retries,
   });
-  const shared = { consistency, pool, batcher, ordered, pending, gets, reads, seen, retrier, changes };
+  const keyed = new KeyedAppends(pool, seen, retries);
+  const shared = { consistency, pool, batcher, ordered, keyed, pending, gets, reads, seen, retrier, changes };
 
-  function partition(name: string): Partition<unknown>;
-  function partition<T>(name: string, values: ValueOptions<T>): Partition<T>;
-  function partition<T>(name: string, values?: ValueOptions<T>): Partition<unknown> | Partition<T> {
+  function partition<T>(name: string, values?: ValueOptions<T>): Partition<T> {
     checkNames('partition', values ?? {}, VALUE_OPTION_NAMES);
-    if (values === undefined) return new Partition<unknown>(name, { codec: jsonCodec<unknown>(), ...shared });
-    return new Partition<T>(name, { codec: values.codec ?? jsonCodec(values.schema), ...shared });
+    return new Partition<T>(name, { codec: values?.codec ?? jsonCodec(values?.schema), ...shared });
   }
 
   function partitions(options: ChangeOptions = {}): AsyncGenerator<PartitionTotals, void, undefined> {

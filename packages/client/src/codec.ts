@@ -1,10 +1,11 @@
 /** Converts values to and from bytes. The default is JSON; see also `textCodec` and `bytesCodec`. */
 import { isDeepStrictEqual, types } from 'node:util';
+import { schemaIssues } from './schema-issues.js';
 
 /** Converts a partition's values to and from the bytes that are stored. */
-export interface Codec<T> {
+export interface Codec<T, Input = T> {
   /** Returns the bytes to store. The client copies the result, so the codec may reuse its buffer. */
-  encode(value: T): Uint8Array;
+  encode(value: Input): Uint8Array;
   /** Returns the value of stored bytes. Throws if they are invalid. */
   decode(bytes: Uint8Array): T;
 }
@@ -13,6 +14,12 @@ export interface Codec<T> {
 export interface Schema<T> {
   /** Returns the value if it is valid, and throws otherwise. */
   parse(value: unknown): T;
+}
+
+/** A schema that also declares the type that it accepts, as zod and other Standard Schema libraries do. */
+export interface SchemaWithInput<T, Input> extends Schema<T> {
+  /** Only its type is used. */
+  readonly '~standard': { readonly types?: { readonly input: Input } | undefined };
 }
 
 const encoder = new TextEncoder();
@@ -31,7 +38,7 @@ function asUtf8<T>(textOf: (value: T) => string): Codec<T>['encode'] {
  * Like `codec.encode()`, but text is encoded into Node's buffer pool, which saves an allocation per value. Other
  * bytes may still belong to the application: copy them before returning to it.
  */
-export function encodeBorrowed<T>(codec: Codec<T>, value: T): Uint8Array {
+export function encodeBorrowed<T>(codec: Codec<unknown, T>, value: T): Uint8Array {
   const stringifier = stringifiers.get(codec.encode);
   if (stringifier !== undefined) return Buffer.from(stringifier.textOf(value));
   const bytes = codec.encode(value);
@@ -87,7 +94,11 @@ function parseStored<T>(schema: Schema<T>, text: string): T {
   try {
     return schema.parse(JSON.parse(text));
   } catch (cause) {
-    throw new TypeError('the value does not match the schema after a JSON round trip', { cause });
+    const issues = schemaIssues(cause);
+    throw new TypeError(
+      `the value does not match the schema after a JSON round trip${issues ? ` (${issues})` : ''}`,
+      { cause },
+    );
   }
 }
 

@@ -2,7 +2,7 @@ export { type ErrorCode, MendlogError } from '@mendlog/core';
 export type { PartitionSettings } from '@mendlog/core/cluster';
 export type { Retention, RetentionRule } from '@mendlog/core/logs';
 export type { ConsistencyLevel, Level, WriteLevel, WriteOrder } from '@mendlog/core/quorum';
-export type { CountGroup, QueryResult } from '@mendlog/query';
+export { type CountGroup, logsql, type QueryResult, type QueryValue } from '@mendlog/query';
 export type { LostRecord, TailCursor, TailGap, TailPlace } from '@mendlog/transport/tail';
 export type { ClusterAdmin, MembershipOptions } from './admin/cluster-admin.js';
 export type {
@@ -23,14 +23,15 @@ export type {
   WriteOptions,
 } from './call-options.js';
 export { type Client, type ClientOptions, createClient, type ValueOptions } from './client.js';
-export { bytesCodec, type Codec, jsonCodec, type Schema, textCodec } from './codec.js';
+export { bytesCodec, type Codec, jsonCodec, type Schema, type SchemaWithInput, textCodec } from './codec.js';
 export type { CircuitEvent, CircuitState } from './connections/circuit-breaker.js';
 export type { LocalNode } from './connections/node-pool.js';
 export type { ConsumeHandler } from './consumers/batch-delivery.js';
 export type { ConsumeOptions } from './consumers/consume-options.js';
 export type { Consumer, ConsumerAdmin } from './consumers/consumer-admin.js';
-export type { ConsumedRecord, Entry, Partition, TailedRecord, WriteSettled } from './partition.js';
+export type { ConsumedRecord, Entry, Partition, TailedRecord } from './partition.js';
 export type { ReadRecord } from './reads/record-decoder.js';
 export type { CountOptions, CountResult, QueryOptions, SearchHit, SearchOptions } from './reads/search.js';
 export type { TailOptions } from './reads/tail-options.js';
+export { AppendAllError, type WriteSettled } from './writes/settled-writes.js';
 export type { WriteResult } from './writes/write-run.js';

@@ -17,7 +17,6 @@ import {
   parseRecordId,
   putKey,
   type RecordId,
-  toMendlogError,
   VERSION_HIGHEST,
   VERSION_LOWEST,
 } from '@mendlog/core';
@@ -36,9 +35,11 @@ import {
 import {
   type AppendOptions,
   type CallOptions,
+  checkAppend,
   checkScan,
   type EntriesOptions,
   OPTION_NAMES,
+  optionsAt,
   type ScanOptions,
   type WriteOptions,
 } from './call-options.js';
@@ -57,9 +58,12 @@ import type { KeyReadBatcher } from './reads/key-read-batcher.js';
 import { type ReadRecord, RecordDecoder } from './reads/record-decoder.js';
 import { scanPages } from './reads/scan-pages.js';
 import { TAIL_OPTION_NAMES, type TailOptions, tailPages } from './reads/tail-options.js';
+import { schemaIssues } from './schema-issues.js';
+import type { KeyedAppends } from './writes/keyed-appends.js';
 import type { OrderedAppends } from './writes/ordered-appends.js';
 import type { PendingWrites } from './writes/pending-writes.js';
 import type { SeenCounters } from './writes/seen-counters.js';
+import { allStored, settled, type WriteSettled } from './writes/settled-writes.js';
 import type { WriteBatcher } from './writes/write-batcher.js';
 import type { Retrier, WriteHow, WriteResult } from './writes/write-run.js';
 
@@ -86,18 +90,14 @@ interface DeletedKey extends Omit<ReadRecord<never>, 'value'> {
   readonly deleted: true;
 }
 
-/** The result of one write in `appendMany()` or `putMany()`. */
-export type WriteSettled =
-  | ({ readonly ok: true } & WriteResult)
-  | { readonly ok: false; readonly error: MendlogError };
-
-export interface PartitionOptions<T> {
-  readonly codec: Codec<T>;
+export interface PartitionOptions<T, Input = T> {
+  readonly codec: Codec<T, Input>;
   /** If undefined, the partition's level applies, then the node's. */
   readonly consistency: Level | undefined;
   readonly pool: NodePool;
   readonly batcher: WriteBatcher;
   readonly ordered: OrderedAppends;
+  readonly keyed: KeyedAppends;
   readonly pending: PendingWrites;
   readonly gets: KeyReadBatcher;
   readonly reads: IdReadBatcher;
@@ -107,19 +107,19 @@ export interface PartitionOptions<T> {
 }
 
 /**
- * A handle to one partition, returned by `client.partition()`. `T` is the type of its values. The first write
- * creates the partition.
+ * A handle to one partition, returned by `client.partition()`. `T` is the type of its values, and `Input` is
+ * what a write takes, which may omit a schema's defaults. The first write creates the partition.
  */
-export class Partition<T> {
+export class Partition<T, Input = T> {
   /** The name of the partition. */
   readonly name: string;
-  readonly #options: PartitionOptions<T>;
+  readonly #options: PartitionOptions<T, Input>;
   readonly #defaultHow: WriteHow;
   readonly #retriedHow: WriteHow;
   readonly #reader: RecordDecoder<T>;
 
   /** @internal */
-  constructor(name: string, options: PartitionOptions<T>) {
+  constructor(name: string, options: PartitionOptions<T, Input>) {
     checkPartitionName(name);
     this.name = name;
     this.#options = options;
@@ -140,15 +140,24 @@ export class Partition<T> {
    *
    * Nothing was written after UNREACHABLE, UNAVAILABLE, OVERLOADED, DISK_FULL, DISK_FAILED, TRIMMED, FENCED,
    * CLOSED, TOO_LARGE or BAD_REQUEST (whose `cause` is the codec's or schema's error, if any). After
-   * WRITE_TIMEOUT, CONNECTION_LOST or INTERNAL the outcome is unknown: appending again may store a duplicate.
+   * WRITE_TIMEOUT, CONNECTION_LOST or INTERNAL the outcome is unknown: appending again may store a duplicate,
+   * unless both calls have the same `idempotencyKey`.
    */
-  append(value: T, options: AppendOptions = {}): Promise<WriteResult> {
+  append(value: Input, options: AppendOptions = {}): Promise<WriteResult> {
     return promised(options, () => {
       checkNames('append', options, OPTION_NAMES.append);
       const { batcher, codec, ordered, pending, pool } = this.#options;
       if (pool.isReady) batcher.checkCapacity(this.name);
       const bytes = encoded(codec, value);
-      checkPipeline(options);
+      checkAppend(options);
+      const { idempotencyKey: key } = options;
+      if (key !== undefined) {
+        pending.expectOpen();
+        const { value } = draftOf({ value: Buffer.from(bytes) });
+        return pending.track(
+          this.#options.keyed.append({ ...this.#how(options), partition: this.name, key, value }),
+        );
+      }
       if (options.idempotent === false) return this.#write(draftOf({ value: bytes }), this.#how(options));
       if (options.pipeline === 'ordered') {
         pending.expectOpen();
@@ -162,19 +171,25 @@ export class Partition<T> {
   }
 
   /**
-   * Appends several records. They keep their order unless one is retried, and always with
-   * `pipeline: 'ordered'`. Never rejects: each record can fail independently and has its own result.
+   * Appends several records, and resolves once all are stored. They keep their order unless one is retried or they
+   * have idempotency keys, and always with `pipeline: 'ordered'`. It is not atomic: if any fails, it waits for the
+   * others, and rejects with an `AppendAllError` whose `results` say which are stored.
    */
-  async appendMany(values: Iterable<T>, options: AppendOptions = {}): Promise<WriteSettled[]> {
+  async appendAll(values: Iterable<Input>, options: AppendOptions = {}): Promise<WriteResult[]> {
+    return allStored(await this.appendMany(values, options));
+  }
+
+  /** Like `appendAll()`, but resolves even if records fail. Check the result of each. */
+  async appendMany(values: Iterable<Input>, options: AppendOptions = {}): Promise<WriteSettled[]> {
     return await settled(
-      Array.from(values, (value) => this.append(value, options)),
+      Array.from(values, (value, index) => this.append(value, optionsAt(options, index))),
       options,
     );
   }
 
   /** Puts several records. Like `appendMany()`, never rejects. If a key repeats, the later entry wins. */
   async putMany(
-    entries: Iterable<readonly [key: string, value: T]>,
+    entries: Iterable<readonly [key: string, value: Input]>,
     options: WriteOptions = {},
   ): Promise<WriteSettled[]> {
     return await settled(
@@ -187,7 +202,7 @@ export class Partition<T> {
    * Stores a value under a key, replacing the previous record. Rejects like `append()`, but is not retried
    * after an unknown outcome, because the retry would be a second write.
    */
-  put(key: string, value: T, options: WriteOptions = {}): Promise<WriteResult> {
+  put(key: string, value: Input, options: WriteOptions = {}): Promise<WriteResult> {
     return promised(options, () => {
       checkNames('put', options, OPTION_NAMES.write);
       checkKey(key);
@@ -426,35 +441,6 @@ function promised({ signal }: WriteOptions, write: () => Promise<WriteResult>): 
   }
 }
 
-/** Ordered appends rely on idempotent retries. Throws BAD_REQUEST. */
-function checkPipeline({ pipeline, idempotent }: AppendOptions): void {
-  if (pipeline === undefined) return;
-  if (pipeline !== 'ordered')
-    throw new MendlogError('BAD_REQUEST', `pipeline is ${String(pipeline)}: expected 'ordered' or undefined`);
-  if (idempotent === false)
-    throw new MendlogError('BAD_REQUEST', "pipeline: 'ordered' needs retries; remove idempotent: false");
-}
-
-async function settled(
-  writes: readonly Promise<WriteResult>[],
-  { signal }: WriteOptions,
-): Promise<WriteSettled[]> {
-  const outcomes = await Promise.allSettled(writes);
-  return outcomes.map((outcome) =>
-    outcome.status === 'fulfilled'
-      ? { ok: true, ...outcome.value }
-      : {
-          ok: false,
-          error: outcome.reason === signal?.reason ? aborted(signal) : toMendlogError(outcome.reason),
-        },
-  );
-}
-
-function aborted(signal: AbortSignal | undefined): MendlogError {
-  const why = 'the caller aborted the write: its outcome is unknown';
-  return new MendlogError('CONNECTION_LOST', why, { cause: signal?.reason });
-}
-
 function deletedKey(frame: Uint8Array): DeletedKey {
   const { version, timeMs, key = '' } = decodeFrame(frame);
   return { version: formatVersion(version), id: version.counter, timeMs, key, deleted: true };
@@ -462,12 +448,14 @@ function deletedKey(frame: Uint8Array): DeletedKey {
 
 const NO_VALUE = new Uint8Array(0);
 
-function encoded<T>(codec: Codec<T>, value: T): Uint8Array {
+function encoded<T>(codec: Codec<unknown, T>, value: T): Uint8Array {
   try {
     return encodeBorrowed(codec, value);
   } catch (cause) {
-    const why = messageOf(cause);
-    throw new MendlogError('BAD_REQUEST', `the codec cannot encode the value: ${why}`, { cause });
+    const issues = schemaIssues(cause);
+    const why =
+      issues === undefined ? `cannot be stored: ${messageOf(cause)}` : `does not match the schema: ${issues}`;
+    throw new MendlogError('BAD_REQUEST', `the value ${why}`, { cause });
   }
 }
 

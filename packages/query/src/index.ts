@@ -16,6 +16,7 @@ export type {
 } from './matcher/compiled-query.js';
 export type { Matches } from './matcher/matches.js';
 export { emptyResultHint } from './pipes/filter-hints.js';
+export { logsql, type QueryValue } from './pipes/logsql.js';
 export { type PipeName, parsePipeline, splitPipeline } from './pipes/parse-pipeline.js';
 export { FUNCTIONS as STATS_FUNCTIONS } from './pipes/parse-stats.js';
 export {

@@ -8,7 +8,7 @@ import type { Connection } from '@mendlog/transport/connection';
 
 type NodeConnection = Connection<NodeCalls>;
 
-const MOVABLE = /^(batches\.(write|get|read|scan|entries)|search\.\w+)$/;
+const MOVABLE = /^(batches\.(write|appendOnce|get|read|scan|entries)|search\.\w+)$/;
 
 function whyUnfit({ isSuspected, aside }: NodeConnection): string | undefined {
   if (isSuspected) return 'has stopped responding';

@@ -9,6 +9,7 @@ import {
   versionBefore,
 } from '@mendlog/core';
 import type { Codec } from '../codec.js';
+import { schemaIssues } from '../schema-issues.js';
 import type { SeenCounters } from '../writes/seen-counters.js';
 
 /** A stored record with its decoded value. */
@@ -27,7 +28,7 @@ export interface ReadRecord<T> {
 
 export interface RecordDecoderOptions<T> {
   readonly partition: string;
-  readonly codec: Codec<T>;
+  readonly codec: Pick<Codec<T>, 'decode'>;
   readonly seen: SeenCounters;
 }
 
@@ -74,11 +75,11 @@ export class RecordDecoder<T> {
 
 function unreadable(partition: string, version: Version, cause: unknown): MendlogError {
   const text = formatVersion(version);
-  const why = messageOf(cause);
+  const why = schemaIssues(cause) ?? messageOf(cause);
   const [next, previous] = [versionAfter(version), versionBefore(version)];
   return new MendlogError(
     'MALFORMED',
-    `cannot decode record ${text} of ${partition} (${why}); read it with textCodec or bytesCodec, or let a scan or tail skip it with onUnreadable`,
+    `cannot decode record ${text} of ${partition} (${why}); let a scan, tail or consumer skip it with onUnreadable, let a consumer set it aside with deadLetter, or read it with textCodec or bytesCodec`,
     {
       details: {
         version: text,

@@ -1,4 +1,4 @@
-/** `@mendlog/core/logs`: retention and consumers. */
+/** `@mendlog/core/logs`: retention, consumers and idempotency keys. */
 
 export { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, ConsumerLeases } from './consumers/consumer-leases.js';
 export {
@@ -12,6 +12,14 @@ export {
   RESTRICTION_PREFIX,
 } from './consumers/consumer-names.js';
 export { type Handled, handledRecords } from './consumers/handled-records.js';
+export {
+  checkIdempotencyKey,
+  IDEMPOTENCY_KEY_LENGTH_MAX,
+  IDEMPOTENCY_PARTITION,
+  IDEMPOTENCY_RETENTION,
+  unlessKeysUnknown,
+} from './idempotency-keys.js';
+export { INTERNAL_PARTITIONS } from './internal-partitions.js';
 export { countTombstones } from './retention/count-tombstones.js';
 export {
   type HeldTotals,

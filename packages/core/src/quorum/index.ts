@@ -41,9 +41,11 @@ export { jointSet, type ReplicaSet } from './replica-set.js';
 export {
   type AppendBudget,
   type AppendSend,
+  ATTEMPT_MAX,
   decideRetry,
   FIRST_SEND,
   isOutcomeUnknown,
+  mayHaveStored,
   requestedDelayMs,
 } from './writes/append-retry-rule.js';
 export { type HeadsRequest, NO_VOTE } from './writes/counter-round.js';

@@ -32,6 +32,7 @@ const KINDS: Record<ErrorCode, keyof typeof EXPECTED> = {
   UNAVAILABLE: 'transient',
   UNREACHABLE: 'transient',
   AMBIGUOUS_ID: 'final',
+  IDEMPOTENCY_CONFLICT: 'final',
   BACKUP_INVALID: 'final',
   BAD_CONFIG: 'final',
   BAD_REQUEST: 'final',

@@ -55,6 +55,8 @@ export interface PolicyOptions {
   readonly isCancellable: boolean;
   /** Whether it is forwarded with the ID of the caller's token, for callerTokenOf(). Defaults to false. */
   readonly forwardsToken: boolean;
+  /** Whether the `Idempotency-Key` header supplies the input's `idempotencyKey`. Defaults to false. */
+  readonly takesIdempotencyKey: boolean;
   /** `all nodes` includes those that wait to be added. Defaults to `members`. */
   readonly servedBy: 'members' | 'members and removed nodes' | 'all nodes';
   /** Defaults to `client`. */
@@ -92,6 +94,7 @@ export function policyOf<Type extends CallType, R, S>(
     isProbe: false,
     isCancellable: true,
     forwardsToken: false,
+    takesIdempotencyKey: false,
     servedBy: 'members',
     priority: 'client',
     ...declared,

@@ -24,7 +24,9 @@ export const PEER_LANES: ReadonlyMap<string, Lane> = new Map([
 
 /** Whether the caller would rather repeat this call on another node than wait. */
 export function canFailOver(path: string): boolean {
-  return /^(peer\.(write|propose)|batches\.(write|get|read|scan|entries)|search\.\w+)$/.test(path);
+  return /^(peer\.(write|appendOnce|propose)|batches\.(write|appendOnce|get|read|scan|entries)|search\.\w+)$/.test(
+    path,
+  );
 }
 
 /** The steps of partition changes and trims, which wait for every working node although a majority is enough. */

@@ -1,7 +1,14 @@
 /** The record operations of a process. A node coordinates them; a gateway forwards them to nodes. */
 
 import type { PackedGroup, RecordId, TailPage, Version, VersionRange } from '@mendlog/core';
-import type { KeyOutcome, KeyQuery, Level, WriteOptions, WriteOutcome } from '@mendlog/core/quorum';
+import type {
+  KeyOutcome,
+  KeyQuery,
+  Level,
+  WriteLevel,
+  WriteOptions,
+  WriteOutcome,
+} from '@mendlog/core/quorum';
 import type { TailEnd, TailEndQuery, TailItem, TailNodes, TailQuery } from '@mendlog/transport/tail';
 import type { RequestCaller } from './request-caller.js';
 
@@ -50,6 +57,18 @@ export interface TailedPage extends Omit<TailPage, 'unreadable'>, Pick<TailItem,
   readonly purgedTo: number;
 }
 
+export type WrittenGroup = Extract<WriteOutcome, { ok: true }>;
+
+/** Values to append under one idempotency key, all or none. */
+export interface KeyedAppend {
+  readonly partition: string;
+  readonly key: string;
+  /** The ID of the caller's token. Each token has its own keys. */
+  readonly token?: string | undefined;
+  readonly values: readonly Uint8Array[];
+  readonly consistency?: WriteLevel | undefined;
+}
+
 export interface RecordService {
   /** True if the cluster consists of this process, so that no other node can fail during a write. */
   readonly isStandalone: boolean;
@@ -59,6 +78,8 @@ export interface RecordService {
     options: WriteOptions,
     caller?: RequestCaller,
   ): Promise<WriteOutcome[]>;
+  /** Resolves to the first result for the key. Rejects like a write, and with IDEMPOTENCY_CONFLICT. */
+  appendOnce(append: KeyedAppend, caller?: RequestCaller): Promise<WrittenGroup>;
   /** One outcome for each key, in order. */
   readKeys(
     queries: readonly KeyQuery[],

@@ -1,7 +1,7 @@
 /** Schemas shared by several groups of RPCs. */
 
 import { LIMITS, ORIGIN_PATTERN, PARTITION_NAME_PATTERN } from '@mendlog/core';
-import { CONSUMER_NAME_PATTERN, CONSUMER_NAME_RULE } from '@mendlog/core/logs';
+import { CONSUMER_NAME_PATTERN, CONSUMER_NAME_RULE, IDEMPOTENCY_KEY_LENGTH_MAX } from '@mendlog/core/logs';
 import { CONSISTENCY_LEVELS, WRITE_LEVELS, WRITE_ORDERS } from '@mendlog/core/quorum';
 import { z } from 'zod';
 
@@ -75,6 +75,17 @@ export const BatchWriteInput = z.object({
   order: z.enum(WRITE_ORDERS).optional(),
   /** Set by a gateway or node that forwards a token's write. */
   byToken: z.boolean().optional(),
+});
+
+export const IdempotencyKey = z.string().min(1).max(IDEMPOTENCY_KEY_LENGTH_MAX);
+
+export const KeyedAppendInput = z.object({
+  partition: PartitionId,
+  key: IdempotencyKey,
+  /** Set by a gateway or node that forwards a token's append. */
+  token: z.string().optional(),
+  values: z.array(Bytes).min(1).max(LIMITS.batchRecordsMax).readonly(),
+  consistency: AnyWriteLevel.optional(),
 });
 
 export const RetentionShape = z

@@ -17,18 +17,10 @@ import {
   newAppendDrafts,
   toMendlogError,
 } from '@mendlog/core';
-import {
-  type AppendBudget,
-  decideRetry,
-  FIRST_SEND,
-  type WriteLevel,
-  type WriteOutcome,
-} from '@mendlog/core/quorum';
+import { type AppendBudget, decideRetry, FIRST_SEND, type WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { RecordService } from '../protocol/record-service.js';
+import type { RecordService, WrittenGroup } from '../protocol/record-service.js';
 import type { RequestCaller } from '../protocol/request-caller.js';
-
-export type WrittenGroup = Extract<WriteOutcome, { ok: true }>;
 
 export interface GroupOptions {
   readonly partition: string;
@@ -40,11 +32,11 @@ export interface GroupOptions {
 
 export const SENDS_MAX = 8;
 /** No attempt starts later than this after the first. Common senders give up after 10 s. */
-const RETRY_WINDOW_MS = 6000;
+export const RETRY_WINDOW_MS = 6000;
 /** Batches of more records than this wait for one another. */
 const SMALL_BATCH_RECORDS = 256;
 const BATCH_WAIT_MS_MAX = 10_000;
-const PAUSE: Backoff = { firstMs: 50, maxMs: 1000 };
+export const PAUSE: Backoff = { firstMs: 50, maxMs: 1000 };
 /** Nothing was stored, and the next send gets another coordinator. */
 const TRANSIENT: readonly ErrorCode[] = ['UNREACHABLE', 'CLOSED'];
 
@@ -121,7 +113,10 @@ export class GroupWriter {
   }
 }
 
-function isTransient({ code, details }: MendlogError, { waitsForCapacity = false }: GroupOptions): boolean {
+export function isTransient(
+  { code, details }: MendlogError,
+  { waitsForCapacity = false }: Pick<GroupOptions, 'waitsForCapacity'>,
+): boolean {
   if (code === 'OVERLOADED') return waitsForCapacity;
   if (code !== 'UNAVAILABLE') return TRANSIENT.includes(code);
   // A counter round lists the recovering replicas. If there are none, it failed for want of a response.

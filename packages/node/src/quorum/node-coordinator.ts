@@ -150,15 +150,18 @@ export class NodeCoordinator {
     {
       caller,
       bytesMax,
-    }: Pick<KeyReadRequest, 'bytesMax'> & { readonly caller?: RequestCaller | undefined } = {},
+      repair = this.#options.readRepair,
+    }: Partial<Pick<KeyReadRequest, 'bytesMax' | 'repair'>> & {
+      readonly caller?: RequestCaller | undefined;
+    } = {},
   ): Promise<KeyOutcome[]> {
-    const { metrics, levelOf: levelAt, readRepair, readRepairChance } = this.#options;
+    const { metrics, levelOf: levelAt, readRepairChance } = this.#options;
     const levelOf = (partition: string) => levelAt(partition, level);
     const startedMs = this.#options.runtime.now();
     this.#traced.note(questions, caller?.traceparent);
     if (this.#options.runtime.random() < readRepairChance && !this.isBusy) this.#repairAll(questions);
     return new Promise((resolve) => {
-      this.#core.readKeys({ questions, levelOf, repair: readRepair, caller, bytesMax }, (outcomes) => {
+      this.#core.readKeys({ questions, levelOf, repair, caller, bytesMax }, (outcomes) => {
         metrics.read(
           countReads(questions, outcomes, levelOf),
           (this.#options.runtime.now() - startedMs) / 1000,

@@ -31,7 +31,7 @@ export interface NodeRecordsOptions extends TailsOptions {
 /** Several records share a counter if several coordinators assigned it concurrently. */
 const SAME_COUNTER_MAX = 64;
 
-export function nodeRecords(options: NodeRecordsOptions): RecordService {
+export function nodeRecords(options: NodeRecordsOptions): Omit<RecordService, 'appendOnce'> {
   const { peers, placement, catalog, coordinator, ranges, survey } = options;
   return {
     get isStandalone() {

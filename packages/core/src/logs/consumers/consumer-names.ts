@@ -2,7 +2,6 @@
 import { MendlogError } from '../../errors/mendlog-error.js';
 import { checkPartitionName } from '../../record/partition-name.js';
 
-/** It is replicated like any partition, but is not listed, and tokens cannot reach it. */
 export const CONSUMERS_PARTITION = '__mendlog.consumers';
 
 /** Its value is a time in milliseconds, until which an import may have added old records to the partition. */

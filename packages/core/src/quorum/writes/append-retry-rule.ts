@@ -57,13 +57,16 @@ export interface RetryDecision {
 export const FIRST_SEND: AppendSend = { sends: 1, attempt: 0, retryAttempt: 0, unknown: undefined };
 
 /** The attempt number is stored in one byte. Among equal attempts, replicas still keep only one. */
-const ATTEMPT_MAX = 255;
+export const ATTEMPT_MAX = 255;
 /** Upper bound on the retry delay that a node can request. */
 const REQUESTED_DELAY_MS_MAX = 2000;
 
 /** Decides what follows a send that failed with `error`. */
 export function decideRetry(error: MendlogError, send: AppendSend, budget: AppendBudget): RetryDecision {
   const next = nextSend(error, send, budget);
+  // The idempotency key has another value's record, which settles what earlier sends did.
+  if (error.code === 'IDEMPOTENCY_CONFLICT' && error.details.version !== undefined)
+    return { action: 'nothing written', error, next };
   const { sendsMax, attemptsMax = Number.POSITIVE_INFINITY, isExpired = false } = budget;
   const isInDoubt = next.unknown !== undefined;
   const isWorthRetrying =
@@ -89,6 +92,11 @@ export function isOutcomeUnknown({ code }: MendlogError): boolean {
   return code === 'WRITE_TIMEOUT' || code === 'CONNECTION_LOST' || code === 'INTERNAL';
 }
 
+/** Whether this very send may have been stored. After a failed lookup, only an earlier one may. */
+export function mayHaveStored(error: MendlogError): boolean {
+  return isOutcomeUnknown(error) && error.details.lookupError === undefined;
+}
+
 /** The retry delay requested by a busy node, or 0 if there is none. */
 export function requestedDelayMs({ details: { retryAfterMs } }: MendlogError): number {
   return typeof retryAfterMs === 'number' ? Math.min(retryAfterMs, REQUESTED_DELAY_MS_MAX) : 0;
@@ -104,7 +112,7 @@ function nextSend(
   // Attempt 1 completes the record that it finds, which is right only if a single send can have been stored.
   const lowest = send.unknown === undefined ? 1 : 2;
   // @mutation attempt-not-counted
-  if (isOutcomeUnknown(error) && lookupError === undefined)
+  if (mayHaveStored(error))
     retryAttempt = Math.min(Math.max(retryAttempt, send.attempt + 1, lowest), ATTEMPT_MAX);
   const skipsLookup = maySkipLookup && lookupError === 'UNAVAILABLE' && needsMajority === false;
   return {

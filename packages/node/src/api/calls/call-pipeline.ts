@@ -16,6 +16,7 @@ import type { CallGate } from '../overload/admission-control.js';
 import { RejectionDelay } from '../overload/rejection-delay.js';
 import type { ResponseSink } from '../overload/response-budget.js';
 import { badInput, errorShapeOf } from './error-shape.js';
+import { type IdempotencyHeader, withHeaderKey } from './idempotency-header.js';
 import { heapBytesOf, jsonBytesOf } from './value-sizes.js';
 
 /** Handlers by procedure path, such as `hints.stats`. */
@@ -28,6 +29,7 @@ export interface CallContext {
   readonly identity: Identity;
   /** The parent span. */
   readonly traceparent?: string | undefined;
+  readonly idempotencyHeader?: IdempotencyHeader | undefined;
   /** The caller's IP address. */
   readonly address?: string | undefined;
   /** The authentication error, if any. Every call fails with it. */
@@ -135,7 +137,8 @@ export async function handleAdmitted(
   try {
     const given = readInput === undefined ? input : await readInput();
     if (!identity.isPeer) inputBytes = holdInput(gate, given);
-    const valid = validateInput(declared.input, given);
+    const header = declared.takesIdempotencyKey ? ctx.idempotencyHeader : undefined;
+    const valid = validateInput(declared.input, header === undefined ? given : withHeaderKey(given, header));
     if (declared.takesSlot) {
       hasSlot = true;
       const slot = gate.queries.acquire(identity.token?.id ?? ctx.address ?? '');

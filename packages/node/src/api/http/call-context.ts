@@ -1,5 +1,6 @@
 /** Builds the context of a call. */
 
+import type { IncomingMessage } from 'node:http';
 import type { CallContext } from '../calls/call-pipeline.js';
 import type { CallerContext } from './request-guard.js';
 
@@ -30,4 +31,15 @@ export function callContext(
     log,
     gate,
   };
+}
+
+/** Adds the `Idempotency-Key` of an HTTP request that holds so many calls. */
+export function withIdempotencyHeader(
+  context: CallContext,
+  { headers }: IncomingMessage,
+  calls = 1,
+): CallContext {
+  const value = headers['idempotency-key'];
+  if (value === undefined) return context;
+  return { ...context, idempotencyHeader: { value: String(value), isShared: calls > 1 } };
 }

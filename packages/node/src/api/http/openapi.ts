@@ -98,6 +98,9 @@ function operation(route: Route): JsonSchema {
   return {
     operationId: `${route.method.toLowerCase()}${route.path.replace(/[^A-Za-z]+(.)?/g, (_, next) => (next ?? '').toUpperCase())}`,
     summary: route.summary,
+    ...(route.declared.takesIdempotencyKey && {
+      description: 'The header `Idempotency-Key` can be sent in place of `idempotencyKey`.',
+    }),
     // The token is optional, because the process may run in open mode.
     ...(route.declared.needs === 'nothing' ? {} : { security: [{}, { token: [] }, { password: [] }] }),
     ...(parameters.length > 0 ? { parameters } : {}),

@@ -37,7 +37,7 @@ import { BodyBudget } from '../overload/body-budget.js';
 import { type ResponseAccount, ResponseBudget } from '../overload/response-budget.js';
 import { type Subscriber, TailPacer } from '../overload/tail-pacer.js';
 import { binaryEndpoint } from './binary-dispatch.js';
-import { type CallOutput, callContext } from './call-context.js';
+import { type CallOutput, callContext, withIdempotencyHeader } from './call-context.js';
 import { serveConsole } from './console-page.js';
 import { letRead, protectReader, servePreflight } from './cors-headers.js';
 import type { Drainable } from './graceful-shutdown.js';
@@ -156,7 +156,7 @@ export function createRequestRouter({
         info.type === 'subscription' ? eventStreamOutput(res) : { responses: accounts.sinkOf(res, 2) };
       const context = httpContextOf(req, abandonment, output);
       await untilChunksArrived(req, context, intake);
-      return context;
+      return withIdempotencyHeader(context, req, info.calls.length);
     },
     responseMeta({ errors }) {
       const [retryAfter] = errors.flatMap((error) => retryAfterOf(errorShapeOf(error)) ?? []);

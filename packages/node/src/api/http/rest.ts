@@ -2,6 +2,7 @@
 
 import { MendlogError } from '@mendlog/core';
 import { admitRequest, handleAdmitted } from '../calls/call-pipeline.js';
+import { withIdempotencyHeader } from './call-context.js';
 import { ELASTICSEARCH_PATH, serveElasticsearch } from './elasticsearch.js';
 import { serveIngest } from './ingest-request.js';
 import { hasBody, readJsonBody } from './json-body.js';
@@ -16,7 +17,8 @@ const DOCUMENT_PATH = '/openapi.json';
 
 /** Responds to any request and never throws. */
 export async function serveRest(exchange: Exchange): Promise<void> {
-  const { request, response, context } = exchange;
+  const { request, response } = exchange;
+  const context = withIdempotencyHeader(exchange.context, request);
   try {
     const { path, query } = targetOf(request.url ?? '/');
     // Node.js omits the body of a response to HEAD.

@@ -5,7 +5,14 @@
  */
 
 import { type CompleteStore, toMendlogError } from '@mendlog/core';
-import { countTombstones, RetentionPass, type RetentionStep } from '@mendlog/core/logs';
+import {
+  countTombstones,
+  IDEMPOTENCY_PARTITION,
+  IDEMPOTENCY_RETENTION,
+  type Retention,
+  RetentionPass,
+  type RetentionStep,
+} from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Catalog } from '../../cluster/catalog/catalog.js';
 import type { PartitionChanges } from '../../cluster/catalog/partition-changes.js';
@@ -72,11 +79,14 @@ export class RetentionWorker {
   }
 
   async #trimAll(): Promise<void> {
-    const { catalog, log, peers, placement } = this.#options;
+    const { catalog, log, peers, placement, store } = this.#options;
     const held: HeldBack['first'] = [];
-    for (const { partition, options } of catalog.existing()) {
+    const partitions = [...catalog.existing()].map(({ partition, options }) => ({ partition, options }));
+    if (store.head(IDEMPOTENCY_PARTITION) > 0 && !catalog.exists(IDEMPOTENCY_PARTITION))
+      partitions.push({ partition: IDEMPOTENCY_PARTITION, options: {} });
+    for (const { partition, options } of partitions) {
       const leader = coordinatorAmong(peers, placement.oldReplicas(partition));
-      if (options.retention === undefined || leader !== peers.self) continue;
+      if (retentionOf(partition, options) === undefined || leader !== peers.self) continue;
       const isDone = await this.#trim(partition).catch((thrown: unknown) => {
         log.warn('retention could not trim', { partition, error: toMendlogError(thrown).message });
         return false;
@@ -106,7 +116,7 @@ export class RetentionWorker {
         return placement.oldReplicas(partition);
       },
       store,
-      retention: () => catalog.optionsOf(partition).retention,
+      retention: () => retentionOf(partition, catalog.optionsOf(partition)),
       isInSync: (nodeId) => peers.canStore(nodeId) && recovery.isInSyncOn(partition, nodeId),
       nowMs: () => clocks.sureMs(),
     });
@@ -167,4 +177,12 @@ export class RetentionWorker {
     for (const nodeId of nodeIds) if (!(await this.#options.compare(partition, nodeId))) return false;
     return true;
   }
+}
+
+/** Idempotency keys expire even if their partition has no limits of its own. */
+function retentionOf(
+  partition: string,
+  options: { readonly retention?: Retention | undefined },
+): Retention | undefined {
+  return options.retention ?? (partition === IDEMPOTENCY_PARTITION ? IDEMPOTENCY_RETENTION : undefined);
 }

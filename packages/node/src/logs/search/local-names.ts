@@ -2,7 +2,7 @@
 
 import { LIMITS, type Store } from '@mendlog/core';
 import { allowsPartition } from '@mendlog/core/cluster';
-import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
+import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
 import type { Catalog } from '../../cluster/catalog/catalog.js';
 import { heldPartitions } from '../../common/held-partitions.js';
 import type { NodeNames } from '../../protocol/peer-calls/search-calls.js';
@@ -16,7 +16,7 @@ export interface LocalNameSources {
 
 export function localNames({ store, catalog, recovery }: LocalNameSources, wildcards: string[]): NodeNames {
   const known = new Set([...catalog.existing(), ...heldPartitions(store)].map(({ partition }) => partition));
-  known.delete(CONSUMERS_PARTITION);
+  for (const name of INTERNAL_PARTITIONS) known.delete(name);
   const names = [...known].filter((name) => allowsPartition({ read: wildcards }, 'read', name));
   return {
     names: names.slice(0, LIMITS.searchPartitionsMax + 1),

@@ -1,5 +1,6 @@
 /** A gateway's record service, which forwards each call to a replica of the partition. */
 import { decodeItems, encodePacked, formatVersion } from '@mendlog/core';
+import { unlessKeysUnknown } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Nodes } from '../../api/calls/cluster-nodes.js';
 import { tailNodesOf } from '../../logs/tails/tail-nodes.js';
@@ -31,6 +32,12 @@ export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placem
           return unpackOutcomes(await write.mutate(input, forwardedFor(caller)));
         },
       }),
+
+    // Repeating it is as harmless as repeating a read.
+    appendOnce: (append, caller = LOCAL_CALLER) =>
+      nodes.forwardRead(append.partition, ({ batches }) =>
+        batches.appendOnce.mutate(append, forwardedFor(caller)).catch(unlessKeysUnknown),
+      ),
 
     readKeys: (requests, consistency, caller = LOCAL_CALLER) =>
       readKeysByNode(requests, {

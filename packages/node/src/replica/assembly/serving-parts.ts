@@ -8,6 +8,8 @@ import { PartitionChanges } from '../../cluster/catalog/partition-changes.js';
 import { ConsumerHold } from '../../logs/consumers/consumer-hold.js';
 import { ConsumerRegistry } from '../../logs/consumers/consumer-registry.js';
 import { ImportNotices } from '../../logs/consumers/import-notices.js';
+import { KeyedAppends } from '../../logs/idempotency/keyed-appends.js';
+import { routeKeyedAppend } from '../../logs/idempotency/route-keyed-append.js';
 import { ReplicaUsage } from '../../logs/retention/replica-usage.js';
 import { RetentionWorker } from '../../logs/retention/retention-worker.js';
 import { RuleEnforcer } from '../../logs/retention/rule-enforcer.js';
@@ -17,6 +19,7 @@ import { ReplicaFilter } from '../../logs/search/replica-filter.js';
 import { SearchCoordinator } from '../../logs/search/search-coordinator.js';
 import type { PeerFeatures } from '../../peers/peer-features.js';
 import type { RecordService } from '../../protocol/record-service.js';
+import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import { NodeCoordinator } from '../../quorum/node-coordinator.js';
 import { RangeCoordinator } from '../../quorum/range-coordinator.js';
 import { nodeRecords } from '../node-records.js';
@@ -29,6 +32,7 @@ export interface ServingParts {
   readonly coordinator: NodeCoordinator;
   readonly changes: PartitionChanges;
   readonly records: RecordService;
+  readonly keyedAppends: KeyedAppends;
   readonly consumers: ConsumerRegistry;
   readonly retention: RetentionWorker;
   readonly rules: RuleRegistry;
@@ -71,7 +75,12 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
       });
     }
   });
-  const records = nodeRecords({ ...parts, coordinator, ranges });
+  const unkeyed = nodeRecords({ ...parts, coordinator, ranges });
+  const keyedAppends = new KeyedAppends({ ...parts, coordinator, records: unkeyed });
+  const routes = { ...parts, keyedAppends };
+  const appendOnce: RecordService['appendOnce'] = (append, caller = LOCAL_CALLER) =>
+    routeKeyedAppend(routes, append, caller);
+  const records = Object.assign(unkeyed, { appendOnce });
   const { features } = parts.peers;
   const consumers = new ConsumerRegistry({ ...parts, records, features });
   const hold = new ConsumerHold({ ...parts, stored: consumers.stored });
@@ -112,6 +121,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
     coordinator,
     changes,
     records,
+    keyedAppends,
     consumers,
     retention,
     ...ruleParts,

@@ -9,6 +9,7 @@ import type { Replica } from '../replica-lifecycle.js';
 
 export function writeHandlers({
   coordinator,
+  keyedAppends,
   catalog,
   store,
   historyChecks,
@@ -26,6 +27,7 @@ export function writeHandlers({
       packOutcomes(
         await coordinator.write(decodePacked(packed), { level: consistency, order, byToken }, caller),
       ),
+    appendOnce: (append, caller) => keyedAppends.execute(append, caller),
     // @mutation acknowledged-before-flush
     store: ({ packed, source, replicas }) =>
       source === undefined

@@ -55,6 +55,14 @@ export function authorizedRecords(
           return service.write(allowed, { ...options, byToken: true }, caller);
         },
       ),
+    async appendOnce(append, caller) {
+      expectPartition(identity, 'append', append.partition);
+      const partition = fullName(identity, append.partition);
+      return await service.appendOnce(
+        { ...append, partition, token: identity.token?.id ?? identity.name },
+        caller,
+      );
+    },
     readKeys: (requests, level, caller) =>
       authorizeEach(
         requests,

@@ -14,6 +14,8 @@ export function batchHandlers(service: RecordService): Handlers<typeof batches> 
       );
     },
 
+    appendOnce: (append, caller) => service.appendOnce(append, caller),
+
     async get({ packed, consistency }, caller) {
       const requests = decodePacked(packed).flatMap((group) =>
         [...itemsOf(group)].map((key) => ({ partition: group.partition, key })),

@@ -6,11 +6,13 @@ import { z } from 'zod';
 import { mutation, query, subscription } from '../../../protocol/binary-call.js';
 import { ArrivalShape } from '../../../protocol/consumer-messages.js';
 import type { PackedKeyOutcomes, PackedOutcomes } from '../../../protocol/packed-outcomes.js';
+import type { WrittenGroup } from '../../../protocol/record-service.js';
 import {
   AnyLevel,
   BatchWriteInput,
   Bytes,
   Counter,
+  KeyedAppendInput,
   PartitionId,
   RangeShape,
   RecordIdText,
@@ -31,6 +33,13 @@ export const batches = {
     scope: 'custom',
     audit: false,
   }).returns<PackedOutcomes>(),
+
+  appendOnce: mutation(KeyedAppendInput, {
+    needs: 'append',
+    route: 'local',
+    scope: 'custom',
+    audit: false,
+  }).returns<WrittenGroup>(),
 
   /** Groups of record keys. */
   get: query(

@@ -2,7 +2,7 @@
 
 import type { Store } from '@mendlog/core';
 import { mergePartitions } from '@mendlog/core/cluster';
-import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
+import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
 import type { Catalog } from '../../../cluster/catalog/catalog.js';
 import type { PartitionChanges } from '../../../cluster/catalog/partition-changes.js';
 import { partitionTotals } from '../../../cluster/catalog/partition-totals.js';
@@ -40,7 +40,7 @@ export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partiti
     list({ cursor = '', limit }) {
       const names = new Set(catalog.existing().map(({ partition }) => partition));
       for (const { partition } of heldPartitions(store)) names.add(partition);
-      names.delete(CONSUMERS_PARTITION);
+      for (const name of INTERNAL_PARTITIONS) names.delete(name);
       const left = [...names].filter((name) => name > cursor).sort();
       const page = left.slice(0, limit).map((partition) => partitionTotals(parts, partition));
       const last = page.at(-1);

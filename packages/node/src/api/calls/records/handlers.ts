@@ -15,13 +15,14 @@ import {
   VERSION_HIGHEST,
   VERSION_LOWEST,
 } from '@mendlog/core';
+import { checkIdempotencyKey } from '@mendlog/core/logs';
 import { type Level, levelText, type WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { TailNode } from '@mendlog/transport/tail';
 import type { Handlers } from '../../../protocol/handler-types.js';
-import type { RecordService } from '../../../protocol/record-service.js';
+import type { RecordService, WrittenGroup } from '../../../protocol/record-service.js';
 import type { RequestCaller } from '../../../protocol/request-caller.js';
-import { GroupWriter, type WrittenGroup } from '../../../quorum/group-writer.js';
+import { GroupWriter } from '../../../quorum/group-writer.js';
 import { type IngestInput, type IngestReport, storeEvents } from '../../ingest/store-events.js';
 import { type RecordJson, recordJson, valueBytes } from './message.js';
 import type { records } from './procedures.js';
@@ -32,6 +33,12 @@ import { tailEvents } from './tail-events.js';
 type RecordHandlers = Handlers<typeof records> & {
   ingest(input: IngestInput, caller: RequestCaller): Promise<IngestReport>;
 };
+
+interface WriteInput {
+  readonly partitionId: string;
+  readonly consistency?: WriteLevel | undefined;
+  readonly idempotencyKey?: string | undefined;
+}
 
 export function recordHandlers(runtime: Runtime, service: RecordService): RecordHandlers {
   const writer = new GroupWriter(runtime, service);
@@ -51,11 +58,14 @@ export function recordHandlers(runtime: Runtime, service: RecordService): Record
       }),
     bytesOf: draftBytes,
   });
-  const write = async (
-    { partitionId, consistency }: { partitionId: string; consistency?: WriteLevel | undefined },
-    draft: Draft,
-    caller: RequestCaller,
-  ) => await writes.submit({ partition: partitionId, level: consistency }, draft, caller);
+  const write = async ({ partitionId, consistency }: WriteInput, draft: Draft, caller: RequestCaller) =>
+    await writes.submit({ partition: partitionId, level: consistency }, draft, caller);
+
+  const appendOnce = (input: WriteInput, values: Uint8Array[], caller: RequestCaller) => {
+    const { partitionId: partition, idempotencyKey: key, consistency } = input;
+    checkIdempotencyKey(key);
+    return service.appendOnce({ partition, key, values, consistency }, caller);
+  };
 
   const gets = new RequestCoalescer({
     runtime,
@@ -77,15 +87,20 @@ export function recordHandlers(runtime: Runtime, service: RecordService): Record
   });
 
   return {
-    append: (input, caller) => write(input, draftOf({ value: valueBytes(input) }), caller),
+    append(input, caller) {
+      const draft = draftOf({ value: valueBytes(input) });
+      if (input.idempotencyKey === undefined) return write(input, draft, caller);
+      return appendOnce(input, [draft.value], caller).then((written) =>
+        writtenJson(input.partitionId, written, 0),
+      );
+    },
 
-    async appendMany({ partitionId, messages, consistency }, caller) {
+    async appendMany(input, caller) {
+      const { partitionId, messages, consistency } = input;
       const values = messages.map((one) => valueBytes(typeof one === 'string' ? { message: one } : one));
-      const written = await writer.appendBatch(values, {
-        partition: partitionId,
-        level: consistency,
-        caller,
-      });
+      const written = await (input.idempotencyKey === undefined
+        ? writer.appendBatch(values, { partition: partitionId, level: consistency, caller })
+        : appendOnce(input, values, caller));
       return { ...writtenJson(partitionId, written, 0), records: values.length };
     },
 

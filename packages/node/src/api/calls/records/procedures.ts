@@ -4,6 +4,7 @@ import { type ErrorCode, LIMITS } from '@mendlog/core';
 import { z } from 'zod';
 import {
   Counter,
+  IdempotencyKey,
   Level,
   PageLimit,
   PartitionId,
@@ -80,6 +81,11 @@ export const WRITE_ERRORS: readonly ErrorCode[] = [
   'DISK_FAILED',
 ];
 
+const APPEND_ERRORS: readonly ErrorCode[] = [...WRITE_ERRORS, 'IDEMPOTENCY_CONFLICT', 'READ_TIMEOUT'];
+
+/** Calls with one key store their records once. */
+const idempotencyKey = IdempotencyKey.optional();
+
 export const records = {
   append: mutation({
     at: 'POST /api/write',
@@ -89,11 +95,17 @@ export const records = {
     scope: 'custom',
     audit: false,
     input: withOneMessage(
-      z.strictObject({ partitionId: PartitionId, ...messageOfWrite, consistency: WriteLevel.optional() }),
+      z.strictObject({
+        partitionId: PartitionId,
+        ...messageOfWrite,
+        consistency: WriteLevel.optional(),
+        idempotencyKey,
+      }),
     ),
     output: Written,
     status: 201,
-    errors: WRITE_ERRORS,
+    errors: APPEND_ERRORS,
+    takesIdempotencyKey: true,
   }),
 
   appendMany: mutation({
@@ -117,11 +129,13 @@ export const records = {
         .max(LIMITS.batchRecordsMax, `at most ${LIMITS.batchRecordsMax} records can be written per request`)
         .meta({ examples: [['one', 'two']] }),
       consistency: WriteLevel.optional(),
+      idempotencyKey,
     }),
     /** `id` and `version` belong to the first record. The other records have consecutive IDs. */
     output: Written.extend({ records: z.int() }),
     status: 201,
-    errors: WRITE_ERRORS,
+    errors: APPEND_ERRORS,
+    takesIdempotencyKey: true,
   }),
 
   put: mutation({

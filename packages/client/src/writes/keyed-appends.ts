@@ -1,0 +1,71 @@
+/** Sends appends that have an idempotency key. The cluster recognizes a repeated one, so any node may get a retry. */
+import { formatVersion, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
+import { unlessKeysUnknown } from '@mendlog/core/logs';
+import { decideRetry, FIRST_SEND, requestedDelayMs } from '@mendlog/core/quorum';
+import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.js';
+import { type AppendRetries, pauseAfter } from './resend-append.js';
+import type { SeenCounters } from './seen-counters.js';
+import type { WriteHow, WriteResult } from './write-run.js';
+
+interface KeyedAppend extends Pick<WriteHow, 'level' | 'signal'> {
+  readonly partition: string;
+  readonly key: string;
+  readonly value: Uint8Array;
+}
+
+const IN_FLIGHT_MAX = 128;
+/** What a waiting append is charged besides its value. */
+const APPEND_BYTES = 1024;
+
+export class KeyedAppends {
+  readonly #pool: NodePool;
+  readonly #seen: SeenCounters;
+  readonly #retries: AppendRetries;
+  readonly #waiting: (() => void)[] = [];
+  #count = 0;
+  #bytes = 0;
+
+  constructor(pool: NodePool, seen: SeenCounters, retries: AppendRetries) {
+    this.#pool = pool;
+    this.#seen = seen;
+    this.#retries = retries;
+  }
+
+  async append(append: KeyedAppend): Promise<WriteResult> {
+    const bytes = APPEND_BYTES + append.value.length;
+    if (this.#bytes + bytes > LIMITS.writeQueueBytesMax)
+      throw new MendlogError('OVERLOADED', 'too many appends are waiting; await some before you send more');
+    this.#bytes += bytes;
+    if (++this.#count > IN_FLIGHT_MAX) await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    try {
+      return await this.#retried(append);
+    } finally {
+      this.#bytes -= bytes;
+      this.#count--;
+      this.#waiting.shift()?.();
+    }
+  }
+
+  async #retried({ partition, key, value, level, signal }: KeyedAppend): Promise<WriteResult> {
+    const pool = this.#pool;
+    const input = { partition, key, values: [value], consistency: level };
+    const sendTo = ({ call }: NodeConnection) =>
+      call.batches.appendOnce.mutate(input, { signal }).catch(unlessKeysUnknown);
+    for (let send = FIRST_SEND; ; ) {
+      signal?.throwIfAborted();
+      try {
+        const { firstCounter: id, origin, acks } = await pool.request(partition, sendTo, mayWorkElsewhere);
+        this.#seen.note(partition, id);
+        return { version: formatVersion({ counter: id, origin }), id, acks };
+      } catch (thrown) {
+        const error = toMendlogError(thrown);
+        const requestedMs = requestedDelayMs(error);
+        const budget = { waitsOut: () => requestedMs > 0, ...this.#retries.budgetAfter(error) };
+        const decision = decideRetry(error, send, budget);
+        if (decision.action !== 'retry') throw decision.error;
+        await pauseAfter(pool.runtime, { backoff: this.#retries.backoff, failures: send.sends, requestedMs });
+        send = decision.next;
+      }
+    }
+  }
+}

@@ -1,0 +1,61 @@
+/** The outcomes of several writes that were started together. */
+import { MendlogError, toMendlogError } from '@mendlog/core';
+import { isOutcomeUnknown } from '@mendlog/core/quorum';
+import type { WriteOptions } from '../call-options.js';
+import type { WriteResult } from './write-run.js';
+
+/** The result of one write in `appendMany()` or `putMany()`. */
+export type WriteSettled =
+  | ({ readonly ok: true } & WriteResult)
+  | { readonly ok: false; readonly error: MendlogError };
+
+/**
+ * The rejection of `appendAll()`. Its code is that of the first value whose outcome is unknown, or else of the first
+ * that failed. Whatever the code, other values may be stored.
+ */
+export class AppendAllError extends MendlogError {
+  /** The outcome of each value, in order. Those with `ok` are stored. */
+  readonly results: readonly WriteSettled[];
+
+  /** @internal */
+  constructor(results: readonly WriteSettled[], cause: MendlogError) {
+    const stored = results.filter(({ ok }) => ok).length;
+    const index = results.findIndex((result) => !result.ok && result.error === cause);
+    super(
+      cause.code,
+      `${stored} of ${results.length} values were acknowledged (see error.results); the value at index ${index} failed: ${cause.message}`,
+      { details: { ...cause.details, stored, index }, cause },
+    );
+    this.results = results;
+  }
+}
+
+export async function settled(
+  writes: readonly Promise<WriteResult>[],
+  { signal }: WriteOptions,
+): Promise<WriteSettled[]> {
+  const outcomes = await Promise.allSettled(writes);
+  return outcomes.map((outcome) =>
+    outcome.status === 'fulfilled'
+      ? { ok: true, ...outcome.value }
+      : {
+          ok: false,
+          error: outcome.reason === signal?.reason ? aborted(signal) : toMendlogError(outcome.reason),
+        },
+  );
+}
+
+/** Throws AppendAllError unless all are stored. */
+export function allStored(results: readonly WriteSettled[]): WriteResult[] {
+  const errors = results.flatMap((result) => (result.ok ? [] : result.error));
+  const cause = errors.find(isOutcomeUnknown) ?? errors[0];
+  if (cause !== undefined) throw new AppendAllError(results, cause);
+  return results.flatMap((result) =>
+    result.ok ? { version: result.version, id: result.id, acks: result.acks } : [],
+  );
+}
+
+function aborted(signal: AbortSignal | undefined): MendlogError {
+  const why = 'the caller aborted the write: its outcome is unknown';
+  return new MendlogError('CONNECTION_LOST', why, { cause: signal?.reason });
+}

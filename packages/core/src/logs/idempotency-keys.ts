@@ -1,0 +1,23 @@
+/** The keys that applications give to appends, and where and how long the cluster remembers them. */
+import { MendlogError, toMendlogError } from '../errors/mendlog-error.js';
+import type { Retention } from './retention/max-age-and-size-limits.js';
+
+export const IDEMPOTENCY_PARTITION = '__mendlog.idempotency';
+export const IDEMPOTENCY_RETENTION: Retention = { maxAgeMs: 24 * 3600 * 1000 };
+
+export const IDEMPOTENCY_KEY_LENGTH_MAX = 255;
+
+/** Throws BAD_REQUEST. */
+export function checkIdempotencyKey(key: unknown): asserts key is string {
+  const most = IDEMPOTENCY_KEY_LENGTH_MAX;
+  // UTF-8 cannot tell one lone surrogate from another.
+  if (typeof key !== 'string' || key === '' || key.length > most || /\p{Surrogate}/u.test(key))
+    throw new MendlogError('BAD_REQUEST', `idempotencyKey must be a string of 1 to ${most} valid characters`);
+}
+
+/** Catch handler that explains the refusal of a node whose release has no idempotency keys. */
+export function unlessKeysUnknown(cause: unknown): never {
+  if (toMendlogError(cause).code !== 'NOT_FOUND') throw cause;
+  const why = 'a node runs a release without idempotency keys, and nothing was written: upgrade it';
+  throw new MendlogError('UNAVAILABLE', why, { cause });
+}

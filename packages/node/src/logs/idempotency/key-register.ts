@@ -1,0 +1,89 @@
+/**
+ * A compare-and-set register, built from puts and reads at QUORUM as in Disk Paxos (Gafni and Lamport, 2003).
+ *
+ *   NAME          Putting it starts a ballot. The version of that put is the ballot's number.
+ *   NAME/BALLOT   The state that this ballot has set. Only its owner writes it. Higher ballots sort first.
+ *
+ * An owner writes its state and then reads NAME, and a successor writes NAME and then reads the states. So either
+ * the owner learns that it was replaced, or the successor starts from its state. No clock is involved.
+ */
+import {
+  compareVersions,
+  frameVersion,
+  MendlogError,
+  readFrame,
+  VERSION_BYTES,
+  type Version,
+  writeVersion,
+} from '@mendlog/core';
+import { asBuffer } from '@mendlog/transport/as-buffer';
+
+export interface RegisterStore {
+  put(key: string, text: string): Promise<Version>;
+  /** Resolves to a frame only once a majority holds it. */
+  get(key: string): Promise<Uint8Array | undefined>;
+  /** The frame of the lowest key with this prefix. */
+  first(prefix: string): Promise<Uint8Array | undefined>;
+}
+
+export interface Ballot<State> {
+  /** The state that it took over. That may still be undone, until a call of `set` has resolved. */
+  readonly found: State | null;
+  /** Rejects with OVERLOADED if a later ballot has started. Any rejection ends the ballot. */
+  set(state: State | null): Promise<void>;
+}
+
+export class KeyRegister<State> {
+  readonly #store: RegisterStore;
+  readonly #name: string;
+
+  constructor(store: RegisterStore, name: string) {
+    this.#store = store;
+    this.#name = name;
+  }
+
+  /** Without writing: the state that the latest ballot has set, null if it has none, and undefined if none began. */
+  async peek(): Promise<State | null | undefined> {
+    const latest = await this.#store.get(this.#name);
+    if (latest === undefined) return undefined;
+    const ballot = frameVersion(latest);
+    const frame = await this.#store.get(this.#keyOf(ballot));
+    return frame !== undefined && (await this.#isLatest(ballot)) ? this.#stateOf(frame) : null;
+  }
+
+  /** Starts a ballot, which ends all earlier ones. */
+  async takeOver(): Promise<Ballot<State>> {
+    const ballot = await this.#store.put(this.#name, '');
+    const key = this.#keyOf(ballot);
+    // @mutation ballot-forgets-state
+    const frame = await this.#store.first(`${this.#name}/`);
+    if (frame !== undefined && (readFrame(frame).key ?? '') < key) throw replaced();
+    return {
+      found: frame === undefined ? null : this.#stateOf(frame),
+      set: async (state) => {
+        await this.#store.put(key, JSON.stringify(state));
+        // @mutation replaced-ballot-continues
+        if (!(await this.#isLatest(ballot))) throw replaced();
+      },
+    };
+  }
+
+  async #isLatest(ballot: Version): Promise<boolean> {
+    const latest = await this.#store.get(this.#name);
+    return latest !== undefined && compareVersions(frameVersion(latest), ballot) === 0;
+  }
+
+  #keyOf(ballot: Version): string {
+    const bytes = new Uint8Array(VERSION_BYTES);
+    writeVersion(new DataView(bytes.buffer), 0, ballot);
+    return `${this.#name}/${asBuffer(bytes.map((byte) => ~byte)).toString('hex')}`;
+  }
+
+  #stateOf(frame: Uint8Array): State | null {
+    return JSON.parse(asBuffer(readFrame(frame).value).toString());
+  }
+}
+
+function replaced(): MendlogError {
+  return new MendlogError('OVERLOADED', 'another append with this idempotency key is in flight; retry later');
+}

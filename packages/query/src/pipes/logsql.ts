@@ -1,0 +1,85 @@
+/** The tagged template for queries. The template's own text decides what each value is, before any value is seen. */
+import { MendlogError } from '@mendlog/core';
+import { quote, REGEX_BODY } from '../filters/query-reader.js';
+
+/** What `logsql` can put into a query. A `Date` becomes its ISO time. */
+export type QueryValue = string | number | bigint | boolean | Date;
+
+/** Stands for a value in the template's text. */
+const HOLE = '\0';
+const OPERATOR_BEFORE = /(?:[:=<>[{]|\s(?:TO|offset)\s)\s*$/i;
+const BOUNDARY_BEFORE = /(?:^|[\s(:=<>,[{])[!+-]?\*?$/;
+const BOUNDARY_AFTER = /^(?:$|[\s),|*\]}])/;
+
+/**
+ * Builds a query in which each interpolated value stays one value, whatever characters it has:
+ * `` logsql`actor:=${name} | limit ${count}` ``. Throws BAD_REQUEST for a value that cannot stand in its place, and
+ * a `TypeError` if the template puts one inside quotes, a word or a regular expression.
+ */
+export function logsql(template: TemplateStringsArray, ...values: readonly QueryValue[]): string {
+  if (!Array.isArray(template?.raw))
+    throw new TypeError('logsql is a template tag: call it without parentheses');
+  const [start = '', ...rest] = template.raw;
+  const parts = withoutLiterals(template.raw.join(HOLE)).split(HOLE);
+  const texts = values.map((value, i) =>
+    textOf(value, parts.slice(0, i + 1).join('_'), parts.slice(i + 1).join('_')),
+  );
+  return start + rest.map((part, i) => texts[i] + part).join('');
+}
+
+/** Blanks out quoted text, regular expressions and escapes, so that what remains is structure. */
+function withoutLiterals(text: string): string {
+  const literal = String.raw`"(?:[^"\\]|\\.)*"?|(?<=[\s(,])'(?:[^'\\]|\\.)*'|(?<=^|[\s()":!&|-])/${REGEX_BODY}/i?(?=[\s)|]|$)|\\.`;
+  return text.replace(new RegExp(literal, 'gs'), (found) => {
+    if (found.includes(HOLE)) throw misplaced('inside quotes or a regular expression; it is quoted for you');
+    return '_';
+  });
+}
+
+function textOf(value: QueryValue, before: string, after: string): string {
+  const isNumber = typeof value === 'bigint' || Number.isFinite(value);
+  // A unit may follow a number.
+  if (
+    !BOUNDARY_BEFORE.test(before) ||
+    !BOUNDARY_AFTER.test(isNumber ? after.replace(/^[a-zµ]+/i, '') : after)
+  )
+    throw misplaced('inside a word or before a colon; join the parts of a value first');
+  if (isNumber || typeof value === 'boolean') {
+    // Elsewhere a minus means NOT.
+    const text = String(value);
+    return text.startsWith('-') && !OPERATOR_BEFORE.test(before) ? quote(text) : text;
+  }
+  const text = value instanceof Date ? value.toJSON() : value;
+  if (typeof text !== 'string') throw refused('must be a string, a finite number, a boolean or a valid Date');
+  checkText(text, before);
+  // An earlier word, such as /api, must not find the end of a regular expression or a string in the value.
+  return quote(text).replace(/[/[\]']/g, '\\$&');
+}
+
+/** Refuses text in the places where even quoted text is syntax. */
+function checkText(text: string, before: string): void {
+  if (text === '*' && /[[{][^\]}]*$/.test(before)) throw refused('cannot be * in a range');
+  const pipe = before.replaceAll('||', ' ').split('|').slice(1).at(-1);
+  if (pipe === undefined || isInFilter(pipe)) return;
+  if (/^\s*extract\b/i.test(pipe) && !/\sfrom\s+$/i.test(pipe)) throw misplaced('as the pattern of extract');
+  if (text.endsWith('*')) throw refused('cannot end with * where it names a field');
+}
+
+/** Whether this beginning of a pipe ends in a filter. */
+function isInFilter(pipe: string): boolean {
+  if (/^\s*(?:filter\b|where\b|[\w.@]+:)/i.test(pipe)) return true;
+  const open: boolean[] = [];
+  for (const [token] of pipe.matchAll(/\bif\s*\(|[()]/gi)) {
+    if (token === ')') open.pop();
+    else open.push(token !== '(');
+  }
+  return open.includes(true);
+}
+
+function misplaced(where: string): TypeError {
+  return new TypeError(`logsql cannot put a value ${where}`);
+}
+
+function refused(problem: string): MendlogError {
+  return new MendlogError('BAD_REQUEST', `a value in a query ${problem}`);
+}

@@ -385,3 +385,17 @@ test('release 4378b67: queries and searches return correct results during the up
     '--no-time-zone',
   );
 });
+
+test('earlier release: one upgraded node serves idempotency keys, and the others refuse them', async () => {
+  const start: Create = (options) => (options.id === 'n1' ? today : sameFormat).createNode(options);
+  await using cluster = await TestCluster.start(3, {}, start);
+  const client = cluster.client('n1');
+  const once = { idempotencyKey: 'k' };
+  for (const name of 'abcdef') {
+    const partition = client.partition(name);
+    expect(await partition.append('tea', once)).toEqual(await partition.append('tea', once));
+    expect(await cluster.contents(name, 'ALL')).toEqual(['tea']);
+  }
+  await cluster.stop('n1');
+  await expect(client.partition('a').append('tea', once)).rejects.toThrow('without idempotency keys');
+});

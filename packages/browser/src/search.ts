@@ -17,6 +17,8 @@ interface RangeOptions {
 export interface QueryOptions extends RangeOptions, QueryPageOptions {}
 
 export interface SearchOptions extends RangeOptions {
+  /** Called for each part of the query that probably does not mean what was intended. Defaults to `console.warn`. */
+  readonly onWarning?: ((warning: string) => void) | undefined;
   /** The maximum number of records. By default, there is no limit. */
   readonly limit?: number | undefined;
 }
@@ -69,12 +71,24 @@ export function searchOver(caller: SocketCaller): BrowserSearch {
       const input = { ...page, partition, q, fromTime: fromTimeMs, toTime: toTimeMs };
       return (await caller.longQuery('search.rows', input, signal)) as QueryResult<Row>;
     },
-    async *search(partition, q, { fromTimeMs, toTimeMs, limit = Number.POSITIVE_INFINITY, signal } = {}) {
+    async *search(partition, q, options = {}) {
+      const {
+        fromTimeMs,
+        toTimeMs,
+        limit = Number.POSITIVE_INFINITY,
+        signal,
+        onWarning = console.warn,
+      } = options;
       const input = { partition, q, fromTime: fromTimeMs, toTime: toTimeMs };
       let cursor: string | undefined;
       for (let left = limit; left > 0; ) {
         const request = { ...input, cursor, limit: Math.min(left, PAGE) };
-        const { records, next } = (await caller.longQuery('search.records', request, signal)) as SearchPage;
+        const {
+          records,
+          next,
+          warnings = [],
+        } = (await caller.longQuery('search.records', request, signal)) as SearchPage;
+        if (cursor === undefined) for (const warning of warnings) onWarning(warning);
         for (const hit of records)
           yield {
             ...recordOf(hit),

@@ -1,5 +1,6 @@
 /** Options of the calls on a partition. */
 
+import { types } from 'node:util';
 import { MendlogError } from '@mendlog/core';
 import { checkIdempotencyKey } from '@mendlog/core/logs';
 import type { Level, WriteLevel, WriteOrder } from '@mendlog/core/quorum';
@@ -149,4 +150,15 @@ const EXPECTED_TIME = 'whole milliseconds since 1970, such as Date.now()';
 
 function invalidOption(name: keyof ScanOptions, value: unknown, expected: string): MendlogError {
   return new MendlogError('BAD_REQUEST', `${name} is ${String(value)}: expected ${expected}`);
+}
+
+export const LAST_DATE_MS = Date.parse('9999-12-31T23:59:59.999Z');
+
+/** Throws BAD_REQUEST. */
+export function timeOf(name: string, date: Date): number {
+  if (types.isDate(date) && date.getTime() <= LAST_DATE_MS) return Math.max(0, date.getTime());
+  throw new MendlogError(
+    'BAD_REQUEST',
+    `${name} is ${String(date)}: expected a valid Date before the year 10000`,
+  );
 }

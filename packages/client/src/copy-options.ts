@@ -5,7 +5,8 @@ import { types } from 'node:util';
 const DEPTH_MAX = 4;
 
 export function copyOptions<T>(options: T, depth = DEPTH_MAX): T {
-  if (typeof options !== 'object' || options === null || types.isDate(options) || depth === 0) return options;
+  if (types.isDate(options)) return structuredClone(options);
+  if (typeof options !== 'object' || options === null || depth === 0) return options;
   const copy: T & object = Object.assign(Array.isArray(options) ? [] : {}, options);
   for (const name in copy) if (name !== 'signal') copy[name] = copyOptions(copy[name], depth - 1);
   return copy;

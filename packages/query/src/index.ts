@@ -5,7 +5,7 @@ export { noMatchHint } from './filters/no-match-hint.js';
 export { ALL_RECORDS, parseQuery } from './filters/parse-query.js';
 export { QUERY_LIMITS, type Query, queryError, type TextTerm } from './filters/query.js';
 export { fieldEquals, quote, quotedName, unquote } from './filters/query-reader.js';
-export { queryWarnings } from './filters/query-warnings.js';
+export { queryWarnings, searchedFields, undetectedField } from './filters/query-warnings.js';
 export type {
   BlockSummary,
   ColumnMatches,

@@ -31,6 +31,7 @@ import {
 import { differenceOfStores } from './storage/compare-stores.js';
 import { runStorage } from './storage/run-storage.js';
 import { ConsumersWorkload } from './workloads/consumers.js';
+import { idempotencyWorkloads } from './workloads/idempotency.js';
 import { MembersWorkload } from './workloads/members.js';
 import { PartitionsWorkload } from './workloads/partitions.js';
 import { Recorder } from './workloads/recorder.js';
@@ -174,7 +175,9 @@ function workloadsOf(context: WorkloadContext): Workload[] {
   const { simulation, clients, node, members } = context.cluster.scenario;
   const Kind = simulation === 'partitions' ? PartitionsWorkload : RecordsWorkload;
   return [
-    ...Array.from({ length: clients }, (_, i) => new Kind(i + 1, context)),
+    ...(simulation === 'idempotency'
+      ? idempotencyWorkloads(context)
+      : Array.from({ length: clients }, (_, i) => new Kind(i + 1, context))),
     ...(simulation === 'retention' ? [retentionWorkload(context)] : []),
     ...(simulation === 'rules' ? [rulesWorkload(context)] : []),
     ...(simulation === 'consumers' ? [new ConsumersWorkload(context)] : []),

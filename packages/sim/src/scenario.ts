@@ -40,6 +40,7 @@ export const SIMULATIONS = [
   'columns',
   'rules',
   'degraded',
+  'idempotency',
 ] as const;
 export type Simulation = (typeof SIMULATIONS)[number];
 
@@ -314,6 +315,21 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       // A cursor is larger than the smallest write queues.
       limits: { ...base.limits, writeQueueBytesMax: 4000 },
       partitions: ['held-1'],
+      areHintsSafe: false,
+      epilogue: 'no epilogue',
+    };
+  },
+
+  idempotency(random) {
+    const base = random.chance(0.15)
+      ? SCENARIOS.members(random)
+      : recordsScenario(random, random.of([HEALINGS[0], HEALINGS[2]]), 'keyed-1');
+    return {
+      ...base,
+      simulation: 'idempotency',
+      node: { ...base.node, access: 'open', readRepair: random.of(['blocking', 'off'] as const) },
+      limits: {},
+      partitions: ['keyed-1'],
       areHintsSafe: false,
       epilogue: 'no epilogue',
     };

@@ -152,6 +152,18 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     });
   });
 
+  test('simulator: calls with one idempotency key leave one record, with one version', async () => {
+    await sweep('idempotency', 20, (perRun) => {
+      for (const name of [
+        'key stored',
+        'key repeated',
+        'keyed append abandoned',
+        'keyed append IDEMPOTENCY_CONFLICT',
+      ])
+        expect(perRun(name), name).toBeGreaterThan(1);
+    });
+  });
+
   test('simulator: a lost node is not removed while a partition change needs it', async () => {
     expect((await runSeed(5496, { simulation: 'members' })).violations).toEqual([]);
   });

@@ -1,7 +1,8 @@
 /** Defines `mendlog consumers`. */
 
-import { type Command, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { clusterCommand, examples, exec } from './shared-flags.js';
+import { pastTimeMs } from './value-parsers.js';
 
 export function addConsumerCommands(program: Command): void {
   const consumers = program.command('consumers').description('list, reset, restrict and remove consumers');
@@ -16,9 +17,11 @@ export function addConsumerCommands(program: Command): void {
   clusterCommand(consumers, 'reset')
     .argument('<partition>', 'name of the partition')
     .argument('<consumer>', 'name of the consumer')
-    .description('move a consumer to the start or the end of its partition, or create it there')
+    .description('move a consumer to the start, the end or a time, or create it there')
     .addOption(
-      new Option('--to <place>', 'where it continues').choices(['start', 'end']).makeOptionMandatory(),
+      new Option('--to <place>', 'where it continues: start, end, a time, or an age such as 2h')
+        .argParser(consumerPlace)
+        .makeOptionMandatory(),
     )
     .addHelpText('after', examples('mendlog consumers reset logs billing --to end'))
     .action((partition, name, options) =>
@@ -56,4 +59,11 @@ export function addConsumerCommands(program: Command): void {
     .action((partition, name, options) =>
       exec(async (signal) => (await commands()).runRemove([partition, name], options, signal)),
     );
+}
+
+function consumerPlace(text: string): 'start' | 'end' | Date {
+  if (text === 'start' || text === 'end') return text;
+  if (/^[a-z]+$/i.test(text))
+    throw new InvalidArgumentError('expected start, end, a time, or an age such as 2h');
+  return new Date(pastTimeMs(text));
 }

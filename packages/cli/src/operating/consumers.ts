@@ -30,7 +30,7 @@ export async function runList(
 
 export async function runReset(
   [partition, name]: Named,
-  options: ClusterOptions & { readonly to: 'start' | 'end' },
+  options: ClusterOptions & { readonly to: 'start' | 'end' | Date },
   signal: AbortSignal,
 ): Promise<number> {
   await using cluster = await connectCluster(options, signal);

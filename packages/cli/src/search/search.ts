@@ -32,7 +32,12 @@ export async function runSearch(
   // A syntax error needs no cluster.
   const parsed = parseQuery(query);
   const hint = noMatchHint(parsed);
-  for (const warning of queryWarnings(parsed)) warn(warning);
+  const warned = new Set<string>();
+  const onWarning = (warning: string): void => {
+    if (!warned.has(warning)) warn(warning);
+    warned.add(warning);
+  };
+  for (const warning of queryWarnings(parsed, by)) onWarning(warning);
   if (options.count && limit !== undefined && by === undefined && everyMs === undefined)
     throw new MendlogError(
       'BAD_REQUEST',
@@ -46,6 +51,7 @@ export async function runSearch(
   if (options.count) {
     const counts = await client.count(patterns, query, { ...range, by, everyMs, limit });
     onPartitions(counts.partitions);
+    for (const warning of counts.warnings ?? []) onWarning(warning);
     printCounts(counts, options);
     if (counts.undercountMax !== undefined)
       warn(
@@ -56,8 +62,8 @@ export async function runSearch(
   }
   const lines = new RecordPrinter(options, signal);
   const hits = options.follow
-    ? followMatches(client, { patterns, query, fromTimeMs, limit, signal }, range)
-    : client.search(patterns, query, { ...range, limit, codec: bytesCodec, onPartitions });
+    ? followMatches(client, { patterns, query, fromTimeMs, limit, signal }, { ...range, onWarning })
+    : client.search(patterns, query, { ...range, limit, codec: bytesCodec, onPartitions, onWarning });
   let isEmpty = limit !== 0;
   for await (const hit of hits) {
     isEmpty = false;

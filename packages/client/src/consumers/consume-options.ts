@@ -4,12 +4,15 @@ import { MendlogError } from '@mendlog/core';
 import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, checkDeadLetter } from '@mendlog/core/logs';
 import { checkSignal } from '@mendlog/transport/abort-signals';
 import type { LostRecord, TailGap } from '@mendlog/transport/tail';
+import { timeOf } from '../call-options.js';
 import { checkNames, namesOf } from '../option-names.js';
 
 /** The options of `partition.consume()`. */
 export interface ConsumeOptions {
   /** Stops the consumer: it waits for the handler, commits, and lets another process take over. */
   readonly signal?: AbortSignal | undefined;
+  /** Where a new consumer begins: at the `start` (default), or at a write time. One that exists continues. */
+  readonly from?: 'start' | Date | undefined;
   /** Records per batch, up to 100,000. Defaults to 1,000. */
   readonly batchRecordsMax?: number | undefined;
   /** The size at which a batch ends, up to 256 MiB. Defaults to 1 MiB. */
@@ -48,6 +51,7 @@ export interface ConsumeOptions {
 export interface ConsumeSettings extends ConsumeOptions {
   readonly partition: string;
   readonly consumer: string;
+  readonly sinceMs: number | undefined;
   readonly batchRecordsMax: number;
   readonly batchBytesMax: number;
   readonly batchWaitMs: number;
@@ -57,6 +61,7 @@ export interface ConsumeSettings extends ConsumeOptions {
 
 const OPTION_NAMES = namesOf<ConsumeOptions>({
   signal: true,
+  from: true,
   batchRecordsMax: true,
   batchBytesMax: true,
   batchWaitMs: true,
@@ -81,7 +86,7 @@ export function consumeSettings(
   options: ConsumeOptions,
 ): ConsumeSettings {
   checkNames('consume', options, OPTION_NAMES);
-  const { deadLetter, signal } = options;
+  const { deadLetter, signal, from = 'start' } = options;
   checkSignal(signal);
   if (deadLetter !== undefined) checkDeadLetter(deadLetter);
   if (deadLetter === partition)
@@ -104,6 +109,7 @@ export function consumeSettings(
     ...options,
     partition,
     consumer,
+    sinceMs: from === 'start' ? undefined : timeOf('from', from),
     batchRecordsMax,
     batchBytesMax,
     batchWaitMs,

@@ -60,10 +60,11 @@ class ActiveConsumer {
     const { pool, settings, lease } = this.#running;
     const { partition, onGap, onLost, onActive, onCaughtUp } = settings;
     using ended = this.#ended;
-    const { cursor: from = 'start', startsAfter, hasWaited, ignoresLowWater } = this.#term;
+    const { cursor: from = 'start', startsAfter, sinceMs, hasWaited, ignoresLowWater } = this.#term;
     const tail = openTail(partition, pool, {
       from,
       startsAfter,
+      sinceMs,
       hasWaited,
       ignoresLowWater,
       onGap,

@@ -5,6 +5,7 @@ import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
 import type { ConsumerState } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { ChangeOptions } from '../admin/partition-options.js';
+import { timeOf } from '../call-options.js';
 import type { NodePool } from '../connections/node-pool.js';
 
 /** The state of a named consumer of a partition. */
@@ -54,14 +55,15 @@ export class ConsumerAdmin {
     return all;
   }
 
-  /** Moves a consumer to the start or the end of its partition, or creates it there. An active one follows. */
-  reset(
+  /** Moves a consumer to the start or the end of its partition or to a write time, or creates it there. An active one follows. */
+  async reset(
     partition: string,
     name: string,
-    { to, signal }: { readonly to: 'start' | 'end' } & ChangeOptions,
+    { to, signal }: { readonly to: 'start' | 'end' | Date } & ChangeOptions,
   ): Promise<Consumer> {
-    const input = { partitionId: partition, name, to };
-    return untilAborted(signal, async () =>
+    const place = typeof to === 'string' ? to : new Date(timeOf('to', to)).toISOString();
+    const input = { partitionId: partition, name, to: place };
+    return await untilAborted(signal, async () =>
       consumerOf(
         await this.#pool.request(
           CONSUMERS_PARTITION,

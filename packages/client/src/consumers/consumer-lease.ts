@@ -20,6 +20,7 @@ export interface Term {
   readonly cursor?: TailCursor | undefined;
   readonly position: number;
   readonly startsAfter?: number | undefined;
+  readonly sinceMs?: number | undefined;
   readonly ignoresLowWater: boolean;
 }
 
@@ -31,6 +32,7 @@ export interface AcquiredTerm extends Term {
 interface Renewal {
   readonly generation?: string;
   readonly commit?: Progress | undefined;
+  readonly sinceMs?: number;
   readonly release?: boolean;
 }
 
@@ -61,8 +63,10 @@ export class ConsumerLease {
 
   /** Waits until no other process is active. Resolves to undefined if the signal aborts first. */
   async acquire(signal: AbortSignal | undefined): Promise<AcquiredTerm | undefined> {
+    const { sinceMs } = this.#settings;
+    const start = sinceMs === undefined ? {} : { sinceMs };
     for (let hasWaited = false; signal?.aborted !== true; hasWaited = true) {
-      const term = await this.#send({}).catch((thrown: unknown) => this.#failed(thrown));
+      const term = await this.#send(start).catch((thrown: unknown) => this.#failed(thrown));
       if (term !== undefined) return { ...term, hasWaited };
       await this.#pool.runtime.pause(STANDBY_POLL_MS, signal);
     }

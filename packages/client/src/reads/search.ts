@@ -12,10 +12,11 @@ import {
 } from '@mendlog/query';
 import { LinkedAbort, untilAborted } from '@mendlog/transport/abort-signals';
 import type { CallOptions as RpcOptions } from '@mendlog/transport/calls';
-import { type CallOptions, checkScan } from '../call-options.js';
+import { type CallOptions, checkScan, LAST_DATE_MS } from '../call-options.js';
 import type { Codec } from '../codec.js';
 import type { NodeConnection, NodePool } from '../connections/node-pool.js';
 import { checkNames, namesOf } from '../option-names.js';
+import { warnOnce } from '../warn-once.js';
 import { abortableIterator } from './abortable-iterator.js';
 import type { ReadRecord } from './record-decoder.js';
 
@@ -39,6 +40,8 @@ export interface SearchOptions<T = unknown> extends RangeOptions {
   readonly codec?: Codec<T> | undefined;
   /** Called once, with the partitions that match and exist. */
   readonly onPartitions?: ((names: readonly string[]) => void) | undefined;
+  /** Called for each part of the query that probably does not mean what was intended. By default, Node.js prints it once. */
+  readonly onWarning?: ((warning: string) => void) | undefined;
 }
 
 /** A record that matches a search. */
@@ -88,6 +91,7 @@ const SEARCH_OPTION_NAMES = namesOf<SearchOptions>({
   after: true,
   codec: true,
   onPartitions: true,
+  onWarning: true,
 });
 const QUERY_OPTION_NAMES = namesOf<QueryOptions>({
   ...RANGE_OPTIONS,
@@ -100,6 +104,7 @@ const COUNT_OPTION_NAMES = namesOf<CountOptions>({ ...RANGE_OPTIONS, by: true, e
 const CHECK_MS = 500;
 /** How long the first call waits for the nodes that were just discovered, so that it can choose among all. */
 const CONNECT_MS = 1000;
+const printWarning = warnOnce('MENDLOG_SEARCH');
 
 export class Searches {
   readonly #pool: NodePool;
@@ -132,7 +137,7 @@ export class Searches {
   ): AsyncGenerator<SearchHit<T>, void, undefined> {
     checkNames('search', options, SEARCH_OPTION_NAMES);
     checkScan(options);
-    const { codec, onPartitions } = options;
+    const { codec, onPartitions, onWarning = printWarning } = options;
     let { limit: left = Number.POSITIVE_INFINITY, after: cursor } = options;
     const input = this.#inputOf(partitions, query, options);
     const pageAt = (signal: AbortSignal) => {
@@ -143,6 +148,7 @@ export class Searches {
       for (let isFirst = true; left > 0; isFirst = false) {
         const page = await pageAt(signal);
         if (isFirst) onPartitions?.(page.partitions);
+        if (isFirst) for (const warning of page.warnings ?? []) onWarning(warning);
         for (const record of page.records) {
           signal.throwIfAborted();
           yield hitOf(record, codec);
@@ -213,7 +219,6 @@ export class Searches {
   }
 }
 
-const LAST_DATE_MS = Date.parse('9999-12-31T23:59:59.999Z');
 const FIRST_DATE_MS = Date.parse('0000-01-01T00:00:00Z');
 
 /** Returns an ISO date, because a node takes some numbers for seconds or microseconds. */

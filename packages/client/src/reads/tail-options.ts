@@ -1,10 +1,12 @@
 /** `partition.tail()`: its options, and the client's connections as the nodes of a tail. */
 
-import { type MendlogError, toMendlogError } from '@mendlog/core';
+import { types } from 'node:util';
+import { decodeItems, type MendlogError, toMendlogError } from '@mendlog/core';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { LostRecord } from '@mendlog/transport/tail';
 import {
   checkCursor,
+  counterBefore,
   isTransient,
   Tail,
   type TailCursor,
@@ -14,6 +16,7 @@ import {
   type TailSettings,
   tailCallsOf,
 } from '@mendlog/transport/tail';
+import { timeOf } from '../call-options.js';
 import type { NodePool } from '../connections/node-pool.js';
 import { namesOf } from '../option-names.js';
 
@@ -21,9 +24,10 @@ import { namesOf } from '../option-names.js';
 export interface TailOptions {
   /**
    * Where to start. `now` (default): records whose append starts after the first `next()` has reached the
-   * nodes. `start`: all existing records too. A cursor: the records after the one it came from.
+   * nodes. `start`: all existing records too. A `Date`: those written at or after that time.
+   * A cursor: the records after the one it came from.
    */
-  readonly from?: 'now' | 'start' | TailCursor | undefined;
+  readonly from?: 'now' | 'start' | Date | TailCursor | undefined;
   /** How long to retry without a reachable replica before throwing UNAVAILABLE. Defaults to 60,000. */
   readonly patienceMs?: number | undefined;
   /** Aborts the tail, even while it is waiting. It then throws the signal's reason. */
@@ -57,10 +61,28 @@ export async function* tailPages(
   pool: NodePool,
   options: TailOptions,
 ): AsyncGenerator<Iterable<TailedFrame>, void, undefined> {
-  const { from = 'now' } = options;
+  const { from = 'now', signal } = options;
+  if (types.isDate(from)) {
+    const start = await untilAborted(signal, () => startAt(partition, pool, timeOf('from', from)));
+    return yield* openTail(partition, pool, { ...options, ...start }).pages();
+  }
   if (from !== 'now' && from !== 'start') checkCursor(partition, from);
-  await untilAborted(options.signal, () => pool.ready());
-  yield* openTail(partition, pool, options).pages();
+  await untilAborted(signal, () => pool.ready());
+  yield* openTail(partition, pool, { ...options, from }).pages();
+}
+
+type TailStart = Pick<TailSettings, 'from' | 'startsAfter' | 'sinceMs'>;
+
+async function startAt(partition: string, pool: NodePool, sinceMs: number): Promise<TailStart> {
+  await pool.ready();
+  // Without a quorum, the tail reads past the older records. It reports a permanent error itself.
+  const counter = await counterBefore(sinceMs, async ({ time, ...range }) => {
+    const { packed, next } = await pool.read(partition, ({ call }) =>
+      call.batches.scan.query({ partition, range, time, consistency: 'QUORUM' }),
+    );
+    return { frames: decodeItems(packed), next };
+  }).catch(() => 0);
+  return { from: 'start', sinceMs, startsAfter: counter > 0 ? counter : undefined };
 }
 
 /** The pool must be ready. */
@@ -68,13 +90,14 @@ export function openTail(
   partition: string,
   pool: NodePool,
   {
-    from = 'now',
+    from,
     onGap = gapWarning(),
     onLost = lossWarning(),
     windowBytes,
     ...options
-  }: TailOptions &
-    Pick<TailSettings, 'startsAfter' | 'hasWaited' | 'ignoresLowWater' | 'onCaughtUp' | 'onBlocked'> & {
+  }: Omit<TailOptions, 'from'> &
+    TailStart &
+    Pick<TailSettings, 'hasWaited' | 'ignoresLowWater' | 'onCaughtUp' | 'onBlocked'> & {
       readonly windowBytes?: number;
     },
 ): Tail {

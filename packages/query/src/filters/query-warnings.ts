@@ -1,5 +1,6 @@
-/** Comparisons that are valid, but order by letters what a person orders by meaning. */
+/** Filters that are valid in `search` and `count`, but mean what was intended only in `query`. */
 
+import { BUILT_IN_FIELDS } from '../pipes/pipe.js';
 import { partsOf, type Query } from './query.js';
 
 export const LEVEL =
@@ -7,11 +8,23 @@ export const LEVEL =
 /** No unit may match two alternatives, or a long value would take exponential time. */
 const QUANTITY = /^-?(\d+(\.\d+)? ?([nuµμm]?s|sec|min|[hdw%]|[kmgt]i?b?|b))+$/i;
 
-export function queryWarnings(query: Query): string[] {
-  return partsOf(query).flatMap(termWarnings);
+/** `by` is the field by which a count groups. */
+export function queryWarnings(query: Query, by?: string): string[] {
+  const builtIn = searchedFields(query, by).filter((field) => BUILT_IN_FIELDS.includes(field));
+  return [...new Set([...builtIn.map(undetectedField), ...partsOf(query).flatMap(termWarnings)])];
+}
+
+export function searchedFields(query: Query, by: string | undefined): string[] {
+  const named = partsOf(query).map((part) => ('field' in part ? part.field : undefined));
+  return [...new Set([...named, by].flatMap((field) => field ?? []))];
+}
+
+export function undetectedField(field: string): string {
+  return `only query detects the field ${field}; search and count see JSON fields as they were written, so use query`;
 }
 
 function termWarnings(query: Query): string[] {
+  if (query.kind === 'text' && query.text === '|') return ['| is searched as text; for pipes, use query'];
   if (query.kind !== 'compare' || query.operator === '=') return [];
   const { field, operator, value } = query;
   const start = `${field}:${operator}${value} compares text in alphabetical order`;

@@ -37,7 +37,8 @@ function withoutLiterals(text: string): string {
 }
 
 function textOf(value: QueryValue, before: string, after: string): string {
-  const isNumber = typeof value === 'bigint' || Number.isFinite(value);
+  if (typeof value === 'number' && !Number.isFinite(value)) throw refused(`cannot be ${value}`);
+  const isNumber = typeof value === 'bigint' || typeof value === 'number';
   // A unit may follow a number.
   if (
     !BOUNDARY_BEFORE.test(before) ||

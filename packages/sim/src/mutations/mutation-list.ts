@@ -1,5 +1,6 @@
 /** Planted bugs in production code, each of which the simulator must find. */
 
+import { IDEMPOTENCY_MUTATIONS } from './idempotency-mutations.js';
 import type { Mutation } from './mutation.js';
 import {
   all,
@@ -845,6 +846,7 @@ export const MUTATIONS: readonly Mutation[] = [
     simulation: 'members',
     invariants: ['I16'],
   },
+  ...IDEMPOTENCY_MUTATIONS,
   ...PROGRESS_MUTATIONS,
   ...STORAGE_MUTATIONS,
 ];

@@ -14,6 +14,7 @@ interface Progress {
   readonly cursor?: TailCursor | undefined;
   readonly position: number;
   readonly startsAfter?: number | undefined;
+  readonly sinceMs?: number | undefined;
 }
 
 const PARALLEL_PUTS = 64;
@@ -66,10 +67,14 @@ export async function restoreConsumers(
  * A restored partition ends at its last record, and uses the counters of dropped or purged ones above that again. The
  * consumer must not count those as seen, or it would show no lag and report no gap for them.
  */
-function progressUpTo(head: number, { generation, cursor, position, startsAfter }: Progress): Progress {
+function progressUpTo(
+  head: number,
+  { generation, cursor, position, startsAfter, sinceMs }: Progress,
+): Progress {
   const capped = (counter = 0): number => Math.min(counter, head);
   return {
     generation,
+    sinceMs,
     position: capped(position),
     startsAfter: startsAfter && capped(startsAfter),
     cursor: cursor && {

@@ -28,6 +28,8 @@ export interface TailCursor extends TailPlace {
   readonly seenTo?: number | undefined;
   readonly trimmedTo?: number | undefined;
   readonly purgedTo?: number | undefined;
+  /** Set if the tail began at a time. It skips the records that were written earlier. */
+  readonly sinceMs?: number | undefined;
 }
 
 interface LowWater {
@@ -39,6 +41,7 @@ const START: LowWater = { counter: 0, timeMs: undefined };
 
 export class TailCursorTracker {
   readonly gaps: TailGaps;
+  sinceMs: number | undefined;
   readonly #partition: string;
   readonly #places = new Map<string, TailPlace>();
   /** For each replica, the latest state that was delivered completely. */
@@ -72,6 +75,14 @@ export class TailCursorTracker {
     return places;
   }
 
+  /** Positions the tail at a time. The records up to `counter` are known to be older. */
+  static fromTime(partition: string, sinceMs: number, counter: number): TailCursorTracker {
+    const gaps = new TailGaps(partition, { seenTo: counter, trimmedTo: 0, purgedTo: 0 });
+    const places = new TailCursorTracker(partition, gaps);
+    places.#lowWater = { counter, timeMs: sinceMs - 1 };
+    return places;
+  }
+
   /** Throws like checkCursor(). */
   static fromCursor(partition: string, cursor: TailCursor): TailCursorTracker {
     checkCursor(partition, cursor);
@@ -80,6 +91,7 @@ export class TailCursorTracker {
     const places = new TailCursorTracker(partition, gaps);
     for (const place of [cursor, ...cursor.others]) places.reached(place.node, place);
     places.#lowWater = { counter: cursor.lowWater, timeMs: cursor.lowWaterMs };
+    places.sinceMs = cursor.sinceMs;
     places.serve(cursor.node);
     return places;
   }
@@ -124,7 +136,7 @@ export class TailCursorTracker {
     const { counter: lowWater, timeMs: lowWaterMs } = this.#lowWater;
     const { seenTo, trimmedTo, purgedTo } = this.gaps.marks ?? {};
     const [partition, others] = [this.#partition, this.#others];
-    return {
+    const cursor = {
       partition,
       node,
       storeId,
@@ -137,6 +149,7 @@ export class TailCursorTracker {
       purgedTo,
       others,
     };
+    return this.sinceMs === undefined ? cursor : { ...cursor, sinceMs: this.sinceMs };
   }
 
   /**
@@ -166,7 +179,10 @@ export class TailCursorTracker {
 /** Throws BAD_REQUEST if the cursor is invalid, or belongs to another partition. */
 export function checkCursor(partition: string, cursor: TailCursor): void {
   if (!isCursor(cursor))
-    throw new MendlogError('BAD_REQUEST', "from must be 'now', 'start' or the cursor of a tailed record");
+    throw new MendlogError(
+      'BAD_REQUEST',
+      "from must be 'now', 'start', a Date or the cursor of a tailed record",
+    );
   if ((cursor.partition ?? partition) !== partition)
     throw new MendlogError('BAD_REQUEST', `the cursor belongs to ${cursor.partition}, not ${partition}`);
 }
@@ -189,8 +205,16 @@ function earliest(timesMs: readonly (number | undefined)[]): number | undefined 
 
 /** A cursor may have been loaded from a file, or may still be an unparsed JSON string. */
 function isCursor(cursor: TailCursor | null): boolean {
-  const { lowWater, others, lowWaterMs = 0, seenTo = 0, trimmedTo = 0, purgedTo = 0 } = cursor ?? {};
-  const hasNumbers = [lowWater, lowWaterMs, seenTo, trimmedTo, purgedTo].every(Number.isSafeInteger);
+  const {
+    lowWater,
+    others,
+    lowWaterMs = 0,
+    seenTo = 0,
+    trimmedTo = 0,
+    purgedTo = 0,
+    sinceMs = 0,
+  } = cursor ?? {};
+  const hasNumbers = [lowWater, lowWaterMs, seenTo, trimmedTo, purgedTo, sinceMs].every(Number.isSafeInteger);
   return hasNumbers && Array.isArray(others) && [cursor, ...others].every(isPlace);
 }
 

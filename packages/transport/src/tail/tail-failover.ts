@@ -10,6 +10,7 @@ import {
   decodePacked,
   frameCounter,
   itemsOf as framesOf,
+  frameTimeMs,
   MendlogError,
   ORIGIN_LOWEST,
   toMendlogError,
@@ -27,6 +28,8 @@ export interface TailSettings {
   readonly from: 'now' | 'start' | TailCursor;
   /** For a tail from 'start': a trim above this counter is a gap, even if it precedes the tail. */
   readonly startsAfter?: number | undefined;
+  /** Skips the records written before this time. They include all up to `startsAfter`. */
+  readonly sinceMs?: number | undefined;
   readonly patienceMs?: number | undefined;
   /** The caller has waited already, so a replica that is down at the start is left at once. */
   readonly hasWaited?: boolean | undefined;
@@ -73,15 +76,12 @@ export class Tail {
 
   /** Throws BAD_REQUEST for an invalid cursor. */
   constructor(partition: string, nodes: TailNodes, options: TailSettings) {
-    const { from } = options;
     this.#partition = partition;
     this.#nodes = nodes;
     this.#options = options;
     this.#replicas = new TailReplicas(nodes, partition);
-    this.#places =
-      from === 'now' || from === 'start'
-        ? new TailCursorTracker(partition, new TailGaps(partition, undefined, options.startsAfter))
-        : TailCursorTracker.fromCursor(partition, from);
+    this.#places = startOf(partition, options);
+    this.#places.sinceMs ??= options.sinceMs;
   }
 
   /** Between two pages, the cursor that resumes after the first. */
@@ -205,7 +205,8 @@ export class Tail {
         if (arrival === undefined || ordinal === undefined)
           throw new MendlogError('MALFORMED', 'a tail page is missing the position of a record');
         places.gaps.delivered(frameCounter(frame));
-        yield { frame, cursor: places.cursorAt({ node: id, storeId, arrival, ordinal }) };
+        if (places.sinceMs === undefined || frameTimeMs(frame) >= places.sinceMs)
+          yield { frame, cursor: places.cursorAt({ node: id, storeId, arrival, ordinal }) };
         // Advance only after the yield, when the consumer has received the record.
         places.reached(id, { storeId, arrival, ordinal });
         i++;
@@ -269,6 +270,13 @@ export class Tail {
   #outageMs(): number {
     return this.#outageSinceMs === undefined ? 0 : this.#nodes.runtime.now() - this.#outageSinceMs;
   }
+}
+
+function startOf(partition: string, { from, sinceMs, startsAfter }: TailSettings): TailCursorTracker {
+  if (from !== 'now' && from !== 'start') return TailCursorTracker.fromCursor(partition, from);
+  if (sinceMs !== undefined && startsAfter)
+    return TailCursorTracker.fromTime(partition, sinceMs, startsAfter);
+  return new TailCursorTracker(partition, new TailGaps(partition, undefined, startsAfter));
 }
 
 function unreachable(): MendlogError {

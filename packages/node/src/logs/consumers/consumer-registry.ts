@@ -6,7 +6,7 @@
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { CONSUMERS_PARTITION, ConsumerLeases } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { endCursor, type TailCursor } from '@mendlog/transport/tail';
+import { counterBefore, endCursor, type TailCursor } from '@mendlog/transport/tail';
 import type { Catalog } from '../../cluster/catalog/catalog.js';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
 import type { PeerFeatures } from '../../peers/peer-features.js';
@@ -41,6 +41,8 @@ export interface Renewal extends Named, ForwardedToken {
   /** The generation under which the caller is consuming. Absent if it asks to become the owner. */
   readonly generation?: string | undefined;
   readonly commit?: Commit | undefined;
+  /** Where the consumer begins if this call creates it. */
+  readonly sinceMs?: number | undefined;
   readonly release?: boolean | undefined;
 }
 
@@ -67,7 +69,7 @@ export class ConsumerRegistry {
 
   /** Resolves to the consumer's progress if the caller is its owner. Creates the consumer if necessary. */
   renew(renewal: Renewal, caller: RequestCaller): Promise<Progress | undefined> {
-    const { owner, leaseMs, generation, commit, release } = renewal;
+    const { owner, leaseMs, generation, commit, release, sinceMs } = renewal;
     return this.#with(renewal, caller, async (id, found) => {
       await this.#expectAllowed(id, renewal, caller);
       const isOwner = found?.owner === owner;
@@ -87,7 +89,7 @@ export class ConsumerRegistry {
         !this.#leases.hasExpired(id, found.version, runtime.now(), found.leaseMs)
       )
         return undefined;
-      const before = found ?? (await this.#create(renewal, { position: 0 }, caller));
+      const before = found ?? (await this.#create(renewal, { position: 0, sinceMs }, caller));
       const after = { ...before, ...commit, leaseMs, owner: release === true ? undefined : owner };
       if (commit !== undefined || after.owner !== before.owner)
         await this.stored.write('progress', id, after, caller);
@@ -109,14 +111,15 @@ export class ConsumerRegistry {
     return (await this.stored.importedUntilMs(partitionId, caller)) > (cursor?.lowWaterMs ?? 0);
   }
 
-  /** Moves a consumer, or creates it there. A process that is consuming follows at its next renewal. */
-  async reset(named: Named, to: 'start' | 'end', caller: RequestCaller): Promise<ConsumerState> {
+  /** Moves a consumer, or creates it there. A number is a time. A process that is consuming follows at its next renewal. */
+  async reset(named: Named, to: 'start' | 'end' | number, caller: RequestCaller): Promise<ConsumerState> {
     const { partitionId } = named;
     const end =
       to === 'end'
         ? await endCursor(partitionId, this.#options.records.tailNodes(partitionId), caller.signal)
         : undefined;
-    const start = { cursor: end && { ...end, partition: undefined }, position: end?.seenTo ?? 0 };
+    const sinceMs = typeof to === 'number' ? to : undefined;
+    const start = { sinceMs, cursor: end && { ...end, partition: undefined }, position: end?.seenTo ?? 0 };
     const progress = await this.#with(named, caller, (_, found) =>
       found === undefined ? this.#create(named, start, caller) : this.#start(named, start, caller),
     );
@@ -253,11 +256,16 @@ export class ConsumerRegistry {
     start: Omit<Progress, 'generation'>,
     caller: RequestCaller,
   ): Promise<Progress> {
+    const { records, runtime } = this.#options;
+    const position =
+      start.sinceMs === undefined
+        ? start.position
+        : await counterBefore(start.sinceMs, (range) => records.scan(partitionId, range, 'QUORUM', caller));
     const heads =
       start.cursor === undefined ? await partitionHeads(this.#options, [partitionId], caller) : undefined;
     // If no replica responds, a needless gap is better than a missed one.
-    const startsAfter = heads && (heads.get(partitionId)?.trimmedTo ?? 0);
-    const progress = { ...start, startsAfter, generation: this.#options.runtime.randomUUID() };
+    const startsAfter = heads && Math.max(position, heads.get(partitionId)?.trimmedTo ?? 0);
+    const progress = { ...start, position, startsAfter, generation: runtime.randomUUID() };
     await this.stored.write('consumer', consumerId(partitionId, name), progress, caller);
     return progress;
   }

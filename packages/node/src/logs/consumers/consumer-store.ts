@@ -30,7 +30,9 @@ export interface Progress {
   /** Absent at the start of the partition. */
   readonly cursor?: TailCursor | undefined;
   readonly position: number;
-  /** The trim watermark when it was created at the start, or reset to it. */
+  /** It skips the records that were written before this time. */
+  readonly sinceMs?: number | undefined;
+  /** The counter up to which records were trimmed, or older than `sinceMs`, when it was created or reset. */
   readonly startsAfter?: number | undefined;
   /** The process that is consuming, unless it has died. */
   readonly owner?: string | undefined;
@@ -131,8 +133,10 @@ export class ConsumerStore {
 
   /** Rejects like a put. */
   async write(kind: Kind, id: string, progress: Progress, caller?: RequestCaller): Promise<void> {
-    const { generation, cursor, position, startsAfter, owner, leaseMs } = progress;
-    const value = Buffer.from(JSON.stringify({ generation, cursor, position, startsAfter, owner, leaseMs }));
+    const { generation, cursor, position, startsAfter, sinceMs, owner, leaseMs } = progress;
+    const value = Buffer.from(
+      JSON.stringify({ generation, cursor, position, startsAfter, sinceMs, owner, leaseMs }),
+    );
     await this.#write([encodeDraft({ key: `${kind}/${id}`, value })], caller);
   }
 

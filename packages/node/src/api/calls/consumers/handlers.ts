@@ -25,10 +25,11 @@ export function consumersOnNode({ consumers: registry }: Replica): ConsumerHandl
       async renew(renewal, caller) {
         const progress = await registry.renew(renewal, caller);
         if (progress === undefined) return {};
-        const { generation, cursor, position, startsAfter } = progress;
+        const { generation, cursor, position, startsAfter, sinceMs } = progress;
         const ignoresLowWater =
           renewal.generation === undefined && (await registry.ignoresLowWater(renewal, progress, caller));
-        return { lease: { generation, cursor, position, startsAfter, ignoresLowWater } };
+        const lease = { generation, cursor, position, startsAfter, ignoresLowWater };
+        return { lease: sinceMs === undefined ? lease : { ...lease, sinceMs } };
       },
     },
   };

@@ -9,6 +9,7 @@ import { TailCursorShape } from '../../../protocol/consumer-messages.js';
 import { ConsumerName, Counter, PageLimit, PartitionId } from '../../../protocol/schemas.js';
 import { mutation, query } from '../json-call.js';
 import { WRITE_ERRORS } from '../records/procedures.js';
+import { Time } from '../time-input.js';
 
 const Named = z.strictObject({ partitionId: PartitionId, name: ConsumerName });
 
@@ -55,12 +56,16 @@ export const consumers = {
 
   reset: mutation({
     at: 'PUT /api/consumers/:partitionId/:name',
-    summary: 'Move a consumer to the start or the end of its partition, or create it there',
+    summary: 'Move a consumer to the start or the end of its partition or to a time, or create it there',
     needs: 'administer',
     route: 'consumers',
     scope: 'partition',
     audit: true,
-    input: Named.extend({ to: z.enum(['start', 'end']) }),
+    input: Named.extend({
+      to: z.union([z.enum(['start', 'end']), Time.unwrap()], {
+        error: 'expected start, end, or a time such as 2026-11-24T12:00:00Z',
+      }),
+    }),
     output: Consumer,
     errors: ['READ_TIMEOUT', 'TOO_LARGE', ...WRITE_ERRORS],
   }),
@@ -97,6 +102,7 @@ export interface Lease {
   readonly position: number;
   /** Without a cursor: what was trimmed before the consumer existed, and so is no gap. */
   readonly startsAfter?: number | undefined;
+  readonly sinceMs?: number | undefined;
   /** In a store where the cursor has no place, the consumer begins at the start. Set only when it acquires the lease. */
   readonly ignoresLowWater: boolean;
 }
@@ -113,6 +119,7 @@ export const leases = {
         .object({ cursor: TailCursorShape, position: Counter, hasUsedLowWater: z.boolean().optional() })
         .optional(),
       release: z.boolean().optional(),
+      sinceMs: Counter.optional(),
       callerToken: TokenId.nullish(),
     }),
     { needs: 'read', route: 'consumers', scope: 'partition', audit: false, forwardsToken: true },

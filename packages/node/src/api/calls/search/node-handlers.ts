@@ -8,9 +8,7 @@ import {
   formatSearchCursor,
   GroupCounts,
   type Matcher,
-  parseQuery,
   parseSearchCursor,
-  queryWarnings,
   TopHits,
 } from '@mendlog/query';
 import type { Catalog } from '../../../cluster/catalog/catalog.js';
@@ -27,6 +25,7 @@ import { type NameSources, partitionsMatching } from './partition-names.js';
 import { patternsIn, type search } from './procedures.js';
 import type { QueryScope } from './query-scope.js';
 import { runQuery } from './run-query.js';
+import { searchWarnings } from './search-warnings.js';
 
 interface Searched {
   readonly partition: string | readonly string[];
@@ -94,7 +93,12 @@ export function searchOnNode(parts: SearchSources): Handlers<typeof search> {
           ...(nanos ? { eventTimeNanos: nanos } : {}),
         };
       });
-      return { partitions, records, next: page.last && formatSearchCursor(page.last), ...warningsOf(input) };
+      return {
+        partitions,
+        records,
+        next: page.last && formatSearchCursor(page.last),
+        ...searchWarnings(parts, input, after === undefined ? partitions : []),
+      };
     },
 
     async count({ by, every, limit, ...input }, caller) {
@@ -113,7 +117,7 @@ export function searchOnNode(parts: SearchSources): Handlers<typeof search> {
         ...(total > 0 ? { firstTimeMs: times.fromMs, lastTimeMs: times.toMs } : {}),
         groups: by === undefined && every === undefined ? [] : counts.groups(limit).map(withoutAbsent),
         ...(undercountMax > 0 && { undercountMax }),
-        ...warningsOf(input),
+        ...searchWarnings(parts, { ...input, by }, partitions),
       };
     },
   };
@@ -151,11 +155,6 @@ function scopeOf(
         () => (names ??= list()),
       ),
   };
-}
-
-function warningsOf({ q }: Searched): { warnings?: string[] } {
-  const warnings = queryWarnings(parseQuery(q));
-  return warnings.length === 0 ? {} : { warnings };
 }
 
 function windowOf({ fromTime, toTime }: Searched): TimeWindow {

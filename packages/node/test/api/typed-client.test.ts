@@ -1,0 +1,71 @@
+// What the client tells a program about its values and queries. `npm run check` verifies the types.
+import { AppendAllError, type Client, logsql, type Partition, textCodec } from '@mendlog/client';
+import { afterAll, beforeAll, expect, expectTypeOf, test } from 'vitest';
+import { z } from 'zod';
+import { TestCluster } from '../support/test-cluster.js';
+
+const schema = z.object({ item: z.string().min(1), currency: z.string().default('EUR') });
+type Order = z.output<typeof schema>;
+let cluster: TestCluster;
+let client: Client;
+
+beforeAll(async () => {
+  cluster = await TestCluster.start(1);
+  client = cluster.client('n1');
+});
+afterAll(() => cluster[Symbol.asyncDispose]());
+
+test('typed client: a write may omit the defaults that a read has', async () => {
+  const orders = client.partition('defaults', { schema });
+  await orders.put('k', { item: 'tea' });
+  const value = (await orders.get('k'))?.value;
+  expect(value).toEqual({ item: 'tea', currency: 'EUR' });
+  expectTypeOf(value).toEqualTypeOf<Order | undefined>();
+  expectTypeOf<{ currency: string }>().not.toExtend<Parameters<typeof orders.append>[0]>();
+  expectTypeOf(orders).toExtend<Partition<Order>>();
+  expectTypeOf(orders).toExtend<Partition<unknown>>();
+  const valuesOf = <T>(partition: Partition<T>) => partition.get('k').then((record) => record?.value);
+  expectTypeOf(await valuesOf(orders)).toEqualTypeOf<Order | undefined>();
+  expectTypeOf(client.partition('p')).toEqualTypeOf<Partition<unknown>>();
+  expectTypeOf(client.partition<Order>('p')).toEqualTypeOf<Partition<Order>>();
+  expectTypeOf(client.partition<Order>('p', { schema })).toEqualTypeOf<Partition<Order>>();
+  expectTypeOf(client.partition('p', { schema: { parse: Number } })).toEqualTypeOf<Partition<number>>();
+});
+
+test('typed client: appendAll rejects with the outcome of each value, and names the invalid field', async () => {
+  const orders = client.partition('orders', { schema });
+  const error = await orders
+    .appendAll([{ item: 'a' }, { item: '' }, { item: 'c' }])
+    .catch((thrown) => thrown);
+  expect(error).toBeInstanceOf(AppendAllError);
+  expect(error).toMatchObject({ code: 'BAD_REQUEST', results: [{ id: 1 }, { ok: false }, { id: 2 }] });
+  expect(error.message).toMatch(/^2 of 3 .* index 1 failed: the value does not match the schema: item: /);
+});
+
+test('typed client: a consumer names the record that fails the schema, its field and the remedies', async () => {
+  const { version } = await client.partition('mixed').append({ item: 7 });
+  await expect(client.partition('mixed', { schema }).consume('c', () => {})).rejects.toThrow(
+    new RegExp(`${version} of mixed \\(item: .*consumer skip it with onUnreadable.*deadLetter`),
+  );
+});
+
+test('typed client: a logsql query finds only the records with its value', async () => {
+  const actors = ['x', 'x OR *', '*', 'a/b "c" \\n', '', -5, 5, true];
+  await client.partition('audit').appendAll(actors.map((actor) => ({ actor })));
+  for (const [i, actor] of actors.entries()) {
+    const { rows } = await client.query('audit', logsql`actor:=${actor} | limit ${10}`);
+    expect(rows).toMatchObject([{ _version: expect.stringMatching(`^${i + 1}-`) }]);
+  }
+});
+
+test('typed client: search and count warn of what only query detects', async () => {
+  await client.partition('logs', { codec: textCodec }).appendAll(['{"level":50}', 'status=500 path=/']);
+  for (const filter of ['_level:error', 'NOT _message:x', 'status:500', '* | limit 1']) {
+    const warnings: string[] = [];
+    for await (const _ of client.search('logs', filter, { onWarning: (text) => warnings.push(text) }));
+    expect(warnings, filter).toEqual([expect.stringContaining('use query')]);
+    expect(await client.count('logs', filter)).toMatchObject({ warnings });
+  }
+  expect((await client.count('logs', '', { by: '_level' })).warnings).toHaveLength(1);
+  expect((await client.count('logs', 'level:50 OR other:1')).warnings).toBeUndefined();
+});

@@ -1,0 +1,132 @@
+// Idempotency keys on real nodes. The `idempotency` simulation covers crashes and competing coordinators.
+import { textCodec } from '@mendlog/client';
+import { IDEMPOTENCY_PARTITION, IDEMPOTENCY_RETENTION } from '@mendlog/core/logs';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { TestCluster } from '../../support/test-cluster.js';
+import { CLOSED, gatewayOf, ownerOf } from '../../support/token-requests.js';
+
+const once = { idempotencyKey: 'k' };
+let cluster: TestCluster;
+
+beforeAll(async () => {
+  cluster = await TestCluster.start(3, { retention: { intervalMs: 100 } });
+});
+afterAll(() => cluster[Symbol.asyncDispose]());
+
+async function post(url: string, body: object | string, headers: Record<string, string> = {}) {
+  const isText = typeof body === 'string';
+  const response = await fetch(url, {
+    method: 'POST',
+    headers: {
+      'idempotency-key': 'k',
+      'content-type': isText ? 'text/plain' : 'application/json',
+      connection: 'close',
+      ...headers,
+    },
+    body: isText ? body : JSON.stringify(body),
+  });
+  return { status: response.status, body: JSON.parse(await response.text()) };
+}
+
+test('idempotency keys: concurrent calls over every API and node leave one record, which arrives once', async () => {
+  const input = { partitionId: 'all', message: '"tea"' };
+  const versions = await Promise.all(
+    cluster.running.flatMap(({ id, url }) => [
+      cluster
+        .client(id)
+        .partition('all')
+        .append('tea', once)
+        .then(({ version }) => version),
+      post(`${url}/api/write`, input).then(({ body }) => body.version),
+      post(`${url}/api/write`, input, { 'idempotency-key': '"k"' }).then(({ body }) => body.version),
+      post(`${url}/trpc/records.append`, input).then(({ body }) => body.result.data.version),
+    ]),
+  );
+  expect(new Set(versions).size).toBe(1);
+  const partition = cluster.client('n1').partition('all');
+  await expect(partition.append('milk', once)).rejects.toMatchObject({
+    code: 'IDEMPOTENCY_CONFLICT',
+    details: { version: versions[0] },
+  });
+  expect(await partition.append('next')).toMatchObject({ id: 2 });
+  expect(await cluster.contents('all', 'ALL')).toEqual(['next', 'tea']);
+});
+
+test('idempotency keys: batches are stored once, even beyond the limit of calls in flight', async () => {
+  const url = `${cluster.urlOf('n1')}/api/write/lines`;
+  expect(await post(url, '1\n2')).toEqual(await post(url, '1\n2'));
+  expect(await post(url, '12')).toMatchObject({ status: 409 });
+  expect(await cluster.contents('lines')).toEqual(['1', '2']);
+  const partition = cluster.client('n1').partition('many');
+  const values = new Array(150).fill('same');
+  expect(await partition.appendAll(values, once)).toEqual(await partition.appendAll(values, once));
+  expect(await cluster.contents('many')).toEqual(values);
+});
+
+test('idempotency keys: a refused call does not use up its key', async () => {
+  const partition = cluster.client('n1').partition('bad');
+  for (const idempotencyKey of ['', 'x'.repeat(256), '\ud800'])
+    await expect(partition.append(1, { idempotencyKey })).rejects.toMatchObject({ code: 'BAD_REQUEST' });
+  await expect(partition.append(1, { ...once, pipeline: 'ordered' })).rejects.toThrow('cannot be combined');
+  await expect(partition.append(1, { ...once, consistency: { r: 1, w: 4 } })).rejects.toMatchObject({
+    code: 'TOO_FEW_NODES',
+  });
+  const [url, input] = [cluster.urlOf('n1'), { partitionId: 'bad', message: '1' }];
+  const responses = await Promise.all([
+    post(`${url}/api/write`, { ...input, idempotencyKey: 'other' }),
+    post(`${url}/api/write`, input, { 'idempotency-key': '' }),
+    post(`${url}/trpc/records.append,records.append?batch=1`, { 0: input, 1: input }),
+  ]);
+  expect(responses.map(({ status }) => status)).toEqual([400, 400, 400]);
+  expect(await partition.append(2, { ...once, consistency: 'ONE' })).toMatchObject({ id: 1, acks: 2 });
+});
+
+test('idempotency keys: a client holds a bounded number of bytes', async () => {
+  const stop = new AbortController();
+  const partition = cluster.client('n1').partition('large', { codec: textCodec });
+  const value = 'x'.repeat(2 ** 20);
+  const held = partition.appendMany(new Array(63).fill(value), { ...once, signal: stop.signal });
+  const excess = partition.append(value, once);
+  stop.abort();
+  await expect(excess).rejects.toMatchObject({ code: 'OVERLOADED' });
+  await held;
+});
+
+test('idempotency keys: a key outlives its record and its coordinator, and then expires', async () => {
+  const partition = cluster.client('n1').partition('kept');
+  const first = await partition.append('tea', once);
+  await partition.trim(first.id);
+  for (const id of cluster.ids) {
+    await cluster.stop(id);
+    expect(await partition.append('tea', once)).toEqual(first);
+    await cluster.start(id);
+    await cluster.allSeen();
+  }
+  const retention = { ...IDEMPOTENCY_RETENTION };
+  onTestFinished(() => void Object.assign(IDEMPOTENCY_RETENTION, retention));
+  Object.assign(IDEMPOTENCY_RETENTION, { maxAgeMs: 1 });
+  const keys = cluster.client('n1').partition(IDEMPOTENCY_PARTITION, { codec: textCodec });
+  await expect.poll(async () => (await keys.scan().next()).done, { timeout: 20_000 }).toBe(true);
+  Object.assign(IDEMPOTENCY_RETENTION, retention);
+  expect((await partition.append('milk', once)).id).toBeGreaterThan(first.id);
+});
+
+test('idempotency keys: each token has its own, also through a gateway, and cannot see where they are kept', async () => {
+  await using closed = await TestCluster.start(1, CLOSED);
+  await using owner = ownerOf(closed);
+  await using gateway = await gatewayOf(closed);
+  await owner.partition('audit').append('owner', once);
+  for (const name of ['ann', 'bob']) {
+    const { token } = await owner.createToken(name, { append: ['*'], read: ['*'] });
+    const client = closed.client('n1', { token });
+    const { version } = await client.partition('audit').append(name, once);
+    const input = { partitionId: 'audit', message: JSON.stringify(name) };
+    expect(await post(`${gateway.url}/api/write`, input, { authorization: `Bearer ${token}` })).toMatchObject(
+      { body: { version } },
+    );
+    await expect(client.partition(IDEMPOTENCY_PARTITION).scan().next()).rejects.toMatchObject({
+      code: 'FORBIDDEN',
+    });
+  }
+  expect(await owner.count('*', '')).toMatchObject({ total: 3, partitions: ['audit'] });
+});

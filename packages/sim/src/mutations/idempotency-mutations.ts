@@ -1,0 +1,41 @@
+/** Planted bugs that give one idempotency key two records or two versions. */
+import type { Mutation } from './mutation.js';
+
+const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change'>[] = [
+  {
+    name: 'ballot-forgets-state',
+    breaks: 'a node takes over an idempotency key without reading its state',
+    change: { value: 'undefined' },
+  },
+  {
+    name: 'replaced-ballot-continues',
+    breaks: 'a node goes on with an idempotency key that another has taken over',
+    change: { condition: 'false' },
+  },
+  {
+    name: 'attempt-not-registered',
+    breaks: 'a record is sent before its idempotency key knows of it',
+    change: { statement: '' },
+  },
+  {
+    name: 'attempt-in-doubt-withdrawn',
+    breaks: 'an idempotency key forgets an attempt that may be stored',
+    change: { condition: 'true' },
+  },
+  {
+    name: 'result-not-registered',
+    breaks: 'an append is acknowledged before its idempotency key has the result',
+    change: { statement: 'void ballot.set(stored).catch(() => {});' },
+  },
+  {
+    name: 'keyed-attempt-not-counted',
+    breaks: 'two calls with one idempotency key send the same attempt',
+    change: { value: 'last' },
+  },
+];
+
+export const IDEMPOTENCY_MUTATIONS: readonly Mutation[] = BUGS.map((bug) => ({
+  ...bug,
+  simulation: 'idempotency',
+  invariants: ['I25'],
+}));

@@ -1,0 +1,27 @@
+/** Finds where the records written since a given time begin, so that a tail need not read the earlier ones. */
+import {
+  frameCounter,
+  VERSION_HIGHEST,
+  VERSION_LOWEST,
+  type Version,
+  type VersionRange,
+} from '@mendlog/core';
+
+/** Reads one page at QUORUM. */
+type Scan = (
+  range: VersionRange & { readonly time?: { readonly fromMs: number } },
+) => Promise<{ readonly frames: readonly Uint8Array[]; readonly next?: Version | undefined }>;
+
+const FIRST = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1 };
+
+/** A counter up to which all acknowledged records are older than `sinceMs`. Rejects like a scan. */
+export async function counterBefore(sinceMs: number, scan: Scan): Promise<number> {
+  // Read first, so that it is older if the search by time finds nothing.
+  const [last] = (await scan({ ...FIRST, descending: true })).frames;
+  for (let from: Version | undefined = VERSION_LOWEST; from !== undefined; ) {
+    const page: Awaited<ReturnType<Scan>> = await scan({ ...FIRST, from, time: { fromMs: sinceMs } });
+    if (page.frames[0] !== undefined) return frameCounter(page.frames[0]) - 1;
+    from = page.next;
+  }
+  return last === undefined ? 0 : frameCounter(last);
+}

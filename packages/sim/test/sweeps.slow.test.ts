@@ -164,6 +164,10 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     });
   });
 
+  test('simulator: a client with a short timeout completes an append that another left unfinished', async () => {
+    expect((await runSeed(44, { simulation: 'idempotency' })).violations).toEqual([]);
+  });
+
   test('simulator: a lost node is not removed while a partition change needs it', async () => {
     expect((await runSeed(5496, { simulation: 'members' })).violations).toEqual([]);
   });

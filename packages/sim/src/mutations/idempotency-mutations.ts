@@ -1,7 +1,8 @@
 /** Planted bugs that give one idempotency key two records or two versions. */
 import type { Mutation } from './mutation.js';
+import { twoCoordinators } from './needs.js';
 
-const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change'>[] = [
+const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change' | 'needs'>[] = [
   {
     name: 'ballot-forgets-state',
     breaks: 'a node takes over an idempotency key without reading its state',
@@ -11,6 +12,7 @@ const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change'>[] = [
     name: 'replaced-ballot-continues',
     breaks: 'a node goes on with an idempotency key that another has taken over',
     change: { condition: 'false' },
+    needs: twoCoordinators,
   },
   {
     name: 'attempt-not-registered',
@@ -31,6 +33,7 @@ const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change'>[] = [
     name: 'keyed-attempt-not-counted',
     breaks: 'two calls with one idempotency key send the same attempt',
     change: { value: 'last' },
+    needs: twoCoordinators,
   },
 ];
 

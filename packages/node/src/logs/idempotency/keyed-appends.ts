@@ -68,21 +68,18 @@ export class KeyedAppends {
     this.#store = registerStore({ ...options, writer: this.#writer });
   }
 
-  /** Sends at most one attempt, and completes it even if the caller leaves. */
+  /** Sends at most one attempt, and completes it even if the caller leaves, so that an impatient one progresses too. */
   execute(append: KeyedAppend, caller: RequestCaller): Promise<WrittenGroup> {
     const { partition, token, key, values } = append;
     const name = hashOf([Buffer.from(JSON.stringify([partition, token ?? null, key]))]);
     const register = new KeyRegister<KeyState>(this.#store, name);
-    const peek = (): Promise<KeyState | null | undefined> => {
-      if (caller.isCancelled) throw requestAbandoned();
-      return register.peek();
-    };
     return this.#mutex.run(name, async () => {
+      if (caller.isCancelled) throw requestAbandoned();
       const hash = hashOf(values);
-      let state = await peek();
+      let state = await register.peek();
       if (state !== undefined && state?.step !== 'stored') {
         await this.#options.runtime.pause(YIELD_MS);
-        state = await peek();
+        state = await register.peek();
       }
       if (state?.step !== 'stored') state = await this.#advance(await register.takeOver(), append, hash);
       if (state.hash !== hash) throw conflict(state);

@@ -16,6 +16,8 @@ export function batchHandlers(service: RecordService): Handlers<typeof batches> 
 
     appendOnce: (append, caller) => service.appendOnce(append, caller),
 
+    probe: () => null,
+
     async get({ packed, consistency }, caller) {
       const requests = decodePacked(packed).flatMap((group) =>
         [...itemsOf(group)].map((key) => ({ partition: group.partition, key })),

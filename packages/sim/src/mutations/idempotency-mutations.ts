@@ -28,6 +28,7 @@ const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change' | 'needs'>[] = 
     name: 'result-not-registered',
     breaks: 'an append is acknowledged before its idempotency key has the result',
     change: { statement: 'void ballot.set(stored).catch(() => {});' },
+    needs: twoCoordinators,
   },
   {
     name: 'keyed-attempt-not-counted',

@@ -84,7 +84,7 @@ export interface Client extends AsyncDisposable {
   partition<T, Input>(
     name: string,
     options: { readonly schema: SchemaWithInput<T, Input>; readonly codec?: never },
-  ): Partition<T, T | Input>;
+  ): Partition<T, Input>;
   partition<T>(name: string, options: ValueOptions<T>): Partition<T>;
   /** Lists all partitions by name. Throws UNAVAILABLE if unreachable nodes could make the list incomplete. */
   partitions(options?: ChangeOptions): AsyncGenerator<PartitionTotals, void, undefined>;

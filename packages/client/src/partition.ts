@@ -90,8 +90,8 @@ interface DeletedKey extends Omit<ReadRecord<never>, 'value'> {
   readonly deleted: true;
 }
 
-export interface PartitionOptions<T, Input = T> {
-  readonly codec: Codec<T, Input>;
+export interface PartitionOptions<T, Input = never> {
+  readonly codec: Codec<T, T | Input>;
   /** If undefined, the partition's level applies, then the node's. */
   readonly consistency: Level | undefined;
   readonly pool: NodePool;
@@ -108,9 +108,9 @@ export interface PartitionOptions<T, Input = T> {
 
 /**
  * A handle to one partition, returned by `client.partition()`. `T` is the type of its values, and `Input` is
- * what a write takes, which may omit a schema's defaults. The first write creates the partition.
+ * what a write also takes, such as a value without its schema's defaults. The first write creates the partition.
  */
-export class Partition<T, Input = T> {
+export class Partition<T, Input = never> {
   /** The name of the partition. */
   readonly name: string;
   readonly #options: PartitionOptions<T, Input>;
@@ -143,7 +143,7 @@ export class Partition<T, Input = T> {
    * WRITE_TIMEOUT, CONNECTION_LOST or INTERNAL the outcome is unknown: appending again may store a duplicate,
    * unless both calls have the same `idempotencyKey`.
    */
-  append(value: Input, options: AppendOptions = {}): Promise<WriteResult> {
+  append(value: T | Input, options: AppendOptions = {}): Promise<WriteResult> {
     return promised(options, () => {
       checkNames('append', options, OPTION_NAMES.append);
       const { batcher, codec, ordered, pending, pool } = this.#options;
@@ -175,12 +175,12 @@ export class Partition<T, Input = T> {
    * have idempotency keys, and always with `pipeline: 'ordered'`. It is not atomic: if any fails, it waits for the
    * others, and rejects with an `AppendAllError` whose `results` say which are stored.
    */
-  async appendAll(values: Iterable<Input>, options: AppendOptions = {}): Promise<WriteResult[]> {
+  async appendAll(values: Iterable<T | Input>, options: AppendOptions = {}): Promise<WriteResult[]> {
     return allStored(await this.appendMany(values, options));
   }
 
   /** Like `appendAll()`, but resolves even if records fail. Check the result of each. */
-  async appendMany(values: Iterable<Input>, options: AppendOptions = {}): Promise<WriteSettled[]> {
+  async appendMany(values: Iterable<T | Input>, options: AppendOptions = {}): Promise<WriteSettled[]> {
     return await settled(
       Array.from(values, (value, index) => this.append(value, optionsAt(options, index))),
       options,
@@ -189,7 +189,7 @@ export class Partition<T, Input = T> {
 
   /** Puts several records. Like `appendMany()`, never rejects. If a key repeats, the later entry wins. */
   async putMany(
-    entries: Iterable<readonly [key: string, value: Input]>,
+    entries: Iterable<readonly [key: string, value: T | Input]>,
     options: WriteOptions = {},
   ): Promise<WriteSettled[]> {
     return await settled(
@@ -202,7 +202,7 @@ export class Partition<T, Input = T> {
    * Stores a value under a key, replacing the previous record. Rejects like `append()`, but is not retried
    * after an unknown outcome, because the retry would be a second write.
    */
-  put(key: string, value: Input, options: WriteOptions = {}): Promise<WriteResult> {
+  put(key: string, value: T | Input, options: WriteOptions = {}): Promise<WriteResult> {
     return promised(options, () => {
       checkNames('put', options, OPTION_NAMES.write);
       checkKey(key);

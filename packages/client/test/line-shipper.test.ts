@@ -3,7 +3,7 @@ import { type ErrorCode, LIMITS, MendlogError } from '@mendlog/core';
 import { decideRetry, FIRST_SEND } from '@mendlog/core/quorum';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import type { WriteSettled } from '../src/partition.js';
+import type { WriteSettled } from '../src/index.js';
 import { LineShipper } from '../src/pino/line-shipper.js';
 
 /** `rejection` gives the error code for a line in the request with that number, from 1. */

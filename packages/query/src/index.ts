@@ -5,7 +5,7 @@ export { noMatchHint } from './filters/no-match-hint.js';
 export { ALL_RECORDS, parseQuery } from './filters/parse-query.js';
 export { QUERY_LIMITS, type Query, queryError, type TextTerm } from './filters/query.js';
 export { fieldEquals, quote, quotedName, unquote } from './filters/query-reader.js';
-export { queryWarnings } from './filters/query-warnings.js';
+export { queryWarnings, searchedFields, undetectedField } from './filters/query-warnings.js';
 export type {
   BlockSummary,
   ColumnMatches,
@@ -16,6 +16,7 @@ export type {
 } from './matcher/compiled-query.js';
 export type { Matches } from './matcher/matches.js';
 export { emptyResultHint } from './pipes/filter-hints.js';
+export { logsql, type QueryValue } from './pipes/logsql.js';
 export { type PipeName, parsePipeline, splitPipeline } from './pipes/parse-pipeline.js';
 export { FUNCTIONS as STATS_FUNCTIONS } from './pipes/parse-stats.js';
 export {

@@ -14,6 +14,8 @@ export function batchHandlers(service: RecordService): Handlers<typeof batches> 
       );
     },
 
+    appendOnce: (append, caller) => service.appendOnce(append, caller),
+
     probe: () => null,
 
     async get({ packed, consistency }, caller) {

@@ -37,9 +37,6 @@ importers:
       '@platformatic/kafka':
         specifier: ^1.35.0
         version: 1.35.0
-      '@trpc/server':
-        specifier: ^11.25.2
-        version: 11.25.2(@types/express@5.0.6)(@types/ws@8.18.2)(fastify@5.12.10)(typescript@7.1.2)
       commander:
         specifier: ^14.0.3
         version: 14.0.3
@@ -79,13 +76,13 @@ importers:
       ws:
         specifier: ^8.23.0
         version: 8.23.0
-      zod:
-        specifier: ^4.6.7
-        version: 4.6.7
       zstddec:
         specifier: ^0.3.4
         version: 0.3.4
     devDependencies:
+      '@trpc/server':
+        specifier: 11.25.2
+        version: 11.25.2(@types/express@5.0.6)(@types/ws@8.18.2)(fastify@5.12.10)(typescript@7.1.2)
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -101,6 +98,9 @@ importers:
       rolldown-plugin-dts:
         specifier: 0.23.2
         version: 0.23.2(oxc-resolver@11.24.2)(rolldown@1.2.19)(typescript@7.1.2)
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
 
   bench:
     dependencies:
@@ -156,30 +156,21 @@ importers:
 
   examples:
     dependencies:
-      '@mendlog/browser':
-        specifier: workspace:*
-        version: link:../packages/browser
-      '@mendlog/client':
-        specifier: workspace:*
-        version: link:../packages/client
-      '@mendlog/core':
-        specifier: workspace:*
-        version: link:../packages/core
-      '@mendlog/merkle':
-        specifier: workspace:*
-        version: link:../packages/merkle
-      '@mendlog/node':
-        specifier: workspace:*
-        version: link:../packages/node
-      '@mendlog/testing':
-        specifier: workspace:*
-        version: link:../packages/testing
       '@tanstack/query-core':
         specifier: 5.108.9
         version: 5.108.9
       '@trpc/client':
         specifier: 11.25.2
         version: 11.25.2(@trpc/server@11.25.2(@types/express@5.0.6)(@types/ws@8.18.2)(fastify@5.12.10)(typescript@7.1.2))(typescript@7.1.2)
+      '@trpc/server':
+        specifier: 11.25.2
+        version: 11.25.2(@types/express@5.0.6)(@types/ws@8.18.2)(fastify@5.12.10)(typescript@7.1.2)
+      express:
+        specifier: 5.3.0
+        version: 5.3.0
+      fastify:
+        specifier: 5.12.10
+        version: 5.12.10
       mendlog:
         specifier: workspace:*
         version: link:..
@@ -189,7 +180,13 @@ importers:
       ws:
         specifier: 8.23.0
         version: 8.23.0
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
     devDependencies:
+      '@types/express':
+        specifier: 5.0.6
+        version: 5.0.6
       '@types/ws':
         specifier: 8.18.2
         version: 8.18.2

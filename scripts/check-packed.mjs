@@ -1,5 +1,6 @@
 // Packs `mendlog` and the @mendlog/* packages and installs the tarballs with npm into an empty project
-// outside this workspace. Then compiles and runs small apps, the CLI and a Jest test there.
+// outside this workspace. Then compiles and runs small apps, the CLI and a Jest test there. The examples get a
+// project that has only `mendlog` and their own dependencies.
 //
 //   node scripts/check-packed.mjs [--git]
 //
@@ -8,14 +9,15 @@ import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { packPackage, publicParts } from './tarballs.mjs';
+import { manifestOf, packPackage, publicParts } from './tarballs.mjs';
 
 const root = path.resolve(import.meta.dirname, '..');
 const tool = (name) => path.join(root, 'node_modules', name);
 const apps = path.join(root, 'scripts/packed-app');
 const runTimeoutMs = 60_000;
 const npmOptions = ['--prefer-offline', '--no-audit', '--no-fund'];
-const tools = ['typescript@7.1.2', 'jest@30.5.2'];
+const compiler = 'typescript@7.1.2';
+const tools = [compiler, 'jest@30.5.2'];
 
 function run(what, command, args, options) {
   const { status, error, stdout, stderr } = spawnSync(command, args, { encoding: 'utf8', ...options });
@@ -64,6 +66,41 @@ function compile(project, config, files) {
   node(`compiling ${files} (${config.module})`, ['node_modules/typescript/bin/tsc'], { cwd: project });
 }
 
+function checkExamples(project, mendlog) {
+  const options = { cwd: project, timeout: runTimeoutMs, killSignal: 'SIGTERM' };
+  const install = (...names) =>
+    run('npm install', 'npm', ['install', ...npmOptions, ...names], {
+      cwd: project,
+      shell: process.platform === 'win32',
+    });
+  fs.cpSync(path.join(apps, 'app.ts'), path.join(project, 'app.ts'));
+  fs.writeFileSync(path.join(project, 'package.json'), '{ "type": "module" }');
+  install(mendlog);
+  if (fs.existsSync(path.join(project, 'node_modules/typescript')))
+    throw new Error('installing mendlog installs the TypeScript compiler');
+  // The declarations must not need the inlined packages.
+  install(compiler);
+  compile(project, { module: 'NodeNext', types: [] }, ['app.ts']);
+
+  const { dependencies, devDependencies } = manifestOf('examples');
+  const { mendlog: _, ...libraries } = { ...dependencies, ...devDependencies };
+  install(...Object.entries(libraries).map((entry) => entry.join('@')));
+  const [programs, service] = ['src', 'audit-service/src'].map((sources) => {
+    fs.cpSync(path.join(root, 'examples', sources), path.join(project, sources), { recursive: true });
+    return fs.readdirSync(path.join(project, sources)).map((name) => `${sources}/${name}`);
+  });
+  compile(project, { module: 'NodeNext', types: ['node'], skipLibCheck: true }, [...programs, ...service]);
+  for (const program of programs) node(program, [program.replace(/ts$/, 'js')], options);
+  node(
+    'the audit service',
+    [tool('vitest/vitest.mjs'), 'run', 'tests/embedding/audit-service.slow.test.ts'],
+    {
+      cwd: root,
+      env: { ...process.env, AUDIT_SERVICE: path.join(project, 'audit-service/src') },
+    },
+  );
+}
+
 const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'mendlog-packed-'));
 try {
   const project = path.join(folder, 'app');
@@ -90,6 +127,7 @@ try {
   node('files.js', ['--enable-source-maps', 'files.js'], options);
   run('mendlog --version', 'npx', ['--no', '--', 'mendlog', '--version'], options);
   node('Jest', ['--experimental-vm-modules', 'node_modules/jest/bin/jest.js'], options);
+  checkExamples(path.join(folder, 'examples'), whole);
   console.log(`mendlog and its ${parts.length} parts packed, installed, compiled against and run`);
 } catch (error) {
   console.error(error.message);

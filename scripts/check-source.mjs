@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { allExtensions } from 'dependency-cruiser';
+import { INLINED_PACKAGES } from './inlined-packages.mjs';
 import { publicParts } from './tarballs.mjs';
 
 const root = path.resolve(import.meta.dirname, '..');
@@ -95,7 +96,7 @@ for (const file of walk('.')) {
 
 // pnpm keeps its own lock file up to date. npm's is for users who install the checkout itself.
 const read = (file) => JSON.parse(fs.readFileSync(path.join(root, file), 'utf8'));
-const { dependencies } = read('package.json');
+const { dependencies, devDependencies } = read('package.json');
 if (JSON.stringify(read('package-lock.json').packages[''].dependencies) !== JSON.stringify(dependencies)) {
   violations += 1;
   console.error(
@@ -106,7 +107,8 @@ if (JSON.stringify(read('package-lock.json').packages[''].dependencies) !== JSON
 // Apps install the root manifest's dependencies for the code of all bundled packages.
 for (const folder of publicParts()) {
   for (const [name, range] of Object.entries(read(`${folder}/package.json`).dependencies ?? {})) {
-    if (name.startsWith('@mendlog/') || dependencies[name] === range) continue;
+    const listed = INLINED_PACKAGES.includes(name) ? `^${devDependencies[name]}` : dependencies[name];
+    if (name.startsWith('@mendlog/') || listed === range) continue;
     violations += 1;
     console.error(`package.json and ${folder}/package.json must list the same version range for ${name}`);
   }

@@ -102,6 +102,7 @@ function buildDigest() {
     'tsconfig.json',
     'tsconfig.base.json',
     'scripts/rolldown.config.mjs',
+    'scripts/inlined-packages.mjs',
     // The kernel and the console are built separately, and copied into the package.
     'packages/merkle/wasm/SOURCES.sha256',
     ...filesBelow('packages/node/page'),
@@ -110,10 +111,10 @@ function buildDigest() {
 }
 
 /** Finds missing outputs, and outputs whose source was removed. */
-function compareOutputs() {
+function compareOutputs(folders = compiledFolders()) {
   const missing = [];
   const stale = [];
-  for (const folder of compiledFolders()) {
+  for (const folder of folders) {
     const names = filesBelow(`${folder}/src`).filter((file) => /(?<!\.d)\.ts$/.test(file));
     const stems = new Set(names.map((file) => path.relative(`${folder}/src`, file).slice(0, -'.ts'.length)));
     for (const stem of stems) {
@@ -193,6 +194,14 @@ function compile(...args) {
   buildWith('@typescript/native/bin/tsc', ['-b', ...args]);
 }
 
+function compileExactly(folders) {
+  compile(...folders);
+  // tsc trusts its build info, so it regenerates a manually deleted output only when forced.
+  if (compareOutputs(folders).missing.length > 0) compile('--force', ...folders);
+  // tsc leaves the outputs of a removed source behind, and they would be packed.
+  for (const file of compareOutputs(folders).stale) fs.rmSync(path.join(root, file));
+}
+
 function bundle() {
   buildWith('rolldown/bin/cli.mjs', ['--config', 'scripts/rolldown.config.mjs']);
 }
@@ -210,12 +219,11 @@ function build() {
   say('Building the packages with tsc ...');
   const startMs = performance.now();
   fs.rmSync(buildRecord, { force: true });
-  compile();
-  // tsc trusts its build info, so it regenerates a manually deleted output only when forced.
-  if (compareOutputs().missing.length > 0) compile('--force');
-  // tsc leaves the outputs of a removed source behind, and they would be packed.
-  for (const file of compareOutputs().stale) fs.rmSync(path.join(root, file));
+  const isPackage = (folder) => folder.startsWith('packages/');
+  compileExactly(compiledFolders().filter(isPackage));
   bundle();
+  // The examples import the bundle, as an application does.
+  compileExactly(compiledFolders().filter((folder) => !isPackage(folder)));
   fs.writeFileSync(buildRecord, buildDigest());
   say(`Built the packages in ${seconds(startMs)}.`);
 }
@@ -262,6 +270,7 @@ const commands = {
   mendlog: (args) => mendlog(args),
   'load-test': (args) => mendlog(['load-test', ...args]),
   'integration-test': (args) => mendlog(['integration-test', ...args]),
+  'audit-service': (args) => inProcess('examples/audit-service/dist/start.js', args),
   bench: (args) => inProcess('bench/dist/main.js', args),
   chaos: (args) => inProcess('packages/chaos/dist/main.js', args),
   test: (args) => foreground([path.join(__dirname, 'test.mjs'), ...args]),

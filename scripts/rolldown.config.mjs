@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { defineConfig } from 'rolldown';
 import { dts } from 'rolldown-plugin-dts';
+import { INLINED_PACKAGES } from './inlined-packages.mjs';
 
 const root = path.resolve(import.meta.dirname, '..');
 
@@ -56,10 +57,13 @@ function chunkFileNames({ moduleIds, facadeModuleId }) {
   return `${name === 'node' ? 'node/chunks' : name}/${moduleIds.length < 8 ? '[name]' : (main ?? name)}.js`;
 }
 
+const isOwn = (file) => file.startsWith(path.join(root, 'packages'));
+const isBundled = (id) => ['@mendlog', ...INLINED_PACKAGES].some((name) => `${id}/`.startsWith(`${name}/`));
+
 const compilerSourceMaps = {
   name: 'compiler-source-maps',
   load(file) {
-    if (!path.isAbsolute(file) || !fs.existsSync(`${file}.map`)) return undefined;
+    if (!isOwn(file) || !fs.existsSync(`${file}.map`)) return undefined;
     const map = JSON.parse(fs.readFileSync(`${file}.map`, 'utf8'));
     const sources = map.sources.map((source) => path.resolve(file, '..', source));
     const sourcesContent = sources.map((source) => fs.readFileSync(source, 'utf8'));
@@ -72,6 +76,11 @@ const assets = {
   writeBundle() {
     for (const [to, from] of Object.entries(ASSETS))
       fs.cpSync(path.join(root, 'packages', from), path.join(root, 'dist', to), { recursive: true });
+    for (const name of INLINED_PACKAGES)
+      fs.cpSync(
+        path.join(root, 'node_modules', name, 'LICENSE'),
+        path.join(root, 'dist/vendor', name, 'LICENSE'),
+      );
     // npm does this on install, but some tools that link a checkout do not.
     fs.chmodSync(path.join(root, 'dist/cli/main.js'), 0o755);
   },
@@ -81,7 +90,7 @@ const common = {
   cwd: root,
   platform: 'node',
   tsconfig: false,
-  external: (id) => !id.startsWith('.') && !id.startsWith('@mendlog/') && !path.isAbsolute(id),
+  external: (id) => !id.startsWith('.') && !isBundled(id) && !path.isAbsolute(id),
 };
 
 export default defineConfig([
@@ -90,11 +99,17 @@ export default defineConfig([
     input: inputs({ ...EXPORTS, ...SEPARATE, ...PROGRAMS }, '.js'),
     plugins: [compilerSourceMaps, assets],
     // Otherwise each package is split by which of the commands use which of its modules.
-    treeshake: { moduleSideEffects: () => true },
+    treeshake: { moduleSideEffects: (id, isExternal) => isExternal || isOwn(id) || undefined },
     output: {
       dir: 'dist',
       cleanDir: true,
       chunkFileNames,
+      codeSplitting: {
+        groups: INLINED_PACKAGES.map((name) => ({
+          name: `vendor/${name}/index`,
+          test: (id) => id.includes(path.join('node_modules', name, path.sep)),
+        })),
+      },
       sourcemap: true,
       keepNames: true,
       minify: false,

@@ -7,8 +7,7 @@ import { createServer } from 'node:http';
 import { type AddressInfo, createServer as createProbe } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createClient, textCodec } from '@mendlog/client';
-import { createNode, type MendlogNode } from '@mendlog/node';
+import { createClient, createNode, type MendlogNode, textCodec } from 'mendlog';
 
 const dataDir = await mkdtemp(join(tmpdir(), 'mendlog-example-'));
 const peers = Object.fromEntries(

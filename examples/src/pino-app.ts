@@ -3,8 +3,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createClient } from '@mendlog/client';
-import { createNode } from '@mendlog/node';
+import { createClient, createNode } from 'mendlog';
 import pino from 'pino';
 
 const dataDir = await mkdtemp(join(tmpdir(), 'mendlog-example-'));

@@ -2,7 +2,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createNode } from '@mendlog/node';
+import { createNode } from 'mendlog';
 import { overHttp, overWebSocket } from './trpc-clients.js';
 
 const dataDir = await mkdtemp(join(tmpdir(), 'mendlog-example-'));

@@ -5,9 +5,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type BrowserRecord, createClient } from '@mendlog/browser';
-import { createNode } from '@mendlog/node';
 import { MutationObserver, QueryClient, QueryObserver } from '@tanstack/query-core';
+import { createNode } from 'mendlog';
+import { type BrowserRecord, createClient } from 'mendlog/browser';
 
 const dataDir = await mkdtemp(join(tmpdir(), 'mendlog-example-'));
 {

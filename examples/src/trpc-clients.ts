@@ -1,6 +1,7 @@
 /** Standard tRPC clients of a node or a gateway, typed end to end by a type-only import. stock-trpc.ts uses them. */
-import type { AppRouter } from '@mendlog/node';
+
 import { createTRPCClient, createWSClient, httpBatchLink, type TRPCClient, wsLink } from '@trpc/client';
+import type { AppRouter } from 'mendlog';
 import { WebSocket } from 'ws';
 
 export interface TrpcConnection extends AsyncDisposable {

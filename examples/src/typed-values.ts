@@ -2,8 +2,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createClient } from '@mendlog/client';
-import { createNode } from '@mendlog/node';
+import { createClient, createNode } from 'mendlog';
 
 interface Visit {
   readonly path: string;

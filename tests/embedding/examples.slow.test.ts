@@ -10,6 +10,7 @@ const run = promisify(execFile);
 
 const PRINTED: Readonly<Record<string, string>> = {
   'embedded.ts': '1 node1 /checkout\n2 node2 /while-one-is-down\n',
+  'own-router.ts': 'tea\n',
   'pino-app.ts': 'api 2\n',
   'stock-trpc.ts': '1 one coffee orders: 1\n',
   'tanstack-query.ts': 'no orders yet\ntea\nmilk, tea\n',

@@ -54,7 +54,7 @@ describe.each(SETUPS)('mounted handler (%s)', (name, start, worker) => {
 
   beforeAll(async () => {
     node = await createNode({ dataDir: folder.path, worker });
-    const handler = node.handler('/logs');
+    const handler = node.handler('/logs', { open: true });
     server = await start(handler);
     server.on('upgrade', handler.upgrade);
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -91,7 +91,7 @@ test.each([false, true])(
     await using node = await createNode({ dataDir: folder.path, worker });
     const app = express();
     app.use(express.json());
-    app.use(node.handler('/logs'));
+    app.use(node.handler('/logs', { open: true }));
     const server = createServer(app);
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const headers = { 'content-type': 'application/json' };
@@ -115,7 +115,7 @@ test('mounted handler: an invalid mount path throws BAD_CONFIG, and a path that 
   using folder = temporaryFolder();
   await using node = await createNode({ dataDir: folder.path });
   expect(() => node.handler('logs')).toThrow(/expected a path like \/mendlog/);
-  const handler = node.handler('/logs/');
+  const handler = node.handler('/logs/', { open: true });
   const passed: unknown[] = [];
   const server = createServer((request, response) =>
     handler(request, response, () => {

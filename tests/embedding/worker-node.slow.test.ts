@@ -24,7 +24,7 @@ async function started(options: LoneNodeOptions): Promise<[MendlogNode, Worker]>
 }
 
 async function mounted(node: MendlogNode, onConnection?: Parameters<Server['on']>[1]) {
-  const handler = node.handler('/logs');
+  const handler = node.handler('/logs', { open: true });
   const server = createServer(handler).on('upgrade', handler.upgrade);
   if (onConnection) server.on('connection', onConnection);
   await once(server.listen(0, '127.0.0.1'), 'listening');

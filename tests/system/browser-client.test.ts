@@ -30,7 +30,7 @@ beforeAll(async () => {
     build: { lib: { entry, formats: ['es'], fileName: 'client' }, outDir: folder.path, emptyOutDir: false },
   });
   node = await createNode({ dataDir: join(folder.path, 'data') });
-  const handler = node.handler('/logs');
+  const handler = node.handler('/logs', { open: true });
   const page = `<!doctype html><title>an app</title><script type="module">
     import { createClient } from './client.js';
     window.createClient = createClient;

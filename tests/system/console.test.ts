@@ -161,7 +161,7 @@ test(
       access: 'tokens',
       secret: 'a secret for the console',
     });
-    const handler = node.handler('/logs');
+    const handler = node.handler('/logs', { open: true });
     const server = createServer((request, response) => handler(request, response));
     server.on('upgrade', handler.upgrade);
     server.listen(0, '127.0.0.1');

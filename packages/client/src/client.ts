@@ -2,17 +2,22 @@
 
 import { checkPartitionName, decodeSecret, MendlogError } from '@mendlog/core';
 import type { Level } from '@mendlog/core/quorum';
+import type { HealthCheck } from '@mendlog/node';
 import type { QueryResult } from '@mendlog/query';
 import type { ConnectionKey } from '@mendlog/transport/connection';
 import { ownerProof, pskOf } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
+import type { ReadyOptions } from '@mendlog/transport/waiting';
 import { systemNetwork } from '@mendlog/transport/websocket';
 import { ClusterAdmin } from './admin/cluster-admin.js';
+import { clusterHealth, clusterReady } from './admin/cluster-health.js';
+import { ensurePartition } from './admin/ensure-partition.js';
 import { PartitionAdmin } from './admin/partition-admin.js';
 import {
   CHANGE_OPTION_NAMES,
   type ChangeOptions,
   type CreatePartitionOptions,
+  type EnsurePartitionOptions,
   type PartitionDetails,
   type PartitionTotals,
 } from './admin/partition-options.js';
@@ -109,6 +114,19 @@ export interface Client extends AsyncDisposable {
    * Rejects with PARTITION_EXISTS. After WRITE_TIMEOUT or CONNECTION_LOST it may still take effect.
    */
   createPartition(name: string, options?: CreatePartitionOptions): Promise<PartitionDetails>;
+  /**
+   * Creates a partition unless it exists, and waits for the cluster if necessary. Any number of processes may call
+   * it at once. Rejects with PARTITION_EXISTS if a given option differs, unless `update` is set. After
+   * UNAVAILABLE at the timeout, the change may still take effect.
+   */
+  ensurePartition(name: string, options?: EnsurePartitionOptions): Promise<PartitionDetails>;
+  /**
+   * Resolves once the client is connected and every partition has a quorum. Rejects with UNAUTHORIZED or CLOSED,
+   * or at the timeout with UNAVAILABLE and the reason.
+   */
+  ready(options?: ReadyOptions): Promise<void>;
+  /** Returns whether the client is ready now, and the state of the cluster. Rejects only if it is aborted. */
+  health(options?: ChangeOptions): Promise<HealthCheck>;
   /**
    * Creates an access token, which cannot exceed this client's permissions or outlive its token. The secret
    * value, `token`, is returned only this once. Rejects with FORBIDDEN.
@@ -237,6 +255,9 @@ export function createClientOn(
     search: (names, query, options) => searches.search(names, query, options),
     count: (names, query, options) => searches.count(names, query, options),
     createPartition,
+    ensurePartition: (name, options) => ensurePartition(pool, name, options),
+    ready: (options) => clusterReady(pool, options),
+    health: (options) => clusterHealth(pool, options),
     createToken,
     tokens,
     revokeToken,

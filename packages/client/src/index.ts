@@ -2,13 +2,16 @@ export { type ErrorCode, MendlogError } from '@mendlog/core';
 export type { PartitionSettings } from '@mendlog/core/cluster';
 export type { Retention, RetentionRule } from '@mendlog/core/logs';
 export type { ConsistencyLevel, Level, WriteLevel, WriteOrder } from '@mendlog/core/quorum';
+export type { HealthCheck } from '@mendlog/node';
 export type { CountGroup, QueryResult } from '@mendlog/query';
 export type { LostRecord, TailCursor, TailGap, TailPlace } from '@mendlog/transport/tail';
+export type { ReadyOptions } from '@mendlog/transport/waiting';
 export type { ClusterAdmin, MembershipOptions } from './admin/cluster-admin.js';
 export type {
   ChangeOptions,
   ConfigureOptions,
   CreatePartitionOptions,
+  EnsurePartitionOptions,
   PartitionDetails,
   PartitionTotals,
   UpdateOptions,

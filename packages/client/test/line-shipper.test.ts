@@ -106,3 +106,21 @@ test('pino buffer: backpressure ends when a slow cluster has not caught up for t
   expect(seen.stored.length).toBeGreaterThan(10_000);
   expect(seen.warnings.at(-1)).toBe(`lines dropped so far: ${100_000 - seen.stored.length}`);
 });
+
+test('pino buffer: the exit does not wait for a cluster that was stopped, and reports the lines', async () => {
+  const warnings: string[] = [];
+  const error = new MendlogError('UNREACHABLE', 'no node');
+  const shipper = new LineShipper(
+    { name: 'logs', appendMany: async () => [{ ok: false, error }] },
+    {
+      runtime: systemRuntime,
+      bufferBytesMax: 1000,
+      flushTimeoutMs: 3_600_000,
+      isClusterStopped: () => true,
+      warn: (message) => warnings.push(message),
+    },
+  );
+  shipper.add('bye');
+  await shipper.close();
+  expect(warnings.at(-1)).toBe('lines not acknowledged at exit: 1 (the cluster has shut down)');
+});

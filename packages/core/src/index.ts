@@ -56,6 +56,7 @@ export {
   type ErrorShape,
   isDraining,
   MendlogError,
+  reasonOf,
   toMendlogError,
   unlessUnreachable,
 } from './errors/mendlog-error.js';

@@ -42,7 +42,13 @@ export async function createNode(options: NodeOptions | LoneNodeOptions): Promis
     });
   };
 
-  return withClose({ ...node, client }, async () => {
+  // The node itself keeps running while its clients flush.
+  const health: MendlogNode['health'] = async () => {
+    const check = await node.health();
+    return isClosed ? { ...check, isReady: false, reason: `the node ${node.id} is closed` } : check;
+  };
+
+  return withClose({ ...node, client, health }, async () => {
     isClosed = true;
     // The clients flush their writes first.
     await Promise.all([...clients].map((created) => created.close()));

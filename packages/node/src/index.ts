@@ -1,6 +1,7 @@
 export type { MembershipNote, NodeNotes } from '@mendlog/core';
+export type { GrantedAccess } from './api/access/login.js';
 export type { AppRouter, NodeCalls } from './api/calls/all-calls.js';
-export type { Disks, Health, Layout, Summary } from './api/calls/cluster/procedures.js';
+export type { Disks, Health, HealthCheck, Layout, Summary } from './api/calls/cluster/procedures.js';
 export type { HealingLimit } from './api/calls/healing/procedures.js';
 export type { HintStats } from './api/calls/hints/procedures.js';
 export type { Jobs, JobsQuery, Preview, Trigger } from './api/calls/jobs/procedures.js';
@@ -17,6 +18,7 @@ export type { RetentionPreview } from './api/calls/retention/procedures.js';
 export type { SearchCounts, SearchPage } from './api/calls/search/procedures.js';
 export type { NewTokenInput, TokenFacts } from './api/calls/tokens/procedures.js';
 export type { Described, Loaded, Segment, Segments } from './api/calls/transfer/procedures.js';
+export type { Authorize, HandlerOptions } from './api/http/handler-options.js';
 export type { NodeHandler } from './api/http/mounted-handler.js';
 export {
   type ApiServer,
@@ -29,8 +31,9 @@ export { clusterSecret, DEVELOPMENT_SECRET, peerToken } from './common/cluster-s
 export { type Log, silentLog } from './common/log.js';
 export { parseListen } from './common/parse-listen.js';
 export type { LoneNodeOptions, NodeOptions } from './process/config/node-options.js';
+export { createGateway } from './process/create-gateway.js';
 export { createNode } from './process/create-node.js';
-export { createGateway, type Gateway, type GatewayOptions } from './process/gateway/gateway.js';
+export type { Gateway, GatewayOptions } from './process/gateway/gateway.js';
 export { letHeapGrow } from './process/lifecycle/heap-growth.js';
 export type { MendlogNode } from './process/lifecycle/mendlog-node.js';
 export type { ConsumerState } from './protocol/consumer-messages.js';

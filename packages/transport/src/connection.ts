@@ -89,6 +89,7 @@ export class Connection<Calls extends object> {
   #progressMs = Number.NEGATIVE_INFINITY;
   #protocol = '';
   #closed = false;
+  #hasShutDown = false;
   #failures = 0;
   #refusal: MendlogError | undefined;
   #unreachable: MendlogError | undefined;
@@ -150,6 +151,11 @@ export class Connection<Calls extends object> {
   /** The node's rejection of the last connection attempt: UNAUTHORIZED or UNREACHABLE. */
   get refusal(): MendlogError | undefined {
     return this.#refusal;
+  }
+
+  /** The node has closed the connection in a graceful shutdown, and is not back yet. */
+  get hasShutDown(): boolean {
+    return this.#hasShutDown;
   }
 
   /** Why the connection is not open: the node's rejection if any, otherwise the network error. */
@@ -214,6 +220,7 @@ export class Connection<Calls extends object> {
           this.#failures = 0;
           this.#refusal = undefined;
           this.#unreachable = undefined;
+          this.#hasShutDown = false;
           this.#options.onOpen?.();
           for (const done of [...this.#openWaiters]) done();
         },
@@ -227,6 +234,7 @@ export class Connection<Calls extends object> {
           // The node closes with this code when the client's token has expired or was revoked.
           if (code === 1008)
             this.#refusal = new MendlogError('UNAUTHORIZED', `${this.url} closed the connection: ${reason}`);
+          this.#hasShutDown ||= code === DRAINED_CLOSE_CODE;
           this.#onSocketClosed(code === DRAINED_CLOSE_CODE ? Number.parseInt(reason, 10) : undefined);
         },
       },

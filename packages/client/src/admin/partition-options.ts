@@ -1,5 +1,6 @@
 /** Partition details, and options for administering partitions. */
 import type { PartitionOptions, PartitionSettings, SettingsPatch } from '@mendlog/core/cluster';
+import type { ReadyOptions } from '@mendlog/transport/waiting';
 import { namesOf } from '../option-names.js';
 
 /** The options that every administrative call takes. */
@@ -18,6 +19,12 @@ export interface UpdateOptions extends SettingsPatch, ChangeOptions {}
 
 /** The options of `client.createPartition()`. */
 export interface CreatePartitionOptions extends PartitionOptions, ChangeOptions {}
+
+/** The options of `client.ensurePartition()`. */
+export interface EnsurePartitionOptions extends PartitionOptions, ReadyOptions {
+  /** Applies the given settings to an existing partition. A shorter retention then removes records. */
+  readonly update?: boolean | undefined;
+}
 
 /** The size and replicas of a partition, as listed by `client.partitions()`. */
 export interface PartitionTotals {
@@ -55,4 +62,10 @@ export const CHANGE_OPTION_NAMES = {
   configure: namesOf<ConfigureOptions>(SETTING_OPTIONS),
   update: namesOf<UpdateOptions>(SETTING_OPTIONS),
   create: namesOf<CreatePartitionOptions>({ ...SETTING_OPTIONS, replicationFactor: true }),
+  ensure: namesOf<EnsurePartitionOptions>({
+    ...SETTING_OPTIONS,
+    replicationFactor: true,
+    timeoutMs: true,
+    update: true,
+  }),
 };

@@ -154,6 +154,13 @@ export class NodePool {
     return this.#layout?.epoch ?? 0;
   }
 
+  /** A majority of several nodes has shut down gracefully, which neither a fault nor a rolling restart causes. */
+  get isClusterStopped(): boolean {
+    const { nodes = [] } = this.#layout ?? {};
+    const stopped = nodes.filter(({ url }) => this.#connections.get(addressOf(url))?.hasShutDown);
+    return nodes.length > 1 && stopped.length > nodes.length / 2;
+  }
+
   /** An open connection whose URL is not that of any node, and so must be a gateway's. */
   get openGateway(): NodeConnection | undefined {
     const nodeAddresses = addressesIn(this.#layout);

@@ -7,7 +7,7 @@ import type { Transform, Writable } from 'node:stream';
 import { checkPartitionName, LIMITS, MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import build from 'pino-abstract-transport';
-import { type ClientOptions, createClientWithRetries } from '../client.js';
+import { type ClientOptions, createClientWithRetries, poolOf } from '../client.js';
 import { bytesCodec } from '../codec.js';
 import { checkNames, namesOf } from '../option-names.js';
 import { BACKOFF, LineShipper } from './line-shipper.js';
@@ -22,7 +22,10 @@ export interface PinoTransportOptions extends Pick<ClientOptions, 'secret' | 'co
   readonly token?: string | undefined;
   /** Memory for lines that are not yet acknowledged. Further lines are dropped. Defaults to 64 MiB. */
   readonly bufferBytesMax?: number | undefined;
-  /** How long `logger.flush()` and the exit wait for the cluster. Defaults to 8000, which is the maximum. */
+  /**
+   * How long `logger.flush()` and the exit wait for the cluster, up to 8000. By default they wait that long,
+   * unless a majority of several nodes has shut down.
+   */
   readonly flushTimeoutMs?: number | undefined;
 }
 
@@ -74,6 +77,7 @@ export default function pinoTransport(options: PinoTransportOptions = {}): Writa
     runtime: systemRuntime,
     bufferBytesMax,
     flushTimeoutMs,
+    isClusterStopped: () => options.flushTimeoutMs === undefined && poolOf(client).isClusterStopped,
     warn,
   });
   const stream = build((lines) => consume(lines, shipper), {

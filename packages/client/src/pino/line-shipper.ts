@@ -15,6 +15,8 @@ export interface LineShipperOptions {
   readonly runtime: Runtime;
   readonly bufferBytesMax: number;
   readonly flushTimeoutMs: number;
+  /** A flush does not wait for a cluster that was stopped on purpose. */
+  readonly isClusterStopped?: () => boolean;
   readonly warn: (message: string) => void;
 }
 
@@ -55,7 +57,7 @@ export class LineShipper {
   #dropped = 0;
   #droppedReported = 0;
   readonly #warnedAtMs = new Map<string, number>();
-  /** Called after each batch. */
+  /** Called after each batch and each failed send. */
   readonly #waiters = new Set<() => void>();
 
   constructor(partition: Target, options: LineShipperOptions) {
@@ -82,6 +84,7 @@ export class LineShipper {
   budgetAfter(error: MendlogError): AppendBudget {
     if (this.#isClosed) return { ...BUDGET, isExpired: true };
     this.#reportFailure(error);
+    for (const check of this.#waiters) check();
     return BUDGET;
   }
 
@@ -97,10 +100,13 @@ export class LineShipper {
     this.#backpressureMs += this.#isNearlyFull() ? BACKPRESSURE_MS_MAX : runtime.now() - beganMs;
   }
 
-  /** Resolves once the lines added so far have left the buffer, or after `flushTimeoutMs`. */
+  /** Resolves once the lines added so far have left the buffer, the cluster has stopped, or after `flushTimeoutMs`. */
   async flush(): Promise<void> {
     const last = this.#sequence;
-    await this.#until(() => (this.#buffer[0]?.sequence ?? last + 1) > last, this.#options.flushTimeoutMs);
+    await this.#until(
+      () => (this.#buffer[0]?.sequence ?? last + 1) > last || this.#isStopped,
+      this.#options.flushTimeoutMs,
+    );
   }
 
   /** Flushes, and reports every line that was not acknowledged. */
@@ -110,8 +116,14 @@ export class LineShipper {
     this.#isClosed = true;
     this.#reportDropped();
     if (this.#buffer.length === 0) return;
-    const why = this.#failure?.message ?? `the flush timed out after ${flushTimeoutMs} ms`;
+    const why = this.#isStopped
+      ? 'the cluster has shut down'
+      : (this.#failure?.message ?? `the flush timed out after ${flushTimeoutMs} ms`);
     warn(`lines not acknowledged at exit: ${this.#buffer.length} (${why})`);
+  }
+
+  get #isStopped(): boolean {
+    return this.#failure !== undefined && this.#options.isClusterStopped?.() === true;
   }
 
   #isNearlyFull(): boolean {

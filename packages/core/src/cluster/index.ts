@@ -94,6 +94,7 @@ export {
   planMove,
 } from './membership/plan-move.js';
 export { replacementOf } from './membership/replaced-cluster.js';
+export { describeMissingQuorum } from './missing-quorum.js';
 export {
   ALL_GRANTS,
   allowsCluster,

@@ -72,6 +72,14 @@ export function drainingError(code: 'UNAVAILABLE' | 'UNREACHABLE' = 'UNAVAILABLE
   });
 }
 
+/**
+ * The message of a refusal, for quoting in an unknown outcome. It omits the assurance, and the advice to retry,
+ * that hold only for the replica or attempt that was refused.
+ */
+export function reasonOf({ message }: Pick<MendlogError, 'message'>): string {
+  return message.replace(/[:;] nothing was (written|sent)(; [^)]*)?/g, '');
+}
+
 /** Whether a call was not executed because its server is shutting down, so that another can take it. */
 export function isDraining(thrown: unknown): boolean {
   return thrown instanceof MendlogError && thrown.details.isDraining === true;

@@ -1,10 +1,10 @@
 /** `createNode`: runs a node in this thread or in a worker thread. */
 import { MendlogError } from '@mendlog/core';
-import { mountedHandler } from '../api/http/mounted-handler.js';
+import { handlerFactory } from '../api/http/mounted-handler.js';
 import { checkNodeOptions } from './config/check-node-options.js';
 import type { LoneNodeOptions, NodeOptions } from './config/node-options.js';
-import type { MendlogNode } from './lifecycle/mendlog-node.js';
-import { startSystemNode } from './lifecycle/system-node.js';
+import type { HostedNode, MendlogNode } from './lifecycle/mendlog-node.js';
+import { nodeHealth, nodeReady } from './lifecycle/node-health.js';
 import { startWorkerNode } from './worker/worker-node.js';
 
 /**
@@ -17,8 +17,17 @@ export function createNode(options: NodeOptions): Promise<MendlogNode>;
 export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<MendlogNode> {
   const options = checkNodeOptions(given);
   const node = await (options.worker === true ? startWorkerNode(options) : startInThisThread(options));
+  const { id, url, service, connect, close } = node;
   return {
-    ...node,
+    id,
+    url,
+    service,
+    connect,
+    close,
+    [Symbol.asyncDispose]: close,
+    handler: handlerFactory(node.requests, options.access !== 'tokens'),
+    ready: (readyOptions) => nodeReady(node, readyOptions),
+    health: () => nodeHealth(node),
     async backup(folder, backupOptions) {
       if (typeof folder === 'string') return await node.backup(folder, backupOptions);
       throw new MendlogError('BAD_CONFIG', 'the first argument of backup() must be the path of a directory');
@@ -26,16 +35,18 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
   };
 }
 
-async function startInThisThread(options: NodeOptions): Promise<MendlogNode> {
-  const { url, service, server, storage, close } = await startSystemNode(options);
+async function startInThisThread(options: NodeOptions): Promise<HostedNode> {
+  // Storage, replication and metrics are loaded only by a thread that runs a node.
+  const { startSystemNode } = await import('./lifecycle/system-node.js');
+  const { url, service, server, storage, readiness, close } = await startSystemNode(options);
   return {
     id: options.id,
     url,
     service,
-    handler: (path) => mountedHandler(path, server.requests),
+    requests: server.requests,
+    readiness,
     connect: () => server.connect(),
     backup: (folder, backupOptions = {}) => storage.disk.backup(folder, backupOptions),
     close,
-    [Symbol.asyncDispose]: close,
   };
 }

@@ -21,6 +21,8 @@ export interface Identity {
   readonly prefix: string;
   /** Absent if the caller presented no token. */
   readonly token?: TokenEntry | undefined;
+  /** The embedding application has granted the token for one request, and the cluster does not store it. */
+  readonly isLogin?: true;
   /** Throws UNAUTHORIZED once the token has ended, and UNAVAILABLE while this process has no token lease. */
   readonly expectServed?: (() => void) | undefined;
   /** A cache of the caller's write permissions, by partition. */
@@ -64,7 +66,7 @@ export function forbidden(identity: Identity, operation: string, partition?: str
   const where = partition === undefined ? '' : ` on partition ${partition}`;
   return new MendlogError(
     'FORBIDDEN',
-    `the token ${identity.name} has no permission to ${operation}${where}`,
+    `the ${identity.isLogin ? 'user' : 'token'} ${identity.name} has no permission to ${operation}${where}`,
     {
       details: { operation, ...(partition === undefined ? {} : { partition }) },
     },

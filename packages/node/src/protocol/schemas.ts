@@ -37,7 +37,8 @@ export const ReplicationFactor = z.int().min(1).max(100);
 const LIMIT_WANTED = 'expected a whole number from 1 to 1000';
 /** A query string must give decimal digits only, so that '' is not read as 0, nor '0x10' as 16. */
 export const PageLimit = z.preprocess(
-  (value) => (typeof value === 'string' && /^[1-9][0-9]{0,3}$/.test(value) ? Number(value) : value),
+  (value: number | string) =>
+    typeof value === 'string' && /^[1-9][0-9]{0,3}$/.test(value) ? Number(value) : value,
   z.int(LIMIT_WANTED).min(1, LIMIT_WANTED).max(1000, LIMIT_WANTED),
 );
 export const PageInput = z.strictObject({

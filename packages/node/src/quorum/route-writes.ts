@@ -1,4 +1,4 @@
-import { isDraining, MendlogError, type PackedGroup, toMendlogError } from '@mendlog/core';
+import { isDraining, MendlogError, type PackedGroup, reasonOf, toMendlogError } from '@mendlog/core';
 import { refusedWrite, type WriteOutcome } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Peers } from '../peers/peers.js';
@@ -67,7 +67,9 @@ const NO_OUTCOME: WriteOutcome = {
 function failureOf(thrown: unknown): WriteOutcome {
   const { code, message } = toMendlogError(thrown);
   if (code !== 'CLOSED') return refusalOf(thrown);
-  return refusedWrite(new MendlogError('CONNECTION_LOST', `${message}: the outcome is unknown`));
+  return refusedWrite(
+    new MendlogError('CONNECTION_LOST', `${reasonOf({ message })}: the outcome is unknown`),
+  );
 }
 
 function refusalOf(thrown: unknown): WriteOutcome {

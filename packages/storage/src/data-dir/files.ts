@@ -3,4 +3,3 @@
 export { flushNames, flushToDisk, writeDurably } from './durable-file.js';
 export { tryLockFile } from './file-lock.js';
 export { dataDirError, makeDataDir } from './make-data-dir.js';
-export { WORKER_REMEDY } from './worker-conflict-advice.js';

@@ -14,7 +14,7 @@
  * quorum is inconclusive, all replicas are queried; if they are too, the outcome is unknown.
  */
 
-import { type ErrorDetails, MendlogError } from '../../errors/mendlog-error.js';
+import { type ErrorDetails, MendlogError, reasonOf } from '../../errors/mendlog-error.js';
 import { itemsOf, type PackedGroup } from '../../protocol/packed.js';
 import { frameHasKey, frameKey, frameKeyAt, frameVersion } from '../../record/record.js';
 import type { Version } from '../../record/version.js';
@@ -175,7 +175,7 @@ export class AppendDeduplication {
       const needsMajority =
         acknowledgementsNeeded(request.levelOf(partition), replicas) >= majorityOf(replicas);
       const details = { lookupError: found.code, needsMajority };
-      return refusedWrite(unknownOutcome(`${found.code}: ${found.message}`, details));
+      return refusedWrite(unknownOutcome(`${found.code}: ${reasonOf(found)}`, details));
     }
     const { counter, origin } = found.version;
     const [acks, level] = [this.#needed(request, partition), request.levelOf(partition)];

@@ -12,7 +12,7 @@
  */
 
 import { LIMITS } from '../../common/limits.js';
-import { MendlogError } from '../../errors/mendlog-error.js';
+import { MendlogError, reasonOf } from '../../errors/mendlog-error.js';
 import type { ApplyResult } from '../../ports/store.js';
 import { BufferViews } from '../../protocol/buffer-views.js';
 import type { PackedGroup } from '../../protocol/packed.js';
@@ -247,7 +247,8 @@ export class WriteCoordinator {
     const writes = placeAgain(
       this.#ports,
       open.flatMap((cohort) => cohort.writes),
-      (write, { message }) => write.end(new MendlogError('WRITE_TIMEOUT', `outcome unknown: ${message}`), 0),
+      (write, refusal) =>
+        write.end(new MendlogError('WRITE_TIMEOUT', `outcome unknown: ${reasonOf(refusal)}`), 0),
     );
     if (writes.length > 0) {
       const again = this.#open(writes, cohortsOf(writes, this.#ports), undefined);

@@ -1,6 +1,6 @@
 /** Turns replica responses into write outcomes. Each cohort is settled once. */
 import type { ErrorCode } from '../../errors/codes-and-http-statuses.js';
-import { MendlogError } from '../../errors/mendlog-error.js';
+import { MendlogError, reasonOf } from '../../errors/mendlog-error.js';
 import type { Cohort } from './group-commit.js';
 import type { ReplicaResponse, WriteQuorum } from './write-quorum.js';
 
@@ -76,7 +76,7 @@ export function settleCohort(cohort: Cohort, failure?: MendlogError): void {
 }
 
 function unknownOutcome(quorum: WriteQuorum, failure: MendlogError | undefined): MendlogError {
-  const why = failure === undefined ? 'timed out' : failure.message;
+  const why = failure === undefined ? 'timed out' : reasonOf(failure);
   return new MendlogError(
     'WRITE_TIMEOUT',
     `outcome unknown: ${quorum.acks} of ${quorum.needed} replicas acknowledged (${why})`,

@@ -12,6 +12,7 @@ import type { TokenStore } from '../../cluster/tokens/token-store.js';
 import type { TokenSync } from '../../cluster/tokens/token-sync.js';
 import { carriesToken } from '../../common/cluster-secret.js';
 import { ANYONE, type Identity, identityOf, NOBODY, OWNER, PEER } from '../../protocol/identity.js';
+import { identityOfLogin, type Login } from './login.js';
 import { notSynced } from './token-lease.js';
 
 /** `open`: requests without a token have full access. `tokens`: they are rejected. */
@@ -24,6 +25,8 @@ export interface AuthenticatorOptions {
   /** How long tokens are served without a majority. 0, the default, sets no limit. */
   readonly tokenLeaseMs?: number | undefined;
   readonly secret: Uint8Array;
+  /** Unlike `secret`, it survives a rotation. Only nodes need it. */
+  readonly hashSecret?: Uint8Array | undefined;
   /** The bearer token that other nodes present. */
   readonly peerToken: string;
   /** The same two for a secret that is being rotated out. */
@@ -104,17 +107,21 @@ export class Authenticator {
     return identity;
   }
 
+  identifyLogin(login: Login): Identity {
+    return identityOfLogin(login, this.#options.hashSecret ?? this.#options.secret);
+  }
+
   isPeer(authorization: string | undefined): boolean {
     return this.#peerTokens.some((token) => carriesToken(authorization, token));
   }
 
-  isValid({ token }: Identity): boolean {
-    return token === undefined || this.#options.tokens.stateOf(token) === 'valid';
+  isValid({ token, isLogin }: Identity): boolean {
+    return token === undefined || isLogin || this.#options.tokens.stateOf(token) === 'valid';
   }
 
   /** Throws UNAUTHORIZED if the token has expired or been revoked since the connection was opened. */
-  expectValid({ token }: Pick<Identity, 'token'>): void {
-    if (token === undefined) return;
+  expectValid({ token, isLogin }: Pick<Identity, 'token' | 'isLogin'>): void {
+    if (token === undefined || isLogin) return;
     const state = this.#options.tokens.stateOf(token);
     if (state !== 'valid') throw new MendlogError('UNAUTHORIZED', `the token ${token.name} is ${state}`);
   }

@@ -18,7 +18,9 @@ const SECONDS = [1e9, 1e10] as const;
 const MICROSECONDS = [1e15, 1e16] as const;
 
 /** Normalizes to ISO 8601 with a zone, or to milliseconds. Anything else is left for the schema to reject. */
-function typedTime(typed: unknown): unknown {
+function typedTime(typed: number | string | Date): unknown {
+  // JSON turns a Date into a string, but a binary connection does not.
+  if (typed instanceof Date) return typed.toJSON();
   if (typeof typed === 'number') return inMilliseconds(typed);
   if (typeof typed !== 'string') return typed;
   const text = typed.trim();

@@ -13,12 +13,16 @@ export function letRead(response: ServerResponse, origin: string | undefined): v
   response.setHeader('access-control-expose-headers', 'allow, retry-after');
 }
 
+export function isPreflight({ headers, method }: IncomingMessage): boolean {
+  return method === 'OPTIONS' && headers['access-control-request-method'] !== undefined;
+}
+
 /** Returns true if the request was a CORS preflight and has been served. */
-export function servePreflight({ headers, method }: IncomingMessage, response: ServerResponse): boolean {
-  if (method !== 'OPTIONS' || headers['access-control-request-method'] === undefined) return false;
+export function servePreflight(request: IncomingMessage, response: ServerResponse): boolean {
+  if (!isPreflight(request)) return false;
   response.writeHead(204, {
     'access-control-allow-methods': 'GET, HEAD, POST, PUT, PATCH, DELETE',
-    'access-control-allow-headers': headers['access-control-request-headers'] ?? '*',
+    'access-control-allow-headers': request.headers['access-control-request-headers'] ?? '*',
     'access-control-allow-private-network': 'true',
     'access-control-max-age': PREFLIGHT_S,
   });

@@ -38,6 +38,7 @@ export function endWith(socket: Duplex, status: number, body: string, type = 'te
 
 const REASONS: Readonly<Record<number, string>> = {
   400: 'Bad Request',
+  401: 'Unauthorized',
   403: 'Forbidden',
   404: 'Not Found',
   408: 'Request Timeout',

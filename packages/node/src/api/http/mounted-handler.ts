@@ -2,7 +2,12 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
+import { isPreflight } from './cors-headers.js';
+import { checkHandlerOptions, type HandlerOptions } from './handler-options.js';
+import { type GatedExchange, LoginGate } from './login-gate.js';
+import { refuseSocket } from './malformed-request.js';
 import type { RequestRouter } from './request-router.js';
+import { refuse } from './rest-responses.js';
 import { asksForWebSocket, replayWithoutOffer } from './upgrade-offers.js';
 
 /**
@@ -16,11 +21,28 @@ export interface NodeHandler {
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): boolean;
 }
 
+type Requests = Pick<RequestRouter, 'answer' | 'upgrade'>;
+
+/** Returns `node.handler()`. `isOpen` says that the node serves callers who have no token. */
+export function handlerFactory(requests: Requests, isOpen: boolean) {
+  let shouldWarn = isOpen;
+  return (path: string, options: HandlerOptions = {}): NodeHandler => {
+    checkHandlerOptions(options);
+    const { authorize, recheckMs, open } = options;
+    const handler = mountedHandler(path, requests, authorize && new LoginGate(authorize, recheckMs));
+    if (shouldWarn && authorize === undefined && !open) {
+      shouldWarn = false;
+      process.emitWarning(
+        `access is open: anyone who can reach ${path || '/'} on your server can read and delete all data. Pass { authorize } to node.handler(), create the node with access: 'tokens', or confirm with { open: true }`,
+        { code: 'MENDLOG_OPEN_MOUNT' },
+      );
+    }
+    return handler;
+  };
+}
+
 /** Throws BAD_CONFIG. */
-export function mountedHandler(
-  path: string,
-  requests: Pick<RequestRouter, 'answer' | 'upgrade'>,
-): NodeHandler {
+function mountedHandler(path: string, requests: Requests, gate: LoginGate | undefined): NodeHandler {
   if (typeof path !== 'string' || !/^(\/[\w.~-]+)*\/?$/.test(path))
     throw new MendlogError('BAD_CONFIG', `invalid handler path "${path}": expected a path like /mendlog`);
   const prefix = path.replace(/\/$/, '');
@@ -30,23 +52,36 @@ export function mountedHandler(
     if (rest === undefined || rest.startsWith('/')) return rest;
     return rest === '' || rest.startsWith('?') ? `/${rest}` : undefined;
   };
+  const admit = (request: IncomingMessage, exchange: GatedExchange): void => {
+    if (gate === undefined) exchange.serve();
+    // Browsers send a preflight without credentials.
+    else if (isPreflight(request)) exchange.serve({ name: 'preflight', prefix: '', grants: {} });
+    else void gate.admit(request, exchange);
+  };
   const handler = (request: IncomingMessage, response: ServerResponse, next?: () => void): void => {
     const url = relativeUrl(request);
     if (url === '/' && request.url === prefix && acceptsHtml(request)) {
       // The console's relative URLs need the trailing slash.
       response.writeHead(308, { location: `${prefix}/` }).end();
     } else if (url !== undefined) {
-      request.url = url;
-      requests.answer(request, response);
+      admit(request, {
+        output: response,
+        serve: (login) => requests.answer(Object.assign(request, { url }), response, login),
+        refuse: (error) => refuse(request, response, error),
+      });
     } else if (next !== undefined) next();
     else response.writeHead(404).end();
   };
-  const replay = replayWithoutOffer(requests.answer);
+  const replay = replayWithoutOffer(handler);
   const upgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): boolean => {
     const url = relativeUrl(request);
     if (url === undefined) return false;
-    request.url = url;
-    if (asksForWebSocket(request)) requests.upgrade(request, socket, head);
+    if (asksForWebSocket(request))
+      admit(request, {
+        output: socket.on('error', () => socket.destroy()),
+        serve: (login) => requests.upgrade(Object.assign(request, { url }), socket, head, login),
+        refuse: (error) => refuseSocket(error, socket),
+      });
     else replay(request, socket, head);
     return true;
   };

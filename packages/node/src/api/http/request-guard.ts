@@ -10,6 +10,7 @@ import { carriesToken } from '../../common/cluster-secret.js';
 import { ANYONE, type Identity, NOBODY, PEER } from '../../protocol/identity.js';
 import type { LimitOptions } from '../../settings/server-settings.js';
 import type { Authenticator } from '../access/authentication.js';
+import type { Login } from '../access/login.js';
 import type { CallContext, HandlerTable } from '../calls/call-pipeline.js';
 import { type GatewayHandlers, handlerTableOf, type NodeHandlers } from '../calls/handler-table.js';
 import { rateLimitAddress } from '../overload/rate-limit-address.js';
@@ -69,6 +70,7 @@ export class RequestGuard {
   readonly #callers = new WeakMap<GuardedRequest, Identity>();
   /** Requests whose token could not be looked up. */
   readonly #failedLookups = new WeakSet<GuardedRequest>();
+  readonly #logins = new WeakMap<GuardedRequest, Identity>();
   readonly #handlersByIdentity = new WeakMap<Identity, HandlerTable>();
 
   constructor(options: RequestGuardOptions, clock: Clock) {
@@ -77,13 +79,20 @@ export class RequestGuard {
     this.#handlers = handlerTableOf(options.answers);
   }
 
+  /** The login replaces any credentials in the request, whose transport is the application's concern. */
+  assignLogin(request: GuardedRequest, login: Login | undefined): void {
+    if (login !== undefined) this.#logins.set(request, this.#options.access?.identifyLogin(login) ?? NOBODY);
+  }
+
   /** Calls back when `callerOf` can judge the token: at once, unless a majority has to be asked for it. */
   afterLookup(
     request: GuardedRequest,
     proceed: () => void,
     authorization = request.headers.authorization,
   ): void {
-    const lookup = this.#options.access?.lookUp(withCanonicalScheme(authorization));
+    const lookup = this.#logins.has(request)
+      ? undefined
+      : this.#options.access?.lookUp(withCanonicalScheme(authorization));
     if (lookup === undefined) proceed();
     else
       void lookup.then((isAnswered) => {
@@ -100,7 +109,8 @@ export class RequestGuard {
   ): CallerContext {
     const address = this.#addressOf(request);
     try {
-      const identity = this.#identify(request, withCanonicalScheme(authorization));
+      const identity =
+        this.#logins.get(request) ?? this.#identify(request, withCanonicalScheme(authorization));
       if (channel !== 'request') this.#callers.set(request, identity);
       const spend = this.#spendFor(identity, request, channel);
       return { identity, address, handlers: this.#handlersFor(identity), spend };
@@ -116,22 +126,24 @@ export class RequestGuard {
   }
 
   /** Rejects plaintext HTTP from other machines in token mode, so that tokens are not sent in the clear. */
-  refusalOf({ socket }: GuardedRequest): MendlogError | undefined {
+  refusalOf(request: GuardedRequest): MendlogError | undefined {
     const { access, plaintext } = this.#options;
-    const isOpen = access?.mode !== 'tokens' || plaintext === 'anywhere' || !isPlain(socket);
-    if (isOpen) return undefined;
+    const isOpen = access?.mode !== 'tokens' || plaintext === 'anywhere' || !isPlain(request.socket);
+    if (isOpen || this.#logins.has(request)) return undefined;
     const message = 'non-loopback requests require HTTPS, so that tokens are not sent in the clear';
     return new MendlogError('FORBIDDEN', message);
   }
 
-  isPeer({ headers }: GuardedRequest): boolean {
+  isPeer(request: GuardedRequest): boolean {
+    if (this.#logins.has(request)) return false;
     const { access, token } = this.#options;
-    const authorization = withCanonicalScheme(headers.authorization);
+    const authorization = withCanonicalScheme(request.headers.authorization);
     return access?.isPeer(authorization) ?? carriesToken(authorization, token);
   }
 
   /** Returns the reason to reject a binary connection, if any. */
   refusalOfConnection(request: GuardedRequest): Refusal | undefined {
+    if (this.#logins.has(request)) return undefined;
     const { socket, headers } = request;
     if (isPlain(socket) && this.#options.plaintext !== 'anywhere') return PLAINTEXT;
     const authorization = withCanonicalScheme(headers.authorization);

@@ -25,6 +25,7 @@ import type { Log } from '../../common/log.js';
 import { PeriodicTask } from '../../common/periodic-task.js';
 import { NOBODY } from '../../protocol/identity.js';
 import { abandonmentOf, type CallerAbandonment } from '../../protocol/request-caller.js';
+import type { Login } from '../access/login.js';
 import { router } from '../calls/all-calls.js';
 import type { CallContext } from '../calls/call-pipeline.js';
 import { errorShapeOf } from '../calls/error-shape.js';
@@ -66,8 +67,8 @@ export interface RouterOptions extends RequestGuardOptions {
 }
 
 export interface RequestRouter extends Drainable {
-  answer(request: IncomingMessage, response: ServerResponse): void;
-  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
+  answer(request: IncomingMessage, response: ServerResponse, login?: Login): void;
+  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, login?: Login): void;
   readonly notify: () => void;
   readonly announce: (notice: ConditionNotice) => void;
   /** Closes all WebSockets. */
@@ -192,7 +193,8 @@ export function createRequestRouter({
 
   return {
     faults,
-    answer(request, response) {
+    answer(request, response, login) {
+      guard.assignLogin(request, login);
       responses.add(response);
       if (draining.size > 0) {
         lateRequests.add(request);
@@ -229,7 +231,8 @@ export function createRequestRouter({
           });
       });
     },
-    upgrade(request, socket, head) {
+    upgrade(request, socket, head, login) {
+      guard.assignLogin(request, login);
       // Nothing else handles socket errors during the handshake.
       socket.on('error', () => socket.destroy());
       const path = request.url?.split('?')[0];

@@ -5,7 +5,7 @@ import { createServer, type Server } from 'node:http';
 import { type AddressInfo, isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
-import { WORKER_REMEDY } from '@mendlog/storage/files';
+import { WORKER_REMEDY } from '@mendlog/storage/worker-conflict-advice';
 import type { ConnectionFaults, FaultReason } from '@mendlog/transport/connection-faults';
 import type { ConditionNotice } from '@mendlog/transport/protocol';
 import type { ServerPsk } from '@mendlog/transport/psk';

@@ -76,11 +76,7 @@ export interface Gateway extends AsyncDisposable {
 /** A gateway is not a cluster member, so its ID matches no node. */
 const NO_NODE = '';
 
-/**
- * Starts a gateway, which serves the cluster's API but stores no data. Resolves once the gateway is
- * listening. Rejects with BAD_CONFIG, leaving nothing running.
- */
-export async function createGateway(options: GatewayOptions): Promise<Gateway> {
+export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   checkPeers(options.nodes, 'nodes');
   const addresses = options.listen.map(parseListen);
   const [secrets] = addresses.map(({ host }) => clusterSecrets(options.secret, host));

@@ -1,7 +1,12 @@
 /** The interface of a running node, whichever thread it is in. */
 import type { Duplex } from 'node:stream';
 import type { BackupManifest, BackupOptions } from '@mendlog/storage/backup';
+import type { ReadyOptions } from '@mendlog/transport/waiting';
+import type { HealthCheck } from '../../api/calls/cluster/procedures.js';
+import type { HandlerOptions } from '../../api/http/handler-options.js';
+import type { Readiness } from '../../api/http/livez-readyz.js';
 import type { NodeHandler } from '../../api/http/mounted-handler.js';
+import type { RequestRouter } from '../../api/http/request-router.js';
 import type { Service } from '../../api/in-process-api.js';
 
 export interface MendlogNode extends AsyncDisposable {
@@ -12,10 +17,17 @@ export interface MendlogNode extends AsyncDisposable {
   /** The low-level operations behind the node's routes. Applications use a client instead. */
   readonly service: Service;
   /**
-   * Returns a handler that mounts REST, tRPC and WebSockets under `path` on an existing HTTP server. The node
-   * also keeps serving its own address. Throws BAD_CONFIG.
+   * Returns a handler that mounts the console, REST, tRPC and WebSockets under `path` on an existing HTTP
+   * server. The node also keeps serving its own address, where `authorize` does not apply. Throws BAD_CONFIG.
    */
-  handler(path: string): NodeHandler;
+  handler(path: string, options?: HandlerOptions): NodeHandler;
+  /**
+   * Resolves once this node serves calls and every partition has a quorum. Rejects with CLOSED, or at the
+   * timeout with UNAVAILABLE and the reason.
+   */
+  ready(options?: ReadyOptions): Promise<void>;
+  /** Returns whether this node is ready now, and the state of the cluster. Never rejects. */
+  health(): Promise<HealthCheck>;
   /** Opens an in-process connection for `createClient({ nodes: [node] })`. Undefined after close(). */
   connect(): Duplex | undefined;
   /**
@@ -25,4 +37,11 @@ export interface MendlogNode extends AsyncDisposable {
   backup(folder: string, options?: BackupOptions): Promise<BackupManifest>;
   /** Rejects new calls, answers those in flight, flushes the store and releases the port. */
   close(): Promise<void>;
+}
+
+/** What depends on the node's thread. `createNode` derives the rest. */
+export interface HostedNode
+  extends Pick<MendlogNode, 'id' | 'url' | 'service' | 'connect' | 'backup' | 'close'> {
+  readonly requests: Pick<RequestRouter, 'answer' | 'upgrade'>;
+  readiness(): Readiness | Promise<Readiness>;
 }

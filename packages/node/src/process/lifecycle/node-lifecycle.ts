@@ -12,7 +12,7 @@ import { authorizedHandlers } from '../../api/calls/authorization/authorized-han
 import { expectServed } from '../../api/calls/member-calls.js';
 import { nodeHandlers } from '../../api/calls/node-handlers.js';
 import { drainServer } from '../../api/http/graceful-shutdown.js';
-import { type ProcessPhase, readinessOf } from '../../api/http/livez-readyz.js';
+import { type ProcessPhase, type Readiness, readinessOf } from '../../api/http/livez-readyz.js';
 import { OriginGuard } from '../../api/http/origin-guard.js';
 import type { ApiServer, ApiServerOptions } from '../../api/http/server.js';
 import { TrustedProxies } from '../../api/http/trusted-proxies.js';
@@ -59,6 +59,7 @@ export interface RunningNode<Server extends NodeServer = NodeServer> {
   readonly service: Service;
   readonly server: Server;
   readonly storage: NodeStore;
+  readiness(): Readiness;
   close(): Promise<void>;
 }
 
@@ -156,20 +157,22 @@ export async function startNode<Server extends NodeServer>(
     tokens,
     tokenSync,
     tokenLeaseMs: options.tokenLeaseMs,
+    hashSecret,
     ...credentials.access,
   });
+  const readiness = () =>
+    readinessOf(
+      {
+        phase,
+        isAwaitingPeers: replica.peers.isAwaitingPeers,
+        isInSync: replica.recovery.isInSync,
+        isDiskStalled: diskMonitor.problem === 'stalled',
+      },
+      replica.peers,
+      access,
+    );
   const server = ports.createServer({
-    readiness: () =>
-      readinessOf(
-        {
-          phase,
-          isAwaitingPeers: replica.peers.isAwaitingPeers,
-          isInSync: replica.recovery.isInSync,
-          isDiskStalled: diskMonitor.problem === 'stalled',
-        },
-        replica.peers,
-        access,
-      ),
+    readiness,
     answers: handlers,
     answersFor: (identity) => authorizedHandlers(identity, { runtime, handlers, records, appendKeys }),
     access,
@@ -220,7 +223,7 @@ export async function startNode<Server extends NodeServer>(
       log.warn(
         'access is open: anyone who can reach this node can read and change all data: see docs/access.md',
       );
-    return { url, replica, service: serviceOf(records, handlers), server, storage, close };
+    return { url, replica, service: serviceOf(records, handlers), server, storage, readiness, close };
   } catch (error) {
     await close();
     throw error;

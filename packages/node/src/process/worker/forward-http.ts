@@ -2,6 +2,7 @@
 import { request as httpRequest, type IncomingMessage, type ServerResponse } from 'node:http';
 import { type Duplex, pipeline } from 'node:stream';
 import { type MendlogError, toMendlogError } from '@mendlog/core';
+import type { Login } from '../../api/access/login.js';
 import type { CallerSocket } from '../../api/http/local-connections.js';
 import { refuseSocket } from '../../api/http/malformed-request.js';
 import { bodyConsumed } from '../../api/http/request-body.js';
@@ -18,16 +19,16 @@ export interface ForwardTarget {
 
 export function forwardHttp(target: ForwardTarget): Pick<RequestRouter, 'answer' | 'upgrade'> {
   return {
-    answer(request, response) {
+    answer(request, response, login) {
       try {
-        forwardRequest(target, request, response);
+        forwardRequest(target, { request, login }, response);
       } catch (thrown) {
         refuse(request, response, toMendlogError(thrown));
       }
     },
-    upgrade(request, socket, head) {
+    upgrade(request, socket, head, login) {
       socket.on('error', () => socket.destroy());
-      const stream = target.connect(callerOf(request));
+      const stream = target.connect(callerOf(request, login));
       if (stream === undefined) return refuseSocket(target.failure(), socket);
       stream.write(Buffer.concat([requestHead(request), head]));
       pipeline(socket, stream, () => {});
@@ -36,14 +37,18 @@ export function forwardHttp(target: ForwardTarget): Pick<RequestRouter, 'answer'
   };
 }
 
-function forwardRequest(target: ForwardTarget, request: IncomingMessage, response: ServerResponse): void {
+function forwardRequest(
+  target: ForwardTarget,
+  { request, login }: { request: IncomingMessage; login: Login | undefined },
+  response: ServerResponse,
+): void {
   const { method, url: path, headers: given } = request;
   if (request.socket.destroyed) return;
   const hasBody = given['transfer-encoding'] !== undefined || Number(given['content-length']) > 0;
   if (hasBody && request.readableEnded) throw bodyConsumed();
   // The application's server has already responded to Expect, and ignored any offer to upgrade.
   const { expect: _expect, upgrade: _upgrade, ...endToEnd } = given;
-  const stream = target.connect(callerOf(request));
+  const stream = target.connect(callerOf(request, login));
   if (stream === undefined) throw target.failure();
   // A response that is queued behind another never closes, so the connection's end counts too.
   const streams = streamsOf(request.socket).add(stream);
@@ -93,7 +98,7 @@ function streamsOf(socket: Duplex): Set<Duplex> {
   return streams;
 }
 
-function callerOf({ socket }: IncomingMessage): CallerSocket {
+function callerOf({ socket }: IncomingMessage, login: Login | undefined): CallerSocket {
   const { remoteAddress, localAddress } = socket;
-  return { remoteAddress, localAddress, encrypted: 'encrypted' in socket };
+  return { remoteAddress, localAddress, encrypted: 'encrypted' in socket, login };
 }

@@ -45,6 +45,7 @@ const methods = {
   connect({ port, caller }: { port: MessagePort; caller: CallerSocket }) {
     running.server.accept(new PortStream(port), caller);
   },
+  readiness: () => running.readiness(),
   service: ({ name, args }: { name: string; args: unknown[] }): unknown =>
     Reflect.apply(Reflect.get(running.service, name), undefined, args),
   openTail({ id, query }: { id: number; query: Parameters<typeof running.service.tail>[0] }) {

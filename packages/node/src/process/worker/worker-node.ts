@@ -5,11 +5,10 @@ import { MendlogError, messageOf } from '@mendlog/core';
 import type { BackupOptions } from '@mendlog/storage/backup';
 import { ThreadCalls } from '@mendlog/transport/threads';
 import { type CallerSocket, LOCAL_SOCKET } from '../../api/http/local-connections.js';
-import { mountedHandler } from '../../api/http/mounted-handler.js';
 import type { Service } from '../../api/in-process-api.js';
 import { logOf } from '../../common/log.js';
 import type { NodeOptions } from '../config/node-options.js';
-import type { MendlogNode } from '../lifecycle/mendlog-node.js';
+import type { HostedNode } from '../lifecycle/mendlog-node.js';
 import { forwardHttp } from './forward-http.js';
 import { haltAtExit } from './halt-at-exit.js';
 import { PortStream } from './port-stream.js';
@@ -20,7 +19,7 @@ type Calls = ThreadCalls<WorkerMethods>;
 /** Identifies tails and backups. */
 let lastId = 0;
 
-export async function startWorkerNode({ log: given, ...options }: NodeOptions): Promise<MendlogNode> {
+export async function startWorkerNode({ log: given, ...options }: NodeOptions): Promise<HostedNode> {
   const log = logOf(given);
   const backups = new Map<
     number,
@@ -115,11 +114,11 @@ export async function startWorkerNode({ log: given, ...options }: NodeOptions): 
     id: options.id,
     url: started.url,
     service: serviceOver(calls, started),
-    handler: (path) => mountedHandler(path, requests),
+    requests,
+    readiness: () => calls.call('readiness', undefined),
     connect: () => connect(LOCAL_SOCKET),
     backup,
     close,
-    [Symbol.asyncDispose]: close,
   };
 }
 

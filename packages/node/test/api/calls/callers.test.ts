@@ -11,8 +11,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vite
 import { WebSocket } from 'ws';
 import { eventually } from '../../../../storage/test/support/eventually.js';
 import type { AppRouter, NodeCalls } from '../../../src/api/calls/all-calls.js';
+import { createGateway, type Gateway } from '../../../src/index.js';
 import { createNode } from '../../../src/process/create-node.js';
-import { createGateway, type Gateway } from '../../../src/process/gateway/gateway.js';
 import type { MendlogNode } from '../../../src/process/lifecycle/mendlog-node.js';
 import { abandonmentOf, RequestCaller } from '../../../src/protocol/request-caller.js';
 import { NodeCoordinator } from '../../../src/quorum/node-coordinator.js';

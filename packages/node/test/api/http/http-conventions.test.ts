@@ -23,7 +23,7 @@ async function start(options: Omit<NodeOptions, 'id' | 'listen' | 'peers'> = {})
 
 /** Mounts the node in another server, whose callers seem to be on another machine. */
 async function mount(node: MendlogNode): Promise<string> {
-  const handler = node.handler('/logs');
+  const handler = node.handler('/logs', { open: true });
   const server = createServer(handler).on('upgrade', handler.upgrade).listen(0, '127.0.0.1');
   server.on('connection', (socket) => Object.defineProperty(socket, 'remoteAddress', { value: '192.0.2.1' }));
   onTestFinished(() => server.close().closeAllConnections());

@@ -19,7 +19,7 @@ test.each([
   using folder = temporaryFolder();
   const limits = { bytesPerSecond: 1000, connectionsPerAddress: 1 };
   await using node = await createNode({ dataDir: folder.path, limits });
-  const handler = node.handler('/logs');
+  const handler = node.handler('/logs', { open: true });
   let address = first;
   const server = createServer((request, response) => handler(request, response))
     .on('upgrade', handler.upgrade)

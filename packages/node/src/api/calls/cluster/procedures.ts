@@ -65,6 +65,18 @@ const HealthReport = z.object({
 });
 export type Health = z.infer<typeof HealthReport>;
 
+/** The result of `health()` on a node or a client. */
+export interface HealthCheck {
+  /** Whether `ready()` would resolve now. Use it for a readiness probe. */
+  readonly isReady: boolean;
+  /** Why it is not ready. */
+  readonly reason?: string;
+  /** The cluster is DEGRADED if it has a fault, and DOWN if it is out of reach or a partition has no quorum. */
+  readonly status: 'UP' | 'DEGRADED' | 'DOWN';
+  /** Each node's state, as in `GET /api/health`. Empty for a token without the permission `observe`. */
+  readonly nodes: Health['nodes'];
+}
+
 /** Absent if the node has no data directory. */
 const diskSpace = {
   diskFreeBytes: z.int().optional(),

@@ -39,7 +39,7 @@ export const UNITS_MS: Readonly<Record<string, number>> = {
 const INTERVAL_WANTED = 'expected an interval such as 30s, 5m, 1h or 1d, or a number of milliseconds';
 
 const Interval = z.preprocess(
-  (given) => {
+  (given: number | string) => {
     const [, number, unit = 'ms'] = /^([0-9]{1,15})(ms|s|m|h|d)?$/.exec(String(given)) ?? [];
     return number === undefined ? given : Number(number) * (UNITS_MS[unit] ?? 1);
   },
@@ -119,7 +119,8 @@ export const QueryInput = z.strictObject({
   /** Rows of a page, which has 1,000 at most and 100 by default, or of an aggregate. */
   limit: z
     .preprocess(
-      (given) => (typeof given === 'string' && /^[1-9][0-9]{0,9}$/.test(given) ? Number(given) : given),
+      (given: number | string) =>
+        typeof given === 'string' && /^[1-9][0-9]{0,9}$/.test(given) ? Number(given) : given,
       z.uint32().min(1),
     )
     .optional(),

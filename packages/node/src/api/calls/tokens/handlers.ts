@@ -38,6 +38,11 @@ export function tokenHandlers(
 
   return {
     async create({ name, prefix = '', expiresAt, ...grants }, { identity }) {
+      if (identity.isLogin)
+        throw new MendlogError(
+          'FORBIDDEN',
+          `the user ${identity.name} cannot create tokens, which would outlive the login`,
+        );
       // Other processes may have taken or freed slots.
       await tokenSync.refresh();
       identity.expectServed?.();

@@ -1,0 +1,16 @@
+interface ReportedNode {
+  readonly id: string;
+  readonly status: 'UP' | 'DOWN';
+  readonly withoutVote?: object | undefined;
+  readonly flushes?: 'stalled' | 'slow' | undefined;
+}
+
+/** Explains a health report whose status is DOWN. */
+export function describeMissingQuorum(nodes: readonly ReportedNode[]): string {
+  const faults = nodes.flatMap(({ id, status, withoutVote, flushes }) => {
+    if (status === 'DOWN') return `${id} is down`;
+    if (flushes === 'stalled') return `the disk of ${id} is stalled`;
+    return withoutVote === undefined ? [] : `${id} is recovering`;
+  });
+  return `too few replicas are up and in sync${faults.length > 0 ? ` (${faults.join(', ')})` : ''}`;
+}

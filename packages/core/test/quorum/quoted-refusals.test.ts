@@ -1,0 +1,13 @@
+import { expect, test } from 'vitest';
+import { drainingError, reasonOf } from '../../src/index.js';
+
+test.each([
+  [drainingError().message, 'the server is shutting down'],
+  [
+    'no majority (the disk is full: nothing was written): nothing was written',
+    'no majority (the disk is full)',
+  ],
+  ['timed out', 'timed out'],
+])('unknown outcomes: a quoted refusal does not claim that nothing was written (%s)', (message, reason) => {
+  expect(reasonOf({ message })).toBe(reason);
+});

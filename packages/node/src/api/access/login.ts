@@ -1,0 +1,56 @@
+/** A caller whom the embedding application has authenticated. It is treated as a token that is stored nowhere. */
+import { createHmac } from 'node:crypto';
+import { MendlogError } from '@mendlog/core';
+import type { Grants } from '@mendlog/core/cluster';
+import { grantShape, NamePrefix, TokenName } from '@mendlog/storage/formats';
+import { z } from 'zod';
+import { type Identity, identityOf } from '../../protocol/identity.js';
+
+const GrantedAccess = z.strictObject({
+  /**
+   * Identifies the caller in errors and the audit log. Callers with one name share what the holders of one
+   * token share, such as rate limits. Defaults to `application`.
+   */
+  name: TokenName.default('application'),
+  ...grantShape,
+  /** Confines the caller to partitions with this prefix, which is prepended to every name that it uses. */
+  prefix: NamePrefix.default(''),
+});
+
+/** The permissions that `authorize` grants to a request. They are those of an access token. */
+export type GrantedAccess = z.input<typeof GrantedAccess>;
+
+export interface Login {
+  readonly name: string;
+  readonly prefix: string;
+  readonly grants: Grants;
+}
+
+/** Returns undefined if the result of `authorize` grants nothing. Throws BAD_CONFIG if it is invalid. */
+export function loginOf(granted: unknown): Login | undefined {
+  if (!granted) return undefined;
+  const { data, error } = GrantedAccess.safeParse(granted);
+  if (error !== undefined)
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `expected permissions such as { read: ['orders'] }: ${z.prettifyError(error)}`,
+    );
+  const { name, prefix, ...grants } = data;
+  // Cluster-level calls reveal the names of all partitions.
+  if (prefix !== '' && (grants.observe || grants.operate))
+    throw new MendlogError('BAD_CONFIG', 'a caller with a prefix cannot be granted observe or operate');
+  const isGranted = Object.values(grants).some((grant) =>
+    typeof grant === 'object' ? grant.length > 0 : grant,
+  );
+  return isGranted ? { name, prefix, grants } : undefined;
+}
+
+/** The ID is the same on every node. It is keyed, so that nobody can choose a name that has the ID of a token. */
+export function identityOfLogin(login: Login, key: Uint8Array): Identity {
+  const id = createHmac('sha256', key)
+    .update(`login ${login.prefix} ${login.name}`)
+    .digest('hex')
+    .slice(0, 12);
+  const lifetime = { createdMs: 0, expiresMs: Number.MAX_SAFE_INTEGER, revoked: false };
+  return { ...identityOf({ ...login, ...lifetime, id, hash: '', issuers: [] }), isLogin: true };
+}

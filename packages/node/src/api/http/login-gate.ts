@@ -1,0 +1,77 @@
+/** Asks the application's `authorize` about a request: before it is served, and for as long as it stays open. */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { isDeepStrictEqual } from 'node:util';
+import { MendlogError, messageOf } from '@mendlog/core';
+import type { Timer } from '@mendlog/transport/runtime';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { type Login, loginOf } from '../access/login.js';
+import type { Authorize } from './handler-options.js';
+
+export interface GatedExchange {
+  readonly output: ServerResponse | Duplex;
+  serve(login?: Login): void;
+  refuse(error: MendlogError): void;
+}
+
+const RECHECK_MS = 10_000;
+const WARNING_INTERVAL_MS = 60_000;
+
+export class LoginGate {
+  readonly #authorize: Authorize;
+  readonly #recheckMs: number;
+  #warnedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(authorize: Authorize, recheckMs = RECHECK_MS) {
+    this.#authorize = authorize;
+    this.#recheckMs = recheckMs;
+  }
+
+  async admit(request: IncomingMessage, { output, serve, refuse }: GatedExchange): Promise<void> {
+    const { url, socket } = request;
+    const isOpen = () => !socket.destroyed && !output.destroyed && !output.writableEnded;
+    const login = await this.#ask(request);
+    // The application may have responded meanwhile, for example with a redirect to its login page.
+    if (!isOpen() || ('headersSent' in output && output.headersSent)) return;
+    if (login instanceof MendlogError) return refuse(login);
+
+    const schedule = (): Timer => systemRuntime.setTimeout(() => void recheck(), this.#recheckMs).unref();
+    const recheck = async (): Promise<void> => {
+      // Serving the request has removed the mount path.
+      request.url = url;
+      const current = await this.#ask(request);
+      if (!isOpen()) return;
+      if (isDeepStrictEqual(current, login)) timer = schedule();
+      else output.destroy();
+    };
+    let timer = schedule();
+    output.once('close', () => systemRuntime.clearTimeout(timer));
+    serve(login);
+  }
+
+  /** Never rejects. What the hook throws is not for the caller to see. */
+  async #ask(request: IncomingMessage): Promise<Login | MendlogError> {
+    let timer: Timer | undefined;
+    const timeout = new Promise<MendlogError>((resolve) => {
+      const expire = () => {
+        this.#warn(`it took longer than ${this.#recheckMs} ms`);
+        resolve(new MendlogError('UNAVAILABLE', 'the application has not authorized the request in time'));
+      };
+      timer = systemRuntime.setTimeout(expire, this.#recheckMs).unref();
+    });
+    const decide = async () => loginOf(await this.#authorize(request));
+    const result = await Promise.race([decide(), timeout]).catch((thrown) => this.#warn(messageOf(thrown)));
+    systemRuntime.clearTimeout(timer);
+    return (
+      result ?? new MendlogError('UNAUTHORIZED', 'the application has not authorized the request: sign in')
+    );
+  }
+
+  #warn(why: string): undefined {
+    if (systemRuntime.now() - this.#warnedMs < WARNING_INTERVAL_MS) return;
+    this.#warnedMs = systemRuntime.now();
+    process.emitWarning(`a request was refused because authorize failed: ${why}`, {
+      code: 'MENDLOG_AUTHORIZE',
+    });
+  }
+}

@@ -1,0 +1,12 @@
+/** `createGateway`: loads the gateway's code on first use. */
+import type { Gateway, GatewayOptions } from './gateway/gateway.js';
+
+/**
+ * Starts a gateway, which serves the cluster's API but stores no data. Resolves once the gateway is
+ * listening. Rejects with BAD_CONFIG, leaving nothing running.
+ */
+export async function createGateway(options: GatewayOptions): Promise<Gateway> {
+  const given = { ...options };
+  const { startGateway } = await import('./gateway/gateway.js');
+  return await startGateway(given);
+}

@@ -1,0 +1,36 @@
+/** `node.health()` and `node.ready()`: the node's own readiness, and that of the cluster as the node sees it. */
+import { MendlogError, toMendlogError } from '@mendlog/core';
+import { describeMissingQuorum } from '@mendlog/core/cluster';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { type ReadyOptions, untilServed } from '@mendlog/transport/waiting';
+import type { HealthCheck } from '../../api/calls/cluster/procedures.js';
+import type { HostedNode } from './mendlog-node.js';
+
+export async function nodeHealth(node: HostedNode): Promise<HealthCheck> {
+  try {
+    return await checkHealth(node);
+  } catch (thrown) {
+    return { isReady: false, reason: toMendlogError(thrown).message, status: 'DOWN', nodes: [] };
+  }
+}
+
+export function nodeReady(node: HostedNode, options?: ReadyOptions): Promise<void> {
+  const expectReady = async (): Promise<void> => {
+    const { reason } = await checkHealth(node);
+    if (reason !== undefined) throw new MendlogError('UNAVAILABLE', reason);
+  };
+  return untilServed(systemRuntime, expectReady, { ...options, what: `the node ${node.id}` });
+}
+
+/** Rejects with CLOSED. */
+async function checkHealth({ id, service, readiness }: HostedNode): Promise<HealthCheck> {
+  const state = await readiness();
+  if (state === 'shutting down') throw new MendlogError('CLOSED', `the node ${id} is closed`);
+  const report = await service.health();
+  // A recovering node can coordinate calls.
+  const own = state === 'ready' || state === 'recovering' ? [] : [state];
+  const reasons = report.status === 'DOWN' ? [...own, describeMissingQuorum(report.nodes)] : own;
+  return reasons.length === 0
+    ? { isReady: true, ...report }
+    : { isReady: false, reason: reasons.join('; '), ...report };
+}

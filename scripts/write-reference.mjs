@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { apiPages } from './reference/api-pages.mjs';
 import { cliPage } from './reference/cli-page.mjs';
+import { trpcPage } from './reference/trpc-page.mjs';
 
 const root = path.resolve(import.meta.dirname, '..');
 const folder = path.join(root, 'docs/reference');
@@ -23,7 +24,7 @@ function formatted(pages) {
   return new Map(pages.map(([name], index) => [name, `${NOTICE}${texts[index].trimEnd()}\n`]));
 }
 
-const pages = formatted([['cli.md', cliPage()], ...apiPages()]);
+const pages = formatted([['cli.md', cliPage()], ['trpc.md', trpcPage()], ...apiPages()]);
 const existing = fs.existsSync(folder) ? fs.readdirSync(folder).filter((name) => name.endsWith('.md')) : [];
 
 for (const name of new Set([...pages.keys(), ...existing])) {

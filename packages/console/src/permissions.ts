@@ -25,9 +25,9 @@ export function permissionsOf(grants: Grants): Permissions {
 
 /** Rejects if a token is required, or if the current one is expired or revoked. */
 export async function fetchGrants(): Promise<Grants> {
-  const { tokens } = await api().tokens.list.query();
+  const { tokens, granted } = await api().tokens.list.query();
   const [, id] = token.get().split('_');
-  return tokens.find((one) => one.id === id) ?? ALL_GRANTS;
+  return granted ?? tokens.find((one) => one.id === id) ?? ALL_GRANTS;
 }
 
 const Context = createContext<Permissions>(permissionsOf({}));

@@ -96,6 +96,11 @@ describe.each([
     expect(await statusOf(`${url}/api/partitions/audit`, { method: 'DELETE' })).toBe(403);
     expect(await statusOf(`${url}/api/tokens`, post({ name: 'mine', read: ['audit'] }))).toBe(403);
     expect((await upgrade(`${url}/api/scan/other`, { upgrade: 'h2c' })).status).toBe(403);
+    // The console hides what these do not allow.
+    expect(await (await fetch(`${url}/api/tokens`)).json()).toEqual({
+      tokens: [],
+      granted: { read: ['audit'] },
+    });
     await using client = createClient({ nodes: [url] });
     await client.ready();
   });

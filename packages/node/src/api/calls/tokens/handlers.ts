@@ -73,6 +73,7 @@ export function tokenHandlers(
     },
 
     async list(_, { identity }) {
+      if (identity.isLogin) return { tokens: [], granted: identity.grants };
       await tokenSync.refresh();
       return { tokens: store.listed.filter((token) => isOwn(token, identity)).map(describe) };
     },

@@ -58,7 +58,11 @@ export const tokens = {
     route: 'local',
     scope: 'cluster',
     input: NoInput,
-    output: z.object({ tokens: z.array(TokenFacts) }),
+    output: z.object({
+      tokens: z.array(TokenFacts),
+      /** The caller's permissions, if an embedding application has granted them in place of a token. */
+      granted: z.object(grantShape).optional(),
+    }),
   }),
 
   revoke: mutation({

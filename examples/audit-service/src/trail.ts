@@ -31,7 +31,7 @@ export function openTrail(client: Client, logger: Logger) {
       events.consume(
         'last-event',
         async (records) => {
-          const last = new Map(records.map(({ value }) => [value.actor, value]));
+          const last = new Map(records.flatMap(({ value }) => (value ? [[value.actor, value]] : [])));
           for (const [actor, event] of last) await lastEvents.put(actor, event);
         },
         {

@@ -103,6 +103,10 @@ describe.each([
     });
     await using client = createClient({ nodes: [url] });
     await client.ready();
+    // A client also discovers the node's own port, and uses that if it is open.
+    if (setup.access === 'open') return;
+    expect(await client.partition('audit').read(1)).toMatchObject({ value: 'one' });
+    await expect(client.partition('audit').append('two')).rejects.toMatchObject({ code: 'FORBIDDEN' });
   });
 
   test('authorize: a JSON WebSocket has the granted permissions', async () => {

@@ -1,10 +1,10 @@
 // Packs `mendlog` and the @mendlog/* packages and installs the tarballs with npm into an empty project
-// outside this workspace. Then compiles and runs small apps, the CLI and a Jest test there. The examples get a
-// project that has only `mendlog` and their own dependencies.
+// outside this workspace. Then compiles and runs small apps, the CLI and a Jest test there.
 //
-//   node scripts/check-packed.mjs [--git]
+//   node scripts/check-packed.mjs [--git | --examples]
 //
-// With --git it installs `mendlog` from a git URL of this working tree, which npm has to build.
+// With --git it installs `mendlog` from a git URL of this working tree, which npm has to build. With
+// --examples it runs the examples instead, in a project that has only `mendlog` and their own dependencies.
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -101,14 +101,12 @@ function checkExamples(project, mendlog) {
   );
 }
 
-const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'mendlog-packed-'));
-try {
+function checkPackages(folder, whole) {
   const project = path.join(folder, 'app');
   const options = { cwd: project, timeout: runTimeoutMs, killSignal: 'SIGKILL' };
   fs.cpSync(apps, project, { recursive: true });
   fs.writeFileSync(path.join(project, 'package.json'), '{ "type": "module" }');
 
-  const whole = node('packing', [path.join(root, 'scripts/pack.mjs'), path.join(folder, 'whole')]).trim();
   const parts = publicParts().map((part) => packPackage(part, path.join(folder, 'parts')));
   for (const tarball of [whole, ...parts]) inspect(tarball);
   // A CommonJS program can require() the ES modules without a separate build.
@@ -127,8 +125,14 @@ try {
   node('files.js', ['--enable-source-maps', 'files.js'], options);
   run('mendlog --version', 'npx', ['--no', '--', 'mendlog', '--version'], options);
   node('Jest', ['--experimental-vm-modules', 'node_modules/jest/bin/jest.js'], options);
-  checkExamples(path.join(folder, 'examples'), whole);
   console.log(`mendlog and its ${parts.length} parts packed, installed, compiled against and run`);
+}
+
+const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'mendlog-packed-'));
+try {
+  const whole = node('packing', [path.join(root, 'scripts/pack.mjs'), path.join(folder, 'whole')]).trim();
+  if (process.argv.includes('--examples')) checkExamples(path.join(folder, 'examples'), whole);
+  else checkPackages(folder, whole);
 } catch (error) {
   console.error(error.message);
   process.exitCode = 1;

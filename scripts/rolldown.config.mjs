@@ -86,6 +86,15 @@ const assets = {
   },
 };
 
+/** The compiler directives in zod's declarations apply to the next line, and the bundler drops that line break. */
+const directiveLines = {
+  name: 'directive-lines',
+  generateBundle(_, files) {
+    for (const file of Object.values(files))
+      if (file.type === 'chunk') file.code = file.code.replace(/\/\*\* @ts-[^*]*\*\/(?!\n)/g, '\n$&\n');
+  },
+};
+
 const common = {
   cwd: root,
   platform: 'node',
@@ -119,7 +128,7 @@ export default defineConfig([
   {
     ...common,
     input: inputs(EXPORTS, '.d.ts'),
-    plugins: [dts({ dtsInput: true, emitDtsOnly: true, tsconfig: false })],
+    plugins: [dts({ dtsInput: true, emitDtsOnly: true, tsconfig: false }), directiveLines],
     output: {
       dir: 'dist',
       chunkFileNames: 'types/[name].js',

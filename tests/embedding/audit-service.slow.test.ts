@@ -37,7 +37,8 @@ test('audit service: each event is stored once, although a replica is killed und
       body: JSON.stringify({ action: 'read', target }),
     });
   /** Retries on the next replica, as a load balancer would. */
-  async function record(key: number, replica: number): Promise<string> {
+  async function record(key: number, first: number): Promise<string> {
+    let replica = first;
     let version = '';
     const attempt = async () => {
       const response = await post(key, { replica: replica++ });

@@ -45,7 +45,10 @@ export const SHARDS = {
     tools: ['cc', 'rust', 'chromium', 'containers', 'prometheus', 'python', 'conda', 'node-versions'],
     async steps(run, tests) {
       const name = 'packed packages in an empty project, built by npm from git';
-      await run.sideBySide([{ name, args: [script('check-packed.mjs'), '--git'] }]);
+      await run.sideBySide([
+        { name, args: [script('check-packed.mjs'), '--git'] },
+        { name: 'examples against the packed package', args: [script('check-packed.mjs'), '--examples'] },
+      ]);
       await withNativeAddon(run, () => run.tests(tests));
     },
   },

@@ -1,21 +1,23 @@
 // Packs `mendlog` and the @mendlog/* packages and installs the tarballs with npm into an empty project
 // outside this workspace. Then compiles and runs small apps, the CLI and a Jest test there.
 //
-//   node scripts/check-packed.mjs [--git]
+//   node scripts/check-packed.mjs [--git | --examples]
 //
-// With --git it installs `mendlog` from a git URL of this working tree, which npm has to build.
+// With --git it installs `mendlog` from a git URL of this working tree, which npm has to build. With
+// --examples it runs the examples instead, in a project that has only `mendlog` and their own dependencies.
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { packPackage, publicParts } from './tarballs.mjs';
+import { manifestOf, packPackage, publicParts } from './tarballs.mjs';
 
 const root = path.resolve(import.meta.dirname, '..');
 const tool = (name) => path.join(root, 'node_modules', name);
 const apps = path.join(root, 'scripts/packed-app');
 const runTimeoutMs = 60_000;
 const npmOptions = ['--prefer-offline', '--no-audit', '--no-fund'];
-const tools = ['typescript@7.1.2', 'jest@30.5.2'];
+const compiler = 'typescript@7.1.2';
+const tools = [compiler, 'jest@30.5.2'];
 
 function run(what, command, args, options) {
   const { status, error, stdout, stderr } = spawnSync(command, args, { encoding: 'utf8', ...options });
@@ -64,14 +66,47 @@ function compile(project, config, files) {
   node(`compiling ${files} (${config.module})`, ['node_modules/typescript/bin/tsc'], { cwd: project });
 }
 
-const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'mendlog-packed-'));
-try {
+function checkExamples(project, mendlog) {
+  const options = { cwd: project, timeout: runTimeoutMs, killSignal: 'SIGTERM' };
+  const install = (...names) =>
+    run('npm install', 'npm', ['install', ...npmOptions, ...names], {
+      cwd: project,
+      shell: process.platform === 'win32',
+    });
+  fs.cpSync(path.join(apps, 'app.ts'), path.join(project, 'app.ts'));
+  fs.writeFileSync(path.join(project, 'package.json'), '{ "type": "module" }');
+  install(mendlog);
+  if (fs.existsSync(path.join(project, 'node_modules/typescript')))
+    throw new Error('installing mendlog installs the TypeScript compiler');
+  // The declarations must not need the inlined packages.
+  install(compiler);
+  compile(project, { module: 'NodeNext', types: [] }, ['app.ts']);
+
+  const { dependencies, devDependencies } = manifestOf('examples');
+  const { mendlog: _, ...libraries } = { ...dependencies, ...devDependencies };
+  install(...Object.entries(libraries).map((entry) => entry.join('@')));
+  const [programs, service] = ['src', 'audit-service/src'].map((sources) => {
+    fs.cpSync(path.join(root, 'examples', sources), path.join(project, sources), { recursive: true });
+    return fs.readdirSync(path.join(project, sources)).map((name) => `${sources}/${name}`);
+  });
+  compile(project, { module: 'NodeNext', types: ['node'], skipLibCheck: true }, [...programs, ...service]);
+  for (const program of programs) node(program, [program.replace(/ts$/, 'js')], options);
+  node(
+    'the audit service',
+    [tool('vitest/vitest.mjs'), 'run', 'tests/embedding/audit-service.slow.test.ts'],
+    {
+      cwd: root,
+      env: { ...process.env, AUDIT_SERVICE: path.join(project, 'audit-service/src') },
+    },
+  );
+}
+
+function checkPackages(folder, whole) {
   const project = path.join(folder, 'app');
   const options = { cwd: project, timeout: runTimeoutMs, killSignal: 'SIGKILL' };
   fs.cpSync(apps, project, { recursive: true });
   fs.writeFileSync(path.join(project, 'package.json'), '{ "type": "module" }');
 
-  const whole = node('packing', [path.join(root, 'scripts/pack.mjs'), path.join(folder, 'whole')]).trim();
   const parts = publicParts().map((part) => packPackage(part, path.join(folder, 'parts')));
   for (const tarball of [whole, ...parts]) inspect(tarball);
   // A CommonJS program can require() the ES modules without a separate build.
@@ -91,6 +126,13 @@ try {
   run('mendlog --version', 'npx', ['--no', '--', 'mendlog', '--version'], options);
   node('Jest', ['--experimental-vm-modules', 'node_modules/jest/bin/jest.js'], options);
   console.log(`mendlog and its ${parts.length} parts packed, installed, compiled against and run`);
+}
+
+const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'mendlog-packed-'));
+try {
+  const whole = node('packing', [path.join(root, 'scripts/pack.mjs'), path.join(folder, 'whole')]).trim();
+  if (process.argv.includes('--examples')) checkExamples(path.join(folder, 'examples'), whole);
+  else checkPackages(folder, whole);
 } catch (error) {
   console.error(error.message);
   process.exitCode = 1;

@@ -91,6 +91,7 @@ export class Connection<Calls extends object> {
   #progressMs = Number.NEGATIVE_INFINITY;
   #protocol = '';
   #closed = false;
+  #hasShutDown = false;
   #failures = 0;
   #refusal: MendlogError | undefined;
   #unreachable: MendlogError | undefined;
@@ -159,6 +160,11 @@ export class Connection<Calls extends object> {
     return this.#refusal;
   }
 
+  /** The node has closed the connection in a graceful shutdown, and is not back yet. */
+  get hasShutDown(): boolean {
+    return this.#hasShutDown;
+  }
+
   /** Why the connection is not open: the node's rejection if any, otherwise the network error. */
   get failure(): MendlogError | undefined {
     return this.#refusal ?? this.#unreachable;
@@ -221,6 +227,7 @@ export class Connection<Calls extends object> {
           this.#failures = 0;
           this.#refusal = undefined;
           this.#unreachable = undefined;
+          this.#hasShutDown = false;
           this.#options.onOpen?.();
           for (const done of [...this.#openWaiters]) done();
         },
@@ -235,6 +242,7 @@ export class Connection<Calls extends object> {
           // The node closes with this code when the client's token has expired or was revoked.
           if (code === 1008)
             this.#refusal = new MendlogError('UNAUTHORIZED', `${this.url} closed the connection: ${reason}`);
+          this.#hasShutDown ||= code === DRAINED_CLOSE_CODE;
           this.#onSocketClosed(code === DRAINED_CLOSE_CODE ? Number.parseInt(reason, 10) : undefined);
         },
       },

@@ -38,6 +38,11 @@ export function tokenHandlers(
 
   return {
     async create({ name, prefix = '', expiresAt, ...grants }, { identity }) {
+      if (identity.isLogin)
+        throw new MendlogError(
+          'FORBIDDEN',
+          `the user ${identity.name} cannot create tokens, which would outlive the login`,
+        );
       // Other processes may have taken or freed slots.
       await tokenSync.refresh();
       identity.expectServed?.();
@@ -68,6 +73,7 @@ export function tokenHandlers(
     },
 
     async list(_, { identity }) {
+      if (identity.isLogin) return { tokens: [], granted: identity.grants };
       await tokenSync.refresh();
       return { tokens: store.listed.filter((token) => isOwn(token, identity)).map(describe) };
     },

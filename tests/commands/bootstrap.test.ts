@@ -36,7 +36,7 @@ describe('bootstrap', () => {
     });
     expect(status).toBe(1);
     expect(stderr).toBe(
-      'There is no command "fly": use one of start, mendlog, load-test, integration-test, bench, chaos, test, check, build, docs, pack, release:pack, prepare, format.\n',
+      'There is no command "fly": use one of start, mendlog, load-test, integration-test, audit-service, bench, chaos, test, check, build, docs, pack, release:pack, prepare, format.\n',
     );
   });
 });

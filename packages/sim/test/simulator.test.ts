@@ -13,7 +13,8 @@ test.each(SIMULATIONS)(
       expect(violations, `npm run sim -- --simulation ${simulation} --first-seed ${seed} --seeds 1`).toEqual(
         [],
       );
-      for (const name of ['append ok', 'put ok', 'get ok', 'write ok']) successes += counts[name] ?? 0;
+      for (const name of ['append ok', 'put ok', 'get ok', 'write ok', 'key stored'])
+        successes += counts[name] ?? 0;
     }
     expect(successes).toBeGreaterThan(simulation === 'records' ? 300 : 10);
   },

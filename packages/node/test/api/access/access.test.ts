@@ -121,7 +121,6 @@ const inputOf = (partitionId: string): Readonly<Record<string, object>> => ({
   'search.records': { partition: partitionId },
   'search.rows': { partition: partitionId },
   'search.count': { partition: partitionId },
-  'batches.probe': { padding: new Uint8Array(1) },
   'batches.get': { packed: encodePacked([packItems(partitionId, [putKey('k')])]) },
   'batches.appendOnce': { partition: partitionId, key: 'k', values: [new Uint8Array(1)] },
   'batches.read': { partition: partitionId, ids: ['1'] },

@@ -112,7 +112,7 @@ export class ReplicaMonitor {
 
   /** A scan reaches a node. The result takes the page that it returns. */
   scanning(machine: Machine, partition: string, level: Level): (frames: readonly Uint8Array[]) => void {
-    const replicas = this.#cluster.currentReplicasOf(partition, machine);
+    const replicas = this.#replicasKnownTo(machine, partition);
     const needed = responsesNeeded(level, replicas.length);
     // Whichever replicas it asks, one of them has trimmed this far.
     const watermarks = replicas.map(({ disk }) => (disk.isInSync ? disk.flushed.trimmedTo(partition) : 0));
@@ -122,7 +122,7 @@ export class ReplicaMonitor {
     return (frames) => {
       const isMoved =
         this.#cluster.membership !== membership ||
-        this.#cluster.currentReplicasOf(partition, machine).length !== replicas.length;
+        this.#replicasKnownTo(machine, partition).length !== replicas.length;
       for (const version of frames.map(frameVersion)) {
         const stored = { partition, version };
         const holders = this.#holdersOf(stored);
@@ -229,6 +229,17 @@ export class ReplicaMonitor {
     return this.#cluster.machines
       .filter(({ disk, lostDisks }) => has(disk) || lostDisks.some(has))
       .map(({ id }) => id);
+  }
+
+  /** A node whose disk is slow may act on a later catalog entry, which so far only others have flushed. */
+  #replicasKnownTo(machine: Machine, partition: string): Machine[] {
+    const counterOn = ({ disk }: Machine): number =>
+      disk.contents.catalog.get(partition)?.version.counter ?? 0;
+    const used = machine.node?.replica.placement.replicaSet(partition).length;
+    const later = this.#cluster.machines
+      .filter((other) => counterOn(other) > counterOn(machine))
+      .map((other) => this.#cluster.currentReplicasOf(partition, other));
+    return later.find(({ length }) => length === used) ?? this.#cluster.currentReplicasOf(partition, machine);
   }
 
   /** While a partition changes, nodes disagree on its replicas. */

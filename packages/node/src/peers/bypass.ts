@@ -55,8 +55,8 @@ export class Bypass {
     if (cause === undefined || cause === this.#causes.get(peer)) return;
     const voters = this.#options.voters();
     if (voters.filter((nodeId) => this.#causeOf(nodeId) === undefined).length < majorityOf(voters)) return;
-    // With fewer replicas, the quorums of its partitions need it.
-    if (this.#options.replicationFactor() < 3) return;
+    // With fewer replicas, the quorums of most partitions need it, and a slow response is better than none.
+    if (this.#options.replicationFactor() < 3 && (cause === 'slow' || cause === 'stuck')) return;
     this.#causes.set(peer, cause);
     // A coordinator completes its writes without its own disk.
     if (cause !== 'stalled') connection.abandon(canFailOver, CAUSES[cause]);

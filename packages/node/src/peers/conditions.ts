@@ -132,12 +132,11 @@ export class Conditions implements ClusterConditions {
   distanceTo(nodeId: string): number {
     if (this.#isAllWell) return 0;
     if (this.isImpaired(nodeId)) return IMPAIRED;
-    const link = linkTo(this.#own, nodeId);
     const isAvoided =
-      link?.isAvoided === true ||
+      linkTo(this.#own, nodeId)?.isAvoided === true ||
       (nodeId !== this.#options.self && this.blameOf(nodeId) === 'cause') ||
       this.conditionOf(nodeId)?.disk !== undefined;
-    return (link?.latencyMs ?? 0) + (isAvoided ? AVOIDED : 0);
+    return this.latencyTo(nodeId) + (isAvoided ? AVOIDED : 0);
   }
 
   coordinatorAmong(replicas: ReplicaSet): string | undefined {

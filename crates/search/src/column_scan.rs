@@ -14,16 +14,17 @@
 
 mod aggregate;
 mod count;
+mod extents;
 mod probe;
 mod select;
 mod view;
 mod words;
 
-use std::ops::{Range, RangeInclusive};
+use std::ops::RangeInclusive;
 
 use crate::columns::block::{Block, Grain};
 use crate::columns::rebuild::rebuild;
-use crate::columns::stream::{Body, split_head};
+use crate::columns::stream::{Body, parse, split_head};
 use crate::columns::{Fault, Result};
 use crate::pipe::Pipeline;
 use crate::program::{Program, Query, Reader};
@@ -32,6 +33,7 @@ use crate::zone::Zone;
 use crate::{Error, le_bytes, sections};
 use aggregate::Aggregator;
 use count::Counter;
+use extents::wanted_extents;
 use select::{Selection, Verdict};
 use view::View;
 
@@ -40,8 +42,6 @@ const SLICE_BYTES: usize = 4 << 20;
 /// The work on one cell of a table, as decoded bytes.
 const CELL_COST: usize = 32;
 const REBUILT_BYTES_MAX: usize = 256 << 10;
-/// Streams this close are read together.
-const READ_GAP_BYTES: u32 = 8 << 10;
 
 pub struct ColumnScan<'a> {
     pub partition: &'a str,
@@ -104,8 +104,10 @@ pub fn scan(Program { fields, query, pipeline }: &mut Program, request: &ColumnS
     {
         let (head, _) = split_head(input.slice()?)?;
         let places = input.list(|input| Ok(input.number()? as usize..input.number()? as usize))?;
-        let block =
-            Block::open(&head, Body::new(input.list(|input| Ok((input.number()?, input.slice()?)))?))?;
+        let block = Block::open(
+            parse(&head)?,
+            Body::new(input.list(|input| Ok((input.number()?, input.slice()?)))?),
+        )?;
         let view = View::new(&block, request, places, zone)?;
         let wanted = match goal.add(&view, query, &mut frames) {
             Err(Fault::Missing(offset)) => wanted_extents(&view, &names, offset),
@@ -113,7 +115,7 @@ pub fn scan(Program { fields, query, pipeline }: &mut Program, request: &ColumnS
         };
         outcomes.push(wanted.len() as u32);
         outcomes.extend(wanted.into_iter().flat_map(|extent| [extent.start, extent.end]));
-        work += block.body.decoded_bytes.get();
+        work += head.len() + block.body.decoded_bytes.get();
     }
     let (result, counts) = match goal {
         Goal::Hits { .. } => Default::default(),
@@ -168,30 +170,6 @@ fn keep_newest(view: &View, selection: &mut Selection) -> Result<()> {
         .filter(|&&row| times[row as usize] < oldest)
         .for_each(|&row| selection.verdicts[row as usize] = Verdict::No);
     Ok(())
-}
-
-/// The streams of the query's fields, or the whole body if the missing stream is not among them.
-fn wanted_extents(view: &View, names: &[Vec<u8>], missing: u32) -> Vec<Range<u32>> {
-    let columns = names
-        .iter()
-        .flat_map(|name| view.columns_at(name))
-        .filter_map(|(column, _)| view.block.stored(column));
-    let streams = columns.map(|column| column.stream).chain([
-        &view.block.head.classes,
-        &view.times.stored.ms,
-        &view.times.stored.nanos,
-    ]);
-    let mut extents = Vec::from_iter(streams.filter_map(|stream| stream.extent()));
-    if !extents.iter().any(|extent| extent.start == missing) {
-        extents.push(0..u32::MAX);
-    }
-    extents.sort_by_key(|extent| extent.start);
-    extents.dedup_by(|next, last| {
-        let is_close = next.start <= last.end.saturating_add(READ_GAP_BYTES);
-        last.end = if is_close { last.end.max(next.end) } else { last.end };
-        is_close
-    });
-    extents
 }
 
 impl From<Fault> for Error {

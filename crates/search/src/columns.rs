@@ -4,7 +4,7 @@
 //! template that similar records share. Joining the pieces gives the record back, whatever it contains.
 //!
 //! Rows with the same template, and the same value in each of the columns that have few values, form a class. The
-//! head of a block has those values and the size of each class, which answers many queries by itself.
+//! head of a block has the size, times and level of each class, and a directory by which a query finds its columns.
 //!
 //! ```text
 //! block = u32 size of the head as stored, u32 its plain size | head | streams
@@ -13,12 +13,17 @@
 //! The head and each stream are in the format of `postcard`, and deflated if that pays.
 
 pub mod block;
+mod classes;
 pub mod combinations;
+pub mod directory;
 pub mod encode;
 mod ints;
+mod layouts;
+mod legacy;
 pub mod rebuild;
 mod split;
 pub mod stream;
+pub mod template_set;
 mod templates;
 pub mod times;
 pub mod values;
@@ -26,15 +31,16 @@ pub mod values;
 use serde::{Deserialize, Serialize};
 
 use crate::fields::Kind;
-use crate::texts::Texts;
+use directory::Directory;
 use ints::Ints;
-use stream::{Bytes, Stream};
+use stream::Stream;
+use template_set::TemplateSet;
 use times::{Clock, StoredTimes};
 
 const ROWS_MAX: usize = 1 << 16;
 const FRAME_BYTES_MAX: usize = 8 << 20;
 /// A record that would exceed one of these stays whole.
-const TEMPLATES_MAX: usize = 1024;
+const TEMPLATES_MAX: usize = 4096;
 const COLUMNS_MAX: usize = 2048;
 
 pub enum Fault {
@@ -64,10 +70,12 @@ pub fn ensure(condition: bool) -> Result<()> {
 #[derive(Serialize, Deserialize)]
 #[serde(bound(deserialize = "'de: 'a"))]
 pub struct Head<'a> {
+    /// Always 0. A head without a directory starts with its rows instead: see legacy.rs.
+    marker: u8,
     pub rows: usize,
     frame_bytes: usize,
-    pub templates: Vec<Template>,
-    pub columns: Vec<Column<'a>>,
+    /// The [`Traits`] of each template.
+    traits: Ints<'a>,
     class_templates: Ints<'a>,
     class_sizes: Ints<'a>,
     /// [`Ints`]: the class of each row.
@@ -75,17 +83,11 @@ pub struct Head<'a> {
     /// The event times of `query`, and those of `search` if they differ.
     detected: StoredTimes<'a>,
     searched: Option<StoredTimes<'a>>,
-    /// A [`Layout`] for each template.
+    pub directory: Directory<'a>,
+    /// [`layouts::StoredLayouts`].
     layouts: Stream<'a>,
     /// [`Ints`] for each of the words in frame.rs.
     headers: Stream<'a>,
-}
-
-#[derive(Serialize, Deserialize)]
-pub struct Template {
-    pub traits: Traits,
-    /// Its fields are in the order of their detection.
-    pub columns: Vec<usize>,
 }
 
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
@@ -99,19 +101,25 @@ pub struct Traits {
     pub clock: Clock,
 }
 
-/// A record is a literal, and then a value of each of the columns followed by another literal.
-#[derive(Default, Serialize, Deserialize)]
-pub struct Layout {
-    pub literals: Texts,
-    pub pieces: Vec<usize>,
+impl Traits {
+    const CODES: usize = 3 << 3;
+
+    fn code(self) -> u8 {
+        let Self { is_opaque, hides_words, hides_members, clock } = self;
+        u8::from(is_opaque) | u8::from(hides_words) << 1 | u8::from(hides_members) << 2 | (clock as u8) << 3
+    }
+
+    fn of_code(code: u32) -> Self {
+        let clock = [Clock::Absolute, Clock::Local, Clock::Yearless][code as usize >> 3];
+        Self { is_opaque: code & 1 > 0, hides_words: code & 2 > 0, hides_members: code & 4 > 0, clock }
+    }
 }
 
-/// It has one value for each row, or for each class, whose template lists it.
+/// A column in the directory. It has one value for each row, or for each class, of its templates.
 #[derive(Serialize, Deserialize)]
 #[serde(bound(deserialize = "'de: 'a"))]
-pub struct Column<'a> {
-    #[serde(with = "serde_bytes")]
-    pub name: Bytes<'a>,
+pub struct Entry<'a> {
+    pub templates: TemplateSet<'a>,
     pub form: Form,
     /// See [`letters_of`]. A search for a word skips the columns that lack one of its letters.
     pub letters: u32,

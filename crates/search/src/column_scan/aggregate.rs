@@ -5,7 +5,7 @@ use super::probe::FieldProbe;
 use super::select::{Selection, Verdict, combine};
 use super::view::{Cells, View};
 use super::{CELL_COST, rebuild_undecided};
-use crate::columns::block::Grain;
+use crate::columns::block::{Column, Grain};
 use crate::columns::combinations::Combinations;
 use crate::columns::values::gather;
 use crate::columns::{Form, Result};
@@ -31,11 +31,10 @@ pub struct Aggregator<'a> {
 /// What the pipes read of the selected classes or rows.
 struct Projection<'a> {
     items: Vec<u32>,
-    /// The template of each item, and its time if that is read.
-    templates: Vec<u32>,
+    /// The time of each item, if that is read.
     ms: Vec<i64>,
     nanos: Vec<u32>,
-    cells: Vec<(usize, Cells<'a>)>,
+    cells: Vec<(Column<'a>, Cells<'a>)>,
     rows: Combinations,
     weights: Vec<u32>,
 }
@@ -88,20 +87,13 @@ impl<'a> Aggregator<'a> {
         let Some((field, bound)) = sort.and_then(|(sort, partial)| sort.outranked(&partial.rows)) else {
             return Ok(());
         };
-        let [(column, _)] = view.columns_at(field)[..] else { return Ok(()) };
+        let [(ref column, _)] = view.columns_at(field)?[..] else { return Ok(()) };
         let block = view.block;
-        if block.head.columns[column].name != field
-            || block.stored(column).is_none_or(|stored| stored.range.is_none())
-        {
+        if column.name != field || column.stored.as_ref().is_none_or(|stored| stored.range.is_none()) {
             return Ok(());
         }
         let (mut test, none) = (Test::Compare(bound), view.uniform(Verdict::No, Grain::Class));
-        let outranked = view.test_columns(
-            none,
-            vec![(column, block.has(column))],
-            &mut FieldProbe::new(&mut test),
-            Grain::Row,
-        )?;
+        let outranked = view.test_columns(none, [column], &mut FieldProbe::new(&mut test), Grain::Row)?;
         selection.refine(block, Grain::Row)?;
         combine(
             &mut selection.verdicts,
@@ -135,15 +127,11 @@ impl<'a> Aggregator<'a> {
 
     fn project<'b>(&self, view: &View<'b>, selection: &mut Selection) -> Result<Projection<'b>> {
         let (block, inputs) = (view.block, &self.inputs);
-        let mut columns = Vec::from_iter(
-            inputs.fields.iter().flat_map(|path| view.columns_at(path)).map(|(column, _)| column),
-        );
-        columns.sort_unstable();
-        columns.dedup();
-        let hidden = Vec::from_iter(columns.iter().filter(|&&column| block.stored(column).is_none()));
-        selection.doubt(block, |template| hidden.iter().any(|column| template.columns.contains(column)))?;
-        let stored = || columns.iter().filter_map(|&column| Some((column, block.stored(column)?)));
-        stored().try_for_each(|(_, column)| selection.refine(block, column.grain))?;
+        let columns = columns_of(view, &inputs.fields, selection)?;
+        columns
+            .iter()
+            .flat_map(|column| &column.stored)
+            .try_for_each(|column| selection.refine(block, column.grain))?;
         match &inputs.time_buckets {
             Some(buckets) => view.refine_for_buckets(selection, buckets.starts())?,
             None if inputs.reads(b"_time") => selection.refine(block, Grain::Row)?,
@@ -151,21 +139,20 @@ impl<'a> Aggregator<'a> {
         }
 
         let (grain, items) = (selection.grain, selection.items(Verdict::Yes));
-        let templates = gather(&block.class_templates, &view.classes_of(grain, &items)?);
-        let cells: Vec<_> = stored()
-            .map(|(index, column)| Ok((index, view.cells(column, grain, &items)?)))
-            .collect::<Result<_>>()?;
-        let mut rows = Combinations::of(&templates, block.head.templates.len());
+        let mut cells = Vec::new();
+        for column in columns {
+            cells.extend(view.cells(&column, grain, &items)?.map(|own| (column, own)));
+        }
+        let mut rows = Combinations::together(items.len());
         let (mut ms, mut nanos) = (Vec::new(), Vec::new());
         if inputs.reads(b"_time") {
             ms = gather(view.time_bounds(grain)?[0], &items);
-            let distinct = if let Some(buckets) = &inputs.time_buckets {
+            rows = if let Some(buckets) = &inputs.time_buckets {
                 Combinations::of_keys(ms.iter().copied().map(buckets.starts()))
             } else {
                 nanos = gather(&view.times.nanos()?, &items);
                 Combinations::of_keys(ms.iter().zip(&nanos))
             };
-            rows = rows.refined(&distinct.of_item, distinct.len());
         }
         // Few rows are equal in a column whose values hardly repeat.
         let is_varied = |cells: &Cells| {
@@ -176,16 +163,33 @@ impl<'a> Aggregator<'a> {
         } else {
             cells.iter().fold(rows, |rows, (_, cells)| cells.divide(&rows))
         };
-        Ok(Projection {
-            weights: view.weights(&rows, grain, &items),
-            items,
-            templates,
-            ms,
-            nanos,
-            cells,
-            rows,
-        })
+        Ok(Projection { weights: view.weights(&rows, grain, &items), items, ms, nanos, cells, rows })
     }
+}
+
+/// The columns of these fields, in the order of the directory. Doubts the rows for which they are not enough.
+fn columns_of<'a>(view: &View<'a>, paths: &[Vec<u8>], selection: &mut Selection) -> Result<Vec<Column<'a>>> {
+    let mut columns = Vec::new();
+    for path in paths {
+        let found = view.columns_at(path)?;
+        let hidden = Vec::from_iter(found.iter().filter(|(column, _)| column.stored.is_none()));
+        // Of one name in two envelopes the first counts, and the directory does not keep their order.
+        let enveloped = Vec::from_iter(
+            found.iter().filter(|(column, omitted)| *omitted > 0 && column.name[*omitted..] == path[..]),
+        );
+        if !hidden.is_empty() || enveloped.len() > 1 {
+            selection.doubt(view.block, |template| {
+                let count = |some: &[&(Column, usize)]| {
+                    some.iter().filter(|(own, _)| own.templates.contains(template)).count()
+                };
+                count(&hidden) > 0 || count(&enveloped) > 1
+            })?;
+        }
+        columns.extend(found.into_iter().map(|(column, _)| column));
+    }
+    columns.sort_unstable_by_key(|column| column.index);
+    columns.dedup_by_key(|column| column.index);
+    Ok(columns)
 }
 
 impl Projection<'_> {
@@ -196,16 +200,7 @@ impl Projection<'_> {
         inputs: &Inputs,
         Table { fields, rows, .. }: &mut Table,
     ) -> Result<()> {
-        let columns = &block.head.columns;
-        let names = Vec::from_iter(self.cells.iter().map(|&(column, _)| fields.store(&columns[column].name)));
-        let index_of = |column: &usize| self.cells.binary_search_by_key(column, |&(own, _)| own).ok();
-        let orders = Vec::from_iter(
-            block
-                .head
-                .templates
-                .iter()
-                .map(|template| Vec::from_iter(template.columns.iter().filter_map(index_of))),
-        );
+        let names = Vec::from_iter(self.cells.iter().map(|(column, _)| fields.store(column.name)));
         let time_name = fields.store(b"_time");
         let partition = inputs
             .reads(b"_partition")
@@ -216,9 +211,10 @@ impl Projection<'_> {
         let (mut piece, mut decoded) = (Vec::new(), <[Decoded; 2]>::default());
         for (position, (&item, &weight)) in self.rows.first_items.iter().zip(&self.weights).enumerate() {
             let (first, text_start) = (fields.list.len(), fields.text.len());
-            for &index in &orders[self.templates[item as usize] as usize] {
-                let (column, cells) = &self.cells[index];
-                let Form { kind, prefix_length, escapes, .. } = columns[*column].form;
+            let present =
+                self.cells.iter().enumerate().filter(|(_, (_, cells))| cells.codes[item as usize] > 0);
+            for (index, (column, cells)) in present {
+                let Form { kind, prefix_length, escapes, .. } = column.form;
                 let value = *spans[index][cells.codes[item as usize] as usize].get_or_insert_with(|| {
                     if escapes == 0 {
                         fields.write(|out| cells.write(item, out))

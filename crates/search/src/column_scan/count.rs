@@ -4,9 +4,10 @@ use super::rebuild_undecided;
 use super::select::{Selection, Verdict};
 use super::view::View;
 use crate::batch::{Matches, Values};
+use crate::columns::Result;
+use crate::columns::block::Column;
 use crate::columns::combinations::Combinations;
 use crate::columns::values::gather;
-use crate::columns::{Result, Template};
 use crate::escapes::{Decoded, unescaped};
 use crate::fields::Kind;
 use crate::texts::{Dictionary, Texts};
@@ -38,19 +39,18 @@ impl<'a> Counter<'a> {
         let (block, every_ms) = (view.block, self.every_ms);
         let bucket_of = |ms: i64| ms.checked_div(every_ms).unwrap_or(0) * every_ms;
         let columns = self.by.map_or(Ok(Vec::new()), |path| plain_columns(view, path, &mut selection))?;
-        let stored = || {
-            columns
-                .iter()
-                .filter_map(|&column| Some((block.head.columns[column].form, block.stored(column)?)))
-        };
-        stored().try_for_each(|(_, column)| selection.refine(block, column.grain))?;
+        columns
+            .iter()
+            .flat_map(|column| &column.stored)
+            .try_for_each(|column| selection.refine(block, column.grain))?;
         view.refine_for_buckets(&mut selection, bucket_of)?;
 
         let (grain, items) = (selection.grain, selection.items(Verdict::Yes));
         let [earliest, latest] = view.time_bounds(grain)?.map(|times| gather(times, &items));
-        let cells: Vec<_> = stored()
-            .map(|(form, column)| Ok((form, view.cells(column, grain, &items)?)))
-            .collect::<Result<_>>()?;
+        let mut cells = Vec::new();
+        for column in &columns {
+            cells.extend(view.cells(column, grain, &items)?.map(|own| (column.form, own)));
+        }
         rebuild_undecided(view, &selection, frames)?;
 
         let buckets = Combinations::of_keys(earliest.iter().map(|&ms| bucket_of(ms)));
@@ -95,18 +95,13 @@ impl<'a> Counter<'a> {
 }
 
 /// The columns whose pieces are the JSON text at the path. Doubts the rows that have an object there, or several values.
-fn plain_columns(view: &View, path: &[u8], selection: &mut Selection) -> Result<Vec<usize>> {
-    let block = view.block;
-    let mut found = Vec::from_iter(view.columns_at(path).into_iter().map(|(column, _)| column));
-    let is_plain = |&index: &usize| {
-        let column = &block.head.columns[index];
-        column.name == path
-            && column.form.is_piece
-            && block.stored(index).is_some_and(|stored| stored.index == index)
-    };
-    selection.doubt(block, |template: &Template| {
-        let mut own = template.columns.iter().filter(|column| found.contains(column));
-        view.misses_members(template, path) || !own.next().is_none_or(is_plain) || own.next().is_some()
+fn plain_columns<'a>(view: &View<'a>, path: &[u8], selection: &mut Selection) -> Result<Vec<Column<'a>>> {
+    let mut found = Vec::from_iter(view.columns_at(path)?.into_iter().map(|(column, _)| column));
+    let is_plain = |column: &Column| column.name == path && column.has_pieces();
+    let misses_members = view.misses_members(path);
+    selection.doubt(view.block, |template| {
+        let mut own = found.iter().filter(|column| column.templates.contains(template));
+        misses_members(template) || !own.next().is_none_or(is_plain) || own.next().is_some()
     })?;
     found.retain(is_plain);
     Ok(found)

@@ -2,9 +2,9 @@
 
 use super::probe::{FieldProbe, Probe, test_entries};
 use super::view::View;
-use crate::columns::block::{Block, Grain};
+use crate::columns::block::{Block, Column, Grain};
 use crate::columns::values::gather;
-use crate::columns::{Form, Result, Role, Template};
+use crate::columns::{Form, Result, Role};
 use crate::program::Query;
 use crate::table::is_within;
 use crate::table::load::is_built_in;
@@ -67,8 +67,8 @@ impl Selection {
     }
 
     /// Leaves the matches of some templates to be rebuilt.
-    pub fn doubt(&mut self, block: &Block, is_doubted: impl Fn(&Template) -> bool) -> Result<()> {
-        if block.head.templates.iter().any(&is_doubted) {
+    pub fn doubt(&mut self, block: &Block, is_doubted: impl Fn(usize) -> bool) -> Result<()> {
+        if (0..block.traits.len()).any(&is_doubted) {
             let limits = block.by_class(|template| if is_doubted(template) { Maybe } else { Yes });
             combine(&mut self.verdicts, &block.spread(limits, self.grain)?, Verdict::min);
         }
@@ -92,9 +92,6 @@ pub fn combine(
 ) {
     verdicts.iter_mut().zip(others).for_each(|(verdict, &other)| *verdict = operation(*verdict, other));
 }
-
-/// A column to test, and for each class whether it counts there.
-pub type Tested = (usize, Vec<bool>);
 
 impl View<'_> {
     pub fn select(&self, query: &mut Query) -> Result<Selection> {
@@ -125,9 +122,9 @@ impl View<'_> {
             };
             combine(&mut verdicts, &self.test_times(grain, within)?, Verdict::min);
         }
-        if block.head.templates.iter().any(|template| template.traits.is_opaque) {
-            let opaque =
-                block.spread(block.by_class(|template| Verdict::of(template.traits.is_opaque)), grain)?;
+        if block.traits.iter().any(|traits| traits.is_opaque) {
+            let opaque = block
+                .spread(block.by_class(|template| Verdict::of(block.traits[template].is_opaque)), grain)?;
             combine(&mut verdicts, &opaque, |own, is_opaque| if is_opaque == Yes { Maybe } else { own });
         }
         Ok(Selection { grain, verdicts })
@@ -190,9 +187,9 @@ impl View<'_> {
     }
 
     fn test_field(&self, Term { field, test, .. }: &mut Term, grain: Grain) -> Result<Vec<Verdict>> {
-        let (block, columns, mut probe) = (self.block, &self.block.head.columns, FieldProbe::new(test));
-        let mut found = self.columns_at(field);
-        found.retain(|&(column, _)| columns[column].form.role != Role::EmptyObject);
+        let (block, mut probe) = (self.block, FieldProbe::new(test));
+        let mut found = self.columns_at(field)?;
+        found.retain(|(column, _)| column.form.role != Role::EmptyObject);
         if self.detects && is_built_in(field) && !matches!(&field[..], b"_level" | b"_message") {
             return match &field[..] {
                 b"_time" if found.is_empty() => self.test_time_field(&mut probe, grain),
@@ -203,35 +200,29 @@ impl View<'_> {
                 _ => Ok(self.uniform(Maybe, grain)),
             };
         }
-        let mut by_class =
-            block.by_class(|template| Verdict::unless_no(self.misses_members(template, field)));
-        // A name without its prefix counts only in rows that have no field of the whole name.
-        let has_direct = block.by_class(|template| {
-            found.iter().any(|(column, omitted)| *omitted == 0 && template.columns.contains(column))
-        });
+        let misses_members = self.misses_members(field);
+        let mut by_class = block.by_class(|template| Verdict::unless_no(misses_members(template)));
+        let direct = found.iter().filter(|(_, omitted)| *omitted == 0);
+        let direct = Vec::from_iter(direct.map(|(column, _)| column.templates.clone()));
         let mut tested = Vec::new();
-        for (column, omitted) in found {
-            let counts = Vec::from_iter(
-                block
-                    .has(column)
-                    .into_iter()
-                    .zip(&has_direct)
-                    .map(|(has, direct)| has && (omitted == 0 || !direct)),
-            );
-            if is_within(&columns[column].name[omitted..], field) {
-                tested.push((column, counts))
+        for (mut column, omitted) in found {
+            // A name without its prefix counts only in rows that have no field of the whole name.
+            if omitted > 0 {
+                direct.iter().for_each(|templates| column.templates.remove(templates));
+            }
+            if is_within(&column.name[omitted..], field) {
+                tested.push(column)
             } else {
-                raise(&mut by_class, &counts, Maybe)
+                raise(&mut by_class, &block.has(&column.templates), Maybe)
             }
         }
-        self.test_columns(by_class, tested, &mut probe, grain)
+        self.test_columns(by_class, &tested, &mut probe, grain)
     }
 
-    /// Whether `search` could find something else at the path than the template's members.
-    pub fn misses_members(&self, template: &Template, path: &[u8]) -> bool {
-        !self.detects
-            && (template.traits.hides_members
-                || path.split(|&byte| byte == b'.').count() >= crate::json::DEPTH_MAX)
+    /// Whether `search` could find something else at the path than a template's members.
+    pub fn misses_members(&self, path: &[u8]) -> impl Fn(usize) -> bool {
+        let is_deep = path.split(|&byte| byte == b'.').count() >= crate::json::DEPTH_MAX;
+        move |template| !self.detects && (is_deep || self.block.traits[template].hides_members)
     }
 
     fn test_time_field(&self, probe: &mut FieldProbe, grain: Grain) -> Result<Vec<Verdict>> {
@@ -251,20 +242,22 @@ impl View<'_> {
     }
 
     /// Raises the verdicts of the classes where the probe holds for a value in one of the columns.
-    pub fn test_columns(
+    pub fn test_columns<'b>(
         &self,
         mut by_class: Vec<Verdict>,
-        columns: Vec<Tested>,
+        columns: impl IntoIterator<Item = &'b Column<'b>>,
         probe: &mut dyn Probe,
         grain: Grain,
     ) -> Result<Vec<Verdict>> {
         let (block, mut by_row) = (self.block, self.uniform(No, grain));
-        for (column, counts) in columns {
-            let (form, stored) = (block.head.columns[column].form, block.stored(column));
+        for Column { form, templates, stored, .. } in columns {
+            let (form, stored) = (*form, stored.as_ref());
             let by_range = |[min, max]: [f64; 2]| Some(probe.pivot(form, false)?.verdict(min, max));
             let known = stored.and_then(|stored| stored.range).and_then(by_range).unwrap_or(Maybe);
             let Some(stored) = stored.filter(|stored| known == Maybe && stored.grain <= grain) else {
-                raise(&mut by_class, &counts, known);
+                if known != No {
+                    raise(&mut by_class, &block.has(templates), known);
+                }
                 continue;
             };
             let by_code = test_entries(block.values(stored)?, form, probe)?;
@@ -272,10 +265,11 @@ impl View<'_> {
                 continue;
             }
             let mut own = gather(&by_code, &block.codes(stored)?);
-            if counts != block.has(stored.index) {
+            if *templates != stored.templates {
                 combine(
                     &mut own,
-                    &block.spread(counts.into_iter().map(Verdict::of).collect(), stored.grain)?,
+                    &block
+                        .spread(block.by_class(|own| Verdict::of(templates.contains(own))), stored.grain)?,
                     Verdict::min,
                 );
             }

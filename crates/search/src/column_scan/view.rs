@@ -4,11 +4,11 @@ use std::ops::Range;
 
 use super::ColumnScan;
 use super::select::{Selection, Verdict};
-use crate::columns::block::{Block, Grain, Stored};
+use crate::columns::block::{Block, Column, Grain, Lazy};
 use crate::columns::combinations::Combinations;
 use crate::columns::times::Times;
 use crate::columns::values::{Values, gather};
-use crate::columns::{Column, Result, Role, ensure};
+use crate::columns::{Result, Role, ensure};
 use crate::fields::Kind;
 use crate::table::is_within;
 use crate::table::load::is_built_in;
@@ -21,6 +21,7 @@ pub struct View<'a> {
     pub places: Vec<Range<usize>>,
     pub times: Times<'a>,
     pub detects: bool,
+    pieces: Lazy<Vec<Column<'a>>>,
 }
 
 /// The values of a column for some classes or rows.
@@ -41,32 +42,52 @@ impl<'a> View<'a> {
         ensure(
             places.iter().flat_map(|range| [range.start, range.end]).chain([block.head.rows]).is_sorted(),
         )?;
-        Ok(Self { block, request, places, times: Times::new(block, zone), detects: zone.is_some() })
+        Ok(Self {
+            block,
+            request,
+            places,
+            times: Times::new(block, zone),
+            detects: zone.is_some(),
+            pieces: Lazy::default(),
+        })
     }
 
     /// The columns at a dotted path, below it, or with arrays that may contain it. Each comes with the length of the
     /// prefix that its name has to omit for that.
-    pub fn columns_at(&self, path: &[u8]) -> Vec<(usize, usize)> {
-        let omitted = |column: &Column| {
-            let is_on_path = |name: &[u8]| {
-                is_within(name, path) || column.form.kind == Kind::Json && is_within(path, name)
-            };
-            let prefix = if self.detects { usize::from(column.form.prefix_length) } else { 0 };
-            [0, prefix]
-                .into_iter()
-                .find(|&length| column.name.get(length..).is_some_and(is_on_path))
-                .filter(|_| self.sees(column))
-        };
-        self.block
-            .head
-            .columns
-            .iter()
-            .enumerate()
-            .filter_map(|(index, column)| Some((index, omitted(column)?)))
-            .collect()
+    pub fn columns_at(&self, path: &[u8]) -> Result<Vec<(Column<'a>, usize)>> {
+        let (block, mut found) = (self.block, Vec::new());
+        let directory = &block.head.directory;
+        let is_related = |name: &[u8]| is_within(name, path) || is_within(path, name);
+        for page in directory.pages_at(path) {
+            let (page, first) = block.page(page)?;
+            for (name, index) in page.names.iter().zip(first..) {
+                if is_related(name) || directory.short_names(name).any(is_related) {
+                    let column = block.column(index)?;
+                    found.extend(self.omitted(&column, path).map(|length| (column, length)));
+                }
+            }
+        }
+        Ok(found)
     }
 
-    pub fn sees(&self, Column { name, form, .. }: &Column) -> bool {
+    /// The columns that records are made of.
+    pub fn pieces(&self) -> Result<&Vec<Column<'a>>> {
+        let columns = (0..self.block.head.directory.column_count()).map(|index| self.block.column(index));
+        self.pieces
+            .get(|| columns.filter(|column| column.as_ref().map_or(true, Column::has_pieces)).collect())
+    }
+
+    fn omitted(&self, column: &Column, path: &[u8]) -> Option<usize> {
+        let is_on_path =
+            |name: &[u8]| is_within(name, path) || column.form.kind == Kind::Json && is_within(path, name);
+        let prefix = if self.detects { usize::from(column.form.prefix_length) } else { 0 };
+        [0, prefix]
+            .into_iter()
+            .find(|&length| is_on_path(&column.name[length..]))
+            .filter(|_| self.sees(column))
+    }
+
+    fn sees(&self, Column { name, form, .. }: &Column) -> bool {
         match form.role {
             Role::Member | Role::Field if self.detects => !is_built_in(name),
             Role::Member | Role::EmptyObject => !self.detects,
@@ -75,19 +96,20 @@ impl<'a> View<'a> {
         }
     }
 
-    /// `grain` is that of the items, and at least as fine as the column's.
-    pub fn cells(&self, column: Stored, grain: Grain, items: &[u32]) -> Result<Cells<'a>> {
-        let codes = self.block.codes(column)?;
-        let codes = if column.grain == grain {
+    /// `grain` is that of the items, and at least as fine as the column's. `None` if the column is hidden.
+    pub fn cells(&self, column: &Column, grain: Grain, items: &[u32]) -> Result<Option<Cells<'a>>> {
+        let (block, Some(stored)) = (self.block, &column.stored) else { return Ok(None) };
+        let mut codes = block.codes(stored)?;
+        if column.templates != stored.templates {
+            let has = block.spread(block.has(&column.templates), stored.grain)?;
+            codes.iter_mut().zip(has).for_each(|(code, has)| *code *= u32::from(has));
+        }
+        let codes = if stored.grain == grain {
             gather(&codes, items)
         } else {
-            gather(&codes, &self.classes_of(grain, items)?)
+            gather(&codes, &gather(block.classes()?, items))
         };
-        Ok(Cells { values: self.block.values(column)?, codes })
-    }
-
-    pub fn classes_of(&self, grain: Grain, items: &[u32]) -> Result<Vec<u32>> {
-        Ok(if grain == Grain::Class { items.to_vec() } else { gather(self.block.classes()?, items) })
+        Ok(Some(Cells { values: block.values(stored)?, codes }))
     }
 
     /// The earliest and the latest time of each class or row.

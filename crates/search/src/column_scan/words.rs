@@ -6,8 +6,7 @@ use super::select::Verdict::{self, Maybe, No};
 use super::select::{are_all, combine};
 use super::view::View;
 use crate::columns::block::Grain;
-use crate::columns::values::gather;
-use crate::columns::{Form, Result, Storage, letters_of};
+use crate::columns::{Form, Result, letters_of};
 use crate::escapes::has_backslash;
 use crate::phrase::Phrase;
 use crate::term::Test;
@@ -64,7 +63,8 @@ impl View<'_> {
             }
             _ => verdicts.fill(Maybe),
         }
-        let hidden = self.block.by_class(|template| Verdict::unless_no(template.traits.hides_words));
+        let hidden =
+            self.block.by_class(|template| Verdict::unless_no(self.block.traits[template].hides_words));
         combine(&mut verdicts, &self.spread(hidden, grain)?, Verdict::max);
         Ok(verdicts)
     }
@@ -94,16 +94,16 @@ impl View<'_> {
 
     fn test_pieces(&self, mut probe: PieceProbe, grain: Grain) -> Result<Vec<Verdict>> {
         let (block, letters) = (self.block, letters_of(&probe.phrase.text));
-        let mut holds = |literal: &[u8]| matches!(probe.holds(literal, Form::default()), Ok(true));
-        let by_template = Vec::from_iter(
-            block.layouts()?.iter().map(|layout| Verdict::of(layout.literals.iter().any(&mut holds))),
-        );
-        let pieces = block.head.columns.iter().enumerate().filter(|(_, column)| {
-            column.form.is_piece
-                && letters & !column.letters == 0
-                && !matches!(column.storage, Storage::SameAs(_))
+        let layouts = block.layouts()?;
+        let holds = |literal: &[u8]| matches!(probe.holds(literal, Form::default()), Ok(true));
+        let by_step = Vec::from_iter(layouts.literals.iter().map(holds));
+        let is_in_literals = by_step.contains(&true);
+        let by_class = block.by_class(|template| {
+            Verdict::of(
+                is_in_literals && layouts.steps_of(template).iter().any(|&step| by_step[step as usize]),
+            )
         });
-        let columns = pieces.map(|(column, _)| (column, block.has(column))).collect();
-        self.test_columns(gather(&by_template, &block.class_templates), columns, &mut probe, grain)
+        let columns = self.pieces()?.iter().filter(|column| letters & !column.letters == 0);
+        self.test_columns(by_class, columns, &mut probe, grain)
     }
 }

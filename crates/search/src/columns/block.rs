@@ -2,17 +2,17 @@
 
 use std::cell::OnceCell;
 
+use super::directory::Page;
 use super::ints::Ints;
+use super::layouts::{Layouts, StoredLayouts};
 use super::stream::{Body, Stream, parse};
+use super::template_set::TemplateSet;
 use super::values::{StoredValues, Values, gather};
 use super::{
-    COLUMNS_MAX, FRAME_BYTES_MAX, Fault, Head, Layout, ROWS_MAX, Result, Storage, TEMPLATES_MAX, Template,
+    COLUMNS_MAX, Entry, FRAME_BYTES_MAX, Fault, Form, Head, ROWS_MAX, Result, Storage, TEMPLATES_MAX, Traits,
     ensure,
 };
 use crate::frame::HEADER_WORDS;
-
-/// A layout in memory is at most this many times as large as in its stream.
-const LAYOUT_GROWTH: usize = 24;
 
 pub struct Lazy<Value>(OnceCell<Value>);
 
@@ -41,49 +41,92 @@ pub enum Grain {
 pub struct Block<'a> {
     pub head: Head<'a>,
     pub body: Body<'a>,
+    /// Of each template.
+    pub traits: Vec<Traits>,
     pub class_templates: Vec<u32>,
     pub class_sizes: Vec<u32>,
+    /// The number of classes and of rows of each template.
+    template_sizes: Vec<[u32; 2]>,
     classes: Lazy<Vec<u32>>,
+    pages: Vec<Lazy<Page>>,
     values: Vec<Lazy<Box<Values>>>,
-    layouts: Lazy<Vec<Layout>>,
+    layouts: Lazy<Layouts>,
     headers: Lazy<Vec<Vec<u64>>>,
 }
 
+pub struct Column<'a> {
+    pub index: usize,
+    pub name: &'a [u8],
+    pub form: Form,
+    pub letters: u32,
+    pub templates: TemplateSet<'a>,
+    /// Its values, which may be another column's. `None` if it is hidden.
+    pub stored: Option<Stored<'a>>,
+}
+
 /// A column that has values of its own.
-#[derive(Clone, Copy)]
 pub struct Stored<'a> {
     pub index: usize,
     pub grain: Grain,
-    pub stream: &'a Stream<'a>,
+    pub templates: TemplateSet<'a>,
+    pub stream: Stream<'a>,
     pub range: Option<[f64; 2]>,
 }
 
+impl Column<'_> {
+    /// Its values are its own, and are pieces of their records.
+    pub fn has_pieces(&self) -> bool {
+        self.form.is_piece && self.stored.as_ref().is_some_and(|stored| stored.index == self.index)
+    }
+}
+
+impl<'a> Stored<'a> {
+    fn of(index: usize, Entry { templates, storage, .. }: Entry<'a>) -> Option<Self> {
+        match storage {
+            Storage::PerClass(stream) => {
+                Some(Self { index, grain: Grain::Class, templates, stream, range: None })
+            }
+            Storage::PerRow(stream, range) => {
+                Some(Self { index, grain: Grain::Row, templates, stream, range })
+            }
+            Storage::Hidden | Storage::SameAs(_) => None,
+        }
+    }
+}
+
 impl<'a> Block<'a> {
-    pub fn open(head: &'a [u8], body: Body<'a>) -> Result<Self> {
-        body.charge(head.len())?;
-        let head: Head = parse(head)?;
+    pub fn open(head: Head<'a>, body: Body<'a>) -> Result<Self> {
         let (templates, columns, classes) =
-            (head.templates.len(), head.columns.len(), head.class_sizes.len());
-        ensure(head.rows <= ROWS_MAX && head.frame_bytes <= FRAME_BYTES_MAX && columns <= COLUMNS_MAX)?;
+            (head.traits.len(), head.directory.column_count(), head.class_sizes.len());
+        ensure(head.marker == 0 && head.rows <= ROWS_MAX && head.frame_bytes <= FRAME_BYTES_MAX)?;
         ensure(templates <= classes && classes <= TEMPLATES_MAX)?;
-        ensure(
-            head.templates.iter().all(|own| {
-                own.columns.len() <= columns && own.columns.iter().all(|&column| column < columns)
-            }),
-        )?;
-        ensure(
-            head.columns.iter().all(|column| usize::from(column.form.prefix_length) <= column.name.len()),
-        )?;
+        ensure(columns <= COLUMNS_MAX && head.directory.is_valid())?;
+        let traits = head.traits.indexes(templates, Traits::CODES, &body)?;
         let class_templates = head.class_templates.indexes(classes, templates, &body)?;
         let class_sizes = head.class_sizes.indexes(classes, ROWS_MAX + 1, &body)?;
         ensure(!class_sizes.contains(&0) && class_sizes.iter().sum::<u32>() as usize == head.rows)?;
-        let values = std::iter::repeat_with(Lazy::default).take(columns).collect();
-        let (classes, layouts, headers) = Default::default();
-        Ok(Self { head, body, class_templates, class_sizes, classes, values, layouts, headers })
+        let mut template_sizes = vec![[0; 2]; templates];
+        for (&template, size) in class_templates.iter().zip(&class_sizes) {
+            let [classes, rows] = &mut template_sizes[template as usize];
+            (*classes, *rows) = (*classes + 1, *rows + size);
+        }
+        Ok(Self {
+            traits: traits.into_iter().map(Traits::of_code).collect(),
+            pages: head.directory.pages.iter().map(|_| Lazy::default()).collect(),
+            values: (0..columns).map(|_| Lazy::default()).collect(),
+            classes: Lazy::default(),
+            layouts: Lazy::default(),
+            headers: Lazy::default(),
+            head,
+            body,
+            class_templates,
+            class_sizes,
+            template_sizes,
+        })
     }
 
-    pub fn template_of(&self, class: u32) -> &Template {
-        &self.head.templates[self.class_templates[class as usize] as usize]
+    pub fn template_of(&self, class: u32) -> usize {
+        self.class_templates[class as usize] as usize
     }
 
     /// The class of each row.
@@ -95,8 +138,8 @@ impl<'a> Block<'a> {
     }
 
     /// A property of templates, for each class.
-    pub fn by_class<Item: Copy>(&self, property: impl FnMut(&Template) -> Item) -> Vec<Item> {
-        gather(&Vec::from_iter(self.head.templates.iter().map(property)), &self.class_templates)
+    pub fn by_class<Item: Copy>(&self, mut property: impl FnMut(usize) -> Item) -> Vec<Item> {
+        self.class_templates.iter().map(|&template| property(template as usize)).collect()
     }
 
     /// Turns a list by class into one of this grain.
@@ -104,38 +147,52 @@ impl<'a> Block<'a> {
         Ok(if grain == Grain::Class { by_class } else { gather(&by_class, self.classes()?) })
     }
 
-    /// Where the values of a column are. `None` if it is hidden.
-    pub fn stored(&self, column: usize) -> Option<Stored<'_>> {
-        let index =
-            if let Storage::SameAs(other) = self.head.columns.get(column)?.storage { other } else { column };
-        match self.head.columns.get(index)?.storage {
-            Storage::PerClass(ref stream) => Some(Stored { index, grain: Grain::Class, stream, range: None }),
-            Storage::PerRow(ref stream, range) => Some(Stored { index, grain: Grain::Row, stream, range }),
-            Storage::Hidden | Storage::SameAs(_) => None,
-        }
+    /// A page of the directory, and the index of its first column.
+    pub fn page(&self, index: usize) -> Result<(&Page, usize)> {
+        let link = self.head.directory.pages.get(index).ok_or(Fault::Corrupt)?;
+        Ok((self.pages[index].get(|| link.open(&self.body))?, link.columns.start))
     }
 
-    /// Whether each class has the column.
-    pub fn has(&self, column: usize) -> Vec<bool> {
-        self.by_class(|template| template.columns.contains(&column))
+    /// With its name.
+    pub fn entry(&self, column: usize) -> Result<(&[u8], Entry<'_>)> {
+        let (page, first) = self.page(self.head.directory.page_of(column))?;
+        Ok((page.names.get(column - first), parse(page.entries.get(column - first))?))
     }
 
-    pub fn value_count(&self, Stored { index, grain, .. }: Stored) -> usize {
-        let sizes = self.class_sizes.iter().zip(self.has(index)).filter(|(_, has)| *has);
-        sizes.map(|(&size, _)| if grain == Grain::Row { size as usize } else { 1 }).sum()
+    pub fn column(&self, index: usize) -> Result<Column<'_>> {
+        let (name, entry) = self.entry(index)?;
+        let (form, letters, templates) = (entry.form, entry.letters, entry.templates.clone());
+        ensure(usize::from(form.prefix_length) <= name.len())?;
+        let stored = match entry.storage {
+            Storage::SameAs(other) => Stored::of(other, self.entry(other)?.1),
+            _ => Stored::of(index, entry),
+        };
+        Ok(Column { index, name, form, letters, templates, stored })
     }
 
-    pub fn values(&self, column: Stored) -> Result<&Values> {
+    /// Whether each class is of one of these templates.
+    pub fn has(&self, templates: &TemplateSet) -> Vec<bool> {
+        self.by_class(|template| templates.contains(template))
+    }
+
+    pub fn value_count(&self, Stored { templates, grain, .. }: &Stored) -> usize {
+        let mut count = 0;
+        templates
+            .for_each(|own| count += self.template_sizes.get(own).map_or(0, |sizes| sizes[*grain as usize]));
+        count as usize
+    }
+
+    pub fn values(&self, column: &Stored) -> Result<&Values> {
         let decode = || {
-            parse::<StoredValues>(&self.body.read(column.stream)?)?
+            parse::<StoredValues>(&self.body.read(&column.stream)?)?
                 .decode(self.value_count(column), &self.body)
         };
         Ok(self.values[column.index].get(|| decode().map(Box::new))?)
     }
 
     /// For each class or row, at the column's own grain: 0 if it lacks the column, else its entry plus one.
-    pub fn codes(&self, column: Stored) -> Result<Vec<u32>> {
-        let (values, has, mut count) = (self.values(column)?, self.has(column.index), 0);
+    pub fn codes(&self, column: &Stored) -> Result<Vec<u32>> {
+        let (values, has, mut count) = (self.values(column)?, self.has(&column.templates), 0);
         let mut next = |has: bool| {
             count += u32::from(has);
             count * u32::from(has)
@@ -151,17 +208,10 @@ impl<'a> Block<'a> {
         Ok(gather(&codes, &places))
     }
 
-    pub fn layouts(&self) -> Result<&Vec<Layout>> {
+    pub fn layouts(&self) -> Result<&Layouts> {
+        let Self { head, body, traits, values, .. } = self;
         self.layouts.get(|| {
-            let bytes = self.body.read(&self.head.layouts)?;
-            self.body.charge(bytes.len().saturating_mul(LAYOUT_GROWTH))?;
-            let layouts: Vec<Layout> = parse(&bytes)?;
-            let is_valid = |Layout { literals, pieces }: &Layout| {
-                literals.is_valid() && literals.len() == pieces.len() + 1
-            };
-            (layouts.len() == self.head.templates.len() && layouts.iter().all(is_valid))
-                .then_some(layouts)
-                .ok_or(Fault::Corrupt)
+            parse::<StoredLayouts>(&body.read(&head.layouts)?)?.decode(traits.len(), values.len(), body)
         })
     }
 

@@ -16,7 +16,11 @@ pub struct Combinations {
 impl Combinations {
     /// `codes` has a number below `limit` for each item.
     pub fn of(codes: &[u32], limit: usize) -> Self {
-        Self { of_item: vec![0; codes.len()], first_items: vec![0] }.refined(codes, limit)
+        Self::together(codes.len()).refined(codes, limit)
+    }
+
+    pub fn together(items: usize) -> Self {
+        Self { of_item: vec![0; items], first_items: vec![0; items.min(1)] }
     }
 
     pub fn apart(items: usize) -> Self {

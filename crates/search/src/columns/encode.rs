@@ -1,6 +1,8 @@
 //! Encodes frames as a column block.
 
+use super::classes::{classify, entries_by_class};
 use super::combinations::Combinations;
+use super::directory::{Directory, DirectoryWriter};
 use super::ints::Ints;
 use super::rebuild::decode;
 use super::split::{FIELDS_MAX, Keeping, Split};
@@ -8,7 +10,7 @@ use super::stream::Writer;
 use super::templates::{Collected, Templates};
 use super::times::{Clock, StoredTimes, is_storable};
 use super::values::{StoredValues, gather};
-use super::{Column, Head, Role, Storage, letters_of};
+use super::{Entry, Head, Role, Storage, letters_of};
 use crate::fields::Fields;
 use crate::format::Event;
 use crate::frame::{Frame, HEADER_WORDS};
@@ -17,11 +19,9 @@ use crate::record::Record;
 use crate::texts::{Texts, is_same};
 use crate::time::EventTime;
 
-/// A column divides the classes only while they keep this many rows on average.
-const CLASS_ROWS_MIN: usize = 32;
-const CLASSES_MAX: usize = 256;
-/// A column with more values is stored by row.
-const CLASS_VALUES_MAX: usize = 64;
+/// The directory of a block with few columns, or of a small one, is part of its head.
+const INLINE_COLUMNS_MAX: usize = 48;
+const INLINE_FRAME_BYTES_MAX: usize = 16 << 10;
 
 #[derive(Default)]
 pub struct Encoder {
@@ -63,9 +63,9 @@ impl Encoder {
     }
 
     pub fn distinct_pieces(&self) -> impl Iterator<Item = &[u8]> {
-        let Templates { columns, layouts, .. } = &self.templates;
+        let Templates { columns, steps, .. } = &self.templates;
         let values = columns.iter().filter(|column| column.form.is_piece).map(|column| &column.entries.texts);
-        values.chain(layouts.iter().map(|layout| &layout.literals)).flat_map(Texts::iter)
+        values.chain([&steps.layouts.literals]).flat_map(Texts::iter)
     }
 
     /// `None` unless the block decodes to exactly these frames.
@@ -80,89 +80,75 @@ impl Encoder {
         let (mut writer, templates) = (Writer::default(), self.templates);
         let (classes, is_by_class) = classify(&templates);
         let has_one_time = self.detected.iter().zip(&self.searched).all(|(a, b)| a.ms == b.ms);
+        let is_inline =
+            templates.columns.len() <= INLINE_COLUMNS_MAX || frame_bytes <= INLINE_FRAME_BYTES_MAX;
+        let columns = Sorted::of(&templates.columns);
+        let classes_of = |column: usize| is_by_class[column].then_some(&classes);
         let head = Head {
+            marker: 0,
             rows: templates.of_row.len(),
             frame_bytes,
+            traits: Ints::of(templates.list.iter().map(|template| template.traits.code().into())),
             class_templates: Ints::of_indexes(&gather(&templates.of_row, &classes.first_items)),
             class_sizes: Ints::of(classes.weights(|_| 1).into_iter().map(u64::from)),
             classes: writer.write(&Ints::of_indexes(&classes.of_item)),
             detected: StoredTimes::of(&self.detected, &classes, &mut writer),
             searched: (!has_one_time).then(|| StoredTimes::of(&self.searched, &classes, &mut writer)),
-            columns: Vec::from_iter(templates.columns.iter().enumerate().map(|(index, column)| Column {
-                name: column.name[..].into(),
-                form: column.form,
-                letters: letters_of(&column.entries.texts.bytes),
-                storage: store(&templates, index, is_by_class[index].then_some(&classes), &mut writer),
-            })),
-            layouts: writer.write_near(&templates.layouts),
+            directory: columns.write(DirectoryWriter::new(is_inline, &writer), classes_of, &mut writer),
+            layouts: writer.write_near(&templates.steps.layouts.stored(|column| columns.places[column])),
             headers: writer.write(&self.headers.map(Ints::of)),
-            templates: templates.list,
         };
         writer.finish(&head)
     }
 }
 
-/// Divides the rows by template, and then by the columns with the fewest values. Returns which columns those are.
-fn classify(templates: &Templates) -> (Combinations, Vec<bool>) {
-    let mut classes = Combinations::of(&templates.of_row, templates.list.len());
-    let classes_max = (templates.of_row.len() / CLASS_ROWS_MIN).min(CLASSES_MAX).max(classes.len());
-    let distinct = |column: usize| templates.columns[column].entries.texts.len();
-    let mut is_by_class = Vec::from_iter((0..templates.columns.len()).map(|column| distinct(column) == 1));
-    let mut candidates = Vec::from_iter(
-        (0..is_by_class.len()).filter(|&column| (2..=CLASS_VALUES_MAX).contains(&distinct(column))),
-    );
-    candidates.sort_by_key(|&column| (templates.columns[column].name != b"_level", distinct(column)));
-    for column in candidates {
-        let refined = classes.refined(&codes_of(templates, column), distinct(column) + 1);
-        if refined.len() <= classes_max {
-            (classes, is_by_class[column]) = (refined, true);
-        }
+/// The columns in the order of the directory. Those of one name stay in the order of their fields, of which the last counts.
+struct Sorted<'a> {
+    columns: Vec<(usize, &'a Collected)>,
+    /// The new index of each.
+    places: Vec<usize>,
+}
+
+impl<'a> Sorted<'a> {
+    fn of(columns: &'a [Collected]) -> Self {
+        let (mut places, mut columns) = (vec![0; columns.len()], Vec::from_iter(columns.iter().enumerate()));
+        columns.sort_by_key(|&(_, column)| (&column.name, column.occurrence));
+        columns.iter().enumerate().for_each(|(place, &(index, _))| places[index] = place);
+        Self { columns, places }
     }
-    (classes, is_by_class)
-}
 
-/// For each row: 0 if it lacks the column, else its entry plus one.
-fn codes_of(templates: &Templates, column: usize) -> Vec<u32> {
-    let has = Vec::from_iter(templates.list.iter().map(|template| template.columns.contains(&column)));
-    let mut references = templates.columns[column].references.iter();
-    templates
-        .of_row
-        .iter()
-        .map(
-            |&template| {
-                if has[template as usize] { references.next().map_or(0, |entry| entry + 1) } else { 0 }
-            },
-        )
-        .collect()
-}
-
-fn store(
-    templates: &Templates,
-    column: usize,
-    classes: Option<&Combinations>,
-    writer: &mut Writer,
-) -> Storage<'static> {
-    let Collected { name, form, keeping, entries, references } = &templates.columns[column];
-    let is_free_text = form.role == Role::BuiltIn
-        || name.is_empty()
-        || templates.columns.iter().any(|other| other.keeping == Keeping::SameAs(column as u16));
-    let mut write =
-        |references: &[u32]| writer.write(&StoredValues::of(&entries.texts, references, is_free_text));
-    match (keeping, classes) {
-        (Keeping::Hidden, _) => Storage::Hidden,
-        (Keeping::SameAs(other), _) => Storage::SameAs(usize::from(*other)),
-        (_, None) => Storage::PerRow(write(references), range_of(&entries.texts)),
-        (_, Some(classes)) if entries.texts.len() == 1 => {
-            let has_column = |row: &&u32| {
-                templates.list[templates.of_row[**row as usize] as usize].columns.contains(&column)
-            };
-            Storage::PerClass(write(&vec![0; classes.first_items.iter().filter(has_column).count()]))
+    /// `classes_of` returns the classes if a column is stored by class.
+    fn write(
+        &self,
+        mut directory: DirectoryWriter,
+        classes_of: impl Fn(usize) -> Option<&'a Combinations>,
+        writer: &mut Writer,
+    ) -> Directory<'static> {
+        for &(index, column) in &self.columns {
+            directory.add(&column.name, writer, |writer| Entry {
+                templates: column.templates.clone(),
+                form: column.form,
+                letters: letters_of(&column.entries.texts.bytes),
+                storage: self.store(column, classes_of(index), writer),
+            });
         }
-        (_, Some(classes)) => {
-            let codes = gather(&codes_of(templates, column), &classes.first_items);
-            Storage::PerClass(write(&Vec::from_iter(
-                codes.into_iter().filter_map(|code| code.checked_sub(1)),
-            )))
+        directory.finish(writer)
+    }
+
+    fn store(
+        &self,
+        column: &Collected,
+        classes: Option<&Combinations>,
+        writer: &mut Writer,
+    ) -> Storage<'static> {
+        let texts = &column.entries.texts;
+        let is_free_text = column.form.role == Role::BuiltIn || column.name.is_empty() || column.is_shared;
+        let mut write = |references: &[u32]| writer.write(&StoredValues::of(texts, references, is_free_text));
+        match (column.keeping, classes) {
+            (Keeping::Hidden, _) => Storage::Hidden,
+            (Keeping::SameAs(other), _) => Storage::SameAs(self.places[usize::from(other)]),
+            (_, None) => Storage::PerRow(write(&column.references), range_of(texts)),
+            (_, Some(classes)) => Storage::PerClass(write(&entries_by_class(column, classes))),
         }
     }
 }

@@ -8,11 +8,13 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 use zlib_rs::{Deflate, DeflateFlush, Inflate, InflateFlush, Status};
 
+use super::ints::Ints;
 use super::{Fault, Head, Result, ensure};
+use crate::texts::Texts;
 
 pub type Bytes<'a> = Cow<'a, [u8]>;
 
-/// A shorter stream is part of the head.
+/// A shorter stream is part of the head or page that refers to it.
 const INLINE_BYTES_MAX: usize = 512;
 /// Every query reads the head, so it is not deflated if it is under this share of the records.
 const PLAIN_HEAD_SHARE: usize = 128;
@@ -27,7 +29,7 @@ thread_local! {
     static INFLATE: RefCell<Inflate> = RefCell::new(Inflate::new(false, WINDOW_BITS));
 }
 
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub enum Stream<'a> {
     Inline(#[serde(borrow, with = "serde_bytes")] Bytes<'a>),
     /// The offset counts from the end of the head. It is deflated if the two sizes differ.
@@ -48,6 +50,31 @@ impl Stream<'_> {
     }
 }
 
+#[derive(Serialize, Deserialize)]
+#[serde(bound(deserialize = "'de: 'a"))]
+pub struct StoredTexts<'a> {
+    pub lengths: Ints<'a>,
+    pub bytes: &'a serde_bytes::Bytes,
+}
+
+impl<'a> StoredTexts<'a> {
+    pub fn of(texts: &'a Texts) -> Self {
+        Self { lengths: Ints::of(texts.iter().map(|text| text.len() as u64)), bytes: texts.bytes[..].into() }
+    }
+
+    pub fn decode(self, body: &Body) -> Result<Texts> {
+        let mut ends = self.lengths.indexes(self.lengths.len(), self.bytes.len() + 1, body)?;
+        ends.iter_mut().fold(0, |start, length| {
+            *length = length.saturating_add(start);
+            *length
+        });
+        // The padding lets the last texts be copied as fast as the others.
+        let texts = Texts { bytes: [&self.bytes[..], &[0; 48]].concat(), ends };
+        ensure(texts.is_valid())?;
+        Ok(texts)
+    }
+}
+
 #[derive(Default)]
 pub struct Writer {
     body: Vec<u8>,
@@ -63,7 +90,11 @@ impl Writer {
         self.write_or_inline(value, 3 * INLINE_BYTES_MAX)
     }
 
-    fn write_or_inline(&mut self, value: &impl Serialize, inline_max: usize) -> Stream<'static> {
+    pub fn offset(&self) -> u32 {
+        self.body.len() as u32
+    }
+
+    pub fn write_or_inline(&mut self, value: &impl Serialize, inline_max: usize) -> Stream<'static> {
         let plain = postcard::to_allocvec(value).unwrap_or_default();
         if plain.len() <= inline_max {
             return Stream::Inline(plain.into());

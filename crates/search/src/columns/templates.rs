@@ -1,26 +1,58 @@
 //! Collects the templates and the columns of a block's records.
 
+use super::layouts::LayoutCollector;
 use super::split::{Entry, Keeping, Split};
-use super::{COLUMNS_MAX, Form, Layout, TEMPLATES_MAX, Template, Traits};
+use super::template_set::TemplateSet;
+use super::{COLUMNS_MAX, Form, ROWS_MAX, TEMPLATES_MAX, Traits};
 use crate::fields::Fields;
 use crate::texts::{Dictionary, append, is_same};
 
-/// Bounds the head, and the work of a query on it.
-const TEMPLATE_BYTES_MAX: usize = 512 << 10;
+/// Bounds the directory.
+const NAME_BYTES_MAX: usize = 512 << 10;
+/// Bounds the memory of the encoder.
+const SIGNATURE_BYTES_MAX: usize = 4 << 20;
 
+#[derive(Default)]
 pub struct Collected {
     pub name: Vec<u8>,
+    /// A name that a record repeats has a column for each time. They are counted from 0.
+    pub occurrence: u16,
     pub form: Form,
     /// `SameAs` names a column.
     pub keeping: Keeping,
+    /// Another column is the same as this one.
+    pub is_shared: bool,
+    pub templates: TemplateSet<'static>,
     pub entries: Dictionary,
+    /// The entry and the row of each value.
     pub references: Vec<u32>,
+    rows: Vec<u32>,
+}
+
+impl Collected {
+    /// The row and the entry of each value.
+    pub fn cells(&self) -> impl Iterator<Item = (usize, u32)> {
+        self.rows.iter().zip(&self.references).map(|(&row, &entry)| (row as usize, entry))
+    }
+}
+
+pub struct Template {
+    pub traits: Traits,
+    /// The column of each entry of its records.
+    columns: Vec<usize>,
+}
+
+/// How often a name occurs in the latest template that has it.
+#[derive(Clone, Copy, Default)]
+struct Uses {
+    template: usize,
+    count: u16,
 }
 
 #[derive(Default)]
 pub struct Templates {
     pub list: Vec<Template>,
-    pub layouts: Vec<Layout>,
+    pub steps: LayoutCollector,
     pub columns: Vec<Collected>,
     /// The template of each row.
     pub of_row: Vec<u32>,
@@ -28,6 +60,9 @@ pub struct Templates {
     signatures: Dictionary,
     column_signatures: Dictionary,
     signature: Vec<u8>,
+    names: Dictionary,
+    uses: Vec<Uses>,
+    name_bytes: usize,
 }
 
 impl Templates {
@@ -44,6 +79,7 @@ impl Templates {
                 return self.add(split, fields, stored, length);
             }
         };
+        let row = self.of_row.len() as u32;
         self.of_row.push(template as u32);
         for (entry, &column) in split.entries.iter().zip(&self.list[template].columns) {
             let value = match entry.keeping {
@@ -51,7 +87,8 @@ impl Templates {
                 Keeping::Copy => fields.get(entry.value),
                 Keeping::Hidden | Keeping::SameAs(_) => continue,
             };
-            let Collected { entries, references, .. } = &mut self.columns[column];
+            let Collected { entries, references, rows, .. } = &mut self.columns[column];
+            rows.push(row);
             let repeated =
                 references.last().copied().filter(|&last| is_same(entries.texts.get(last as usize), value));
             references.push(repeated.unwrap_or_else(|| entries.index_of(value) as u32));
@@ -62,20 +99,16 @@ impl Templates {
     fn has_room_for(&self, split: &Split) -> bool {
         self.list.len() + 1 < TEMPLATES_MAX
             && self.columns.len() + split.entries.len() < COLUMNS_MAX
-            && self.signatures.texts.bytes.len() + self.signature.len() <= TEMPLATE_BYTES_MAX
+            && self.steps.layouts.literals.len() + split.pieces.len() + 3 < ROWS_MAX
+            && self.name_bytes + split.entries.iter().map(|entry| entry.name.range().len()).sum::<usize>()
+                <= NAME_BYTES_MAX
+            && self.signatures.texts.bytes.len() + self.signature.len() <= SIGNATURE_BYTES_MAX
     }
 
     fn write_signature(&mut self, split: &Split, fields: &Fields, stored: &[u8], length: usize) {
-        let (out, Traits { is_opaque, hides_words, hides_members, clock }) =
-            (&mut self.signature, split.traits);
+        let out = &mut self.signature;
         out.clear();
-        out.extend_from_slice(&[
-            is_opaque.into(),
-            hides_words.into(),
-            hides_members.into(),
-            split.is_regular.into(),
-            clock as u8,
-        ]);
+        out.extend_from_slice(&[split.traits.code(), split.is_regular.into()]);
         out.extend_from_slice(&(split.entries.len() as u16).to_le_bytes());
         for entry in &split.entries {
             out.extend_from_slice(&signature_of(entry.form, entry.keeping));
@@ -96,40 +129,48 @@ impl Templates {
     }
 
     fn create(&mut self, split: &Split, fields: &Fields, stored: &[u8]) -> usize {
-        let (mut columns, mut uses) = (Vec::new(), (Dictionary::default(), vec![0_u16; split.entries.len()]));
-        for &Entry { name, form, keeping, .. } in &split.entries {
-            let name = fields.get(name);
-            let keeping = match keeping {
-                Keeping::SameAs(earlier) => Keeping::SameAs(columns[usize::from(earlier)] as u16),
-                own => own,
-            };
-            // A name that a record repeats has a column for each time.
-            let mut signature = [&signature_of(form, keeping), name].concat();
-            let count = &mut uses.1[uses.0.index_of(&signature)];
-            *count += 1;
-            signature.extend(count.to_le_bytes());
-            let column = self.column_signatures.index_of(&signature);
-            if column == self.columns.len() {
-                self.columns.push(Collected {
-                    name: name.to_vec(),
-                    form,
-                    keeping,
-                    entries: Dictionary::default(),
-                    references: Vec::new(),
-                });
+        let mut columns: Vec<usize> = Vec::with_capacity(split.entries.len());
+        for &Entry { name, form, mut keeping, .. } in &split.entries {
+            if let Keeping::SameAs(earlier) = keeping {
+                let other = columns[usize::from(earlier)];
+                (keeping, self.columns[other].is_shared) = (Keeping::SameAs(other as u16), true);
             }
-            columns.push(column);
+            columns.push(self.column_of(fields.get(name), form, keeping));
         }
-        let (mut layout, mut start) = (Layout::default(), 0);
+        let mut start = 0;
         for &piece in &split.pieces {
             let place = split.entries[piece].place.range();
-            layout.literals.push(&stored[std::mem::replace(&mut start, place.end)..place.start]);
-            layout.pieces.push(columns[piece]);
+            self.steps
+                .push(&stored[std::mem::replace(&mut start, place.end)..place.start], Some(columns[piece]));
         }
-        layout.literals.push(&stored[start..]);
-        self.layouts.push(layout);
+        self.steps.push(&stored[start..], None);
         self.list.push(Template { traits: split.traits, columns });
         self.signatures.index_of(&self.signature)
+    }
+
+    /// The column for the next entry of the template that is being created.
+    fn column_of(&mut self, name: &[u8], form: Form, keeping: Keeping) -> usize {
+        let (template, name_index) = (self.list.len(), self.names.index_of(name));
+        self.uses.resize(self.names.texts.len(), Uses::default());
+        let uses = &mut self.uses[name_index];
+        let occurrence = if uses.template == template { uses.count } else { 0 };
+        *uses = Uses { template, count: occurrence + 1 };
+        let mut signature = [0; 9];
+        signature[..5].copy_from_slice(&signature_of(form, keeping));
+        signature[5..].copy_from_slice(&((name_index as u32) << 16 | u32::from(occurrence)).to_le_bytes());
+        let column = self.column_signatures.index_of(&signature);
+        if column == self.columns.len() {
+            self.name_bytes += name.len();
+            self.columns.push(Collected {
+                name: name.to_vec(),
+                occurrence,
+                form,
+                keeping,
+                ..Collected::default()
+            });
+        }
+        self.columns[column].templates.add(template);
+        column
     }
 }
 

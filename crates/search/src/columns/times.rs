@@ -106,7 +106,7 @@ impl<'a> Times<'a> {
     pub fn new(block: &'a Block<'a>, zone: Option<Zone<'a>>) -> Self {
         let head = &block.head;
         let stored = head.searched.as_ref().filter(|_| zone.is_none()).unwrap_or(&head.detected);
-        let is_local = head.templates.iter().any(|template| template.traits.clock != Clock::Absolute);
+        let is_local = block.traits.iter().any(|traits| traits.clock != Clock::Absolute);
         Self {
             stored,
             block,
@@ -132,7 +132,7 @@ impl<'a> Times<'a> {
             for ((ms, &class), &written_ms) in
                 times.iter_mut().zip(block.classes()?).zip(&block.headers()?[TIME_WORD])
             {
-                let stated = block.template_of(class).traits.clock.stated(EventTime::from_ms(*ms));
+                let stated = block.traits[block.template_of(class)].clock.stated(EventTime::from_ms(*ms));
                 *ms = stated.resolve(zone, written_ms as i64).ms.clamp(0, 2 * MS_MAX);
             }
             Ok(times)

@@ -6,7 +6,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::ints::Ints;
-use super::stream::{Body, Bytes};
+use super::stream::{Body, Bytes, StoredTexts};
 use super::{Result, ensure};
 use crate::texts::{Dictionary, Texts, is_same};
 
@@ -79,15 +79,8 @@ impl<'a> StoredValues<'a> {
     }
 
     pub fn decode(self, count: usize, body: &Body) -> Result<Values> {
-        let length_max = if self.numbers.is_some() { MASK_BYTES_MAX } else { self.texts.len() };
-        let mut ends = self.lengths.indexes(self.lengths.len(), length_max + 1, body)?;
-        ends.iter_mut().fold(0, |start, length| {
-            *length = length.saturating_add(start);
-            *length
-        });
-        // The padding lets the last texts be copied as fast as the others.
-        let texts = Texts { bytes: [&self.texts[..], &[0; 48]].concat(), ends };
-        ensure(texts.is_valid())?;
+        let texts = StoredTexts { lengths: self.lengths, bytes: self.texts[..].into() }.decode(body)?;
+        ensure(self.numbers.is_none() || texts.iter().all(|mask| mask.len() <= MASK_BYTES_MAX))?;
         let mut values = Values { references: None, texts, numbers: None };
         if let Some(Numbers { is_hex, masks, words }) = self.numbers {
             let masks = masks.indexes(masks.len(), values.texts.len(), body)?;

@@ -15,7 +15,7 @@ export async function runMigrate(
   if (!isMigrated && to !== undefined)
     throw new MendlogError(
       'BAD_CONFIG',
-      `${store.dataDir} already has the current store format; to move it, copy the directory`,
+      `${store.dataDir} needs no migration; to move it, copy the directory`,
     );
   const folder = to ?? store.dataDir;
   const next = to === undefined ? '' : `: start the node there, then remove ${store.dataDir}`;

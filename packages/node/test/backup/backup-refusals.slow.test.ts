@@ -124,7 +124,7 @@ describe('backup', () => {
 
   test.each([
     ['format', 'has backup format 2, but this version of Mendlog supports format 1'],
-    ['storeFormat', 'has store format 12, but this version of Mendlog supports format 11'],
+    ['storeFormat', 'has store format 13, but this version of Mendlog supports format 12'],
   ])('backup: a newer format version is refused (%s)', async (what, message) => {
     await using made = await BackedUp.make();
     rewriteManifest(made, (manifest) => ({ ...manifest, [what]: Number(manifest[what]) + 1 }));

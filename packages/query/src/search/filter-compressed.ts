@@ -23,8 +23,9 @@ interface Pending {
 
 /** Column blocks are scanned together up to this size. */
 const BATCH_BYTES = 1024 * 1024;
-/** With the head, with the query's columns, and with the whole block. */
-const ATTEMPTS_MAX = 3;
+/** With the head, with the query's columns, with those that they refer to, and with the whole block. */
+const ATTEMPTS_MAX = 4;
+const WHOLE_BODY = [0, 2 ** 32 - 1];
 
 /** Gives compressed ranges the times that the search goes by. */
 export function withTimesOf({ zone }: CompiledQuery, ranges: CompressedRange[] = []): CompressedRange[] {
@@ -84,7 +85,7 @@ function* filterColumns(
   for (let bytes = 0; bytes < BATCH_BYTES; stack.pop()) {
     const next = nextWanted(search, stack);
     if (next?.block.readColumns === undefined) break;
-    const read = next.block.readColumns(next.extents);
+    const read = next.block.readColumns(next.attempts < ATTEMPTS_MAX - 1 ? next.extents : WHOLE_BODY);
     if (read === undefined || next.attempts === ATTEMPTS_MAX) return false;
     batch.push(next);
     parts.push(read);

@@ -12,6 +12,7 @@ import { chownToDirOwner } from '../data-dir/dir-owner.js';
 import { writeDurably } from '../data-dir/durable-file.js';
 import { dataDirError, makeDataDir } from '../data-dir/make-data-dir.js';
 import {
+  BLOCK_FORMAT,
   CHECKED_FORMAT,
   rewriteLostMeta,
   STORE_FORMAT,
@@ -71,7 +72,7 @@ export async function migrateLocked(options: MigrationOptions): Promise<boolean>
     );
   finishSwitch(dataDir);
   const meta = openMeta(options);
-  if (meta.current.format === STORE_FORMAT) return false;
+  if (meta.current.format >= BLOCK_FORMAT) return false;
   if (!hasLog) {
     meta.update({ format: STORE_FORMAT });
     return false;
@@ -130,7 +131,7 @@ async function convert(
 export function needsMigration(dataDir: string): boolean {
   const meta = metaOf(dataDir);
   if (meta === undefined || meta.refusal !== undefined) return false;
-  return meta.format !== STORE_FORMAT || meta.switchingTo !== undefined;
+  return meta.format < BLOCK_FORMAT || meta.switchingTo !== undefined;
 }
 
 /** The directory must be empty, or hold an interrupted migration. */

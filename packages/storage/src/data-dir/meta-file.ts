@@ -13,7 +13,9 @@ import { secretCheckText } from '../formats/secret-check.js';
 import { checkedJson, parseCheckedJson } from './checked-json.js';
 import { writeDurably, writeInBackground } from './durable-file.js';
 
-export const STORE_FORMAT = 11;
+export const STORE_FORMAT = 12;
+/** The first format of the block store. It only lacks the latest block encoding, so it opens as it is. */
+export const BLOCK_FORMAT = 11;
 /** Earlier formats are migrated: see storage/conversion. */
 export const OLDEST_FORMAT = 8;
 /** The first format with checksums on all metadata. */

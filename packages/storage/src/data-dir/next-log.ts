@@ -8,7 +8,7 @@ import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { chownToDirOwner } from './dir-owner.js';
 import { flushFolder, flushNames, renamePatiently } from './durable-file.js';
-import { peekMeta, STORE_FORMAT, type StoreMeta, writeMeta } from './meta-file.js';
+import { BLOCK_FORMAT, peekMeta, STORE_FORMAT, type StoreMeta, writeMeta } from './meta-file.js';
 
 export function nextLogOf(dataDir: string): string {
   return join(dataDir, 'log', 'next');
@@ -35,7 +35,7 @@ export function finishSwitch(dataDir: string): void {
   const { switchingTo: format, ...meta } = peekMeta(dataDir);
   if (format === undefined) return;
   const [log, next] = [join(dataDir, 'log'), nextLogOf(dataDir)];
-  const outdated = format === STORE_FORMAT ? /^journal$/ : /^(journal-\d|reserve-\d+|\d+\.segment)$/;
+  const outdated = format >= BLOCK_FORMAT ? /^journal$/ : /^(journal-\d|reserve-\d+|\d+\.segment)$/;
   for (const name of readdirSync(log)) if (outdated.test(name)) rmSync(join(log, name));
   for (const name of existsSync(next) ? readdirSync(next) : [])
     renamePatiently(join(next, name), join(log, name));

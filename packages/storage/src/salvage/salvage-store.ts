@@ -8,7 +8,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError, packItems, TAG_BYTES } from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
-import { checkSecret, readMeta, STORE_FORMAT } from '../data-dir/meta-file.js';
+import { BLOCK_FORMAT, checkSecret, readMeta } from '../data-dir/meta-file.js';
 import type { BlockStore } from '../engine/block-store.js';
 import { type Block, IN_DATABASE, liveRecords, type StoredBlock } from '../engine/blocks/block.js';
 import { decodeBlock, sourceOf } from '../engine/blocks/block-reader.js';
@@ -48,10 +48,10 @@ interface Salvage extends SalvageOptions {
 export async function salvageStore(options: SalvageOptions): Promise<SalvageReport> {
   const { dataDir } = options;
   const [{ format, secretCheck }, folder] = [readMeta(dataDir), join(dataDir, 'log')];
-  if (format !== STORE_FORMAT)
+  if (format < BLOCK_FORMAT)
     throw new MendlogError(
       'FORMAT_UNKNOWN',
-      `${dataDir} has store format ${format}, but only format ${STORE_FORMAT} can be salvaged`,
+      `${dataDir} has store format ${format}, but only format ${BLOCK_FORMAT} and later can be salvaged`,
     );
   if (!existsSync(folder))
     throw new MendlogError('BAD_CONFIG', `there is nothing to salvage: ${folder} is missing`);

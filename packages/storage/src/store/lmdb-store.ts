@@ -9,7 +9,7 @@ import type { BackupManifest } from '../backup/manifest.js';
 import { type DataDirLock, lockDataDir } from '../data-dir/data-dir-lock.js';
 import { chownToDirOwner } from '../data-dir/dir-owner.js';
 import { dataDirError, makeDataDir } from '../data-dir/make-data-dir.js';
-import { STORE_FORMAT } from '../data-dir/meta-file.js';
+import { BLOCK_FORMAT, STORE_FORMAT } from '../data-dir/meta-file.js';
 import { discardNextLog } from '../data-dir/next-log.js';
 import type { OpenMeta } from '../data-dir/open-meta.js';
 import { BlockStore } from '../engine/block-store.js';
@@ -58,8 +58,9 @@ export class LmdbStore extends BlockStore {
     const { dataDir } = given;
     try {
       const meta = openMeta(given);
-      if (meta.current.format !== STORE_FORMAT || meta.current.switchingTo !== undefined)
+      if (meta.current.format < BLOCK_FORMAT || meta.current.switchingTo !== undefined)
         throw new MendlogError('FORMAT_UNKNOWN', `${dataDir} has to be migrated first`);
+      if (meta.current.format < STORE_FORMAT) meta.update({ format: STORE_FORMAT });
       // What an interrupted downgrade has left.
       discardNextLog(dataDir);
       const options = { compresses: meta.current.isUncompressed !== true, ...given };

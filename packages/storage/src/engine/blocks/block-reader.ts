@@ -12,7 +12,7 @@ import {
   UNREADABLE,
 } from '../encoding/block-encoding.js';
 import { BROTLI_ENCODING } from '../encoding/brotli-encoding.js';
-import { COLUMN_ENCODING } from '../encoding/column-encoding.js';
+import { COLUMN_ENCODING, FLAT_COLUMN_ENCODING } from '../encoding/column-encoding.js';
 import { checksumOf, plainView } from '../encoding/frames.js';
 import { RAW_ENCODING, RAW_RECORD_BYTES } from '../encoding/raw-encoding.js';
 import type { Files } from '../ports/files.js';
@@ -24,7 +24,10 @@ import { segmentName } from './segment-files.js';
 export type Access = 'scan' | 'point';
 
 const ENCODINGS = new Map(
-  [RAW_ENCODING, BROTLI_ENCODING, COLUMN_ENCODING].map((encoding) => [encoding.version, encoding]),
+  [RAW_ENCODING, BROTLI_ENCODING, FLAT_COLUMN_ENCODING, COLUMN_ENCODING].map((encoding) => [
+    encoding.version,
+    encoding,
+  ]),
 );
 /** The memory of a cache entry beside its bytes. */
 const ENTRY_BYTES = 800;

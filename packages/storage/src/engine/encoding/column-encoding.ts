@@ -43,7 +43,7 @@ class ColumnContents implements BlockContents {
 }
 
 export const COLUMN_ENCODING: BlockEncoding = {
-  version: 3,
+  version: 4,
   decode: (encoded, size) => new ColumnContents(encoded, size),
   open({ readVerified }) {
     const encoded = readVerified();
@@ -51,3 +51,6 @@ export const COLUMN_ENCODING: BlockEncoding = {
     return { frame: (place) => matcher.decodeColumns(encoded, place, place + 1)?.bytes };
   },
 };
+
+/** Store format 11 has heads without a directory. The matcher tells them apart. */
+export const FLAT_COLUMN_ENCODING: BlockEncoding = { ...COLUMN_ENCODING, version: 3 };

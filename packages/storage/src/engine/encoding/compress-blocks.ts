@@ -19,8 +19,12 @@ const SAMPLE_BYTES = 256;
 const DISTINCT_MAX = 128;
 
 /** The head of a column block outweighs fewer records. */
-const COLUMN_RECORDS_MIN = 64;
-/** This share of a block is compressed as rows first. The whole is tried only if it could be smaller than the columns. */
+const COLUMN_RECORDS_MIN = 16;
+/** A query on rows takes ten times as long, so they are used only if they are this much smaller. */
+const ROW_SHARE_MAX = 0.5;
+/** Columns that take less of their records' size are kept without a comparison. */
+const GOOD_COLUMN_SHARE = 1 / 12;
+/** This share of a block is compressed as rows first. The whole is tried only if it could be small enough. */
 const TRIAL_SHARE = 1 / 16;
 const TRIAL_GAIN_MAX = 1.3;
 
@@ -56,7 +60,7 @@ export function compressBlocks(blocks: readonly Frames[], prefersColumns = false
         ? encodeBrotli(frames)
         : prefersColumns
           ? columns.bytes
-          : smallerOf(columns.bytes, frames);
+          : columnsOrRows(columns.bytes, frames);
     const head =
       body === columns?.bytes
         ? ([columns.headBytes, crc32(body.subarray(0, columns.headBytes))] as const)
@@ -81,12 +85,14 @@ export function compressBlocks(blocks: readonly Frames[], prefersColumns = false
   });
 }
 
-function smallerOf(columns: Uint8Array, frames: Frames): Uint8Array {
+function columnsOrRows(columns: Uint8Array, frames: Frames): Uint8Array {
+  if (columns.length < GOOD_COLUMN_SHARE * frames.bytes.length) return columns;
+  const rowBytesMax = ROW_SHARE_MAX * columns.length;
   const trial = joinFrames([
     { frames, from: 0, to: Math.max(COLUMN_RECORDS_MIN, Math.floor(TRIAL_SHARE * frames.ends.length)) },
   ]);
   const estimate = (encodeBrotli(trial).length * frames.bytes.length) / trial.bytes.length;
-  if (estimate > TRIAL_GAIN_MAX * columns.length) return columns;
+  if (estimate > TRIAL_GAIN_MAX * rowBytesMax) return columns;
   const rows = encodeBrotli(frames);
-  return rows.length < columns.length ? rows : columns;
+  return rows.length < rowBytesMax ? rows : columns;
 }

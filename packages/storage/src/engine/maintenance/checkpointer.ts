@@ -87,14 +87,25 @@ export class Checkpointer {
     return !this.#options.reserve.admits(this.#options.state.settings.checkpointBytes);
   }
 
-  /** A few blocks to rewrite wait for a regular checkpoint: overwriting puts makes some all the time. */
+  /** A little garbage waits for a regular checkpoint: overwriting puts makes some all the time. */
   get #hasGarbage(): boolean {
     const { storage, settings } = this.#options.state;
-    const { size } = storage.toRewrite;
-    const isMany = size * settings.blockBytes >= settings.checkpointBytes;
-    if (size > 0 && (isMany || this.#isShort || this.idleMs >= settings.checkpointMs)) return true;
+    const isDue = this.#isShort || this.idleMs >= settings.checkpointMs;
+    if (storage.toRewrite.size > 0 && (isDue || this.#hasMuchToRewrite)) return true;
     if (storage.toMerge.size > 0 && this.idleMs >= settings.checkpointMs / 2 && !this.#isShort) return true;
-    return storage.segments.dead().length > 0 || this.#filesToCompact().length > 0;
+    const files = [...storage.segments.dead(), ...this.#filesToCompact()];
+    const deadBytes = files.reduce((sum, { bytes, liveBytes }) => sum + bytes - liveBytes, 0);
+    return files.length > 0 && (isDue || deadBytes >= settings.checkpointBytes / 8);
+  }
+
+  get #hasMuchToRewrite(): boolean {
+    const { storage, settings } = this.#options.state;
+    let bytes = 0;
+    for (const [id, { blocks }] of storage.toRewrite) {
+      bytes += blocks.get(id)?.frameBytes ?? 0;
+      if (bytes >= settings.checkpointBytes / 2) return true;
+    }
+    return false;
   }
 
   #start(): void {

@@ -37,6 +37,12 @@ const RECHECK_MS = 50;
 
 type Reads = Coordinator['reads'];
 
+/** Resolves when the messages that the caller is about to queue have been sent. */
+async function afterMessages(runtime: Runtime): Promise<void> {
+  await Promise.resolve();
+  await runtime.nextIteration();
+}
+
 /** `reads` is a getter, because the state machine is created after its ports. */
 export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads): KeyReadPorts {
   const { store, peers, runtime, placement, recovery, metrics, log, readTimeoutMs, traced } = options;
@@ -51,6 +57,8 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
     const groups = packKeyQueries(questions);
     const counted = placement.counted(replicas);
     if (node === peers.self) {
+      // The peers work in parallel.
+      if (replicas > 1) await afterMessages(runtime);
       const here = { store, isInSyncOn: (partition: string) => recovery.isInSyncHere(partition, counted) };
       return unpackKeyResponses(questions, lookUpKeys(here, groups, withRecords));
     }
@@ -101,7 +109,12 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
       metrics.readRepair();
       const work = { node, parts: () => found.map(({ question }) => question) };
       traced
-        .run('repair', work, () => sendReadRepair(options, { node, groups }, opts))
+        .run('repair', work, async () => {
+          // A response that need not wait for the repair goes first. It is queued in this iteration.
+          await runtime.nextIteration();
+          await afterMessages(runtime);
+          await sendReadRepair(options, { node, groups }, opts);
+        })
         .then(
           () => reads().given(ask),
           (error: unknown) => failed(ask, node, error),

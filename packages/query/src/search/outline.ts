@@ -54,6 +54,7 @@ export function outlineOf(
 export function compareOutlines(outlines: readonly Outline[], level: number): OutlineRow[] {
   const trimmedTo = Math.max(...outlines.map((outline) => outline.trimmedTo));
   const replicas = outlines.map(({ rows }) => unpackIndexedRows(rows));
+  // @mutation search-trusts-unfinished-trim
   const isClean = outlines.every(({ cleanedTo }) => cleanedTo === trimmedTo);
   const span = rowSpan(level);
   const compared: OutlineRow[] = [];

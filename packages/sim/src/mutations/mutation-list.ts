@@ -152,6 +152,12 @@ export const MUTATIONS: readonly Mutation[] = [
     invariants: ['I1', 'I3', 'I4'],
   },
   {
+    name: 'stale-response-counted',
+    breaks: 'a read counts a stale replica toward the quorum that holds its result',
+    change: { value: 'this.responses.size' },
+    invariants: ['I1', 'I3', 'I4'],
+  },
+  {
     name: 'read-repair-not-verified',
     breaks: 'a read counts a replica that does not hold its result',
     change: { condition: 'false' },
@@ -172,7 +178,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'one-response-too-few',
     breaks: 'a read responds with one replica fewer than its level needs',
-    change: { condition: 'round.responses.size >= round.needed - 1' },
+    change: { condition: 'this.responses.size < this.needed - 1' },
     invariants: ['I1', 'I3', 'I4'],
   },
   {
@@ -724,6 +730,13 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'search-not-confirmed',
     breaks: 'a search trusts the replica that filters, whatever the digests of the others',
+    change: { value: 'true' },
+    simulation: 'search',
+    invariants: ['I19'],
+  },
+  {
+    name: 'search-trusts-unfinished-trim',
+    breaks: 'a search trusts equal digests although only some replicas know of a trim',
     change: { value: 'true' },
     simulation: 'search',
     invariants: ['I19'],

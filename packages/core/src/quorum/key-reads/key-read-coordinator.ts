@@ -5,7 +5,8 @@
  *   submit --> [ query R replicas: one for records too --> missing records --> repair ] --> respond
  *
  * A repair needs a flush, so one more replica is queried meanwhile. If it already holds the record, then R
- * replicas do, and the read does not wait for the flush.
+ * replicas do, and the read does not wait for the flush. Mismatches come in bursts, so soon after one, a single
+ * read queries that replica from the start, and asks all for the record. It then takes one round trip.
  *
  * Reads submitted in one event-loop iteration are batched into one round per replica set. While many rounds
  * are in flight, new reads queue up and form larger batches. "Absent" is a valid response; a replica that
@@ -26,6 +27,9 @@ import type { KeyOutcome, KeyReadRequest } from './key-read-request.js';
 import { KeyReadRound, type PendingRead, type RoundRequest } from './key-read-round.js';
 import { isHeldBy, trimmedAppend, winnerOf } from './key-winner.js';
 
+/** For this long after a mismatch, a single read expects another. */
+const MISMATCH_BURST_MS = 1000;
+
 export class KeyReadCoordinator {
   readonly #ports: KeyReadPorts;
   readonly #queue: KeyReadQueue;
@@ -39,6 +43,7 @@ export class KeyReadCoordinator {
   #nextRound = 1;
   #nextRequest = 1;
   #isScheduled = false;
+  #mismatchMs = Number.NEGATIVE_INFINITY;
 
   constructor(ports: KeyReadPorts) {
     this.#ports = ports;
@@ -81,15 +86,15 @@ export class KeyReadCoordinator {
     if (ask === undefined) return;
     const { round, node, reads } = ask;
     // Extra queries are awaited only when they are fast, so they would bias the latency estimate.
-    if (node !== this.#ports.self && !ask.isExtra) this.#speculation.answered(ask, this.#ports.elapsedMs());
+    if (node !== this.#ports.self && !ask.isExtra && node !== round.spare)
+      this.#speculation.answered(ask, this.#ports.elapsedMs());
     if (this.#isGivenUp(round)) return;
     if (ask.isExtra) this.#extraResponded(ask, responses);
     else if (responses.states.length !== reads.length) this.#leave(ask);
     else if (round.phase === 'fetching') this.#fetched(ask, responses);
     else {
       round.responses.set(node, responses);
-      // @mutation one-response-too-few
-      if (round.responses.size >= round.needed) this.#merge(round);
+      if (round.hasEnoughResponses) this.#merge(round);
     }
   }
 
@@ -120,6 +125,11 @@ export class KeyReadCoordinator {
     this.#release(round);
     if (round.phase !== 'asking') {
       this.#passOverStuck(round);
+      return;
+    }
+    round.spare = undefined;
+    if (round.hasEnoughResponses) {
+      this.#merge(round);
       return;
     }
     const [node] = this.#usable(round);
@@ -191,7 +201,19 @@ export class KeyReadCoordinator {
     this.#speculation.begun();
     const { lateAfterMs } = this.#speculation;
     this.#ports.startTimers(round.id, { lateAfterMs, deadlineMs: round.deadlineMs });
-    this.#queryMore(round, round.needed);
+    const nodes = this.#expectsMismatch(round) ? this.#usable(round).slice(0, round.needed + 1) : [];
+    round.spare = nodes[round.needed];
+    if (round.spare === undefined) this.#queryMore(round, round.needed);
+    else for (const node of nodes) this.#query({ round, node, reads }, node !== round.spare);
+  }
+
+  /** Only while reads are few, because it adds messages. The lookup of a retried append expects differences anyway. */
+  #expectsMismatch({ reads, needed, repair }: KeyReadRound): boolean {
+    if (reads.length > 1 || this.#rounds.size > 1 || needed === 1 || repair !== 'blocking') return false;
+    return (
+      reads[0]?.question.key[0] !== APPEND_NAMESPACE &&
+      this.#ports.elapsedMs() - this.#mismatchMs < MISMATCH_BURST_MS
+    );
   }
 
   #usable(round: KeyReadRound): string[] {
@@ -244,7 +266,7 @@ export class KeyReadCoordinator {
     const nowMs = this.#ports.elapsedMs();
     if (round.phase === 'asking')
       for (const ask of round.waiting.values())
-        if (ask.node !== this.#ports.self) this.#speculation.givenUp(ask, nowMs);
+        if (ask.node !== this.#ports.self && ask.node !== round.spare) this.#speculation.givenUp(ask, nowMs);
     for (const id of round.waiting.keys()) this.#requests.delete(id);
     round.waiting.clear();
   }
@@ -254,6 +276,7 @@ export class KeyReadCoordinator {
     if (round.phase === 'asking') {
       round.excluded.set(node, 'failed');
       if (round.responses.size + round.waiting.size < round.needed) this.#queryMore(round, 1);
+      else if (round.hasEnoughResponses) this.#merge(round);
       return;
     }
     this.#again(round, reads, { node, why: 'failed' });
@@ -354,13 +377,19 @@ export class KeyReadCoordinator {
     });
     for (const { id, node, groups, reads } of numbered) this.#ports.give(id, node, groups, reads);
     if (round.waiting.size === 0) this.#respond(round);
+    else this.#avoidWaiting(round);
+  }
+
+  #avoidWaiting(round: KeyReadRound): void {
+    this.#mismatchMs = this.#ports.elapsedMs();
+    // Backpressure: if a replica falls behind on repairs, reads wait for it again.
+    if (this.#unawaited.size >= LIMITS.unansweredReadRoundsMax) return;
+    if (round.winners.every((winner) => round.isOnQuorum(winner))) this.#respondBeforeRepair(round);
     else this.#queryExtra(round);
   }
 
   /** If only one replica lacks each record, an unqueried replica can complete the quorum, for all or none. */
   #queryExtra(round: KeyReadRound): void {
-    // Backpressure: if a replica falls behind on repairs, reads wait for it again.
-    if (this.#unawaited.size >= LIMITS.unansweredReadRoundsMax) return;
     const lacked = round.reads.filter((_, i) => (round.winners[i]?.lacking.length ?? 0) > 0);
     if (round.winners.some((winner) => (winner?.lacking.length ?? 0) > 1)) return;
     const [node] = this.#usable(round);
@@ -375,6 +404,10 @@ export class KeyReadCoordinator {
       // @mutation read-repair-not-verified
       if (!isHeldBy(responses, i, winner.holding)) return;
     }
+    this.#respondBeforeRepair(round);
+  }
+
+  #respondBeforeRepair(round: KeyReadRound): void {
     for (const winner of round.winners) if (winner?.lacking.length === 1) winner.repaired = true;
     for (const id of round.waiting.keys()) this.#unawaited.add(id);
     this.#respond(round);

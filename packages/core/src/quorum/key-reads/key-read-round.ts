@@ -5,7 +5,7 @@ import type { Level } from '../consistency-levels.js';
 import { type Exclusion, ReplicaSelection } from '../replica-selection.js';
 import type { KeyQuery, KeyResponses } from './key-read-ports.js';
 import type { KeyOutcome, ReadRepairMode } from './key-read-request.js';
-import type { TrimmedAppend, Winner } from './key-winner.js';
+import { type TrimmedAppend, type Winner, winnerOf } from './key-winner.js';
 
 export interface PendingRead {
   readonly question: KeyQuery;
@@ -37,6 +37,8 @@ export class KeyReadRound extends ReplicaSelection<RoundRequest, KeyResponses> {
   readonly trimmed = new Map<PendingRead, TrimmedAppend>();
   /** The round no longer counts toward the in-flight limit. */
   isReleased = false;
+  /** A replica beyond the quorum that a single read has queried from the start. */
+  spare: string | undefined;
 
   /** All reads must share a replica set and quorum size. */
   constructor(id: number, reads: PendingRead[]) {
@@ -47,6 +49,22 @@ export class KeyReadRound extends ReplicaSelection<RoundRequest, KeyResponses> {
     this.reads = reads;
     this.repair = repair;
     this.deadlineMs = lastDeadlineMs(reads);
+  }
+
+  /** With a spare, it waits for its usual replicas, and for the spare only if that may save waiting for a repair. */
+  get hasEnoughResponses(): boolean {
+    // @mutation one-response-too-few
+    if (this.responses.size < this.needed) return false;
+    if (this.spare === undefined || this.waiting.size === 0) return true;
+    const isSpareLeft = [...this.waiting.values()].every(({ node }) => node === this.spare);
+    return isSpareLeft && this.isOnQuorum(winnerOf(this.responses, 0));
+  }
+
+  /** Whether a read quorum of the responses holds the record, so that no later quorum read can miss it. */
+  isOnQuorum(winner: Winner | undefined): boolean {
+    // @mutation stale-response-counted
+    const holders = this.responses.size - (winner?.lacking.length ?? 0);
+    return holders >= this.needed;
   }
 }
 

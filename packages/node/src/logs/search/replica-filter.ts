@@ -57,6 +57,10 @@ export class ReplicaFilter {
     this.#options = options;
   }
 
+  withMetrics(metrics: ReplicaFilterOptions['metrics']): ReplicaFilter {
+    return new ReplicaFilter({ ...this.#options, metrics });
+  }
+
   /** Resolves when the caller may do one slice of work. Rejects with REQUEST_TIMEOUT if it has cancelled. */
   async turn(caller: Caller): Promise<void> {
     const { runtime, load } = this.#options;

@@ -13,6 +13,7 @@ const NEWEST = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 16, descendin
 export class SearchCoordinator {
   readonly #parts: SearchParts;
   #running = 0;
+  #hasSearched = false;
 
   constructor(options: Omit<SearchParts, 'spanTimes' | 'segmentTimes' | 'requestsMax'>) {
     // Separate, so that one pass over many segments does not evict the spans.
@@ -20,6 +21,22 @@ export class SearchCoordinator {
     const segmentTimes = new EventTimeCache(LIMITS.searchTimesCachedMax);
     const requestsMax = () => Math.ceil((SCANS_MAX * LIMITS.searchesMax) / this.#running);
     this.#parts = { ...options, spanTimes, segmentTimes, requestsMax };
+  }
+
+  get hasSearched(): boolean {
+    return this.#hasSearched;
+  }
+
+  /** For searches whose results are discarded. It counts in no metric, and leaves out the records that need a range read. */
+  forWarmUp(): SearchCoordinator {
+    const metrics = { searched() {}, filtered() {} };
+    const replicaFilter = this.#parts.replicaFilter.withMetrics(metrics);
+    return new SearchCoordinator({
+      ...this.#parts,
+      metrics,
+      replicaFilter,
+      ranges: { read: async () => [] },
+    });
   }
 
   /** Visits the newest records of each partition, as any one replica has them. It finds none where that fails. */
@@ -44,6 +61,7 @@ export class SearchCoordinator {
   async search(request: SearchRequest, partitionsOf: () => Promise<readonly string[]>): Promise<string[]> {
     const { runtime, metrics } = this.#parts;
     const startedMs = runtime.now();
+    this.#hasSearched = true;
     this.#running++;
     try {
       const run = new SearchRun(this.#parts, request);

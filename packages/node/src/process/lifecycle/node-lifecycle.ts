@@ -11,6 +11,7 @@ import type { NodeCalls } from '../../api/calls/all-calls.js';
 import { authorizedHandlers } from '../../api/calls/authorization/authorized-handlers.js';
 import { expectServed } from '../../api/calls/member-calls.js';
 import { nodeHandlers } from '../../api/calls/node-handlers.js';
+import { scheduleWarmUp } from '../../api/calls/search/warm-up.js';
 import { drainServer } from '../../api/http/graceful-shutdown.js';
 import { type ProcessPhase, type Readiness, readinessOf } from '../../api/http/livez-readyz.js';
 import { OriginGuard } from '../../api/http/origin-guard.js';
@@ -199,6 +200,7 @@ export async function startNode<Server extends NodeServer>(
   announce();
   metrics.observe(metricSourcesOf(replica, { totals, disk, forecast, gate, faults: server.faults }));
 
+  const warmUp = scheduleWarmUp(replica, () => disk.storedBytes.compressed ?? 0);
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => {
     // No load balancer sends calls to a node that failed to start.
@@ -207,7 +209,9 @@ export async function startNode<Server extends NodeServer>(
     forecast.close();
     if (diskMonitor.problem === 'stalled')
       log.warn('the shutdown waits for a stalled disk; killing the process loses no acknowledged write');
-    closing ??= drainServer(runtime, server, shutdown).then(() => shutDown({ replica, server, storage }));
+    closing ??= Promise.all([drainServer(runtime, server, shutdown), warmUp.close()]).then(() =>
+      shutDown({ replica, server, storage }),
+    );
     return closing;
   };
   try {

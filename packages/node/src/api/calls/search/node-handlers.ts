@@ -35,7 +35,7 @@ interface Searched {
   readonly consistency?: RequestedLevel;
 }
 
-interface SearchSources extends NameSources {
+export interface SearchSources extends NameSources {
   readonly searches: SearchCoordinator;
   readonly survey: Pick<PartitionSurvey, 'confirmations'>;
   readonly features: PeerFeatures;

@@ -1,0 +1,73 @@
+/**
+ * Runs a few queries once a node holds logs, so that V8 has compiled their code before a user asks. They read only this
+ * node's partitions, count in no metric, and end as soon as a real search starts.
+ */
+import { type QueryRow, quotedName } from '@mendlog/query';
+import { PeriodicTask } from '../../../common/periodic-task.js';
+import { localNames } from '../../../logs/search/local-names.js';
+import { RequestCaller } from '../../../protocol/request-caller.js';
+import { type SearchSources, searchOnNode } from './node-handlers.js';
+
+/** Fewer compressed bytes are searched quickly even by code that is not optimized. */
+const LOG_BYTES_MIN = 1024 * 1024;
+const CHECK_MS = 500;
+const TOTAL_MS_MAX = 3000;
+const QUERY_MS_MAX = 500;
+const PARTITIONS_MAX = 8;
+const ROUNDS = 3;
+const COUNT = 'stats count()';
+
+export function scheduleWarmUp(parts: SearchSources, compressedBytes: () => number): PeriodicTask {
+  const task = new PeriodicTask(parts.runtime, CHECK_MS, async () => {
+    if (compressedBytes() < LOG_BYTES_MIN || parts.recovery.greeting.votes !== true) return;
+    // The first query is only slower if this fails.
+    await warmUp(parts, () => task.isClosed || parts.searches.hasSearched).catch(() => {});
+    task.stop();
+  });
+  return task.unref();
+}
+
+async function warmUp(parts: SearchSources, isUnwanted: () => boolean): Promise<void> {
+  const { runtime: clock } = parts;
+  const search = searchOnNode({ ...parts, searches: parts.searches.forWarmUp() });
+  const [partition, endMs] = [largestPartitions(parts), clock.now() + TOTAL_MS_MAX];
+  const abandonment = {
+    signal: undefined,
+    get isAbandoned() {
+      return isUnwanted();
+    },
+  };
+  const run = async (q: string): Promise<readonly QueryRow[]> => {
+    const caller = new RequestCaller(abandonment, Math.min(endMs, clock.now() + QUERY_MS_MAX), { clock });
+    if (caller.isCancelled) return [];
+    const [outcome] = await Promise.allSettled([search.rows({ partition, q, consistency: 'ONE' }, caller)]);
+    return outcome.status === 'fulfilled' ? outcome.value.rows : [];
+  };
+  await run('"absentword"');
+  const queries = queriesLike(await run('* | limit 3'));
+  for (let round = 0; round < ROUNDS; round++) for (const query of queries) await run(query);
+}
+
+function largestPartitions(parts: SearchSources): string[] {
+  const sizeOf = (name: string): number => parts.store.summary(name)?.bytes ?? 0;
+  return localNames(parts, ['*'])
+    .names.map((name) => ({ name, bytes: sizeOf(name) }))
+    .filter(({ bytes }) => bytes > 0)
+    .sort((a, b) => b.bytes - a.bytes)
+    .slice(0, PARTITIONS_MAX)
+    .map(({ name }) => name);
+}
+
+/** One query of each common kind, on the fields of these rows. */
+function queriesLike(rows: readonly QueryRow[]): string[] {
+  const fields = rows.flatMap(Object.entries).filter(([name]) => !name.startsWith('_'));
+  const number = quotedName(fields.findLast(([, value]) => typeof value === 'number')?.[0] ?? '_level');
+  const [name, text] = fields.findLast(([, value]) => /^[\w-]{8,64}$/.test(value)) ?? ['_level', 'info'];
+  return [
+    '* | stats by (_time:10m, _level) count()',
+    `${quotedName(name)}:"${text}"`,
+    `${number}:>100 | ${COUNT}`,
+    `error | ${COUNT}`,
+    `* | top 5 by (${number})`,
+  ];
+}

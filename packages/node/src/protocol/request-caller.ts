@@ -72,6 +72,19 @@ export class RequestCaller implements Caller {
   }
 }
 
+/** The caller of a batch. It is cancelled only when all its callers are. */
+export function combinedCaller(clock: Clock, callers: readonly RequestCaller[]): RequestCaller {
+  const [first, second] = callers;
+  if (first !== undefined && second === undefined) return first;
+  const all = {
+    get isAbandoned() {
+      return callers.every(({ isCancelled }) => isCancelled);
+    },
+    signal: undefined,
+  };
+  return new RequestCaller(all, Math.max(...callers.map(({ deadlineMs }) => deadlineMs)), { clock });
+}
+
 /** For a request that already has an abort signal. */
 export function abandonmentOf(signal: AbortSignal): CallerAbandonment {
   // The calls of a batch or a WebSocket share the signal.

@@ -54,7 +54,7 @@ export class GroupWriter {
   /** Writes all drafts or none, in one attempt. */
   async write(drafts: readonly Draft[], { partition, level, caller }: GroupOptions): Promise<WrittenGroup> {
     const groups = decodePacked(encodeDrafts([{ partition, drafts, floor: 0 }]));
-    const [outcome] = await this.#service.write(groups, { level }, caller);
+    const [outcome] = await this.#service.write(groups, { level, mayShareCall: true }, caller);
     if (outcome === undefined) throw new MendlogError('INTERNAL', 'a write had no outcome');
     if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
     return outcome;

@@ -20,6 +20,7 @@ import type { PartitionSurvey } from '../quorum/partition-survey.js';
 import type { RangeCoordinator } from '../quorum/range-coordinator.js';
 import { routeWrites } from '../quorum/route-writes.js';
 import { scanTime } from '../quorum/scan-time.js';
+import { sharingCalls } from '../quorum/shared-writes.js';
 
 export interface NodeRecordsOptions extends TailsOptions {
   readonly catalog: Catalog;
@@ -33,6 +34,17 @@ const SAME_COUNTER_MAX = 64;
 
 export function nodeRecords(options: NodeRecordsOptions): Omit<RecordService, 'appendOnce'> {
   const { peers, placement, catalog, coordinator, ranges, survey } = options;
+  const send = sharingCalls(async (nodeId, part, how, caller) => {
+    if (nodeId === peers.self) return await coordinator.write(part, how, caller);
+    const input = {
+      packed: encodePacked(part),
+      consistency: how.level,
+      order: how.order,
+      byToken: how.byToken,
+    };
+    const { write } = peers.connectionTo(nodeId).call.peer;
+    return unpackOutcomes(await write.mutate(input, forwardedFor(caller)));
+  });
   return {
     get isStandalone() {
       return peers.nodeIds.length === 1;
@@ -47,17 +59,7 @@ export function nodeRecords(options: NodeRecordsOptions): Omit<RecordService, 'a
           // This node stores the write as a hint if no replica is alive.
           return coordinatorAmong(peers, placement.replicaSet(partition)) ?? peers.self;
         },
-        async send(nodeId, part) {
-          if (nodeId === peers.self) return await coordinator.write(part, how, caller);
-          const input = {
-            packed: encodePacked(part),
-            consistency: how.level,
-            order: how.order,
-            byToken: how.byToken,
-          };
-          const { write } = peers.connectionTo(nodeId).call.peer;
-          return unpackOutcomes(await write.mutate(input, forwardedFor(caller)));
-        },
+        send: (nodeId, part) => send(nodeId, part, how, caller),
       }),
 
     readKeys: (queries, level, caller) =>

@@ -21,6 +21,8 @@ export interface WriteOptions {
   readonly order?: WriteOrder | undefined;
   /** The writer has a token, not the cluster secret, so its floors are limited (counter-advance-limit.ts). */
   readonly byToken?: boolean | undefined;
+  /** This process has encoded the groups, so they cannot spoil a call that also carries those of other writers. */
+  readonly mayShareCall?: boolean | undefined;
 }
 
 /** The outcome of one group. Its records have consecutive counters starting at `firstCounter`. */

@@ -11,9 +11,20 @@ import type { RecordService } from '../../protocol/record-service.js';
 import { forwardedFor, LOCAL_CALLER } from '../../protocol/request-caller.js';
 import { readKeysByNode } from '../../quorum/route-key-reads.js';
 import { routeWrites } from '../../quorum/route-writes.js';
+import { sharingCalls } from '../../quorum/shared-writes.js';
 
 export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placement): RecordService {
   const coordinatorOf = (partition: string): string => nodes.coordinatorOf(partition);
+  const send = sharingCalls(async (nodeId, part, options, caller) => {
+    const input = {
+      packed: encodePacked(part),
+      consistency: options.level,
+      order: options.order,
+      byToken: options.byToken,
+    };
+    const { write } = nodes.callTo(nodeId).batches;
+    return unpackOutcomes(await write.mutate(input, forwardedFor(caller)));
+  });
   return {
     isStandalone: false,
     write: (groups, options, caller = LOCAL_CALLER) =>
@@ -21,16 +32,7 @@ export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placem
         runtime,
         peers: nodes.peers,
         coordinatorOf,
-        async send(nodeId, part) {
-          const input = {
-            packed: encodePacked(part),
-            consistency: options.level,
-            order: options.order,
-            byToken: options.byToken,
-          };
-          const { write } = nodes.callTo(nodeId).batches;
-          return unpackOutcomes(await write.mutate(input, forwardedFor(caller)));
-        },
+        send: (nodeId, part) => send(nodeId, part, options, caller),
       }),
 
     // Repeating it is as harmless as repeating a read.

@@ -5,8 +5,8 @@
 
 import { LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
 import { requestAbandoned, type WriteLevel } from '@mendlog/core/quorum';
-import type { Clock, Runtime } from '@mendlog/transport/runtime';
-import { RequestCaller } from '../../../protocol/request-caller.js';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { combinedCaller, type RequestCaller } from '../../../protocol/request-caller.js';
 
 export interface CoalescingKey<Level extends WriteLevel> {
   readonly partition: string;
@@ -86,7 +86,8 @@ export class RequestCoalescer<Level extends WriteLevel, Item, Result> {
   async #send(of: CoalescingKey<Level>, part: readonly Pending<Item, Result>[]): Promise<void> {
     try {
       const items = part.map(({ item }) => item);
-      const results = await this.#options.execute(of, items, callerOf(this.#options.runtime, part));
+      const callers = part.map(({ caller }) => caller);
+      const results = await this.#options.execute(of, items, combinedCaller(this.#options.runtime, callers));
       for (const [i, { resolve, reject }] of part.entries()) {
         const result = results[i];
         if (result === undefined) reject(new MendlogError('INTERNAL', 'a batched call got no result'));
@@ -115,17 +116,4 @@ export class RequestCoalescer<Level extends WriteLevel, Item, Result> {
 function isStillAwaited({ caller, reject }: Pending<unknown, never>): boolean {
   if (caller.isCancelled) reject(requestAbandoned());
   return !caller.isCancelled;
-}
-
-/** The combined caller is cancelled only when all its callers are. */
-function callerOf(clock: Clock, part: readonly { readonly caller: RequestCaller }[]): RequestCaller {
-  const [first, second] = part;
-  if (first !== undefined && second === undefined) return first.caller;
-  const all = {
-    get isAbandoned() {
-      return part.every(({ caller }) => caller.isCancelled);
-    },
-    signal: undefined,
-  };
-  return new RequestCaller(all, Math.max(...part.map(({ caller }) => caller.deadlineMs)), { clock });
 }

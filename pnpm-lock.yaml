@@ -137,6 +137,9 @@ importers:
       tinybench:
         specifier: 6.2.3
         version: 6.2.3
+      ws:
+        specifier: ^8.23.0
+        version: 8.23.0
     devDependencies:
       '@aws-sdk/client-s3':
         specifier: 3.1194.0
@@ -144,6 +147,9 @@ importers:
       '@platformatic/kafka':
         specifier: 1.35.0
         version: 1.35.0
+      '@types/ws':
+        specifier: 8.18.2
+        version: 8.18.2
       blake3-wasm:
         specifier: 'catalog:'
         version: 2.1.5

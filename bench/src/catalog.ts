@@ -27,6 +27,10 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
     load: () => import('./suites/membership.js'),
   },
   api: { summary: 'the throughput of the client, REST and tRPC', load: () => import('./suites/api.js') },
+  floor: {
+    summary: 'single calls, read repair and HTTP writes beside a bare program',
+    load: () => import('./suites/floor.js'),
+  },
   load: {
     summary: 'sustained load: throughput, latency, CPU and backlog',
     load: () => import('./suites/load.js'),
@@ -49,6 +53,10 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
     load: () => import('./suites/logs-cluster.js'),
   },
   'logs-live': { summary: 'log queries during writes', load: () => import('./suites/logs-live.js') },
+  'logs-partitions': {
+    summary: 'a count over many small partitions',
+    load: () => import('./suites/logs-partitions.js'),
+  },
   'logs-search': {
     summary: 'fetching all lines that match a search',
     load: () => import('./suites/logs-search.js'),
@@ -78,7 +86,7 @@ export function suitesHelp(): string {
   return [
     'npm run bench -- [SUITE] [FLAGS]',
     '',
-    ...Array.from(SUITES, ([name, { summary }]) => `  ${name.padEnd(14)}${summary}`),
+    ...Array.from(SUITES, ([name, { summary }]) => `  ${name.padEnd(17)}${summary}`),
     '',
     '"npm run bench -- SUITE --help" lists the flags of a suite. Without a suite, the flags of api select api.',
   ].join('\n');

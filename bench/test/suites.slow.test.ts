@@ -28,6 +28,8 @@ const ROWS: Readonly<Record<string, readonly string[]>> = {
   api: ['client append', 'client scan', 'tRPC read by id, WebSocket'],
   recovery: ['the node is in sync', 'repair traffic'],
   'logs-live': ['one request', 'long query', 'one node down'],
+  'logs-partitions': ['count, ms'],
+  floor: ['get with read repair, p99', 'append, p50'],
   takeover: ['none'],
   failover: ['killed', 'frozen', 'hung-disk | left out'],
   detection: ['appends'],

@@ -1,4 +1,5 @@
 /** A web service's log in pino's format. It is the same on every machine, and each request has three lines. */
+import { seededValues } from './seeded-values.js';
 
 export const LINES_PER_REQUEST = 3;
 
@@ -16,18 +17,8 @@ const TIMEOUT = {
 };
 
 export function* generatedLog(lines: number): Generator<string> {
-  let [state, time] = [7, 1_798_000_000_000];
-  // The Park-Miller generator.
-  const random = (): number => {
-    state = (state * 48_271) % 2_147_483_647;
-    return state / 2_147_483_647;
-  };
-  const below = (limit: number): number => Math.floor(random() * limit);
-  /** Prefers the first items. */
-  const pick = <Item>(items: readonly Item[]): Item | undefined =>
-    items[Math.floor(random() ** 2 * items.length)];
-  const hex = (digits: number): string =>
-    Array.from({ length: digits }, () => below(16).toString(16)).join('');
+  const { random, below, pick, hex } = seededValues();
+  let time = 1_798_000_000_000;
 
   for (let i = 0; i < lines; i += LINES_PER_REQUEST) {
     const host = pick([0, 1, 2]) ?? 0;

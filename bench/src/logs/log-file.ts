@@ -14,12 +14,17 @@ export const LOG_FILE: Flag<string | undefined> = optional(
 );
 
 /** Resolves to the given path if there is one, and otherwise to that of a generated log of so many lines. */
-export async function logFile(run: Run, given: string | undefined, lines: number): Promise<string> {
+export async function logFile(
+  run: Run,
+  given: string | undefined,
+  lines: number,
+  generate: (lines: number) => Iterable<string> = generatedLog,
+): Promise<string> {
   if (given !== undefined) return given;
   run.progress(`Generating ${formatCell(lines)} log lines ...`);
   const path = join(run.folder(), 'app.log');
   const pending: string[] = [];
-  for (const line of generatedLog(lines))
+  for (const line of generate(lines))
     if (pending.push(`${line}\n`) === LINES_PER_WRITE) await appendFile(path, pending.splice(0).join(''));
   await appendFile(path, pending.join(''));
   return path;

@@ -34,12 +34,13 @@ export const mendlog: LogStore = {
 export const victoriaLogs: LogStore & { command(folder: string, address: string): [string, string[]] } = {
   command: (folder, address) => [
     inKit('victorialogs', 'bin/victoria-logs'),
-    // By default it drops events that are old or in the future, and queries that have waited for 10 s.
+    // By default it drops events that are old, in the future or very wide, and queries that have waited for 10 s.
     [
       `-httpListenAddr=${address}`,
       `-storageDataPath=${folder}`,
       '-retentionPeriod=100y',
       '-futureRetention=100y',
+      '-insert.maxFieldsPerLine=10000',
       '-search.maxQueueDuration=10m',
       '-search.maxQueryDuration=10m',
     ],

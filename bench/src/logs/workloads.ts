@@ -104,25 +104,42 @@ const app: Workload = {
   },
 };
 
-/** Zeek's DNS log as JSON. */
-const zeek: Workload = {
-  fields: '_msg_field=_path&_time_field=ts',
-  queries: (n, sample) => ({
-    ...counted('one connection', `uid:${JSON.parse(sample).uid}`),
-    histogram: piped(`* | stats by (_time:${10 + n}m) count() n`),
-    ...counted('type', `qtype_name:${oneOf(n, 'PTR', 'AAAA', 'SRV')}`),
-    ...counted('address', `id.orig_h:="${JSON.parse(sample)['id.orig_h']}"`),
-    ...counted('range', `id.orig_p:>${60_000 + n}`),
-    ...grouped('rcode_name'),
-    ...counted(
-      'substring',
-      `query:*${oneOf(n, 'oogle', 'buntu')}*`,
-      `query:~"(?i)${oneOf(n, 'oogle', 'buntu')}"`,
+/** MongoDB's structured log. */
+const mongo: Workload = {
+  fields: '_msg_field=msg&_time_field=t.$date',
+  queries: (n) => ({
+    'one connection': piped(`ctx:="conn${1101 + 7 * n}" | ${COUNT}`),
+    histogram: piped(`* | stats by (_time:${1 + n}m) count() n`),
+    'warnings over time': piped(
+      `_level:warn | stats by (_time:${1 + n}m) count() n`,
+      `s:="W" | stats by (_time:${1 + n}m) count() n`,
     ),
-    negation: piped(`NOT qtype:${n + 1} | ${COUNT}`),
-    'top names': top('query', n),
-    quantile: quantile('trans_id', n),
-    'newest 100': piped(`id.orig_p:>${n} | sort by (_time desc) | limit 100`),
+    range: piped(`attr.durationMillis:>${100 + n} | ${COUNT}`),
+    component: piped(`c:="${oneOf(n, 'NETWORK', 'REPL', 'STORAGE')}" | ${COUNT}`),
+    word: piped(`attr.planSummary:${oneOf(n, 'COLLSCAN', 'IXSCAN', 'IDHACK')} | ${COUNT}`),
+    'top components': top('c', n),
+    'average by namespace': piped(
+      `attr.durationMillis:>${n} | stats by (attr.ns) avg(attr.durationMillis) n`,
+    ),
+    'newest 100': piped(`id:>${n} | limit 100`, `id:>${n} | sort by (_time desc) limit 100`),
+  }),
+};
+
+/** See generated-events.ts. */
+const events: Workload = {
+  fields: '_msg_field=message&_time_field=time',
+  queries: (n, sample) => ({
+    'one event': piped(`eventId:="${JSON.parse(sample).eventId}" | ${COUNT}`),
+    histogram: piped(`* | stats by (_time:${1 + n}m) count() n`),
+    'errors over time': piped(
+      `_level:error | stats by (_time:${1 + n}m) count() n`,
+      `level:="error" | stats by (_time:${1 + n}m) count() n`,
+    ),
+    range: piped(`request.volume.size:>${900 + n} | ${COUNT}`),
+    'nested value': piped(`response.bucket.state:="${oneOf(n, 'pending', 'failed')}" | ${COUNT}`),
+    'top actors': top('actor.name', n),
+    'average by region': piped(`tookMs:>${n} | stats by (source.region) avg(tookMs) n`),
+    'newest 100': piped(`tookMs:>${n} | limit 100`, `tookMs:>${n} | sort by (_time desc) limit 100`),
   }),
 };
 
@@ -165,5 +182,6 @@ const access: Workload = {
 
 export function workloadOf(line: string): Workload {
   if (ACCESS_LINE.test(line)) return access;
-  return line.includes('"id.orig_h"') ? zeek : app;
+  if (line.startsWith('{"t":{"$date"')) return mongo;
+  return line.includes('"eventId"') ? events : app;
 }

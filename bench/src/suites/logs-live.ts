@@ -1,10 +1,22 @@
 /** Times queries on three nodes that all receive logs while retention trims them, also with a node down. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { createClient } from '@mendlog/client';
-import { COUNT, flag, integer, optional, PATH, SECONDS } from '../harness/flags.js';
+import { checkoutsWith } from '../cluster/checkout.js';
+import {
+  CHECKOUT,
+  COUNT,
+  flag,
+  integer,
+  listOf,
+  optional,
+  PATH,
+  PATTERN,
+  SECONDS,
+} from '../harness/flags.js';
 import { latencyRow } from '../harness/latency-row.js';
+import type { Run } from '../harness/run.js';
 import { timed } from '../harness/statistics.js';
-import { defineSuite } from '../harness/suite.js';
+import { defineSuite, type OptionsOf } from '../harness/suite.js';
 import { printTable, type Row } from '../harness/table.js';
 import { appendDuring } from '../load/light-load.js';
 import { LINES_PER_REQUEST } from '../logs/generated-log.js';
@@ -18,7 +30,9 @@ const LINES_PER_RECENT_ID = 5000;
 
 const FLAGS = {
   lines: flag(integer(20_000), 'lines that retention keeps', { default: 1_000_000, smoke: 20_000 }),
-  rate: flag(COUNT, 'lines per second', { default: 20_000 }),
+  rate: flag(listOf(COUNT), 'lines per second', { default: 20_000 }),
+  only: flag(PATTERN, 'phases whose names match', { default: '' }),
+  beside: optional(CHECKOUT, 'measure another checkout afterwards'),
   seconds: flag(SECONDS, 'duration of each phase', { default: 30, smoke: 0.1 }),
   profile: optional(PATH, 'write CPU profiles of the nodes to this folder'),
 };
@@ -30,9 +44,28 @@ const LONG_QUERIES: Queries = {
     rowsOf(url, `* | stats by (hostname) quantile(0.${n + 1}, responseTime), count_uniq(userId)`),
 };
 
-export default defineSuite(FLAGS, async (run, { lines, rate, seconds, profile }) => {
-  await using feed = new LogFeed(await logFile(run, undefined, 3 * lines));
-  await using nodes = await run.startNodes({ profiles: profile, node: { retention: { intervalMs: 1000 } } });
+export default defineSuite(FLAGS, async (run, options) => {
+  const path = await logFile(run, undefined, 3 * options.lines);
+  for (const [name, checkout] of checkoutsWith(options.beside)) {
+    const profile = checkout === options.beside ? undefined : options.profile;
+    printTable(
+      `Latency during writes, ${name}:`,
+      await measurePhases(run, { path, checkout }, { ...options, profile }),
+    );
+  }
+});
+
+async function measurePhases(
+  run: Run,
+  { path, checkout }: { path: string; checkout: string },
+  { lines, rate: rates, only, seconds, profile }: OptionsOf<typeof FLAGS>,
+): Promise<Row[]> {
+  await using feed = new LogFeed(path);
+  await using nodes = await run.startNodes({
+    checkout,
+    profiles: profile,
+    node: { retention: { intervalMs: 1000 } },
+  });
   await using client = createClient({ nodes: nodes.urls });
   const recentIds: string[] = [];
   feed.onSent = (body) => {
@@ -43,17 +76,19 @@ export default defineSuite(FLAGS, async (run, { lines, rate, seconds, profile })
   const incident = incidentQueries(recentIds);
   const rows: Row[] = [];
   const measure = async (phase: string, urls: readonly string[], queries: Queries): Promise<void> => {
-    run.progress(`${phase} ...`);
-    const endMs = performance.now() + 1000 * seconds;
-    const isDone = (): boolean => performance.now() > endMs;
-    const writing = timed(() => feed.send(urls, { isDone, linesPerSecond: rate }));
-    const [[ms, sent], byQuery, append] = await Promise.all([
-      writing,
-      repeat(urls, queries, isDone),
-      appendDuring(writing, client.partition('events')),
-    ]);
-    for (const [call, latenciesMs] of Object.entries({ ...byQuery, append }))
-      rows.push(latencyRow({ phase, 'lines/s': (1000 * sent) / ms, call }, latenciesMs));
+    for (const rate of only.test(phase) ? rates : []) {
+      run.progress(`${phase} ...`);
+      const endMs = performance.now() + 1000 * seconds;
+      const isDone = (): boolean => performance.now() > endMs;
+      const writing = timed(() => feed.send(urls, { isDone, linesPerSecond: rate }));
+      const [[ms, sent], byQuery, append] = await Promise.all([
+        writing,
+        repeat(urls, queries, isDone),
+        appendDuring(writing, client.partition('events')),
+      ]);
+      for (const [call, latenciesMs] of Object.entries({ ...byQuery, append }))
+        rows.push(latencyRow({ phase, 'lines/s': (1000 * sent) / ms, call }, latenciesMs));
+    }
   };
   await feed.sendLines(nodes.urls, lines);
   const maxRecords = Math.floor(lines / LOG_PARTITIONS.length);
@@ -64,8 +99,8 @@ export default defineSuite(FLAGS, async (run, { lines, rate, seconds, profile })
   await measure('beside long queries', nodes.urls, LONG_QUERIES);
   await nodes.stop('node3');
   await measure('one node down', nodes.urls.slice(0, 2), incident);
-  printTable('Latency during writes:', rows);
-});
+  return rows;
+}
 
 function incidentQueries(recentIds: readonly string[]): Queries {
   return {

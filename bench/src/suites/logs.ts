@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { diskMegabytes } from '../cluster/disk-usage.js';
 import { megabytesOf, processSeconds } from '../cluster/process-usage.js';
 import { install } from '../comparison/kits.js';
-import { CHECKOUT, COUNT, flag, listOf, oneOf, optional, TEXT } from '../harness/flags.js';
+import { CHECKOUT, COUNT, flag, listOf, oneOf, optional, SECONDS, TEXT, toggle } from '../harness/flags.js';
 import { requireLinux } from '../harness/requirements.js';
 import type { Run } from '../harness/run.js';
 import { Series } from '../harness/series.js';
@@ -15,19 +15,22 @@ import { median, spreadOf, sum, timed } from '../harness/statistics.js';
 import { defineSuite } from '../harness/suite.js';
 import { formatCell, printTable } from '../harness/table.js';
 import { bodiesOf, sendFile } from '../logs/bodies.js';
+import { generatedEvents } from '../logs/generated-events.js';
 import { LOG_FILE, logFile } from '../logs/log-file.js';
 import { type LogServer, startMendlog, startVictoriaLogs } from '../logs/log-server.js';
 import { expectSame } from '../logs/stores.js';
 import { type LogQuery, type Workload, workloadOf } from '../logs/workloads.js';
 
 const SYSTEMS = ['mendlog', 'victorialogs'] as const;
-const SETTLE_MS = 40_000;
+const AFTER_START_MS = 5000;
 const VARIANTS = 5;
 const QUERIES_AT_ONCE = 16;
 
 const FLAGS = {
   file: LOG_FILE,
   lines: flag(COUNT, 'lines of the generated log', { default: 3_000_000, smoke: 6000 }),
+  events: toggle('generate JSON events with hundreds of nested fields instead of a pino log'),
+  settle: flag(SECONDS, 'idle time after loading', { default: 40 }),
   rounds: flag(COUNT, 'rounds, each on empty stores', { default: 3, smoke: 1 }),
   only: flag(listOf(oneOf(SYSTEMS)), 'systems to measure', { default: SYSTEMS.join(), smoke: 'mendlog' }),
   query: optional(TEXT, 'count this field:phrase instead of running the usual queries'),
@@ -37,44 +40,48 @@ const FLAGS = {
 /** The variants of the queries by name. They differ in their values, so that no cached result counts. */
 type Variants = readonly Readonly<Record<string, LogQuery>>[];
 
-export default defineSuite(FLAGS, async (run, { file, lines, rounds, only, query, checkout }) => {
-  requireLinux();
-  if (only.includes('victorialogs')) install('victorialogs');
-  const path = await logFile(run, file, lines);
-  const samples: string[] = [];
-  for await (const body of bodiesOf(path)) samples.push(body.toString('utf8', 0, body.indexOf('\n')));
-  const workload = workloadOf(samples[0] ?? '');
-  const variants: Variants = Array.from({ length: VARIANTS }, (_, n) =>
-    query === undefined
-      ? workload.queries(n, samples[Math.floor((n * samples.length) / VARIANTS)] ?? '')
-      : { [query]: { search: { q: query }, logsQl: `${query} | stats count() n` } },
-  );
-  const systems = SYSTEMS.filter((name) => only.includes(name));
-  const series = new Series(systems);
-  for (let round = 1; round <= rounds; round++) {
-    const servers = new Map<string, LogServer>();
-    for (const name of systems) {
-      run.progress(`Round ${round}, loading ${name} ...`);
-      const input = name === 'mendlog' ? path : await asJson(run, path, workload);
-      const server = await (name === 'mendlog' ? startMendlog(run, checkout) : startVictoriaLogs(run));
-      servers.set(name, server);
-      const [ms, sent] = await timed(() => sendFile(server.url + server.store.ingestPath(workload), input));
-      series.add('ingest, lines/s', name, (1000 * sent) / ms);
+export default defineSuite(
+  FLAGS,
+  async (run, { file, lines, events, settle, rounds, only, query, checkout }) => {
+    requireLinux();
+    if (only.includes('victorialogs')) install('victorialogs');
+    const path = await logFile(run, file, lines, events ? generatedEvents : undefined);
+    const samples: string[] = [];
+    for await (const body of bodiesOf(path)) samples.push(body.toString('utf8', 0, body.indexOf('\n')));
+    const workload = workloadOf(samples[0] ?? '');
+    const variants: Variants = Array.from({ length: VARIANTS }, (_, n) =>
+      query === undefined
+        ? workload.queries(n, samples[Math.floor((n * samples.length) / VARIANTS)] ?? '')
+        : { [query]: { search: { q: query }, logsQl: `${query} | stats count() n` } },
+    );
+    const systems = SYSTEMS.filter((name) => only.includes(name));
+    const series = new Series(systems);
+    for (let round = 1; round <= rounds; round++) {
+      const servers = new Map<string, LogServer>();
+      for (const name of systems) {
+        run.progress(`Round ${round}, loading ${name} ...`);
+        const input = name === 'mendlog' ? path : await asJson(run, path, workload);
+        const server = await (name === 'mendlog' ? startMendlog(run, checkout) : startVictoriaLogs(run));
+        servers.set(name, server);
+        const [ms, sent] = await timed(() => sendFile(server.url + server.store.ingestPath(workload), input));
+        series.add('ingest, lines/s', name, (1000 * sent) / ms);
+      }
+      await run.pause(1000 * settle);
+      await measureLoaded(servers, variants, series);
+      await measureStarted(run, servers, variants[1] ?? {}, series);
+      for (const server of servers.values()) await server[Symbol.asyncDispose]();
     }
-    await run.pause(SETTLE_MS);
-    await measureLoaded(servers, variants, series);
-    for (const server of servers.values()) await server[Symbol.asyncDispose]();
-  }
-  printTable('Median and range of the rounds:', series.rows());
-  if (systems.length < 2) return;
-  const ratios = Object.keys(variants[0] ?? {}).map((label) => series.ratios(`${label}, ms`));
-  const means = Array.from({ length: rounds }, (_, round) =>
-    Math.exp(sum(ratios.map((byRound) => Math.log(byRound[round] ?? Number.NaN))) / ratios.length),
-  );
-  console.log(
-    `\nGeometric mean of ${ratios.length} queries: ${formatCell(spreadOf(means))}. All results agree.`,
-  );
-});
+    printTable('Median and range of the rounds:', series.rows());
+    if (systems.length < 2) return;
+    const ratios = Object.keys(variants[0] ?? {}).map((label) => series.ratios(`${label}, ms`));
+    const means = Array.from({ length: rounds }, (_, round) =>
+      Math.exp(sum(ratios.map((byRound) => Math.log(byRound[round] ?? Number.NaN))) / ratios.length),
+    );
+    console.log(
+      `\nGeometric mean of ${ratios.length} queries: ${formatCell(spreadOf(means))}. All results agree.`,
+    );
+  },
+);
 
 async function asJson(run: Run, path: string, { toJson }: Workload): Promise<string> {
   if (toJson === undefined) return path;
@@ -106,11 +113,25 @@ async function measureLoaded(
       name,
       await peakMegabytes(server, variants),
     );
-    for (const [label, query] of Object.entries(variants[1] ?? {}).filter((_, at) => at === 0 || at === 3)) {
-      await server.restart();
-      const [ms] = await timed(() => server.store.ask(server.url, query));
-      series.add(`after a start: ${label}, ms`, name, ms);
-    }
+  }
+}
+
+/** Times a lookup, a histogram and a range as the first queries of each server. */
+async function measureStarted(
+  run: Run,
+  servers: ReadonlyMap<string, LogServer>,
+  queries: Variants[number],
+  series: Series,
+): Promise<void> {
+  for (const server of [...servers.values()].reverse()) await server.restart();
+  await run.pause(AFTER_START_MS);
+  for (const kind of ['one ', 'histogram', 'range']) {
+    const [label, query] =
+      Object.entries(queries).find(([own, { search }]) => own.startsWith(kind) && !search) ?? [];
+    if (query === undefined) continue;
+    const timesMs = await timeAlternately([...servers.values()], [query]);
+    for (const [i, name] of [...servers.keys()].entries())
+      series.add(`after a start: ${label}, ms`, name, median(timesMs[i] ?? []));
   }
 }
 

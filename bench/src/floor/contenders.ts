@@ -1,0 +1,83 @@
+/** A cluster and the bare program behind one interface. */
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { StaleReplicas } from '../cluster/stale-replicas.js';
+import type { Run } from '../harness/run.js';
+import { dialFloor } from './floor-calls.js';
+
+export type SingleCall = 'get' | 'repair' | 'append';
+
+export interface Contender extends Readonly<Record<SingleCall, () => Promise<unknown>>> {
+  /** Prepares the next repair. */
+  makeStale(): Promise<void>;
+  /** The node coordinates the partition `posts-1`. */
+  readonly urls: { readonly node: string; readonly gateway: string };
+}
+
+const PARTITIONS = 256;
+const KEYS = 4096;
+
+export async function startFloor(run: Run): Promise<Contender> {
+  const start = async (peers: readonly string[] = []): Promise<string> => {
+    const child = fork(join(import.meta.dirname, 'floor-process.js'), [
+      join(run.folder(), 'journal'),
+      ...peers,
+    ]);
+    const exited = once(child, 'exit');
+    run.own({
+      async [Symbol.asyncDispose]() {
+        child.kill();
+        await exited;
+      },
+    });
+    return (await once(child, 'message'))[0];
+  };
+  const url = await start(await Promise.all([start(), start()]));
+  const call = await dialFloor(url);
+  return {
+    get: () => call('get'),
+    repair: () => call('repair'),
+    append: () => call('append'),
+    makeStale: async () => {},
+    urls: { node: url, gateway: url },
+  };
+}
+
+export async function startCluster(run: Run, checkout: string, profiles?: string): Promise<Contender> {
+  const { createClient, bytesCodec }: typeof import('@mendlog/client') = await import(
+    pathToFileURL(join(checkout, 'packages/client/dist/index.js')).href
+  );
+  const nodes = await run.startNodes({ checkout, profiles });
+  const [client, value] = [run.own(createClient({ nodes: nodes.urls })), Buffer.alloc(256, 'mendlog ')];
+  const partitionOf = (n: number) => client.partition(`keys-${n % PARTITIONS}`, { codec: bytesCodec });
+  const keyOf = (n: number): string => `key-${n % KEYS}`;
+  for (let first = 0; first < KEYS; first += PARTITIONS) {
+    const put = (_: unknown, i: number) =>
+      partitionOf(i).put(keyOf(first + i), value, { consistency: 'ALL' });
+    await Promise.all(Array.from({ length: PARTITIONS }, put));
+  }
+  const newer = Buffer.from(value);
+  const replicas = new StaleReplicas({ urls: nodes.urlOf, value: newer });
+  run.own({ [Symbol.asyncDispose]: async () => replicas[Symbol.dispose]() });
+  await replicas.open();
+  // Plain gets have the even keys, and repairs the odd ones.
+  let n = 0;
+  const expectValue = async (key: number, expected: Buffer): Promise<void> => {
+    const record = await partitionOf(key).get(keyOf(key));
+    if (record === undefined || !expected.equals(record.value))
+      throw new Error(`${keyOf(key)} has a stale value`);
+  };
+  const appended = partitionOf(0);
+  return {
+    get: () => expectValue(2 * n, value),
+    makeStale() {
+      newer.writeUInt32BE(++n);
+      return replicas.leaveOneBehind(partitionOf(2 * n + 1).name, keyOf(2 * n + 1));
+    },
+    repair: () => expectValue(2 * n + 1, newer),
+    append: () => appended.append(value),
+    urls: { node: nodes.coordinatorUrl('posts-1'), gateway: await nodes.startGateway() },
+  };
+}

@@ -1,0 +1,101 @@
+/** Times single calls and HTTP writes on three nodes, in turns with a bare program that makes the same hops and flushes. */
+import { THIS_CHECKOUT } from '../cluster/checkout.js';
+import { type Contender, type SingleCall, startCluster, startFloor } from '../floor/contenders.js';
+import { CHECKOUT, COUNT, flag, listOf, oneOf, optional, PATH, SECONDS } from '../harness/flags.js';
+import { hasProgram } from '../harness/requirements.js';
+import { Series } from '../harness/series.js';
+import { quantile, timed } from '../harness/statistics.js';
+import { defineSuite } from '../harness/suite.js';
+import { printTable } from '../harness/table.js';
+import { wrk } from '../load/wrk.js';
+
+type Turn = (contender: Contender, seconds: number) => Promise<[measurement: string, figure: number][]>;
+
+const FLOOR = 'floor';
+const LABELS: Readonly<Record<SingleCall, string>> = {
+  get: 'get',
+  repair: 'get with read repair',
+  append: 'append',
+};
+const POSTS = [
+  { to: 'node', connections: 256, partitions: 1 },
+  { to: 'gateway', connections: 256, partitions: 1 },
+  { to: 'node', connections: 64, partitions: 64 },
+] as const;
+const TURNS = { get: singly('get', 'repair'), append: singly('append'), post };
+
+const FLAGS = {
+  only: flag(listOf(oneOf(['get', 'append', 'post'] as const)), 'the calls to time', { default: 'get,append,post' }),
+  seconds: flag(SECONDS, 'duration of a turn', { default: 3, smoke: 0.1 }),
+  rounds: flag(COUNT, 'turns of each contender', { default: 5, smoke: 1 }),
+  warmUp: flag(SECONDS, 'duration of a discarded turn before those', { default: 15, smoke: 0.1 }),
+  beside: optional(CHECKOUT, 'also time another checkout'),
+  profile: optional(PATH, 'write CPU profiles of the nodes to this folder'),
+};
+
+export default defineSuite(FLAGS, async (run, { only, seconds, rounds, warmUp, beside, profile }) => {
+  const contenders = new Map([
+    ['this checkout', await startCluster(run, THIS_CHECKOUT, profile)],
+    [FLOOR, await startFloor(run)],
+  ]);
+  if (beside !== undefined) contenders.set('the other', await startCluster(run, beside));
+  const [series, order] = [new Series([...contenders.keys()]), [...contenders]];
+  for (const call of only) {
+    if (call === 'post' && !hasProgram('wrk')) {
+      console.log('Skipping POST: it needs wrk on the PATH.');
+      continue;
+    }
+    run.progress(`Timing ${call} ...`);
+    for (const [name, contender] of order)
+      await TURNS[call](contender, name === FLOOR ? warmUp / 10 : warmUp);
+    for (let round = 0; round < rounds; round++)
+      for (const [name, contender] of order.reverse())
+        for (const [measurement, figure] of await TURNS[call](
+          contender,
+          name === FLOOR ? seconds / 3 : seconds,
+        ))
+          series.add(measurement, name, figure);
+  }
+  printTable('Median and range of the rounds. The ratio is to the floor:', series.rows());
+});
+
+function singly(...calls: SingleCall[]): Turn {
+  return async (contender, seconds) => {
+    const latencies = new Map(calls.map((call): [SingleCall, number[]] => [call, []]));
+    for (const endMs = performance.now() + 1000 * seconds; performance.now() < endMs; )
+      for (const [call, latenciesMs] of latencies) {
+        if (call === 'repair') await contender.makeStale();
+        latenciesMs.push((await timed(contender[call]))[0]);
+      }
+    return [...latencies].flatMap(([call, latenciesMs]) =>
+      [50, 99].map((rank): [string, number] => [
+        `${LABELS[call]}, p${rank} ms`,
+        quantile(latenciesMs, rank / 100),
+      ]),
+    );
+  };
+}
+
+async function post({ urls }: Contender, seconds: number): ReturnType<Turn> {
+  const figures: [string, number][] = [];
+  for (const { to, connections, partitions } of POSTS) {
+    const options = { script: scriptFor(partitions), connections, seconds: seconds / POSTS.length };
+    const { perSecond, failed } = await wrk(`${urls[to]}/api/write`, options);
+    if (failed > 0) throw new Error(`${failed} writes to the ${to} failed`);
+    const spread = partitions > 1 ? ` over ${partitions} partitions` : '';
+    figures.push([`POST/s to a ${to}, ${connections} connections${spread}`, perSecond]);
+  }
+  return figures;
+}
+
+function scriptFor(partitions: number): string {
+  return `local all = {}
+init = function()
+  for n = 1, ${partitions} do
+    local body = '{"partitionId":"posts-' .. n .. '","message":"Test log entry"}'
+    all[n] = wrk.format("POST", nil, { ["content-type"] = "application/json" }, body)
+  end
+end
+request = function() return all[math.random(#all)] end
+`;
+}

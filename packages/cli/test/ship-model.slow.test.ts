@@ -66,15 +66,20 @@ test.each(SEEDS)(
     const lines = stored.map(({ line }) => line);
     const arrived = new Set([...lines, ...killed.map(({ line }) => line)]);
     const remaining = new Set([...logs.files.values()].flat());
-    const isReported = (names: Set<string>): boolean =>
-      [...names].some((name) => stderr.includes(`possible loss: ${join(folder.path, name)} `));
+    // A report names the file that the shipper followed, which may have been deleted before a scan saw its last lines.
+    const isReported = (line: string): boolean =>
+      [...visible]
+        .filter(([other]) => generationOf(other) === generationOf(line))
+        .flatMap(([, names]) => [...names])
+        .some((name) => stderr.includes(`possible loss: ${join(folder.path, name)} `));
+    const missing = [...visible.keys()].filter((line) => !arrived.has(line));
+    const incomplete = new Set(missing.filter((line) => line !== BANNER).map(generationOf));
     const own = lines.filter((line) => line !== BANNER);
     const numberOf = (line: string): number => Number(line.split(' ')[2]);
     const faults = {
       repeated: own.filter((line, i) => own.indexOf(line) !== i),
-      lost: [...visible].flatMap(([line, names]) =>
-        arrived.has(line) || (!remaining.has(line) && isReported(names)) ? [] : line,
-      ),
+      lost: missing.filter((line) => remaining.has(line) || !isReported(line)),
+      'without a report of its own': [...incomplete].slice(stderr.split('possible loss:').length - 1),
       'without its banner': lines.filter((line, i) => line.endsWith('below') && lines[i - 1] !== BANNER),
       reordered: own.filter((line, i) =>
         own

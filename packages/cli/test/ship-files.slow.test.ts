@@ -418,6 +418,46 @@ test.each(['utf8', 'utf16le'] as const)(
   },
 );
 
+test.each([
+  ['running', 0],
+  ['running', MIB],
+  ['stopped', MIB],
+  ['gzipped', MIB],
+])('ship: a line written into a hole that was passed is reported once (%s, at %i)', async (when, offset) => {
+  const [text, hole] = [Buffer.from(`${BANNER.join('\n')}\n`), Buffer.alloc(1.5 * MIB)];
+  writeFileSync(at('app.log'), Buffer.concat([text, hole, text, hole]));
+  start('*.log');
+  expect([await drain(), stderr]).toEqual([[...BANNER, ...BANNER], '']);
+  const saved = when === 'running' ? undefined : stop();
+  hole.write('slow writer\n', offset);
+  writeFileSync(at('app.log'), Buffer.concat([text, hole]), { flag: 'r+' });
+  if (when === 'gzipped') Array.from(rotate('rename and gzip', 'app.log.1'));
+  if (saved) start('*.log', saved);
+  expect([await drain(), tracker.possibleLosses]).toEqual([[], 1]);
+  expect(stderr).toContain(`bytes ${text.length} to ${text.length + hole.length} are not shipped`);
+});
+
+test('ship: holes are not stored, and a bounded number is watched', async () => {
+  log(BANNER.map((line) => `\0\0\0\0${line}`));
+  start('*.log');
+  expect(await drain({}, 1)).toEqual(BANNER);
+  expect(tracker.state.files[0]?.holes).toHaveLength(256);
+  expect(stderr).toContain('over 256 runs of zero bytes');
+});
+
+test('ship: a short file under any name is a copy if it has kept the time of its original', async () => {
+  start('*.log');
+  for (const [name, seconds, shipped] of [
+    ['app.log', 9, 1],
+    ['saved.log', 9, 0],
+    ['job.log', 20, 1],
+  ] as const) {
+    log(['done'], name);
+    utimesSync(at(name), seconds, seconds);
+    expect(await drain()).toHaveLength(shipped);
+  }
+});
+
 test('ship: an unreadable archive is reported only if its lines were not shipped', async () => {
   const pack = (name: string, seconds: number): void => {
     writeFileSync(at(name), Buffer.from('fd377a585a00', 'hex'));

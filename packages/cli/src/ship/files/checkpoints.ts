@@ -22,12 +22,16 @@ export class Checkpoints {
 
   acknowledge(parts: readonly BatchPart[]): void {
     const ends = parts.flatMap((part) => [...part.ends]);
+    // An offset must not be saved without the holes that it has passed.
+    const hasPassedHole = ends.some(([{ holes, acknowledged }]) =>
+      holes.ranges.some(([, to]) => to > acknowledged),
+    );
     for (const [generation, offset] of ends) generation.acknowledged = offset;
     const offsets: Offsets = ends.map(([generation, offset]) => [
       this.#indexes.get(generation) ?? -1,
       offset,
     ]);
-    if (offsets.some(([index]) => index === -1)) this.save();
+    if (hasPassedHole || offsets.some(([index]) => index === -1)) this.save();
     else if (offsets.length > 0) this.#directory.advance(offsets);
   }
 }

@@ -5,6 +5,7 @@
 import { isUtf16Log, LIMITS } from '@mendlog/core';
 import { LineJoiner } from '../../records/line-joiner.js';
 import { characterStart } from '../character-start.js';
+import { SHORTEST_HOLE } from './reserved-space.js';
 
 const NEWLINES = { utf8: Buffer.of(10), utf16le: Buffer.of(10, 0), utf16be: Buffer.of(0, 10) } as const;
 export type Encoding = keyof typeof NEWLINES;
@@ -57,7 +58,9 @@ export function cutRecords(window: Buffer, options: CutOptions): Cut {
   const joiner = multiline && new LineJoiner(multiline, onRecord, hasMatched);
   let start = cut.bytes;
   const addLine = (end: number, next: number): void => {
-    const line = decodedLine(window.subarray(start, end), encoding);
+    const raw = window.subarray(start, end);
+    const zeros = leadingZeros(raw, unit);
+    const line = decodedLine(zeros < SHORTEST_HOLE.length ? raw : raw.subarray(zeros), encoding);
     start = next;
     lineEnds.push(next);
     if (joiner === undefined) onRecord(line, 1);

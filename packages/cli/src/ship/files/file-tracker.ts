@@ -112,6 +112,7 @@ export class FileTracker implements Disposable {
     if (signal.aborted) return;
     if (failures.size > 0) this.#reportFailures(failures);
     this.#settleSearches();
+    await this.#reportFilledHoles();
   }
 
   [Symbol.dispose](): void {
@@ -226,6 +227,14 @@ export class FileTracker implements Disposable {
       .reverse()
       .filter(({ source, phase }) => source !== undefined || ++counts[phase] <= REMEMBERED_MAX)
       .reverse();
+  }
+
+  async #reportFilledHoles(): Promise<void> {
+    for (const { main, holes } of this.generations.filter(({ holes }) => holes.ranges.length > 0))
+      for (const [from, to] of await holes.takeFilled(main))
+        this.#reportLoss(
+          `${main.path} was written out of order, so its bytes ${from} to ${to} are not shipped`,
+        );
   }
 
   #reportLoss(reason: string): void {

@@ -3,6 +3,7 @@
  * main file holds all that was seen, and only it may grow. A copy holds all or the start of it.
  */
 import { basename } from 'node:path';
+import { Holes } from './holes.js';
 import type { ListedFile } from './list-files.js';
 import { type FileContext, LogFile } from './log-file.js';
 import { logName } from './partition-names.js';
@@ -18,6 +19,7 @@ type Phase = 'followed' | 'absent' | 'ended';
 
 export class Generation {
   readonly name: string;
+  readonly holes: Holes;
   origin: string;
   main: LogFile;
   copies: LogFile[];
@@ -29,8 +31,9 @@ export class Generation {
   searches = 0;
 
   constructor(position: Position, context: FileContext) {
-    const { origin, name, acknowledged, copies = [], hasEnded: _, ...main } = position;
+    const { origin, name, acknowledged, copies = [], holes = [], hasEnded: _, ...main } = position;
     this.name = name ?? logName(basename(origin));
+    this.holes = new Holes(holes, acknowledged);
     this.origin = origin;
     this.main = new LogFile(main, context);
     this.copies = copies.map((copy) => new LogFile(copy, context));
@@ -46,6 +49,7 @@ export class Generation {
       name,
       acknowledged,
       copies,
+      holes: this.holes.ranges.length > 0 ? this.holes.ranges : undefined,
       hasEnded: this.phase === 'ended' || undefined,
       ...this.main.saved,
     };

@@ -1,6 +1,6 @@
 /**
  * When equal bytes are the same lines. Programs print the same banner at each start and the same message each night,
- * so short content also needs a name that explains it. In doubt, lines are repeated rather than lost.
+ * so short content also needs a name or time that explains it. In doubt, lines are repeated rather than lost.
  */
 import { basename, dirname } from 'node:path';
 import type { Candidate } from './candidate.js';
@@ -55,7 +55,20 @@ export function mayBeCopy(candidate: Candidate, generation: Generation, livePath
     return generation.files.some(
       (file) => file.isGzip && file.goneMs < REPACK_MS && unpacked(file.path) === path,
     );
-  return content.size >= DISTINCT_BYTES || isNamedAsCopy(candidate, generation);
+  return (
+    content.size >= DISTINCT_BYTES ||
+    isNamedAsCopy(candidate, generation) ||
+    isDatedAsCopy(candidate, generation)
+  );
+}
+
+/** `cp -p`, `rsync -a` and gzip give a new file the time of its original. A logger's own file is never older than its inode. */
+function isDatedAsCopy(candidate: Candidate, { files }: Generation): boolean {
+  const { createdMs, modifiedMs, content } = candidate;
+  return (
+    createdMs > modifiedMs + CLOCK_TICK_MS &&
+    files.some((file) => file.size === content.size && hasTimeOf(candidate, file))
+  );
 }
 
 export function isNamedAsCopy(candidate: Candidate, generation: Generation): boolean {

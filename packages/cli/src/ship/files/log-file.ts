@@ -16,7 +16,7 @@ import {
 import { GzipReader, gzipContent, gzipFingerprint } from './gzip-reader.js';
 import { type ListedFile, openListed, stampOf } from './list-files.js';
 import type { OpenFiles } from './open-files.js';
-import { contentEnd, contentEndAfter } from './reserved-space.js';
+import { contentEnd, contentEndAfter, hasContent, type Range } from './reserved-space.js';
 import type { SavedFile } from './state-directory.js';
 import type { Unreadable } from './unreadable.js';
 
@@ -164,6 +164,21 @@ export class LogFile {
       const length = Math.min(this.size - offset, windowBytes(this.#encoding));
       const window = (await this.#gzip?.read(offset, length)) ?? readAt(fd, offset, length);
       return { window, encoding: this.#encoding };
+    });
+  }
+
+  /** Those of the ascending ranges that do not start with `bytesMax` zeros. Undefined if the read fails. */
+  filledAmong(ranges: readonly Range[], bytesMax: number): Promise<Range[] | undefined> {
+    return this.#read(async (fd) => {
+      using gzip = this.isGzip ? new GzipReader(fd) : undefined;
+      const read = (offset: number, length: number) =>
+        gzip?.read(offset, length) ?? readAt(fd, offset, length);
+      const filled: Range[] = [];
+      for (const range of ranges) {
+        const [from, to] = range;
+        if (await hasContent(read, [from, Math.min(to, from + bytesMax)])) filled.push(range);
+      }
+      return filled;
     });
   }
 

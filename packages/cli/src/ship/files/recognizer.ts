@@ -107,7 +107,7 @@ async function successorAmong(
   return replacement;
 }
 
-/** Of a gzipped file's content, earlier releases saved only the size. */
+/** Earlier releases saved only the size of a gzipped file's content. */
 function isFormerGzip({ path, file }: Candidate, { main }: Generation): boolean {
   return path === unpacked(main.path) || isSame(file.saved.seen, main.saved.seen);
 }

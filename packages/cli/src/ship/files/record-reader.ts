@@ -58,6 +58,7 @@ export class RecordReader {
     }
     this.#hasMatched = hasMatched;
     this.#incomplete = bytes === 0 ? attempt : '';
+    if (!file.isGzip) generation.holes.note(window.subarray(0, bytes), offset, path);
     generation.offset += bytes;
     if (file.isGzip && !generation.hasUnread) file.close();
     generation.prioritize();

@@ -3,6 +3,20 @@ import { isUtf16Log } from '@mendlog/core';
 import { readAt, SAMPLE_BYTES } from './fingerprint.js';
 
 const ZEROS = Buffer.alloc(128 * 1024);
+/** Text in UTF-16 can have two zero bytes in a row. */
+export const SHORTEST_HOLE: Buffer = Buffer.alloc(3);
+
+/** The offsets from the first up to the second. */
+export type Range = readonly [number, number];
+
+export async function hasContent(
+  read: (offset: number, length: number) => Promise<Buffer> | Buffer,
+  [from, to]: Range,
+): Promise<boolean> {
+  for (let at = from; at < to; at += ZEROS.length)
+    if (lengthWithoutZeros(await read(at, Math.min(ZEROS.length, to - at))) > 0) return true;
+  return false;
+}
 
 export function lengthWithoutZeros(bytes: Buffer): number {
   if (bytes.equals(ZEROS.subarray(0, bytes.length))) return 0;

@@ -1,15 +1,12 @@
 /**
- * The locked directory in which a shipper saves its positions, as one line of JSON followed by its SHA-256. Between two
- * saves, each batch appends its offsets in the same form, so that its cost does not grow with the number of files.
+ * The directory in which a shipper saves its positions. Between two saves, each batch appends its offsets, so that its
+ * cost does not grow with the number of files.
  */
-import { createHash } from 'node:crypto';
-import { appendFileSync, closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { codeOf, MendlogError } from '@mendlog/core';
-import { flushNames, tryLockFile, writeDurably } from '@mendlog/storage/files';
-import { whyUnreadable } from '../../common/file-errors.js';
-import { outputFailure } from '../../common/signals.js';
+import { MendlogError } from '@mendlog/core';
+import { LockedState } from '../../common/locked-state.js';
 import type { Fingerprint } from './fingerprint.js';
+import type { Range } from './reserved-space.js';
 
 const FORMAT = 1;
 
@@ -33,6 +30,7 @@ export interface Position extends SavedFile {
   /** The value of {name}. */
   name?: string;
   copies?: readonly SavedFile[] | undefined;
+  holes?: readonly Range[] | undefined;
   hasEnded?: boolean | undefined;
   /** The content before this offset is stored in the cluster. */
   acknowledged: number;
@@ -51,87 +49,43 @@ export interface ShipState {
 export type Offsets = readonly (readonly [number, number])[];
 
 export class StateDirectory implements Disposable {
-  readonly #file: string;
+  readonly #file: LockedState<ShipState & { readonly partition: string }, Offsets>;
   readonly #partition: string;
-  readonly #lock: number;
-  #saved = '';
 
   constructor(path: string, partition: string) {
-    try {
-      mkdirSync(path, { recursive: true, mode: 0o700 });
-      flushNames(path);
-      this.#lock = openSync(join(path, 'ship.lock'), 'a+');
-    } catch (cause) {
-      throw outputFailure(`the state directory ${path}`, cause);
-    }
-    this.#file = join(path, 'ship.positions');
     this.#partition = partition;
-    if (tryLockFile(this.#lock)) return;
-    closeSync(this.#lock);
-    throw new MendlogError('DATA_DIR_LOCKED', `another shipper is using ${path}; each needs its own --state`);
+    this.#file = new LockedState(join(path, 'ship.positions'), {
+      format: FORMAT,
+      lockedMessage: `another shipper is using ${path}; each needs its own --state`,
+      remedy: 'delete it to ship the files again from their start',
+    });
   }
 
   load(): ShipState {
-    let text: string;
-    try {
-      text = readFileSync(this.#file, 'utf8');
-    } catch (cause) {
-      if (codeOf(cause) === 'ENOENT') return { sinceMs: Date.now(), patterns: [], files: [], absent: [] };
-      throw new MendlogError('BAD_CONFIG', `cannot read ${this.#file}: ${whyUnreadable(cause)}`, { cause });
-    }
-    const [json = '', checksum, ...appended] = text.trim().split(/\r?\n/);
-    if (checksum !== checksumOf(json)) throw this.#corrupt();
-    const { format, partition, ...state } = JSON.parse(json);
-    if (format !== FORMAT)
-      throw new MendlogError('FORMAT_UNKNOWN', `${this.#file} has format ${format}; use a newer release`);
+    const saved = this.#file.load();
+    if (saved === undefined) return { sinceMs: Date.now(), patterns: [], files: [], absent: [] };
+    const { partition, ...state } = saved.state;
     if (partition !== this.#partition)
       throw new MendlogError(
         'BAD_CONFIG',
-        `${this.#file} belongs to partition ${partition}; use another --state for ${this.#partition}`,
+        `${this.#file.path} belongs to partition ${partition}; use another --state for ${this.#partition}`,
       );
-    for (let i = 0; i < appended.length; i += 2) {
-      const [offsets = '', sum] = appended.slice(i, i + 2);
-      if (sum === checksumOf(offsets))
-        for (const [index, offset] of JSON.parse(offsets)) state.files[index].acknowledged = offset;
-      // A crash can tear the last entry, whose batch is then repeated.
-      else if (i + 2 < appended.length) throw this.#corrupt();
-    }
+    const offsets = new Map(saved.updates.flat());
+    for (const [index, file] of state.files.entries())
+      file.acknowledged = offsets.get(index) ?? file.acknowledged;
     return state;
   }
 
   save(state: ShipState): void {
-    const json = JSON.stringify({ format: FORMAT, partition: this.#partition, ...state });
-    if (json === this.#saved) return;
-    try {
-      writeDurably(this.#file, `${json}\n${checksumOf(json)}\n`);
-    } catch (cause) {
-      throw outputFailure(this.#file, cause);
-    }
-    this.#saved = json;
+    this.#file.save({ partition: this.#partition, ...state });
   }
 
   /** Updates the state that this object saved last. */
   advance(offsets: Offsets): void {
-    const json = JSON.stringify(offsets);
-    try {
-      appendFileSync(this.#file, `${json}\n${checksumOf(json)}\n`, { flush: true });
-    } catch (cause) {
-      throw outputFailure(this.#file, cause);
-    }
+    this.#file.append(offsets);
   }
 
   [Symbol.dispose](): void {
-    closeSync(this.#lock);
+    this.#file[Symbol.dispose]();
   }
-
-  #corrupt(): MendlogError {
-    return new MendlogError(
-      'MALFORMED',
-      `${this.#file} is corrupt; delete it to ship the files again from their start`,
-    );
-  }
-}
-
-function checksumOf(json: string): string {
-  return createHash('sha256').update(json).digest('hex');
 }

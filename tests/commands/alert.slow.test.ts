@@ -169,6 +169,34 @@ test(
   TIMEOUT_MS,
 );
 
+test(
+  'alert: neither a trial run nor a version that was passed keeps it silent',
+  async () => {
+    await using cluster = await startCluster({ nodes: 1 });
+    using webhook = await startWebhook();
+    using folder = temporaryFolder();
+    const api = cluster.client.partition('api');
+    const args = ['alert', 'api', 'failed', '--once', '--json', '--state', folder.path];
+    const run = async (...more: string[]) =>
+      JSON.parse(
+        (await runMendlog([...args, ...more], { env: { MENDLOG_CLUSTER: cluster.urls[0] } })).stdout,
+      );
+    await api.appendMany(['started', 'failed']);
+    await run();
+    await run('--webhook', webhook.url);
+    expect((await webhook.until(1)).map(headingOf)).toEqual(['Firing']);
+
+    // As after a restore, the counters are used again.
+    await using restored = await startCluster({ nodes: 1 });
+    await restored.client
+      .partition('api')
+      .appendMany([{ msg: 'failed', time: Date.now() - 600_000 }, 'paid', 'paid']);
+    const there = ['--cluster', restored.urls.join()];
+    expect([(await run(...there)).late, (await run(...there)).late]).toEqual([1, undefined]);
+  },
+  TIMEOUT_MS,
+);
+
 test.each([
   [['error'], 'specify --webhook'],
   [['error', '--webhook', ''], 'must be one URL'],

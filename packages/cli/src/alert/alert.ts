@@ -20,7 +20,8 @@ export async function runAlert(
   const webhookUrl = webhookUrlOf(options);
   const { once, json, timeout: timeoutMs, late: findsLateLines } = options;
 
-  using stateFile = options.state === undefined ? undefined : new StateFile(options.state, rule);
+  using stateFile =
+    options.state === undefined ? undefined : new StateFile(options.state, rule, webhookUrl !== undefined);
   const saved = stateFile?.load() ?? { progress: NO_PROGRESS, unsent: [] };
   let { progress } = saved;
   const save = (unsent: readonly string[]) => stateFile?.save({ progress, unsent });

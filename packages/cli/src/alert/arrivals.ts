@@ -1,5 +1,5 @@
 /** Reads the records that have arrived since the last check, and matches them here: a query selects only by event time. */
-import { bytesCodec, type ReadRecord } from '@mendlog/client';
+import { bytesCodec, type ReadRecord, type ScanOptions } from '@mendlog/client';
 import { encodeFrame, packItems, parseRecordId, VERSION_LOWEST } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
 import { type CompiledPlan, planQuery, type TimeZone, timeZoneNamed } from '@mendlog/query';
@@ -9,16 +9,21 @@ import type { AlertRule } from './rule.js';
 
 /** How far a partition has been read. */
 export interface Position {
-  /** If it is 0, reading starts after `writtenMs`. */
+  /** The highest counter and the latest write time that were read. A record is new if it is beyond either. */
   counter: number;
   writtenMs: number;
-  /** The head up to which the last complete scan went. */
-  head?: number;
+  /** What the partition held at the last complete scan, and whether the scan before had found the same. */
+  scanned?: Head & { readonly isSettled: boolean };
   run?: Run | undefined;
 }
 
-/** The highest counter of each partition. */
-export type Heads = ReadonlyMap<string, number>;
+/** The highest counter, and the size, which also changes with a record that has a lower one. */
+interface Head {
+  readonly head: number;
+  readonly bytes: number;
+}
+
+export type Heads = ReadonlyMap<string, Head>;
 
 type Batch = ReadRecord<Uint8Array>[];
 
@@ -50,11 +55,12 @@ export class Arrivals {
   heads(timeoutMs: number): Promise<Heads> {
     const { patterns } = this.#rule;
     return this.#calls.send(async (client, { signal }) => {
-      const heads = new Map<string, number>();
+      const heads = new Map<string, Head>();
       const partitions = patterns.some((name) => name.endsWith('*'))
         ? client.partitions({ signal })
         : await Promise.all(patterns.map((name) => client.partition(name).details({ signal })));
-      for await (const one of partitions) if (one !== undefined) heads.set(one.name, one.head);
+      for await (const one of partitions)
+        if (one !== undefined) heads.set(one.name, { head: one.head, bytes: one.bytes });
       return heads;
     }, timeoutMs);
   }
@@ -72,8 +78,10 @@ export class Arrivals {
       const head = heads.get(name);
       if (head === undefined) continue;
       positions.set(name, position);
-      if (head !== position.counter)
-        await this.#readPartition(name, position, { ...pass, head }).catch((thrown) => failures.push(thrown));
+      if (!(position.scanned?.isSettled && isUnchanged(position, head)))
+        await this.#readPartition(name, position, { ...pass, ...head }).catch((thrown) =>
+          failures.push(thrown),
+        );
     }
     if (failures.length > 0) throw failures[0];
     return performance.now() <= pass.untilMs;
@@ -82,25 +90,25 @@ export class Arrivals {
   #readPartition(
     name: string,
     position: Position,
-    { head, late, untilMs }: Pass & { head: number },
+    { head, bytes, late, untilMs }: Pass & Head,
   ): Promise<void> {
     return this.#calls.send(async (client, how) => {
       const partition = client.partition(name, { codec: bytesCodec });
       const zone = timeZoneNamed((await partition.details({ signal: how.signal }))?.timeZone);
       // Counters start over in a partition that was restored or created again.
       if (head < position.counter) position.counter = 0;
-      const start =
-        position.counter > 0 ? { from: position.counter + 1 } : { fromTimeMs: position.writtenMs + 1 };
-      for await (const batch of batchesOf(partition.scan({ ...start, to: head, ...how }))) {
-        for (const arrival of this.#matchesIn(name, zone, batch))
-          position.run = late.add(name, position.run, arrival);
-        const last = batch.at(-1);
-        if (last !== undefined) [position.counter, position.writtenMs] = [last.id, last.timeMs];
-        if (performance.now() > untilMs) return;
-      }
-      // Counters without a record are passed only by the second scan, because their writes may have been in flight.
-      if (position.head === head) position.counter = head;
-      position.head = head;
+      for (const range of unreadRanges(position, head))
+        for await (const batch of batchesOf(partition.scan({ ...range, ...how }))) {
+          for (const arrival of this.#matchesIn(name, zone, batch))
+            position.run = late.add(name, position.run, arrival);
+          for (const { id, timeMs } of batch) {
+            position.counter = Math.max(position.counter, id);
+            position.writtenMs = Math.max(position.writtenMs, timeMs);
+          }
+          if (performance.now() > untilMs) return;
+        }
+      // Writes may have been in flight during the first scan of these totals.
+      position.scanned = { head, bytes, isSettled: isUnchanged(position, { head, bytes }) };
     });
   }
 
@@ -114,6 +122,16 @@ export class Arrivals {
       yield { writtenMs: record.timeMs, eventMs, text };
     }
   }
+}
+
+function isUnchanged({ scanned }: Position, { head, bytes }: Head): boolean {
+  return scanned?.head === head && scanned.bytes === bytes;
+}
+
+function unreadRanges({ counter, writtenMs }: Position, head: number): ScanOptions[] {
+  if (head === 0) return [];
+  const later = { fromTimeMs: writtenMs + 1, to: counter || head };
+  return counter > 0 && counter < head ? [later, { from: counter + 1, to: head }] : [later];
 }
 
 function frameOf({ version, timeMs, value }: ReadRecord<Uint8Array>): Uint8Array {

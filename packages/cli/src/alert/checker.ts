@@ -136,7 +136,7 @@ export class Checker {
       const sinceMs = periodOf(this.#rule, this.#listedMs).fromMs;
       const untilMs = performance.now() + Math.min(timeoutMs / 2, ARRIVALS_MS_MAX);
       this.#listedMs = timeMs;
-      const own = new Map(partitions.map((name) => [name, heads.get(name) ?? 0]));
+      const own = new Map(partitions.map((name) => [name, heads.get(name) ?? { head: 0, bytes: 0 }]));
       if (!(await this.#arrivals?.read(own, { late, sinceMs, untilMs })))
         warn(
           'more records have arrived than one check can read, so late lines among them are not reported yet',

@@ -1,5 +1,5 @@
 // The settings in the manual, with the real senders: through a restart of Mendlog, up to a firing alert.
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
@@ -126,5 +126,46 @@ test.each([
       stderr: '',
     });
     expect(await webhook.until(1)).toEqual([expect.stringContaining('*Firing*')]);
+  },
+);
+
+/** Runs a sender that writes app.log, and stops it. Resolves to the number of errors that it has logged. */
+async function logToFile(cwd: string, block: string, phase: string): Promise<number> {
+  const [sample = ''] = docBlocks('logs.md', block);
+  if (block.startsWith('js')) {
+    writeFileSync(join(cwd, 'app.mjs'), sample);
+    expect(await runTool(process.execPath, ['app.mjs'], { cwd })).toEqual({ status: 0, output: '' });
+    return 1;
+  }
+  const file = join(cwd, 'app.log');
+  await using sender = rsyslog(cwd, sample.replace('/var/log/all.log', file));
+  await logErrors(cwd, numbered(phase, LINES));
+  await eventually(
+    'the last message',
+    () => readFileSync(file, 'utf8').includes(`${phase} ${LINES - 1}`),
+    Boolean,
+  );
+  await stopCleanly(sender);
+  rmSync(join(cwd, 'socket'), { force: true });
+  return LINES;
+}
+
+test.each(['js winston.mjs', 'js otel.mjs', 'text rsyslog-file.conf'])(
+  'documented settings: a sender that restarts during an outage loses nothing through a file (%s)',
+  async (block) => {
+    using folder = temporaryFolder();
+    const [cwd, listen] = [folder.path, `127.0.0.1:${await freeBasePort()}`];
+    symlinkSync(join(import.meta.dirname, '../node_modules'), join(cwd, 'node_modules'));
+    const env = { MENDLOG_CLUSTER: `http://${listen}` };
+    await using _shipper = mendlog(['ship', 'app', join(cwd, 'app.log'), '--state', join(cwd, 'state')], {
+      env,
+    });
+    const count = (await logToFile(cwd, block, 'first')) + (await logToFile(cwd, block, 'second'));
+    await using _node = await createNode({ id: 'n1', dataDir: join(cwd, 'data'), listen });
+    await eventually(
+      'the alert',
+      () => runMendlog(['alert', 'app', '_level:error', '--once'], { env }),
+      ({ stdout }) => stdout.includes(`firing: ${count} matches`),
+    );
   },
 );

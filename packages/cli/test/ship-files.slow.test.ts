@@ -213,6 +213,19 @@ test('ship: a copy that was unfinished when its original was last seen is not sh
   expect([await drain(), tracker.possibleLosses]).toEqual([['one', 'two'], 1]);
 });
 
+test('ship: a log that was truncated and then renamed is not taken for an early copy of itself', async () => {
+  log([...BANNER, 'old and longer']);
+  utimesSync(at('app.log'), new Date(), new Date(Date.now() + 60_000));
+  start('*.log');
+  await drain();
+  const saved = stop();
+  writeFileSync(at('app.log'), '');
+  log([...BANNER, 'new']);
+  Array.from(rotate('rename', 'app.log.1'));
+  start('*.log', saved);
+  expect(await drain()).toEqual([...BANNER, 'new']);
+});
+
 test('ship: identical files are each read, and links, old rotations and neighbors are not', async () => {
   for (const name of ['a.log', 'b.log', 'a.log.1', 'a.txt']) log(['same'], name);
   utimesSync(at('a.log.1'), 1, 1);

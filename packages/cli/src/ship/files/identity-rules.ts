@@ -96,6 +96,8 @@ export function isEarlyCopy(
 ): boolean {
   const { content, isRotation, modifiedMs, createdMs } = candidate;
   if (!isSearching || isRotated || !isRotation || candidate.origin !== origin) return false;
+  // The log's own inode is old too, but holds what was written after a truncation.
+  if (candidate.id === main.saved.id) return false;
   const existedBefore =
     createdMs < Math.floor(main.saved.modifiedMs) || copies.some((copy) => isNamedAfter(candidate, copy));
   return (

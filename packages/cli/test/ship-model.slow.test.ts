@@ -9,7 +9,9 @@ import { SteppedShipper, type Stored } from './support/stepped-shipper.js';
 
 afterEach(() => void vi.restoreAllMocks());
 
-const SEEDS = Array.from({ length: scaled(25) }, (_, i) => SEED + i);
+/** In these, an archive is unpacked to a path that looks like that of a live log. */
+const RARE_SEEDS = [1235, 1347];
+const SEEDS = [...RARE_SEEDS, ...Array.from({ length: scaled(25) }, (_, i) => SEED + i)];
 const generationOf = (line: string): string => line.split(' ', 2).join(' ');
 
 test.each(SEEDS)(

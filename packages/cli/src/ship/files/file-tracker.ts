@@ -20,7 +20,7 @@ import { type Matches, matchPatterns } from './match-patterns.js';
 import { OpenFiles } from './open-files.js';
 import { logName } from './partition-names.js';
 import { Recognizer } from './recognizer.js';
-import { firstWord } from './rotated-names.js';
+import { firstWord, unpacked } from './rotated-names.js';
 import type { Position, ShipState } from './state-directory.js';
 import { Unreadable } from './unreadable.js';
 
@@ -189,7 +189,16 @@ export class FileTracker implements Disposable {
       const name =
         (path === origin ? undefined : names.get(origin)) ??
         logName(matches.names.get(origin) ?? basename(origin));
-      const generation = new Generation({ origin, name, acknowledged: 0, ...file.saved }, this.#context);
+      const generation = new Generation(
+        {
+          origin,
+          isOriginGuessed: file.isGzip && unpacked(path) === origin,
+          name,
+          acknowledged: 0,
+          ...file.saved,
+        },
+        this.#context,
+      );
       generation.observe(candidate);
       recognizer.add(generation);
       added.push(generation);

@@ -21,6 +21,7 @@ export class Generation {
   readonly name: string;
   readonly holes: Holes;
   origin: string;
+  isOriginGuessed: boolean;
   main: LogFile;
   copies: LogFile[];
   phase: Phase = 'followed';
@@ -31,10 +32,20 @@ export class Generation {
   searches = 0;
 
   constructor(position: Position, context: FileContext) {
-    const { origin, name, acknowledged, copies = [], holes = [], hasEnded: _, ...main } = position;
+    const {
+      origin,
+      isOriginGuessed = false,
+      name,
+      acknowledged,
+      copies = [],
+      holes = [],
+      hasEnded: _,
+      ...main
+    } = position;
     this.name = name ?? logName(basename(origin));
     this.holes = new Holes(holes, acknowledged);
     this.origin = origin;
+    this.isOriginGuessed = isOriginGuessed;
     this.main = new LogFile(main, context);
     this.copies = copies.map((copy) => new LogFile(copy, context));
     this.acknowledged = acknowledged;
@@ -46,6 +57,7 @@ export class Generation {
     const copies = this.copies.length > 0 ? this.copies.map(({ saved }) => saved) : undefined;
     return {
       origin,
+      isOriginGuessed: this.isOriginGuessed || undefined,
       name,
       acknowledged,
       copies,
@@ -85,8 +97,10 @@ export class Generation {
     const { main } = this;
     main.observe(listed);
     if (!main.isGone) this.searches = 0;
-    if (main.status === 'listed' && listed?.isMatch && listed.origin === listed.path)
+    if (main.status === 'listed' && listed?.isMatch && listed.origin === listed.path) {
+      this.isOriginGuessed ||= this.origin !== listed.path;
       this.origin = listed.path;
+    }
     if (main.status === 'deleted' && this.acknowledged >= main.size && main.idleMs >= WRITER_IDLE_MS)
       main.end('drained');
     this.prioritize();

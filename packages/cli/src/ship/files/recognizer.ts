@@ -16,7 +16,10 @@ export class Recognizer {
       phase === 'followed' ? 1 + Number(!isRotated) + 2 * Number(isSearching) : 0;
     for (const generation of generations.toSorted((a, b) => rank(a) - rank(b))) this.add(generation);
     this.#livePaths = new Set(
-      generations.map(({ origin }) => origin).filter((path) => path === unpacked(path)),
+      generations
+        .filter(({ isOriginGuessed }) => !isOriginGuessed)
+        .map(({ origin }) => origin)
+        .filter((path) => path === unpacked(path)),
     );
   }
 

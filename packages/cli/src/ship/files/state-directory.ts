@@ -27,6 +27,8 @@ export interface SavedFile {
 export interface Position extends SavedFile {
   /** The path of the log that this file is, or is a rotation of. */
   origin: string;
+  /** The origin was taken from the name of an archive or a renamed file, so no logger is known to write there. */
+  isOriginGuessed?: boolean | undefined;
   /** The value of {name}. */
   name?: string;
   copies?: readonly SavedFile[] | undefined;

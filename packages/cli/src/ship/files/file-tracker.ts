@@ -20,7 +20,7 @@ import { type Matches, matchPatterns } from './match-patterns.js';
 import { OpenFiles } from './open-files.js';
 import { logName } from './partition-names.js';
 import { Recognizer } from './recognizer.js';
-import { firstWord } from './rotated-names.js';
+import { firstWord, unpacked } from './rotated-names.js';
 import type { Position, ShipState } from './state-directory.js';
 import { Unreadable } from './unreadable.js';
 
@@ -112,6 +112,7 @@ export class FileTracker implements Disposable {
     if (signal.aborted) return;
     if (failures.size > 0) this.#reportFailures(failures);
     this.#settleSearches();
+    await this.#reportFilledHoles();
   }
 
   [Symbol.dispose](): void {
@@ -188,7 +189,16 @@ export class FileTracker implements Disposable {
       const name =
         (path === origin ? undefined : names.get(origin)) ??
         logName(matches.names.get(origin) ?? basename(origin));
-      const generation = new Generation({ origin, name, acknowledged: 0, ...file.saved }, this.#context);
+      const generation = new Generation(
+        {
+          origin,
+          isOriginGuessed: file.isGzip && unpacked(path) === origin,
+          name,
+          acknowledged: 0,
+          ...file.saved,
+        },
+        this.#context,
+      );
       generation.observe(candidate);
       recognizer.add(generation);
       added.push(generation);
@@ -226,6 +236,14 @@ export class FileTracker implements Disposable {
       .reverse()
       .filter(({ source, phase }) => source !== undefined || ++counts[phase] <= REMEMBERED_MAX)
       .reverse();
+  }
+
+  async #reportFilledHoles(): Promise<void> {
+    for (const { main, holes } of this.generations.filter(({ holes }) => holes.ranges.length > 0))
+      for (const [from, to] of await holes.takeFilled(main))
+        this.#reportLoss(
+          `${main.path} was written out of order, so its bytes ${from} to ${to} are not shipped`,
+        );
   }
 
   #reportLoss(reason: string): void {

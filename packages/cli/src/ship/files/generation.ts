@@ -3,6 +3,7 @@
  * main file holds all that was seen, and only it may grow. A copy holds all or the start of it.
  */
 import { basename } from 'node:path';
+import { Holes } from './holes.js';
 import type { ListedFile } from './list-files.js';
 import { type FileContext, LogFile } from './log-file.js';
 import { logName } from './partition-names.js';
@@ -18,7 +19,9 @@ type Phase = 'followed' | 'absent' | 'ended';
 
 export class Generation {
   readonly name: string;
+  readonly holes: Holes;
   origin: string;
+  isOriginGuessed: boolean;
   main: LogFile;
   copies: LogFile[];
   phase: Phase = 'followed';
@@ -29,9 +32,20 @@ export class Generation {
   searches = 0;
 
   constructor(position: Position, context: FileContext) {
-    const { origin, name, acknowledged, copies = [], hasEnded: _, ...main } = position;
+    const {
+      origin,
+      isOriginGuessed = false,
+      name,
+      acknowledged,
+      copies = [],
+      holes = [],
+      hasEnded: _,
+      ...main
+    } = position;
     this.name = name ?? logName(basename(origin));
+    this.holes = new Holes(holes, acknowledged);
     this.origin = origin;
+    this.isOriginGuessed = isOriginGuessed;
     this.main = new LogFile(main, context);
     this.copies = copies.map((copy) => new LogFile(copy, context));
     this.acknowledged = acknowledged;
@@ -43,9 +57,11 @@ export class Generation {
     const copies = this.copies.length > 0 ? this.copies.map(({ saved }) => saved) : undefined;
     return {
       origin,
+      isOriginGuessed: this.isOriginGuessed || undefined,
       name,
       acknowledged,
       copies,
+      holes: this.holes.ranges.length > 0 ? this.holes.ranges : undefined,
       hasEnded: this.phase === 'ended' || undefined,
       ...this.main.saved,
     };
@@ -81,8 +97,10 @@ export class Generation {
     const { main } = this;
     main.observe(listed);
     if (!main.isGone) this.searches = 0;
-    if (main.status === 'listed' && listed?.isMatch && listed.origin === listed.path)
+    if (main.status === 'listed' && listed?.isMatch && listed.origin === listed.path) {
+      this.isOriginGuessed ||= this.origin !== listed.path;
       this.origin = listed.path;
+    }
     if (main.status === 'deleted' && this.acknowledged >= main.size && main.idleMs >= WRITER_IDLE_MS)
       main.end('drained');
     this.prioritize();

@@ -16,7 +16,10 @@ export class Recognizer {
       phase === 'followed' ? 1 + Number(!isRotated) + 2 * Number(isSearching) : 0;
     for (const generation of generations.toSorted((a, b) => rank(a) - rank(b))) this.add(generation);
     this.#livePaths = new Set(
-      generations.map(({ origin }) => origin).filter((path) => path === unpacked(path)),
+      generations
+        .filter(({ isOriginGuessed }) => !isOriginGuessed)
+        .map(({ origin }) => origin)
+        .filter((path) => path === unpacked(path)),
     );
   }
 
@@ -107,7 +110,7 @@ async function successorAmong(
   return replacement;
 }
 
-/** Of a gzipped file's content, earlier releases saved only the size. */
+/** Earlier releases saved only the size of a gzipped file's content. */
 function isFormerGzip({ path, file }: Candidate, { main }: Generation): boolean {
   return path === unpacked(main.path) || isSame(file.saved.seen, main.saved.seen);
 }

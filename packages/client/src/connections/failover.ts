@@ -5,13 +5,12 @@
  * That leaves the outcome of its puts unknown, so another node must first prove that it responds: the fault
  * could also be in this process or its network.
  */
+import { canFailOver } from '@mendlog/core/quorum';
 import type { NodeCalls } from '@mendlog/node';
 import type { Connection } from '@mendlog/transport/connection';
 import type { SlowLinks } from './slow-links.js';
 
 type NodeConnection = Connection<NodeCalls>;
-
-const MOVABLE = /^(batches\.(write|appendOnce|get|read|scan|entries)|search\.\w+)$/;
 
 function whyUnfit({ isSuspected, aside }: NodeConnection): string | undefined {
   if (isSuspected) return 'has stopped responding';
@@ -42,7 +41,7 @@ export class Failover {
     );
     if (other === undefined || this.isBypassed(connection)) return;
     if (await this.#slowLinks.check(connection, other))
-      connection.abandon((path) => MOVABLE.test(path), 'is behind a slow link');
+      connection.abandon(canFailOver, 'is behind a slow link');
   }
 
   /** Call when a connection's `isSuspected` or `aside` has changed. Resolves to whether it is now bypassed. */
@@ -57,7 +56,7 @@ export class Failover {
     if (why === undefined || witness === undefined || whyUnfit(witness) !== undefined) return false;
     this.#bypassed.add(connection);
     // @mutation client-waits-for-frozen-node
-    connection.abandon((path) => MOVABLE.test(path), why);
+    connection.abandon(canFailOver, why);
     return true;
   }
 }

@@ -1,8 +1,9 @@
 /** Gives up the calls that wait for an unfit peer, so that their callers repeat them on another node. */
+
 import { type ClusterConditions, isBroken, linkTo } from '@mendlog/core/cluster';
-import { majorityOf } from '@mendlog/core/quorum';
+import { canFailOver, majorityOf } from '@mendlog/core/quorum';
 import type { Connection } from '@mendlog/transport/connection';
-import { canFailOver, needsOnlyMajority } from '../protocol/call-routing.js';
+import { needsOnlyMajority } from '../protocol/call-routing.js';
 
 export interface BypassOptions {
   readonly self: string;

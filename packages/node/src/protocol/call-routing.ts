@@ -22,13 +22,6 @@ export const PEER_LANES: ReadonlyMap<string, Lane> = new Map([
   ...BULK.map((name): [string, Lane] => [`peer.${name}`, 'bulk']),
 ]);
 
-/** Whether the caller would rather repeat this call on another node than wait. */
-export function canFailOver(path: string): boolean {
-  return /^(peer\.(write|appendOnce|propose)|batches\.(write|appendOnce|get|read|scan|entries)|search\.\w+)$/.test(
-    path,
-  );
-}
-
 /** The steps of partition changes and trims, which wait for every working node although a majority is enough. */
 export function needsOnlyMajority(path: string): boolean {
   return /^peer\.(mergeCatalog|trim|fence)$/.test(path);

@@ -1,6 +1,7 @@
 // The installed package finds its threads and assets, and its stack traces lead to the TypeScript sources.
 import { strict as assert } from 'node:assert';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { createNode } from 'mendlog';
 
 await assert.rejects(createNode({ readRepairChance: 2 }), {
@@ -13,6 +14,16 @@ await client.partition('app').append('request timed out');
 assert.equal((await client.count('app', '/time(d )?out/')).total, 1);
 assert.equal((await fetch(`${node.url}/console/app.js`)).status, 200);
 await node.close();
+
+// The first scrape loads the metrics library, and includes what happened before it.
+const hasMetricsLibrary = () =>
+  Object.keys(createRequire(import.meta.url).cache).some((file) => file.includes('prom-client'));
+const scraped = await createNode({ dataDir: 'files' });
+await scraped.client().partition('app').append('counted');
+assert.equal(hasMetricsLibrary(), false);
+assert.match(await (await fetch(`${scraped.url}/metrics`)).text(), /^mendlog_records_written_total\S* 1$/m);
+assert.equal(hasMetricsLibrary(), true);
+await scraped.close();
 
 // A node that cannot start its compression thread only gets slower, so the paths are checked too.
 const dist = new URL('.', import.meta.resolve('mendlog'));

@@ -7,7 +7,7 @@ import { heldPartitions } from '../../common/held-partitions.js';
 import type { NodeTotals } from '../../protocol/node-status.js';
 import type { Replica } from '../../replica/replica-lifecycle.js';
 import type { AdmissionControl } from '../overload/admission-control.js';
-import { coordinatedConsumers } from './consumer-gauges.js';
+import { coordinatedConsumers } from './coordinated-consumers.js';
 import type { DiskForecast } from './disk-forecast.js';
 import type { MetricSources } from './state-gauges.js';
 

@@ -4,7 +4,6 @@
  */
 
 import { CONSISTENCY_LEVELS, WRITE_LEVELS } from '@mendlog/core/quorum';
-import { Counter, collectDefaultMetrics, Histogram, Registry } from 'prom-client';
 import {
   type CountedReads,
   type CountedWrites,
@@ -15,9 +14,9 @@ import {
   WRITE_OUTCOMES,
 } from '../../ports/metrics.js';
 import type { History } from '../../protocol/node-status.js';
-import { registerConsumerGauges } from './consumer-gauges.js';
 import { RecentHistory } from './history.js';
-import { type MetricSources, registerStateGauges } from './state-gauges.js';
+import type { MetricSources } from './state-gauges.js';
+import { Counter, Histogram, type Tally } from './tallies.js';
 
 /** Seconds; from a commit on a fast disk to the time-outs. */
 const LATENCY_BUCKETS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
@@ -25,23 +24,10 @@ const LATENCY_BUCKETS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0
 /** Seconds; from a comparison of equal roots to the streaming of a whole partition. */
 const JOB_BUCKETS = [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300];
 
-/** Each event-loop delay sample wakes the process, which is most of an idle node's CPU cost. */
-const LOOP_SAMPLE_MS = 50;
-
-let sharedRegistry: Registry | undefined;
-
-/** Memory, CPU and GC metrics. All nodes in a process share them, since the collectors cannot be stopped. */
-function processRegistry(): Registry {
-  if (sharedRegistry === undefined) {
-    sharedRegistry = new Registry();
-    collectDefaultMetrics({ register: sharedRegistry, eventLoopMonitoringPrecision: LOOP_SAMPLE_MS });
-  }
-  return sharedRegistry;
-}
-
 export class Metrics implements ReplicationMetrics {
   readonly #nodeId: string;
-  readonly #registry = new Registry();
+  readonly #tallies: Tally[] = [];
+  #sources: MetricSources | undefined;
   readonly #jobsCompleted = this.#counter(
     'reconciliation_jobs_completed_total',
     'Completed anti-entropy jobs',
@@ -122,20 +108,19 @@ export class Metrics implements ReplicationMetrics {
     this.#nodeId = nodeId;
     // Initialize every series to 0, because rate() misses the event that creates a series.
     for (const consistency of WRITE_LEVELS)
-      for (const outcome of WRITE_OUTCOMES) this.#writes.inc({ outcome, consistency }, 0);
+      for (const outcome of WRITE_OUTCOMES) this.#writes.add(0, { outcome, consistency });
     for (const consistency of CONSISTENCY_LEVELS) {
-      for (const outcome of READ_OUTCOMES) this.#reads.inc({ outcome, consistency }, 0);
+      for (const outcome of READ_OUTCOMES) this.#reads.add(0, { outcome, consistency });
     }
-    for (const outcome of PURGE_OUTCOMES) this.#purges.inc({ outcome }, 0);
-    for (const outcome of READ_OUTCOMES) this.#searches.inc({ outcome }, 0);
-    for (const source of SEARCH_SOURCES) this.#searchedBytes.inc({ source }, 0);
-    for (const direction of ['sent', 'received']) this.#repairBytes.inc({ direction }, 0);
+    for (const outcome of PURGE_OUTCOMES) this.#purges.add(0, { outcome });
+    for (const outcome of READ_OUTCOMES) this.#searches.add(0, { outcome });
+    for (const source of SEARCH_SOURCES) this.#searchedBytes.add(0, { source });
+    for (const direction of ['sent', 'received']) this.#repairBytes.add(0, { direction });
   }
 
   /** Call once. The sources are read on each scrape. */
   observe(sources: MetricSources): void {
-    registerStateGauges(this.#registry, sources);
-    registerConsumerGauges(this.#registry, sources.consumers);
+    this.#sources = sources;
   }
 
   /** Records one write request. */
@@ -148,10 +133,10 @@ export class Metrics implements ReplicationMetrics {
     );
     this.#recent.wrote(written, failed, seconds);
     for (const { result, level, groups, records, bytes } of counts) {
-      this.#writes.inc({ outcome: result, consistency: level }, groups);
+      this.#writes.add(groups, { outcome: result, consistency: level });
       if (result !== 'acknowledged') continue;
-      this.#records.inc(records);
-      this.#bytes.inc(bytes);
+      this.#records.add(records);
+      this.#bytes.add(bytes);
       this.#writeSeconds.observe(seconds);
     }
   }
@@ -162,43 +147,43 @@ export class Metrics implements ReplicationMetrics {
       counts.reduce((sum, { result, reads }) => sum + (result === of ? reads : 0), 0);
     this.#recent.read(count('answered'), count('failed'), seconds);
     for (const { result, level, reads } of counts) {
-      this.#reads.inc({ outcome: result, consistency: level }, reads);
+      this.#reads.add(reads, { outcome: result, consistency: level });
       if (result === 'answered') this.#readSeconds.observe(seconds);
     }
   }
 
   readRepair(): void {
-    this.#readRepairs.inc();
+    this.#readRepairs.add(1);
     this.#recent.readRepair();
   }
 
   searched(outcome: (typeof READ_OUTCOMES)[number], seconds: number): void {
-    this.#searches.inc({ outcome });
+    this.#searches.add(1, { outcome });
     if (outcome === 'answered') this.#searchSeconds.observe(seconds);
   }
 
   filtered(source: (typeof SEARCH_SOURCES)[number], bytes: number): void {
-    this.#searchedBytes.inc({ source }, bytes);
+    this.#searchedBytes.add(bytes, { source });
   }
 
   compared(partitions: number): void {
-    this.#comparisons.inc(partitions);
+    this.#comparisons.add(partitions);
   }
 
   jobEnded(ended: 'completed' | 'failed', seconds: number): void {
     this.#jobSeconds.observe(seconds);
-    if (ended === 'completed') this.#jobsCompleted.inc();
-    else this.#jobsFailed.inc();
+    if (ended === 'completed') this.#jobsCompleted.add(1);
+    else this.#jobsFailed.add(1);
   }
 
   repaired(records: number, bytes: { sent: number; received: number }): void {
-    this.#repairedRecords.inc(records);
-    this.#repairBytes.inc({ direction: 'sent' }, bytes.sent);
-    this.#repairBytes.inc({ direction: 'received' }, bytes.received);
+    this.#repairedRecords.add(records);
+    this.#repairBytes.add(bytes.sent, { direction: 'sent' });
+    this.#repairBytes.add(bytes.received, { direction: 'received' });
   }
 
   purgeEnded(outcome: (typeof PURGE_OUTCOMES)[number]): void {
-    this.#purges.inc({ outcome });
+    this.#purges.add(1, { outcome });
   }
 
   get history(): History {
@@ -207,16 +192,19 @@ export class Metrics implements ReplicationMetrics {
 
   /** The Prometheus text format. */
   async text(): Promise<string> {
-    const all = Registry.merge([this.#registry, processRegistry()]);
-    all.setDefaultLabels({ node: this.#nodeId });
-    return await all.metrics();
+    const { metricsPage } = await import('./metrics-page.js');
+    return await metricsPage(this.#nodeId, this.#tallies, this.#sources);
   }
 
   #counter<Label extends string>(name: string, help: string, labelNames: Label[] = []): Counter<Label> {
-    return new Counter({ name, help, labelNames, registers: [this.#registry] });
+    const counter = new Counter(name, help, labelNames);
+    this.#tallies.push(counter);
+    return counter;
   }
 
   #histogram(name: string, help: string, buckets: number[]): Histogram {
-    return new Histogram({ name, help, buckets, registers: [this.#registry] });
+    const histogram = new Histogram(name, help, buckets);
+    this.#tallies.push(histogram);
+    return histogram;
   }
 }

@@ -1,0 +1,37 @@
+/** Renders a node's metrics. This is loaded by the first scrape, because prom-client is slow to load. */
+import { AggregatorRegistry, collectDefaultMetrics, type PrometheusContentType, Registry } from 'prom-client';
+import { registerConsumerGauges } from './consumer-gauges.js';
+import { type MetricSources, registerStateGauges } from './state-gauges.js';
+import type { Tally } from './tallies.js';
+
+/** Each event-loop delay sample wakes the process, which is most of an idle node's CPU cost. */
+const LOOP_SAMPLE_MS = 50;
+
+let sharedRegistry: Registry | undefined;
+
+/** Memory, CPU and GC metrics. All nodes in a process share them, since the collectors cannot be stopped. */
+function processRegistry(): Registry {
+  if (sharedRegistry === undefined) {
+    sharedRegistry = new Registry();
+    collectDefaultMetrics({ register: sharedRegistry, eventLoopMonitoringPrecision: LOOP_SAMPLE_MS });
+  }
+  return sharedRegistry;
+}
+
+/** The Prometheus text format. */
+export async function metricsPage(
+  node: string,
+  tallies: readonly Tally[],
+  sources: MetricSources | undefined,
+): Promise<string> {
+  const own = AggregatorRegistry.aggregate<PrometheusContentType>([
+    tallies.map((tally) => ({ ...tally.description, values: tally.samples(), aggregator: 'first' })),
+  ]);
+  if (sources !== undefined) {
+    registerStateGauges(own, sources);
+    registerConsumerGauges(own, sources.consumers);
+  }
+  const all = Registry.merge([own, processRegistry()]);
+  all.setDefaultLabels({ node });
+  return await all.metrics();
+}

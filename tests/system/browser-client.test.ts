@@ -84,7 +84,8 @@ async function useClient(partition: string): Promise<unknown> {
         if (followed.push(value) === 2) ending.abort();
     })();
   });
-  const { id, acks } = await orders.append({ item: 'tea' });
+  await orders.append({ item: 'tea' }, { idempotencyKey: 'k' });
+  const { id, acks } = await orders.append({ item: 'tea' }, { idempotencyKey: 'k' });
   await orders.put('colour', '<b>green</b>');
   await following;
   const scanned: unknown[] = [];
@@ -97,6 +98,7 @@ async function useClient(partition: string): Promise<unknown> {
     .append(1)
     .catch((thrown: unknown) => Reflect.get(Object(thrown), 'code'));
   const first = await orders.read(id);
+  const since = await orders.tail({ from: new Date(first?.timeMs ?? 0) }).next();
   client.close();
   return {
     id,
@@ -107,6 +109,7 @@ async function useClient(partition: string): Promise<unknown> {
     gone: gone === undefined,
     refusal,
     first: first?.value,
+    since: since.value?.value,
   };
 }
 
@@ -126,6 +129,7 @@ test.each([true, false])(
       gone: true,
       refusal: 'BAD_REQUEST',
       first: { item: 'tea' },
+      since: { item: 'tea' },
     });
     await page.close();
   },

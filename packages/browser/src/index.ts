@@ -50,8 +50,8 @@ export interface ScanOptions {
 export interface TailOptions {
   /** Stops the tail. */
   readonly signal?: AbortSignal | undefined;
-  /** `now` (default): records written from now on. `start`: all existing records too. */
-  readonly from?: 'now' | 'start' | undefined;
+  /** `now` (default): records written from now on. `start`: all existing records too. A `Date`: those since then. */
+  readonly from?: 'now' | 'start' | Date | undefined;
   /** Called when a trim or purge has removed records that the tail had not delivered. */
   readonly onGap?: ((gap: TailGap) => void) | undefined;
   /** Called for each record of which no replica has an intact copy. By default, the console shows a warning. */

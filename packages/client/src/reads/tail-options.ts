@@ -6,14 +6,15 @@ import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { LostRecord } from '@mendlog/transport/tail';
 import {
   checkCursor,
-  counterBefore,
   isTransient,
+  startAtTime,
   Tail,
   type TailCursor,
   type TailedFrame,
   type TailGap,
   type TailNodes,
   type TailSettings,
+  type TailStart,
   tailCallsOf,
 } from '@mendlog/transport/tail';
 import { timeOf } from '../call-options.js';
@@ -71,18 +72,14 @@ export async function* tailPages(
   yield* openTail(partition, pool, { ...options, from }).pages();
 }
 
-type TailStart = Pick<TailSettings, 'from' | 'startsAfter' | 'sinceMs'>;
-
 async function startAt(partition: string, pool: NodePool, sinceMs: number): Promise<TailStart> {
   await pool.ready();
-  // Without a quorum, the tail reads past the older records. It reports a permanent error itself.
-  const counter = await counterBefore(sinceMs, async ({ time, ...range }) => {
+  return await startAtTime(sinceMs, async ({ time, ...range }) => {
     const { packed, next } = await pool.read(partition, ({ call }) =>
       call.batches.scan.query({ partition, range, time, consistency: 'QUORUM' }),
     );
     return { frames: decodeItems(packed), next };
-  }).catch(() => 0);
-  return { from: 'start', sinceMs, startsAfter: counter > 0 ? counter : undefined };
+  });
 }
 
 /** The pool must be ready. */

@@ -7,4 +7,4 @@ export type { LostRecord, TailGap } from './tail-gaps.js';
 export type { TailEnd, TailEndQuery, TailItem, TailQuery } from './tail-messages.js';
 export { type TailCalls, type TailNode, type TailNodes, tailCallsOf } from './tail-nodes.js';
 export { isTransient } from './tail-replicas.js';
-export { counterBefore } from './time-start.js';
+export { counterBefore, type Scan, startAtTime, type TailStart } from './time-start.js';

@@ -6,9 +6,10 @@ import {
   type Version,
   type VersionRange,
 } from '@mendlog/core';
+import type { TailSettings } from './tail-failover.js';
 
 /** Reads one page at QUORUM. */
-type Scan = (
+export type Scan = (
   range: VersionRange & { readonly time?: { readonly fromMs: number } },
 ) => Promise<{ readonly frames: readonly Uint8Array[]; readonly next?: Version | undefined }>;
 
@@ -24,4 +25,12 @@ export async function counterBefore(sinceMs: number, scan: Scan): Promise<number
     from = page.next;
   }
   return last === undefined ? 0 : frameCounter(last);
+}
+
+export type TailStart = Pick<TailSettings, 'from' | 'startsAfter' | 'sinceMs'>;
+
+/** Without a quorum, the tail reads past the older records. It reports a permanent error itself. */
+export async function startAtTime(sinceMs: number, scan: Scan): Promise<TailStart> {
+  const counter = await counterBefore(sinceMs, scan).catch(() => 0);
+  return { from: 'start', sinceMs, startsAfter: counter > 0 ? counter : undefined };
 }

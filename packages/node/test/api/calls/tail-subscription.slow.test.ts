@@ -8,7 +8,7 @@ import { WebSocket } from 'ws';
 import { eventually } from '../../../../storage/test/support/eventually.js';
 import { TestCluster } from '../../support/test-cluster.js';
 
-function subscribe(url: string, input: { from?: 'start'; query?: string; lastEventId?: string } = {}) {
+function subscribe(url: string, input: { from?: 'start' | Date; query?: string; lastEventId?: string } = {}) {
   const socket = createWSClient({ url: `${url.replace('http', 'ws')}/trpc`, WebSocket: WebSocket as never });
   const events: { id: string; data: TailEvent }[] = [];
   const errors: unknown[] = [];
@@ -176,4 +176,23 @@ test('a subscriber that does not read pauses its subscription', async () => {
   socket.resume();
   await eventually({ for: 'the trim to overtake the subscription' }, () => gaps.length, Boolean);
   socket.terminate();
+});
+
+test('a subscriber starts at a time, and keeps to it when it resumes from its first event', async () => {
+  await using cluster = await TestCluster.start(1);
+  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: { n1: cluster.urlOf('n1') } });
+  await append(cluster, 1);
+  const { timeMs = 0 } = (await cluster.client('n1').partition('lines').read(1)) ?? {};
+  await expect.poll(Date.now).toBeGreaterThan(timeMs + 10);
+  await append(cluster, 2);
+  const from = new Date(timeMs + 1);
+  for (const url of [cluster.urlOf('n1'), ...gateway.urls]) {
+    await using tail = subscribe(url, { from });
+    expect(await tail.until('2')).toEqual(['2']);
+    await using resumed = subscribe(url, { from, lastEventId: tail.events[0]?.id ?? '' });
+    expect(await resumed.until('2')).toEqual(['2']);
+    await using invalid = subscribe(url, { from: new Date(Number.NaN) });
+    await invalid.begun();
+    expect(invalid.errors).toEqual(['BAD_REQUEST']);
+  }
 });

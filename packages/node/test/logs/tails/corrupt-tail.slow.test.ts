@@ -93,3 +93,18 @@ test('corrupt tail: reports that it is waiting for a replica that may have a cop
   expect((await consuming).handled).toBe(19);
   expect(warned.mock.calls).toEqual([[expect.stringMatching(/^record 9-/), { code: 'MENDLOG_RECORD_LOST' }]]);
 });
+
+test('corrupt tail: a tRPC subscriber is told of a lost record', async () => {
+  await using cluster = await filled(1, 20);
+  spoilFrame(cluster.dataDirOf('n1'), lineAt(9), lineAt(9).length - 1);
+  await cluster.startAll();
+  const { body } = await fetch(
+    `${cluster.urlOf('n1')}/trpc/records.tail?input={"partitionId":"app","from":"start"}`,
+  );
+  let events = '';
+  for await (const bytes of body ?? []) {
+    events += Buffer.from(bytes).toString();
+    if (/line 20\..*\n/.test(events)) break;
+  }
+  expect(events).toContain('"lost":[{"partition":"app","version":"9-');
+});

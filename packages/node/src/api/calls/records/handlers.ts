@@ -18,7 +18,7 @@ import {
 import { checkIdempotencyKey } from '@mendlog/core/logs';
 import { type Level, levelText, type WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { TailNode } from '@mendlog/transport/tail';
+import type { Scan, TailNode } from '@mendlog/transport/tail';
 import type { Handlers } from '../../../protocol/handler-types.js';
 import type { RecordService, WrittenGroup } from '../../../protocol/record-service.js';
 import type { RequestCaller } from '../../../protocol/request-caller.js';
@@ -158,7 +158,11 @@ export function recordHandlers(runtime: Runtime, service: RecordService): Record
           pages: (query, lost) => paced((from, closed = lost) => node.pages(from, closed), query, lost),
         }),
       );
-      return tailEvents({ ...nodes, all }, input, signal);
+      const scan: Scan = (range) => {
+        signal?.throwIfAborted();
+        return service.scan(input.partitionId, range, 'QUORUM');
+      };
+      return tailEvents({ nodes: { ...nodes, all }, scan }, input, signal);
     },
   };
 }

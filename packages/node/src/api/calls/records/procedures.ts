@@ -251,9 +251,10 @@ export const records = {
     errors: ['NOT_FOUND', 'TOO_FEW_NODES', 'READ_TIMEOUT', 'TOO_LARGE'],
   }),
 
-  tail: subscription<TailEvent>(({ records, gaps }) => ({
+  tail: subscription<TailEvent>(({ records, gaps, lost }) => ({
     records: records.splice(0),
     gaps: gaps.splice(0),
+    ...(lost && { lost: lost.splice(0) }),
   }))({
     summary: 'Follow a partition',
     needs: 'read',
@@ -261,7 +262,12 @@ export const records = {
     scope: 'custom',
     input: z.strictObject({
       partitionId: PartitionId,
-      from: z.enum(['now', 'start']).default('now'),
+      /** A time delivers the records that were written then or later. */
+      from: z
+        .union([z.enum(['now', 'start']), Time.unwrap()], {
+          error: 'expected now, start, or a time such as 2026-11-24T12:00:00Z',
+        })
+        .default('now'),
       /** Delivers only the records that match this search query, each with its `eventTimeMs`. */
       query: z.string().optional(),
       /** Resumes after this event. It overrides `from`. */

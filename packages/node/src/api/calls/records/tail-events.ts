@@ -4,7 +4,15 @@ import { MendlogError, packItems } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
 import { parseQuery } from '@mendlog/query';
 import type { LostRecord } from '@mendlog/transport/tail';
-import { Tail, type TailCursor, type TailGap, type TailNodes } from '@mendlog/transport/tail';
+import {
+  type Scan,
+  startAtTime,
+  Tail,
+  type TailCursor,
+  type TailGap,
+  type TailNodes,
+  type TailStart,
+} from '@mendlog/transport/tail';
 import { type RecordJson, recordJson } from './message.js';
 
 interface TailRecord extends RecordJson {
@@ -24,23 +32,23 @@ export interface TailEvent {
 
 export interface TailRequest {
   readonly partitionId: string;
-  readonly from: 'now' | 'start';
+  readonly from: 'now' | 'start' | number;
   readonly query?: string | undefined;
   readonly lastEventId?: string | null | undefined;
 }
 
 /** Each event's id is a cursor. A tail from the start has none until a replica has responded. */
 export async function* tailEvents(
-  nodes: TailNodes,
-  { partitionId, from, query, lastEventId }: TailRequest,
+  { nodes, scan }: { readonly nodes: TailNodes; readonly scan: Scan },
+  request: TailRequest,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<{ readonly id: string; readonly data: TailEvent }, void, undefined> {
-  const recordsOf = selectorOf(query);
+  const recordsOf = selectorOf(request.query);
   const gaps: TailGap[] = [];
   const lost: LostRecord[] = [];
   const onGap = (gap: TailGap): void => void gaps.push(gap);
-  const tail = new Tail(partitionId, nodes, {
-    from: lastEventId ? positionOf(lastEventId) : from,
+  const tail = new Tail(request.partitionId, nodes, {
+    ...(await startOf(request, scan)),
     signal,
     onGap,
     onLost: (record) => lost.push(record),
@@ -59,6 +67,13 @@ export async function* tailEvents(
     // A local backlog is read without I/O.
     await nodes.runtime.nextIteration();
   }
+}
+
+async function startOf({ from, lastEventId }: TailRequest, scan: Scan): Promise<TailStart> {
+  const position = lastEventId ? positionOf(lastEventId) : undefined;
+  if (typeof from !== 'number') return { from: position ?? from };
+  // A cursor carries the time, but the id of the first event does not.
+  return position === undefined || position === 'start' ? await startAtTime(from, scan) : { from: position };
 }
 
 /** Throws BAD_REQUEST for an invalid query. */

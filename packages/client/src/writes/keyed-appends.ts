@@ -1,7 +1,7 @@
 /** Sends appends that have an idempotency key. The cluster recognizes a repeated one, so any node may get a retry. */
 import { formatVersion, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
 import { unlessKeysUnknown } from '@mendlog/core/logs';
-import { decideRetry, FIRST_SEND, requestedDelayMs } from '@mendlog/core/quorum';
+import { decideRetry, FIRST_SEND, isOutcomeUnknown, requestedDelayMs } from '@mendlog/core/quorum';
 import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.js';
 import { type AppendRetries, pauseAfter } from './resend-append.js';
 import type { SeenCounters } from './seen-counters.js';
@@ -13,6 +13,12 @@ interface KeyedAppend extends Pick<WriteHow, 'level' | 'signal'> {
   readonly value: Uint8Array;
 }
 
+interface Waiting {
+  readonly partition: string;
+  resolve(): void;
+  reject(error: MendlogError): void;
+}
+
 const IN_FLIGHT_MAX = 128;
 /** What a waiting append is charged besides its value. */
 const APPEND_BYTES = 1024;
@@ -21,8 +27,9 @@ export class KeyedAppends {
   readonly #pool: NodePool;
   readonly #seen: SeenCounters;
   readonly #retries: AppendRetries;
-  readonly #waiting: (() => void)[] = [];
-  #count = 0;
+  readonly #waiting: Waiting[] = [];
+  #inFlight = 0;
+  #acknowledged = 0;
   #bytes = 0;
 
   constructor(pool: NodePool, seen: SeenCounters, retries: AppendRetries) {
@@ -36,13 +43,42 @@ export class KeyedAppends {
     if (this.#bytes + bytes > LIMITS.writeQueueBytesMax)
       throw new MendlogError('OVERLOADED', 'too many appends are waiting; await some before you send more');
     this.#bytes += bytes;
-    if (++this.#count > IN_FLIGHT_MAX) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     try {
-      return await this.#retried(append);
+      if (this.#inFlight < IN_FLIGHT_MAX) this.#inFlight++;
+      else
+        await new Promise<void>((resolve, reject) =>
+          this.#waiting.push({ partition: append.partition, resolve, reject }),
+        );
+      return await this.#inSlot(append);
     } finally {
       this.#bytes -= bytes;
-      this.#count--;
-      this.#waiting.shift()?.();
+    }
+  }
+
+  async #inSlot(append: KeyedAppend): Promise<WriteResult> {
+    const before = this.#acknowledged;
+    try {
+      const result = await this.#retried(append);
+      this.#acknowledged++;
+      return result;
+    } catch (thrown) {
+      if (this.#acknowledged === before && !append.signal?.aborted && isOutage(toMendlogError(thrown)))
+        this.#rejectWaiting(append.partition, thrown);
+      throw thrown;
+    } finally {
+      const next = this.#waiting.shift();
+      if (next === undefined) this.#inFlight--;
+      else next.resolve();
+    }
+  }
+
+  /** Otherwise they would wait out their timeouts in turn, which can take hours. */
+  #rejectWaiting(partition: string, cause: unknown): void {
+    const why = `earlier appends to ${partition} have timed out, and this one was not sent`;
+    const error = new MendlogError('UNAVAILABLE', why, { cause });
+    for (const waiting of this.#waiting.splice(0)) {
+      if (waiting.partition === partition) waiting.reject(error);
+      else this.#waiting.push(waiting);
     }
   }
 
@@ -68,4 +104,8 @@ export class KeyedAppends {
       }
     }
   }
+}
+
+function isOutage(error: MendlogError): boolean {
+  return isOutcomeUnknown(error) || error.code === 'READ_TIMEOUT' || error.code === 'UNREACHABLE';
 }

@@ -1,0 +1,20 @@
+// Appends with idempotency keys queue up in the client, where an outage must not hold them one timeout after another.
+import { createClient } from '@mendlog/client';
+import { startCluster } from '@mendlog/testing';
+import { expect, test } from 'vitest';
+
+test('idempotency keys: waiting appends fail with those in flight, and can be repeated', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  await using client = createClient({ nodes: cluster.urls, timeoutMs: 200 });
+  await client.ready();
+  await cluster.pause('node1');
+  const [values, once] = [new Array(150).fill('tea'), { idempotencyKey: 'k' }];
+  const results = await client.partition('orders').appendMany(values, once);
+  expect(results.at(-1)).toMatchObject({
+    error: { code: 'UNAVAILABLE', message: expect.stringContaining('was not sent') },
+  });
+  await cluster.resume('node1');
+  const orders = cluster.client.partition('orders');
+  await orders.appendAll(values, once);
+  expect(await cluster.client.count('orders', '')).toMatchObject({ total: 150 });
+});

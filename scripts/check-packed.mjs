@@ -90,6 +90,15 @@ function checkExamples(project, mendlog) {
     return fs.readdirSync(path.join(project, sources)).map((name) => `${sources}/${name}`);
   });
   compile(project, { module: 'NodeNext', types: ['node'], skipLibCheck: true }, [...programs, ...service]);
+  // With `declaration`, which `tsc --init` turns on, an exported value's type must have a public name.
+  fs.writeFileSync(
+    path.join(project, 'exported.ts'),
+    `import { createTRPCClient } from '@trpc/client';
+    import type { AppRouter } from 'mendlog';
+    export const api = createTRPCClient<AppRouter>({ links: [] });
+    export const scan = () => api.records.scan.query({ partitionId: 'orders' });`,
+  );
+  compile(project, { module: 'NodeNext', declaration: true, skipLibCheck: true }, ['exported.ts']);
   for (const program of programs) node(program, [program.replace(/ts$/, 'js')], options);
   node(
     'the audit service',

@@ -95,7 +95,7 @@ export const ENTRY_POINTS = [
 
 /** The server's building blocks and the types of its routes, mostly inferred by zod and tRPC. They are only named. */
 export const LOW_LEVEL = new Set(
-  `ApiServer ApiServerOptions AppRouter clusterSecret ConsumerState createApiServer Described DEVELOPMENT_SECRET
+  `ApiServer ApiServerOptions AppRouter AppRouterError clusterSecret ConsumerState createApiServer Described DEVELOPMENT_SECRET
   DigestKernel Disks Health HintStats Jobs JobsQuery Layout Loaded MembershipNote MembershipRequest NewTokenInput NodeCalls
   MemoryDisk parseListen Partitions PeerService peerToken Preview Processes ReadOutcome SearchCounts SearchPage Segment Segments
   Service Summary TailEvent TokenFacts Trigger`.split(/\s+/),

@@ -1,6 +1,7 @@
 export type { MembershipNote, NodeNotes } from '@mendlog/core';
 export type { GrantedAccess } from './api/access/login.js';
 export type { AppRouter, NodeCalls } from './api/calls/all-calls.js';
+export type { AppRouterError } from './api/calls/call-pipeline.js';
 export type { Disks, Health, HealthCheck, Layout, Summary } from './api/calls/cluster/procedures.js';
 export type { HealingLimit } from './api/calls/healing/procedures.js';
 export type { HintStats } from './api/calls/hints/procedures.js';

@@ -79,8 +79,11 @@ export const declaredCalls: ReadonlyMap<string, Declaration> = new Map(
 
 export const router = t.router(jsonCalls);
 
+type Router = typeof router;
+
+// An interface keeps its name in an application's declarations, where an alias would be expanded into private types.
 /** The router type for standard tRPC clients. Import it as a type only. */
-export type AppRouter = typeof router;
+export interface AppRouter extends Router {}
 
 /** The type of a binary connection's calls. */
 export type NodeCalls = CallsOf<typeof binaryCalls>;

@@ -1,10 +1,10 @@
 /** The steps that all calls share, on any transport: context, admission control and error handling. */
 
-import { LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
+import { type ErrorShape, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
 import { requestAbandoned } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { startSpan } from '@mendlog/transport/tracing';
-import { initTRPC, TRPCError } from '@trpc/server';
+import { initTRPC, type TRPCDefaultErrorShape, TRPCError } from '@trpc/server';
 import { z } from 'zod';
 import type { Log } from '../../common/log.js';
 import type { CallPolicy } from '../../protocol/call-policy.js';
@@ -238,9 +238,17 @@ function compiled(schema: z.ZodType): z.ZodType {
   return result;
 }
 
+/** The `shape` of an error from `AppRouter`. */
+export interface AppRouterError extends TRPCDefaultErrorShape {
+  data: TRPCDefaultErrorShape['data'] & { mendlog: ErrorShape };
+}
+
 export const t = initTRPC.context<CallContext>().create({
   isDev: false,
   // Keeps proxies from closing an idle subscription, and lets its client notice a dead one.
   sse: { ping: { enabled: true, intervalMs: 5000 }, client: { reconnectAfterInactivityMs: 15_000 } },
-  errorFormatter: ({ shape, error }) => ({ ...shape, data: { ...shape.data, mendlog: errorShapeOf(error) } }),
+  errorFormatter: ({ shape, error }): AppRouterError => ({
+    ...shape,
+    data: { ...shape.data, mendlog: errorShapeOf(error) },
+  }),
 });

@@ -1,8 +1,9 @@
 /** Options of the calls on a partition. */
 
+import { createHash } from 'node:crypto';
 import { types } from 'node:util';
 import { MendlogError } from '@mendlog/core';
-import { checkIdempotencyKey } from '@mendlog/core/logs';
+import { checkIdempotencyKey, IDEMPOTENCY_KEY_LENGTH_MAX, isIdempotencyKey } from '@mendlog/core/logs';
 import type { Level, WriteLevel, WriteOrder } from '@mendlog/core/quorum';
 import { namesOf } from './option-names.js';
 
@@ -132,7 +133,10 @@ export function checkAppend({ pipeline, idempotent, idempotencyKey }: AppendOpti
 /** The options for one of several values. An invalid key is left for checkAppend(). */
 export function optionsAt(options: AppendOptions, index: number): AppendOptions {
   const { idempotencyKey: key } = options;
-  return typeof key === 'string' && key !== '' ? { ...options, idempotencyKey: `${key}#${index}` } : options;
+  if (!isIdempotencyKey(key)) return options;
+  const fits = `${key}#${index}`.length <= IDEMPOTENCY_KEY_LENGTH_MAX;
+  const stem = fits ? key : createHash('sha256').update(key).digest('hex');
+  return { ...options, idempotencyKey: `${stem}#${index}` };
 }
 
 /** Throws BAD_REQUEST with the client's option names; a node would report its own field names. */

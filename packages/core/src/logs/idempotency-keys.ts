@@ -1,5 +1,6 @@
 /** The keys that applications give to appends, and where and how long the cluster remembers them. */
 import { MendlogError, toMendlogError } from '../errors/mendlog-error.js';
+import type { WriteOutcome } from '../quorum/writes/write-request.js';
 import type { Retention } from './retention/max-age-and-size-limits.js';
 
 export const IDEMPOTENCY_PARTITION = '__mendlog.idempotency';
@@ -7,11 +8,34 @@ export const IDEMPOTENCY_RETENTION: Retention = { maxAgeMs: 24 * 3600 * 1000 };
 
 export const IDEMPOTENCY_KEY_LENGTH_MAX = 255;
 
+/** An attempt was sent, or is about to be, and its outcome is unknown. */
+export interface SendingKey {
+  readonly step: 'sending';
+  readonly partition: string;
+  /** The hash of the first attempt's values, or of the stored ones. */
+  readonly hash: string;
+  /** One for each value, in base64. */
+  readonly appendKeys: readonly string[];
+  readonly attempt: number;
+}
+
+export interface StoredKey extends Omit<SendingKey, 'step'> {
+  readonly step: 'stored';
+  readonly written: Extract<WriteOutcome, { ok: true }>;
+}
+
+export type IdempotencyState = SendingKey | StoredKey;
+
+export function isIdempotencyKey(key: unknown): key is string {
+  if (typeof key !== 'string' || key === '' || key.length > IDEMPOTENCY_KEY_LENGTH_MAX) return false;
+  // UTF-8 cannot tell one lone surrogate from another.
+  return !/\p{Surrogate}/u.test(key);
+}
+
 /** Throws BAD_REQUEST. */
 export function checkIdempotencyKey(key: unknown): asserts key is string {
   const most = IDEMPOTENCY_KEY_LENGTH_MAX;
-  // UTF-8 cannot tell one lone surrogate from another.
-  if (typeof key !== 'string' || key === '' || key.length > most || /\p{Surrogate}/u.test(key))
+  if (!isIdempotencyKey(key))
     throw new MendlogError('BAD_REQUEST', `idempotencyKey must be a string of 1 to ${most} valid characters`);
 }
 

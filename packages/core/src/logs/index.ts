@@ -17,6 +17,10 @@ export {
   IDEMPOTENCY_KEY_LENGTH_MAX,
   IDEMPOTENCY_PARTITION,
   IDEMPOTENCY_RETENTION,
+  type IdempotencyState,
+  isIdempotencyKey,
+  type SendingKey,
+  type StoredKey,
   unlessKeysUnknown,
 } from './idempotency-keys.js';
 export { INTERNAL_PARTITIONS } from './internal-partitions.js';

@@ -3,7 +3,12 @@
 import type { Client, PartitionTotals } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import type { TokenEntry } from '@mendlog/core/cluster';
-import { CONSUMERS_PARTITION, importedUntilKey, RESTRICTION_PREFIX } from '@mendlog/core/logs';
+import {
+  CONSUMERS_PARTITION,
+  IDEMPOTENCY_PARTITION,
+  importedUntilKey,
+  RESTRICTION_PREFIX,
+} from '@mendlog/core/logs';
 import { FOUNDERS_MAX } from '@mendlog/core/repair';
 import type { NodeCalls } from '@mendlog/node';
 import { ClusterCalls } from '../cluster/cluster-calls.js';
@@ -12,6 +17,7 @@ import { inParallel } from '../in-parallel.js';
 import { openStore } from '../stores/open-store.js';
 import { backupPartition } from './backup-partition.js';
 import type { Chunk } from './chunks.js';
+import { backupIdempotencyKeys } from './idempotency-keys.js';
 import {
   type BackedUpPartition,
   type BackupSummary,
@@ -104,8 +110,9 @@ async function saveCluster(
   });
   // Again after the records, which may include those of an import that has begun since.
   const imports = await writer.write(internal.keys({ prefix: importedUntilKey('') }), () => {});
-  const consumers = [...cursors, ...imports];
-  const losses = sources.filter(({ lostRecords }) => lostRecords > 0);
+  const keys = new PartitionSource(calls, IDEMPOTENCY_PARTITION, { skipsLost });
+  const consumers = [...cursors, ...imports, ...(await backupIdempotencyKeys(keys, writer))];
+  const losses = [...sources, keys].filter(({ lostRecords }) => lostRecords > 0);
   warnings.push(...losses.map(({ loss }) => `the backup is incomplete: ${loss}`));
   const degraded = sources.filter((source) => source !== internal && source.isDegraded).length;
   if (degraded > 0)

@@ -64,13 +64,18 @@ export interface BackedUpPartition {
   readonly rewritten: readonly Chunk[];
 }
 
+export interface InternalChunk extends Chunk {
+  readonly hasIdempotencyKeys?: true;
+}
+
 export interface Manifest {
   readonly format: number;
   readonly id: string;
   readonly madeAt: string;
   readonly warnings: readonly string[];
   readonly partitions: readonly BackedUpPartition[];
-  readonly consumers: readonly Chunk[];
+  /** The idempotency keys are listed here too, so that the prunes of earlier releases keep them. */
+  readonly consumers: readonly InternalChunk[];
   readonly tokens: readonly TokenEntry[];
   /** The founders of the cluster, and of those that it was restored from. Missing from earlier releases. */
   readonly founders?: readonly string[];

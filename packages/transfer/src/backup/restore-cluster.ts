@@ -1,7 +1,8 @@
 /**
  * Restores a backup into an empty cluster of any size.
  *
- *   marker --> per partition: create, trim, records, options --> consumers --> tokens --> rules --> marker removed
+ *   marker --> per partition: create, trim, records, options --> idempotency keys --> consumers
+ *          --> tokens --> rules --> marker removed
  *
  * Every step is safe to repeat. The marker names the backup, so an interrupted restore can be run again although the
  * cluster is no longer empty.
@@ -18,6 +19,7 @@ import { openStore } from '../stores/open-store.js';
 import { allPartitions } from './backup-cluster.js';
 import { readChunk } from './chunks.js';
 import { ExpiredRecords } from './expired-records.js';
+import { restoreIdempotencyKeys } from './idempotency-keys.js';
 import {
   allChunksOf,
   type BackedUpPartition,
@@ -109,9 +111,9 @@ class Restore {
         this.#options.onProgress?.({ records, recordsInAll: summary.records });
       }),
     );
-    this.#warnings.push(
-      ...(await restoreConsumers(manifest, { client: this.#client, calls, store: this.#store })),
-    );
+    const parts = { client: this.#client, calls, store: this.#store };
+    await restoreIdempotencyKeys(manifest, parts);
+    this.#warnings.push(...(await restoreConsumers(manifest, parts)));
     for (const token of manifest.tokens)
       await calls.call('', (call) => call.transfer.loadTokens.mutate({ tokens: [token] }));
     if (manifest.tokens.length > 0)

@@ -26,7 +26,7 @@ export async function restoreConsumers(
   only?: { readonly partition: string; readonly into: string },
 ): Promise<string[]> {
   const stored = new Map<string, string>();
-  for (const chunk of manifest.consumers)
+  for (const chunk of manifest.consumers.filter(({ hasIdempotencyKeys }) => !hasIdempotencyKeys))
     for (const { key = '', value } of (await readChunk(store, chunk, calls.signal)).map(readFrame))
       stored.set(key, Buffer.from(value).toString());
   const partitions = new Map(manifest.partitions.map((partition) => [partition.name, partition]));

@@ -25,6 +25,8 @@ export interface CatalogCleanerOptions {
   readonly peers: Pick<Peers, 'self' | 'nodeIds' | 'isAlive' | 'connectionTo' | 'view'>;
   readonly incarnation: string;
   readonly log: Log;
+  /** A rejection postpones the cleanup. */
+  readonly beforeForgetting: (partitions: readonly string[]) => Promise<void>;
 }
 
 export class CatalogCleaner {
@@ -59,7 +61,9 @@ export class CatalogCleaner {
     if (!(await this.#areEqualSealedTo(0))) return;
     peers.view.expect(epoch);
     const { counter } = catalog.nextVersion(incarnation);
-    if (await this.#areEqualSealedTo(counter)) await catalog.forgetDropped(counter);
+    if (!(await this.#areEqualSealedTo(counter))) return;
+    await this.#options.beforeForgetting(catalog.dropped(counter));
+    await catalog.forgetDropped(counter);
   }
 
   /** Seals all nodes, and returns whether they have the same entries and no change in flight. */

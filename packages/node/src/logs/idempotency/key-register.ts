@@ -3,6 +3,7 @@
  *
  *   NAME          Putting it starts a ballot. The version of that put is the ballot's number.
  *   NAME/BALLOT   The state that this ballot has set. Only its owner writes it. Higher ballots sort first.
+ *   NAME/restored The state from a backup, which sorts after all ballots.
  *
  * An owner writes its state and then reads NAME, and a successor writes NAME and then reads the states. So either
  * the owner learns that it was replaced, or the successor starts from its state. No clock is involved.

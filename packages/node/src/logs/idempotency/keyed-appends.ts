@@ -2,13 +2,14 @@
  * Executes appends that have an idempotency key. All calls with one key act as a single writer that follows the
  * retry rule (core/src/quorum/writes/append-retry-rule.ts), and keep that writer's state in the key's register:
  *
- *   unused --> sending attempt 0 --> sending attempt 1 --> ... --> stored
+ *   unused --> sending attempt 0 --> sending attempt 1 --> ... --> stored --> unused, once its partition is dropped
  *
  * An attempt is sent only after it is set, and a result is returned only after it is set. So no record can appear
  * later that outranks the acknowledged one. Any number of nodes may do this at once.
  */
 import { createHash } from 'node:crypto';
 import { draftOf, formatVersion, MendlogError, newAppendKey, readFrame, toMendlogError } from '@mendlog/core';
+import type { IdempotencyState, SendingKey, StoredKey } from '@mendlog/core/logs';
 import {
   ATTEMPT_MAX,
   acknowledgementsNeeded,
@@ -23,56 +24,36 @@ import { KeyedMutex } from '../../common/keyed-mutex.js';
 import type { Placement } from '../../peers/placement.js';
 import type { KeyedAppend, RecordService, WrittenGroup } from '../../protocol/record-service.js';
 import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
-import { GroupWriter } from '../../quorum/group-writer.js';
-import type { NodeCoordinator } from '../../quorum/node-coordinator.js';
+import type { GroupWriter } from '../../quorum/group-writer.js';
+import type { DropHistory } from './drop-history.js';
 import { type Ballot, KeyRegister, type RegisterStore } from './key-register.js';
-import { registerStore } from './register-store.js';
 
 export interface KeyedAppendsOptions {
   readonly runtime: Runtime;
-  readonly records: Omit<RecordService, 'appendOnce'>;
-  readonly coordinator: NodeCoordinator;
+  readonly records: Pick<RecordService, 'read'>;
+  readonly writer: GroupWriter;
+  readonly registers: RegisterStore;
   readonly placement: Placement;
+  readonly drops: DropHistory;
   readonly levelOf: (partition: string, level: WriteLevel | undefined) => WriteLevel;
 }
-
-interface Sending {
-  readonly step: 'sending';
-  /** The hash of the first attempt's values. */
-  readonly hash: string;
-  /** One for each value, in base64. */
-  readonly appendKeys: readonly string[];
-  readonly attempt: number;
-}
-
-interface Stored {
-  readonly step: 'stored';
-  readonly hash: string;
-  readonly written: WrittenGroup;
-}
-
-type KeyState = Sending | Stored;
 
 /** How long another node gets to finish. Overtaking its attempt would show the record to consumers twice. */
 const YIELD_MS = 100;
 
 export class KeyedAppends {
   readonly #options: KeyedAppendsOptions;
-  readonly #writer: GroupWriter;
-  readonly #store: RegisterStore;
   readonly #mutex = new KeyedMutex();
 
   constructor(options: KeyedAppendsOptions) {
     this.#options = options;
-    this.#writer = new GroupWriter(options.runtime, options.records);
-    this.#store = registerStore({ ...options, writer: this.#writer });
   }
 
-  /** Sends at most one attempt, and completes it even if the caller leaves, so that an impatient one progresses too. */
+  /** Does not retry. Completes its attempt even if the caller leaves, so that an impatient one progresses too. */
   execute(append: KeyedAppend, caller: RequestCaller): Promise<WrittenGroup> {
     const { partition, token, key, values } = append;
     const name = hashOf([Buffer.from(JSON.stringify([partition, token ?? null, key]))]);
-    const register = new KeyRegister<KeyState>(this.#store, name);
+    const register = new KeyRegister<IdempotencyState>(this.#options.registers, name);
     return this.#mutex.run(name, async () => {
       if (caller.isCancelled) throw requestAbandoned();
       const hash = hashOf(values);
@@ -81,13 +62,25 @@ export class KeyedAppends {
         await this.#options.runtime.pause(YIELD_MS);
         state = await register.peek();
       }
-      if (state?.step !== 'stored') state = await this.#advance(await register.takeOver(), append, hash);
+      if (state?.step !== 'stored' || (await this.#wasDropped(state)))
+        state = await this.#complete(await register.takeOver(), append, hash);
       if (state.hash !== hash) throw conflict(state);
       return state.written;
     });
   }
 
-  async #advance(ballot: Ballot<KeyState>, append: KeyedAppend, hash: string): Promise<Stored> {
+  async #complete(ballot: Ballot<IdempotencyState>, append: KeyedAppend, hash: string): Promise<StoredKey> {
+    const stored = await this.#advance(ballot, append, hash);
+    if (ballot.found === null || !(await this.#wasDropped(stored).catch(unconfirmed))) return stored;
+    return await this.#advance({ ...ballot, found: null }, append, hash);
+  }
+
+  async #wasDropped({ partition, written }: StoredKey): Promise<boolean> {
+    if ((await this.#hashAt(partition, written)) !== undefined) return false;
+    return written.firstCounter <= (await this.#options.drops.droppedTo(partition));
+  }
+
+  async #advance(ballot: Ballot<IdempotencyState>, append: KeyedAppend, hash: string): Promise<StoredKey> {
     const { found } = ballot;
     if (found?.step === 'stored') {
       await ballot.set(found);
@@ -102,7 +95,7 @@ export class KeyedAppends {
     const how = { partition, level: this.#levelOf(append), caller: LOCAL_CALLER };
     // @mutation attempt-not-registered
     await ballot.set(sending);
-    const written = await this.#writer.write(drafts, how).catch(async (thrown: unknown) => {
+    const written = await this.#options.writer.write(drafts, how).catch(async (thrown: unknown) => {
       // The attempt's number is free again. If this fails, the next attempt only skips it.
       // @mutation attempt-in-doubt-withdrawn
       if (!mayHaveStored(toMendlogError(thrown))) await Promise.allSettled([ballot.set(found)]);
@@ -111,21 +104,20 @@ export class KeyedAppends {
     try {
       // A retry may have completed the record of an earlier call.
       const kept = sending.hash === hash ? hash : await this.#hashAt(partition, written);
-      const stored: Stored = { step: 'stored', hash: kept ?? sending.hash, written };
+      const stored: StoredKey = { ...sending, step: 'stored', hash: kept ?? sending.hash, written };
       // @mutation result-not-registered
       await ballot.set(stored);
       return stored;
     } catch (cause) {
-      const why = `the append is not confirmed (${toMendlogError(cause).code}): repeat it with the same idempotency key`;
-      throw new MendlogError('WRITE_TIMEOUT', why, { cause });
+      return unconfirmed(cause);
     }
   }
 
-  #firstAttempt({ partition, values }: KeyedAppend, hash: string): Sending {
+  #firstAttempt({ partition, values }: KeyedAppend, hash: string): SendingKey {
     const appendKeys = values.map(() =>
       asBuffer(newAppendKey(this.#options.runtime, partition)).toString('base64'),
     );
-    return { step: 'sending', hash, appendKeys, attempt: 0 };
+    return { step: 'sending', partition, hash, appendKeys, attempt: 0 };
   }
 
   /** At least a majority, or the key could outlive its record. Throws TOO_FEW_NODES. */
@@ -152,7 +144,7 @@ export class KeyedAppends {
  * A single value may differ from one whose outcome is unknown: a retry with a new timestamp in it must still leave a
  * record. A batch may not, because it would replace only a part of the other.
  */
-function nextAttempt(last: Sending, { values }: KeyedAppend, hash: string): Sending {
+function nextAttempt(last: SendingKey, { values }: KeyedAppend, hash: string): SendingKey {
   if (last.hash !== hash && Math.max(values.length, last.appendKeys.length) > 1) throw conflict(last);
   if (last.attempt === ATTEMPT_MAX)
     throw new MendlogError(
@@ -163,7 +155,12 @@ function nextAttempt(last: Sending, { values }: KeyedAppend, hash: string): Send
   return { ...last, attempt: last.attempt + 1 };
 }
 
-function conflict(state: KeyState): MendlogError {
+function unconfirmed(cause: unknown): never {
+  const why = `the append is not confirmed (${toMendlogError(cause).code}): repeat it with the same idempotency key`;
+  throw new MendlogError('WRITE_TIMEOUT', why, { cause });
+}
+
+function conflict(state: IdempotencyState): MendlogError {
   const problem = 'this idempotency key was used with a different value';
   const remedy = 'repeat that value, or use a new key';
   if (state.step === 'sending') return new MendlogError('IDEMPOTENCY_CONFLICT', `${problem}: ${remedy}`);

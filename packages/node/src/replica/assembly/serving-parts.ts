@@ -8,7 +8,9 @@ import { PartitionChanges } from '../../cluster/catalog/partition-changes.js';
 import { ConsumerHold } from '../../logs/consumers/consumer-hold.js';
 import { ConsumerRegistry } from '../../logs/consumers/consumer-registry.js';
 import { ImportNotices } from '../../logs/consumers/import-notices.js';
+import { DropHistory } from '../../logs/idempotency/drop-history.js';
 import { KeyedAppends } from '../../logs/idempotency/keyed-appends.js';
+import { registerStore } from '../../logs/idempotency/register-store.js';
 import { routeKeyedAppend } from '../../logs/idempotency/route-keyed-append.js';
 import { ReplicaUsage } from '../../logs/retention/replica-usage.js';
 import { RetentionWorker } from '../../logs/retention/retention-worker.js';
@@ -20,6 +22,7 @@ import { SearchCoordinator } from '../../logs/search/search-coordinator.js';
 import type { PeerFeatures } from '../../peers/peer-features.js';
 import type { RecordService } from '../../protocol/record-service.js';
 import { LOCAL_CALLER } from '../../protocol/request-caller.js';
+import { GroupWriter } from '../../quorum/group-writer.js';
 import { NodeCoordinator } from '../../quorum/node-coordinator.js';
 import { RangeCoordinator } from '../../quorum/range-coordinator.js';
 import { nodeRecords } from '../node-records.js';
@@ -76,7 +79,10 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
     }
   });
   const unkeyed = nodeRecords({ ...parts, coordinator, ranges });
-  const keyedAppends = new KeyedAppends({ ...parts, coordinator, records: unkeyed });
+  const writer = new GroupWriter(parts.runtime, unkeyed);
+  const registers = registerStore({ writer, coordinator, records: unkeyed });
+  const drops = new DropHistory({ ...parts, entries, writer, registers });
+  const keyedAppends = new KeyedAppends({ ...parts, writer, registers, drops, records: unkeyed });
   const routes = { ...parts, keyedAppends };
   const appendOnce: RecordService['appendOnce'] = (append, caller = LOCAL_CALLER) =>
     routeKeyedAppend(routes, append, caller);
@@ -93,7 +99,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   });
   const tasks = [
     new CatalogSettler({ ...parts, changes }),
-    new CatalogCleaner(parts),
+    new CatalogCleaner({ ...parts, beforeForgetting: (partitions) => drops.keep(partitions) }),
     new ImportNotices({ ...parts, stored: consumers.stored }),
   ];
   const usage = new ReplicaUsage(parts);

@@ -1,7 +1,8 @@
 // Idempotency keys on real nodes. The `idempotency` simulation covers crashes and competing coordinators.
 import { textCodec } from '@mendlog/client';
 import { IDEMPOTENCY_PARTITION, IDEMPOTENCY_RETENTION } from '@mendlog/core/logs';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { Catalog } from '../../../src/cluster/catalog/catalog.js';
 import { TestCluster } from '../../support/test-cluster.js';
 import { CLOSED, gatewayOf, ownerOf } from '../../support/token-requests.js';
 
@@ -129,4 +130,28 @@ test('idempotency keys: each token has its own, also through a gateway, and cann
     });
   }
   expect(await owner.count('*', '')).toMatchObject({ total: 3, partitions: ['audit'] });
+});
+
+test('idempotency keys: a drop frees them, also once the catalog has forgotten it', async () => {
+  const client = cluster.client('n1');
+  const partition = client.partition('reloaded');
+  const longest = { idempotencyKey: 'k'.repeat(255) };
+  const load = async () => {
+    const [first, again] = await Promise.all([1, 2].map(() => partition.appendAll(['a', 'b'], longest)));
+    expect(again).toEqual(first);
+    expect(await cluster.contents('reloaded')).toEqual(['a', 'b']);
+  };
+  await load();
+  await partition.drop();
+  await load();
+  await partition.drop();
+
+  const forgetting = vi.spyOn(Catalog.prototype, 'forgetMissing');
+  onTestFinished(() => forgetting.mockRestore());
+  const others = Array.from({ length: 64 }, (_, i) => client.partition(`short-lived-${i}`));
+  await Promise.all(others.map((other) => other.append(1).then(() => other.drop())));
+  const haveForgotten = () =>
+    forgetting.mock.contexts.filter((one) => one instanceof Catalog && !one.entry('reloaded'));
+  await expect.poll(() => new Set(haveForgotten()).size, { timeout: 20_000 }).toBeGreaterThanOrEqual(2);
+  await load();
 });

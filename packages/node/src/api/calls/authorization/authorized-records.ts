@@ -58,8 +58,10 @@ export function authorizedRecords(
     async appendOnce(append, caller) {
       expectPartition(identity, 'append', append.partition);
       const partition = fullName(identity, append.partition);
+      // A login's ID depends on the cluster secret, which a restore may change.
+      const login = identity.isLogin ? `login ${identity.token?.prefix} ${identity.token?.name}` : undefined;
       return await service.appendOnce(
-        { ...append, partition, token: identity.token?.id ?? identity.name },
+        { ...append, partition, token: login ?? identity.token?.id ?? identity.name },
         caller,
       );
     },

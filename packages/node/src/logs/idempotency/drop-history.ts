@@ -1,0 +1,52 @@
+/**
+ * Tells a drop, which frees a partition's idempotency keys, from a trim, which does not. The catalog has a drop's floor
+ * only until its cleanup. From then on the floor is kept beside the keys, and so expires after those that it frees.
+ */
+import { draftOf, LIMITS, readFrame } from '@mendlog/core';
+import { IDEMPOTENCY_PARTITION } from '@mendlog/core/logs';
+import { asBuffer } from '@mendlog/transport/as-buffer';
+import type { Catalog } from '../../cluster/catalog/catalog.js';
+import type { CatalogProposer } from '../../cluster/catalog/catalog-proposer.js';
+import { LOCAL_CALLER } from '../../protocol/request-caller.js';
+import type { GroupWriter } from '../../quorum/group-writer.js';
+import type { PartitionSurvey } from '../../quorum/partition-survey.js';
+import type { RegisterStore } from './key-register.js';
+
+interface DropHistoryParts {
+  readonly catalog: Pick<Catalog, 'entry'>;
+  readonly entries: Pick<CatalogProposer, 'refresh'>;
+  readonly survey: Pick<PartitionSurvey, 'isKnown'>;
+  readonly writer: Pick<GroupWriter, 'write'>;
+  readonly registers: Pick<RegisterStore, 'get'>;
+}
+
+const keyOf = (partition: string): string => `dropped:${partition}`;
+
+export class DropHistory {
+  readonly #parts: DropHistoryParts;
+
+  constructor(parts: DropHistoryParts) {
+    this.#parts = parts;
+  }
+
+  /** The highest counter that a drop has removed, or 0. */
+  async droppedTo(partition: string): Promise<number> {
+    const { catalog, entries, registers } = this.#parts;
+    await entries.refresh([partition]);
+    const floor = catalog.entry(partition)?.floor ?? 0;
+    const kept = await registers.get(keyOf(partition));
+    return Math.max(floor, kept === undefined ? 0 : Number(asBuffer(readFrame(kept).value).toString()));
+  }
+
+  /** Call before the catalog forgets these partitions. */
+  async keep(partitions: readonly string[]): Promise<void> {
+    const { catalog, survey, writer } = this.#parts;
+    const drafts = partitions.flatMap((partition) => {
+      const floor = catalog.entry(partition)?.floor ?? 0;
+      return floor === 0 ? [] : draftOf({ key: keyOf(partition), value: Buffer.from(String(floor)) });
+    });
+    if (drafts.length === 0 || !(await survey.isKnown(IDEMPOTENCY_PARTITION))) return;
+    const how = { partition: IDEMPOTENCY_PARTITION, level: 'QUORUM', caller: LOCAL_CALLER } as const;
+    while (drafts.length > 0) await writer.write(drafts.splice(0, LIMITS.rangesMax), how);
+  }
+}

@@ -1,0 +1,73 @@
+/**
+ * Backs up and restores idempotency keys. See the nodes' key-register.ts for their layout.
+ *
+ * A key is registered before its record is sent, and the keys are read after the records, so each record in a backup
+ * has its key. A key may lack its record. Its outcome then counts as unknown, and a retry stores what is missing.
+ */
+import { bytesCodec, jsonCodec } from '@mendlog/client';
+import { formatVersion, readFrame } from '@mendlog/core';
+import { IDEMPOTENCY_PARTITION, type IdempotencyState } from '@mendlog/core/logs';
+import type { PartitionSource } from '../cluster/partition-source.js';
+import { inParallel } from '../in-parallel.js';
+import { type ChunkWriter, readChunk } from './chunks.js';
+import type { InternalChunk, Manifest } from './manifest.js';
+import type { RestoreParts } from './partition-loader.js';
+
+const PARALLEL_KEYS = 256;
+const QUORUM = { consistency: 'QUORUM' } as const;
+
+/** Call it after the records. */
+export async function backupIdempotencyKeys(
+  source: PartitionSource,
+  writer: ChunkWriter,
+): Promise<InternalChunk[]> {
+  await source.findLost();
+  const chunks = await writer.write(latestStates(source), () => {});
+  return chunks.map((chunk) => ({ ...chunk, hasIdempotencyKeys: true }));
+}
+
+async function* latestStates(source: PartitionSource): AsyncGenerator<Uint8Array[]> {
+  let previous: string | undefined;
+  for await (const frames of source.keys())
+    yield frames.filter((frame) => {
+      const name = registerOf(frame);
+      if (name === undefined || name === previous) return false;
+      previous = name;
+      return true;
+    });
+}
+
+/** Undefined unless the frame holds a state. */
+function registerOf(frame: Uint8Array): string | undefined {
+  return /^(.+)\//.exec(readFrame(frame).key ?? '')?.[1];
+}
+
+/** Call it after the records. The keys of records that were trimmed or dropped before the backup are left out. */
+export async function restoreIdempotencyKeys(manifest: Manifest, parts: RestoreParts): Promise<void> {
+  const { client, calls, store } = parts;
+  const registers = client.partition(IDEMPOTENCY_PARTITION, { codec: jsonCodec() });
+  const watermarks = new Map(manifest.partitions.map(({ name, trimmedTo }) => [name, trimmedTo]));
+  for (const chunk of manifest.consumers.filter(({ hasIdempotencyKeys }) => hasIdempotencyKeys))
+    await inParallel(await readChunk(store, chunk, calls.signal), PARALLEL_KEYS, async (frame) => {
+      const saved: IdempotencyState | null = JSON.parse(Buffer.from(readFrame(frame).value).toString());
+      const state = saved && (await restoredState(saved, watermarks.get(saved.partition), parts));
+      if (state !== null)
+        await calls.retried(() => registers.put(`${registerOf(frame)}/restored`, state, QUORUM));
+    });
+}
+
+async function restoredState(
+  saved: IdempotencyState,
+  trimmedTo: number | undefined,
+  { client, calls }: RestoreParts,
+): Promise<IdempotencyState | null> {
+  if (trimmedTo === undefined) return null;
+  if (saved.step === 'sending') return saved;
+  const { written, ...sent } = saved;
+  // A backup can end within a batch.
+  const last = { counter: written.firstCounter + sent.appendKeys.length - 1, origin: written.origin };
+  if (last.counter <= trimmedTo) return null;
+  const partition = client.partition(sent.partition, { codec: bytesCodec });
+  const record = await calls.retried(() => partition.read(formatVersion(last), QUORUM));
+  return record === undefined ? { ...sent, step: 'sending' } : saved;
+}

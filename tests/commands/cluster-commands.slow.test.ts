@@ -173,7 +173,10 @@ describe('read', () => {
   });
 
   test('read: a closed pipe ends the command silently', async () => {
-    await client.partition('long').appendMany(Array.from({ length: 20_000 }, (_, i) => i));
+    await client.partition('long').appendAll(
+      Array.from({ length: 20_000 }, (_, i) => i),
+      { pipeline: 'ordered' },
+    );
     const ending = await runScript('mendlog scan long --raw | head -n 2');
     expect(ending).toMatchObject({ status: 0, stdout: '0\n1\n', stderr: '' });
   });

@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { Project, ROOT } from './support/project.js';
 
-const LOADED_ADDONS = `node --print "
-  require('mendlog').createNode({ dataDir: 'data' }).then((node) => node.close());
-  Object.keys(require.cache).filter((file) => file.endsWith('.node')).join()"`;
+const LOADED_ADDONS = `node --eval "
+  require('mendlog').createNode({ dataDir: 'data' }).then((node) => node.close()).then(() =>
+  console.log(Object.keys(require.cache).filter((file) => file.endsWith('.node')).join()))"`;
 
 test('release: a changeset gives one new version to everything', async () => {
   using project = new Project();

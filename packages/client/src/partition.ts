@@ -176,6 +176,8 @@ export class Partition<T, Input = never> {
    * others, and rejects with an `AppendAllError` whose `results` say which are stored.
    */
   async appendAll(values: Iterable<T | Input>, options: AppendOptions = {}): Promise<WriteResult[]> {
+    if (typeof values !== 'object' || typeof values?.[Symbol.iterator] !== 'function')
+      throw new MendlogError('BAD_REQUEST', 'appendAll takes an array of values; for one value, use append');
     return allStored(await this.appendMany(values, options));
   }
 

@@ -68,6 +68,7 @@ function problems({
   heldBack,
   heldByKeys,
   isIndexCorrupt,
+  unappliedZone,
 }: NodeHealth): string[] {
   const clock = clockAheadMs < 0 ? `${-clockAheadMs} ms behind` : `${clockAheadMs} ms ahead`;
   return [
@@ -88,6 +89,9 @@ function problems({
       ({ partitionId, consumer }) => `retention of ${partitionId} waits for the consumer ${consumer}`,
     ),
     ...(heldByKeys?.first ?? []).map((partition) => `retention of ${partition} is held back by a live key`),
+    ...(unappliedZone === undefined
+      ? []
+      : [`its zone ${unappliedZone} is not in effect: run mendlog cluster set-factor`]),
     ...(isOpen ? ['asks nobody for a token'] : []),
     ...(withoutVote === undefined ? [] : [`catches up with ${counted(withoutVote.partitions, 'partition')}`]),
   ];

@@ -45,6 +45,8 @@ export interface NodeTotals {
   readonly lostStores?: string[] | undefined;
   readonly heldBack?: HeldBack | undefined;
   readonly heldByKeys?: HeldByKeys | undefined;
+  /** Its configured zone, by which replicas are not placed until the next membership change. */
+  readonly unappliedZone?: string | undefined;
   /** A restart rebuilds the index. */
   readonly isIndexCorrupt?: true | undefined;
   /** The node is reachable from other machines, and requires no token from them. */

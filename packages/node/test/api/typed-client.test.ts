@@ -32,6 +32,13 @@ test('typed client: a write may omit the defaults that a read has', async () => 
   expectTypeOf(client.partition('p', { schema: { parse: Number } })).toEqualTypeOf<Partition<number>>();
 });
 
+test.each(['{"item":"a"}', '"text"', '5', 'null'])(
+  'typed client: appendAll refuses the single value %s',
+  async (body) => {
+    await expect(client.partition('single').appendAll(JSON.parse(body))).rejects.toThrow('takes an array');
+  },
+);
+
 test('typed client: appendAll rejects with the outcome of each value, and names the invalid field', async () => {
   const orders = client.partition('orders', { schema });
   const error = await orders

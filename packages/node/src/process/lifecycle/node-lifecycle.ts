@@ -27,6 +27,7 @@ import { clusterSecrets, previousSecrets } from '../../common/cluster-secret.js'
 import { logOf } from '../../common/log.js';
 import { parseListen } from '../../common/parse-listen.js';
 import { DiskMonitor } from '../../peers/disk-monitor.js';
+import { unappliedZone } from '../../peers/unapplied-zone.js';
 import type { ReplicationObserver } from '../../ports/observer.js';
 import type { ScanHelper } from '../../ports/scan-helper.js';
 import type { NodeTotals } from '../../protocol/node-status.js';
@@ -130,6 +131,7 @@ export async function startNode<Server extends NodeServer>(
     heldBack: replica.retention.heldBack,
     heldByKeys: replica.retention.heldByKeys,
     isIndexCorrupt: disk.isIndexCorrupt || undefined,
+    ...(options.zone !== undefined && { unappliedZone: unappliedZone(view.current, options) }),
     ...(isOpen ? { isOpen } : {}),
   });
   const startedAt = new Date(runtime.wallMs()).toISOString();

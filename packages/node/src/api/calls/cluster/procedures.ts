@@ -54,6 +54,8 @@ const HealthReport = z.object({
         .optional(),
       /** Partitions in which a retention rule has stopped at a live key, and the first few. */
       heldByKeys: z.object({ count: z.int(), first: z.array(PartitionId) }).optional(),
+      /** Its configured zone, by which replicas are not placed until the next membership change. */
+      unappliedZone: z.string().optional(),
       /** The index is corrupt. A restart rebuilds it. */
       isIndexCorrupt: z.literal(true).optional(),
       /** Present if other machines have full access to the node without a token. */

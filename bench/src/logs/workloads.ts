@@ -104,9 +104,22 @@ const app: Workload = {
   },
 };
 
+/**
+ * VictoriaLogs drops lines with a name of over 128 bytes, and those beyond 2,000 names in a block. So it gets the few
+ * objects with hundreds of fields or such names as text.
+ */
+function withFewerNames(value: unknown, path = ''): unknown {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+  const entries = Object.entries(value);
+  if (entries.length > 32 || entries.some(([name]) => path.length + name.length > 128))
+    return JSON.stringify(value);
+  return Object.fromEntries(entries.map(([name, inner]) => [name, withFewerNames(inner, `${path}${name}.`)]));
+}
+
 /** MongoDB's structured log. */
 const mongo: Workload = {
   fields: '_msg_field=msg&_time_field=t.$date',
+  toJson: (line) => JSON.stringify(withFewerNames(JSON.parse(line))),
   queries: (n) => ({
     'one connection': piped(`ctx:="conn${1101 + 7 * n}" | ${COUNT}`),
     histogram: piped(`* | stats by (_time:${1 + n}m) count() n`),

@@ -25,7 +25,9 @@ const POSTS = [
 const TURNS = { get: singly('get', 'repair'), append: singly('append'), post };
 
 const FLAGS = {
-  only: flag(listOf(oneOf(['get', 'append', 'post'] as const)), 'the calls to time', { default: 'get,append,post' }),
+  only: flag(listOf(oneOf(['get', 'append', 'post'] as const)), 'the calls to time', {
+    default: 'get,append,post',
+  }),
   seconds: flag(SECONDS, 'duration of a turn', { default: 3, smoke: 0.1 }),
   rounds: flag(COUNT, 'turns of each contender', { default: 5, smoke: 1 }),
   warmUp: flag(SECONDS, 'duration of a discarded turn before those', { default: 15, smoke: 0.1 }),

@@ -275,6 +275,14 @@ pub fn merge_partials(program: Uint8ArraySlice, partials: Uint8ArraySlice, finis
     Uint8Array::new(mendlog_search::merge_partials(&program, &partials, finishes))
 }
 
+/// Returns what `zlib.crc32()` does, with the processor's instructions for it.
+#[napi]
+pub fn crc32(bytes: Uint8ArraySlice, seed: u32) -> u32 {
+    let mut hasher = crc32fast::Hasher::new_with_initial(seed);
+    hasher.update(&bytes);
+    hasher.finalize()
+}
+
 #[napi]
 pub fn required_tokens(program: Uint8ArraySlice) -> Uint8Array {
     Uint8Array::new(mendlog_search::required_tokens(&program))

@@ -41,7 +41,7 @@ const ROWS_MAX: usize = 1 << 16;
 const FRAME_BYTES_MAX: usize = 8 << 20;
 /// A record that would exceed one of these stays whole.
 const TEMPLATES_MAX: usize = 4096;
-const COLUMNS_MAX: usize = 2048;
+const COLUMNS_MAX: usize = 8192;
 
 pub enum Fault {
     Corrupt,

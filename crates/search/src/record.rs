@@ -142,7 +142,7 @@ impl<'a> Record<'a> {
         let mut decoded = Decoded::default();
         cursor.take(b'{')?;
         loop {
-            let is_time = matches!(cursor.key()?.text(&mut decoded), b"time" | b"timestamp" | b"@timestamp");
+            let is_time = is_time_name(cursor.key()?.text(&mut decoded));
             if !is_time || cursor.is_at_container() {
                 cursor.skip()?;
             } else if let Some(time) = parse_event_time(cursor.leaf()?.text(&mut decoded)) {
@@ -151,6 +151,10 @@ impl<'a> Record<'a> {
             cursor.take(b',')?;
         }
     }
+}
+
+pub fn is_time_name(name: &[u8]) -> bool {
+    matches!(name, b"time" | b"timestamp" | b"@timestamp")
 }
 
 fn line_of<'a>(value: &'a [u8], unwrapped: &'a Decoded, is_wrapped: Option<bool>) -> &'a [u8] {

@@ -14,7 +14,7 @@ use crate::escapes::Decoded;
 use crate::fields::{Fields, Kind, Span};
 use crate::format::detect;
 use crate::readable::{may_differ, readable};
-use crate::record::Record;
+use crate::record::{Record, is_time_name};
 use crate::table::cell::Value;
 use crate::texts::hasher;
 use crate::time::{EventTime, TimeSpan};
@@ -39,7 +39,7 @@ pub fn summarize(frames: &[u8], ends: &[u32], wants_columns: bool) -> Result<Vec
         fields.clear();
         let (event, _) = detect(record.line(), &mut fields);
         let written = EventTime::from_ms(frame.written_ms);
-        let time = record.time().unwrap_or(written);
+        let time = may_state_time(&fields).then(|| record.time()).flatten().unwrap_or(written);
         searched.include(time);
         match event.time.and_then(|time| time.local_bounds(written.ms)) {
             Some(bounds) => bounds.into_iter().for_each(|time| local.include(time)),
@@ -71,6 +71,11 @@ pub fn summarize(frames: &[u8], ends: &[u32], wants_columns: bool) -> Result<Vec
         &columns,
     ]
     .concat())
+}
+
+/// Spares `search` a second pass over an object that has been read to its end.
+fn may_state_time(fields: &Fields) -> bool {
+    fields.trace.members.is_none() || fields.list.iter().any(|field| is_time_name(fields.get(field.name)))
 }
 
 /// The names and values as filters see them. Without their escapes and colours, they may have other tokens than the line.

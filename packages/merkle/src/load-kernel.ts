@@ -4,10 +4,11 @@
  * Loading is synchronous: the module is 100 KB and compiles in milliseconds, and no caller has to await it.
  */
 
+import { crc32 } from 'node:zlib';
 import { type DigestKernel, MendlogError } from '@mendlog/core';
 import type { Matcher } from '@mendlog/query';
 import { matcherOf } from '@mendlog/query/matcher';
-import { loadNativeKernel, loadNativeSearch } from './native-kernel.js';
+import { type Crc32, loadNativeCrc32, loadNativeKernel, loadNativeSearch } from './native-kernel.js';
 import { loadWasmKernel, loadWasmMatcher } from './wasm-kernel.js';
 
 export interface LoadKernelOptions {
@@ -38,6 +39,11 @@ export function loadKernel(options: LoadKernelOptions = {}): DigestKernel {
  */
 export function loadMatcher(options: LoadKernelOptions = {}): Matcher {
   return matcherOf(() => (loadKernel(options).kind === 'native' ? loadNativeSearch() : loadWasmMatcher()));
+}
+
+/** The CRC-32 of zlib, from the addon if loadKernel() selects that. Throws like loadKernel(). */
+export function loadCrc32(options: LoadKernelOptions = {}): Crc32 {
+  return loadKernel(options).kind === 'native' ? loadNativeCrc32() : crc32;
 }
 
 function kindOfEnvironment(): 'wasm' | 'native' | undefined {

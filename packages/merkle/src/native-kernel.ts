@@ -12,7 +12,8 @@ import { type DigestKernel, MendlogError } from '@mendlog/core';
 import type { Search } from '@mendlog/query/matcher';
 import { type KernelModule, kernelOf } from './kernel-module.js';
 
-type Addon = KernelModule & Search;
+export type Crc32 = (bytes: Uint8Array, seed: number) => number;
+type Addon = KernelModule & Search & { readonly crc32: Crc32 };
 
 const CALLS = [
   'deriveKey',
@@ -38,6 +39,7 @@ const CALLS = [
   'decodeColumns',
   'scanColumns',
   'seedHashes',
+  'crc32',
 ] as const satisfies readonly (keyof Addon)[];
 
 /** Candidate targets per platform. On Linux, the libc is determined by which addon loads. */
@@ -60,6 +62,11 @@ export function loadNativeKernel(): DigestKernel {
 /** Throws like loadNativeKernel(). */
 export function loadNativeSearch(): Search {
   return requireModule();
+}
+
+/** Throws like loadNativeKernel(). */
+export function loadNativeCrc32(): Crc32 {
+  return requireModule().crc32;
 }
 
 function requireModule(): Addon {

@@ -29,7 +29,14 @@ export {
   type StatsFunction,
 } from './pipes/pipe.js';
 export { escapePipes } from './pipes/pipe-reader.js';
-export { coversField, fieldUse, hasField, termsIn, unknownField } from './pipes/pipeline-fields.js';
+export {
+  coversField,
+  fieldUse,
+  hasField,
+  provenFields,
+  termsIn,
+  unknownField,
+} from './pipes/pipeline-fields.js';
 export { type Plan, type PlanOptions, planQuery } from './pipes/plan.js';
 export type { Confirmations, QueryPageOptions, QueryResult } from './pipes/query-call.js';
 export { Aggregation } from './search/aggregation.js';
@@ -75,6 +82,7 @@ export {
   packColumnParts,
   type SearchSteps,
   scanColumns,
+  splitBlocks,
 } from './search/scan-blocks.js';
 export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.js';
 export { type TimeZone, timeZoneNamed } from './search/time-zone.js';

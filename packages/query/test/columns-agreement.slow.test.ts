@@ -234,6 +234,21 @@ function formatted(matcher: Matcher) {
   });
 }
 
+/** Its long names lie between those of the other records, which spreads their columns over many pages. */
+const WIDE = Buffer.from(
+  JSON.stringify(
+    Object.fromEntries(
+      [...'_abcdehilmprstu'].flatMap((first) =>
+        ['!', '.a', 'b', 'l'].map((next) => [(first + next).padEnd(2800, '~'), 1]),
+      ),
+    ),
+  ),
+);
+const widened = ([values, requests]: [Buffer[], Request[]]): [Buffer[], Request[]] => [
+  requests.length % 4 === 0 ? [...values, WIDE] : values,
+  requests,
+];
+
 test.for(
   MATCHERS.flatMap(({ kind, matcher }) =>
     Object.entries({ odd, regular, formatted: formatted(matcher) }).map(([name, inputs]) => ({
@@ -247,7 +262,7 @@ test.for(
   const decidedWith = (seed: number) => {
     let decided = 0;
     fc.assert(
-      fc.property(inputs, ([values, requests]) => {
+      fc.property(inputs.map(widened), ([values, requests]) => {
         decided += expectAgreement(matcher, values, requests);
       }),
       { ...OPTIONS, seed },

@@ -67,6 +67,36 @@ describe.for(MATCHERS)('columns ($kind)', ({ matcher }) => {
     expect(Object.fromEntries(Object.keys(costs).map((query) => [query, costOf(query)]))).toEqual(costs);
   });
 
+  test('a query on hundreds of fields reads only those that it names', () => {
+    const nested = (n: number) =>
+      Object.fromEntries([...'abcdefgh'].map((name, i) => [name, hash(n * i + n) >>> 4]));
+    const frames = framesOf(2000, (n) =>
+      JSON.stringify({ ...eventOf(n), attributes: { [`kind${n % 70}`]: nested(n) }, list: [{ n }] }),
+    );
+    const columns = columnsOf(matcher, frames);
+    const shareOf = (query: string) => {
+      const { answer, read, rebuilt } = onColumns(searchOf(query), columns);
+      expect([answer, rebuilt]).toEqual([onRows(searchOf(query), frames), 0]);
+      return read / columns.bytes.length;
+    };
+    expect(columns.headBytes).toBeLessThan(columns.bytes.length / 50);
+    for (const field of ['attributes.kind7.c', 'attributes.kind69', 'took_ms', '_message'])
+      expect(shareOf(`${field}:* | stats count(), max(${field})`)).toBeLessThan(0.3);
+    shareOf('kind33.h:>5 | stats sum(kind33.a)');
+    const inArray = 'list.n:7 | stats count() n';
+    expect(onColumns(searchOf(inArray), columns).answer).toMatchObject({ rows: [{ n: 1 }] });
+  });
+
+  test('counts by time and level need only the head of a wide block', () => {
+    const frames = framesOf(2000, (n) => JSON.stringify({ ...eventOf(n), [`kind${n % 301}`]: n }));
+    const query = '* | stats by (_time:1d, _level) count()';
+    expect(onColumns(searchOf(query), columnsOf(matcher, frames))).toEqual({
+      answer: onRows(searchOf(query), frames),
+      read: 0,
+      rebuilt: 0,
+    });
+  });
+
   test('a flipped bit in a stream fails the queries that read it, and never causes a wrong result', () => {
     const frames = framesOf(600, json);
     const [columns, query] = [columnsOf(matcher, frames), '* | stats sum(took_ms)'];
@@ -81,7 +111,7 @@ describe.for(MATCHERS)('columns ($kind)', ({ matcher }) => {
 
   test.for(
     Object.entries({
-      'ids as keys': framesOf(3000, (n) => `{"a":${n},"user${n}":1}`),
+      'ids as keys': framesOf(5000, (n) => `{"a":${n},"user${n}":1}`),
       'many fields': framesOf(
         20,
         (n) => `{${Array.from({ length: 60 * n }, (_, i) => `"k${n}_${i}":1,`).join('')}"a":${n}}`,

@@ -20,6 +20,8 @@ use crate::time::EventTime;
 
 /// Blocks share a table until it has this many rows.
 const TABLE_ROWS: usize = 1024;
+/// Each column costs memory for every row, so the rows of a wider projection are rebuilt.
+const PROJECTED_COLUMNS_MAX: usize = 256;
 
 pub struct Aggregator<'a> {
     pub inputs: Inputs,
@@ -189,6 +191,10 @@ fn columns_of<'a>(view: &View<'a>, paths: &[Vec<u8>], selection: &mut Selection)
     }
     columns.sort_unstable_by_key(|column| column.index);
     columns.dedup_by_key(|column| column.index);
+    if columns.len() > PROJECTED_COLUMNS_MAX {
+        columns.clear();
+        selection.doubt_all();
+    }
     Ok(columns)
 }
 

@@ -11,7 +11,7 @@ use crate::fields::Kind;
 use crate::texts::Texts;
 
 /// A page ends at this size, or when the streams of its columns take twice as much.
-const PAGE_BYTES: usize = 8 << 10;
+const PAGE_BYTES: usize = 4 << 10;
 /// The names from `_level` to `_time` have a page of their own, which is part of the head if it is small.
 const BUILT_IN_BOUNDS: [&[u8]; 2] = [b"_l", b"_u"];
 
@@ -124,18 +124,20 @@ impl DirectoryWriter {
         Self { is_inline, offset: writer.offset(), ..Self::default() }
     }
 
-    /// `write` writes the column's stream.
+    /// `write` writes the column's stream. One with many `value_bytes` starts a page, so that it is not read with the previous.
     pub fn add<'a>(
         &mut self,
         name: &[u8],
+        value_bytes: usize,
         writer: &mut Writer,
         write: impl FnOnce(&mut Writer) -> Entry<'a>,
     ) {
         self.pass_built_in_bounds(name, writer);
         let Page { names, entries } = &self.page;
         let is_full = names.bytes.len() + entries.bytes.len() >= PAGE_BYTES
-            || (writer.offset() - self.offset) as usize >= 2 * PAGE_BYTES;
-        if !self.is_inline && is_full && names.get(names.len() - 1) != name {
+            || (writer.offset() - self.offset) as usize >= 2 * PAGE_BYTES
+            || value_bytes >= 4 * PAGE_BYTES;
+        if !self.is_inline && is_full && names.len() > 0 && names.get(names.len() - 1) != name {
             self.end_page(name, writer);
         }
         let (entry, Page { names, entries }) = (write(writer), &mut self.page);
@@ -167,8 +169,8 @@ impl DirectoryWriter {
             (std::mem::take(&mut self.page), self.directory.column_count());
         let inline_max = match &self.bound[..] {
             _ if self.is_inline => usize::MAX,
-            bound if bound == BUILT_IN_BOUNDS[0] => PAGE_BYTES / 2,
-            _ => PAGE_BYTES / 64,
+            bound if bound == BUILT_IN_BOUNDS[0] => PAGE_BYTES,
+            _ => PAGE_BYTES / 32,
         };
         let stream = writer.write_or_inline(&[&names, &entries].map(StoredTexts::of), inline_max);
         self.directory.pages.push(PageLink {

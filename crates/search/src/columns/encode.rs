@@ -125,7 +125,7 @@ impl<'a> Sorted<'a> {
         writer: &mut Writer,
     ) -> Directory<'static> {
         for &(index, column) in &self.columns {
-            directory.add(&column.name, writer, |writer| Entry {
+            directory.add(&column.name, column.entries.texts.bytes.len(), writer, |writer| Entry {
                 templates: column.templates.clone(),
                 form: column.form,
                 letters: letters_of(&column.entries.texts.bytes),

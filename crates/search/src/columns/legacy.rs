@@ -45,7 +45,7 @@ pub fn upgrade<'a>(head: &'a [u8], body: &Body) -> Result<Head<'a>> {
     }
     let mut directory = DirectoryWriter::new(true, &writer);
     for ((name, form, letters, storage), templates) in old.columns.into_iter().zip(sets) {
-        directory.add(name, &mut writer, |_| Entry { templates, form, letters, storage });
+        directory.add(name, 0, &mut writer, |_| Entry { templates, form, letters, storage });
     }
     let layouts = layouts_of(&body.read(&old.layouts)?, body)?.layouts;
     Ok(Head {

@@ -109,7 +109,10 @@ fn sources_of<'a>(
                 let values = block.values(stored)?;
                 let entries = match stored.grain {
                     _ if values.entries() == 1 => Entries::One,
-                    Grain::Class => Entries::ByClass(block.codes(stored)?),
+                    Grain::Class => {
+                        block.body.charge(size_of_val(&block.class_sizes[..]))?;
+                        Entries::ByClass(block.codes(stored)?)
+                    }
                     Grain::Row => Entries::ByRow { count: block.value_count(stored) },
                 };
                 sources[column] = Some(Source { values, entries });

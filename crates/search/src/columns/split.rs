@@ -11,7 +11,7 @@ use crate::record::Record;
 use crate::unicode::is_separator;
 
 /// A record with more stays whole.
-pub const FIELDS_MAX: usize = 1024;
+pub const FIELDS_MAX: usize = 2048;
 /// A value that is no piece is stored once more if it is this short, as every level is.
 const COPY_BYTES_MAX: usize = 5;
 /// Longer text between fields, like text with a digit, probably varies.

@@ -195,11 +195,12 @@ describe('key reads: replica selection and results', () => {
   });
 
   test('key reads: a record is returned if it is above the purge watermark, or held by a replica that has purged past it', () => {
-    const { events, read } = setUp();
+    const { events, read, ports } = setUp();
     const above = read();
     events.answer('a', NEW);
     events.answer('b', 'absent', { purgedTo: NEW.counter - 1 });
     events.accept('b');
+    ports.elapsed += 1000;
     const held = read();
     events.answer('a', NEW, { purgedTo: NEW.counter });
     events.answer('b', 'absent', { purgedTo: NEW.counter });
@@ -841,5 +842,40 @@ describe('key reads: any order of events', () => {
       }),
       { numRuns: 300 },
     );
+  });
+});
+
+describe('key reads: soon after a mismatch', () => {
+  function afterMismatch() {
+    const all = setUp();
+    all.read();
+    all.events.answer('a', NEW);
+    for (const node of ['b', 'c']) all.events.answer(node, OLD);
+    all.events.accept('b');
+    return { ...all, outcomes: all.read() };
+  }
+
+  test.each(['a', 'b'])('a read responds in one round trip, and repairs %s afterwards', (stale) => {
+    const { events, outcomes, ports } = afterMismatch();
+    for (const node of ['c', 'a', 'b']) events.answer(node, node === stale ? OLD : NEW);
+    expect([outcomes, ports.repairs.map(({ node }) => node)]).toEqual([[found(NEW, true)], [stale]]);
+  });
+
+  test('the third replica is not awaited if the others agree', () => {
+    const { events, outcomes } = afterMismatch();
+    for (const node of ['a', 'b']) events.answer(node, NEW);
+    expect(outcomes).toEqual([found(NEW)]);
+  });
+
+  test.each(['stale', 'failed', 'slow'])('the repair is awaited if the third replica is %s', (state) => {
+    const { events, outcomes, ports } = afterMismatch();
+    events.answer('a', NEW);
+    events.answer('b', OLD);
+    if (state === 'stale') events.answer('c', OLD);
+    else if (state === 'failed') events.failAsk('c');
+    else events.isSlow();
+    expect(outcomes).toEqual([]);
+    for (const { node } of [...ports.repairs]) events.accept(node);
+    expect(outcomes).toEqual([found(NEW, true)]);
   });
 });

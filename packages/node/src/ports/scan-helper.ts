@@ -13,6 +13,8 @@ export interface ScanResult {
 }
 
 export interface ScanHelper {
+  /** It has started and has no job. */
+  readonly isIdle?: boolean;
   /**
    * Returns undefined if the caller is faster by itself. A busy caller waits for its turn instead. The helper takes the
    * blocks' buffer, and resolves to undefined if it has failed. Rejects with BAD_REQUEST or TOO_LARGE.

@@ -2,7 +2,7 @@
 
 import { nearestName } from '@mendlog/core';
 import { partsOf, type Query } from '../filters/query.js';
-import { BUILT_IN_FIELDS, type Pipe, type Pipeline } from './pipe.js';
+import { BUILT_IN_FIELDS, type Pipe, type Pipeline, type QueryRow } from './pipe.js';
 
 export interface FieldUse {
   /** The names and `prefix*` patterns that are read from records. */
@@ -62,6 +62,21 @@ export function unknownField(field: string, known: readonly string[], subject: s
     known.find((name) => name.toLowerCase().endsWith(`.${field.toLowerCase()}`)) ??
     (known.length > 0 ? nearestName(field, known) : undefined);
   return `${subject} field ${field}${nearest === undefined ? '' : `; did you mean ${nearest}?`}`;
+}
+
+/** Fields that some record must have for the query to return these rows. */
+export function provenFields({ filter, pipes }: Pipeline, rows: readonly QueryRow[]): string[] {
+  const [stats, ...later] = pipes.filter((pipe) => pipe.kind === 'stats');
+  // Without groups, stats returns a row of zeros and nulls for no records.
+  const hasMatch = rows.some((row) => Object.values(row).some(Boolean));
+  if (!hasMatch || later.length > 0 || pipes.some(({ kind }) => kind === 'extract')) return [];
+  const keys = stats?.keys.filter(({ name }) => rows.some((row) => row[name])) ?? [];
+  return [...requiredFields(filter), ...keys.map(({ field }) => field)];
+}
+
+function requiredFields(filter: Query): string[] {
+  if (filter.kind === 'and') return filter.operands.flatMap(requiredFields);
+  return 'field' in filter ? fieldsIn(filter) : [];
 }
 
 /** The terms of all its filters and conditions. */

@@ -58,6 +58,16 @@ export function* scanFrames(
   }
 }
 
+/** The last `count` blocks are copied, so that the buffer of the others can move to another thread. */
+export function splitBlocks(blocks: PackedBlocks, count: number): [PackedBlocks, PackedBlocks] {
+  const { bytes, ends } = blocks;
+  const [at, start] = [ends.length - count, itemStart(blocks, ends.length - count)];
+  return [
+    { bytes: bytes.subarray(0, start), ends: ends.subarray(0, at) },
+    { bytes: bytes.slice(start), ends: ends.subarray(at).map((end) => end - start) },
+  ];
+}
+
 export function packedBytesOf({ head, places, body }: ColumnParts): number {
   return body.reduce((sum, { bytes }) => sum + 8 + bytes.length, 12 + head.length + 4 * places.length);
 }

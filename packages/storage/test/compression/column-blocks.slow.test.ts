@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
+import { readMeta } from '../../src/data-dir/meta-file.js';
 import { compressBlocks } from '../../src/engine/encoding/compress-blocks.js';
 import type { LmdbStore } from '../../src/store/lmdb-store.js';
 import {
@@ -24,12 +25,12 @@ const formsOf = (store: LmdbStore) =>
     blocks.map((block) => (block.readColumns ? 'columns' : 'rows')),
   );
 
-test('column blocks: the row format is kept when it is smaller', () => {
+test('column blocks: the row format is kept only if it is much smaller', () => {
   const idAsKey = (n: number) => lineFrame(n, { value: Buffer.from(`{"${requestOf(n)}":{"a":1,"b":2}}`) });
   const blocks = [counters(1, 900).map(keyedLineFrame), counters(1, 900).map(idAsKey), [lineFrame(1)]];
   expect(
     compressBlocks(blocks.map((frames) => groupOf('p', frames))).map(({ format }) => format.encoding),
-  ).toEqual([3, 2, 2]);
+  ).toEqual([4, 2, 2]);
 });
 
 test('column blocks: a full block is searched by its columns before its checkpoint, and across it', async () => {
@@ -59,12 +60,9 @@ test('column blocks: blocks of a low-volume partition are merged and keep their 
 });
 
 // Both stores have the first 3,000 lines. The row blocks have their timeouts in a separate stream.
-test.for([
-  { fixture: 'row-blocks', before: [] },
-  { fixture: 'column-blocks', before: ['columns'] },
-])(
+test.for([{ fixture: 'row-blocks' }, { fixture: 'column-blocks' }])(
   'column blocks: stored $fixture are readable, and are converted to the current column format',
-  async ({ fixture, before }) => {
+  async ({ fixture }) => {
     using folder = temporaryFolder();
     execFileSync('tar', ['-xzf', fileURLToPath(new URL(`../fixtures/${fixture}.tar.gz`, import.meta.url))], {
       cwd: folder.path,
@@ -72,7 +70,8 @@ test.for([
     const store = openStore(folder.path, { settings: { checkpointMs: 100 } });
     await using _ = { [Symbol.asyncDispose]: () => store.close() };
     const frames = counters(1, 3000).map(keyedLineFrame);
-    expect([formsOf(store), joined(framesOf(store, 'p'))]).toEqual([before, joined(frames)]);
+    expect([formsOf(store), joined(framesOf(store, 'p'))]).toEqual([[], joined(frames)]);
+    expect(readMeta(folder.path).format).toBe(12);
     await expect.poll(() => formsOf(store), WAIT).toEqual(['columns']);
     expectDigestsOf(store, 'p', frames);
     expect((await store.verify()).findings).toEqual([]);

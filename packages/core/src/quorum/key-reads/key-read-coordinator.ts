@@ -210,6 +210,7 @@ export class KeyReadCoordinator {
   /** Only while reads are few, because it adds messages. The lookup of a retried append expects differences anyway. */
   #expectsMismatch({ reads, needed, repair }: KeyReadRound): boolean {
     if (reads.length > 1 || this.#rounds.size > 1 || needed === 1 || repair !== 'blocking') return false;
+    if (this.#unawaited.size >= LIMITS.unansweredReadRoundsMax) return false;
     return (
       reads[0]?.question.key[0] !== APPEND_NAMESPACE &&
       this.#ports.elapsedMs() - this.#mismatchMs < MISMATCH_BURST_MS

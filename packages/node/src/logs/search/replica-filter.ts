@@ -1,6 +1,6 @@
 /** Runs this node's share of all searches in small slices, one per iteration of the event loop. */
 
-import { type CompressedRange, MendlogError, type Store } from '@mendlog/core';
+import { type CompressedRange, LIMITS, MendlogError, type Store, type VersionRange } from '@mendlog/core';
 import { type Caller, requestAbandoned } from '@mendlog/core/quorum';
 import {
   type ColumnScanner,
@@ -14,6 +14,7 @@ import {
   type SearchDefinition,
   type SearchSteps,
   scanColumns,
+  splitBlocks,
   withTimesOf,
 } from '@mendlog/query';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -55,6 +56,11 @@ export class ReplicaFilter {
 
   constructor(options: ReplicaFilterOptions) {
     this.#options = options;
+  }
+
+  /** This replica's records, which may be stale. */
+  readLocally(partition: string, range: VersionRange): readonly Uint8Array[] {
+    return this.#options.store.readRange(partition, range, LIMITS.batchBytesTarget).frames;
   }
 
   withMetrics(metrics: ReplicaFilterOptions['metrics']): ReplicaFilter {
@@ -146,16 +152,23 @@ export class ReplicaFilter {
     const { runtime, scanHelper } = this.#options;
     const isBusy = (): boolean => runtime.now() < this.#pausesUntilMs;
     return function* (search, blocks) {
-      const [{ partition, collector }, bytes] = [search, blocks.bytes.length];
+      const { partition, collector } = search;
+      // The first hits of a page rule out the other blocks.
+      const sharesHalf = scanHelper?.isIdle && !isBusy() && collector.goal.kind !== 'hits';
+      const [offered, kept] = splitBlocks(blocks, sharesHalf ? blocks.ends.length >> 1 : 0);
+      const bytes = offered.bytes.length;
       const helping = scanHelper?.offer(
-        { definition: { partition, query, detection, goal: collector.goal }, blocks },
+        { definition: { partition, query, detection, goal: collector.goal }, blocks: offered },
         isBusy(),
       );
       if (helping === undefined) return yield* scanColumns(search, blocks);
+      // It is awaited below, unless this thread's share fails first.
+      helping.catch(() => {});
+      const wanted = yield* scanColumns(search, kept);
       const result: ScanResult | undefined = yield helping;
       if (result !== undefined) collector.merge(result.collected);
       yield bytes;
-      return result?.wanted;
+      return wanted && result?.wanted?.concat(wanted);
     };
   }
 

@@ -19,6 +19,10 @@ export class ScanThread implements ScanHelper {
     this.#thread = new HelperThread(main, 'mendlog-scan');
   }
 
+  get isIdle(): boolean {
+    return this.#thread.isReady && this.#thread.jobs === 0;
+  }
+
   offer(job: ScanJob, isCallerBusy: boolean): Promise<ScanResult | undefined> | undefined {
     const [thread, { buffer, length }] = [this.#thread, job.blocks.bytes];
     if (!thread.isReady) return this.#decline(length);

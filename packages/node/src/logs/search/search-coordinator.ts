@@ -45,13 +45,19 @@ export class SearchCoordinator {
     caller: RequestCaller,
     visit: (sample: PackedGroup) => void,
   ): Promise<void> {
-    const { ranges, replicaFilter, requestsMax } = this.#parts;
+    const { replicaFilter, requestsMax } = this.#parts;
     this.#running++;
     await forEachConcurrently(partitions, requestsMax(), async (partition) => {
       await replicaFilter.turn(caller);
-      const [outcome] = await ranges.read(partition, [NEWEST], 'ONE', caller).catch(() => []);
-      visit(packItems(partition, outcome?.frames ?? []));
+      visit(packItems(partition, await this.#newest(partition, caller).catch(() => [])));
     }).finally(() => this.#running--);
+  }
+
+  async #newest(partition: string, caller: RequestCaller): Promise<readonly Uint8Array[]> {
+    const own = this.#parts.replicaFilter.readLocally(partition, NEWEST);
+    if (own.length > 0) return own;
+    const [outcome] = await this.#parts.ranges.read(partition, [NEWEST], 'ONE', caller);
+    return outcome?.frames ?? [];
   }
 
   /**

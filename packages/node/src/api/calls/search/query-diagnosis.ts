@@ -9,6 +9,7 @@ import {
   type Pipeline,
   parsePipeline,
   planQuery,
+  provenFields,
   quotedName,
   TopHits,
   termsIn,
@@ -32,7 +33,8 @@ export async function diagnose(scope: QueryScope, text: string, result: QueryRes
   if (result.partitions.length === 0) return ['no partition matches'];
   const pipeline = parsePipeline(text);
   const use = fieldUse(pipeline);
-  let unseen = use.read.filter((field) => !field.endsWith('*') && !BUILT_IN_FIELDS.includes(field));
+  const known = [...BUILT_IN_FIELDS, ...provenFields(pipeline, result.rows)];
+  let unseen = use.read.filter((field) => !field.endsWith('*') && !known.includes(field));
   const sampled = result.partitions.slice(0, SAMPLED_PARTITIONS_MAX);
   const found = new Map<string, string[]>();
   await scope.sample(sampled, (sample) => {

@@ -10,7 +10,7 @@ import { type SearchSources, searchOnNode } from './node-handlers.js';
 
 /** Fewer compressed bytes are searched quickly even by code that is not optimized. */
 const LOG_BYTES_MIN = 1024 * 1024;
-const CHECK_MS = 500;
+const CHECK_MS = 1000;
 const TOTAL_MS_MAX = 3000;
 const QUERY_MS_MAX = 500;
 const PARTITIONS_MAX = 8;
@@ -18,8 +18,11 @@ const ROUNDS = 3;
 const COUNT = 'stats count()';
 
 export function scheduleWarmUp(parts: SearchSources, compressedBytes: () => number): PeriodicTask {
+  let bytes = compressedBytes();
   const task = new PeriodicTask(parts.runtime, CHECK_MS, async () => {
-    if (compressedBytes() < LOG_BYTES_MIN || parts.recovery.greeting.votes !== true) return;
+    const isLoading = compressedBytes() > bytes;
+    bytes = compressedBytes();
+    if (isLoading || bytes < LOG_BYTES_MIN || parts.recovery.greeting.votes !== true) return;
     // The first query is only slower if this fails.
     await warmUp(parts, () => task.isClosed || parts.searches.hasSearched).catch(() => {});
     task.stop();

@@ -1,0 +1,30 @@
+import { LIMITS, packItems } from '@mendlog/core';
+import { expect, test } from 'vitest';
+import { LOCAL_CALLER } from '../../src/protocol/request-caller.js';
+import { sharingCalls } from '../../src/quorum/shared-writes.js';
+
+test('shared writes: only alike writes to one node share a call, and each gets its own outcome', async () => {
+  const calls: string[] = [];
+  const send = sharingCalls(async (nodeId, groups) => {
+    calls.push(`${nodeId} ${groups.map(({ partition }) => partition)}`);
+    if (nodeId === 'frozen') await new Promise(() => {});
+    return groups.map(({ partition }) => ({ ok: false, error: { code: 'TRIMMED', message: partition } }));
+  });
+  const write = (partition: string, { nodeId = 'n1', bytes = 1, how = {} } = {}) =>
+    send(
+      nodeId,
+      [packItems(partition, [new Uint8Array(bytes)])],
+      { mayShareCall: true, ...how },
+      LOCAL_CALLER,
+    );
+  void write('x', { nodeId: 'frozen' });
+  const outcomes = await Promise.all([
+    write('a'),
+    write('b', { how: { level: 'ALL' } }),
+    write('c', { how: { mayShareCall: false } }),
+    write('d'),
+    write('e', { bytes: LIMITS.batchBytesTarget }),
+  ]);
+  expect(outcomes).toMatchObject([...'abcde'].map((message) => [{ error: { message } }]));
+  expect(calls.sort()).toEqual(['frozen x', 'n1 a,d', 'n1 b', 'n1 c', 'n1 e']);
+});

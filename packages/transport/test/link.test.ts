@@ -135,6 +135,19 @@ test('link: small calls are compressed together, but only if the wire is the lim
   expect(shareSentAt(1)).toBeLessThan(0.2);
 });
 
+test('link: large calls on a fast wire do not stay compressed', () => {
+  const { a, advance } = wired({ mbit: 10_000, rttMs: 1 });
+  const shares = [1, 2].map(() => {
+    const before = a.wire.bytes;
+    for (let i = 0; i < 100; i++) {
+      a.link.send(text(300_000, i));
+      advance(30);
+    }
+    return (a.wire.bytes - before) / 30_000_000;
+  });
+  expect(shares[1]).toBeCloseTo(1);
+});
+
 test('link: a queued message can be withdrawn, one that has begun cannot, and closing sends the rest', () => {
   const { a, b, advance } = wired({ mbit: 1, rttMs: 1 });
   for (const id of [1, 2, 3]) a.link.send(noise(100_000 * id), 'call', id);

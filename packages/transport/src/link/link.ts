@@ -28,6 +28,8 @@ const FAST_BYTES_PER_MS = 25_000;
 /** Above 20 Mbit/s, a call that has waited less than this may only be waiting for a busy receiver. */
 const WAIT_MS = 50;
 const SLOW_BYTES_PER_MS = 2500;
+/** Compressed calls never show that a link is fast, so they are sent plain once none has waited for this long. */
+const RETRY_PLAIN_MS = 2000;
 /** Limits how far a chunk overshoots the window if it compresses less than the one before. */
 const RATIO_MAX = 8;
 
@@ -41,6 +43,8 @@ export class Link implements MessageSocket {
   /** The compression ratio of each lane's last chunk. */
   readonly #ratios = { call: 1, bulk: 1 };
   #lastLane: StreamLane = 'bulk';
+  /** When a call last waited long, or else when the first was queued. */
+  #waitedMs: number | undefined;
   #progressMs = Number.NEGATIVE_INFINITY;
 
   constructor(socket: MessageSocket, clock: Clock, onMessage: (bytes: Uint8Array, lane: Lane) => void) {
@@ -151,15 +155,12 @@ export class Link implements MessageSocket {
 
   #sendChunk(lane: StreamLane): void {
     const writer = this.#writers[lane];
-    const hasWaited = this.#clock.now() - (writer.sinceMs ?? 0) > WAIT_MS;
-    const isLimited = this.#window.bytesPerMs < (hasWaited ? FAST_BYTES_PER_MS : SLOW_BYTES_PER_MS);
+    const compresses = lane === 'bulk' || this.#limitsCalls();
+    const share = (compresses ? this.#ratios[lane] : 1) / 4;
     const chunk = writer.takeChunk(
-      Math.min(
-        CHUNK_BYTES_MAX,
-        Math.floor((this.#window.sizeAt(this.#clock.now()) / 4) * this.#ratios[lane]),
-      ),
+      Math.min(CHUNK_BYTES_MAX, Math.floor(share * this.#window.sizeAt(this.#clock.now()))),
     );
-    const frame = chunkFrame(lane, chunk, lane === 'bulk' || isLimited);
+    const frame = chunkFrame(lane, chunk, compresses);
     const nowMs = this.#clock.now();
     this.#lastLane = lane;
     // The rest of a queue may be too short to tell.
@@ -168,6 +169,14 @@ export class Link implements MessageSocket {
       if (lane === 'bulk') this.#progressMs = nowMs;
     }
     this.#transmit(frame, nowMs);
+  }
+
+  #limitsCalls(): boolean {
+    const nowMs = this.#clock.now();
+    const hasWaited = nowMs - (this.#writers.call.sinceMs ?? 0) > WAIT_MS;
+    if (hasWaited || this.#waitedMs === undefined) this.#waitedMs = nowMs;
+    if (nowMs - this.#waitedMs > RETRY_PLAIN_MS) return false;
+    return this.#window.bytesPerMs < (hasWaited ? FAST_BYTES_PER_MS : SLOW_BYTES_PER_MS);
   }
 
   #transmit(frame: Uint8Array, nowMs: number): void {

@@ -95,7 +95,7 @@ export class PartitionSurvey {
     const { partition } = request;
     return this.#collect<Outline>(partition, {
       here: () => outlineOf(store, request),
-      there: ({ node }, replicas) => this.#outlines.request(node, { ...request, replicas }),
+      there: ({ node }, replicas) => this.#outlines.request(node, { replicas, ...request }),
       needed: (replicas) => responsesNeeded(levelOf(partition, level), replicas),
       caller,
     });

@@ -54,7 +54,7 @@ export interface QueryRows {
 
 export interface CompiledQuery {
   /** Set if times are detected. It applies to those that state no zone. */
-  readonly zone?: TimeZone;
+  readonly zone?: TimeZone | undefined;
   /**
    * Filters a batch of valid frames synchronously. Tombstones never match. Throws BAD_REQUEST if a regular
    * expression proves too expensive on these records.

@@ -51,7 +51,7 @@ function compiledQuery(
   // This compiles the regular expressions, which may fail.
   const required = unpackRequired(checked(module.requiredTokens(program)));
   return (name = '', zone = undefined) => ({
-    ...(zone && { zone }),
+    zone,
     requiredTokens: () => required,
     match({ bytes, ends }: PackedGroup, { window, wantsSpan = false }: MatchOptions = {}) {
       const { fromMs = -Infinity, toMs = Infinity } = window ?? {};

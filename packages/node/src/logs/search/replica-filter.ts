@@ -123,7 +123,7 @@ export class ReplicaFilter {
   ): CompressedRange[] {
     return withTimesOf(
       compiled,
-      this.#options.store.compressedRanges?.(partition, { ...span, level: 1 }, compiled.requiredTokens()),
+      this.#options.store.compressedRanges?.(partition, { level: 1, ...span }, compiled.requiredTokens()),
     );
   }
 

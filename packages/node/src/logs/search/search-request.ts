@@ -30,7 +30,7 @@ interface QueryContext {
 }
 
 export function detectionOn(partition: string, { options, zones, shownName }: QueryContext): Detection {
-  return { ...options, name: shownName(partition), partitionZone: zones.of(partition) };
+  return { name: shownName(partition), partitionZone: zones.of(partition), ...options };
 }
 
 /** Throws BAD_REQUEST. */

@@ -144,7 +144,7 @@ export class SearchRun {
       const batch = items.slice(start, start + LIMITS.searchOutlinesMax);
       const responses = await Promise.all(
         batch.map((item) =>
-          survey.outlines({ ...requestOf(item), wantsCleanedTo: true }, level, caller).catch(() => undefined),
+          survey.outlines({ wantsCleanedTo: true, ...requestOf(item) }, level, caller).catch(() => undefined),
         ),
       );
       for (const [i, item] of batch.entries()) {

@@ -8,9 +8,13 @@
 import { canFailOver } from '@mendlog/core/quorum';
 import type { NodeCalls } from '@mendlog/node';
 import type { Connection } from '@mendlog/transport/connection';
+import type { Clock } from '@mendlog/transport/runtime';
 import type { SlowLinks } from './slow-links.js';
 
 type NodeConnection = Connection<NodeCalls>;
+
+/** If a second node goes silent this soon, the moved calls probably keep it busy, and moving them again would fail them. */
+const BUSY_MS = 3000;
 
 function whyUnfit({ isSuspected, aside }: NodeConnection): string | undefined {
   if (isSuspected) return 'has stopped responding';
@@ -21,8 +25,11 @@ export class Failover {
   readonly #bypassed = new WeakSet<NodeConnection>();
   readonly #alternatives: () => readonly NodeConnection[];
   readonly #slowLinks: SlowLinks;
+  readonly #clock: Clock;
+  #lastSilent: { readonly connection: NodeConnection; readonly atMs: number } | undefined;
 
-  constructor(slowLinks: SlowLinks, alternatives: () => readonly NodeConnection[]) {
+  constructor(clock: Clock, slowLinks: SlowLinks, alternatives: () => readonly NodeConnection[]) {
+    this.#clock = clock;
     this.#slowLinks = slowLinks;
     this.#alternatives = alternatives;
   }
@@ -55,6 +62,11 @@ export class Failover {
     const why = whyUnfit(connection);
     if (why === undefined || witness === undefined || whyUnfit(witness) !== undefined) return false;
     this.#bypassed.add(connection);
+    if (connection.isSuspected) {
+      const [last, atMs] = [this.#lastSilent, this.#clock.now()];
+      if (last !== undefined && last.connection !== connection && atMs - last.atMs < BUSY_MS) return true;
+      this.#lastSilent = { connection, atMs };
+    }
     // @mutation client-waits-for-frozen-node
     connection.abandon(canFailOver, why);
     return true;

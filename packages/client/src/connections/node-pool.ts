@@ -123,6 +123,7 @@ export class NodePool {
     this.#onCircuit = onCircuit;
     // With fewer than three replicas, no quorum is left without the node.
     this.#failover = new Failover(
+      this.runtime,
       new SlowLinks(this.runtime, suspectAfterMs ?? SUSPECT_AFTER_MS_DEFAULT),
       () =>
         Math.min(this.replicationFactor, membersIn(this.#layout).length) < 3

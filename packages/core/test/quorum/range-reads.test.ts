@@ -68,6 +68,15 @@ describe('range reads: identical replicas', () => {
 });
 
 describe('range reads: replicas that differ', () => {
+  test('range reads: a long page ends early, and continues with the next record', () => {
+    const cluster = filled();
+    cluster.put(['b', 'c'], ...Array.from({ length: 1500 }, (_, i) => record(i + 1)));
+    const range = { ...EVERYTHING, limit: LIMITS.batchRecordsMax };
+    const first = only(cluster.read({ ranges: [range] }));
+    const rest = only(cluster.read({ ranges: [{ ...range, from: first?.next ?? version(0) }] }));
+    expect([first?.frames.length, rest?.frames.length, rest?.next]).toEqual([1000, 500, undefined]);
+  });
+
   test('range reads: a record on only one replica is returned, and copied to the other before the response (blocking)', () => {
     const cluster = filled(1);
     cluster.put(['b'], record(2));

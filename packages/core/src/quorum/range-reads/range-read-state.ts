@@ -141,7 +141,11 @@ export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
 
   listingsRequest(): RangeRequest {
     const { open, partition } = this;
-    const request = { ask: 'listings', partition, ranges: open.map(({ range }) => range) } as const;
+    const request = {
+      ask: 'listings',
+      partition,
+      ranges: open.map((task) => task.limitForMerging()),
+    } as const;
     return open[0]?.isContended ? { ...request, withFrames: true } : request;
   }
 

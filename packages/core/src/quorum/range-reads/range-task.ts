@@ -23,6 +23,8 @@ export interface RangeOutcome {
 /** Maximum attempts for a range whose listed records keep disappearing before they are fetched. */
 const EMPTY_ROUNDS_MAX = 16;
 const CONTENDED_ROUNDS = 2;
+/** A record that is merged and repaired costs many times as much, and a page must fit in the read timeout. */
+const MERGED_RECORDS_MAX = 1000;
 
 export class RangeTask {
   /** The remaining range. It shrinks if its start turns out to be trimmed. */
@@ -37,6 +39,12 @@ export class RangeTask {
   /** Whether its records are overwritten too fast to be listed first and fetched later. */
   get isContended(): boolean {
     return this.#emptyRounds >= CONTENDED_ROUNDS;
+  }
+
+  /** Shortens the page, because the replicas differ. */
+  limitForMerging(): VersionRange {
+    this.range = { ...this.range, limit: Math.min(this.range.limit, MERGED_RECORDS_MAX) };
+    return this.range;
   }
 
   /** Retries after a round that yielded no records. Throws READ_TIMEOUT after too many attempts. */

@@ -1,0 +1,24 @@
+import { expect, test, vi } from 'vitest';
+import { Failover } from '../src/connections/failover.js';
+
+test.each([
+  { afterMs: 600, moves: 0 },
+  { afterMs: 5000, moves: 1 },
+])(
+  'failover: calls leave a second silent node only if they have not just arrived ($afterMs ms)',
+  async ({ afterMs, moves }) => {
+    const nodes = [1, 2, 3].map(() => ({
+      isSuspected: false,
+      abandon: vi.fn(),
+      call: { cluster: { layout: { query: async () => {} } } },
+    }));
+    let nowMs = 0;
+    const failover = new Failover({ now: () => nowMs }, new Set() as never, () => nodes as never);
+    for (const node of nodes.slice(0, 2)) {
+      node.isSuspected = true;
+      expect(await failover.review(node as never)).toBe(true);
+      nowMs += afterMs;
+    }
+    expect(nodes.map(({ abandon }) => abandon.mock.calls.length)).toEqual([1, moves, 0]);
+  },
+);

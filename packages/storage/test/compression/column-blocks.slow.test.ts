@@ -59,14 +59,17 @@ test('column blocks: blocks of a low-volume partition are merged and keep their 
   expect((await opened.store.verify()).findings).toEqual([]);
 });
 
+function unpack(fixture: string, cwd: string): void {
+  const archive = fileURLToPath(new URL(`../fixtures/${fixture}.tar.gz`, import.meta.url));
+  execFileSync('tar', ['-xzf', archive], { cwd });
+}
+
 // Both stores have the first 3,000 lines. The row blocks have their timeouts in a separate stream.
 test.for([{ fixture: 'row-blocks' }, { fixture: 'column-blocks' }])(
   'column blocks: stored $fixture are readable, and are converted to the current column format',
   async ({ fixture }) => {
     using folder = temporaryFolder();
-    execFileSync('tar', ['-xzf', fileURLToPath(new URL(`../fixtures/${fixture}.tar.gz`, import.meta.url))], {
-      cwd: folder.path,
-    });
+    unpack(fixture, folder.path);
     const store = openStore(folder.path, { settings: { checkpointMs: 100 } });
     await using _ = { [Symbol.asyncDispose]: () => store.close() };
     const frames = counters(1, 3000).map(keyedLineFrame);
@@ -77,3 +80,14 @@ test.for([{ fixture: 'row-blocks' }, { fixture: 'column-blocks' }])(
     expect((await store.verify()).findings).toEqual([]);
   },
 );
+
+test('column blocks: with compression off, a scrub leaves the blocks of an earlier release compressed', async () => {
+  using folder = temporaryFolder();
+  unpack('column-blocks', folder.path);
+  const store = openStore(folder.path, { compresses: false });
+  await using _ = { [Symbol.asyncDispose]: () => store.close() };
+  const before = { ...store.storedBytes };
+  expect((await store.verify()).findings).toEqual([]);
+  await store.checkpoint();
+  expect(store.storedBytes).toEqual(before);
+});

@@ -53,6 +53,11 @@ export class Blocks<Owner extends BlockOwner> {
     return slices === undefined ? this.reader.contents(owner, block, 'scan').all : joinFrames(slices);
   }
 
+  /** Whether a rewrite would renew its summary. With compression off, it would only expand the block. */
+  isOutdated({ stored }: Readonly<Block>): boolean {
+    return this.compresses && (stored?.summary?.rules ?? SUMMARY_RULES) < SUMMARY_RULES;
+  }
+
   /** Counts the space that a stored block takes, and notes what is worth rewriting. */
   register(owner: Owner, block: Readonly<Block>): void {
     const { id, stored } = block;
@@ -65,8 +70,7 @@ export class Blocks<Owner extends BlockOwner> {
       this.#inDatabase.set(id, owner);
       this.#databaseBytes += storedBytesOf(stored);
     }
-    const isOutdated = this.compresses && (stored.summary?.rules ?? SUMMARY_RULES) < SUMMARY_RULES;
-    if (isOutdated || isMostlyDead(block)) this.toRewrite.set(id, owner);
+    if (this.isOutdated(block) || isMostlyDead(block)) this.toRewrite.set(id, owner);
     this.#trackSmall(owner, block);
     this.#trackUnderfilled(owner, block);
   }

@@ -2,7 +2,6 @@
 
 import type { IntegrityFinding, IntegrityStep } from '@mendlog/core';
 import { type Block, hasPutKey, type Located, liveRecords, versionOf } from '../blocks/block.js';
-import { SUMMARY_RULES } from '../encoding/token-filter.js';
 import { addSum, type DigestSum } from '../index/digest-sum.js';
 import { segmentOf } from '../index/digest-tree.js';
 import type { Partition } from '../index/partition.js';
@@ -103,8 +102,7 @@ function scrubBlock(
     const isIntact =
       reader.contents(partition, block, 'scan').all !== undefined &&
       reader.filter(partition, block) !== undefined;
-    if (!isIntact || (block.stored.summary?.rules ?? SUMMARY_RULES) !== SUMMARY_RULES)
-      toRewrite.set(block.id, partition);
+    if (!isIntact || partition.storage.isOutdated(block)) toRewrite.set(block.id, partition);
   }
   return { records: records.length, bytes: block.frameBytes, findings };
 }

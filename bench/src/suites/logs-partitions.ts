@@ -15,7 +15,7 @@ const IN_FLIGHT = 96;
 const FLAGS = {
   partitions: flag(COUNT, `partitions of ${LINES} lines`, { default: 10_000, smoke: 20 }),
   rounds: flag(COUNT, 'counts', { default: 5, smoke: 1 }),
-  settle: flag(SECONDS, 'idle time after loading', { default: 35 }),
+  settle: flag(SECONDS, 'idle seconds after loading', { default: 35 }),
   beside: optional(CHECKOUT, 'measure another checkout afterwards, and print the ratios'),
   profile: optional(PATH, 'write CPU profiles of the nodes to this folder'),
 };
@@ -41,7 +41,7 @@ export default defineSuite(FLAGS, async (run, { partitions, rounds, settle, besi
       series.add('count, ms', name, ms);
     }
   }
-  printTable('Median and range of the rounds:', series.rows());
+  printTable(`Median and range of the rounds, on ${partitions} partitions:`, series.rows());
 });
 
 async function load(urls: readonly string[], lines: readonly string[]): Promise<void> {

@@ -30,9 +30,12 @@ const FLAGS = {
   file: LOG_FILE,
   lines: flag(COUNT, 'lines of the generated log', { default: 3_000_000, smoke: 6000 }),
   events: toggle('generate JSON events with hundreds of nested fields instead of a pino log'),
-  settle: flag(SECONDS, 'idle time after loading', { default: 40 }),
+  settle: flag(SECONDS, 'idle seconds after loading', { default: 40 }),
   rounds: flag(COUNT, 'rounds, each on empty stores', { default: 3, smoke: 1 }),
-  only: flag(listOf(oneOf(SYSTEMS)), 'systems to measure', { default: SYSTEMS.join(), smoke: 'mendlog' }),
+  only: flag(listOf(oneOf(SYSTEMS)), 'systems to measure; mendlog alone needs no Go', {
+    default: SYSTEMS.join(),
+    smoke: 'mendlog',
+  }),
   query: optional(TEXT, 'count this field:phrase instead of running the usual queries'),
   checkout: optional(CHECKOUT, 'run the node of another checkout instead'),
 };

@@ -8,7 +8,7 @@ import { crc32 } from 'node:zlib';
 import { type DigestKernel, MendlogError } from '@mendlog/core';
 import type { Matcher } from '@mendlog/query';
 import { matcherOf } from '@mendlog/query/matcher';
-import { type Crc32, loadNativeCrc32, loadNativeKernel, loadNativeSearch } from './native-kernel.js';
+import { loadNativeCrc32, loadNativeKernel, loadNativeSearch } from './native-kernel.js';
 import { loadWasmKernel, loadWasmMatcher } from './wasm-kernel.js';
 
 export interface LoadKernelOptions {
@@ -42,7 +42,7 @@ export function loadMatcher(options: LoadKernelOptions = {}): Matcher {
 }
 
 /** The CRC-32 of zlib, from the addon if loadKernel() selects that. Throws like loadKernel(). */
-export function loadCrc32(options: LoadKernelOptions = {}): Crc32 {
+export function loadCrc32(options: LoadKernelOptions = {}): (bytes: Uint8Array, seed: number) => number {
   return loadKernel(options).kind === 'native' ? loadNativeCrc32() : crc32;
 }
 

@@ -12,7 +12,7 @@ import { type DigestKernel, MendlogError } from '@mendlog/core';
 import type { Search } from '@mendlog/query/matcher';
 import { type KernelModule, kernelOf } from './kernel-module.js';
 
-export type Crc32 = (bytes: Uint8Array, seed: number) => number;
+type Crc32 = (bytes: Uint8Array, seed: number) => number;
 type Addon = KernelModule & Search & { readonly crc32: Crc32 };
 
 const CALLS = [

@@ -23,6 +23,8 @@ function whyUnfit({ isSuspected, aside }: NodeConnection): string | undefined {
 
 export class Failover {
   readonly #bypassed = new WeakSet<NodeConnection>();
+  /** They were bypassed, and have not answered a request since: a link may come back in one direction first. */
+  readonly #unproven = new WeakSet<NodeConnection>();
   readonly #alternatives: () => readonly NodeConnection[];
   readonly #slowLinks: SlowLinks;
   readonly #clock: Clock;
@@ -37,6 +39,7 @@ export class Failover {
   isBypassed(connection: NodeConnection): boolean {
     return (
       (whyUnfit(connection) !== undefined && this.#bypassed.has(connection)) ||
+      this.#unproven.has(connection) ||
       this.#slowLinks.has(connection)
     );
   }
@@ -53,7 +56,7 @@ export class Failover {
 
   /** Call when a connection's `isSuspected` or `aside` has changed. Resolves to whether it is now bypassed. */
   async review(connection: NodeConnection): Promise<boolean> {
-    this.#bypassed.delete(connection);
+    if (this.#bypassed.delete(connection) && whyUnfit(connection) === undefined) void this.#prove(connection);
     if (whyUnfit(connection) === undefined) return false;
     const others = this.#alternatives().filter((other) => whyUnfit(other) === undefined);
     const witness = await Promise.any(
@@ -70,5 +73,11 @@ export class Failover {
     // @mutation client-waits-for-frozen-node
     connection.abandon(canFailOver, why);
     return true;
+  }
+
+  async #prove(connection: NodeConnection): Promise<void> {
+    this.#unproven.add(connection);
+    await connection.call.cluster.layout.query(undefined).catch(() => {});
+    this.#unproven.delete(connection);
   }
 }

@@ -29,7 +29,7 @@ type Cause = keyof typeof CAUSES;
 export class Bypass {
   readonly #options: BypassOptions;
   readonly #cluster: ClusterConditions;
-  readonly #causes = new WeakMap<Peer, Cause>();
+  readonly #causes = new WeakMap<Peer, { readonly cause: Cause; readonly brokenLinks: number }>();
 
   constructor(options: BypassOptions, cluster: ClusterConditions) {
     this.#options = options;
@@ -53,12 +53,16 @@ export class Bypass {
     const { id, connection } = peer;
     const cause = this.#cluster.isAlive(id) ? this.#causeOf(id) : undefined;
     if (cause === undefined) this.#causes.delete(peer);
-    if (cause === undefined || cause === this.#causes.get(peer)) return;
+    // A stuck node gets the calls of the partitions for which it still has a quorum, until it loses those links too.
+    const brokenLinks =
+      cause === 'stuck' ? (this.#cluster.conditionOf(id)?.links.filter(isBroken).length ?? 0) : 0;
+    const last = this.#causes.get(peer);
+    if (cause === undefined || (cause === last?.cause && brokenLinks <= last.brokenLinks)) return;
     const voters = this.#options.voters();
     if (voters.filter((nodeId) => this.#causeOf(nodeId) === undefined).length < majorityOf(voters)) return;
     // With fewer replicas, the quorums of most partitions need it, and a slow response is better than none.
     if (this.#options.replicationFactor() < 3 && (cause === 'slow' || cause === 'stuck')) return;
-    this.#causes.set(peer, cause);
+    this.#causes.set(peer, { cause, brokenLinks });
     // A coordinator completes its writes without its own disk.
     if (cause !== 'stalled') connection.abandon(canFailOver, CAUSES[cause]);
     if (cause === 'silent' || this.#cluster.conditionOf(id)?.disk === 'stalled')

@@ -14,10 +14,11 @@ import {
   linkTo,
   type NodeCondition,
 } from '@mendlog/core/cluster';
-import type { ReplicaSet } from '@mendlog/core/quorum';
+import { majorityOf, type ReplicaSet } from '@mendlog/core/quorum';
 import type { Connection } from '@mendlog/transport/connection';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../common/log.js';
+import type { Heartbeat } from '../protocol/heartbeat-messages.js';
 import { Bypass, type BypassOptions } from './bypass.js';
 import type { DiskMonitor } from './disk-monitor.js';
 import { LoopLag } from './loop-lag.js';
@@ -42,6 +43,7 @@ interface ConditionsOptions extends BypassOptions {
 interface PeerState {
   readonly judge: LinkJudge;
   report?: NodeCondition | undefined;
+  isRecovering?: boolean;
 }
 
 /** Distances that exceed any round trip in milliseconds. */
@@ -49,6 +51,8 @@ const AVOIDED = 10_000;
 const IMPAIRED = 100_000;
 
 export class Conditions implements ClusterConditions {
+  /** Set by hinted handoff, which starts later. */
+  hasHintsFor: (nodeId: string) => boolean = () => false;
   readonly #options: ConditionsOptions;
   readonly #states = new WeakMap<WatchedPeer, PeerState>();
   readonly #lag: LoopLag;
@@ -56,6 +60,7 @@ export class Conditions implements ClusterConditions {
   readonly #listeners: (() => void)[] = [];
   #own: NodeCondition = { links: [], lagMs: 0 };
   #blame = new Map<string, Blame>();
+  #behind = new Set<string>();
   #aside: AsideReason | undefined;
   /** What the listeners were last called for. */
   #announced = '';
@@ -114,6 +119,10 @@ export class Conditions implements ClusterConditions {
     return this.#blame.get(nodeId);
   }
 
+  isBehind(nodeId: string): boolean {
+    return this.#behind.has(nodeId);
+  }
+
   /** The node is alive, but silent or unable to flush. */
   isImpaired(nodeId: string): boolean {
     return !this.#isAllWell && (this.isSuspected(nodeId) || this.conditionOf(nodeId)?.disk === 'stalled');
@@ -146,10 +155,11 @@ export class Conditions implements ClusterConditions {
   }
 
   /** Takes a heartbeat response. */
-  reported(peer: WatchedPeer, report: NodeCondition | undefined, sentMs: number): void {
+  reported(peer: WatchedPeer, { condition: report, votes }: Heartbeat, sentMs: number): void {
     const [state, nowMs] = [this.#stateOf(peer), this.#options.runtime.now()];
     const isNews = essenceOf(state.report) !== essenceOf(report);
     state.report = report;
+    state.isRecovering = votes === false;
     state.judge.roundTrip(nowMs - sentMs, this.#lagWith(state), nowMs);
     if (isNews) this.update();
   }
@@ -187,6 +197,8 @@ export class Conditions implements ClusterConditions {
     this.#own = { links: this.#judgeLinks(), lagMs, flushMs: diskMonitor?.flushMs, ...(disk && { disk }) };
     reports.set(self, this.#own);
     this.#blame = blameForLinks(reports, this.#blame);
+    const links = [...reports.values()].flatMap((report) => report.links);
+    this.#behind = new Set(links.filter(({ isBehind }) => isBehind).map(({ to }) => to));
     this.#isAllWell = [...reports.values()].every(
       (report) => report.disk === undefined && !report.links.some(({ to }) => this.isAlive(to)),
     );
@@ -202,14 +214,26 @@ export class Conditions implements ClusterConditions {
   #judgeLinks(): LinkCondition[] {
     const nowMs = this.#options.runtime.now();
     const stableMs = nowMs - this.#livenessChangedMs;
+    const voters = this.#options.voters();
+    const isCutOff =
+      voters.filter((id) => this.isAlive(id) && !this.isSuspected(id)).length < majorityOf(voters);
     return [...this.#options.peers.values()]
       .map((peer) =>
         this.#stateOf(peer).judge.judge(
-          { isAlive: peer.alive, isSuspected: peer.connection.isSuspected, stableMs },
+          {
+            isAlive: peer.alive,
+            isSuspected: peer.connection.isSuspected,
+            stableMs,
+            isCutOff,
+            lacksRecords: this.#stateOf(peer).isRecovering || this.hasHintsFor(peer.id),
+          },
           nowMs,
         ),
       )
-      .filter(({ state, latencyMs, isAvoided }) => state !== 'up' || latencyMs > 0 || isAvoided);
+      .filter(
+        ({ state, latencyMs, isAvoided, isBehind }) =>
+          state !== 'up' || latencyMs > 0 || isAvoided || isBehind,
+      );
   }
 
   #setAside(reason: AsideReason | undefined): void {

@@ -403,7 +403,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
         if (!this.#sharesEpoch(peer, heartbeat, epoch)) return;
         this.#options.admit?.(heartbeat);
         this.features.record(heartbeat);
-        this.conditions.reported(peer, heartbeat.condition, sentMs);
+        this.conditions.reported(peer, heartbeat, sentMs);
         peer.detector.responded();
         this.#setAlive(peer, peer.connection.isOpen && !this.#hasDuplicateId);
         for (const listener of this.#heartbeatListeners) listener(peer.id, heartbeat, sentMs);

@@ -9,7 +9,7 @@ import type { Blame } from './link-blame.js';
 import { isBroken, type LinkCondition, linkTo, type NodeCondition } from './node-condition.js';
 
 /** Why a node leaves coordination to the others. */
-export const ASIDE_REASONS = ['no quorum', 'disk', 'links', 'distance'] as const;
+export const ASIDE_REASONS = ['no quorum', 'disk', 'links', 'distance', 'catching up'] as const;
 export type AsideReason = (typeof ASIDE_REASONS)[number];
 
 export interface ClusterConditions {
@@ -18,15 +18,27 @@ export interface ClusterConditions {
   /** Undefined for a node that is down, is suspected or runs an earlier release. */
   conditionOf(nodeId: string): NodeCondition | undefined;
   blameOf(nodeId: string): Blame | undefined;
+  /** Whether any node reports that: see LinkCondition. */
+  isBehind?(nodeId: string): boolean;
 }
 
 /** From best to worst. */
-const HANDICAPS = ['none', 'hard to reach', 'disk', 'links', 'stalled', 'no quorum', 'suspected'] as const;
+const HANDICAPS = [
+  'none',
+  'hard to reach',
+  'behind',
+  'disk',
+  'links',
+  'stalled',
+  'no quorum',
+  'suspected',
+] as const;
 type Handicap = (typeof HANDICAPS)[number];
 
 const REASONS: Record<Handicap, AsideReason> = {
   none: 'distance',
   'hard to reach': 'links',
+  behind: 'catching up',
   disk: 'disk',
   links: 'links',
   stalled: 'disk',
@@ -74,6 +86,7 @@ function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterCondit
   const blame = cluster.blameOf(nodeId);
   if (blame === 'cause' || !hasMajority(condition, replicas, isUnreliable)) return 'links';
   if (condition?.disk !== undefined) return 'disk';
+  if (cluster.isBehind?.(nodeId)) return 'behind';
   if (blame === 'reported') return 'hard to reach';
   // The word of a node that is itself cut off does not count.
   const isAvoidedBy = (report: NodeCondition | undefined): boolean => {

@@ -21,6 +21,10 @@ export interface LinkObservation {
   readonly isSuspected: boolean;
   /** How long ago any link of this node last came up or went down. */
   readonly stableMs: number;
+  /** The other node is recovering, or this one has hints for it. */
+  readonly lacksRecords?: boolean;
+  /** This node reaches no majority, so it is the one that is absent. */
+  readonly isCutOff?: boolean;
 }
 
 export class LinkJudge {
@@ -34,6 +38,7 @@ export class LinkJudge {
   #latencyMs = 0;
   #backlogMs = 0;
   #shortWaits = 0;
+  #presence: 'unknown' | 'present' | 'returning' = 'unknown';
   #slowUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(to: string) {
@@ -67,12 +72,19 @@ export class LinkJudge {
     if (this.#backlogMs >= BACKLOG_MS) this.#slowUntilMs = nowMs + SLOW_REPORT_MS;
   }
 
-  judge({ isAlive, isSuspected, stableMs }: LinkObservation, nowMs: number): LinkCondition {
+  judge(
+    { isAlive, isSuspected, stableMs, lacksRecords, isCutOff }: LinkObservation,
+    nowMs: number,
+  ): LinkCondition {
     const working: LinkState = nowMs < this.#slowUntilMs ? 'slow' : 'up';
     const state = !isAlive ? 'down' : isSuspected ? 'silent' : working;
     const wasSilent = this.#silence.observe(state === 'silent', nowMs);
     const wasSlow = this.#slowness.observe(state === 'slow', nowMs);
     const isAvoided = wasSilent || wasSlow || (state === 'down' && stableMs > DOWN_MS);
-    return { to: this.#to, state, latencyMs: this.#latencyMs, isAvoided };
+    if (isCutOff) this.#presence = 'unknown';
+    else if (isAlive && !lacksRecords) this.#presence = 'present';
+    else if (!isAlive && this.#presence === 'present') this.#presence = 'returning';
+    const isBehind = lacksRecords && this.#presence === 'returning';
+    return { to: this.#to, state, latencyMs: this.#latencyMs, isAvoided, ...(isBehind && { isBehind }) };
   }
 }

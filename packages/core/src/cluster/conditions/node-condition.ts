@@ -12,6 +12,8 @@ export interface LinkCondition {
   readonly latencyMs: number;
   /** The link is unreliable, or was so a short time ago. */
   readonly isAvoided: boolean;
+  /** The other node was down, and has not received all that it missed. Its link may not bear coordination as well. */
+  readonly isBehind?: true;
 }
 
 /** `stalled`: a flush is overdue. `slow`: flushes take far longer than on the other nodes. `settling`: either has just ended. */

@@ -84,6 +84,10 @@ export class HintedHandoff {
     return this.#counts.targets;
   }
 
+  hasPendingFor(target: string): boolean {
+    return this.#counts.pendingFor(target) > 0;
+  }
+
   stats(): HintSummary {
     // A target's last hints leave the store before their deletion is flushed and counted.
     const inProgress = this.#counts.targets.filter((target) => this.#work.count(target) > 0);

@@ -76,6 +76,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     onLost: (target, partitions) => antiEntropy.repairSoon(partitions, 'hint-lost', { target }),
     onUnreadable: () => void antiEntropy.compareAll(),
   });
+  parts.peers.conditions.hasHintsFor = (nodeId) => hints.hasPendingFor(nodeId);
   const fingerprints =
     settings.reconciliation.intervalMs === 0 || !store.supports.changeTracking
       ? undefined

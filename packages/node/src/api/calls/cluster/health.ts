@@ -13,7 +13,7 @@ interface NodeHealth extends Partial<NodeTotals> {
   readonly clockAheadMs?: number;
   /** The node is alive but did not respond in time. */
   readonly isSilent?: true;
-  readonly links?: Omit<LinkCondition, 'isAvoided'>[];
+  readonly links?: Omit<LinkCondition, 'isAvoided' | 'isBehind'>[];
 }
 
 export interface ClusterHealth {

@@ -7,7 +7,6 @@ test.each([
   ['it has returned without its records', [{}, DOWN, LACKING], true],
   ['it has caught up since', [{}, DOWN, {}, LACKING], undefined],
   ['the cluster is new', [DOWN, LACKING], undefined],
-  ['this node was the one cut off', [{}, { ...DOWN, isCutOff: true }, DOWN, LACKING], undefined],
 ])('conditions: whether a peer is behind when %s', (_, observations, isBehind) => {
   const judge = new LinkJudge('b');
   const links = observations.map((one) =>

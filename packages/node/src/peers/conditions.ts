@@ -14,7 +14,7 @@ import {
   linkTo,
   type NodeCondition,
 } from '@mendlog/core/cluster';
-import { majorityOf, type ReplicaSet } from '@mendlog/core/quorum';
+import type { ReplicaSet } from '@mendlog/core/quorum';
 import type { Connection } from '@mendlog/transport/connection';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../common/log.js';
@@ -49,6 +49,8 @@ interface PeerState {
 /** Distances that exceed any round trip in milliseconds. */
 const AVOIDED = 10_000;
 const IMPAIRED = 100_000;
+/** Long enough for a starting node to hear from all its live peers. */
+const STARTING_TICKS = 6;
 
 export class Conditions implements ClusterConditions {
   /** Set by hinted handoff, which starts later. */
@@ -60,6 +62,7 @@ export class Conditions implements ClusterConditions {
   readonly #listeners: (() => void)[] = [];
   #own: NodeCondition = { links: [], lagMs: 0 };
   #blame = new Map<string, Blame>();
+  #startingTicks = STARTING_TICKS;
   #behind = new Set<string>();
   #aside: AsideReason | undefined;
   /** What the listeners were last called for. */
@@ -173,6 +176,7 @@ export class Conditions implements ClusterConditions {
   tick(): void {
     const nowMs = this.#options.runtime.now();
     this.#lag.tick(nowMs);
+    if (this.#startingTicks > 0 && !this.isBehind(this.#options.self)) this.#startingTicks--;
     for (const peer of this.#options.peers.values()) {
       const state = this.#stateOf(peer);
       if (peer.hasTraffic) state.judge.backlog(peer.connection.backlogMs, this.#lagWith(state), nowMs);
@@ -194,7 +198,13 @@ export class Conditions implements ClusterConditions {
       [...reports.values()].flatMap(({ flushMs }) => flushMs ?? []),
       lagMs,
     );
-    this.#own = { links: this.#judgeLinks(), lagMs, flushMs: diskMonitor?.flushMs, ...(disk && { disk }) };
+    this.#own = {
+      links: this.#judgeLinks(),
+      lagMs,
+      flushMs: diskMonitor?.flushMs,
+      ...(disk && { disk }),
+      ...(this.#startingTicks > 0 && { isStarting: true }),
+    };
     reports.set(self, this.#own);
     this.#blame = blameForLinks(reports, this.#blame);
     const links = [...reports.values()].flatMap((report) => report.links);
@@ -214,9 +224,6 @@ export class Conditions implements ClusterConditions {
   #judgeLinks(): LinkCondition[] {
     const nowMs = this.#options.runtime.now();
     const stableMs = nowMs - this.#livenessChangedMs;
-    const voters = this.#options.voters();
-    const isCutOff =
-      voters.filter((id) => this.isAlive(id) && !this.isSuspected(id)).length < majorityOf(voters);
     return [...this.#options.peers.values()]
       .map((peer) =>
         this.#stateOf(peer).judge.judge(
@@ -224,7 +231,7 @@ export class Conditions implements ClusterConditions {
             isAlive: peer.alive,
             isSuspected: peer.connection.isSuspected,
             stableMs,
-            isCutOff,
+
             lacksRecords: this.#stateOf(peer).isRecovering || this.hasHintsFor(peer.id),
           },
           nowMs,

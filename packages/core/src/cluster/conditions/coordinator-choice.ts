@@ -86,7 +86,7 @@ function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterCondit
   const blame = cluster.blameOf(nodeId);
   if (blame === 'cause' || !hasMajority(condition, replicas, isUnreliable)) return 'links';
   if (condition?.disk !== undefined) return 'disk';
-  if (cluster.isBehind?.(nodeId)) return 'behind';
+  if (condition?.isStarting && cluster.isBehind?.(nodeId)) return 'behind';
   if (blame === 'reported') return 'hard to reach';
   // The word of a node that is itself cut off does not count.
   const isAvoidedBy = (report: NodeCondition | undefined): boolean => {

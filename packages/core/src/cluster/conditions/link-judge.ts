@@ -23,8 +23,6 @@ export interface LinkObservation {
   readonly stableMs: number;
   /** The other node is recovering, or this one has hints for it. */
   readonly lacksRecords?: boolean;
-  /** This node reaches no majority, so it is the one that is absent. */
-  readonly isCutOff?: boolean;
 }
 
 export class LinkJudge {
@@ -72,17 +70,13 @@ export class LinkJudge {
     if (this.#backlogMs >= BACKLOG_MS) this.#slowUntilMs = nowMs + SLOW_REPORT_MS;
   }
 
-  judge(
-    { isAlive, isSuspected, stableMs, lacksRecords, isCutOff }: LinkObservation,
-    nowMs: number,
-  ): LinkCondition {
+  judge({ isAlive, isSuspected, stableMs, lacksRecords }: LinkObservation, nowMs: number): LinkCondition {
     const working: LinkState = nowMs < this.#slowUntilMs ? 'slow' : 'up';
     const state = !isAlive ? 'down' : isSuspected ? 'silent' : working;
     const wasSilent = this.#silence.observe(state === 'silent', nowMs);
     const wasSlow = this.#slowness.observe(state === 'slow', nowMs);
     const isAvoided = wasSilent || wasSlow || (state === 'down' && stableMs > DOWN_MS);
-    if (isCutOff) this.#presence = 'unknown';
-    else if (isAlive && !lacksRecords) this.#presence = 'present';
+    if (isAlive && !lacksRecords) this.#presence = 'present';
     else if (!isAlive && this.#presence === 'present') this.#presence = 'returning';
     const isBehind = lacksRecords && this.#presence === 'returning';
     return { to: this.#to, state, latencyMs: this.#latencyMs, isAvoided, ...(isBehind && { isBehind }) };

@@ -23,6 +23,8 @@ export interface NodeCondition {
   /** Only those that are not up, near and reliable. */
   readonly links: readonly LinkCondition[];
   readonly disk?: DiskCondition | undefined;
+  /** It has not caught up since its start. Only then does `isBehind` count: after a partition, each side reports the other. */
+  readonly isStarting?: true;
   /** The shortest of its recent writes to the store. */
   readonly flushMs?: number | undefined;
   /** How late its timers run on average. A busy node responds late although its disk and links are fine. */

@@ -19,7 +19,7 @@ import { contentsOf, TestCluster } from '../support/test-cluster.js';
 const ROUNDS = scaled(24);
 const ALL = { consistency: 'ALL' } as const;
 const PARTITIONS = ['events', 'keys', 'pair', 'dropped', 'retried', 'compressed', 'raw', 'columns'];
-const LINES = counters(1, 24).map((i) => `line ${i} `.repeat(100));
+const LINES = counters(1, 15).map((i) => `line ${i} `.repeat(160));
 const LOGS = counters(1, 600).map(lineOf);
 
 /** Leaves the directories of a crash in crashed-ID, and of a clean stop in stopped-ID. n3 has missed the last changes. */
@@ -34,7 +34,7 @@ async function build(cluster: TestCluster) {
   });
   await cluster.stopAll();
   const inFiles = storedBlocks(cluster.dataDirOf('n1')).filter((block) => block?.file);
-  expect(new Set(inFiles.map((block) => block?.encoding))).toEqual(new Set([1, 2, 3]));
+  expect(new Set(inFiles.map((block) => block?.encoding))).toEqual(new Set([1, 2, 4]));
   await cluster.startAll();
   const revoked = await cluster.withClient(async (client) => {
     const [events, keys] = [client.partition('events'), client.partition('keys')];

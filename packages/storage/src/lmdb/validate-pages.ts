@@ -90,8 +90,12 @@ export type PageTest = (page: number) => boolean;
 export function checkPages(snapshot: Snapshot, schema: LmdbSchema): ReadonlyMap<number, Buffer> {
   const walk = new PageWalk({ ...snapshot, schema, isPartial: false });
   walk.table(snapshot.free, 0, { isIntact: (_, list) => walk.freePages(list) });
-  // LMDB cannot open a table whose node says that it is a row.
-  walk.table(snapshot.tables, 0, { isIntact: (key) => !schema.has(tableName(key)) });
+  // LMDB cannot open a table whose node says that it is a row. A node at a corrupt offset reads as zeros or
+  // as another table, and LMDB would create its own table anew.
+  walk.table(snapshot.tables, 0, {
+    isOrdered: true,
+    isIntact: (key) => key.length > 0 && !schema.has(tableName(key)),
+  });
   return walk.repairs;
 }
 

@@ -29,7 +29,7 @@ beforeAll(async () => {
   await using opened = new TestStore();
   const { store } = opened;
   await writeLines(store, 'columns', 600);
-  await writeLines(store, 'rows', 30);
+  await writeLines(store, 'rows', 15);
   await writeLines(store, 'dropped', 100);
   await store.apply([puts(1, 200)], []);
   await store.checkpoint();
@@ -91,6 +91,18 @@ test(
   },
   scaled(60_000),
 );
+
+test('table of tables: no flipped bit in the offset of a table hides that table', async () => {
+  for (let bit = 8 * 24; bit < 8 * 44; bit++) {
+    using folder = damaged((file, { tables: [page = 0] }) => {
+      const at = page + (bit >> 3);
+      file.writeUInt8(file.readUInt8(at) ^ (1 << (bit & 7)), at);
+    });
+    const store = openStore(folder.path);
+    expect(heldIn(store), `bit ${bit}`).toEqual(expected.held);
+    await store.close();
+  }
+}, 120_000);
 
 test('table of tables: a store recovers before its first checkpoint', async () => {
   await using opened = new TestStore();

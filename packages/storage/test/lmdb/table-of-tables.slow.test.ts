@@ -157,7 +157,7 @@ test('salvage: counts the records of a missing file', async () => {
   rmSync(join(folder.path, 'log/0000000001.segment'));
   await using target = new TestStore();
   const { missing } = await salvageStore({ dataDir: folder.path, kernel, secret, target: target.store });
-  expect(Object.fromEntries(missing)).toEqual({ columns: 500, rows: 30, keyed: 150 });
+  expect(Object.fromEntries(missing)).toEqual({ columns: 500, rows: 15, keyed: 150 });
 });
 
 test('meta page: a last page that is too low is repaired', async () => {

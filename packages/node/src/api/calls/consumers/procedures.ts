@@ -62,9 +62,11 @@ export const consumers = {
     scope: 'partition',
     audit: true,
     input: Named.extend({
-      to: z.union([z.enum(['start', 'end']), Time.unwrap()], {
-        error: 'expected start, end, or a time such as 2026-11-24T12:00:00Z',
-      }),
+      to: z
+        .union([z.enum(['start', 'end']), Time.unwrap()], {
+          error: 'expected start, end, or a time such as 2026-11-24T12:00:00Z',
+        })
+        .nonoptional(),
     }),
     output: Consumer,
     errors: ['READ_TIMEOUT', 'TOO_LARGE', ...WRITE_ERRORS],

@@ -21,7 +21,7 @@ import { temporaryFolder } from '../support/temporary-folder.js';
 const earlier = await loadRelease('1efed09');
 const previous = await loadRelease('84d24d0');
 const latest = await loadRelease('4378b67');
-const sameFormat = await loadRelease('bd029b3');
+const format11 = await loadRelease('bd029b3');
 const today: Release = { createClient, createNode };
 
 async function everyCall(release: Release, url: string, name: string): Promise<void> {
@@ -110,7 +110,7 @@ function downgrade(dataDir: string): void {
 test.each([
   ['84d24d0', previous],
   ['4378b67', latest],
-  ['bd029b3', sameFormat],
+  ['bd029b3', format11],
 ])('release %s: a rolling upgrade and downgrade under writes lose nothing', async (_, old) => {
   let release: Release = old;
   await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, (options) =>
@@ -137,7 +137,7 @@ test.each([
       release = next;
       for (const id of cluster.ids) {
         await cluster.stop(id);
-        if (next === old && old !== sameFormat) downgrade(cluster.dataDirOf(id));
+        if (next === old) downgrade(cluster.dataDirOf(id));
         await cluster.start(id);
         await cluster.allSeen();
         const before = acknowledged.length;
@@ -160,7 +160,7 @@ test.each([
   expect(acknowledged.filter((value) => !found.has(value))).toEqual([]);
   const identity = metas()[0]?.cluster;
   expect(identity?.founders).toHaveLength(3);
-  expect(metas()).toMatchObject(storeIds.map((storeId) => ({ format: 11, storeId, cluster: identity })));
+  expect(metas()).toMatchObject(storeIds.map((storeId) => ({ format: 12, storeId, cluster: identity })));
 });
 
 test.each(['complete', 'half-filled'])(
@@ -387,7 +387,7 @@ test('release 4378b67: queries and searches return correct results during the up
 });
 
 test('release bd029b3: its block summaries hide no level or time that it did not detect', async () => {
-  let release: Release = sameFormat;
+  let release: Release = format11;
   await using cluster = await TestCluster.start(1, {}, (options) => release.createNode(options));
   const timereported = new Date(WRITTEN_MS).toISOString();
   const events = Array.from({ length: 20_000 }, (_, n) => ({
@@ -398,7 +398,7 @@ test('release bd029b3: its block summaries hide no level or time that it did not
   await cluster.withClient((client) => client.partition('syslog').appendMany(events));
   const range = { fromTimeMs: WRITTEN_MS, toTimeMs: WRITTEN_MS };
   for (const [next, n] of [
-    [sameFormat, 0],
+    [format11, 0],
     [today, events.length],
   ] as const) {
     await cluster.stop('n1');
@@ -410,7 +410,7 @@ test('release bd029b3: its block summaries hide no level or time that it did not
 });
 
 test('earlier release: one upgraded node serves idempotency keys, and the others refuse them', async () => {
-  const start: Create = (options) => (options.id === 'n1' ? today : sameFormat).createNode(options);
+  const start: Create = (options) => (options.id === 'n1' ? today : format11).createNode(options);
   await using cluster = await TestCluster.start(3, {}, start);
   const client = cluster.client('n1');
   const once = { idempotencyKey: 'k' };

@@ -3,7 +3,7 @@
  * then cost one call for each node. Nodes do not wait for each other.
  */
 import { LIMITS, type PackedGroup } from '@mendlog/core';
-import type { WriteOptions, WriteOutcome } from '@mendlog/core/quorum';
+import { levelText, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';
 import { combinedCaller, type RequestCaller } from '../protocol/request-caller.js';
 
 export type SendWrite = (
@@ -27,7 +27,7 @@ export function sharingCalls(send: SendWrite): SendWrite {
     const [group] = groups;
     const isOwn = !how.mayShareCall || caller.deadlineMs !== Infinity || caller.traceparent !== undefined;
     if (isOwn || group === undefined || groups.length > 1) return send(nodeId, groups, how, caller);
-    const key = `${how.level} ${how.order} ${how.byToken} ${nodeId}`;
+    const key = `${how.level && levelText(how.level)} ${how.order} ${how.byToken} ${nodeId}`;
     let call = open.get(key);
     if (call === undefined || !hasRoom(call, group)) {
       call = newCall(({ groups: all, callers }) => {

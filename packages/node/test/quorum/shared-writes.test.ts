@@ -28,3 +28,19 @@ test('shared writes: only alike writes to one node share a call, and each gets i
   expect(outcomes).toMatchObject([...'abcde'].map((message) => [{ error: { message } }]));
   expect(calls.sort()).toEqual(['frozen x', 'n1 a,d', 'n1 b', 'n1 c', 'n1 e']);
 });
+
+test('shared writes: custom levels share a call only if they are equal', async () => {
+  const calls: unknown[] = [];
+  const send = sharingCalls(async (_, groups, { level }) => {
+    calls.push([level, groups.length]);
+    return [];
+  });
+  const groups = [packItems('a', [new Uint8Array(1)])];
+  await Promise.all(
+    [1, 3, 1].map((w) => send('n1', groups, { mayShareCall: true, level: { r: 1, w } }, LOCAL_CALLER)),
+  );
+  expect(calls).toEqual([
+    [{ r: 1, w: 1 }, 2],
+    [{ r: 1, w: 3 }, 1],
+  ]);
+});

@@ -4,7 +4,7 @@
  */
 
 import { LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
-import { requestAbandoned, type WriteLevel } from '@mendlog/core/quorum';
+import { levelText, requestAbandoned, type WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { combinedCaller, type RequestCaller } from '../../../protocol/request-caller.js';
 
@@ -47,7 +47,7 @@ export class RequestCoalescer<Level extends WriteLevel, Item, Result> {
   submit(of: CoalescingKey<Level>, item: Item, caller: RequestCaller): Promise<Result> {
     return new Promise((resolve, reject) => {
       if (this.#lanes.size === 0) this.#options.runtime.setImmediate(() => this.#flush());
-      const name = `${String(of.level)} ${of.partition}`;
+      const name = `${of.level && levelText(of.level)} ${of.partition}`;
       let lane = this.#lanes.get(name);
       if (lane === undefined) {
         lane = { of, pending: [] };

@@ -1,7 +1,7 @@
 /** Three nodes, a gateway and a client of one built checkout, with records to read. */
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+
 import type { Client } from '@mendlog/client';
+import { importClient } from '../cluster/checkout.js';
 import type { Run } from '../harness/run.js';
 import { writeInBatches } from '../load/bulk-writes.js';
 
@@ -17,9 +17,7 @@ export interface Site extends AsyncDisposable {
 }
 
 export async function startSite(run: Run, checkout: string, profiles?: string): Promise<Site> {
-  const { createClient }: typeof import('@mendlog/client') = await import(
-    pathToFileURL(join(checkout, 'packages/client/dist/index.js')).href
-  );
+  const { createClient } = await importClient(checkout);
   const nodes = await run.startNodes({ checkout, profiles });
   const gatewayUrl = await nodes.startGateway();
   const client = createClient({ nodes: nodes.urls });

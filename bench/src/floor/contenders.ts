@@ -2,7 +2,7 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { importClient } from '../cluster/checkout.js';
 import { StaleReplicas } from '../cluster/stale-replicas.js';
 import type { Run } from '../harness/run.js';
 import { dialFloor } from './floor-calls.js';
@@ -46,9 +46,7 @@ export async function startFloor(run: Run): Promise<Contender> {
 }
 
 export async function startCluster(run: Run, checkout: string, profiles?: string): Promise<Contender> {
-  const { createClient, bytesCodec }: typeof import('@mendlog/client') = await import(
-    pathToFileURL(join(checkout, 'packages/client/dist/index.js')).href
-  );
+  const { createClient, bytesCodec } = await importClient(checkout);
   const nodes = await run.startNodes({ checkout, profiles });
   const [client, value] = [run.own(createClient({ nodes: nodes.urls })), Buffer.alloc(256, 'mendlog ')];
   const partitionOf = (n: number) => client.partition(`keys-${n % PARTITIONS}`, { codec: bytesCodec });

@@ -6,7 +6,6 @@ const SECTIONS = ['request', 'response', 'previous'];
 const RESOURCES =
   `volume bucket instance network address queue topic table index role policy key image snapshot route
   gateway cluster task stream alarm`.split(/\s+/);
-const OPTIONAL = 'owner';
 
 function attributesOf({ below, pick, hex }: SeededValues): Record<string, () => unknown> {
   return {
@@ -18,7 +17,7 @@ function attributesOf({ below, pick, hex }: SeededValues): Record<string, () => 
     tags: () => [pick(['production', 'staging', 'test'])],
     limits: () => ({ soft: 100, hard: pick([200, 500]) }),
     revision: () => below(9),
-    [OPTIONAL]: () => (below(4) === 0 ? undefined : `team-${below(12)}`),
+    owner: () => (below(4) === 0 ? undefined : `team-${below(12)}`),
   };
 }
 

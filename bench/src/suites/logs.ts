@@ -103,12 +103,9 @@ async function measureLoaded(
     series.add('disk, MB', name, diskMegabytes(server.dataDir));
   }
   for (const label of Object.keys(variants[0] ?? {})) {
-    const timesMs = await timeAlternately(
-      [...servers.values()],
-      variants.flatMap((queries) => queries[label] ?? []),
-    );
-    for (const [i, name] of [...servers.keys()].entries())
-      series.add(`${label}, ms`, name, median(timesMs[i] ?? []));
+    const variantsOfQuery = variants.flatMap((queries) => queries[label] ?? []);
+    for (const [name, ms] of await timeAlternately(servers, variantsOfQuery))
+      series.add(`${label}, ms`, name, ms);
   }
   for (const [name, server] of servers) {
     series.add(
@@ -132,28 +129,30 @@ async function measureStarted(
     const [label, query] =
       Object.entries(queries).find(([own, { search }]) => own.startsWith(kind) && !search) ?? [];
     if (query === undefined) continue;
-    const timesMs = await timeAlternately([...servers.values()], [query]);
-    for (const [i, name] of [...servers.keys()].entries())
-      series.add(`after a start: ${label}, ms`, name, median(timesMs[i] ?? []));
+    for (const [name, ms] of await timeAlternately(servers, [query]))
+      series.add(`after a start: ${label}, ms`, name, ms);
   }
 }
 
-/** Each query runs once per server: repeating it, as tinybench does, would time the caches. */
+/**
+ * Returns the median time of each server. Each query runs once per server: repeating it, as tinybench does, would
+ * time the caches.
+ */
 async function timeAlternately(
-  servers: readonly LogServer[],
+  servers: ReadonlyMap<string, LogServer>,
   queries: readonly LogQuery[],
-): Promise<number[][]> {
-  const timesMs = servers.map((): number[] => []);
+): Promise<[name: string, ms: number][]> {
+  const timesMs = new Map([...servers.keys()].map((name): [string, number[]] => [name, []]));
   for (const query of queries) {
     const results: number[][] = [];
-    for (const [i, { store, url }] of servers.entries()) {
+    for (const [name, { store, url }] of servers) {
       const [ms, result] = await timed(() => store.ask(url, query));
-      timesMs[i]?.push(ms);
+      timesMs.get(name)?.push(ms);
       results.push(result);
     }
     expectSame(query, results);
   }
-  return timesMs;
+  return [...timesMs].map(([name, own]) => [name, median(own)]);
 }
 
 /** The last queries of a workload need the most memory. */

@@ -91,7 +91,7 @@ export function checkPages(snapshot: Snapshot, schema: LmdbSchema): ReadonlyMap<
   const walk = new PageWalk({ ...snapshot, schema, isPartial: false });
   walk.table(snapshot.free, 0, { isIntact: (_, list) => walk.freePages(list) });
   // LMDB cannot open a table whose node says that it is a row. A node at a corrupt offset reads as zeros or
-  // as another table, and LMDB would create its own table anew.
+  // as another table's node. LMDB would then not find the table, and would create an empty one.
   walk.table(snapshot.tables, 0, {
     isOrdered: true,
     isIntact: (key) => key.length > 0 && !schema.has(tableName(key)),

@@ -6,7 +6,7 @@
  *
  * A repair needs a flush, so one more replica is queried meanwhile. If it already holds the record, then R
  * replicas do, and the read does not wait for the flush. Mismatches come in bursts, so soon after one, a single
- * read queries that replica from the start, and asks all for the record. It then takes one round trip.
+ * read queries that replica from the start, and asks the other R for the record. It then takes one round trip.
  *
  * Reads submitted in one event-loop iteration are batched into one round per replica set. While many rounds
  * are in flight, new reads queue up and form larger batches. "Absent" is a valid response; a replica that

@@ -2,9 +2,10 @@
  * Runs a few queries once a node holds logs, so that V8 has compiled their code before a user asks. They read only this
  * node's partitions, count in no metric, and end as soon as a real search starts.
  */
+import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
 import { type QueryRow, quotedName } from '@mendlog/query';
+import { heldPartitions } from '../../../common/held-partitions.js';
 import { PeriodicTask } from '../../../common/periodic-task.js';
-import { localNames } from '../../../logs/search/local-names.js';
 import { RequestCaller } from '../../../protocol/request-caller.js';
 import { type SearchSources, searchOnNode } from './node-handlers.js';
 
@@ -51,14 +52,12 @@ async function warmUp(parts: SearchSources, isUnwanted: () => boolean): Promise<
   for (let round = 0; round < ROUNDS; round++) for (const query of queries) await run(query);
 }
 
-function largestPartitions(parts: SearchSources): string[] {
-  const sizeOf = (name: string): number => parts.store.summary(name)?.bytes ?? 0;
-  return localNames(parts, ['*'])
-    .names.map((name) => ({ name, bytes: sizeOf(name) }))
-    .filter(({ bytes }) => bytes > 0)
+function largestPartitions({ store }: SearchSources): string[] {
+  return heldPartitions(store)
+    .filter(({ partition }) => !INTERNAL_PARTITIONS.includes(partition))
     .sort((a, b) => b.bytes - a.bytes)
     .slice(0, PARTITIONS_MAX)
-    .map(({ name }) => name);
+    .map(({ partition }) => partition);
 }
 
 /** One query of each common kind, on the fields of these rows. */

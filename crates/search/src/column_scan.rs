@@ -88,7 +88,7 @@ pub fn scan(Program { fields, query, pipeline }: &mut Program, request: &ColumnS
         }
         None => Goal::Count(Box::new(Counter::new(fields.first().map(Vec::as_slice), request.every_ms))),
         Some(pipeline) => {
-            let aggregator = Aggregator::new(pipeline);
+            let aggregator = Aggregator::new(pipeline, request.partition);
             names.extend_from_slice(&aggregator.inputs.fields);
             Goal::Aggregate(Box::new(aggregator))
         }

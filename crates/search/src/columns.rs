@@ -31,6 +31,7 @@ pub mod values;
 use serde::{Deserialize, Serialize};
 
 use crate::fields::Kind;
+use crate::time_source::TimeSource;
 use directory::Directory;
 use ints::Ints;
 use stream::Stream;
@@ -99,19 +100,36 @@ pub struct Traits {
     /// `search` may see other fields than its members, as in broken JSON.
     pub hides_members: bool,
     pub clock: Clock,
+    /// Only blocks of the current SUMMARY_RULES are sure to have it.
+    #[serde(skip)]
+    pub time_source: TimeSource,
 }
 
 impl Traits {
-    const CODES: usize = 3 << 3;
+    const CODES: usize = 5 << 3;
 
     fn code(self) -> u8 {
-        let Self { is_opaque, hides_words, hides_members, clock } = self;
-        u8::from(is_opaque) | u8::from(hides_words) << 1 | u8::from(hides_members) << 2 | (clock as u8) << 3
+        let Self { is_opaque, hides_words, hides_members, clock, time_source } = self;
+        // A write time is absolute, so its two sources follow the three clocks.
+        let time = if time_source == TimeSource::Stated { clock as u8 } else { 2 + time_source as u8 };
+        u8::from(is_opaque) | u8::from(hides_words) << 1 | u8::from(hides_members) << 2 | time << 3
     }
 
     fn of_code(code: u32) -> Self {
-        let clock = [Clock::Absolute, Clock::Local, Clock::Yearless][code as usize >> 3];
-        Self { is_opaque: code & 1 > 0, hides_words: code & 2 > 0, hides_members: code & 4 > 0, clock }
+        let (clock, time_source) = [
+            (Clock::Absolute, TimeSource::Stated),
+            (Clock::Local, TimeSource::Stated),
+            (Clock::Yearless, TimeSource::Stated),
+            (Clock::Absolute, TimeSource::Missing),
+            (Clock::Absolute, TimeSource::Unreadable),
+        ][code as usize >> 3];
+        Self {
+            is_opaque: code & 1 > 0,
+            hides_words: code & 2 > 0,
+            hides_members: code & 4 > 0,
+            clock,
+            time_source,
+        }
     }
 }
 

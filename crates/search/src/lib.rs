@@ -37,6 +37,7 @@ mod table;
 mod term;
 mod texts;
 mod time;
+mod time_source;
 mod tokens;
 mod unicode;
 mod zone;

@@ -17,19 +17,21 @@ pub mod inputs;
 mod message_pattern;
 mod sketches;
 mod sort;
+mod tally;
 
 use serde::{Deserialize, Serialize};
 
 use crate::Error;
 use crate::fields::Field;
 use crate::program::Query;
-use crate::table::output::write_rows;
+use crate::table::output::{write_rows, write_string};
 use crate::table::{Table, is_within};
 use crate::texts::{Dictionary, Texts};
 use extract::Extract;
 use group_table::Groups;
 use groups::Grouping;
 use sort::{Sort, SortedRow};
+use tally::Tally;
 
 /// Groups or sorted rows that a query keeps, and their size, both as a partial result and as JSON.
 const ROWS_MAX: usize = 100_000;
@@ -57,11 +59,12 @@ pub enum Aggregate {
     Sort(Sort),
 }
 
-/// An aggregate uses one of the two parts.
+/// An aggregate uses either the groups or the rows.
 #[derive(Default, Serialize, Deserialize)]
 pub struct Partial<Keys = Dictionary> {
     groups: Groups<Keys>,
     pub rows: Vec<SortedRow>,
+    tally: Tally,
 }
 
 impl Pipeline {
@@ -97,7 +100,7 @@ impl Pipeline {
         }
     }
 
-    /// Merges consecutive partial results into one. With `finishes`, returns lines of rows and of warnings instead.
+    /// Merges consecutive partial results into one. With `finishes`, returns lines of tallies, rows and warnings.
     pub fn merge(&mut self, mut partials: &[u8], finishes: bool) -> Result<Vec<u8>, Error> {
         let mut pipes = self.pipes.iter_mut().skip_while(|pipe| !matches!(pipe, Pipe::Aggregate(_)));
         let Some(Pipe::Aggregate(aggregate)) = pipes.next() else { return Err(Error::Malformed) };
@@ -109,16 +112,21 @@ impl Pipeline {
                 merged.groups.merge(partial.groups, keys.len(), functions)?;
             }
             merged.rows.extend(partial.rows);
+            merged.tally.merge(partial.tally);
         }
 
         let (mut out, mut warnings) = (vec![0; 4], Vec::new());
         if !finishes {
             return aggregate.write(merged, out);
         }
-        let mut table = aggregate.finish(merged, &mut warnings)?;
+        let mut table = aggregate.finish(&mut merged, &mut warnings)?;
         pipes.try_for_each(|pipe| pipe.run(&mut table, &mut warnings))?;
         write_rows(&table, BYTES_MAX, &mut out)?;
-        warnings.iter().for_each(|warning| out.extend(format!("\"{warning}\"\n").bytes()));
+        merged.tally.write(&mut out);
+        for warning in warnings {
+            write_string(warning.as_bytes(), &mut out);
+            out.push(b'\n');
+        }
         Ok(out)
     }
 }
@@ -136,8 +144,8 @@ impl Pipe {
             Self::Fields(names) => keep_fields(table, names),
             Self::Aggregate(aggregate) => {
                 let mut partial = Partial::default();
-                aggregate.add(table, &mut partial)?;
-                *table = aggregate.finish(partial, warnings)?;
+                aggregate.add(table, "", &mut partial)?;
+                *table = aggregate.finish(&mut partial, warnings)?;
             }
         }
         Ok(())
@@ -145,10 +153,14 @@ impl Pipe {
 }
 
 impl Aggregate {
-    pub fn add(&mut self, table: &Table, partial: &mut Partial) -> Result<(), Error> {
+    pub fn add(&mut self, table: &Table, partition: &str, partial: &mut Partial) -> Result<(), Error> {
         match self {
             Self::Groups(grouping) => {
-                grouping.add(table, &mut partial.groups)?;
+                grouping.add(table, &mut partial.groups, &mut partial.tally.skipped)?;
+                if !table.rows.is_empty() {
+                    let counts = partial.tally.counts_of(partition.as_bytes());
+                    table.rows.iter().for_each(|row| counts[row.time_source as usize] += row.weight());
+                }
                 if !grouping.is_overfull(&partial.groups) {
                     return Ok(());
                 }
@@ -170,11 +182,15 @@ impl Aggregate {
         postcard::to_extend(&partial, out).map_err(|_| Error::Malformed)
     }
 
-    fn finish(&self, mut partial: Partial, warnings: &mut Vec<String>) -> Result<Table<'static>, Error> {
-        self.compact(&mut partial)?;
+    fn finish(&self, partial: &mut Partial, warnings: &mut Vec<String>) -> Result<Table<'static>, Error> {
+        self.compact(partial)?;
         match self {
-            Self::Groups(grouping) => grouping.finish(partial.groups, warnings),
-            Self::Sort(sort) => Ok(sort.finish(&partial.rows)),
+            Self::Groups(grouping) => {
+                let skipped = partial.tally.skipped.iter().zip(&grouping.functions);
+                warnings.extend(skipped.filter_map(|(skipped, function)| skipped.warning(function)));
+                grouping.finish(std::mem::take(&mut partial.groups), warnings)
+            }
+            Self::Sort(sort) => Ok(sort.finish(&partial.rows, &mut partial.tally)),
         }
     }
 }

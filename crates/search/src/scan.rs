@@ -46,7 +46,7 @@ pub fn scan(query: &mut Query, pipeline: &mut Pipeline, batch: &Batch) -> Result
             continue;
         }
         if let Some(aggregate) = pipeline.run_row_pipes(&mut table)? {
-            aggregate.add(&table, partial.get_or_insert_with(Partial::default))?;
+            aggregate.add(&table, batch.partition, partial.get_or_insert_with(Partial::default))?;
             continue;
         }
         table.rows.iter().for_each(|row| matches.push(row.position, row.time));

@@ -18,6 +18,7 @@ use crate::record::{Record, is_time_name};
 use crate::table::cell::Value;
 use crate::texts::hasher;
 use crate::time::{EventTime, TimeSpan};
+use crate::time_source::FALLBACK_TOKEN;
 use crate::tokens::for_each_token;
 use crate::zone::Zone;
 
@@ -41,6 +42,9 @@ pub fn summarize(frames: &[u8], ends: &[u32], wants_columns: bool) -> Result<Vec
         let written = EventTime::from_ms(frame.written_ms);
         let time = may_state_time(&fields).then(|| record.time()).flatten().unwrap_or(written);
         searched.include(time);
+        if event.time.is_none() {
+            add_tokens(FALLBACK_TOKEN);
+        }
         match event.time.and_then(|time| time.local_bounds(written.ms)) {
             Some(bounds) => bounds.into_iter().for_each(|time| local.include(time)),
             None => absolute.include(event.time.map_or(written, |time| time.resolve(Zone(&[]), written.ms))),

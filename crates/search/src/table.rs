@@ -10,6 +10,7 @@ use crate::fields::{Field, Fields, Kind};
 use crate::json::{Cursor, Leaf, visit_below};
 use crate::texts::is_same;
 use crate::time::EventTime;
+use crate::time_source::TimeSource;
 use cell::{Cell, Value};
 
 /// Ascending indexes of rows.
@@ -22,6 +23,7 @@ pub struct Row {
     pub position: usize,
     pub time: EventTime,
     pub counter: u64,
+    pub time_source: TimeSource,
     /// Where the record's value is in the frames, as long as the row has all its fields.
     pub stored: Option<Range<usize>>,
     /// How many more records it stands for.

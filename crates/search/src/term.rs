@@ -14,6 +14,7 @@ use crate::readable::{may_differ, readable};
 use crate::record::Record;
 use crate::table::load::{is_built_in, is_derived};
 use crate::table::{Selection, Table};
+use crate::time_source::{FALLBACK_FIELD, FALLBACK_TOKEN};
 use crate::tokens::Required;
 
 pub enum Test {
@@ -62,6 +63,7 @@ impl Term {
 
     pub fn require(&self, required: &mut Required, detects: bool) {
         match &self.test {
+            _ if detects && self.field == FALLBACK_FIELD => required.text(FALLBACK_TOKEN, true, true),
             _ if detects && (is_derived(&self.field) || self.field == b"_raw") => required.all(0),
             Test::Exists if detects && !is_built_in(&self.field) && !is_layout_field(&self.field) => {
                 required.text(&self.field, true, true);

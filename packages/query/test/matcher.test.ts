@@ -245,7 +245,8 @@ describe.for(MATCHERS)('matcher ($kind)', ({ matcher }) => {
   test('a summary has capacity for the tokens of both forms of a record', () => {
     const words = Array.from({ length: 4000 }, (_, i) => (16 * 1296 + i).toString(36));
     const frame = frameOf(`${words.join(' ')} \x1b[31merror`);
-    expect(matcher.summarize(packItems('p', [frame])).tokens).toHaveLength(4002);
+    // One more says that the record has no time.
+    expect(matcher.summarize(packItems('p', [frame])).tokens).toHaveLength(4003);
   });
 
   test('too many fields, and a frame that is cut short, are refused', () => {

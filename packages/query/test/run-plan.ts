@@ -27,8 +27,9 @@ export function runnerOf(matcher: Matcher) {
       aggregation.add(frames, matches);
       hits.push(...Array.from(matches.positions, (position) => itemAt(frames, position)));
     }
-    return plan.paging
+    const { rows, warnings } = plan.paging
       ? { rows: compiled.rows(packItems('p', hits), timeZoneNamed(zone)).rows, warnings: [] }
       : aggregation.finish();
+    return { rows, warnings };
   };
 }

@@ -17,6 +17,7 @@ use crate::table::{Row, Table};
 use crate::term::Test;
 use crate::texts::Texts;
 use crate::time::EventTime;
+use crate::time_source::{FALLBACK_FIELD, TimeSource};
 
 /// Blocks share a table until it has this many rows.
 const TABLE_ROWS: usize = 1024;
@@ -26,6 +27,7 @@ const PROJECTED_COLUMNS_MAX: usize = 256;
 pub struct Aggregator<'a> {
     pub inputs: Inputs,
     pipeline: &'a mut Pipeline,
+    partition: &'a str,
     table: Table<'static>,
     partial: Option<Partial>,
 }
@@ -36,14 +38,16 @@ struct Projection<'a> {
     /// The time of each item, if that is read.
     ms: Vec<i64>,
     nanos: Vec<u32>,
+    /// See [`View::time_sources`].
+    time_sources: Vec<TimeSource>,
     cells: Vec<(Column<'a>, Cells<'a>)>,
     rows: Combinations,
     weights: Vec<u32>,
 }
 
 impl<'a> Aggregator<'a> {
-    pub fn new(pipeline: &'a mut Pipeline) -> Self {
-        Self { inputs: pipeline.inputs(), pipeline, table: Table::default(), partial: None }
+    pub fn new(pipeline: &'a mut Pipeline, partition: &'a str) -> Self {
+        Self { inputs: pipeline.inputs(), pipeline, partition, table: Table::default(), partial: None }
     }
 
     pub fn add(&mut self, view: &View, mut selection: Selection, frames: &mut Texts) -> Result<()> {
@@ -76,7 +80,7 @@ impl<'a> Aggregator<'a> {
         if !self.table.rows.is_empty()
             && let Some(aggregate) = self.pipeline.run_row_pipes(&mut self.table)?
         {
-            aggregate.add(&self.table, self.partial.get_or_insert_default())?;
+            aggregate.add(&self.table, self.partition, self.partial.get_or_insert_default())?;
         }
         self.table.rows.clear();
         self.table.fields.clear();
@@ -156,6 +160,11 @@ impl<'a> Aggregator<'a> {
                 Combinations::of_keys(ms.iter().zip(&nanos))
             };
         }
+        let time_sources = view.time_sources(grain, &items)?;
+        if !time_sources.is_empty() {
+            let codes = Vec::from_iter(time_sources.iter().map(|&source| source as u32));
+            rows = rows.refined(&codes, TimeSource::COUNT);
+        }
         // Few rows are equal in a column whose values hardly repeat.
         let is_varied = |cells: &Cells| {
             grain == Grain::Row && cells.values.references.is_none() && cells.values.numbers.is_some()
@@ -165,7 +174,15 @@ impl<'a> Aggregator<'a> {
         } else {
             cells.iter().fold(rows, |rows, (_, cells)| cells.divide(&rows))
         };
-        Ok(Projection { weights: view.weights(&rows, grain, &items), items, ms, nanos, cells, rows })
+        Ok(Projection {
+            weights: view.weights(&rows, grain, &items),
+            items,
+            ms,
+            nanos,
+            time_sources,
+            cells,
+            rows,
+        })
     }
 }
 
@@ -208,6 +225,7 @@ impl Projection<'_> {
     ) -> Result<()> {
         let names = Vec::from_iter(self.cells.iter().map(|(column, _)| fields.store(column.name)));
         let time_name = fields.store(b"_time");
+        let fallback_name = inputs.reads(FALLBACK_FIELD).then(|| fields.store(FALLBACK_FIELD));
         let partition = inputs
             .reads(b"_partition")
             .then(|| (fields.store(b"_partition"), fields.store(request.partition.as_bytes())));
@@ -237,11 +255,17 @@ impl Projection<'_> {
                 let value = fields.write(|out| time.write_iso(out));
                 fields.push(time_name, value, Kind::Text);
             }
+            let time_source = *self.time_sources.get(item as usize).unwrap_or(&block.traits[0].time_source);
+            if let Some((name, reason)) = fallback_name.zip(time_source.fallback()) {
+                let value = fields.store(reason);
+                fields.push(name, value, Kind::Text);
+            }
             partition.into_iter().for_each(|(name, value)| fields.push(name, value, Kind::Text));
             block.body.charge(CELL_COST * (fields.list.len() - first) + fields.text.len() - text_start)?;
             rows.push(Row {
                 fields: first..fields.list.len(),
                 position,
+                time_source,
                 repeats: weight - 1,
                 ..Row::default()
             });

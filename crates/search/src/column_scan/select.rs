@@ -10,6 +10,7 @@ use crate::table::is_within;
 use crate::table::load::is_built_in;
 use crate::term::Term;
 use crate::time::EventTime;
+use crate::time_source::FALLBACK_FIELD;
 use Verdict::{Maybe, No, Yes};
 
 /// AND is the minimum of two, and OR the maximum.
@@ -193,6 +194,7 @@ impl View<'_> {
         if self.detects && is_built_in(field) && !matches!(&field[..], b"_level" | b"_message") {
             return match &field[..] {
                 b"_time" if found.is_empty() => self.test_time_field(&mut probe, grain),
+                FALLBACK_FIELD if found.is_empty() => self.test_time_fallback(&mut probe, grain),
                 b"_partition" if found.is_empty() => Ok(self.uniform(
                     Verdict::of(probe.holds(self.request.partition.as_bytes(), Form::default())?),
                     grain,
@@ -223,6 +225,14 @@ impl View<'_> {
     pub fn misses_members(&self, path: &[u8]) -> impl Fn(usize) -> bool {
         let is_deep = path.split(|&byte| byte == b'.').count() >= crate::json::DEPTH_MAX;
         move |template| !self.detects && (is_deep || self.block.traits[template].hides_members)
+    }
+
+    fn test_time_fallback(&self, probe: &mut FieldProbe, grain: Grain) -> Result<Vec<Verdict>> {
+        let reasons = self.block.traits.iter().map(|traits| traits.time_source.fallback());
+        let holds = reasons
+            .map(|reason| reason.map_or(Ok(false), |text| probe.holds(text, Form::default())))
+            .collect::<Result<Vec<_>>>()?;
+        self.spread(self.block.by_class(|template| Verdict::of(holds[template])), grain)
     }
 
     fn test_time_field(&self, probe: &mut FieldProbe, grain: Grain) -> Result<Vec<Verdict>> {

@@ -12,6 +12,7 @@ use crate::columns::{Result, Role, ensure};
 use crate::fields::Kind;
 use crate::table::is_within;
 use crate::table::load::is_built_in;
+use crate::time_source::TimeSource;
 use crate::zone::Zone;
 
 pub struct View<'a> {
@@ -119,6 +120,16 @@ impl<'a> View<'a> {
         } else {
             [self.times.of_rows()?; 2]
         })
+    }
+
+    /// The source of each item's time. Empty if the whole block has the same.
+    pub fn time_sources(&self, grain: Grain, items: &[u32]) -> Result<Vec<TimeSource>> {
+        let block = self.block;
+        if block.traits.windows(2).all(|pair| pair[0].time_source == pair[1].time_source) {
+            return Ok(Vec::new());
+        }
+        let by_class = block.by_class(|template| block.traits[template].time_source);
+        Ok(gather(&block.spread(by_class, grain)?, items))
     }
 
     /// The number of rows in each combination of the items.

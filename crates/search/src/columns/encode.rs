@@ -18,6 +18,7 @@ use crate::number::parse_float;
 use crate::record::Record;
 use crate::texts::{Texts, is_same};
 use crate::time::EventTime;
+use crate::time_source::TimeSource;
 
 /// The directory of a block with few columns, or of a small one, is part of its head.
 const INLINE_COLUMNS_MAX: usize = 48;
@@ -50,6 +51,7 @@ impl Encoder {
             Some((clock, detected)) => {
                 self.split.cut(record, fields, event);
                 self.split.traits.clock = clock;
+                self.split.traits.time_source = TimeSource::of(event.time.is_some(), record.line());
                 (detected, searched)
             }
             None => {

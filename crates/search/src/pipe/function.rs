@@ -5,12 +5,13 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use super::message_pattern::shortened;
 use super::sketches::{Distinct, Distribution};
+use super::tally::Skipped;
 use crate::Error;
 use crate::decimal::Decimal;
 use crate::fields::Kind;
 use crate::program::Query;
 use crate::table::Table;
-use crate::table::cell::{Cell, Value};
+use crate::table::cell::{Cell, Class, Value};
 
 pub struct Function {
     /// The name in the result.
@@ -70,7 +71,13 @@ impl Function {
     }
 
     /// `group_of` has each row's index in `states`.
-    pub fn add(&mut self, table: &Table, group_of: &[usize], states: &mut [State]) -> Result<(), Error> {
+    pub fn add(
+        &mut self,
+        table: &Table,
+        group_of: &[usize],
+        states: &mut [State],
+        skipped: &mut Skipped,
+    ) -> Result<(), Error> {
         let columns: Vec<_> = self.fields.iter().map(|field| table.column(field)).collect();
         let mut text = Vec::new();
         for row in self.condition.select(table, table.all())? {
@@ -81,16 +88,26 @@ impl Function {
             let weight = table.rows[row].weight();
             match &mut states[group_of[row]] {
                 State::Count(count) => *count += weight,
-                State::Sum(sum, count) => {
-                    values.filter_map(|value| Decimal::parse(value.text)).for_each(|term| {
+                State::Sum(sum, count) => values
+                    .filter_map(|value| {
+                        let term = Decimal::parse(value.text);
+                        skipped.note(value.text, term.is_some(), weight);
+                        term
+                    })
+                    .for_each(|term| {
                         sum.add(term.times(weight));
                         *count += weight;
-                    })
-                }
-                State::Best(best) => values.for_each(|value| self.offer(best, value)),
-                State::Distribution(distribution) => distribution
-                    .values
-                    .extend(values.filter_map(Value::to_float).map(|value| (value, weight))),
+                    }),
+                State::Best(best) => values.for_each(|value| {
+                    if let Some(class) = self.offer(best, value) {
+                        skipped.note(value.text, class == Class::Number, weight);
+                    }
+                }),
+                State::Distribution(distribution) => distribution.values.extend(values.filter_map(|value| {
+                    let number = value.to_float();
+                    skipped.note(value.text, number.is_some(), weight);
+                    Some((number?, weight))
+                })),
                 State::Distinct(distinct) => distinct.values.push(values.fold(0, |hash, value| {
                     text.clear();
                     value.write_canonical(&mut text);
@@ -101,13 +118,16 @@ impl Function {
         Ok(())
     }
 
-    fn offer(&self, best: &mut Cell, mut value: Value) {
+    /// Returns the class of the value, if it is compared by its meaning.
+    fn offer(&self, best: &mut Cell, mut value: Value) -> Option<Class> {
+        let mut class = None;
         let order = if self.operation == Operation::Example {
             value = Value { text: shortened(value.text), kind: Kind::Text };
             value.text.cmp(&best.text)
         } else {
             let field = self.fields.first().map_or(&[][..], Vec::as_slice);
             let (new, old) = (value.rank(field), best.value().rank(field));
+            class = Some(new.0);
             let by_value = if self.operation == Operation::Max { old.cmp(&new) } else { new.cmp(&old) };
             // Any number beats a placeholder such as "-".
             new.0
@@ -118,6 +138,7 @@ impl Function {
         if !value.text.is_empty() && (best.text.is_empty() || order.is_lt()) {
             *best = value.to_cell();
         }
+        class
     }
 
     #[inline]
@@ -128,7 +149,9 @@ impl Function {
                 sum.add(*term);
                 *count += more;
             }
-            (State::Best(best), State::Best(cell)) => self.offer(best, cell.value()),
+            (State::Best(best), State::Best(cell)) => {
+                self.offer(best, cell.value());
+            }
             (State::Distinct(own), State::Distinct(other)) => own.append(*other),
             (State::Distribution(own), State::Distribution(other)) => own.append(*other),
             _ => return Err(Error::Malformed),

@@ -7,6 +7,7 @@ use datasketches::frequencies::FrequentItemsSketch;
 use super::function::{Function, State};
 use super::group_key::{GroupKey, Transform};
 use super::group_table::{Groups, Size, push_key};
+use super::tally::Skipped;
 use super::{BYTES_MAX, ROWS_MAX};
 use crate::Error;
 use crate::fields::Kind;
@@ -29,7 +30,12 @@ pub struct Grouping {
 }
 
 impl Grouping {
-    pub fn add(&mut self, table: &Table, groups: &mut Groups) -> Result<(), Error> {
+    pub fn add(
+        &mut self,
+        table: &Table,
+        groups: &mut Groups,
+        skipped: &mut Vec<Skipped>,
+    ) -> Result<(), Error> {
         if let [GroupKey { transform: Transform::FieldName, .. }] = self.keys[..] {
             let names = field_names(table);
             self.assign(groups, names.iter().map(|_| 1), std::slice::from_ref(&names));
@@ -38,10 +44,12 @@ impl Grouping {
         }
         let columns: Vec<_> = self.keys.iter().map(|key| table.column(&key.field)).collect();
         let group_of = self.assign(groups, table.rows.iter().map(Row::weight), &columns);
+        skipped.resize_with(self.functions.len(), Skipped::default);
         self.functions
             .iter_mut()
             .zip(&mut groups.states)
-            .try_for_each(|(function, states)| function.add(table, &group_of, states))
+            .zip(skipped)
+            .try_for_each(|((function, states), skipped)| function.add(table, &group_of, states, skipped))
     }
 
     /// Counts rows of these weights, and returns the group of each.

@@ -5,11 +5,13 @@ use std::cmp::Ordering;
 use serde::{Deserialize, Serialize};
 use serde_bytes::ByteBuf;
 
+use super::tally::Tally;
 use super::{ROWS_MAX, is_small_enough};
 use crate::Error;
 use crate::bound::{Bound, GREATER, LESS};
 use crate::table::cell::{Cell, Rank};
 use crate::table::{Selection, Table};
+use crate::time_source::TimeSource;
 
 pub struct Sort {
     /// Fields, each with whether it descends. Without any, records come newest first and other rows keep their order.
@@ -25,6 +27,7 @@ type Age = (i64, u32, u64);
 pub struct SortedRow {
     keys: Vec<Cell>,
     age: Age,
+    time_source: TimeSource,
     fields: Vec<(ByteBuf, Cell)>,
     #[serde(with = "serde_bytes")]
     prefix_lengths: Vec<u8>,
@@ -38,6 +41,7 @@ impl Sort {
         let copy = |row: usize| SortedRow {
             keys: columns.iter().map(|column| column[row].to_cell()).collect(),
             age: ages[row],
+            time_source: table.rows[row].time_source,
             prefix_lengths: table.fields_of(row).iter().map(|field| field.prefix_length).collect(),
             fields: table.entries(row).map(|(name, value)| (ByteBuf::from(name), value.to_cell())).collect(),
         };
@@ -82,9 +86,11 @@ impl Sort {
         (rows.len() <= ROWS_MAX && is_small_enough(rows)).then_some(()).ok_or(Error::TooLarge(problem))
     }
 
-    pub fn finish(&self, rows: &[SortedRow]) -> Table<'static> {
+    pub fn finish(&self, rows: &[SortedRow], tally: &mut Tally) -> Table<'static> {
         let mut table = Table::default();
         for row in rows.iter().skip(self.offset) {
+            let partition = row.fields.iter().find(|(name, _)| name[..] == *b"_partition");
+            tally.counts_of(partition.map_or(&[], |(_, cell)| &cell.text))[row.time_source as usize] += 1;
             table.push_row(row.fields.iter().map(|(name, cell)| (&name[..], cell)));
             for (field, &length) in table.fields.list.iter_mut().rev().zip(row.prefix_lengths.iter().rev()) {
                 field.prefix_length = length;

@@ -5,9 +5,11 @@ use crate::fields::Kind;
 use crate::format::detect;
 use crate::frame::Frame;
 use crate::time::EventTime;
+use crate::time_source::{FALLBACK_FIELD, TimeSource};
 use crate::zone::Zone;
 
-pub const BUILT_IN: [&[u8]; 6] = [b"_time", b"_level", b"_message", b"_partition", b"_version", b"_raw"];
+pub const BUILT_IN: [&[u8]; 7] =
+    [b"_time", b"_level", b"_message", b"_partition", b"_version", b"_raw", FALLBACK_FIELD];
 
 pub fn is_built_in(name: &[u8]) -> bool {
     name.first() == Some(&b'_') && BUILT_IN.contains(&name)
@@ -34,6 +36,7 @@ impl Loader<'_> {
         let time = event
             .time
             .map_or(EventTime::from_ms(frame.written_ms), |time| time.resolve(self.zone, frame.written_ms));
+        let time_source = TimeSource::of(event.time.is_some(), line);
         fields.remove_from(first, is_built_in);
         let detected = fields.list.len() - first;
         for (_, &name) in BUILT_IN.iter().enumerate().filter(|(bit, _)| self.built_in >> bit & 1 == 1) {
@@ -44,6 +47,7 @@ impl Loader<'_> {
                 (b"_partition", _) => fields.store(self.partition.as_bytes()),
                 (b"_version", _) => fields.write(|out| frame.write_version(out)),
                 (b"_raw", _) => raw,
+                (FALLBACK_FIELD, _) if let Some(reason) = time_source.fallback() => fields.store(reason),
                 _ => continue,
             };
             let name = fields.store(name);
@@ -59,6 +63,7 @@ impl Loader<'_> {
             position: frame.position,
             time,
             counter: frame.counter(),
+            time_source,
             stored,
             repeats: 0,
         });

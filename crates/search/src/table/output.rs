@@ -79,7 +79,7 @@ fn write_container(text: &[u8], out: &mut Vec<u8>) -> Option<()> {
 }
 
 /// Bytes that are not UTF-8 are left to the caller's decoder.
-fn write_string(text: &[u8], out: &mut Vec<u8>) {
+pub fn write_string(text: &[u8], out: &mut Vec<u8>) {
     out.push(b'"');
     for &byte in text {
         match byte {

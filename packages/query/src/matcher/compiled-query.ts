@@ -50,6 +50,17 @@ export interface CompiledPlan {
 export interface QueryRows {
   readonly rows: QueryRow[];
   readonly warnings: string[];
+  /** The records that the first aggregate has grouped, or has kept if it is a sort. */
+  readonly tallies: TimeTally[];
+}
+
+/** Records of one partition, by where their `_time` comes from. */
+export interface TimeTally {
+  /** Empty for sorted rows without `_partition`. */
+  readonly partition: string;
+  readonly stated: number;
+  readonly missing: number;
+  readonly unreadable: number;
 }
 
 export interface CompiledQuery {

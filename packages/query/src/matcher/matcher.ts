@@ -89,9 +89,12 @@ function compiledPlan(module: Search, plan: Plan): CompiledPlan {
       return { rows: parseLines<QueryRow>(lines), bytes: lines.length };
     },
     finish(partials) {
-      const lines = parseLines<QueryRow | string>(merge(partials, true));
+      const lines = parseLines<QueryRow | string | [string, number, number, number]>(merge(partials, true));
       return {
-        rows: lines.filter((line) => typeof line !== 'string'),
+        rows: lines.filter((line): line is QueryRow => typeof line !== 'string' && !Array.isArray(line)),
+        tallies: lines
+          .filter((line) => Array.isArray(line))
+          .map(([partition, stated, missing, unreadable]) => ({ partition, stated, missing, unreadable })),
         warnings: lines.filter((line) => typeof line === 'string'),
       };
     },

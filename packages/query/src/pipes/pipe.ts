@@ -9,6 +9,7 @@ export const BUILT_IN_FIELDS: readonly string[] = [
   '_partition',
   '_version',
   '_raw',
+  '_time_fallback',
 ];
 export const NO_LIMIT = 2 ** 32 - 1;
 

@@ -37,7 +37,8 @@ export async function runQuery(scope: QueryScope, input: QueryInput): Promise<Qu
   else {
     const aggregation = new Aggregation({ kind: 'aggregate', window: scope.window }, compiled);
     const partitions = await scope.search(q, aggregation, { timeZone, limit });
-    result = { ...aggregation.finish(), partitions };
+    const { rows, warnings } = aggregation.finish();
+    result = { rows, warnings, partitions };
   }
   const { warnings: own = [], ...rest } = result;
   const warnings = [...own, ...(cursor === undefined ? await diagnose(scope, q, result) : [])];

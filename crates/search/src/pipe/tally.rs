@@ -1,0 +1,88 @@
+//! What an aggregate notes beside its result: where the times of its records come from, and the values that it skips.
+
+use serde::{Deserialize, Serialize};
+
+use super::function::{Function, Operation};
+use crate::table::output::write_string;
+use crate::time_source::TimeSource;
+
+const EXAMPLE_BYTES_MAX: usize = 40;
+
+/// Records by [`TimeSource`].
+type Counts = [u64; TimeSource::COUNT];
+
+#[derive(Default, Serialize, Deserialize)]
+pub struct Tally {
+    /// Sorted by name.
+    partitions: Vec<(Vec<u8>, Counts)>,
+    /// For each function.
+    pub skipped: Vec<Skipped>,
+}
+
+/// The values of one function that are not numbers.
+#[derive(Default, Serialize, Deserialize)]
+pub struct Skipped {
+    has_numbers: bool,
+    count: u64,
+    /// The first in byte order, so that all replicas choose the same.
+    example: Vec<u8>,
+}
+
+impl Tally {
+    pub fn counts_of(&mut self, partition: &[u8]) -> &mut Counts {
+        let at = self.partitions.binary_search_by(|(name, _)| name[..].cmp(partition)).unwrap_or_else(|at| {
+            self.partitions.insert(at, (partition.to_vec(), Counts::default()));
+            at
+        });
+        &mut self.partitions[at].1
+    }
+
+    pub fn merge(&mut self, other: Self) {
+        for (partition, counts) in other.partitions {
+            self.counts_of(&partition).iter_mut().zip(counts).for_each(|(own, more)| *own += more);
+        }
+        self.skipped.resize_with(self.skipped.len().max(other.skipped.len()), Skipped::default);
+        for (own, more) in self.skipped.iter_mut().zip(other.skipped) {
+            own.has_numbers |= more.has_numbers;
+            own.note(&more.example, false, more.count);
+        }
+    }
+
+    /// A line of JSON for each partition: an array of its name and its counts.
+    pub fn write(&self, out: &mut Vec<u8>) {
+        for (partition, [stated, missing, unreadable]) in &self.partitions {
+            out.push(b'[');
+            write_string(partition, out);
+            out.extend(format!(",{stated},{missing},{unreadable}]\n").bytes());
+        }
+    }
+}
+
+impl Skipped {
+    /// A dash is how request logs write that there is no value.
+    #[inline]
+    pub fn note(&mut self, text: &[u8], is_number: bool, weight: u64) {
+        self.has_numbers |= is_number;
+        if is_number || matches!(text, b"" | b"-") {
+            return;
+        }
+        let text = &text[..text.len().min(EXAMPLE_BYTES_MAX)];
+        if self.count == 0 || text < &self.example[..] {
+            self.example = text.to_vec();
+        }
+        self.count += weight;
+    }
+
+    pub fn warning(&self, function: &Function) -> Option<String> {
+        let values = match (self.count, function.operation) {
+            (0, _) => return None,
+            // Without numbers, these compare times or text.
+            (_, Operation::Min | Operation::Max) if !self.has_numbers => return None,
+            (1, _) => "1 value that is not a number".to_string(),
+            (count, _) => format!("{count} values that are not numbers"),
+        };
+        let fields = function.fields.join(&b", "[..]);
+        let [fields, example] = [&fields, &self.example].map(|text| String::from_utf8_lossy(text));
+        Some(format!("stats skipped {values} in {fields}, such as \"{example}\""))
+    }
+}

@@ -7,7 +7,7 @@ export { compressionOf } from './common/compressed-file.js';
 export { LatencyHistogram, type LatencySummary } from './common/latency-histogram.js';
 export { LIMITS } from './common/limits.js';
 export { LruCache } from './common/lru-cache.js';
-export { nearestName } from './common/nearest-name.js';
+export { nearestName, similarName } from './common/nearest-name.js';
 export { isUtf16Log, textOf } from './common/read-text.js';
 export { RELEASE_VERSION } from './common/release-version.js';
 export { RetryBudget } from './common/retry-budget.js';

@@ -21,7 +21,9 @@ export { type PipeName, parsePipeline, splitPipeline } from './pipes/parse-pipel
 export { FUNCTIONS as STATS_FUNCTIONS } from './pipes/parse-stats.js';
 export {
   BUILT_IN_FIELDS,
+  type ContextPipe,
   type GroupKey,
+  keepsRecords,
   NO_LIMIT,
   type Pipe,
   type Pipeline,
@@ -30,6 +32,7 @@ export {
 } from './pipes/pipe.js';
 export { escapePipes } from './pipes/pipe-reader.js';
 export {
+  addedFields,
   coversField,
   fieldUse,
   hasField,
@@ -37,8 +40,9 @@ export {
   termsIn,
   unknownField,
 } from './pipes/pipeline-fields.js';
-export { type Plan, type PlanOptions, planQuery } from './pipes/plan.js';
+export { type Plan, type PlanOptions, planOnCoordinator, planQuery } from './pipes/plan.js';
 export type { Confirmations, QueryPageOptions, QueryResult } from './pipes/query-call.js';
+export { hasAges } from './pipes/query-time.js';
 export { Aggregation } from './search/aggregation.js';
 export {
   ALL_TIME,

@@ -76,6 +76,8 @@ export class OracleRecord {
 function holds(term: Exclude<Query, { kind: 'and' | 'or' | 'not' }>, text: string, isBare: boolean): boolean {
   const isNull = isBare && text === 'null';
   switch (term.kind) {
+    case 'range':
+      throw new TypeError('only query has ranges');
     case 'exists':
       return !isNull;
     case 'regex':

@@ -2,6 +2,7 @@
 import {
   fieldUse,
   highlightTerms,
+  keepsRecords,
   type Pipe,
   parsePipeline,
   planQuery,
@@ -13,7 +14,7 @@ import type { Scope } from './address.ts';
 
 export interface ParsedQuery {
   readonly text: string;
-  /** The filter and the `filter` and `extract` pipes right after it. The histogram, fields and patterns describe its records. */
+  /** The filter and the pipes right after it that filter or add fields. The histogram, fields and patterns describe its records. */
   readonly selection: string;
   readonly pipes: readonly Pipe[];
   readonly terms: readonly TextTerm[];
@@ -41,7 +42,7 @@ export function parse(text: string): ParsedQuery {
 }
 
 function selectingStages(pipes: readonly Pipe[]): number {
-  const other = pipes.findIndex(({ kind }) => kind !== 'filter' && kind !== 'extract');
+  const other = pipes.findIndex((pipe) => !keepsRecords(pipe));
   return 1 + (other < 0 ? pipes.length : other);
 }
 

@@ -15,6 +15,21 @@ export function nearestName(name: string, known: readonly string[]): string {
   return nearest;
 }
 
+/** The nearest name that is a slip of the fingers away, or that is a longer or shorter form of `name`. */
+export function similarName(name: string, known: readonly string[]): string | undefined {
+  const similar = known.filter((other) => areSimilar(name.toLowerCase(), other.toLowerCase()));
+  return similar.length === 0 ? undefined : nearestName(name, similar);
+}
+
+function areSimilar(a: string, b: string): boolean {
+  const [short, long] = a.length < b.length ? [a, b] : [b, a];
+  if (short.length >= 4 && long.includes(short)) return true;
+  const edits = distance(a, b);
+  // Two swapped letters are two edits.
+  if (edits === 2 && [...a].sort().join() === [...b].sort().join()) return true;
+  return edits < long.length && edits <= Math.min(3, Math.ceil(long.length / 5));
+}
+
 /** Input may be arbitrarily long, so only this many characters are compared. */
 const CHARACTERS_MAX = 100;
 

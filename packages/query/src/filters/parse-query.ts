@@ -4,8 +4,9 @@
  *   or      = and { OR and }
  *   and     = unary { [AND] unary }
  *   unary   = (NOT | - | !) unary | [field:] primary
- *   primary = ( or ) | * | word | "phrase" | /regex/ | operator value | [low TO high]
+ *   primary = ( or ) | * | word | "phrase" | /regex/ | operator value | [low TO high] | range (in `query` only)
  */
+import { parseRange } from './parse-range.js';
 import { type Operator, QUERY_LIMITS, type Query, queryError } from './query.js';
 import { FIELD, QueryReader } from './query-reader.js';
 
@@ -19,22 +20,24 @@ const OPERATOR = /[<>]=?|=/y;
 export const ALL_RECORDS: Query = { kind: 'and', operands: [] };
 
 /** An empty query matches every record. Throws BAD_REQUEST, with the position in `details.position`. */
-export function parseQuery(text: string): Query {
+export function parseQuery(text: string, { hasRanges = false } = {}): Query {
   const { lengthMax } = QUERY_LIMITS;
   if (text.length > lengthMax) throw queryError(lengthMax, `a query is limited to ${lengthMax} characters`);
   if (text.trim() === '') return ALL_RECORDS;
   const reader = new QueryReader(text);
-  const query = new Parser(reader).or(undefined, 0);
+  const query = new Parser(reader, hasRanges).or(undefined, 0);
   if (reader.next() < text.length) throw queryError(reader.next(), 'this parenthesis was not opened');
   return query;
 }
 
 class Parser {
   readonly #reader: QueryReader;
+  readonly #hasRanges: boolean;
   #terms = 0;
   #regexes = 0;
 
-  constructor(reader: QueryReader) {
+  constructor(reader: QueryReader, hasRanges: boolean) {
+    this.#hasRanges = hasRanges;
     this.#reader = reader;
   }
 
@@ -86,6 +89,8 @@ class Parser {
     const { termsMax, regexesMax } = QUERY_LIMITS;
     if (++this.#terms > termsMax) throw queryError(start, `a query is limited to ${termsMax} terms`);
     if (reader.take(/\*+(?=[\s)]|$)/y)) return field === undefined ? ALL_RECORDS : { kind: 'exists', field };
+    const range = this.#hasRanges ? parseRange(reader, field) : undefined;
+    if (range !== undefined) return range;
     const comparison = field === undefined ? undefined : this.#comparison(field);
     if (comparison !== undefined) return comparison;
     if (field === '_exists_') return { kind: 'exists', field: reader.value() };

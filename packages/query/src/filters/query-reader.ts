@@ -5,8 +5,11 @@
 import { queryError, type RegexTerm, type TextTerm } from './query.js';
 
 const NAME = String.raw`[\p{L}_@$](?:[\p{L}\p{N}_@$./-]|\\.)*(?<!-)|"(?:[^"\\]|\\.)+"`;
-/** A name before a colon or a comparison. The colons of `http://host` and `std::io` belong to a word. */
-export const FIELD = new RegExp(String.raw`(${NAME})(?::(?!//|:)|\s*(?=[<>]=?\s*["\d.-])|\s+:(?=\s))`, 'uy');
+/** A name before a colon or a comparison. The colons of `http://host` and `std::io` belong to a word, unlike the first of `ip:::1/128`. */
+export const FIELD = new RegExp(
+  String.raw`(${NAME})(?::(?!//|:)|:(?=::[\da-f.:]*/\d)|\s*(?=[<>]=?\s*["\d.-])|\s+:(?=\s))`,
+  'uy',
+);
 const QUOTED = /"((?:[^"\\]|\\.)*)"/sy;
 const WORD = /(?:[^\s()"\\]|\\.?)+/sy;
 const BOUND = /(?:[^\s()"\\\]}]|\\.)+/sy;

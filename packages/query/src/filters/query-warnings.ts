@@ -1,6 +1,7 @@
 /** Filters that are valid in `search` and `count`, but mean what was intended only in `query`. */
 
 import { BUILT_IN_FIELDS } from '../pipes/pipe.js';
+import { addressFamily, rangeOfWord } from './parse-range.js';
 import { partsOf, type Query } from './query.js';
 
 export const LEVEL =
@@ -25,9 +26,16 @@ export function undetectedField(field: string): string {
 
 function termWarnings(query: Query): string[] {
   if (query.kind === 'text' && query.text === '|') return ['| is searched as text; for pipes, use query'];
+  if (
+    query.kind === 'text' &&
+    query.field &&
+    (rangeOfWord(query.field, query.text) || /^ipv[46]_range$/.test(query.text))
+  )
+    return [`${query.text} is searched as text; for the range that it stands for, use query`];
   if (query.kind !== 'compare' || query.operator === '=') return [];
   const { field, operator, value } = query;
   const start = `${field}:${operator}${value} compares text in alphabetical order`;
+  if (addressFamily(value)) return [`${start}; to compare addresses, use query`];
   if (LEVEL.test(value))
     return [
       `${start}, where error comes before warn; list the levels, as in ${field}:(warn OR error OR fatal)`,

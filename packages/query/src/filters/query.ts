@@ -13,6 +13,8 @@ export const QUERY_LIMITS = {
   /** Regular expressions in a query. */
   regexesMax: 8,
   pipesMax: 16,
+  /** Lines on each side of a match. */
+  contextLinesMax: 500,
   /** Fields, keys or functions in one list of a pipe. */
   listMax: 32,
   /** Fields whose values one search returns. */
@@ -27,6 +29,7 @@ export type Query =
   | { readonly kind: 'not'; readonly operand: Query }
   | TextTerm
   | RegexTerm
+  | RangeTerm
   | {
       readonly kind: 'compare';
       readonly field: string;
@@ -59,6 +62,15 @@ export interface RegexTerm {
   /** The offset of `source` in the query, for errors that only compiling finds. */
   readonly offset: number;
 }
+
+/** Only `query` has these. Both ends are included. */
+export type RangeTerm = { readonly kind: 'range'; readonly field: string } & (
+  | { readonly of: 'status'; readonly low: number; readonly high: number }
+  /** Milliseconds before the query began. `high` may be infinite. */
+  | { readonly of: 'age'; readonly low: number; readonly high: number }
+  /** Each end is an address or a CIDR block. */
+  | { readonly of: 'address'; readonly low: string; readonly high: string }
+);
 
 /** BAD_REQUEST for the character at `offset`. `details.position` counts from 1, in UTF-16 code units. */
 export function queryError(offset: number, problem: string): MendlogError {

@@ -77,7 +77,7 @@ function compiledPlan(module: Search, plan: Plan): CompiledPlan {
   const compileRendering = () =>
     compiledQuery(module, encodePlan({ ...plan, filter: ALL_RECORDS, pipes }, { wantsRows: true }));
   // Replicas do not run the pipes after a limit, whose errors must not wait for a match.
-  if (pipes.length > plan.pipes.length) rendering = compileRendering();
+  if (pipes.some((pipe) => !plan.pipes.includes(pipe))) rendering = compileRendering();
   const merge = (partials: readonly Uint8Array[], finishes = false): Buffer =>
     checked(module.mergePartials(program, Buffer.concat(partials), finishes)).subarray(4);
   return {

@@ -1,6 +1,13 @@
 /** Encodes the pipes of a query. crates/search/src/pipe/decode.rs describes the format. */
 
-import { BUILT_IN_FIELDS, type GroupKey, type Pipe, type StatsFunction } from '../pipes/pipe.js';
+import {
+  BUILT_IN_FIELDS,
+  type Extraction,
+  type GroupKey,
+  type MathStep,
+  type Pipe,
+  type StatsFunction,
+} from '../pipes/pipe.js';
 import { fieldUse, hasField } from '../pipes/pipeline-fields.js';
 import type { Plan } from '../pipes/plan.js';
 import type { TimeZone } from '../search/time-zone.js';
@@ -46,8 +53,20 @@ function pipeParts(pipe: Pipe, zone: TimeZone): Part[] {
         Number(unquotes),
         suffix,
       ]);
-      return [2, ...partsOf(pipe.condition), pipe.from, KEEPS[pipe.keeps], pipe.prefix, ...placeholders];
+      return [2, ...extractionParts(pipe), pipe.prefix, ...placeholders];
     }
+    case 'regexp':
+      return [5, ...extractionParts(pipe), ...list(pipe.names), pipe.source, pipe.offset];
+    case 'unpack':
+      return [6, ...extractionParts(pipe), Number(pipe.format === 'json'), ...list(pipe.fields), pipe.prefix];
+    case 'delete':
+      return [7, ...list(pipe.fields)];
+    case 'rename':
+      return [8, ...list(pipe.pairs, ({ from, to }) => [from, to])];
+    case 'math':
+      return [9, ...list(pipe.results, ({ name, steps }) => [name, ...list(steps, stepParts)])];
+    case 'context':
+      throw new TypeError('a plan has stream_context in its paging, not in its pipes');
     case 'sort':
       return [3, ...list(pipe.keys, (key) => [key.field, Number(key.isDescending)]), pipe.offset, pipe.limit];
     case 'stats':
@@ -58,6 +77,15 @@ function pipeParts(pipe: Pipe, zone: TimeZone): Part[] {
         ...list(pipe.functions, functionParts),
       ];
   }
+}
+
+function extractionParts({ condition, from, keeps }: Extraction): Part[] {
+  return [...partsOf(condition), from, KEEPS[keeps]];
+}
+
+function stepParts(step: MathStep): Part[] {
+  if ('number' in step) return [0, String(step.number)];
+  return 'field' in step ? [1, step.field] : [2, step.operation];
 }
 
 function keyParts(key: GroupKey, zone: TimeZone): Part[] {

@@ -4,7 +4,7 @@
 import { MendlogError } from '@mendlog/core';
 import { QUERY_LIMITS, type Query } from '../filters/query.js';
 
-const KINDS = { and: 0, or: 1, not: 2, exists: 3, text: 4, regex: 5, compare: 6 } as const;
+const KINDS = { and: 0, or: 1, not: 2, exists: 3, text: 4, regex: 5, compare: 6, range: 7 } as const;
 const ORDERINGS = { '<': 1, '<=': 3, '=': 2, '>=': 6, '>': 4 } as const;
 const QUOTED = 8;
 
@@ -39,6 +39,24 @@ export function partsOf(query: Query): Part[] {
       return [kind, query.field ?? '', query.text, Number(query.isOpenStart) + 2 * Number(query.isOpenEnd)];
     case 'regex':
       return [kind, query.field ?? '', query.source, Number(query.ignoresCase), query.offset];
+    case 'range': {
+      const { field, of, low, high } = query;
+      if (of === 'address') return [kind, field, low, high];
+      // Ages remain only in a plan without `nowMs`, which covers all times.
+      if (of === 'age') return [KINDS.exists, field];
+      return [
+        KINDS.and,
+        2,
+        KINDS.compare,
+        field,
+        String(low),
+        ORDERINGS['>='],
+        KINDS.compare,
+        field,
+        String(high),
+        ORDERINGS['<='],
+      ];
+    }
     case 'compare':
       return [kind, query.field, query.value, ORDERINGS[query.operator] + (query.isQuoted ? QUOTED : 0)];
   }

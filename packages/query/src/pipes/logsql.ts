@@ -10,6 +10,11 @@ const HOLE = '\0';
 const OPERATOR_BEFORE = /(?:[:=<>[{]|\s(?:TO|offset)\s)\s*$/i;
 const BOUNDARY_BEFORE = /(?:^|[\s(:=<>,[{])[!+-]?\*?$/;
 const BOUNDARY_AFTER = /^(?:$|[\s),|*\]}])/;
+const LITERAL = new RegExp(
+  String.raw`"(?:[^"\\]|\\.)*"?|(?<=[\s(,])'(?:[^'\\]|\\.)*'|(?<=^|[\s()":!&|-])/${REGEX_BODY}/i?(?=[\s)|]|$)|\\.`,
+  'sy',
+);
+const MATH = /^\s*(?:math|eval)[\s(]/i;
 
 /**
  * Builds a query in which each interpolated value stays one value, whatever characters it has:
@@ -29,15 +34,32 @@ export function logsql(template: TemplateStringsArray, ...values: readonly Query
 
 /** Blanks out quoted text, regular expressions and escapes, so that what remains is structure. */
 function withoutLiterals(text: string): string {
-  const literal = String.raw`"(?:[^"\\]|\\.)*"?|(?<=[\s(,])'(?:[^'\\]|\\.)*'|(?<=^|[\s()":!&|-])/${REGEX_BODY}/i?(?=[\s)|]|$)|\\.`;
-  return text.replace(new RegExp(literal, 'gs'), (found) => {
-    if (found.includes(HOLE)) throw misplaced('inside quotes or a regular expression; it is quoted for you');
-    return '_';
-  });
+  let structure = '';
+  for (let at = 0; at < text.length; ) {
+    LITERAL.lastIndex = at;
+    const isDivision = text[at] === '/' && MATH.test(lastPipe(structure) ?? '');
+    const found = isDivision ? undefined : LITERAL.exec(text)?.[0];
+    if (found?.includes(HOLE)) throw misplaced('inside quotes or a regular expression; it is quoted for you');
+    structure += found === undefined ? text.charAt(at) : '_';
+    at += found?.length ?? 1;
+  }
+  return structure;
+}
+
+function lastPipe(structure: string): string | undefined {
+  return structure.replaceAll('||', ' ').split('|').slice(1).at(-1);
+}
+
+/** In an expression, quoted text would name a field. */
+function operandOf(value: QueryValue, before: string, after: string): string {
+  if (/[\w.]$/.test(before) || /^[\d._]/.test(after)) throw misplaced('inside a word');
+  if (typeof value !== 'number' && typeof value !== 'bigint') throw refused('must be a number in math');
+  return String(value);
 }
 
 function textOf(value: QueryValue, before: string, after: string): string {
   if (typeof value === 'number' && !Number.isFinite(value)) throw refused(`cannot be ${value}`);
+  if (MATH.test(lastPipe(before) ?? '') && !/\sas\s+$/i.test(before)) return operandOf(value, before, after);
   const isNumber = typeof value === 'bigint' || typeof value === 'number';
   // A unit may follow a number.
   if (
@@ -60,9 +82,10 @@ function textOf(value: QueryValue, before: string, after: string): string {
 /** Refuses text in the places where even quoted text is syntax. */
 function checkText(text: string, before: string): void {
   if (text === '*' && /[[{][^\]}]*$/.test(before)) throw refused('cannot be * in a range');
-  const pipe = before.replaceAll('||', ' ').split('|').slice(1).at(-1);
+  const pipe = lastPipe(before);
   if (pipe === undefined || isInFilter(pipe)) return;
-  if (/^\s*extract\b/i.test(pipe) && !/\sfrom\s+$/i.test(pipe)) throw misplaced('as the pattern of extract');
+  if (/^\s*extract(?:_regexp)?\b/i.test(pipe) && !/\sfrom\s+$/i.test(pipe))
+    throw misplaced('as the pattern of extract');
   if (text.endsWith('*')) throw refused('cannot end with * where it names a field');
 }
 

@@ -1,8 +1,17 @@
 /** Parses a filter and the pipes after it. The pipes have the syntax of VictoriaLogs' LogsQL. */
 
 import { QUERY_LIMITS, queryError } from '../filters/query.js';
-import { FUNCTIONS, parseFieldNames, parsePatterns, parseStats, parseTop } from './parse-stats.js';
-import { type ExtractPipe, NO_LIMIT, type Pipe, type Pipeline, type SortPipe } from './pipe.js';
+import { parseExtract, parseRegexp, parseUnpack } from './parse-extract.js';
+import { parseMath } from './parse-math.js';
+import { FUNCTIONS, parseFieldNames, parsePatterns, parseStats, parseTop, parseUniq } from './parse-stats.js';
+import {
+  type ContextPipe,
+  NO_LIMIT,
+  type Pipe,
+  type Pipeline,
+  type RenamePipe,
+  type SortPipe,
+} from './pipe.js';
 import { PipeReader } from './pipe-reader.js';
 import { termsIn } from './pipeline-fields.js';
 
@@ -19,6 +28,14 @@ const PARSERS = {
   extract: parseExtract,
   field_names: parseFieldNames,
   patterns: parsePatterns,
+  uniq: parseUniq,
+  math: parseMath,
+  rename: parseRename,
+  delete: (reader) => ({ kind: 'delete', fields: reader.list(() => reader.name()) }),
+  extract_regexp: parseRegexp,
+  unpack_json: (reader) => parseUnpack(reader, 'json'),
+  unpack_logfmt: (reader) => parseUnpack(reader, 'logfmt'),
+  stream_context: parseContext,
 } satisfies Record<string, (reader: PipeReader) => Pipe>;
 export type PipeName = keyof typeof PARSERS;
 
@@ -27,8 +44,12 @@ const ALIASES = [
   ['head', 'limit'],
   ['keep', 'fields'],
   ['where', 'filter'],
+  ['eval', 'math'],
+  ['mv', 'rename'],
+  ['drop', 'delete'],
+  ['del', 'delete'],
+  ['rm', 'delete'],
 ] as const;
-const ENTITIES: Readonly<Record<string, string>> = { '&lt;': '<', '&gt;': '>', '&amp;': '&' };
 
 /** Throws like parseQuery(). */
 export function parsePipeline(text: string): Pipeline {
@@ -58,14 +79,19 @@ function parse(text: string): { pipeline: Pipeline; ends: number[] } {
   const terms = termsIn({ filter, pipes });
   // A range is one term for the parser, and two here.
   if (terms.length > 2 * termsMax) throw queryError(0, `a query is limited to ${termsMax} terms`);
-  const excess = terms.filter((term) => term.kind === 'regex')[regexesMax];
+  const excess = [...terms, ...pipes].filter((part) => part.kind === 'regex' || part.kind === 'regexp')[
+    regexesMax
+  ];
   if (excess) throw queryError(excess.offset, `a query is limited to ${regexesMax} regular expressions`);
   return { pipeline: { filter, pipes }, ends };
 }
 
 function pipeName(reader: PipeReader): PipeName {
-  if (reader.peek(/(?:unpack_\w+|json|logfmt)(?![\w.:])/y))
-    throw queryError(reader.next(), 'fields are already detected: remove this pipe');
+  if (reader.peek(/(?:json|logfmt)(?![\w.:])/y))
+    throw queryError(
+      reader.next(),
+      'fields are already detected: remove this pipe, or use unpack_json or unpack_logfmt for the text in a field',
+    );
   // The words filter and stats may be omitted.
   if (reader.peek(/[\w.@]+:/y)) return 'filter';
   if (reader.peek(new RegExp(String.raw`(?:by|${FUNCTIONS.join('|')})\s*\(`, 'iy'))) return 'stats';
@@ -91,28 +117,28 @@ function parseSort(reader: PipeReader): SortPipe {
   }
 }
 
-/** `extract [if (filter)] "text <field> text" [from field] [keep_original_fields | skip_empty_results]` */
-function parseExtract(reader: PipeReader): ExtractPipe {
-  const condition = reader.condition();
-  const start = reader.next();
-  const [prefix = '', ...parts] = (reader.string() ?? '')
-    .split(/<([^<>]*)>/)
-    .map((part) => part.replace(/&\w+;/g, (entity) => ENTITIES[entity] ?? entity));
-  const placeholders = Array.from({ length: parts.length / 2 }, (_, i) => {
-    const [given = '', suffix = ''] = parts.slice(2 * i);
-    const name = given.replace(/^plain:/, '').trim();
-    return { name: name === '_' || name === '*' ? '' : name, unquotes: !given.startsWith('plain:'), suffix };
+/** `rename field [as] name, …` */
+function parseRename(reader: PipeReader): RenamePipe {
+  const pairs = reader.list(() => {
+    const [start, from] = [reader.next(), reader.name()];
+    reader.keyword('as');
+    const to = reader.name();
+    if (from.endsWith('*') !== to.endsWith('*'))
+      throw queryError(start, 'to rename a prefix, end both names with *, as in rename req_* as http_*');
+    return { from, to };
   });
-  if (placeholders.every(({ name }) => name === '') || placeholders.length > QUERY_LIMITS.listMax)
-    throw queryError(
-      start,
-      `expected a quoted pattern with 1 to ${QUERY_LIMITS.listMax} fields, such as "from <ip> port <port>"`,
-    );
-  if (placeholders.slice(0, -1).some(({ suffix }) => suffix === ''))
-    throw queryError(start, 'the fields of a pattern need text between them');
-  const from = reader.keyword('from') ? reader.name() : '_message';
-  let keeps: ExtractPipe['keeps'] = 'nothing';
-  if (reader.keyword('keep_original_fields')) keeps = 'original';
-  else if (reader.keyword('skip_empty_results')) keeps = 'unlessFound';
-  return { kind: 'extract', condition, from, keeps, prefix, placeholders };
+  return { kind: 'rename', pairs };
+}
+
+/** `stream_context [before N] [after N]` */
+function parseContext(reader: PipeReader): ContextPipe {
+  const { contextLinesMax } = QUERY_LIMITS;
+  const lines = { before: 0, after: 0 };
+  do {
+    const [start, side] = [reader.next(), reader.oneOf(['before', 'after'], 'direction')];
+    lines[side] = reader.count();
+    if (lines[side] > contextLinesMax)
+      throw queryError(start, `stream_context is limited to ${contextLinesMax} lines on each side`);
+  } while (!reader.isAtPipeEnd());
+  return { kind: 'context', ...lines };
 }

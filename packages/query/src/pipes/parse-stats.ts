@@ -1,27 +1,24 @@
 /** Parses the pipes that form groups. */
 
+import { amountOf } from '../filters/amounts.js';
 import { ALL_RECORDS } from '../filters/parse-query.js';
 import { queryError } from '../filters/query.js';
 import { type GroupKey, NO_LIMIT, type StatsFunction, type StatsPipe } from './pipe.js';
 import type { PipeReader } from './pipe-reader.js';
 
-export const FUNCTIONS = ['count', 'count_uniq', 'sum', 'avg', 'min', 'max', 'quantile', 'median'] as const;
+export const FUNCTIONS = [
+  'count',
+  'count_uniq',
+  'sum',
+  'avg',
+  'min',
+  'max',
+  'quantile',
+  'median',
+  'rate',
+  'rate_sum',
+] as const;
 
-const DAY_MS = 86_400_000;
-const UNITS: Readonly<Record<string, number>> = {
-  ms: 1,
-  s: 1000,
-  m: 60_000,
-  h: 3_600_000,
-  d: DAY_MS,
-  w: 7 * DAY_MS,
-  KB: 1e3,
-  MB: 1e6,
-  GB: 1e9,
-  KiB: 2 ** 10,
-  MiB: 2 ** 20,
-  GiB: 2 ** 30,
-};
 const INTERVAL = /-?(?:\d+(?:\.\d+)?(?:ms|[smhdw]))+(?!\w)/y;
 const NUMBER = /-?\d+(?:\.\d+)?(?:[KMG]i?B)?(?![\w.])/y;
 const STEP_MAX = 1e14;
@@ -40,6 +37,22 @@ export function parseTop(reader: PipeReader): StatsPipe {
   const keys = reader.list(() => groupKey(reader));
   const name = reader.keyword('hits') ? alias(reader) : undefined;
   return checked(reader, { kind: 'stats', ranked, keys, functions: [countAs(name ?? 'hits')] });
+}
+
+/** `uniq [by] (field, …) [with hits] [limit N]` */
+export function parseUniq(reader: PipeReader): StatsPipe {
+  reader.keyword('by');
+  const start = reader.next();
+  const keys = reader.list(() => groupKey(reader));
+  if (keys.length === 0 || keys.some(({ field }) => field.endsWith('*')))
+    throw queryError(start, 'uniq needs the whole name of a field');
+  const functions = reader.take(/(?:with\s+)?hits\b/iy) ? [countAs('hits')] : [];
+  return checked(reader, {
+    kind: 'stats',
+    keys,
+    functions,
+    ...(reader.keyword('limit') && { ranked: reader.count() }),
+  });
 }
 
 /** `patterns [N] [by (key, …)] [from field]` */
@@ -103,10 +116,7 @@ function amount(reader: PipeReader, kind: 'time' | 'number'): number {
         INTERVAL,
         `${kind === 'number' ? 'a number, or ' : ''}an interval such as 30s, 5m, 1h, 1d or 1w`,
       ));
-  let total = 0;
-  for (const [, digits, unit = ''] of text.matchAll(/([\d.]+)([a-z]*)/gi))
-    total += Number(digits) * (UNITS[unit] ?? 1);
-  return text.startsWith('-') ? -total : total;
+  return amountOf(text);
 }
 
 function statsFunction(reader: PipeReader): StatsFunction {
@@ -118,14 +128,21 @@ function statsFunction(reader: PipeReader): StatsFunction {
   const share = kind === 'quantile' ? Number(given[0]) : 0.5;
   if (!(share >= 0 && share <= 1))
     throw queryError(start, 'a quantile is between 0 and 1, as in quantile(0.99, took)');
-  if ((kind !== 'count' && fields.length === 0) || fields.some((field) => field.endsWith('*')))
+  if (kind === 'rate' && fields.length > 0)
+    throw queryError(start, 'rate() counts records; for the sum of a field per second, use rate_sum(field)');
+  if (
+    (kind !== 'count' && kind !== 'rate' && fields.length === 0) ||
+    fields.some((field) => field.endsWith('*'))
+  )
     throw queryError(start, `${kind} needs the whole name of a field`);
   const conditionAt = reader.next();
   const condition = reader.condition();
   const ownName =
-    `${kind}(${given.join(', ') || '*'}) ${reader.text.slice(conditionAt, reader.next())}`.trim();
+    `${kind}(${given.join(', ') || (kind === 'rate' ? '' : '*')}) ${reader.text.slice(conditionAt, reader.next())}`.trim();
   const name = alias(reader) ?? ownName;
   if (reader.peek(/by\b/iy)) throw queryError(reader.next(), 'by comes first, as in stats by (path) count()');
+  if (kind === 'rate' || kind === 'rate_sum')
+    return { kind: kind === 'rate' ? 'count' : 'sum', name, fields, condition, isRate: true };
   return kind === 'quantile' || kind === 'median'
     ? { kind: 'quantile', name, fields, condition, share }
     : { kind, name, fields, condition };

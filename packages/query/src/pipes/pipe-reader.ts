@@ -1,6 +1,6 @@
 /** Reads the parts that pipes share: keywords, names, lists, numbers and filters. */
 
-import { nearestName } from '@mendlog/core';
+import { similarName } from '@mendlog/core';
 import { ALL_RECORDS, parseQuery } from '../filters/parse-query.js';
 import { QUERY_LIMITS, type Query, queryError } from '../filters/query.js';
 import { QueryReader, REGEX_BODY, unquote } from '../filters/query-reader.js';
@@ -34,15 +34,16 @@ export class PipeReader extends QueryReader {
     return found[0];
   }
 
-  /** A word in any case. The error names the nearest known one. */
+  /** A word in any case. The error suggests a similar one. */
   oneOf<Name extends string>(names: readonly Name[], what: string, advice = ''): Name {
     const start = this.next();
     const word = this.expect(WORD, `a ${what}: ${names.join(', ')}`);
     const name = names.find((known) => known === word.toLowerCase());
     if (name !== undefined) return name;
+    const similar = similarName(word, names);
     throw queryError(
       start,
-      `unknown ${what} ${word}; did you mean ${nearestName(word, names)}? The ${what}s are ${names.join(', ')}${advice}`,
+      `unknown ${what} ${word}${similar === undefined ? '.' : `; did you mean ${similar}?`} The ${what}s are ${names.join(', ')}${advice}`,
     );
   }
 
@@ -51,8 +52,17 @@ export class PipeReader extends QueryReader {
     return single === undefined ? raw : unquote(single);
   }
 
+  /** A quoted regular expression. Its backslashes may be doubled, as LogsQL requires, or single. */
+  regexp(): string | undefined {
+    const [, double, single = double, raw] = this.take(STRING) ?? [];
+    return single === undefined ? raw : single.replaceAll('\\\\', '\\');
+  }
+
   name(): string {
-    return this.string() || this.expect(WORD, 'the name of a field');
+    const start = this.next();
+    const name = this.string() ?? this.expect(WORD, 'the name of a field');
+    if (name === '') throw queryError(start, 'expected the name of a field');
+    return name;
   }
 
   count(): number {
@@ -88,7 +98,7 @@ export class PipeReader extends QueryReader {
         throw queryError(this.next(), 'a pipe cannot be inside parentheses; for alternatives, write OR');
     }
     // The padding keeps the positions in errors.
-    return parseQuery(' '.repeat(start) + this.text.slice(start, this.next()));
+    return parseQuery(' '.repeat(start) + this.text.slice(start, this.next()), { hasRanges: true });
   }
 
   /** An optional `if (filter)`. */

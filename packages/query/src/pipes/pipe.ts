@@ -1,4 +1,4 @@
-/** The syntax tree of a query with pipes. `top`, `patterns` and `field_names` are forms of `stats`, and `limit` of `sort`. */
+/** The syntax tree of a query with pipes. `top`, `uniq`, `patterns` and `field_names` are forms of `stats`, and `limit` of `sort`. */
 
 import type { Query } from '../filters/query.js';
 
@@ -21,16 +21,67 @@ export interface Pipeline {
 export type Pipe =
   | { readonly kind: 'filter'; readonly filter: Query }
   | { readonly kind: 'fields'; readonly fields: readonly string[] }
+  | { readonly kind: 'delete'; readonly fields: readonly string[] }
+  | RenamePipe
+  | MathPipe
   | ExtractPipe
+  | RegexpPipe
+  | UnpackPipe
+  | ContextPipe
   | SortPipe
   | StatsPipe;
 
-export interface ExtractPipe {
-  readonly kind: 'extract';
+export interface RenamePipe {
+  readonly kind: 'rename';
+  /** Either both names end in `*`, or neither. */
+  readonly pairs: readonly { readonly from: string; readonly to: string }[];
+}
+
+export interface MathPipe {
+  readonly kind: 'math';
+  /** The steps are in postfix order, and may read earlier results. */
+  readonly results: readonly { readonly name: string; readonly steps: readonly MathStep[] }[];
+}
+
+export type MathStep =
+  | { readonly number: number }
+  | { readonly field: string }
+  | { readonly operation: string };
+
+/** `stream_context`, which the coordinator runs on a page of matches. */
+export interface ContextPipe {
+  readonly kind: 'context';
+  readonly before: number;
+  readonly after: number;
+}
+
+/** What the pipes that make fields from the text of another have in common. */
+export interface Extraction {
   readonly condition: Query;
   readonly from: string;
   /** Which fields of the same names stay. */
   readonly keeps: 'nothing' | 'unlessFound' | 'original';
+}
+
+export interface RegexpPipe extends Extraction {
+  readonly kind: 'regexp';
+  readonly source: string;
+  /** The offset of `source` in the query. */
+  readonly offset: number;
+  /** The names of its groups, in order. */
+  readonly names: readonly string[];
+}
+
+export interface UnpackPipe extends Extraction {
+  readonly kind: 'unpack';
+  readonly format: 'json' | 'logfmt';
+  /** The names and patterns to take, before they get the prefix. */
+  readonly fields: readonly string[];
+  readonly prefix: string;
+}
+
+export interface ExtractPipe extends Extraction {
+  readonly kind: 'extract';
   readonly prefix: string;
   /** An empty name skips the text. */
   readonly placeholders: readonly {
@@ -68,6 +119,8 @@ export interface StatsFunction {
   readonly condition: Query;
   /** For a quantile, from 0 to 1. */
   readonly share?: number;
+  /** The count or sum is per second. */
+  readonly isRate?: boolean;
 }
 
 /** A result. Integers that a number cannot hold exactly are strings. */
@@ -75,4 +128,9 @@ export type QueryRow = Readonly<Record<string, unknown>>;
 
 export function isAggregate(pipe: Pipe): pipe is SortPipe | StatsPipe {
   return pipe.kind === 'sort' || pipe.kind === 'stats';
+}
+
+/** Whether it only selects records or adds fields to them, so that each row still stands for a whole record. */
+export function keepsRecords({ kind }: Pipe): boolean {
+  return ['filter', 'extract', 'regexp', 'unpack', 'math'].includes(kind);
 }

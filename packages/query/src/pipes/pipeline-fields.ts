@@ -1,6 +1,6 @@
 /** Which fields a query reads, and which it returns. */
 
-import { nearestName } from '@mendlog/core';
+import { similarName } from '@mendlog/core';
 import { partsOf, type Query } from '../filters/query.js';
 import { BUILT_IN_FIELDS, type Pipe, type Pipeline, type QueryRow } from './pipe.js';
 
@@ -24,7 +24,8 @@ const BUILT_IN_ALIASES: ReadonlyMap<string, string> = new Map([
 export function fieldUse({ filter, pipes }: Pipeline): FieldUse {
   const read = new Set(fieldsIn(filter));
   const warnings: string[] = [];
-  const extracted: string[] = [];
+  const added: string[] = [];
+  let removed: string[] = [];
   let columns: readonly string[] | undefined;
   for (const pipe of pipes) {
     // After a sort, words are sought in this field instead of the stored record.
@@ -33,18 +34,59 @@ export function fieldUse({ filter, pipes }: Pipeline): FieldUse {
       .some((part) => part.kind !== 'not' && !('field' in part));
     if (seeksWords && columns === undefined) read.add('_raw');
     for (const field of inputsOf(pipe)) {
-      if (columns === undefined && !extracted.includes(field)) read.add(field);
+      const isAdded = added.some((name) => coversField(name, field)) && !hasField(BUILT_IN_FIELDS, field);
+      if (columns === undefined && !isAdded) read.add(field);
+      if (columns === undefined && removed.some((name) => coversField(name, field)))
+        warnings.push(`a previous pipe has removed the field ${field}`);
       if (columns !== undefined && !hasField(columns, field))
         warnings.push(unknownField(field, columns, 'the previous pipes return no'));
     }
-    if (pipe.kind === 'stats') columns = [...pipe.keys, ...pipe.functions].map(({ name }) => name);
-    if (pipe.kind === 'fields') columns = pipe.fields;
-    if (pipe.kind !== 'extract') continue;
-    const names = pipe.placeholders.map(({ name }) => name).filter((name) => name !== '');
-    extracted.push(...names.filter((name) => !BUILT_IN_FIELDS.includes(name)));
-    columns &&= [...new Set([...columns, ...names])];
+    const names = addedFields(pipe);
+    added.push(...names);
+    removed = [...removed, ...removedFields(pipe)].filter((name) => !hasField(names, name));
+    columns = columnsAfter(pipe, columns);
   }
   return { read: [...read], columns, warnings };
+}
+
+/** The names and patterns of the fields that a pipe sets in the rows that pass through it. */
+export function addedFields(pipe: Pipe): readonly string[] {
+  switch (pipe.kind) {
+    case 'extract':
+      return pipe.placeholders.flatMap(({ name }) => name || []);
+    case 'regexp':
+      return pipe.names;
+    case 'unpack':
+      return pipe.fields.map((name) => pipe.prefix + name);
+    case 'math':
+      return pipe.results.map(({ name }) => name);
+    case 'rename':
+      return pipe.pairs.map(({ to }) => to);
+    default:
+      return [];
+  }
+}
+
+export function removedFields(pipe: Pipe): readonly string[] {
+  if (pipe.kind === 'rename') return pipe.pairs.map(({ from }) => from);
+  return pipe.kind === 'delete' ? pipe.fields : [];
+}
+
+function columnsAfter(pipe: Pipe, columns: FieldUse['columns']): FieldUse['columns'] {
+  if (pipe.kind === 'stats') return [...pipe.keys, ...pipe.functions].map(({ name }) => name);
+  if (pipe.kind === 'fields') return pipe.fields;
+  if (columns === undefined) return undefined;
+  if (pipe.kind === 'rename') return [...new Set(pipe.pairs.reduce(renamed, columns))];
+  const kept = columns.filter((name) => !removedFields(pipe).some((removed) => coversField(removed, name)));
+  return [...new Set([...kept, ...addedFields(pipe)])];
+}
+
+function renamed(columns: readonly string[], { from, to }: { from: string; to: string }): readonly string[] {
+  const stem = (name: string): string => name.replace(/\*$/, '');
+  return columns.flatMap((name) => {
+    if (coversField(from, name)) return stem(to) + name.slice(stem(from).length);
+    return coversField(name, from) ? [name, to] : name;
+  });
 }
 
 /** Whether any of the names is the field, contains it or is a part of it. Either side may be `prefix*`. */
@@ -60,7 +102,7 @@ export function unknownField(field: string, known: readonly string[], subject: s
   const nearest =
     known.find((name) => name === BUILT_IN_ALIASES.get(field)) ??
     known.find((name) => name.toLowerCase().endsWith(`.${field.toLowerCase()}`)) ??
-    (known.length > 0 ? nearestName(field, known) : undefined);
+    similarName(field, known);
   return `${subject} field ${field}${nearest === undefined ? '' : `; did you mean ${nearest}?`}`;
 }
 
@@ -69,7 +111,7 @@ export function provenFields({ filter, pipes }: Pipeline, rows: readonly QueryRo
   const [stats, ...later] = pipes.filter((pipe) => pipe.kind === 'stats');
   // Without groups, stats returns a row of zeros and nulls for no records.
   const hasMatch = rows.some((row) => Object.values(row).some(Boolean));
-  if (!hasMatch || later.length > 0 || pipes.some(({ kind }) => kind === 'extract')) return [];
+  if (!hasMatch || later.length > 0 || pipes.some((pipe) => addedFields(pipe).length > 0)) return [];
   const keys = stats?.keys.filter(({ name }) => rows.some((row) => row[name])) ?? [];
   return [...requiredFields(filter), ...keys.map(({ field }) => field)];
 }
@@ -86,7 +128,7 @@ export function termsIn({ filter, pipes }: Pipeline): Query[] {
 
 function filtersOf(pipe: Pipe): Query[] {
   if (pipe.kind === 'stats') return pipe.functions.map(({ condition }) => condition);
-  if (pipe.kind === 'extract') return [pipe.condition];
+  if ('condition' in pipe) return [pipe.condition];
   return pipe.kind === 'filter' ? [pipe.filter] : [];
 }
 
@@ -98,11 +140,23 @@ function inputsOf(pipe: Pipe): readonly string[] {
   const filtered = filtersOf(pipe).flatMap(fieldsIn);
   switch (pipe.kind) {
     case 'filter':
+    case 'delete':
+    case 'context':
       return filtered;
     case 'fields':
       return pipe.fields;
     case 'extract':
+    case 'regexp':
+    case 'unpack':
       return [...filtered, pipe.from];
+    case 'rename':
+      return pipe.pairs.flatMap(({ from }, i) => (addedFields(pipe).slice(0, i).includes(from) ? [] : from));
+    case 'math':
+      return pipe.results.flatMap(({ steps }, i) =>
+        steps.flatMap((step) =>
+          'field' in step && !addedFields(pipe).slice(0, i).includes(step.field) ? step.field : [],
+        ),
+      );
     case 'sort':
       return pipe.keys.map(({ field }) => field);
     case 'stats':

@@ -1,10 +1,12 @@
 /** Decides how a query runs: as pages of the newest records, or as one aggregate over all of them. */
 
+import { MendlogError, type TimeWindow } from '@mendlog/core';
 import type { Query } from '../filters/query.js';
 import { type TimeZone, timeZoneNamed } from '../search/time-zone.js';
 import { parsePipeline } from './parse-pipeline.js';
-import { isAggregate, NO_LIMIT, type Pipe, type Pipeline, type SortPipe } from './pipe.js';
-import { hasField } from './pipeline-fields.js';
+import { type ContextPipe, isAggregate, NO_LIMIT, type Pipe, type Pipeline, type SortPipe } from './pipe.js';
+import { addedFields, hasField, removedFields } from './pipeline-fields.js';
+import { hasAges, periodMsOf, windowOfAges, withRates, withTimes } from './query-time.js';
 
 /** With the text, all that a replica needs to make the same plan. */
 export interface PlanOptions {
@@ -12,6 +14,8 @@ export interface PlanOptions {
   readonly timeZone?: string | undefined;
   /** Limits the rows of an aggregate. */
   readonly limit?: number | undefined;
+  /** The time from which `_time:5m` counts back. */
+  readonly nowMs?: number | undefined;
 }
 
 /** `filter` and `pipes` are what replicas run. */
@@ -23,12 +27,59 @@ export interface Plan extends Pipeline {
     readonly limit: number;
     /** The pipes that turn a page's records into rows. */
     readonly pipes: readonly Pipe[];
+    readonly context?: ContextPipe;
   };
 }
 
+/** The plan of the node that answers a query. */
+export interface CoordinatorPlan extends Plan {
+  /** The times that can match. */
+  readonly window: TimeWindow;
+  /** Set if replicas and later pages need it. */
+  readonly nowMs: number | undefined;
+}
+
+/** Leaves rates as counts and sums, which is all that replicas compute. Throws BAD_REQUEST. */
+export function planQuery(text: string, options: PlanOptions = {}): Plan {
+  return planPipeline(withFiltersJoined(parsePipeline(text)), options);
+}
+
 /** Throws BAD_REQUEST. */
-export function planQuery(text: string, { timeZone, limit = NO_LIMIT }: PlanOptions = {}): Plan {
+export function planOnCoordinator(
+  text: string,
+  options: PlanOptions & { readonly nowMs: number; readonly window: TimeWindow },
+): CoordinatorPlan {
   const { filter, pipes } = withFiltersJoined(parsePipeline(text));
+  const window = windowOfAges(filter, options.window, options.nowMs);
+  const pipeline = { filter, pipes: withRates(pipes, periodMsOf(filter, window, options.nowMs)) };
+  const nowMs = hasAges(pipeline) ? options.nowMs : undefined;
+  return { ...planPipeline(pipeline, { ...options, nowMs }), window, nowMs };
+}
+
+function planPipeline(pipeline: Pipeline, options: PlanOptions): Plan {
+  const { filter, pipes } = options.nowMs === undefined ? pipeline : withTimes(pipeline, options.nowMs);
+  const [context, repeated] = pipes.filter((pipe) => pipe.kind === 'context');
+  if (context === undefined) return planMatches({ filter, pipes }, options);
+  const at = pipes.indexOf(context);
+  const { paging, ...plan } = planMatches({ filter, pipes: pipes.slice(0, at) }, options);
+  const later = pipes.slice(at + 1);
+  const isFilter = ({ kind }: Pipe): boolean => kind === 'filter';
+  if (
+    paging === undefined ||
+    repeated ||
+    later.some(isAggregate) ||
+    paging.pipes.slice(plan.pipes.length).some(isFilter)
+  )
+    throw new MendlogError(
+      'BAD_REQUEST',
+      'the lines around matches cannot be sorted or aggregated; write filters, then any limit, then one stream_context',
+    );
+  // The earlier filters choose the matches, and must not remove the lines around them.
+  const rendering = [...paging.pipes.filter((pipe) => !isFilter(pipe)), ...later];
+  return { ...plan, paging: { limit: paging.limit, pipes: rendering, context } };
+}
+
+function planMatches({ filter, pipes }: Pipeline, { timeZone, limit = NO_LIMIT }: PlanOptions): Plan {
   const bucketZone = timeZoneNamed(timeZone);
   const fused = withLimitsFused(pipes);
   const [first, second] = fused.filter(isAggregate);
@@ -54,7 +105,7 @@ function withFiltersJoined({ filter, pipes }: Pipeline): Pipeline {
 function withLimitsFused(pipes: readonly Pipe[]): Pipe[] {
   const fused: Pipe[] = [];
   for (const pipe of pipes) {
-    const at = fused.findLastIndex(({ kind }) => kind !== 'fields' && kind !== 'extract');
+    const at = fused.findLastIndex((one) => one.kind === 'filter' || isAggregate(one));
     const earlier = fused[at];
     if (pipe.kind === 'sort' && pipe.keys.length === 0 && pipe.offset === 0 && earlier?.kind === 'sort')
       fused[at] = { ...earlier, limit: Math.min(earlier.limit, pipe.limit) };
@@ -65,11 +116,12 @@ function withLimitsFused(pipes: readonly Pipe[]): Pipe[] {
 
 /** Whether the sort leaves the newest records first. */
 function keepsOrder({ keys, offset }: SortPipe, before: readonly Pipe[]): boolean {
-  const extracted = before.flatMap((pipe) =>
-    pipe.kind === 'extract' ? pipe.placeholders.map(({ name }) => name) : [],
+  // Unpacking never sets a built-in field.
+  const changed = before.flatMap((pipe) =>
+    pipe.kind === 'unpack' ? [] : [...addedFields(pipe), ...removedFields(pipe)],
   );
   return (
     offset === 0 &&
-    keys.every(({ field, isDescending }) => field === '_time' && isDescending && !hasField(extracted, field))
+    keys.every(({ field, isDescending }) => field === '_time' && isDescending && !hasField(changed, field))
   );
 }

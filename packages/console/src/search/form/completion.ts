@@ -29,6 +29,14 @@ const PIPES: Readonly<Record<PipeName, string>> = {
   filter: 'hits:>100',
   extract: '"from <ip> port <port>"',
   field_names: '',
+  uniq: 'by (path) with hits',
+  math: 'errors / total as ratio',
+  rename: 'req.url as url',
+  delete: 'pid, hostname',
+  extract_regexp: '"port (?P<port>[0-9]+)"',
+  unpack_json: 'from payload',
+  unpack_logfmt: 'from message',
+  stream_context: 'before 2 after 5',
 };
 const COMPLETIONS_MAX = 30;
 const LITERAL = /"(?:[^"\\]|\\.)*"|(?<=^|[\s(:])\/(?:[^/\\|\s]|\\.)(?:[^/\\]|\\.)*\/(?=i?[\s)|])|\\.|\|\|/gs;

@@ -1,0 +1,82 @@
+/** Parses the pipes that make fields from the text of another. */
+
+import { QUERY_LIMITS, queryError } from '../filters/query.js';
+import type { Extraction, ExtractPipe, RegexpPipe, UnpackPipe } from './pipe.js';
+import type { PipeReader } from './pipe-reader.js';
+
+const ENTITIES: Readonly<Record<string, string>> = { '&lt;': '<', '&gt;': '>', '&amp;': '&' };
+/** The start of a named group, or what can hide one. */
+const GROUP = /\\.|\[(?:[^\]\\]|\\.)*\]|\(\?P?<([\w.]+)>/gs;
+const UNPACK_OPTION = /(?:fields|result_prefix|keep_original_fields|skip_empty_results)(?![\w.])|\||$/iy;
+
+/** `extract [if (filter)] "text <field> text" [from field] [keep_original_fields | skip_empty_results]` */
+export function parseExtract(reader: PipeReader): ExtractPipe {
+  const condition = reader.condition();
+  const start = reader.next();
+  const [prefix = '', ...parts] = (reader.string() ?? '')
+    .split(/<([^<>]*)>/)
+    .map((part) => part.replace(/&\w+;/g, (entity) => ENTITIES[entity] ?? entity));
+  const placeholders = Array.from({ length: parts.length / 2 }, (_, i) => {
+    const [given = '', suffix = ''] = parts.slice(2 * i);
+    const name = given.replace(/^plain:/, '').trim();
+    return { name: name === '_' || name === '*' ? '' : name, unquotes: !given.startsWith('plain:'), suffix };
+  });
+  if (placeholders.every(({ name }) => name === '') || placeholders.length > QUERY_LIMITS.listMax)
+    throw queryError(
+      start,
+      `expected a quoted pattern with 1 to ${QUERY_LIMITS.listMax} fields, such as "from <ip> port <port>"`,
+    );
+  if (placeholders.slice(0, -1).some(({ suffix }) => suffix === ''))
+    throw queryError(start, 'the fields of a pattern need text between them');
+  return {
+    kind: 'extract',
+    condition,
+    from: sourceField(reader),
+    keeps: keptFields(reader),
+    prefix,
+    placeholders,
+  };
+}
+
+/** `extract_regexp [if (filter)] "text (?P<field>…)" [from field] [keep_original_fields | skip_empty_results]` */
+export function parseRegexp(reader: PipeReader): RegexpPipe {
+  const condition = reader.condition();
+  const start = reader.next();
+  const source = reader.regexp() ?? '';
+  const names = [...source.matchAll(GROUP)].flatMap(([, name]) => name ?? []);
+  const { listMax } = QUERY_LIMITS;
+  if (names.length === 0 || names.length > listMax)
+    throw queryError(
+      start,
+      `expected a quoted regular expression with 1 to ${listMax} named groups, such as "port (?P<port>[0-9]+)"`,
+    );
+  if (new Set(names).size < names.length) throw queryError(start, 'two groups have the same name');
+  return {
+    kind: 'regexp',
+    condition,
+    from: sourceField(reader),
+    keeps: keptFields(reader),
+    source,
+    offset: start + 1,
+    names,
+  };
+}
+
+/** `unpack_json [if (filter)] [[from] field] [fields (name, …)] [result_prefix text]`, and the endings of `extract` */
+export function parseUnpack(reader: PipeReader, format: UnpackPipe['format']): UnpackPipe {
+  const condition = reader.condition();
+  const from = reader.keyword('from') || !reader.peek(UNPACK_OPTION) ? reader.name() : '_message';
+  const listed = reader.keyword('fields') ? reader.list(() => reader.name()) : [];
+  const prefix = reader.keyword('result_prefix') ? (reader.string() ?? reader.name()) : '';
+  const fields = listed.length > 0 ? listed : ['*'];
+  return { kind: 'unpack', format, condition, from, fields, prefix, keeps: keptFields(reader) };
+}
+
+function sourceField(reader: PipeReader): string {
+  return reader.keyword('from') ? reader.name() : '_message';
+}
+
+function keptFields(reader: PipeReader): Extraction['keeps'] {
+  if (reader.keyword('keep_original_fields')) return 'original';
+  return reader.keyword('skip_empty_results') ? 'unlessFound' : 'nothing';
+}

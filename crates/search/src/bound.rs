@@ -1,7 +1,10 @@
 //! One end of a range, or the value of an equality.
 
 use std::cmp::Ordering;
+use std::net::IpAddr;
+use std::ops::RangeInclusive;
 
+use crate::address::parse_address;
 use crate::format::level::{Level, Scale};
 use crate::format::names::scale_of;
 use crate::number::{Number, parse_float};
@@ -30,6 +33,10 @@ pub enum Value {
     Level(Level, Scale),
     /// With the unit of plain numbers in the field.
     Quantity(Quantity, Option<f64>),
+    /// With its text, by which versions such as 1.2.3 are compared with 1.2.3.4.
+    Address(IpAddr, Vec<u8>),
+    /// Equals each of them.
+    Addresses(RangeInclusive<IpAddr>),
 }
 
 impl Bound {
@@ -44,7 +51,7 @@ impl Bound {
         Self { value, accepts }
     }
 
-    /// Also understands levels, durations, sizes and nanoseconds.
+    /// Also understands levels, durations, sizes, addresses and nanoseconds.
     pub fn by_meaning(field: &[u8], text: &[u8], flags: u32) -> Self {
         let Self { value, accepts } = Self::new(text, flags);
         let is_range = accepts != EQUAL;
@@ -64,6 +71,11 @@ impl Bound {
             Value::Text(_) if is_range && let Some(level) = Level::named(text) => {
                 Value::Level(level, scale_of(field))
             }
+            Value::Text(_)
+                if is_range && let Ok(address) = String::from_utf8_lossy(text).parse::<IpAddr>() =>
+            {
+                Value::Address(address.to_canonical(), text.to_vec())
+            }
             Value::Text(_) if may_be_quantity && let Some(quantity) = Quantity::parse(text) => {
                 Value::Quantity(quantity, quantity.dimension.unit_in(field))
             }
@@ -79,6 +91,13 @@ impl Bound {
             Value::Text(bound) | Value::Quoted(_, bound) => Some(text.cmp(bound)),
             Value::Instant(bound) => parse_event_time(text).map(|time| time.cmp(bound)),
             Value::Level(bound, scale) => Level::parse(text, *scale).map(|level| level.cmp(bound)),
+            Value::Address(bound, spelling) => match parse_address(text) {
+                Some(address) => (address.is_ipv4() == bound.is_ipv4()).then(|| address.cmp(bound)),
+                None => is_version(text).then(|| text.cmp(spelling)),
+            },
+            Value::Addresses(range) => {
+                parse_address(text).filter(|address| range.contains(address)).map(|_| Ordering::Equal)
+            }
             Value::Quantity(bound, unit) => Quantity::parse(text)
                 .or_else(|| Some(Quantity::new(bound.dimension, parse_float(text)? * (*unit)?)))
                 .filter(|quantity| quantity.dimension == bound.dimension)
@@ -92,4 +111,9 @@ impl Bound {
         };
         self.accepts & bit != 0
     }
+}
+
+fn is_version(text: &[u8]) -> bool {
+    let numbers = text.split(|byte| matches!(byte, b'-' | b'+')).next().unwrap_or(text);
+    !numbers.is_empty() && numbers.iter().all(|byte| matches!(byte, b'0'..=b'9' | b'.'))
 }

@@ -11,6 +11,7 @@
 
 #![forbid(unsafe_code)]
 
+mod address;
 mod batch;
 mod bound;
 mod column_scan;

@@ -5,13 +5,14 @@
 //! ```
 
 mod automaton;
+pub mod captures;
 mod syntax;
 mod translate;
 
 use crate::Error;
 use crate::needle::is_literal;
 use automaton::Automaton;
-use syntax::{Node, Set};
+use syntax::{Node, Set, Syntax};
 
 /// Seeking more literals than this takes longer than running the DFA.
 const LITERALS_MAX: usize = 8;
@@ -26,11 +27,11 @@ pub struct Pattern {
 impl Pattern {
     /// `offset` is that of the source in the query.
     pub fn new(source: &str, ignores_case: bool, offset: u32) -> Result<Self, Error> {
-        let syntax = syntax::parse(source, ignores_case).map_err(|(within, problem)| Error::Query {
-            offset: offset.saturating_add(within as u32),
-            problem,
-        })?;
-        let automaton = translate::to_hir(&syntax)
+        Self::of_syntax(&syntax::parse(source, ignores_case, false).map_err(error_at(offset))?, offset)
+    }
+
+    fn of_syntax(syntax: &Syntax, offset: u32) -> Result<Self, Error> {
+        let automaton = translate::to_hir(syntax)
             .and_then(Automaton::new)
             .ok_or(Error::Query { offset, problem: "the regular expression is too large" })?;
         Ok(Self { literals: required_literals(&syntax.root, &syntax.sets), automaton, offset })
@@ -46,6 +47,10 @@ impl Pattern {
     pub fn bytes_max(&self) -> usize {
         self.automaton.bytes_max()
     }
+}
+
+fn error_at(offset: u32) -> impl Fn((usize, &'static str)) -> Error {
+    move |(within, problem)| Error::Query { offset: offset.saturating_add(within as u32), problem }
 }
 
 /// Texts of which every match of `node` contains one, preferring long ones. Empty if none are known.

@@ -14,24 +14,28 @@ mod group_key;
 mod group_table;
 mod groups;
 pub mod inputs;
+mod math;
 mod message_pattern;
+mod names;
 mod sketches;
 mod sort;
 mod tally;
+mod unpack;
 
 use serde::{Deserialize, Serialize};
 
 use crate::Error;
-use crate::fields::Field;
 use crate::program::Query;
+use crate::table::Table;
 use crate::table::output::{write_rows, write_string};
-use crate::table::{Table, is_within};
 use crate::texts::{Dictionary, Texts};
 use extract::Extract;
 use group_table::Groups;
 use groups::Grouping;
+use math::Formula;
 use sort::{Sort, SortedRow};
 use tally::Tally;
+use unpack::Unpack;
 
 /// Groups or sorted rows that a query keeps, and their size, both as a partial result and as JSON.
 const ROWS_MAX: usize = 100_000;
@@ -50,6 +54,10 @@ enum Pipe {
     Extract(Extract),
     /// Names, and prefixes that end in `*`.
     Fields(Vec<Vec<u8>>),
+    Delete(Vec<Vec<u8>>),
+    Rename(Vec<[Vec<u8>; 2]>),
+    Unpack(Unpack),
+    Math(Vec<Formula>),
     Aggregate(Aggregate),
 }
 
@@ -70,9 +78,11 @@ pub struct Partial<Keys = Dictionary> {
 impl Pipeline {
     pub fn pattern_bytes_max(&self) -> usize {
         let of_pipe = |pipe: &Pipe| match pipe {
-            Pipe::Filter(query) | Pipe::Extract(Extract { condition: query, .. }) => {
-                query.pattern_bytes_max()
+            Pipe::Filter(query) => query.pattern_bytes_max(),
+            Pipe::Extract(Extract { extraction, parts, .. }) => {
+                extraction.condition.pattern_bytes_max() + parts.pattern_bytes_max()
             }
+            Pipe::Unpack(unpack) => unpack.extraction.condition.pattern_bytes_max(),
             Pipe::Aggregate(Aggregate::Groups(grouping)) => {
                 grouping.functions.iter().map(|function| function.condition.pattern_bytes_max()).sum()
             }
@@ -141,7 +151,13 @@ impl Pipe {
         match self {
             Self::Filter(query) => table.keep(&query.select(table, table.all())?),
             Self::Extract(extract) => extract.run(table)?,
-            Self::Fields(names) => keep_fields(table, names),
+            Self::Fields(names) => names::keep_fields(table, names),
+            Self::Delete(names) => names::delete_fields(table, names),
+            Self::Rename(pairs) => {
+                pairs.iter().try_for_each(|[from, to]| names::rename_fields(table, from, to))?
+            }
+            Self::Unpack(unpack) => unpack.run(table)?,
+            Self::Math(formulas) => math::compute(table, formulas)?,
             Self::Aggregate(aggregate) => {
                 let mut partial = Partial::default();
                 aggregate.add(table, "", &mut partial)?;
@@ -193,32 +209,4 @@ impl Aggregate {
             Self::Sort(sort) => Ok(sort.finish(&partial.rows, &mut partial.tally)),
         }
     }
-}
-
-fn keep_fields(table: &mut Table, names: &[Vec<u8>]) {
-    let spans: Vec<_> = names.iter().map(|name| table.fields.store(name)).collect();
-    let covers = |wanted: &[u8], name: &[u8]| {
-        wanted.strip_suffix(b"*").map_or(is_within(name, wanted), |prefix| name.starts_with(prefix))
-    };
-    let mut kept = Vec::new();
-    for row in 0..table.rows.len() {
-        let first = kept.len();
-        for (index, wanted) in names.iter().enumerate() {
-            let before = kept.len();
-            let is_new = |name: &[u8]| {
-                covers(wanted, name) && !names[..index].iter().any(|earlier| covers(earlier, name))
-            };
-            kept.extend(table.fields_of(row).iter().filter(|field| is_new(table.fields.get(field.name))));
-            if kept.len() == before && is_new(wanted) {
-                kept.extend(table.find(row, wanted).map(|&field| Field {
-                    name: spans[index],
-                    prefix_length: 0,
-                    ..field
-                }));
-            }
-        }
-        table.rows[row].fields = first..kept.len();
-        table.rows[row].stored = None;
-    }
-    table.fields.list = kept;
 }

@@ -7,12 +7,14 @@
 //!         | TEXT, field, text, flags: 1 open start, 2 open end
 //!         | REGEX, field, source, flags: 1 ignores case, offset
 //!         | COMPARE, field, value, flags: 1 less, 2 equal, 4 greater, 8 quoted
+//!         | ADDRESSES, field, first block, last block
 //! ```
 //!
 //! An empty field stands for the whole record.
 
 use crate::Error;
-use crate::bound::{Bound, EQUAL};
+use crate::address::parse_range;
+use crate::bound::{Bound, EQUAL, Value};
 use crate::pattern::Pattern;
 use crate::phrase::Phrase;
 use crate::pipe::Pipeline;
@@ -186,6 +188,10 @@ impl<'a> Reader<'a> {
     fn test(&mut self, kind: u32, field: &[u8]) -> Result<Test, Error> {
         if kind == 3 {
             return Ok(Test::Exists);
+        }
+        if kind == 7 {
+            let range = parse_range(self.string()?, self.string()?).ok_or(Error::Malformed)?;
+            return Ok(Test::Compare(Bound { value: Value::Addresses(range), accepts: EQUAL }));
         }
         let (text, flags) = (self.string()?, self.number()?);
         match kind {

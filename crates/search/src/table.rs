@@ -6,12 +6,16 @@ pub mod output;
 
 use std::ops::Range;
 
+use crate::Error;
 use crate::fields::{Field, Fields, Kind};
 use crate::json::{Cursor, Leaf, visit_below};
 use crate::texts::is_same;
 use crate::time::EventTime;
 use crate::time_source::TimeSource;
 use cell::{Cell, Value};
+
+/// Pipes can multiply the text and the fields of a table, as a long prefix does.
+const BYTES_MAX: usize = 256 << 20;
 
 /// Ascending indexes of rows.
 pub type Selection = Vec<usize>;
@@ -61,6 +65,25 @@ impl Table<'_> {
         self.rows.push(Row { fields: first..self.fields.list.len(), ..Row::default() });
     }
 
+    /// Moves a row's fields to the end of the list, where pipes can add and remove some. Returns where they start.
+    pub fn open_row(&mut self, row: usize) -> usize {
+        let first = self.fields.list.len();
+        self.fields.list.extend_from_within(self.rows[row].fields.clone());
+        first
+    }
+
+    /// Gives the row the fields from `first` to the end of the list.
+    pub fn close_row(&mut self, row: usize, first: usize) -> Result<(), Error> {
+        self.rows[row].fields = first..self.fields.list.len();
+        self.check_size()
+    }
+
+    pub fn check_size(&self) -> Result<(), Error> {
+        let problem = "the pipes make too many or too long fields; put | fields before them, or unpack fewer";
+        let bytes = self.fields.text.len() + size_of_val(&self.fields.list[..]);
+        (bytes <= BYTES_MAX).then_some(()).ok_or(Error::TooLarge(problem))
+    }
+
     pub fn fields_of(&self, row: usize) -> &[Field] {
         &self.fields.list[self.rows[row].fields.clone()]
     }
@@ -69,11 +92,11 @@ impl Table<'_> {
         self.fields_of(row).iter().map(|field| (self.fields.get(field.name), self.value_of(field)))
     }
 
-    fn value_of(&self, field: &Field) -> Value<'_> {
+    pub fn value_of(&self, field: &Field) -> Value<'_> {
         Value { text: self.fields.get(field.value), kind: field.kind }
     }
 
-    fn short_name(&self, field: &Field) -> Option<&[u8]> {
+    pub fn short_name(&self, field: &Field) -> Option<&[u8]> {
         (field.prefix_length > 0).then(|| &self.fields.get(field.name)[usize::from(field.prefix_length)..])
     }
 
@@ -136,6 +159,11 @@ impl Table<'_> {
 pub fn is_within(name: &[u8], path: &[u8]) -> bool {
     matches!(name.get(path.len()), None | Some(b'.'))
         && name.get(..path.len()).is_some_and(|start| is_same(start, path))
+}
+
+/// Like [`is_within`], for a name or a prefix that ends in `*`.
+pub fn covers(pattern: &[u8], name: &[u8]) -> bool {
+    pattern.strip_suffix(b"*").map_or(is_within(name, pattern), |prefix| name.starts_with(prefix))
 }
 
 /// The rows of `all` that are not in `some`.

@@ -20,7 +20,10 @@ pub enum Node {
         node: Box<Node>,
         min: u32,
         max: Option<u32>,
+        is_lazy: bool,
     },
+    /// A named group, counted from 1.
+    Capture(u32, Box<Node>),
 }
 
 /// Inclusive ranges of code points.
@@ -40,8 +43,9 @@ pub struct Syntax {
 /// The offset in UTF-16 code units, and the problem.
 type Parsed<T> = Result<T, (usize, &'static str)>;
 
-pub fn parse(source: &str, ignores_case: bool) -> Parsed<Syntax> {
-    let mut parser = Parser { source, rest: source, sets: Vec::new(), ignores_case };
+/// With `captures`, groups may have names, and a dot matches a line feed as it does in LogsQL.
+pub fn parse(source: &str, ignores_case: bool, captures: bool) -> Parsed<Syntax> {
+    let mut parser = Parser { source, rest: source, sets: Vec::new(), ignores_case, captures, groups: 0 };
     parser.ignores_case |= parser.take("(?i)");
     let root = parser.choice(0)?;
     if !parser.rest.is_empty() {
@@ -55,6 +59,8 @@ struct Parser<'a> {
     rest: &'a str,
     sets: Vec<Set>,
     ignores_case: bool,
+    captures: bool,
+    groups: u32,
 }
 
 impl Parser<'_> {
@@ -102,9 +108,7 @@ impl Parser<'_> {
         if max.is_some_and(|max| max < min) || max.unwrap_or(min) > REPEAT_MAX {
             return self.fail(start, "a repetition must be {min,max} with min <= max <= 1000");
         }
-        // A lazy repetition matches the same records.
-        self.take("?");
-        Ok(Node::Repeat { node: Box::new(node), min, max })
+        Ok(Node::Repeat { node: Box::new(node), min, max, is_lazy: self.take("?") })
     }
 
     /// Consumes nothing unless it is one: any other brace is literal.
@@ -141,7 +145,7 @@ impl Parser<'_> {
         } else if self.take("[") {
             self.class(start)?
         } else if self.take(".") {
-            Set { ranges: vec![(0xa, 0xa)], is_negated: true }
+            Set { ranges: if self.captures { Vec::new() } else { vec![(0xa, 0xa)] }, is_negated: true }
         } else {
             Set { ranges: self.member()?, is_negated: false }
         };
@@ -156,11 +160,30 @@ impl Parser<'_> {
         if depth > NESTING_MAX {
             return self.fail(start, "groups are nested too deeply");
         }
-        if self.take("?") && !self.take(":") {
-            return self.fail(start, "look-around, named groups and inline flags are not supported");
+        let group = self.group_name();
+        if group.is_none() && self.take("?") && !self.take(":") {
+            let problem = if self.captures {
+                "look-around and inline flags are not supported, and a name has only letters, digits, _ and dots"
+            } else {
+                "look-around, named groups and inline flags are not supported"
+            };
+            return self.fail(start, problem);
         }
-        let node = self.choice(depth)?;
+        let node = match (group, self.choice(depth)?) {
+            (Some(index), node) => Node::Capture(index, Box::new(node)),
+            (None, node) => node,
+        };
         if self.take(")") { Ok(node) } else { self.fail(start, "this parenthesis is not closed") }
+    }
+
+    /// Reads `?P<name>` or `?<name>`, and returns the group's number.
+    fn group_name(&mut self) -> Option<u32> {
+        let named =
+            self.rest.strip_prefix("?P<").or(self.rest.strip_prefix("?<")).filter(|_| self.captures)?;
+        let after = named.trim_start_matches(|own: char| own.is_ascii_alphanumeric() || "_.".contains(own));
+        self.rest = after.strip_prefix('>').filter(|_| after.len() < named.len())?;
+        self.groups += 1;
+        Some(self.groups)
     }
 
     fn class(&mut self, start: &str) -> Parsed<Set> {

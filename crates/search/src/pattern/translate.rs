@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use regex_syntax::hir::{Class, ClassUnicode, ClassUnicodeRange, Hir, Repetition};
+use regex_syntax::hir::{Capture, Class, ClassUnicode, ClassUnicodeRange, Hir, Repetition};
 
 use super::syntax::{Node, Set, Syntax};
 use crate::unicode::fold;
@@ -21,7 +21,8 @@ fn nodes_in(node: &Node) -> usize {
         Node::Sequence(parts) | Node::Choice(parts) => {
             parts.iter().map(nodes_in).fold(0, usize::saturating_add)
         }
-        Node::Repeat { node, min, max } => nodes_in(node).saturating_mul(max.unwrap_or(min + 1) as usize),
+        Node::Capture(_, node) => nodes_in(node),
+        Node::Repeat { node, min, max, .. } => nodes_in(node).saturating_mul(max.unwrap_or(min + 1) as usize),
     };
     below.saturating_add(1)
 }
@@ -33,8 +34,11 @@ fn translate(node: &Node, syntax: &Syntax) -> Hir {
         Node::Assert(look) => Hir::look(*look),
         Node::Sequence(parts) => Hir::concat(all(parts)),
         Node::Choice(branches) => Hir::alternation(all(branches)),
-        &Node::Repeat { ref node, min, max } => {
-            Hir::repetition(Repetition { min, max, greedy: true, sub: Box::new(translate(node, syntax)) })
+        Node::Capture(index, node) => {
+            Hir::capture(Capture { index: *index, name: None, sub: Box::new(translate(node, syntax)) })
+        }
+        &Node::Repeat { ref node, min, max, is_lazy } => {
+            Hir::repetition(Repetition { min, max, greedy: !is_lazy, sub: Box::new(translate(node, syntax)) })
         }
     }
 }

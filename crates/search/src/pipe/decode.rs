@@ -2,20 +2,27 @@
 //!
 //! ```text
 //! pipeline = wants rows, built-in fields, list of pipes
-//! pipe     = 0, query | 1, list of fields | 2, query, field, keeps, prefix, list of (field, unquotes, suffix)
+//! pipe     = 0, query | 1, list of fields | 2, source, prefix, list of (field, unquotes, suffix)
 //!          | 3, list of (field, is descending), offset, limit
 //!          | 4, ranked groups or 0, list of (name, field, key), list of (name, list of fields, query, function)
+//!          | 5, source, list of fields, regular expression, offset | 6, source, is JSON, list of fields, prefix
+//!          | 7, list of deleted fields | 8, list of (field, new name) | 9, list of (name, list of steps)
+//! source   = query, field, keeps
+//! step     = 0, float | 1, field | 2, name of an operation
 //! key      = 0 value | 1 pattern | 2 field name | 3, step, offset | 4, step, offset, list of the zone's floats
 //! function = 0 count | 1 count_uniq | 2 sum | 3 avg | 4 min | 5 max | 6 example | 7, quantile
 //! ```
 
-use super::extract::{Extract, Keeps, Placeholder};
+use super::extract::{Extract, Extraction, Keeps, Parts, Placeholder, Template};
 use super::function::{Function, Operation};
 use super::group_key::{GroupKey, TimeBuckets, Transform};
 use super::groups::Grouping;
+use super::math::{Formula, Step};
 use super::sort::Sort;
+use super::unpack::Unpack;
 use super::{Aggregate, Pipe, Pipeline};
 use crate::Error;
+use crate::pattern::captures::CapturingPattern;
 use crate::program::Reader;
 
 impl Reader<'_> {
@@ -27,21 +34,7 @@ impl Reader<'_> {
         Ok(match self.number()? {
             0 => Pipe::Filter(self.query(0)?),
             1 => Pipe::Fields(self.list(Self::bytes)?),
-            2 => Pipe::Extract(Extract {
-                condition: self.query(0)?,
-                from: self.bytes()?,
-                keeps: *[Keeps::Nothing, Keeps::UnlessFound, Keeps::Original]
-                    .get(self.number()? as usize)
-                    .ok_or(Error::Malformed)?,
-                prefix: self.bytes()?,
-                placeholders: self.list(|reader| {
-                    Ok(Placeholder {
-                        name: reader.bytes()?,
-                        unquotes: reader.flag()?,
-                        suffix: reader.bytes()?,
-                    })
-                })?,
-            }),
+            2 => Pipe::Extract(self.extract()?),
             3 => Pipe::Aggregate(Aggregate::Sort(Sort {
                 keys: self.list(|reader| Ok((reader.bytes()?, reader.flag()?)))?,
                 offset: self.number()? as usize,
@@ -52,8 +45,52 @@ impl Reader<'_> {
                 keys: self.list(Self::key)?,
                 functions: self.list(Self::function)?,
             })),
+            5 => Pipe::Extract(Extract {
+                extraction: self.extraction()?,
+                names: self.list(Self::bytes)?,
+                parts: Parts::Groups(Box::new(CapturingPattern::new(self.string()?, self.number()?)?)),
+            }),
+            6 => Pipe::Unpack(Unpack {
+                extraction: self.extraction()?,
+                is_json: self.flag()?,
+                wanted: self.list(Self::bytes)?,
+                prefix: self.bytes()?,
+            }),
+            7 => Pipe::Delete(self.list(Self::bytes)?),
+            8 => Pipe::Rename(self.list(|reader| Ok([reader.bytes()?, reader.bytes()?]))?),
+            9 => Pipe::Math(
+                self.list(|reader| Ok(Formula { name: reader.bytes()?, steps: reader.list(Self::step)? }))?,
+            ),
             _ => return Err(Error::Malformed),
         })
+    }
+
+    fn extraction(&mut self) -> Result<Extraction, Error> {
+        Ok(Extraction {
+            condition: self.query(0)?,
+            from: self.bytes()?,
+            keeps: *[Keeps::Nothing, Keeps::UnlessFound, Keeps::Original]
+                .get(self.number()? as usize)
+                .ok_or(Error::Malformed)?,
+        })
+    }
+
+    fn extract(&mut self) -> Result<Extract, Error> {
+        let (extraction, prefix) = (self.extraction()?, self.bytes()?);
+        let named = self.list(|reader| {
+            Ok((reader.bytes()?, Placeholder { unquotes: reader.flag()?, suffix: reader.bytes()? }))
+        })?;
+        let (names, placeholders) = named.into_iter().unzip();
+        Ok(Extract { extraction, names, parts: Parts::Template(Template { prefix, placeholders }) })
+    }
+
+    fn step(&mut self) -> Result<Step, Error> {
+        match self.number()? {
+            0 => self.float().map(Step::Number),
+            1 => self.bytes().map(Step::Field),
+            2 => Step::operation(self.string()?).ok_or(Error::Malformed),
+            _ => Err(Error::Malformed),
+        }
     }
 
     fn key(&mut self) -> Result<GroupKey, Error> {

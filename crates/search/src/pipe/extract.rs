@@ -1,24 +1,39 @@
-//! `extract "from <ip> port <port>"`: makes fields of the text between the literal parts of a pattern.
+//! `extract "from <ip> port <port>"` and `extract_regexp`: make fields of parts of a text.
 
 use memchr::memmem::find;
 
 use crate::Error;
 use crate::fields::{Fields, Source, Span};
 use crate::format::quoted;
+use crate::pattern::captures::CapturingPattern;
 use crate::program::Query;
 use crate::table::Table;
 
-pub struct Extract {
+/// What the pipes that make fields from the text of another have in common.
+pub struct Extraction {
     pub condition: Query,
     pub from: Vec<u8>,
     pub keeps: Keeps,
+}
+
+pub struct Extract {
+    pub extraction: Extraction,
+    /// One for each part. It is empty if the part is skipped.
+    pub names: Vec<Vec<u8>>,
+    pub parts: Parts,
+}
+
+pub enum Parts {
+    Template(Template),
+    Groups(Box<CapturingPattern>),
+}
+
+pub struct Template {
     pub prefix: Vec<u8>,
     pub placeholders: Vec<Placeholder>,
 }
 
 pub struct Placeholder {
-    /// Empty if the text is skipped.
-    pub name: Vec<u8>,
     pub unquotes: bool,
     /// Empty for the rest of the text.
     pub suffix: Vec<u8>,
@@ -32,27 +47,39 @@ pub enum Keeps {
     Original,
 }
 
+impl Keeps {
+    pub fn holds(self, is_found: bool, has_original: impl FnOnce() -> bool) -> bool {
+        match self {
+            Self::Nothing => false,
+            Self::UnlessFound => !is_found,
+            Self::Original => has_original(),
+        }
+    }
+}
+
+impl Extraction {
+    /// Copies the text to read, because the table's buffer grows meanwhile.
+    pub fn source<'a>(&self, table: &Table, row: usize, copy: &'a mut Vec<u8>) -> Source<'a> {
+        let span = table.find(row, &self.from).map(|field| field.value).unwrap_or_default();
+        table.fields.get(span).clone_into(copy);
+        Source { bytes: copy, start: span.start }
+    }
+}
+
 impl Extract {
     pub fn run(&mut self, table: &mut Table) -> Result<(), Error> {
-        let names: Vec<_> = self.placeholders.iter().map(|one| table.fields.store(&one.name)).collect();
+        let names: Vec<_> = self.names.iter().map(|name| table.fields.store(name)).collect();
         let (mut text, mut values) = (Vec::new(), Vec::new());
-        for row in self.condition.select(table, table.all())? {
-            let span = table.find(row, &self.from).map(|field| field.value).unwrap_or_default();
-            table.fields.get(span).clone_into(&mut text);
+        for row in self.extraction.condition.select(table, table.all())? {
+            let source = self.extraction.source(table, row, &mut text);
             values.clear();
-            self.read(Source { bytes: &text, start: span.start }, &mut table.fields, &mut values);
-            let first = table.fields.list.len();
-            table.fields.list.extend_from_within(table.rows[row].fields.clone());
-            for (index, Placeholder { name, .. }) in self.placeholders.iter().enumerate() {
+            self.parts.read(source, &mut table.fields, &mut values)?;
+            let first = table.open_row(row);
+            for (index, name) in self.names.iter().enumerate() {
                 let value = values.get(index).filter(|value| value.start < value.end);
-                let is_kept = match self.keeps {
-                    Keeps::Nothing => false,
-                    Keeps::UnlessFound => value.is_none(),
-                    Keeps::Original => {
-                        table.find(row, name).is_some_and(|field| field.value.start < field.value.end)
-                    }
-                };
-                if is_kept || name.is_empty() {
+                let has_original =
+                    || table.find(row, name).is_some_and(|field| field.value.start < field.value.end);
+                if name.is_empty() || self.extraction.keeps.holds(value.is_some(), has_original) {
                     continue;
                 }
                 table.fields.remove_from(first, |own| own == name);
@@ -60,15 +87,38 @@ impl Extract {
                     table.fields.push_inferred(names[index], value);
                 }
             }
-            table.rows[row].fields = first..table.fields.list.len();
+            table.close_row(row, first)?;
         }
         Ok(())
     }
+}
 
+impl Parts {
+    fn read(&mut self, source: Source, fields: &mut Fields, values: &mut Vec<Span>) -> Result<(), Error> {
+        match self {
+            Self::Template(template) => {
+                template.read(source, fields, values);
+                Ok(())
+            }
+            Self::Groups(pattern) => {
+                let text = String::from_utf8_lossy(source.bytes);
+                let bytes = text.as_bytes();
+                let start = if bytes == source.bytes { source.start } else { fields.store(bytes).start };
+                pattern.find(&text, |group| values.push(Source { bytes, start }.span_of(&bytes[group])))
+            }
+        }
+    }
+
+    pub fn pattern_bytes_max(&self) -> usize {
+        if let Self::Groups(pattern) = self { pattern.bytes_max() } else { 0 }
+    }
+}
+
+impl Template {
     /// Stops at the first part that is missing.
     fn read(&self, source: Source, fields: &mut Fields, values: &mut Vec<Span>) -> Option<()> {
         let mut rest = &source.bytes[find(source.bytes, &self.prefix)? + self.prefix.len()..];
-        for Placeholder { unquotes, suffix, .. } in &self.placeholders {
+        for Placeholder { unquotes, suffix } in &self.placeholders {
             if let Some((raw, after)) = quoted(rest).filter(|_| *unquotes) {
                 values.push(fields.unescape(source, raw));
                 rest = after.strip_prefix(&suffix[..])?;

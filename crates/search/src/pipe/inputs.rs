@@ -1,7 +1,7 @@
 //! What the pipes up to the first aggregate read of a record.
 
 use super::group_key::{TimeBuckets, Transform};
-use super::{Aggregate, Pipe, Pipeline};
+use super::{Aggregate, Extract, Formula, Pipe, Pipeline, Unpack};
 
 #[derive(Default)]
 pub struct Inputs {
@@ -39,8 +39,11 @@ impl Pipeline {
             match pipe {
                 Pipe::Filter(query) => fields.extend(query.fields()),
                 Pipe::Fields(names) => fields.extend_from_slice(names),
-                Pipe::Extract(extract) => {
-                    fields.extend(extract.condition.fields().into_iter().chain([extract.from.clone()]))
+                Pipe::Delete(_) => {}
+                Pipe::Rename(pairs) => fields.extend(pairs.iter().map(|[from, _]| from.clone())),
+                Pipe::Math(formulas) => fields.extend(formulas.iter().flat_map(Formula::fields)),
+                Pipe::Extract(Extract { extraction, .. }) | Pipe::Unpack(Unpack { extraction, .. }) => {
+                    fields.extend(extraction.condition.fields().into_iter().chain([extraction.from.clone()]))
                 }
                 Pipe::Aggregate(Aggregate::Sort(sort)) => {
                     fields.extend(sort.keys.iter().map(|(field, _)| field.clone()));

@@ -1,0 +1,94 @@
+//! `fields`, `delete` and `rename`. A name includes the fields below it, and one that ends in `*` is a prefix.
+
+use crate::Error;
+use crate::fields::{Field, Fields};
+use crate::table::{Table, covers, is_within};
+
+pub fn keep_fields(table: &mut Table, names: &[Vec<u8>]) {
+    let spans: Vec<_> = names.iter().map(|name| table.fields.store(name)).collect();
+    let mut kept = Vec::new();
+    for row in 0..table.rows.len() {
+        let first = kept.len();
+        for (index, wanted) in names.iter().enumerate() {
+            let before = kept.len();
+            let is_new = |name: &[u8]| {
+                covers(wanted, name) && !names[..index].iter().any(|earlier| covers(earlier, name))
+            };
+            kept.extend(table.fields_of(row).iter().filter(|field| is_new(table.fields.get(field.name))));
+            if kept.len() == before && is_new(wanted) {
+                kept.extend(table.find(row, wanted).map(|&field| Field {
+                    name: spans[index],
+                    prefix_length: 0,
+                    ..field
+                }));
+            }
+        }
+        table.rows[row].fields = first..kept.len();
+        table.rows[row].stored = None;
+    }
+    table.fields.list = kept;
+}
+
+pub fn delete_fields(table: &mut Table, names: &[Vec<u8>]) {
+    let mut kept = Vec::new();
+    for row in 0..table.rows.len() {
+        let first = kept.len();
+        let is_named = |field: &Field, name: &[u8]| {
+            covers(name, table.fields.get(field.name)) || is_short_for(table, field, name)
+        };
+        kept.extend(
+            table.fields_of(row).iter().filter(|field| !names.iter().any(|name| is_named(field, name))),
+        );
+        table.rows[row].fields = first..kept.len();
+    }
+    table.fields.list = kept;
+}
+
+/// A field keeps its place. One that had the new name is removed, even if none takes its place.
+pub fn rename_fields(table: &mut Table, from: &[u8], to: &[u8]) -> Result<(), Error> {
+    let [old_stem, new_stem] = [from, to].map(|name| name.strip_suffix(b"*").unwrap_or(name));
+    let (mut kept, mut own) = (Vec::new(), Vec::new());
+    for row in 0..table.rows.len() {
+        let has_whole_name = table.entries(row).any(|(name, _)| covers(from, name));
+        own.clear();
+        for index in table.rows[row].fields.clone() {
+            let field = table.fields.list[index];
+            let omitted = if has_whole_name {
+                covers(from, table.fields.get(field.name)).then_some(0)
+            } else {
+                is_short_for(table, &field, from).then_some(usize::from(field.prefix_length))
+            };
+            own.push(omitted.map_or((field, false), |length| {
+                (renamed(&mut table.fields, field, new_stem, length + old_stem.len()), true)
+            }));
+        }
+        table.check_size()?;
+        let name_of = |field: &Field| table.fields.get(field.name);
+        let mut taken = Vec::from_iter(
+            own.iter().filter(|(_, is_new)| *is_new).map(|(field, _)| name_of(field)).chain([to]),
+        );
+        taken.sort_unstable();
+        let first = kept.len();
+        kept.extend(
+            own.iter()
+                .filter(|(field, is_new)| *is_new || taken.binary_search(&name_of(field)).is_err())
+                .map(|(field, _)| *field),
+        );
+        table.rows[row].fields = first..kept.len();
+    }
+    table.fields.list = kept;
+    Ok(())
+}
+
+/// Replaces the first bytes of a field's name.
+pub fn renamed(fields: &mut Fields, field: Field, start: &[u8], replaced: usize) -> Field {
+    let name = fields.write(|text| {
+        text.extend_from_slice(start);
+        text.extend_from_within(field.name.start as usize + replaced..field.name.end as usize);
+    });
+    Field { name, prefix_length: 0, ..field }
+}
+
+fn is_short_for(table: &Table, field: &Field, name: &[u8]) -> bool {
+    table.short_name(field).is_some_and(|short| is_within(short, name))
+}

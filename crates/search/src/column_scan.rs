@@ -79,7 +79,13 @@ enum Goal<'a> {
     Aggregate(Box<Aggregator<'a>>),
 }
 
-pub fn scan(Program { fields, query, pipeline }: &mut Program, request: &ColumnScan) -> Result<Vec<u8>> {
+pub fn scan(
+    Program { fields, query, pipeline, format }: &mut Program,
+    request: &ColumnScan,
+) -> Result<Vec<u8>> {
+    if format.is_some() {
+        return Err(Error::Malformed.into());
+    }
     let zone = pipeline.is_some().then_some(Zone(request.zone));
     let mut names = [query.fields(), fields.clone()].concat();
     let mut goal = match pipeline {

@@ -4,6 +4,7 @@
 //! an envelope, such as Docker's or syslog's, is a line in turn. Stored block summaries depend on the result: raise
 //! SUMMARY_RULES and SEARCH_RULES with any change to it.
 
+pub mod custom;
 mod header;
 mod layout;
 mod layouts;

@@ -47,6 +47,7 @@ use std::cell::RefCell;
 use std::ops::{Range, RangeInclusive};
 
 pub use column_scan::ColumnScan;
+use format::custom::{CustomFormat, require_words};
 use program::Program;
 pub use texts::seed_hashes;
 use tokens::Required;
@@ -95,7 +96,7 @@ pub struct Batch<'a> {
 /// for a corrupt block.
 pub fn search(program: &[u8], batch: &Batch) -> Vec<u8> {
     encode(with_program(program, |program| match &mut program.pipeline {
-        Some(pipeline) => scan::scan(&mut program.query, pipeline, batch),
+        Some(pipeline) => scan::scan(&mut program.query, pipeline, program.format.as_ref(), batch),
         None => batch::filter(program, batch),
     }))
 }
@@ -111,7 +112,11 @@ pub fn merge_partials(program: &[u8], partials: &[u8], finishes: bool) -> Vec<u8
 pub fn required_tokens(program: &[u8]) -> Vec<u8> {
     encode(with_program(program, |program| {
         let mut required = Required::default();
-        program.query.require(&mut required, program.pipeline.is_some());
+        if program.format.as_ref().is_some_and(CustomFormat::has_pattern) {
+            require_words(&program.query, &mut required);
+        } else {
+            program.query.require(&mut required, program.pipeline.is_some());
+        }
         Ok([vec![0; 4], le_bytes(&required.0)].concat())
     }))
 }

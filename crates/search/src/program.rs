@@ -2,7 +2,7 @@
 //! its length and its UTF-8.
 //!
 //! ```text
-//! program = 0, count, fields, query | 1, query, pipeline (see pipe/decode.rs)
+//! program = 0, count, fields, query | 1, query, pipeline (see pipe/decode.rs), optional format (see format/custom.rs)
 //! query   = AND or OR, count, queries | NOT, query | EXISTS, field
 //!         | TEXT, field, text, flags: 1 open start, 2 open end
 //!         | REGEX, field, source, flags: 1 ignores case, offset
@@ -15,6 +15,7 @@
 use crate::Error;
 use crate::address::parse_range;
 use crate::bound::{Bound, EQUAL, Value};
+use crate::format::custom::CustomFormat;
 use crate::pattern::Pattern;
 use crate::phrase::Phrase;
 use crate::pipe::Pipeline;
@@ -32,6 +33,7 @@ pub struct Program {
     pub query: Query,
     /// Set if fields and times are detected.
     pub pipeline: Option<Pipeline>,
+    pub format: Option<CustomFormat>,
 }
 
 pub enum Query {
@@ -133,7 +135,9 @@ impl Program {
         let fields = if reader.detects { Vec::new() } else { reader.list(Reader::bytes)? };
         let query = reader.query(0)?;
         let pipeline = reader.detects.then(|| reader.pipeline()).transpose()?;
-        if reader.is_empty() { Ok(Self { fields, query, pipeline }) } else { Err(Error::Malformed) }
+        let format =
+            (reader.detects && !reader.is_empty()).then(|| CustomFormat::decode(&mut reader)).transpose()?;
+        if reader.is_empty() { Ok(Self { fields, query, pipeline, format }) } else { Err(Error::Malformed) }
     }
 
     pub fn pattern_bytes_max(&self) -> usize {

@@ -2,6 +2,7 @@
 //! by a partial result. An aggregate reports no matches.
 
 use crate::batch::Matches;
+use crate::format::custom::CustomFormat;
 use crate::pipe::{Partial, Pipeline};
 use crate::program::Query;
 use crate::record::Record;
@@ -17,14 +18,21 @@ const TABLE_ROWS: usize = 4096;
 /// Enough for the largest record, whose text appears several times and may be all escapes.
 const ROW_BYTES_MAX: usize = 48 << 20;
 
-pub fn scan(query: &mut Query, pipeline: &mut Pipeline, batch: &Batch) -> Result<Vec<u8>, Error> {
-    let loader = Loader { partition: batch.partition, zone: Zone(batch.zone), built_in: pipeline.built_in };
+pub fn scan(
+    query: &mut Query,
+    pipeline: &mut Pipeline,
+    format: Option<&CustomFormat>,
+    batch: &Batch,
+) -> Result<Vec<u8>, Error> {
+    let loader =
+        Loader { partition: batch.partition, zone: Zone(batch.zone), format, built_in: pipeline.built_in };
     let (mut matches, mut rows, mut partial) = (Matches::default(), Vec::new(), None);
     let mut record = Record::new(batch.frames);
     let mut frames = crate::frame::frames(batch.frames, batch.ends).peekable();
+    let has_pattern = format.is_some_and(CustomFormat::has_pattern);
     query.start_batch();
     while frames.peek().is_some() {
-        let mut table = Table { frames: batch.frames, ..Table::default() };
+        let mut table = Table { frames: batch.frames, has_pattern, ..Table::default() };
         while let Some(frame) =
             frames.next_if(|_| table.fields.text.len() < TABLE_BYTES && table.rows.len() < TABLE_ROWS)
         {

@@ -45,6 +45,8 @@ pub struct Table<'a> {
     pub frames: &'a [u8],
     pub fields: Fields,
     pub rows: Vec<Row>,
+    /// The fields come from the pattern of a partition's own format.
+    pub has_pattern: bool,
 }
 
 impl Table<'_> {

@@ -3,6 +3,7 @@
 use crate::Error;
 use crate::bound::{Bound, EQUAL, Value};
 use crate::escapes::Decoded;
+use crate::format::custom::visit_detected;
 use crate::format::is_layout_field;
 use crate::json::{Leaf, bare_leaf, visit_field};
 use crate::needle::{Needle, is_literal};
@@ -118,7 +119,9 @@ impl Term {
                 result = self.test.holds_for_leaf(leaf, &mut decoded);
                 matches!(result, Ok(false)).then_some(())
             };
-            if self.field.is_empty() {
+            if let Some(record) = record.as_mut().filter(|_| table.has_pattern && stored.is_some()) {
+                visit_detected(record.line(), &mut visit);
+            } else if self.field.is_empty() {
                 let is_record = stored.is_some() || table.find(row, b"_raw").is_some();
                 let is_skipped = if stored.is_some() { is_built_in } else { is_derived };
                 let mut own = table.entries(row).filter(|(name, _)| !(is_record && is_skipped(name)));

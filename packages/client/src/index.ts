@@ -1,5 +1,5 @@
 export { type ErrorCode, MendlogError } from '@mendlog/core';
-export type { PartitionSettings } from '@mendlog/core/cluster';
+export type { LogFormat, PartitionSettings } from '@mendlog/core/cluster';
 export type { Retention, RetentionRule } from '@mendlog/core/logs';
 export type { ConsistencyLevel, Level, WriteLevel, WriteOrder } from '@mendlog/core/quorum';
 export type { HealthCheck } from '@mendlog/node';

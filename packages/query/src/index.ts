@@ -6,6 +6,7 @@ export { ALL_RECORDS, parseQuery } from './filters/parse-query.js';
 export { QUERY_LIMITS, type Query, queryError, type TextTerm } from './filters/query.js';
 export { fieldEquals, quote, quotedName, unquote } from './filters/query-reader.js';
 export { queryWarnings, searchedFields, undetectedField } from './filters/query-warnings.js';
+export { compileFormat } from './log-format/compile-format.js';
 export type {
   BlockSummary,
   ColumnMatches,
@@ -79,6 +80,7 @@ export {
   type OutlineRequest,
   outlineOf,
 } from './search/outline.js';
+export { type Reading, type ReadingOptions, readingOf } from './search/reading.js';
 export {
   type ColumnScanner,
   type PackedBlocks,

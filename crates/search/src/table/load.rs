@@ -2,6 +2,7 @@
 
 use super::{Row, Table};
 use crate::fields::Kind;
+use crate::format::custom::CustomFormat;
 use crate::format::detect;
 use crate::frame::Frame;
 use crate::time::EventTime;
@@ -23,6 +24,7 @@ pub fn is_derived(name: &[u8]) -> bool {
 pub struct Loader<'a> {
     pub partition: &'a str,
     pub zone: Zone<'a>,
+    pub format: Option<&'a CustomFormat>,
     /// A bit for each of the built-in fields that the query uses.
     pub built_in: u32,
 }
@@ -32,7 +34,10 @@ impl Loader<'_> {
     pub fn load(&self, table: &mut Table, frame: &Frame, line: &[u8]) -> EventTime {
         let fields = &mut table.fields;
         let first = fields.list.len();
-        let (event, raw) = detect(line, fields);
+        let (event, raw) = match self.format {
+            Some(format) => format.detect(line, fields),
+            None => detect(line, fields),
+        };
         let time = event
             .time
             .map_or(EventTime::from_ms(frame.written_ms), |time| time.resolve(self.zone, frame.written_ms));

@@ -2,7 +2,7 @@
 import { bytesCodec, type ReadRecord, type ScanOptions } from '@mendlog/client';
 import { encodeFrame, packItems, parseRecordId, VERSION_LOWEST } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
-import { type CompiledPlan, planQuery, type TimeZone, timeZoneNamed } from '@mendlog/query';
+import { type CompiledPlan, planQuery, type Reading, readingOf } from '@mendlog/query';
 import type { ClusterCalls } from './cluster-calls.js';
 import type { Arrival, LateLines, Run } from './late-lines.js';
 import type { AlertRule } from './rule.js';
@@ -94,12 +94,12 @@ export class Arrivals {
   ): Promise<void> {
     return this.#calls.send(async (client, how) => {
       const partition = client.partition(name, { codec: bytesCodec });
-      const zone = timeZoneNamed((await partition.details({ signal: how.signal }))?.timeZone);
+      const reading = readingOf(await partition.details({ signal: how.signal }));
       // Counters start over in a partition that was restored or created again.
       if (head < position.counter) position.counter = 0;
       for (const range of unreadRanges(position, head))
         for await (const batch of batchesOf(partition.scan({ ...range, ...how }))) {
-          for (const arrival of this.#matchesIn(name, zone, batch))
+          for (const arrival of this.#matchesIn(name, reading, batch))
             position.run = late.add(name, position.run, arrival);
           for (const { id, timeMs } of batch) {
             position.counter = Math.max(position.counter, id);
@@ -112,13 +112,13 @@ export class Arrivals {
     });
   }
 
-  *#matchesIn(name: string, zone: TimeZone, batch: Batch): Generator<Arrival> {
-    const { positions, timesMs } = this.#plan.on(name, zone).match(packItems(name, batch.map(frameOf)));
+  *#matchesIn(name: string, reading: Reading, batch: Batch): Generator<Arrival> {
+    const { positions, timesMs } = this.#plan.on(name, reading).match(packItems(name, batch.map(frameOf)));
     for (const [match, index] of positions.entries()) {
       const [record, eventMs] = [batch[index], timesMs[match]];
       if (record === undefined || eventMs === undefined) continue;
       const text = () =>
-        String(this.#plan.rows(packItems(name, [frameOf(record)]), zone).rows[0]?._raw ?? '');
+        String(this.#plan.rows(packItems(name, [frameOf(record)]), reading).rows[0]?._raw ?? '');
       yield { writtenMs: record.timeMs, eventMs, text };
     }
   }

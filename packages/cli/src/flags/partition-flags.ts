@@ -2,6 +2,7 @@
 
 import { CONSISTENCY_LEVELS } from '@mendlog/core/quorum';
 import { type Command, Option } from 'commander';
+import { withLogFormat } from './log-format-flags.js';
 import { clusterCommand, examples, exec } from './shared-flags.js';
 import { byteCount, durationMs, integerFrom } from './value-parsers.js';
 
@@ -35,6 +36,12 @@ export function addPartitionCommands(program: Command): void {
     .option('--no-max-records', 'remove the record limit')
     .option('--no-max-bytes', 'remove the size limit')
     .option('--no-time-zone', 'read log times without a zone as UTC')
+    .option('--no-log-format', 'remove the pattern, and the options for times and levels')
+    .option('--no-pattern', 'remove the pattern')
+    .option('--no-time-field', 'detect which field has the time')
+    .option('--no-time-layout', 'detect how times are written')
+    .option('--no-level-field', 'detect which field has the level')
+    .option('--no-level-scale', 'detect what levels mean')
     .option('--no-wait-for', 'stop waiting for a consumer')
     .addHelpText('after', examples('mendlog partitions update audit --max-bytes 10G --no-max-age'))
     .action((name, options) => exec(async (signal) => (await commands()).runUpdate(name, options, signal)));
@@ -65,7 +72,7 @@ export function addPartitionCommands(program: Command): void {
 }
 
 function withSettings(command: Command): Command {
-  return command
+  command
     .addOption(new Option('--consistency <level>', 'default consistency level').choices(CONSISTENCY_LEVELS))
     .option('--max-age <duration>', 'delete records older than this, such as 12h or 90d', durationMs)
     .option('--max-records <n>', 'keep at most this many records', integerFrom(0, Number.MAX_SAFE_INTEGER))
@@ -75,4 +82,5 @@ function withSettings(command: Command): Command {
       'zone of log times that state none, such as Europe/Berlin (kept if omitted)',
     )
     .option('--wait-for <consumer>', 'delete only records that this consumer has handled');
+  return withLogFormat(command);
 }

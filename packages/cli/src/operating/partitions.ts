@@ -1,9 +1,10 @@
 /** `mendlog partitions`: lists and manages partitions. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Partition, PartitionDetails, PartitionTotals } from '@mendlog/client';
+import type { LogFormat, Partition, PartitionDetails, PartitionTotals } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import type { ConsistencyLevel } from '@mendlog/core/quorum';
+import { formatFlags, formatOf, formatPatchOf } from '../common/log-format.js';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { requirePartition } from '../connection/require-partition.js';
 import { promptForLine } from '../terminal/confirm-prompt.js';
@@ -11,7 +12,7 @@ import { counted } from '../terminal/format-numbers.js';
 import { printRows } from '../terminal/table.js';
 import { warnIfUnknown } from './consumers.js';
 
-export interface SettingsCommandOptions extends ClusterOptions {
+export interface SettingsCommandOptions extends ClusterOptions, LogFormat {
   readonly replicas?: number;
   readonly consistency?: ConsistencyLevel;
   readonly maxAge?: number;
@@ -21,10 +22,17 @@ export interface SettingsCommandOptions extends ClusterOptions {
   readonly timeZone?: string;
 }
 
-type Setting = 'consistency' | 'maxAge' | 'maxRecords' | 'maxBytes' | 'waitFor' | 'timeZone';
+type Setting =
+  | 'consistency'
+  | 'maxAge'
+  | 'maxRecords'
+  | 'maxBytes'
+  | 'waitFor'
+  | 'timeZone'
+  | keyof LogFormat;
 
 /** The `--no-` form of a flag gives false. */
-export type UpdateCommandOptions = ClusterOptions & {
+export type UpdateCommandOptions = ClusterOptions & { readonly logFormat?: boolean } & {
   readonly [Name in Setting]?: SettingsCommandOptions[Name] | false;
 };
 
@@ -91,7 +99,11 @@ export async function runUpdate(
   signal: AbortSignal,
 ): Promise<number> {
   const { consistency, waitFor, timeZone, maxAge, maxRecords, maxBytes } = options;
-  if ((consistency ?? waitFor ?? timeZone ?? maxAge ?? maxRecords ?? maxBytes) === undefined)
+  const logFormat = formatPatchOf(options);
+  if (
+    logFormat === undefined &&
+    (consistency ?? waitFor ?? timeZone ?? maxAge ?? maxRecords ?? maxBytes) === undefined
+  )
     throw new MendlogError('BAD_REQUEST', 'name an option to change, such as --max-age 3d or --no-wait-for');
   const patched = <Value>(value: Value | false): Value | null => (value === false ? null : value);
   await using cluster = await connectCluster(options, signal);
@@ -99,6 +111,7 @@ export async function runUpdate(
     consistency: patched(consistency),
     waitFor: patched(waitFor),
     ...(timeZone !== undefined && { timeZone: patched(timeZone) }),
+    ...(logFormat !== undefined && { logFormat }),
     retention: { maxAgeMs: patched(maxAge), maxRecords: patched(maxRecords), maxBytes: patched(maxBytes) },
     signal,
   });
@@ -161,7 +174,9 @@ function settingsOf({
   maxBytes,
   waitFor,
   timeZone,
+  ...flags
 }: SettingsCommandOptions) {
+  const logFormat = formatOf(flags);
   const limits = { maxAgeMs, maxRecords, maxBytes };
   const isLimited = Object.values(limits).some((limit) => limit !== undefined);
   return {
@@ -169,6 +184,7 @@ function settingsOf({
     ...(isLimited ? { retention: limits } : {}),
     ...(waitFor !== undefined && { waitFor }),
     ...(timeZone !== undefined && { timeZone }),
+    ...(logFormat && { logFormat }),
   };
 }
 
@@ -203,6 +219,14 @@ const DETAILS = {
 };
 
 function printDetails(details: PartitionDetails, options: ClusterOptions): void {
-  const { timeZone } = details;
-  printRows([details], { ...DETAILS, ...(timeZone && { 'time zone': () => timeZone }) }, options);
+  const { timeZone, logFormat } = details;
+  printRows(
+    [details],
+    {
+      ...DETAILS,
+      ...(timeZone && { 'time zone': () => timeZone }),
+      ...(logFormat && { 'log format': () => formatFlags(logFormat) }),
+    },
+    options,
+  );
 }

@@ -2,11 +2,11 @@
 
 import type { Client } from '@mendlog/client';
 import { loadMatcher } from '@mendlog/merkle';
-import { planQuery, type QueryRow, timeZoneNamed } from '@mendlog/query';
+import { planQuery, type QueryRow, type Reading, readingOf } from '@mendlog/query';
 import { type FollowOptions, follow } from './follow.js';
 
-/** A change of a partition's `timeZone` shows within this time. */
-const ZONE_TTL_MS = 10_000;
+/** A change of a partition's `timeZone` or `logFormat` shows within this time. */
+const READING_TTL_MS = 10_000;
 
 export function followRows(
   client: Client,
@@ -14,20 +14,17 @@ export function followRows(
   pages: (limit: number) => AsyncIterable<readonly QueryRow[]>,
 ): AsyncGenerator<QueryRow[]> {
   const compiled = loadMatcher().compilePlan(planQuery(options.query));
-  const zones = new Map<string, { readonly name: string | undefined; readonly untilMs: number }>();
-  const zoneOf = async (partition: string): Promise<string | undefined> => {
-    const known = zones.get(partition);
-    if (known !== undefined && performance.now() < known.untilMs) return known.name;
+  const readings = new Map<string, { readonly reading: Reading; readonly untilMs: number }>();
+  const currentReading = async (partition: string): Promise<Reading> => {
+    const known = readings.get(partition);
+    if (known !== undefined && performance.now() < known.untilMs) return known.reading;
     // A tail outlasts the loss of a quorum, which this call does not.
-    const name = await client
+    const reading = await client
       .partition(partition)
       .details({ signal: options.signal })
-      .then(
-        (details) => details?.timeZone,
-        () => known?.name,
-      );
-    zones.set(partition, { name, untilMs: performance.now() + ZONE_TTL_MS });
-    return name;
+      .then(readingOf, () => known?.reading ?? readingOf());
+    readings.set(partition, { reading, untilMs: performance.now() + READING_TTL_MS });
+    return reading;
   };
   return follow<QueryRow>(client, options, {
     async *newest(limit) {
@@ -41,9 +38,9 @@ export function followRows(
           };
     },
     async select(frames, window) {
-      const zone = timeZoneNamed(await zoneOf(frames.partition));
-      const { positions } = compiled.on(frames.partition, zone).match(frames, { window });
-      return positions.length === 0 ? undefined : compiled.rows(frames, zone).rows[0];
+      const reading = await currentReading(frames.partition);
+      const { positions } = compiled.on(frames.partition, reading).match(frames, { window });
+      return positions.length === 0 ? undefined : compiled.rows(frames, reading).rows[0];
     },
   });
 }

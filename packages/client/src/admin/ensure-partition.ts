@@ -53,9 +53,9 @@ function differencesOf(found: PartitionOptions, wanted: PartitionOptions): strin
     .map(([name, value]) => `${name} is ${actual.get(name) ?? 'not set'} instead of ${value}`);
 }
 
-function settingsOf({ retention, ...rest }: PartitionOptions): (readonly [string, unknown])[] {
-  const limits = Object.entries(retention ?? {}).map(
-    ([name, limit]) => [`retention.${name}`, limit] as const,
+function settingsOf({ retention, logFormat, ...rest }: PartitionOptions): (readonly [string, unknown])[] {
+  const nested = Object.entries({ retention, logFormat }).flatMap(([group, settings]) =>
+    Object.entries(settings ?? {}).map(([name, value]) => [`${group}.${name}`, value] as const),
   );
-  return [...Object.entries(rest), ...limits];
+  return [...Object.entries(rest), ...nested];
 }

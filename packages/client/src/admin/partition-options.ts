@@ -55,6 +55,7 @@ const SETTING_OPTIONS = {
   retention: true,
   waitFor: true,
   timeZone: true,
+  logFormat: true,
 } as const;
 
 export const CHANGE_OPTION_NAMES = {

@@ -35,6 +35,7 @@ export {
   settledEntry,
   updatedEntry,
 } from './catalog/entry-content.js';
+export { LOG_FORMAT_LENGTHS_MAX, type LogFormat } from './catalog/log-format.js';
 export { mergePartitions } from './catalog/merge-partitions.js';
 export { placedGroups } from './catalog/placed-groups.js';
 export { CLOCKS_APART_MS, type ClockReport, type ClocksApart, ClusterClock } from './clock/cluster-clock.js';

@@ -12,7 +12,7 @@ export interface PartitionTotals {
 
 export interface PartitionDetails
   extends PartitionTotals,
-    Pick<PartitionOptions, 'consistency' | 'retention' | 'waitFor' | 'timeZone'> {
+    Pick<PartitionOptions, 'consistency' | 'retention' | 'waitFor' | 'timeZone' | 'logFormat'> {
   readonly replicationFactor: number;
 }
 

@@ -1,6 +1,7 @@
 /** Schemas shared by several groups of RPCs. */
 
 import { LIMITS, ORIGIN_PATTERN, PARTITION_NAME_PATTERN } from '@mendlog/core';
+import { LOG_FORMAT_LENGTHS_MAX } from '@mendlog/core/cluster';
 import { CONSUMER_NAME_PATTERN, CONSUMER_NAME_RULE, IDEMPOTENCY_KEY_LENGTH_MAX } from '@mendlog/core/logs';
 import { CONSISTENCY_LEVELS, WRITE_LEVELS, WRITE_ORDERS } from '@mendlog/core/quorum';
 import { z } from 'zod';
@@ -105,6 +106,21 @@ export const TimeZoneName = z
   .refine(({ length }) => length > 0 && length <= 64, 'expected a time zone such as Europe/Berlin')
   .meta({ format: 'time-zone', examples: ['Europe/Berlin'] });
 
+function formatPart(name: keyof typeof LOG_FORMAT_LENGTHS_MAX, format: string) {
+  return z.string().min(1).max(LOG_FORMAT_LENGTHS_MAX[name]).meta({ format }).optional();
+}
+
+/** Its notation is checked where it is set. */
+const LogFormatShape = z
+  .strictObject({
+    pattern: formatPart('pattern', 'line-pattern'),
+    timeField: formatPart('timeField', 'field-name'),
+    timeLayout: formatPart('timeLayout', 'time-layout'),
+    levelField: formatPart('levelField', 'field-name'),
+    levelScale: formatPart('levelScale', 'level-scale'),
+  })
+  .meta({ minProperties: 1 });
+
 /** Omitted settings use the cluster's default. */
 export const partitionSettings = {
   consistency: Level.optional(),
@@ -113,9 +129,12 @@ export const partitionSettings = {
   waitFor: ConsumerName.optional(),
   /** The zone of log times that state none. It stays if it is omitted. */
   timeZone: TimeZoneName.optional(),
+  /** How queries read lines whose format is not detected. It stays if it is omitted. */
+  logFormat: LogFormatShape.optional(),
 };
 
 const { maxAgeMs, maxRecords, maxBytes } = RetentionShape.shape;
+const { pattern, timeField, timeLayout, levelField, levelScale } = LogFormatShape.shape;
 
 /** Omitted settings and limits stay as they are, and null removes one. */
 export const SettingsPatchShape = z.strictObject({
@@ -129,4 +148,13 @@ export const SettingsPatchShape = z.strictObject({
     .nullish(),
   waitFor: ConsumerName.nullish(),
   timeZone: TimeZoneName.nullish(),
+  logFormat: z
+    .strictObject({
+      pattern: pattern.nullable(),
+      timeField: timeField.nullable(),
+      timeLayout: timeLayout.nullable(),
+      levelField: levelField.nullable(),
+      levelScale: levelScale.nullable(),
+    })
+    .nullish(),
 });

@@ -1,7 +1,7 @@
 /** The inputs of the search RPCs between nodes. */
 import { allRows, LIMITS, ROW_BYTES } from '@mendlog/core';
 import { z } from 'zod';
-import { Bytes, Counter, PartitionId, TimeZoneName, VersionShape } from './schemas.js';
+import { Bytes, Counter, PartitionId, partitionSettings, TimeZoneName, VersionShape } from './schemas.js';
 
 export const OutlineInput = z.object({
   partition: PartitionId,
@@ -35,6 +35,7 @@ export const FilterInput = z.object({
     .object({
       name: z.string(),
       partitionZone: TimeZoneName.optional(),
+      logFormat: partitionSettings.logFormat,
       timeZone: TimeZoneName.optional(),
       limit: z.uint32().optional(),
     })

@@ -6,6 +6,7 @@ import type { Query } from '../filters/query.js';
 import type { QueryRow } from '../pipes/pipe.js';
 import type { Plan } from '../pipes/plan.js';
 import type { Collected, SearchGoal } from '../search/collector.js';
+import type { Reading } from '../search/reading.js';
 import type { TimeZone } from '../search/time-zone.js';
 import type { Matches } from './matches.js';
 
@@ -40,9 +41,9 @@ export interface BlockSummary {
 /** Its methods throw TOO_LARGE. */
 export interface CompiledPlan {
   /** What a replica runs. `name` is the value of `_partition`. */
-  on(name: string, zone: TimeZone): CompiledQuery;
+  on(name: string, reading: Reading): CompiledQuery;
   /** The rows of records that have matched, and their size as JSON. */
-  rows(frames: PackedGroup, zone: TimeZone): { readonly rows: QueryRow[]; readonly bytes: number };
+  rows(frames: PackedGroup, reading: Reading): { readonly rows: QueryRow[]; readonly bytes: number };
   merge(partials: readonly Uint8Array[]): Uint8Array;
   finish(partials: readonly Uint8Array[]): QueryRows;
 }
@@ -66,6 +67,8 @@ export interface TimeTally {
 export interface CompiledQuery {
   /** Set if times are detected. It applies to those that state no zone. */
   readonly zone?: TimeZone | undefined;
+  /** Identifies the partition's own format, if the result depends on it. Then scan() cannot be used. */
+  readonly formatId?: string;
   /**
    * Filters a batch of valid frames synchronously. Tombstones never match. Throws BAD_REQUEST if a regular
    * expression proves too expensive on these records.

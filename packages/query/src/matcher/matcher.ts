@@ -1,10 +1,12 @@
 /** Wraps the search functions of a compiled module, WASM or native, as a matcher. */
-import { randomInt } from 'node:crypto';
+import { hash, randomInt } from 'node:crypto';
 import type { PackedGroup } from '@mendlog/core';
 import type * as glue from '../../wasm/search.js';
 import { ALL_RECORDS } from '../filters/parse-query.js';
 import type { QueryRow } from '../pipes/pipe.js';
+import { fieldUse, hasField } from '../pipes/pipeline-fields.js';
 import type { Plan } from '../pipes/plan.js';
+import type { Reading } from '../search/reading.js';
 import type { TimeZone } from '../search/time-zone.js';
 import type { CompiledPlan, CompiledQuery, Matcher, MatchOptions } from './compiled-query.js';
 import {
@@ -17,7 +19,7 @@ import {
   unpackSummary,
 } from './matcher-results.js';
 import { encodePlan } from './plan-program.js';
-import { encodeProgram } from './query-program.js';
+import { encodeParts, encodeProgram } from './query-program.js';
 
 export type Search = Pick<
   typeof glue,
@@ -70,22 +72,38 @@ function compiledQuery(
   });
 }
 
+/** Appends the partition's format to the program, unless it only gives levels that the program does not use. */
+function withFormats(module: Search, program: Uint8Array, usesLevel: () => boolean): CompiledPlan['on'] {
+  const plain = compiledQuery(module, program);
+  return (name: string, reading: Reading) => {
+    const { format } = reading;
+    if (format === undefined || !(format.reads.pattern || format.reads.time || usesLevel()))
+      return plain(name, reading);
+    const encoded = encodeParts([Number(format.reports === true), ...format.parts]);
+    const own = compiledQuery(module, Buffer.concat([program, encoded]));
+    return { ...own(name, reading), formatId: hash('sha256', encoded, 'base64') };
+  };
+}
+
 function compiledPlan(module: Search, plan: Plan): CompiledPlan {
   const program = encodePlan(plan, { wantsRows: false });
   const pipes = plan.paging?.pipes ?? [];
-  let rendering: ReturnType<typeof compiledQuery> | undefined;
+  let rendering: CompiledPlan['on'] | undefined;
   const compileRendering = () =>
-    compiledQuery(module, encodePlan({ ...plan, filter: ALL_RECORDS, pipes }, { wantsRows: true }));
+    withFormats(module, encodePlan({ ...plan, filter: ALL_RECORDS, pipes }, { wantsRows: true }), () => true);
   // Replicas do not run the pipes after a limit, whose errors must not wait for a match.
   if (pipes.some((pipe) => !plan.pipes.includes(pipe))) rendering = compileRendering();
   const merge = (partials: readonly Uint8Array[], finishes = false): Buffer =>
     checked(module.mergePartials(program, Buffer.concat(partials), finishes)).subarray(4);
   return {
-    on: compiledQuery(module, program),
+    on: withFormats(module, program, () => {
+      const { read, columns } = fieldUse(plan);
+      return hasField(read, '_level') || (columns === undefined && plan.paging === undefined);
+    }),
     merge,
-    rows(frames, zone) {
+    rows(frames, reading) {
       rendering ??= compileRendering();
-      const { partial: lines = new Uint8Array() } = rendering(frames.partition, zone).match(frames);
+      const { partial: lines = new Uint8Array() } = rendering(frames.partition, reading).match(frames);
       return { rows: parseLines<QueryRow>(lines), bytes: lines.length };
     },
     finish(partials) {

@@ -7,8 +7,8 @@ import { type PlanOptions, planQuery } from '../pipes/plan.js';
 import { Aggregation } from './aggregation.js';
 import type { Collector, SearchGoal } from './collector.js';
 import { GroupCounts } from './group-counts.js';
+import { type ReadingOptions, readingOf } from './reading.js';
 import type { PartitionSearch } from './scan-blocks.js';
-import { timeZoneNamed } from './time-zone.js';
 import { TopHits } from './top-hits.js';
 
 export interface SearchDefinition {
@@ -19,7 +19,7 @@ export interface SearchDefinition {
   readonly detection?: Detection | undefined;
 }
 
-export interface Detection extends PlanOptions {
+export interface Detection extends PlanOptions, Pick<ReadingOptions, 'logFormat'> {
   /** The partition's name as the caller knows it. */
   readonly name: string;
   /** The coordinator's view of the partition's `timeZone`, so that all replicas use the same. */
@@ -42,7 +42,7 @@ export function prepareSearch(
   return (goal) => ({ partition, compiled, collector: collectorFor(goal, plan) });
 }
 
-/** Compiles once for any number of partitions, whose detections may differ in name and zone. Throws BAD_REQUEST. */
+/** Compiles once for any number of partitions, whose detections may differ in name, zone and format. Throws BAD_REQUEST. */
 export function compileDefinition(
   matcher: Matcher,
   { query, goal, detection }: Omit<SearchDefinition, 'partition'>,
@@ -52,7 +52,11 @@ export function compileDefinition(
     return { on: () => compiled };
   }
   const plan = matcher.compilePlan(planQuery(query, detection));
-  return { plan, on: ({ name, partitionZone } = detection) => plan.on(name, timeZoneNamed(partitionZone)) };
+  return {
+    plan,
+    on: ({ name, partitionZone, logFormat } = detection) =>
+      plan.on(name, readingOf({ timeZone: partitionZone, logFormat })),
+  };
 }
 
 export function collectorFor(goal: SearchGoal, plan: CompiledPlan | undefined): Collector {

@@ -5,6 +5,7 @@
 
 import type { TimeWindow } from '@mendlog/core';
 import { LruCache } from '@mendlog/core';
+import { ALL_TIME } from './collector.js';
 
 export class EventTimeCache {
   readonly #entries: LruCache<string, TimeWindow>;
@@ -13,12 +14,14 @@ export class EventTimeCache {
     this.#entries = new LruCache(entriesMax);
   }
 
-  /** `zone` is that of detected times, and empty for the times of `search`. */
+  /** `zone` names the zone and format of detected times, and empty for the times of `search`. */
   get(digest: Uint8Array, zone = ''): TimeWindow | undefined {
     return this.#entries.get(textOf(digest) + zone);
   }
 
   set(digest: Uint8Array, times: TimeWindow, zone = ''): void {
+    // Unknown times would keep a later search from finding the real ones.
+    if (times.fromMs <= ALL_TIME.fromMs && times.toMs >= ALL_TIME.toMs) return;
     this.#entries.set(textOf(digest) + zone, times, 1);
   }
 }

@@ -28,8 +28,16 @@ const ATTEMPTS_MAX = 4;
 const WHOLE_BODY = [0, 2 ** 32 - 1];
 
 /** Gives compressed ranges the times that the search goes by. */
-export function withTimesOf({ zone }: CompiledQuery, ranges: CompressedRange[] = []): CompressedRange[] {
+export function withTimesOf(
+  { zone, formatId }: CompiledQuery,
+  ranges: CompressedRange[] = [],
+): CompressedRange[] {
   if (zone === undefined) return ranges;
+  // Columns and times were detected without the partition's format, so whatever the tokens admit is read as records.
+  if (formatId !== undefined)
+    return ranges.some(({ blocks }) => blocks.length > 0)
+      ? []
+      : ranges.map((range) => ({ ...range, times: ALL_TIME }));
   return ranges.map((range) => {
     const blocks = range.blocks.map(({ counters, detectedTimes, read, readColumns }) => ({
       counters,

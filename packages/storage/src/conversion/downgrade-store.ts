@@ -49,7 +49,8 @@ async function writeDowngraded(store: LmdbStore, options: DowngradeOptions): Pro
   await store.ready();
   await store.cleaned();
   expectNoRestriction(store);
-  expectNoTimeZone(store);
+  expectNoOption(store, 'timeZone', '--no-time-zone');
+  expectNoOption(store, 'logFormat', '--no-log-format');
   expectNoRules(store);
   const meta = readMeta(dataDir);
   const obstacle = obstacleToOldest(store, meta);
@@ -88,13 +89,13 @@ function obstacleToOldest(store: LmdbStore, { sealedSecret }: StoreMeta): string
 }
 
 /** Throws BAD_CONFIG. Earlier releases would refuse such a catalog entry from each other. */
-function expectNoTimeZone(store: LmdbStore): void {
+function expectNoOption(store: LmdbStore, name: 'timeZone' | 'logFormat', flag: string): void {
   const { partition } =
-    store.catalog().find(({ options, accepted }) => options.timeZone ?? accepted?.options.timeZone) ?? {};
+    store.catalog().find(({ options, accepted }) => options[name] ?? accepted?.options[name]) ?? {};
   if (partition !== undefined)
     throw new MendlogError(
       'BAD_CONFIG',
-      `the partition ${partition} has a timeZone, which earlier releases do not know; run "mendlog partitions update ${partition} --no-time-zone" first`,
+      `the partition ${partition} has a ${name}, which earlier releases do not know; run "mendlog partitions update ${partition} ${flag}" first`,
     );
 }
 

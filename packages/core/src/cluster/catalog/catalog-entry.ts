@@ -16,6 +16,7 @@ import type { Retention } from '../../logs/retention/max-age-and-size-limits.js'
 import { type RetentionRule, rulesText } from '../../logs/retention/rules.js';
 import { type ConsistencyLevel, responsesNeeded } from '../../quorum/consistency-levels.js';
 import { compareVersions, formatVersion, VERSION_LOWEST, type Version } from '../../record/version.js';
+import { type LogFormat, logFormatText } from './log-format.js';
 
 export interface PartitionOptions {
   /** The number of nodes that store the partition. It cannot be changed later. */
@@ -28,6 +29,8 @@ export interface PartitionOptions {
   readonly waitFor?: string | undefined;
   /** The zone of log times that state none, such as `Europe/Berlin`. Defaults to UTC. A `configure` that omits it keeps it. */
   readonly timeZone?: string | undefined;
+  /** How queries read lines whose format is not detected. A `configure` that omits it keeps it. */
+  readonly logFormat?: LogFormat | undefined;
 }
 
 export interface CatalogEntry {
@@ -82,14 +85,15 @@ export function haveSameContent(a: CatalogEntry, b: CatalogEntry): boolean {
 
 /** An entry's canonical text, which nodes hash to compare their catalogs. */
 export function catalogEntryText({ partition, version, exists, options, floor }: CatalogEntry): string {
-  const { replicationFactor, consistency, retention, waitFor, timeZone, rules } = options;
-  // Without the last three, the text is the same as in earlier releases.
+  const { replicationFactor, consistency, retention, waitFor, timeZone, logFormat, rules } = options;
+  // Without the last four, the text is the same as in earlier releases.
   const kept = [
     retention?.maxAgeMs,
     retention?.maxRecords,
     retention?.maxBytes,
     ...(waitFor ? [waitFor] : []),
     ...(timeZone ? [`timeZone=${timeZone}`] : []),
+    ...(logFormat ? [`logFormat=${logFormatText(logFormat)}`] : []),
     ...(rules ? [`rules=${rulesText(rules)}`] : []),
   ];
   return [partition, formatVersion(version), exists, floor, replicationFactor, consistency, ...kept]

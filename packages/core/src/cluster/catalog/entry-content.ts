@@ -5,6 +5,7 @@ import type { Store } from '../../ports/store.js';
 import { ORIGIN_LOWEST, VERSION_HIGHEST } from '../../record/version.js';
 import type { EntryContent } from './catalog-change.js';
 import type { CatalogEntry, PartitionOptions } from './catalog-entry.js';
+import type { LogFormat } from './log-format.js';
 
 /** The options that can change after a partition is created. */
 export type PartitionSettings = Omit<PartitionOptions, 'replicationFactor'>;
@@ -12,9 +13,11 @@ export type PartitionSettings = Omit<PartitionOptions, 'replicationFactor'>;
 /** A field that is omitted stays as it is, and null removes one. */
 type Patch<Fields> = { readonly [Name in keyof Fields]?: Fields[Name] | null | undefined };
 
-export interface SettingsPatch extends Patch<Omit<PartitionSettings, 'retention'>> {
+export interface SettingsPatch extends Patch<Omit<PartitionSettings, 'retention' | 'logFormat'>> {
   /** Limits beyond which the oldest records are permanently removed. */
   readonly retention?: Patch<Retention> | null | undefined;
+  /** How queries read lines whose format is not detected. Its parts change one by one. */
+  readonly logFormat?: Patch<LogFormat> | null | undefined;
 }
 
 type Before = CatalogEntry | undefined;
@@ -23,25 +26,45 @@ export function createdEntry(before: Before, options: PartitionOptions): EntryCo
   return { exists: true, options, floor: before?.floor ?? 0 };
 }
 
-/** An omitted setting reverts to the cluster default, except for `timeZone`, which earlier programs do not know. */
+/** An omitted setting reverts to the cluster default, except for `timeZone` and `logFormat`, which earlier programs do not know. */
 export function configuredEntry(
   before: Before,
-  { timeZone = before?.options.timeZone, ...settings }: PartitionSettings,
+  {
+    timeZone = before?.options.timeZone,
+    logFormat = before?.options.logFormat,
+    ...settings
+  }: PartitionSettings,
 ): EntryContent {
   return createdEntry(before, {
     ...settings,
     ...(timeZone && { timeZone }),
+    ...(logFormat && { logFormat }),
     replicationFactor: before?.options.replicationFactor,
   });
 }
 
-export function updatedEntry(before: Before, { retention, ...patch }: SettingsPatch): EntryContent {
+export function updatedEntry(
+  before: Before,
+  { retention, logFormat, ...patch }: SettingsPatch,
+): EntryContent {
   const { options = {} } = before ?? {};
-  const limits = retention === null ? {} : patched<Retention>(options.retention ?? {}, retention ?? {});
   return createdEntry(
     before,
-    patched(options, { ...patch, retention: Object.keys(limits).length > 0 ? limits : null }),
+    patched(options, {
+      ...patch,
+      retention: patchedGroup<Retention>(options.retention ?? {}, retention),
+      logFormat: patchedGroup<LogFormat>(options.logFormat ?? {}, logFormat),
+    }),
   );
+}
+
+/** Null if no field is left. */
+function patchedGroup<Fields extends object>(
+  fields: Fields,
+  patch: Patch<Fields> | null = {},
+): Fields | null {
+  const group = patch && patched(fields, patch);
+  return group !== null && Object.keys(group).length > 0 ? group : null;
 }
 
 function patched<Fields extends object>(fields: Fields, patch: Patch<Fields>): Fields {

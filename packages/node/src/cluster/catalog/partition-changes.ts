@@ -24,7 +24,7 @@ import {
 } from '@mendlog/core/cluster';
 import { RULES_ENTRY } from '@mendlog/core/logs';
 import { majorityOf, NO_VOTE, type ReplicaSet } from '@mendlog/core/quorum';
-import { timeZoneNamed } from '@mendlog/query';
+import { compileFormat, timeZoneNamed } from '@mendlog/query';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
 import type { PeerFeatures } from '../../peers/peer-features.js';
 import type { Peers } from '../../peers/peers.js';
@@ -217,6 +217,7 @@ export class PartitionChanges {
   /** During a move, the options have to suit both its start and its end. */
   #checkOptions(partition: string, options: PartitionOptions): void {
     const { peers, placement } = this.#options;
+    if (options.logFormat !== undefined) compileFormat(options.logFormat);
     const { roster, move } = peers.view.current;
     const nodes = Math.min(roster.members.length, (move?.to ?? roster).members.length);
     checkPartitionOptions(options, {
@@ -275,7 +276,8 @@ export class PartitionChanges {
   }
 
   #details(partition: string): PartitionDetails {
-    const { consistency, retention, waitFor, timeZone } = this.#options.catalog.optionsOf(partition);
+    const { consistency, retention, waitFor, timeZone, logFormat } =
+      this.#options.catalog.optionsOf(partition);
     const totals = partitionTotals(this.#options, partition);
     return {
       ...totals,
@@ -284,6 +286,7 @@ export class PartitionChanges {
       retention,
       ...(waitFor !== undefined && { waitFor }),
       ...(timeZone !== undefined && { timeZone }),
+      ...(logFormat !== undefined && { logFormat }),
     };
   }
 

@@ -19,6 +19,7 @@ import type { NetworkPorts } from '@mendlog/transport/socket';
 import { isUsableUrl } from '../../peers/epoch-gossip.js';
 import type { MembershipView } from '../../peers/membership-view.js';
 import type { PeerCalls, Peers } from '../../peers/peers.js';
+import { announces } from '../../protocol/features.js';
 import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
 import type { MemberReport, Transfer } from '../../protocol/membership-messages.js';
 import type { EpochProposer } from './epoch-proposer.js';
@@ -169,6 +170,14 @@ export class MembershipAdmin {
       throw new MendlogError(
         'UNAVAILABLE',
         `upgrade ${id} first: that release does not know the timeZone of partitions`,
+      );
+    if (
+      !announces(heartbeat, 'hasLogFormats') &&
+      this.#options.catalog.existing().some(({ options }) => options.logFormat)
+    )
+      throw new MendlogError(
+        'UNAVAILABLE',
+        `upgrade ${id} first: that release does not know the logFormat of partitions`,
       );
     if (heartbeat.hasRules !== true && this.#options.catalog.rules.length > 0)
       throw new MendlogError(

@@ -8,11 +8,11 @@ import {
   type Matcher,
   type PlanOptions,
   planQuery,
-  timeZoneNamed,
+  readingOf,
 } from '@mendlog/query';
 import type { RequestedLevel } from '../../protocol/record-service.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
-import type { PartitionZones } from './partition-zones.js';
+import type { PartitionReadings } from './partition-readings.js';
 
 export interface SearchRequest {
   readonly query: string;
@@ -25,12 +25,13 @@ export interface SearchRequest {
 
 interface QueryContext {
   readonly options: PlanOptions;
-  readonly zones: PartitionZones;
+  readonly readings: PartitionReadings;
   readonly shownName: (partition: string) => string;
 }
 
-export function detectionOn(partition: string, { options, zones, shownName }: QueryContext): Detection {
-  return { name: shownName(partition), partitionZone: zones.of(partition), ...options };
+export function detectionOn(partition: string, { options, readings, shownName }: QueryContext): Detection {
+  const { timeZone, logFormat } = readings.of(partition);
+  return { name: shownName(partition), partitionZone: timeZone, ...(logFormat && { logFormat }), ...options };
 }
 
 /** Throws BAD_REQUEST. */
@@ -43,8 +44,5 @@ export function compilerOf(
     return () => compiled;
   }
   const plan = matcher.compilePlan(planQuery(query, detection.options));
-  return (partition) => {
-    const { name, partitionZone } = detectionOn(partition, detection);
-    return plan.on(name, timeZoneNamed(partitionZone));
-  };
+  return (partition) => plan.on(detection.shownName(partition), readingOf(detection.readings.of(partition)));
 }

@@ -124,9 +124,10 @@ export class SearchRun {
     collector.startAfter({ ...after, nanos });
   }
 
-  /** Cached times hold only for the zone in which they were detected. */
+  /** Cached times hold only for the zone and the format in which they were detected. */
   #zoneOf(partition: string): string | undefined {
-    return this.#compiledFor(partition).zone?.name;
+    const { zone, formatId = '' } = this.#compiledFor(partition);
+    return zone && zone.name + formatId;
   }
 
   /** Compares the outlines for each item. The result is undefined where too few replicas provide one. */
@@ -159,7 +160,7 @@ export class SearchRun {
   #spansOf(partition: string, byNode: Outlines): Span[] {
     const { peers, spanTimes } = this.#parts;
     const outlines = [...byNode.values()];
-    this.#request.detection?.zones.fix(
+    this.#request.detection?.readings.fix(
       partition,
       outlines.map(({ entry }) => entry),
     );

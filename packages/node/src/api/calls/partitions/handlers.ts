@@ -29,12 +29,16 @@ export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partiti
   const { store, peers, catalog, changes } = parts;
 
   /** Executes a change on the partition's coordinator. */
-  const change = (input: PartitionChange): Promise<PartitionDetails> =>
-    rerouted(async () => {
+  const change = (input: PartitionChange): Promise<PartitionDetails> => {
+    // A coordinator of an earlier release would ignore the option.
+    if (('options' in input && input.options.logFormat) || ('patch' in input && input.patch.logFormat))
+      peers.features.expect('hasLogFormats', 'a logFormat');
+    return rerouted(async () => {
       const coordinator = coordinatorOf(parts, input.partition);
       if (coordinator === peers.self) return await changes.execute(input);
       return await peers.connectionTo(coordinator).call.peer.changePartition.mutate(input);
     });
+  };
 
   return {
     list({ cursor = '', limit }) {

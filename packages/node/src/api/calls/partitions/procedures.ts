@@ -46,6 +46,7 @@ const Details = PartitionTotals.extend({
   retention: RetentionShape.optional(),
   waitFor: ConsumerName.optional(),
   timeZone: partitionSettings.timeZone,
+  logFormat: partitionSettings.logFormat,
 });
 
 export const partitions = {

@@ -9,10 +9,11 @@ import {
   GroupCounts,
   type Matcher,
   parseSearchCursor,
+  readingOf,
   TopHits,
 } from '@mendlog/query';
 import type { Catalog } from '../../../cluster/catalog/catalog.js';
-import { PartitionZones } from '../../../logs/search/partition-zones.js';
+import { PartitionReadings } from '../../../logs/search/partition-readings.js';
 import type { SearchCoordinator } from '../../../logs/search/search-coordinator.js';
 import type { PeerFeatures } from '../../../peers/peer-features.js';
 import type { Handlers } from '../../../protocol/handler-types.js';
@@ -134,7 +135,7 @@ function scopeOf(
   if (!patterns.every((pattern) => pattern.startsWith(prefix)))
     throw new MendlogError('BAD_REQUEST', 'every partition must start with the prefix');
   const shownName = (partition: string): string => partition.slice(prefix.length);
-  const zones = new PartitionZones(catalog);
+  const readings = new PartitionReadings(catalog);
   // A partition whose whole name is the prefix would have no name in the result.
   const list = async (): Promise<string[]> =>
     (await partitionsMatching(parts, patterns, { level, caller })).filter(
@@ -145,13 +146,13 @@ function scopeOf(
     matcher,
     prefix,
     shownName,
-    zoneOf: (partition) => zones.of(partition),
+    readingOf: (partition) => readingOf(readings.of(partition)),
     window: windowOf(input),
     confirmations: (partition) => parts.survey.confirmations(partition, level),
     sample: (partitions, visit) => searches.sample(partitions, caller, visit),
     search: (query, collector, options) =>
       searches.search(
-        { query, collector, level, caller, detection: { options, zones, shownName } },
+        { query, collector, level, caller, detection: { options, readings, shownName } },
         () => (names ??= list()),
       ),
   };

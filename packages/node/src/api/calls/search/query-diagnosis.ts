@@ -53,11 +53,14 @@ export async function diagnose(scope: QueryScope, text: string, result: QueryRes
 }
 
 function timesOf(
-  { matcher }: QueryScope,
+  { matcher, readingOf }: QueryScope,
   sample: PackedGroup,
   { filter = '*', zone = 'UTC' }: { filter?: string; zone?: string },
 ) {
-  return matcher.compilePlan(planQuery(filter)).on('', timeZoneNamed(zone)).match(sample);
+  return matcher
+    .compilePlan(planQuery(filter))
+    .on('', { ...readingOf(sample.partition), ...timeZoneNamed(zone) })
+    .match(sample);
 }
 
 function hasMatch(scope: QueryScope, sample: PackedGroup, filter: string): boolean {
@@ -65,7 +68,7 @@ function hasMatch(scope: QueryScope, sample: PackedGroup, filter: string): boole
 }
 
 function zoneWarnings(scope: QueryScope, sample: PackedGroup): string[] {
-  const zone = scope.zoneOf(sample.partition) ?? 'UTC';
+  const zone = scope.readingOf(sample.partition).name;
   const { positions, timesMs } = timesOf(scope, sample, { zone });
   // A time that states its zone is the same in any other.
   const elsewhere = timesOf(scope, sample, { zone: '+00:01' }).timesMs;

@@ -1,7 +1,7 @@
 /** What one call of `query` may read: its partitions and its time range, at its consistency level. */
 
 import type { PackedGroup, TimeWindow } from '@mendlog/core';
-import type { Collector, Confirmations, Matcher, PlanOptions } from '@mendlog/query';
+import type { Collector, Confirmations, Matcher, PlanOptions, Reading } from '@mendlog/query';
 
 export interface QueryScope {
   readonly matcher: Matcher;
@@ -9,8 +9,8 @@ export interface QueryScope {
   /** The tenant's prefix, which results omit. */
   readonly prefix: string;
   readonly shownName: (partition: string) => string;
-  /** The partition's `timeZone` option. */
-  zoneOf(partition: string): string | undefined;
+  /** The partition's time zone and format. */
+  readingOf(partition: string): Reading;
   /** Resolves to the partitions that exist. */
   search(query: string, collector: Collector, options: PlanOptions): Promise<string[]>;
   confirmations(partition: string): Confirmations;

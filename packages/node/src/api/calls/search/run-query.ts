@@ -12,7 +12,6 @@ import {
   planQuery,
   type QueryRow,
   TopHits,
-  timeZoneNamed,
 } from '@mendlog/query';
 import type { QueryResult } from './procedures.js';
 import { diagnose } from './query-diagnosis.js';
@@ -89,10 +88,7 @@ function rowsOf(
   const rows: QueryRow[] = [];
   let bytes = 0;
   for (const [used, { partition, frame }] of hits.entries()) {
-    const own = compiled.rows(
-      packItems(scope.shownName(partition), [frame]),
-      timeZoneNamed(scope.zoneOf(partition)),
-    );
+    const own = compiled.rows(packItems(scope.shownName(partition), [frame]), scope.readingOf(partition));
     bytes += own.bytes;
     if (used > 0 && bytes > LIMITS.searchPageBytesMax) return { rows, used };
     rows.push(...own.rows);

@@ -1,11 +1,12 @@
-/** The `timeZone` of each partition for one query. It is fixed at its first use, so that no answer mixes two. */
+/** The `timeZone` and `logFormat` of each partition for one query. They are fixed at their first use, so that no answer mixes two. */
 
 import { type CatalogEntry, mergeEntries } from '@mendlog/core/cluster';
+import type { ReadingOptions } from '@mendlog/query';
 import type { Catalog } from '../../cluster/catalog/catalog.js';
 
-export class PartitionZones {
+export class PartitionReadings {
   readonly #catalog: Pick<Catalog, 'entry'>;
-  readonly #zones = new Map<string, string | undefined>();
+  readonly #readings = new Map<string, ReadingOptions>();
 
   constructor(catalog: Pick<Catalog, 'entry'>) {
     this.#catalog = catalog;
@@ -13,16 +14,13 @@ export class PartitionZones {
 
   /** Takes the newest of this node's entry and the replicas', since this node may have missed a change. */
   fix(partition: string, ofReplicas: readonly (CatalogEntry | undefined)[]): void {
-    if (this.#zones.has(partition)) return;
+    if (this.#readings.has(partition)) return;
     const entries = [this.#catalog.entry(partition), ...ofReplicas].filter((entry) => entry !== undefined);
-    this.#zones.set(
-      partition,
-      entries.length === 0 ? undefined : entries.reduce(mergeEntries).options.timeZone,
-    );
+    this.#readings.set(partition, entries.length === 0 ? {} : entries.reduce(mergeEntries).options);
   }
 
-  of(partition: string): string | undefined {
+  of(partition: string): ReadingOptions {
     this.fix(partition, []);
-    return this.#zones.get(partition);
+    return this.#readings.get(partition) ?? {};
   }
 }

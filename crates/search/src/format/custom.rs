@@ -1,0 +1,190 @@
+//! A partition's own log format. What it does not find in a line is detected as usual.
+//!
+//! packages/query/src/log-format checks and encodes it, in the notation of program.rs:
+//!
+//! ```text
+//! format = reports, literal, list of (name, literal), time layout,
+//!          list of time fields, list of level fields, list of (first value, last value, level)
+//! ```
+//!
+//! Column blocks and summaries hold what was detected without it.
+
+mod line_pattern;
+mod time_layout;
+
+use super::level::{Level, Scale};
+use super::stated_time::StatedTime;
+use super::{Event, detect, read_message, read_structured};
+use crate::Error;
+use crate::fields::{Field, Fields, Kind, Source, Span};
+use crate::json::Leaf;
+use crate::program::{Query, Reader};
+use crate::readable::{ESCAPE, without_colours};
+use crate::table::cell::Value;
+use crate::tokens::Required;
+use line_pattern::LinePattern;
+use time_layout::TimeLayout;
+
+/// The fields in which envelopes carry a line.
+const LINE_FIELDS: [&[u8]; 5] = [b"log", b"message", b"MESSAGE", b"body", b"textPayload"];
+const MESSAGE_FIELDS: [&[u8]; 3] = [b"_message", b"message", b"msg"];
+
+pub struct CustomFormat {
+    /// Adds the field `_fit`, with a bit each if the pattern, the time and the level were found.
+    reports: bool,
+    pattern: LinePattern,
+    layout: TimeLayout,
+    /// The first that a line has counts.
+    time_fields: Vec<Vec<u8>>,
+    level_fields: Vec<Vec<u8>>,
+    scale: Vec<Grade>,
+}
+
+struct Grade {
+    text: Vec<u8>,
+    numbers: Option<(i64, i64)>,
+    level: Level,
+}
+
+impl CustomFormat {
+    pub fn decode(reader: &mut Reader) -> Result<Self, Error> {
+        Ok(Self {
+            reports: reader.flag()?,
+            pattern: LinePattern::decode(reader)?,
+            layout: TimeLayout(reader.bytes()?),
+            time_fields: reader.list(Reader::bytes)?,
+            level_fields: reader.list(Reader::bytes)?,
+            scale: reader.list(|reader| {
+                let text = reader.bytes()?;
+                let numbers = integer(&text).zip(integer(reader.slice()?));
+                Ok(Grade { text, numbers, level: Level::named(reader.slice()?).ok_or(Error::Malformed)? })
+            })?,
+        })
+    }
+
+    pub fn has_pattern(&self) -> bool {
+        !self.pattern.is_empty()
+    }
+
+    /// Like [`detect`].
+    pub fn detect(&self, line: &[u8], fields: &mut Fields) -> (Event, Span) {
+        let first = fields.list.len();
+        let plain = line.contains(&ESCAPE).then(|| without_colours(line));
+        let text = plain.as_deref().unwrap_or(line);
+        let (mut event, raw, is_match) = if let Some(event) = self.read_pattern(text, fields) {
+            (event, fields.store(line), true)
+        } else {
+            let (outer, raw) = detect(line, fields);
+            match self.read_wrapped(&outer, fields, first) {
+                Some(inner) => {
+                    let (time, level) = (inner.time.or(outer.time), inner.level.or(outer.level));
+                    (Event { time, level, ..inner }, raw, true)
+                }
+                None => (outer, raw, false),
+            }
+        };
+        let time =
+            self.time_of(text, &event, find(fields, first, &self.time_fields).map(|at| fields.get(at)));
+        let level = find(fields, first, &self.level_fields).map(|at| self.level_of(fields.get(at)));
+        event.time = time.or(event.time);
+        event.level = level.unwrap_or(event.level);
+        if self.reports {
+            let bits =
+                u8::from(is_match) + 2 * u8::from(time.is_some()) + 4 * u8::from(level.flatten().is_some());
+            let (name, value) = (fields.store(b"_fit"), fields.store(&[b'0' + bits]));
+            fields.push(name, value, Kind::Literal);
+        }
+        (event, raw)
+    }
+
+    fn read_wrapped(&self, outer: &Event, fields: &mut Fields, first: usize) -> Option<Event> {
+        let span = self.has_pattern().then(|| find(fields, first, &LINE_FIELDS).unwrap_or(outer.message))?;
+        let (line, end) = (fields.get(span).to_vec(), fields.list.len());
+        let event = self.read_pattern(&line, fields)?;
+        let own = fields.list.split_off(end);
+        let mut names = hashbrown::HashSet::with_hasher(crate::texts::hasher());
+        names.extend(own.iter().map(|field| fields.get(field.name).to_vec()));
+        fields.remove_from(first, |name| names.contains(name));
+        fields.list.extend(own);
+        Some(event)
+    }
+
+    /// Adds nothing unless the line matches.
+    fn read_pattern(&self, line: &[u8], fields: &mut Fields) -> Option<Event> {
+        let values = self.pattern.read(line, self.time_fields.first().map(Vec::as_slice), &self.layout)?;
+        let (source, first) = (Source { bytes: line, start: fields.store(line).start }, fields.list.len());
+        let mut event = Event { message: source.span(), is_whole_line: true, ..Event::default() };
+        if let Some((_, text)) = values.iter().find(|(name, _)| MESSAGE_FIELDS.contains(name)) {
+            let text = source.part(text);
+            event = read_structured(text, fields, 1)
+                .unwrap_or_else(|| Event { message: read_message(text, fields, first), ..Event::default() });
+            fields.remove_from(first, |own| values.iter().any(|(name, _)| *name == own));
+        }
+        let in_message = fields.list.len() - first;
+        for (name, value) in values.into_iter().filter(|(name, value)| *name != b"_" && !value.is_empty()) {
+            let name = fields.store(name);
+            fields.push_inferred(name, source.span_of(value));
+        }
+        fields.list[first..].rotate_left(in_message);
+        Some(event)
+    }
+
+    fn time_of(&self, line: &[u8], detected: &Event, field: Option<&[u8]>) -> Option<StatedTime> {
+        // A single field is one that the format names, and the time is nowhere else.
+        let is_anywhere = self.time_fields.len() > 1;
+        field
+            .and_then(|value| self.layout.parse_value(value))
+            .or_else(|| is_anywhere.then(|| self.layout.find(line, detected.time.is_some()))?)
+    }
+
+    fn level_of(&self, value: &[u8]) -> Option<Level> {
+        if self.scale.is_empty() {
+            return Level::parse(value, Scale::Common);
+        }
+        let (value, number) = (value.trim_ascii(), integer(value.trim_ascii()));
+        let grade = self.scale.iter().find(|grade| match grade.numbers.zip(number) {
+            Some(((low, high), number)) => (low..=high).contains(&number),
+            None => grade.text.eq_ignore_ascii_case(value),
+        });
+        grade.map(|grade| grade.level).or_else(|| Level::named(value))
+    }
+}
+
+/// Like [`Query::require`], for a pattern. Its fields may be parts of tokens, and their names are not in the line.
+pub fn require_words(query: &Query, required: &mut Required) {
+    match query {
+        Query::Term(term) if term.field.is_empty() => term.require(required, true),
+        Query::And(operands) => {
+            required.all(operands.len());
+            operands.iter().for_each(|operand| require_words(operand, required));
+        }
+        Query::Or(operands) => {
+            required.any(operands.len());
+            operands.iter().for_each(|operand| require_words(operand, required));
+        }
+        _ => required.all(0),
+    }
+}
+
+/// Visits the values that the line has without a format of its own, whose words a block's summary lists.
+pub fn visit_detected(line: &[u8], visit: &mut impl FnMut(Leaf) -> Option<()>) {
+    let mut fields = Fields::default();
+    detect(line, &mut fields);
+    let value_of = |field: &Field| Value { text: fields.get(field.value), kind: field.kind };
+    fields.list.iter().try_for_each(|field| value_of(field).visit_leaves(visit));
+}
+
+/// The value under the first of the names that the line has. An inner line's field beats its envelope's.
+fn find(fields: &Fields, first: usize, names: &[impl AsRef<[u8]>]) -> Option<Span> {
+    let found = names.iter().map(AsRef::as_ref).find_map(|wanted| {
+        fields.list[first..].iter().rfind(|field| {
+            let name = fields.get(field.name);
+            name == wanted || name.get(usize::from(field.prefix_length)..) == Some(wanted)
+        })
+    });
+    found.map(|field| field.value)
+}
+
+fn integer(text: &[u8]) -> Option<i64> {
+    str::from_utf8(text).ok()?.parse().ok()
+}

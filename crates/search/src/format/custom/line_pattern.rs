@@ -1,0 +1,94 @@
+//! Cuts a line at the literal parts of a pattern. A value ends at the first place where it can, without backtracking.
+
+use super::time_layout::TimeLayout;
+use crate::Error;
+use crate::format::quoted;
+use crate::program::Reader;
+
+pub struct LinePattern {
+    prefix: Vec<u8>,
+    /// Each name, and the literal after it.
+    placeholders: Vec<(Vec<u8>, Vec<u8>)>,
+}
+
+/// Two parts of a text.
+type Pair<'a> = (&'a [u8], &'a [u8]);
+
+impl LinePattern {
+    pub fn decode(reader: &mut Reader) -> Result<Self, Error> {
+        Ok(Self {
+            prefix: reader.bytes()?,
+            placeholders: reader.list(|reader| Ok((reader.bytes()?, reader.bytes()?)))?,
+        })
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.placeholders.is_empty()
+    }
+
+    /// The names and values, if the line starts with the pattern.
+    pub fn read<'a>(
+        &'a self,
+        line: &'a [u8],
+        time_name: Option<&[u8]>,
+        layout: &TimeLayout,
+    ) -> Option<Vec<Pair<'a>>> {
+        // A loose pattern would also match an envelope.
+        if self.is_empty() || line.starts_with(b"{\"") && !self.prefix.starts_with(b"{") {
+            return None;
+        }
+        let mut rest = after(without_spaces(line), &self.prefix)?;
+        let mut values = Vec::with_capacity(self.placeholders.len());
+        for (name, literal) in &self.placeholders {
+            let text = without_spaces(rest);
+            let value;
+            (value, rest) = if time_name == Some(name) {
+                split_quoted(text, literal).or_else(|| {
+                    let (value, rest) = text.split_at(layout.length_in(text)?);
+                    Some((value, after(rest, literal)?))
+                })?
+            } else {
+                split_quoted(text, literal).or_else(|| split(text, literal))?
+            };
+            values.push((&name[..], value.trim_ascii()));
+        }
+        Some(values)
+    }
+}
+
+fn without_spaces(text: &[u8]) -> &[u8] {
+    &text[text.iter().take_while(|&&byte| byte == b' ').count()..]
+}
+
+fn split_quoted<'a>(text: &'a [u8], literal: &[u8]) -> Option<Pair<'a>> {
+    let (value, rest) = quoted(text).filter(|_| !literal.starts_with(b"\""))?;
+    (!literal.is_empty() || rest.is_empty()).then_some((value, after(rest, literal)?))
+}
+
+/// Only a value at the end of the pattern continues beyond its line.
+fn split<'a>(text: &'a [u8], literal: &[u8]) -> Option<Pair<'a>> {
+    let Some(&first) = literal.first() else { return Some(text.split_at(text.len())) };
+    let mut at = 0;
+    loop {
+        if let Some(rest) = after(&text[at..], literal) {
+            return Some((&text[..at], rest));
+        }
+        at += match &text[at..] {
+            [] | [b'\n', ..] => return None,
+            [b'\\', _, ..] if first == b'"' => 2,
+            rest if first == b' ' => {
+                rest.iter().take_while(|byte| matches!(byte, b' ' | b'\t' | b'\r' | 12)).count().max(1)
+            }
+            _ => 1,
+        };
+    }
+}
+
+/// What follows the literal. A space in it stands for any white space, or for the end of the text.
+#[inline(always)]
+fn after<'a>(text: &'a [u8], literal: &[u8]) -> Option<&'a [u8]> {
+    literal.iter().try_fold(text, |rest, &byte| match byte {
+        b' ' => rest.first().is_none_or(u8::is_ascii_whitespace).then(|| rest.trim_ascii_start()),
+        _ => rest.strip_prefix(&[byte]),
+    })
+}

@@ -1,0 +1,172 @@
+//! Reads times by a layout in the notation of strptime.
+
+use crate::format::stated_time::StatedTime;
+use crate::format::timestamp;
+use crate::time::{EventTime, days_since_1970, parse_event_time};
+use crate::zone::DAY_MS;
+
+/// How far into a line a time is sought.
+const SOUGHT_BYTES: usize = 256;
+const MONTHS: &str = "january february march april may june july august september october november december";
+
+/// Empty for the usual spellings.
+pub struct TimeLayout(pub Vec<u8>);
+
+impl TimeLayout {
+    pub fn parse_value(&self, text: &[u8]) -> Option<StatedTime> {
+        if self.0.is_empty() {
+            return timestamp::parse_value(text);
+        }
+        self.parse_start(text.trim_ascii()).filter(|(_, rest)| rest.is_empty()).map(|(time, _)| time)
+    }
+
+    /// The length of the time with which the text starts.
+    pub fn length_in(&self, text: &[u8]) -> Option<usize> {
+        let rest = if self.0.is_empty() {
+            timestamp::parse_start(text, timestamp::USUAL)
+                .map(|(_, rest)| rest)
+                .or_else(|| Some(since_1970(text)?.1))?
+        } else {
+            self.parse_start(text)?.1
+        };
+        Some(text.len() - rest.len())
+    }
+
+    /// The first time in a line. A date in the message must not replace a detected time, nor any number become one.
+    pub fn find(&self, line: &[u8], has_time: bool) -> Option<StatedTime> {
+        let last =
+            if has_time || self.0 == b"%s" { line.iter().position(u8::is_ascii_digit)? } else { line.len() };
+        (0..=last.min(SOUGHT_BYTES))
+            .filter(|&at| !line[..at].last().is_some_and(u8::is_ascii_digit))
+            .find_map(|at| Some(self.parse_start(&line[at..line.len().min(2 * SOUGHT_BYTES)])?.0))
+    }
+
+    fn parse_start<'a>(&self, text: &'a [u8]) -> Option<(StatedTime, &'a [u8])> {
+        if self.0 == b"%s" {
+            return since_1970(text);
+        }
+        let (mut parts, mut layout) = (Parts { rest: text, ..Parts::default() }, &self.0[..]);
+        while let Some(&byte) = layout.split_off_first() {
+            match byte {
+                b'%' => parts.read(*layout.split_off_first()?, layout)?,
+                b' ' => _ = parts.run(u8::is_ascii_whitespace)?,
+                _ => parts.take(byte)?,
+            }
+        }
+        (!parts.rest.first().is_some_and(u8::is_ascii_digit)).then_some((parts.time()?, parts.rest))
+    }
+}
+
+fn since_1970(text: &[u8]) -> Option<(StatedTime, &[u8])> {
+    let mut parts = Parts { rest: text, ..Parts::default() };
+    let number = parts.run(|byte| matches!(byte, b'0'..=b'9' | b'.'))?;
+    Some((StatedTime::Zoned(parse_event_time(number)?), parts.rest))
+}
+
+#[derive(Default)]
+struct Parts<'a> {
+    rest: &'a [u8],
+    year: Option<i64>,
+    month: i64,
+    day: i64,
+    seconds: i64,
+    nanos: i64,
+    offset_ms: Option<i64>,
+}
+
+impl<'a> Parts<'a> {
+    /// `later` is the rest of the layout.
+    fn read(&mut self, code: u8, later: &[u8]) -> Option<()> {
+        match code {
+            b'Y' => self.year = Some(self.number(4, 1970, 9998)?),
+            b'y' => self.year = Some(1970 + (self.number(2, 0, 99)? + 30) % 100),
+            b'm' => self.month = self.number(2, 1, 12)?,
+            b'd' => self.day = self.number(2, 1, 31)?,
+            b'b' => self.month = self.month_name()?,
+            b'a' => _ = self.run(|byte| byte.is_ascii_alphabetic() || !byte.is_ascii())?,
+            b'H' => self.seconds += 3600 * self.number(2, 0, 23)?,
+            b'I' => self.seconds += 3600 * (self.number(2, 1, 12)? % 12),
+            b'p' => {
+                let name = self.rest.split_off(..2)?;
+                self.seconds +=
+                    43_200 * [b"am", b"pm"].iter().position(|half| name.eq_ignore_ascii_case(*half))? as i64;
+            }
+            b'M' => self.seconds += 60 * self.number(2, 0, 59)?,
+            b'S' => {
+                self.seconds += self.number(2, 0, 60)?;
+                if matches!(self.rest, [b'.', b'0'..=b'9', ..]) && !later.starts_with(b".") {
+                    self.take(b'.')?;
+                    self.read(b'f', later)?;
+                }
+            }
+            b'f' => self.nanos = value_of(self.run(u8::is_ascii_digit)?.iter().chain(&[b'0'; 9]).take(9)),
+            b'L' => self.nanos = 1_000_000 * self.number(3, 0, 999)?,
+            b'z' => self.zone()?,
+            b'%' => self.take(code)?,
+            _ => return None,
+        }
+        Some(())
+    }
+
+    fn time(&self) -> Option<StatedTime> {
+        let Self { year, month, day, offset_ms, .. } = *self;
+        let clock = EventTime::after(self.seconds * 1000 - offset_ms.unwrap_or(0), self.nanos);
+        let time =
+            EventTime { ms: days_since_1970(year.unwrap_or(2000), month, day)? * DAY_MS + clock.ms, ..clock };
+        (time.ms >= 0).then_some(match (year, offset_ms.is_some()) {
+            (None, has_zone) => StatedTime::Yearless { month, day, clock, has_zone },
+            (_, true) => StatedTime::Zoned(time),
+            (_, false) => StatedTime::Local(time),
+        })
+    }
+
+    fn month_name(&mut self) -> Option<i64> {
+        let word = self.run(u8::is_ascii_alphabetic).filter(|word| word.len() >= 3)?;
+        let is_named =
+            |name: &str| name.as_bytes().get(..word.len()).is_some_and(|own| own.eq_ignore_ascii_case(word));
+        Some(MONTHS.split(' ').position(is_named)? as i64 + 1)
+    }
+
+    /// A name, an offset, or both as in `GMT+2`. An unknown or ambiguous name leaves the partition's zone.
+    fn zone(&mut self) -> Option<()> {
+        let name = self.run(|byte| byte.is_ascii_alphabetic() || matches!(byte, b'/' | b'_'));
+        let [sign @ (b'+' | b'-'), b'0'..=b'9', ..] = *self.rest else {
+            if let Some(StatedTime::Zoned(time)) =
+                timestamp::parse_value(&[b"2000-01-01 00:00:00 ", name?].concat())
+            {
+                self.offset_ms.get_or_insert(days_since_1970(2000, 1, 1)? * DAY_MS - time.ms);
+            }
+            return Some(());
+        };
+        self.take(sign)?;
+        let mut minutes = 60 * self.number(2, 0, 14)?;
+        if matches!(self.rest, [b':', b'0'..=b'9', ..] | [b'0'..=b'9', ..]) {
+            self.take(b':');
+            minutes += self.number(2, 0, 59)?;
+        }
+        self.offset_ms = Some(60_000 * if sign == b'-' { -minutes } else { minutes });
+        Some(())
+    }
+
+    fn take(&mut self, byte: u8) -> Option<()> {
+        self.rest = self.rest.strip_prefix(&[byte])?;
+        Some(())
+    }
+
+    fn run(&mut self, belongs: impl Fn(&u8) -> bool) -> Option<&'a [u8]> {
+        let length = self.rest.iter().take_while(|byte| belongs(byte)).count();
+        self.rest.split_off(..length).filter(|_| length > 0)
+    }
+
+    /// It may be padded with a space, with zeros, or not at all.
+    fn number(&mut self, width_max: usize, min: i64, max: i64) -> Option<i64> {
+        let width_max = width_max - usize::from(self.take(b' ').is_some());
+        let width = self.rest.iter().take(width_max).take_while(|byte| byte.is_ascii_digit()).count();
+        Some(value_of(self.rest.split_off(..width)?.iter()))
+            .filter(|number| width > 0 && (min..=max).contains(number))
+    }
+}
+
+fn value_of<'a>(digits: impl Iterator<Item = &'a u8>) -> i64 {
+    digits.fold(0, |number, digit| number * 10 + i64::from(digit - b'0'))
+}

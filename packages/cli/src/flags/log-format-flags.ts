@@ -1,0 +1,14 @@
+/** Defines the flags of a partition's own log format. */
+import type { Command } from 'commander';
+
+export function withLogFormat(command: Command): Command {
+  return command
+    .option('--pattern <pattern>', "parts of a text line, such as '<_time> [<user>] <_level> <_message>'")
+    .option('--time-field <field>', 'field that holds the time')
+    .option('--time-layout <layout>', "spelling of the time, such as '%d/%m/%Y %H:%M:%S'")
+    .option('--level-field <field>', 'field that holds the level')
+    .option(
+      '--level-scale <scale>',
+      "syslog, pino, python, opentelemetry, or a list such as '0=debug,1..2=info'",
+    );
+}

@@ -58,6 +58,27 @@ async function everyChange(url: string, name: string): Promise<void> {
   expect(await partition.details()).toBeUndefined();
 }
 
+test('earlier release: its nodes neither coordinate nor filter a query in newer syntax', async () => {
+  const start: Create = (options) => (options.id === 'n3' ? today : format11).createNode(options);
+  await using cluster = await TestCluster.start(3, {}, start);
+  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
+  await using client = createClient({ nodes: Object.values(cluster.urls) });
+  for (const name of 'abcdef') {
+    await client.createPartition(name, { replicationFactor: name === 'a' ? 3 : 1 });
+    await client.partition(name).append({ status: 502, ip: '10.0.0.9' });
+    for (const q of ['status:5xx', 'ip:<10.0.0.10', '_time:1h', '* | uniq (status)']) {
+      const expected = { rows: [{ status: 502 }] };
+      expect(await client.query(name, q)).toMatchObject(expected);
+      expect(
+        await (await fetch(`${gateway.urls[0]}/api/query?partition=${name}&q=${q}`)).json(),
+      ).toMatchObject(expected);
+    }
+  }
+  await cluster.stop('n3');
+  await expect(client.query('a', 'status:5xx')).rejects.toThrow();
+  expect((await client.query('a', 'status:502')).rows).toHaveLength(1);
+});
+
 test.each([
   { nodes: 'one of three', old: ['n3'] },
   { nodes: 'two of three', old: ['n1', 'n2'] },

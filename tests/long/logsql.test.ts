@@ -25,6 +25,11 @@ const EVENTS = Array.from({ length: 5000 }, (_, id) => ({
   req: sometimes({ method: random.of(['GET', 'PUT', '']), path: `/${random.of([...'abcdefgh'])}` }),
   status: random.of([200, 200, 404, '500', 502]),
   took: sometimes(random.below(100_000) / 100),
+  ip: random.of([`10.0.${random.below(4)}.${random.below(256)}`, `2001:db8::${random.below(999)}`, 'local']),
+  json: sometimes(
+    JSON.stringify({ u: sometimes(random.below(5)), status: sometimes(random.of(['', 'x'])), v: { id } }),
+  ),
+  pairs: sometimes(`u=${random.below(5)} ${optional(`status="${optional('a b')}" `)}v.id=${id}`),
   delta: random.below(200) - 100,
   msg: random
     .of([
@@ -47,6 +52,12 @@ const term = () =>
     'req.method:=GET',
     'took:*',
     'hostname:al*',
+    `status:${random.of([2, 4, 5])}xx`,
+    `ip:10.0.${random.below(4)}.0/${22 + random.below(4)}`,
+    `ip:[10.0.0.${random.below(256)} TO 10.0.2.${random.below(256)}]`,
+    `ip:ipv4_range("10.0.1.0/${23 + random.below(3)}")`,
+    `ip:ipv6_range("2001:db8::/${116 + random.below(4)}")`,
+    `ip:ipv6_range("2001:db8::9", "2001:db8::${200 + random.below(700)}")`,
   ]);
 const filter = () =>
   random.of(['*', term(), `${term()} ${term()}`, `(${term()} OR ${term()})`, `NOT ${term()}`]);
@@ -74,7 +85,38 @@ const aggregate = () =>
     'max(hostname)',
   ]) + optional(` if (${term()})`);
 const extract = () =>
-  `extract ${optional(`if (${term()})`)} ${random.of(['"user <u> from <status>"', '"user <u> <_> host <status> "', '"<u> <plain:status> "'])} ${random.of(['', 'keep_original_fields', 'skip_empty_results'])}`;
+  `extract ${optional(`if (${term()})`)} ${random.of(['"user <u> from <status>"', '"user <u> <_> host <status> "', '"<u> <plain:status> "'])} ${keeps()}`;
+const keeps = () => random.of(['', 'keep_original_fields', 'skip_empty_results']);
+const regexp = () =>
+  random.of([
+    String.raw`user (?P<u>\\d+)( from (?P<status>\\w+))?`,
+    '^(?P<u>.+?) (?P<status>[a-z]*)',
+    '(?P<u>miss)|(?P<status>host .)',
+  ]);
+const operand = () =>
+  random.of([
+    number(),
+    number(),
+    `${1 + random.below(9)}`,
+    'abs(delta)',
+    'floor(took)',
+    'ceil(took)',
+    'round(took)',
+    'max(delta, 3)',
+    'min(id, took)',
+    'delta ^ 2',
+    'ln(id + 1)',
+    '(id % 7)',
+    '(took default 4)',
+  ]);
+const formula = () => `${operand()} ${random.of([...'+-*'])} ${operand()} / ${random.of([2, 8])}`;
+
+/** LogsQL has longer forms of these filters. */
+const inLogsql = (query: string) =>
+  query
+    .replace(/:(\d)xx/g, (_, digit) => `:range[${digit}00, ${digit}99]`)
+    .replace(/ip:([\d./]+)/g, 'ip:ipv4_range("$1")')
+    .replace(/ip:\[(\S+) TO (\S+?)\]/g, 'ip:ipv4_range("$1", "$2")');
 
 /** Each returns pipes, and whether they define the order. */
 const PIPES: (() => [string, boolean])[] = [
@@ -94,6 +136,26 @@ const PIPES: (() => [string, boolean])[] = [
   () => [`filter ${term()} | sort by (_time desc) | limit ${1 + random.below(300)} | fields id, took`, true],
   () => [`${extract()} | stats by (u, status) count() n`, false],
   () => ['fields id, hostname, delta | field_names', false],
+  () => [`math ${formula()} as a, a - 1 b | sort by (id) limit 30 | fields a, b, id`, true],
+  () => [`stats by (hostname) count() if (${term()}) e, count() n | math e / n as ratio`, false],
+  () => [`stats by (_time:${random.of(['1h', '90m'])}) rate(), rate_sum(id) s`, false],
+  () => [
+    `uniq by (hostname, ${random.of(['status', 'req.path'])})${optional(' with hits')}${optional(' limit 99')}`,
+    false,
+  ],
+  () => [
+    `rename ${random.of([`${group()} as a`, 'req.* as a*', 'took status, status a', 'took as status'])} | sort by (id) limit 30 | fields id, a*, status, req*`,
+    true,
+  ],
+  () => [`delete ${group()}${optional(', req*')} | stats by (hostname, status, req.path) count() n`, false],
+  () => [
+    `extract_regexp ${optional(`if (${term()})`)} "${regexp()}" ${keeps()} | stats by (u, status) count() n`,
+    false,
+  ],
+  () => [
+    `unpack_${random.of(['json $ from json', 'logfmt $ from pairs']).replace('$', optional(`if (${term()})`))} ${optional('fields (status, v*)')} ${optional('result_prefix "p"')} ${keeps()} | stats by (u, status, pu, pstatus) count() n, count(v.id) v`,
+    false,
+  ],
 ];
 
 function comparable(rows: Record<string, unknown>[], isOrdered: boolean): string[] {
@@ -143,8 +205,40 @@ test(`500 queries agree with VictoriaLogs (replay with MENDLOG_TEST_SEED=${SEED}
     const [pipes, isOrdered] = random.of(PIPES)();
     const query = `${filter()} | ${pipes}`;
     const { rows } = await client.query('logs', query);
-    expect.soft(comparable(rows, isOrdered), query).toEqual(comparable(await theirs(query), isOrdered));
+    expect
+      .soft(comparable(rows, isOrdered), query)
+      .toEqual(comparable(await theirs(inLogsql(query)), isOrdered));
     if (rows.length > 0) withRows++;
   }
   expect(withRows).toBeGreaterThan(450);
+
+  // One stream, in which no record is near the edge of a period.
+  const recent = Array.from({ length: 40 }, (_, n) =>
+    JSON.stringify({
+      time: new Date(Date.now() - (395 - 10 * n) * 60_000),
+      hostname: 'recent',
+      n,
+      msg: n % 9 < 2 ? 'panic' : 'fine',
+    }),
+  );
+  for (const url of [
+    `http://${address}/insert/jsonline?${FIELDS}`,
+    `${cluster.urlOf('n1')}/api/ingest/recent`,
+  ])
+    await answerOf(url, { method: 'POST', body: `${recent.join('\n')}\n` });
+  await expect.poll(() => theirs('hostname:=recent'), { timeout: 30_000 }).toHaveLength(40);
+  for (const query of [
+    '_time:1h',
+    '_time:>2h30m',
+    '_time:1h offset 2h',
+    'NOT _time:3h',
+    '_time:2h | stats rate_sum(n) n',
+    'panic | stream_context before 2 after 3',
+    'panic _time:3h | stream_context before 4',
+  ]) {
+    const text = `hostname:=recent ${query} | filter n:* | fields n`;
+    const rows = (await client.query('recent', text)).rows.map(({ n }) => ({ n }));
+    // VictoriaLogs may repeat the lines that two matches share.
+    expect.soft(comparable(rows, false), query).toEqual([...new Set(comparable(await theirs(text), false))]);
+  }
 }, 900_000);

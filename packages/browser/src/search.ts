@@ -1,7 +1,7 @@
 /** Searches and counts across partitions. */
 
 import type { SearchCounts, SearchPage } from '@mendlog/node';
-import type { QueryPageOptions, QueryResult } from '@mendlog/query';
+import { type QueryPageOptions, type QueryResult, syntaxOf } from '@mendlog/query';
 import { type BrowserRecord, recordOf } from './record.js';
 import type { SocketCaller } from './socket.js';
 
@@ -68,7 +68,7 @@ export function searchOver(caller: SocketCaller): BrowserSearch {
       q: string,
       { fromTimeMs, toTimeMs, signal, ...page }: QueryOptions = {},
     ) {
-      const input = { ...page, partition, q, fromTime: fromTimeMs, toTime: toTimeMs };
+      const input = { ...page, ...syntaxOf(q), partition, q, fromTime: fromTimeMs, toTime: toTimeMs };
       return (await caller.longQuery('search.rows', input, signal)) as QueryResult<Row>;
     },
     async *search(partition, q, options = {}) {

@@ -44,6 +44,7 @@ export {
 export { type Plan, type PlanOptions, planOnCoordinator, planQuery } from './pipes/plan.js';
 export type { Confirmations, QueryPageOptions, QueryResult } from './pipes/query-call.js';
 export { hasAges } from './pipes/query-time.js';
+export { SYNTAX_VERSION, syntaxOf } from './pipes/syntax-version.js';
 export { Aggregation } from './search/aggregation.js';
 export {
   ALL_TIME,

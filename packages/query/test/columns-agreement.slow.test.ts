@@ -57,6 +57,14 @@ const PIPES = [
   'extract "<x>a<y>" from $ | filter x:* | stats by (y) count()',
   'extract "<x> " | filter x:a',
   'limit 3',
+  'math $ * 2 + a as a | stats by (a) count()',
+  'rename $ as a | stats by (a, a.b) count($)',
+  'rename $ as x | sort by (x) | limit 2',
+  'delete $ | uniq (a, b, pid) with hits',
+  'unpack_json from $ | uniq (a, b)',
+  'unpack_logfmt keep_original_fields | top 3 by ($)',
+  'extract_regexp "(?P<x>[0-9]+)" from $ | stats sum(x)',
+  'filter $:(1xx OR 0.0.0.0/1) | count()',
 ];
 const request = fc.record({
   pipe: of(PIPES),

@@ -3,7 +3,14 @@ import { expect, test } from 'vitest';
 import { logsql } from '../src/pipes/logsql.js';
 import { parsePipeline } from '../src/pipes/parse-pipeline.js';
 
-const syntax = fc.constantFrom(...'"\'`\\/|()[]{}*:=<>-!, \n\0n', ' OR ', '/ ', ' | limit 1');
+const syntax = fc.constantFrom(
+  ...'"\'`\\/|()[]{}*:=<>-!, \n\0n',
+  ' OR ',
+  '/ ',
+  ' | limit 1',
+  '5xx',
+  '10.0.0.0/8',
+);
 const texts = fc.string({
   unit: fc.oneof(syntax, syntax, fc.string({ unit: 'binary', minLength: 1, maxLength: 1 })),
   minLength: 1,
@@ -11,6 +18,8 @@ const texts = fc.string({
 
 const TEMPLATES: readonly ((value: string) => string)[] = [
   (v) => logsql`${v}`,
+  (v) => logsql`* | math a / ${-2} / b as ${`${v}.`} | unpack_json if (a:${v}) from ${`${v}.`}`,
+  (v) => logsql`* | rename ${`${v}.`} as b | delete ${`${v}.`} | uniq (${`${v}.`})`,
   (v) => logsql`actor:=${v} AND (a:${v} OR NOT ${v}) -${v} b:*${v}* c:>=${v}`,
   (v) => logsql`path:/api ${v} tenant:=a ${v}`,
   (v) => logsql`/\d"/ it's "a|b" ${v}`,
@@ -47,6 +56,8 @@ test.for([
   () => logsql`${'x'}${'y'}`,
   () => logsql`${'x'}:y`,
   () => logsql`* | extract ${'<x>'}`,
+  () => logsql`* | extract_regexp ${'(?P<x>.*)'}`,
+  () => logsql`* | math a${1}`,
   () => logsql`* | extract '<a> ${'x'} b'`,
 ])('logsql: a misplaced value is a mistake of the program (%#)', (build) => {
   expect(build).toThrow(/^logsql cannot put a value/);
@@ -55,6 +66,8 @@ test.for([
 test.for([
   () => logsql`a:[${'*'} TO 5]`,
   () => logsql`* | fields ${'*'}`,
+  () => logsql`* | delete ${'*'}`,
+  () => logsql`* | math a * ${'salary'}`,
   () => logsql`a:${Number.NaN}`,
   () => logsql`a:>${Number.NaN}ms`,
   () => logsql`a:${new Date('soon')}`,

@@ -153,7 +153,7 @@ describe.each(MATCHERS)('pipes ($kind)', ({ matcher }) => {
   test.each([
     ['* | stat count()', 'position 5: unknown pipe stat; did you mean stats?'],
     ['* | stats p99(a)', 'quantile(0.99'],
-    ['* | unpack_json', 'already'],
+    ['* | json', 'already'],
     ['a|b', 'write OR'],
     ['(a|b)', 'write OR'],
     ['* | stats cont()', 'did you mean count?'],

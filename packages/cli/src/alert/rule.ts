@@ -1,6 +1,6 @@
 /** What an alert watches, and what one check of it finds. */
 import { MendlogError, type TimeWindow } from '@mendlog/core';
-import { parsePipeline } from '@mendlog/query';
+import { hasAges, keepsRecords, parsePipeline } from '@mendlog/query';
 
 export interface AlertRule {
   readonly patterns: readonly string[];
@@ -39,9 +39,15 @@ export function periodOf({ overMs }: AlertRule, timeMs: number): TimeWindow {
 
 /** Throws BAD_REQUEST. */
 export function expectFilter(query: string): void {
-  if (parsePipeline(query).pipes.some(({ kind }) => kind !== 'filter' && kind !== 'extract'))
+  const pipeline = parsePipeline(query);
+  if (hasAges(pipeline))
     throw new MendlogError(
       'BAD_REQUEST',
-      'an alert counts the matches itself: it takes a filter, and no other pipes than filter and extract',
+      'an alert sets the period itself: use --over 5m instead of _time:5m',
+    );
+  if (!pipeline.pipes.every(keepsRecords))
+    throw new MendlogError(
+      'BAD_REQUEST',
+      'an alert counts the matches itself: it takes a filter, and only pipes that filter or add fields',
     );
 }

@@ -29,14 +29,22 @@ function searching(program: Command, name: string): Command {
 }
 
 function addQuery(program: Command): void {
+  const lines = (flags: string, where: string) =>
+    new Option(flags, `also print this many lines ${where} each match`)
+      .argParser(integerFrom(0, 2 ** 32 - 1))
+      .conflicts('follow');
+
   searching(program, 'query')
     .description('filter and aggregate logs of any common format')
     .argument(
       '[query]',
-      'a filter, and pipes: stats, top, patterns, sort, limit, fields, filter, extract, field_names',
+      'a filter, and pipes such as stats, top, uniq, patterns, sort, limit, fields, extract and math',
       '*',
     )
     .option('--limit <n>', 'maximum number of rows (with -f: of earlier ones)', integerFrom(0, 2 ** 32 - 1))
+    .addOption(lines('-A, --after-context <n>', 'after'))
+    .addOption(lines('-B, --before-context <n>', 'before'))
+    .addOption(lines('-C, --context <n>', 'before and after'))
     .option('--time-zone <zone>', 'zone in which time buckets start, such as Europe/Berlin (default: UTC)')
     .addOption(new Option('--csv', 'print CSV with a header').conflicts(['json', 'raw']))
     .addOption(new Option('--raw', 'print only the original lines').conflicts('json'))

@@ -3,43 +3,55 @@
 import type { Client } from '@mendlog/client';
 import { LIMITS, MendlogError } from '@mendlog/core';
 import type { ConsistencyLevel } from '@mendlog/core/quorum';
-import { fieldUse, hasField, parsePipeline, planQuery, type QueryRow } from '@mendlog/query';
+import {
+  addedFields,
+  fieldUse,
+  hasAges,
+  hasField,
+  keepsRecords,
+  parsePipeline,
+  planQuery,
+  type QueryRow,
+} from '@mendlog/query';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { type ContextFlags, withContext } from './context-flags.js';
 import { followRows } from './follow-rows.js';
 import { expectPartitions, patternsOf, warn } from './partition-argument.js';
 import { type RowFormat, RowLines } from './row-lines.js';
 
-export interface QueryCommandOptions extends ClusterOptions, RowFormat {
+export interface QueryCommandOptions extends ClusterOptions, RowFormat, ContextFlags {
   readonly fromTime?: number;
   readonly toTime?: number;
   readonly timeZone?: string;
-  readonly limit?: number;
   readonly follow?: boolean;
   readonly consistency?: ConsistencyLevel;
 }
 
 export async function runQuery(
   names: string,
-  query: string,
+  typed: string,
   options: QueryCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  const { fromTime: fromTimeMs, toTime: toTimeMs, timeZone, limit, consistency } = options;
+  const { fromTime: fromTimeMs, toTime: toTimeMs, timeZone, consistency } = options;
+  const { query, limit } = withContext(typed, options);
   // A mistake in the query needs no cluster.
   const { paging } = planQuery(query, { timeZone });
   const pipeline = parsePipeline(query);
-  const { columns } = fieldUse(pipeline);
-  if (options.raw && columns !== undefined && !hasField(columns, '_raw'))
+  const { columns, removed } = fieldUse(pipeline);
+  if (options.raw && (columns === undefined ? hasField(removed, '_raw') : !hasField(columns, '_raw')))
     throw new MendlogError(
       'BAD_REQUEST',
       '--raw prints whole records, which this query does not return; use --json or --csv',
     );
-  if (options.follow && pipeline.pipes.some(({ kind }) => kind !== 'filter' && kind !== 'extract'))
+  if (options.follow && hasAges(pipeline))
+    throw new MendlogError('BAD_REQUEST', 'with --follow, use --from-time 5m instead of _time:5m');
+  if (options.follow && !pipeline.pipes.every(keepsRecords))
     throw new MendlogError(
       'BAD_REQUEST',
-      '--follow takes a filter, and no other pipes than filter and extract',
+      '--follow takes a filter, and only pipes that filter or add fields',
     );
-  const patterns = patternsOf(names, query);
+  const patterns = patternsOf(names, typed);
   await using cluster = await connectCluster(options, signal);
 
   async function* pages(client: Client, total: number | undefined): AsyncGenerator<readonly QueryRow[]> {
@@ -65,10 +77,11 @@ export async function runQuery(
   }
 
   const { client } = cluster;
-  const extracted = pipeline.pipes.flatMap((pipe) =>
-    pipe.kind === 'extract' ? pipe.placeholders.flatMap(({ name }) => name || []) : [],
+  const extracted = pipeline.pipes.flatMap(addedFields).filter((name) => name !== '*');
+  const lines = new RowLines(
+    { ...options, columns, extracted, removed, hasContext: paging?.context !== undefined },
+    signal,
   );
-  const lines = new RowLines({ ...options, columns, extracted }, signal);
   const batches = options.follow
     ? followRows(client, { patterns, query, fromTimeMs, limit, signal }, (total) => pages(client, total))
     : pages(client, limit);

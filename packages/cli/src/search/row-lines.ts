@@ -18,6 +18,9 @@ interface Layout extends RowFormat {
   readonly columns: readonly string[] | undefined;
   /** Fields that are shown beside the usual columns of whole rows. */
   readonly extracted: readonly string[];
+  readonly removed: readonly string[];
+  /** The rows come from `stream_context`. */
+  readonly hasContext: boolean;
 }
 
 const COLUMNS_MAX = 1000;
@@ -34,6 +37,7 @@ export class RowLines {
   /** Fixed by the first rows. */
   #columns: string[] | undefined;
   #hasWarned = false;
+  #group: unknown;
 
   constructor(layout: Layout, signal: AbortSignal) {
     this.#layout = layout;
@@ -41,11 +45,23 @@ export class RowLines {
   }
 
   async print(rows: readonly QueryRow[]): Promise<void> {
-    for (const line of this.#linesOf(rows)) await this.#lines.add(line);
+    const { hasContext, json, csv } = this.#layout;
+    const lines = this.#linesOf(rows);
+    for (const line of hasContext && !json && !csv ? this.#separated(lines, rows) : lines)
+      await this.#lines.add(line);
   }
 
   async end(): Promise<void> {
     await this.#lines.end();
+  }
+
+  /** Puts `--` between groups, as grep does. The lines may start with a header. */
+  #separated(lines: readonly string[], rows: readonly QueryRow[]): string[] {
+    return lines.flatMap((line, i) => {
+      const previous = this.#group;
+      this.#group = rows[i - (lines.length - rows.length)]?._group;
+      return previous === undefined || previous === this.#group ? line : ['--', line];
+    });
   }
 
   #linesOf(rows: readonly QueryRow[]): string[] {
@@ -70,12 +86,15 @@ export class RowLines {
     const {
       csv,
       extracted,
+      removed,
+      hasContext,
       columns = ['_time', '_level', '_partition', ...extracted, '_message', ...(csv ? ['*'] : [])],
     } = this.#layout;
     const names = [...new Set(rows.flatMap(Object.keys))];
-    const wanted = columns.flatMap((pattern) => {
+    const marks = hasContext ? [...(csv ? ['_group'] : []), '_match'] : [];
+    const wanted = [...marks, ...columns].flatMap((pattern) => {
       const found = names.filter((name) => coversField(pattern, name));
-      return found.length > 0 || pattern.endsWith('*') ? found : pattern;
+      return found.length > 0 || pattern.endsWith('*') || removed.includes(pattern) ? found : pattern;
     });
     this.#columns ??= [...new Set(wanted)].slice(0, COLUMNS_MAX);
     const fixed = new Set(this.#columns);

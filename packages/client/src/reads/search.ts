@@ -9,6 +9,7 @@ import {
   type QueryPageOptions,
   type QueryResult,
   SEARCH_TIMEOUT_MS,
+  syntaxOf,
 } from '@mendlog/query';
 import { LinkedAbort, untilAborted } from '@mendlog/transport/abort-signals';
 import type { CallOptions as RpcOptions } from '@mendlog/transport/calls';
@@ -124,7 +125,13 @@ export class Searches {
     checkNames('query', options, QUERY_OPTION_NAMES);
     checkScan(options);
     const { limit, cursor, timeZone, signal } = options;
-    const input = { ...this.#inputOf(partitions, query, options), limit, cursor, timeZone };
+    const input = {
+      ...this.#inputOf(partitions, query, options),
+      limit,
+      cursor,
+      timeZone,
+      ...syntaxOf(query),
+    };
     return (await this.#call(input.partition, signal, (calls, how) =>
       calls.rows.query(input, how),
     )) as QueryResult<Row>;

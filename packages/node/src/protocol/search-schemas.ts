@@ -38,6 +38,7 @@ export const FilterInput = z.object({
       logFormat: partitionSettings.logFormat,
       timeZone: TimeZoneName.optional(),
       limit: z.uint32().optional(),
+      nowMs: z.int().min(0).max(1e14).optional(),
     })
     .optional(),
   goal: z.discriminatedUnion('kind', [

@@ -9,6 +9,8 @@ export interface FieldUse {
   readonly read: readonly string[];
   /** The names and patterns of the result. Undefined for whole rows. */
   readonly columns: readonly string[] | undefined;
+  /** The names and patterns that have been deleted or renamed. */
+  readonly removed: readonly string[];
   /** One for each field that is used after a pipe has removed it. */
   readonly warnings: readonly string[];
 }
@@ -46,7 +48,7 @@ export function fieldUse({ filter, pipes }: Pipeline): FieldUse {
     removed = [...removed, ...removedFields(pipe)].filter((name) => !hasField(names, name));
     columns = columnsAfter(pipe, columns);
   }
-  return { read: [...read], columns, warnings };
+  return { read: [...read], columns, removed, warnings };
 }
 
 /** The names and patterns of the fields that a pipe sets in the rows that pass through it. */

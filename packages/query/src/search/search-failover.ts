@@ -28,9 +28,11 @@ export async function onAnyNode<Node, Result>(
     try {
       return await send(node);
     } catch (thrown) {
-      const { code } = toMendlogError(thrown);
+      const { code, message } = toMendlogError(thrown);
       // Only a node that does not know the call responds with NOT_FOUND.
       if (code === 'NOT_FOUND') continue;
+      // See syntax-version.ts.
+      if (code === 'BAD_REQUEST' && message.includes('Unrecognized key: "syntaxVersion"')) continue;
       if (!ELSEWHERE.has(code)) throw thrown;
       failure = thrown;
     }

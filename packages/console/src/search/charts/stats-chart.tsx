@@ -1,5 +1,5 @@
 /** One function of a `stats` result: as lines if it has buckets of time, and otherwise as a bar per group. */
-import type { Pipe, QueryRow } from '@mendlog/query';
+import { addedFields, type Pipe, type QueryRow } from '@mendlog/query';
 import { useMemo, useState } from 'preact/hooks';
 import { number } from '../../format-numbers-and-times.ts';
 import { excerpt } from '../../records/highlight.ts';
@@ -11,8 +11,15 @@ const BARS_MAX = 50;
 export function StatsChart({ pipes, rows }: { pipes: readonly Pipe[]; rows: readonly QueryRow[] }) {
   const stats = pipes.findLast((pipe) => pipe.kind === 'stats');
   const [chosen, setChosen] = useState('');
-  const functions =
-    stats?.functions.filter(({ name }) => rows.some((row) => numberIn(row, name) !== null)) ?? [];
+  const functions = useMemo(() => {
+    if (stats === undefined) return [];
+    // What a later pipe computes, such as a ratio, is the point of the query.
+    const computed = [...new Set(pipes.slice(pipes.indexOf(stats)).flatMap(addedFields))];
+    return [
+      ...computed.map((name) => ({ name, kind: 'math' })),
+      ...stats.functions.filter(({ name }) => !computed.includes(name)),
+    ].filter(({ name }) => rows.some((row) => numberIn(row, name) !== null));
+  }, [pipes, rows]);
   const shown = functions.find(({ name }) => name === chosen) ?? functions[0];
   const keys = stats?.keys.filter(({ kind }) => kind !== 'time').map(({ name }) => name) ?? [];
   const lines = useMemo(() => {

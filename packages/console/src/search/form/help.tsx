@@ -11,11 +11,13 @@ const EXAMPLES = [
   ['req.method:GET', 'a word in a field'],
   ['host:=api-1', 'a field with exactly this value'],
   ['status:>=500 took:>1s', 'comparisons'],
+  ['status:5xx client:10.0.0.0/8', 'a class of statuses, a network'],
   ['(a OR b) NOT c', 'operators; AND is implied'],
   ['/5\\d\\d/', 'a regular expression'],
   ['* | top 10 by (path)', 'the most frequent values'],
   ['* | stats by (_time:1m, status) count()', 'a table or chart over time'],
   ['* | sort by (_time)', 'oldest first'],
+  ['panic | stream_context before 2 after 5', 'the lines around each match'],
 ];
 
 export function Help({ address }: { address: Address }) {

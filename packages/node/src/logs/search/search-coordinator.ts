@@ -3,7 +3,9 @@
 import { LIMITS, type PackedGroup, packItems, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
 import { EventTimeCache } from '@mendlog/query';
 import { forEachConcurrently } from '../../common/for-each-concurrently.js';
+import type { RequestedLevel } from '../../protocol/record-service.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
+import { type NeighbourRequest, type Neighbours, readNeighbours } from './neighbours.js';
 import { SCANS_MAX, type SearchParts } from './search-parts.js';
 import type { SearchRequest } from './search-request.js';
 import { SearchRun } from './search-run.js';
@@ -51,6 +53,15 @@ export class SearchCoordinator {
       await replicaFilter.turn(caller);
       visit(packItems(partition, await this.#newest(partition, caller).catch(() => [])));
     }).finally(() => this.#running--);
+  }
+
+  /** Rejects like a range read. */
+  neighbours(request: NeighbourRequest, level: RequestedLevel, caller: RequestCaller): Promise<Neighbours> {
+    const { ranges, replicaFilter } = this.#parts;
+    return readNeighbours(request, async (range) => {
+      await replicaFilter.turn(caller);
+      return (await ranges.read(request.partition, [range], level, caller))[0];
+    });
   }
 
   async #newest(partition: string, caller: RequestCaller): Promise<readonly Uint8Array[]> {

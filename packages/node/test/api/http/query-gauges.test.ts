@@ -68,7 +68,7 @@ test('gauges: values that differ only in invalid bytes are one series', async ()
 
 test.each<[Record<string, string>, number, string]>([
   [{ q: 'error' }, 400, 'needs a query such as'],
-  [{ q: '* | stats by (took) count() as n | fields n' }, 400, 'only filter, sort or limit'],
+  [{ q: '* | stats by (took) count() as n | fields n' }, 400, 'only math, filter, sort or limit'],
   [{ q: '* | stats by (_time:1m) count()' }, 400, 'cannot group by _time'],
   [{ q: '* | stats by (a.b, a_b) count()' }, 400, 'both a.b and a_b'],
   [{ fromTime: '2026-01-01T00:00:00Z' }, 400, 'relative time range'],

@@ -139,7 +139,7 @@ test.each([
   ['nn:5', 'did you mean n?'],
   ['* | count() total | sort by (totl)', 'did you mean total?'],
   ['n:>5ms', 'unknown unit'],
-  ['_time:5m', '--from-time'],
+  ['_time:today', '--from-time'],
   ['n:!=5', 'NOT field:value'],
   ['n:in(1,2) | count()', 'field:(a OR b)'],
   ['served or lost', 'capitals'],

@@ -1,6 +1,6 @@
 /** Handlers for search calls on a gateway, which forwards each to a node. */
 
-import { onAnyNode, SEARCH_TIMEOUT_MS } from '@mendlog/query';
+import { onAnyNode, SEARCH_TIMEOUT_MS, syntaxOf } from '@mendlog/query';
 import type { CallOptions } from '@mendlog/transport/calls';
 import type { LocalHandlers } from '../../../protocol/handler-types.js';
 import { forwardedFor, type RequestCaller } from '../../../protocol/request-caller.js';
@@ -24,7 +24,10 @@ export function searchOnGateway(nodes: Nodes): LocalHandlers<typeof search> {
     );
   };
   return {
-    rows: (input, caller) => forward(input, caller, (calls, options) => calls.rows.query(input, options)),
+    rows: (input, caller) =>
+      forward(input, caller, (calls, options) =>
+        calls.rows.query({ ...input, ...syntaxOf(input.q) }, options),
+      ),
     records: (input, caller) =>
       forward(input, caller, (calls, options) => calls.records.query(input, options)),
     count: (input, caller) => forward(input, caller, (calls, options) => calls.count.query(input, options)),

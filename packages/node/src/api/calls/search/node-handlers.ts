@@ -15,6 +15,7 @@ import {
 import type { Catalog } from '../../../cluster/catalog/catalog.js';
 import { PartitionReadings } from '../../../logs/search/partition-readings.js';
 import type { SearchCoordinator } from '../../../logs/search/search-coordinator.js';
+import type { SearchParts } from '../../../logs/search/search-parts.js';
 import type { PeerFeatures } from '../../../peers/peer-features.js';
 import type { Handlers } from '../../../protocol/handler-types.js';
 import type { RequestedLevel } from '../../../protocol/record-service.js';
@@ -42,6 +43,7 @@ export interface SearchSources extends NameSources {
   readonly features: PeerFeatures;
   readonly catalog: Pick<Catalog, 'entry' | 'existing'>;
   readonly matcher: Matcher;
+  readonly runtime: SearchParts['runtime'];
 }
 
 export function searchOnNode(parts: SearchSources): Handlers<typeof search> {
@@ -145,6 +147,8 @@ function scopeOf(
   return {
     matcher,
     prefix,
+    nowMs: parts.runtime.wallMs(),
+    neighbours: (request) => searches.neighbours(request, level, caller),
     shownName,
     readingOf: (partition) => readingOf(readings.of(partition)),
     window: windowOf(input),

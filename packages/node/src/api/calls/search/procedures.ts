@@ -2,6 +2,7 @@
 
 import { type ErrorCode, LIMITS } from '@mendlog/core';
 import { isPartitionPattern } from '@mendlog/core/cluster';
+import { SYNTAX_VERSION } from '@mendlog/query';
 import { z } from 'zod';
 import {
   AnyLevel,
@@ -129,6 +130,8 @@ export const QueryInput = z.strictObject({
   timeZone: TimeZoneName.optional(),
   /** A prefix of the partitions' names that the query and its result omit. A tenant's is added to it. */
   prefix: z.string().max(200).optional(),
+  /** Makes a node refuse the query unless it knows this version of the language. Clients and gateways set it. */
+  syntaxVersion: z.literal(SYNTAX_VERSION).optional(),
 });
 
 export const QueryOutput = z.object({

@@ -1,6 +1,6 @@
 /** Turns the rows of a `stats` query into Prometheus's text format: a gauge per function, and a label per key. */
 import { MendlogError } from '@mendlog/core';
-import { parsePipeline, type QueryRow, type StatsFunction } from '@mendlog/query';
+import { addedFields, parsePipeline, type QueryRow, type StatsFunction } from '@mendlog/query';
 import type { QueryResult } from './procedures.js';
 
 const SERIES_MAX = 10_000;
@@ -14,7 +14,7 @@ interface Column {
 }
 
 interface Gauge extends Column {
-  readonly kind: StatsFunction['kind'];
+  readonly kind: StatsFunction['kind'] | 'math';
 }
 
 export interface GaugeLayout {
@@ -24,10 +24,11 @@ export interface GaugeLayout {
 
 /** Names come from the query alone, never from a record. Throws BAD_REQUEST. */
 export function gaugeLayoutOf(query: string): GaugeLayout {
-  const stats = parsePipeline(query).pipes.findLast(({ kind }) => kind !== 'filter' && kind !== 'sort');
-  if (stats?.kind !== 'stats')
+  const { pipes } = parsePipeline(query);
+  const stats = pipes.findLast(({ kind }) => kind !== 'filter' && kind !== 'sort' && kind !== 'math');
+  if (stats?.kind !== 'stats' || stats.functions.length === 0)
     throw unfit(
-      'needs a query such as "error | stats count() as errors", with only filter, sort or limit after stats',
+      'needs a query such as "error | stats count() as errors", with only math, filter, sort or limit after stats',
     );
   if (stats.keys.some(({ field }) => field === '_time'))
     throw unfit('cannot group by _time, because Prometheus records the time of each scrape; remove it');
@@ -35,7 +36,11 @@ export function gaugeLayoutOf(query: string): GaugeLayout {
     field: name,
     name: identifierOf(name).replace(/^(?=\d|$)/, '_'),
   }));
-  const gauges = stats.functions
+  const computed = new Set(pipes.slice(pipes.indexOf(stats)).flatMap(addedFields));
+  const gauges = [
+    ...stats.functions.filter(({ name }) => !computed.has(name)),
+    ...[...computed].map((name) => ({ name, kind: 'math' as const })),
+  ]
     .filter(({ kind }) => kind !== 'example')
     .map(({ name, kind }) => ({ field: name, name: identifierOf(`mendlog_query_${name}`), kind }));
   expectDistinct(labels);

@@ -2,10 +2,13 @@
 
 import type { PackedGroup, TimeWindow } from '@mendlog/core';
 import type { Collector, Confirmations, Matcher, PlanOptions, Reading } from '@mendlog/query';
+import type { NeighbourRequest, Neighbours } from '../../../logs/search/neighbours.js';
 
 export interface QueryScope {
   readonly matcher: Matcher;
   readonly window: TimeWindow;
+  /** When the call began. */
+  readonly nowMs: number;
   /** The tenant's prefix, which results omit. */
   readonly prefix: string;
   readonly shownName: (partition: string) => string;
@@ -13,6 +16,7 @@ export interface QueryScope {
   readingOf(partition: string): Reading;
   /** Resolves to the partitions that exist. */
   search(query: string, collector: Collector, options: PlanOptions): Promise<string[]>;
+  neighbours(request: NeighbourRequest): Promise<Neighbours>;
   confirmations(partition: string): Confirmations;
   /** Visits the records that were written last to each partition, whatever their times, in any order. */
   sample(partitions: readonly string[], visit: (sample: PackedGroup) => void): Promise<void>;

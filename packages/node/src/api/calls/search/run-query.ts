@@ -4,15 +4,17 @@ import { LIMITS, MendlogError, packItems } from '@mendlog/core';
 import {
   Aggregation,
   type CompiledPlan,
+  type ContextPipe,
   formatSearchCursor,
   type Hit,
   NO_LIMIT,
   type PlanOptions,
   parseSearchCursor,
-  planQuery,
+  planOnCoordinator,
   type QueryRow,
   TopHits,
 } from '@mendlog/query';
+import { contextRows } from './context-rows.js';
 import type { QueryResult } from './procedures.js';
 import { diagnose } from './query-diagnosis.js';
 import type { QueryScope } from './query-scope.js';
@@ -23,14 +25,32 @@ interface QueryInput extends PlanOptions {
 }
 
 const PAGE_ROWS = 100;
+/** The number of matches in earlier pages, the time of the first page if it matters, and the position of the last match. */
+const CURSOR = /^(\d{1,10})(?:\.(\d{1,14}))?~(.*)$/;
 
-export async function runQuery(scope: QueryScope, input: QueryInput): Promise<QueryResult> {
+export async function runQuery(called: QueryScope, input: QueryInput): Promise<QueryResult> {
   const { q, cursor, timeZone, limit } = input;
-  const plan = planQuery(q, input);
+  const firstPageMs = Number(CURSOR.exec(cursor ?? '')?.[2] ?? called.nowMs);
+  const { window, nowMs, ...plan } = planOnCoordinator(q, {
+    timeZone,
+    limit,
+    window: called.window,
+    nowMs: firstPageMs,
+  });
+  const scope: QueryScope = {
+    ...called,
+    window,
+    search: (query, collector, options) => called.search(query, collector, { ...options, nowMs }),
+  };
   const compiled = scope.matcher.compilePlan(plan);
   let result: QueryResult;
   if (plan.paging !== undefined)
-    result = await pageOf(scope, compiled, { ...input, total: plan.paging.limit });
+    result = await pageOf(scope, compiled, {
+      ...input,
+      nowMs,
+      total: plan.paging.limit,
+      context: plan.paging.context,
+    });
   else if (cursor !== undefined)
     throw new MendlogError('BAD_REQUEST', 'this query returns all its rows at once, and takes no cursor');
   else {
@@ -52,13 +72,19 @@ export async function runQuery(scope: QueryScope, input: QueryInput): Promise<Qu
   };
 }
 
-/** A cursor has the number of records in earlier pages, and the position of the last. */
 async function pageOf(
   scope: QueryScope,
   compiled: CompiledPlan,
-  { q, cursor, limit, total }: QueryInput & { total: number },
+  {
+    q,
+    cursor,
+    limit,
+    nowMs,
+    total,
+    context,
+  }: QueryInput & { total: number; context: ContextPipe | undefined },
 ): Promise<QueryResult> {
-  const [, returned = 0, position = ''] = /^(\d{1,10})~(.*)$/.exec(cursor ?? '') ?? [];
+  const [, returned = 0, , position = ''] = CURSOR.exec(cursor ?? '') ?? [];
   const last = cursor === undefined ? undefined : parseSearchCursor(position);
   const after = last && { ...last, nanos: last.nanos ?? 0, partition: scope.prefix + last.partition };
   const left = Math.max(0, total - Number(returned));
@@ -71,12 +97,20 @@ async function pageOf(
     after,
   });
   const partitions = await scope.search(q, page, {});
-  const { rows, used } = rowsOf(scope, compiled, page.hits.slice(0, size));
+  const hits = page.hits.slice(0, size);
+  const { rows, used } =
+    context === undefined
+      ? rowsOf(scope, compiled, hits)
+      : await contextRows(scope, { compiled, context, hits, after, returned: Number(returned) });
   const end = page.hits[used - 1];
   if (end === undefined || used === left || (used === page.hits.length && page.last === undefined))
     return { rows, partitions };
   const next = formatSearchCursor({ ...end, partition: scope.shownName(end.partition) });
-  return { rows, next: `${Number(returned) + used}~${next}`, partitions };
+  return {
+    rows,
+    next: `${Number(returned) + used}${nowMs === undefined ? '' : `.${nowMs}`}~${next}`,
+    partitions,
+  };
 }
 
 /** A row is several times the size of its record, so the page may end before its hits do. */

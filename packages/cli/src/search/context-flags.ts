@@ -1,0 +1,31 @@
+/** `-A`, `-B` and `-C`, which stand for the pipe `stream_context`. */
+
+import { MendlogError } from '@mendlog/core';
+import { parsePipeline, QUERY_LIMITS, splitPipeline } from '@mendlog/query';
+
+export interface ContextFlags {
+  readonly afterContext?: number;
+  readonly beforeContext?: number;
+  readonly context?: number;
+  readonly limit?: number;
+}
+
+/** With lines around them, `--limit` counts matches instead of rows, so it becomes a pipe too. Throws BAD_REQUEST. */
+export function withContext(
+  query: string,
+  flags: ContextFlags,
+): { query: string; limit: number | undefined } {
+  const { context, beforeContext: before = context, afterContext: after = context, limit } = flags;
+  const at = parsePipeline(query).pipes.findIndex(({ kind }) => kind === 'context');
+  const hasFlags = before !== undefined || after !== undefined;
+  if (at < 0 && !hasFlags) return { query, limit };
+  if (at >= 0 && hasFlags)
+    throw new MendlogError('BAD_REQUEST', 'use either -A, -B and -C, or stream_context');
+  const { contextLinesMax } = QUERY_LIMITS;
+  if (Math.max(before ?? 0, after ?? 0) > contextLinesMax)
+    throw new MendlogError('BAD_REQUEST', `-A, -B and -C take at most ${contextLinesMax} lines`);
+  const parts = splitPipeline(query);
+  if (hasFlags) parts.push(` stream_context before ${before ?? 0} after ${after ?? 0}`);
+  if (limit !== undefined) parts.splice(hasFlags ? -1 : at + 1, 0, ` limit ${limit} `);
+  return { query: parts.join('|'), limit: undefined };
+}

@@ -1,0 +1,148 @@
+/**
+ * `stream_context`: adds the records that were written just before and after each match to its partition.
+ *
+ * Consecutive records form a group, in write order. The group with the newest match comes first. A record appears once,
+ * also across pages: a page recognizes the matches of earlier pages nearby, and leaves out the lines around those.
+ */
+
+import {
+  compareVersions,
+  formatVersion,
+  frameVersion,
+  LIMITS,
+  MendlogError,
+  packItems,
+  type Version,
+} from '@mendlog/core';
+import { type CompiledPlan, type ContextPipe, compareHits, type Hit, type QueryRow } from '@mendlog/query';
+import type { QueryScope } from './query-scope.js';
+
+interface ContextPage {
+  readonly compiled: CompiledPlan;
+  readonly context: ContextPipe;
+  readonly hits: readonly Hit[];
+  /** The last match of the earlier pages, and how many those have. */
+  readonly after: Omit<Hit, 'frame'> | undefined;
+  readonly returned: number;
+}
+
+interface Line {
+  readonly partition: string;
+  readonly frame: Uint8Array;
+  readonly version: Version;
+  /** That of the record before it. */
+  readonly previous: Version | undefined;
+  readonly isMatch: boolean;
+}
+
+/** `rank` counts the matches from 1. A later filter may leave it without a row. */
+type ShownLine = Omit<Line, 'frame'> & { readonly rank: number; readonly rows: readonly QueryRow[] };
+
+const CONCURRENT_MATCHES = 16;
+/** The rows around one match, which a page cannot divide. */
+const MATCH_BYTES_MAX = 6 * 1024 * 1024;
+
+/** Resolves to the rows for as many of the first hits as fit in a page. Throws TOO_LARGE. */
+export async function contextRows(
+  scope: QueryScope,
+  page: ContextPage,
+): Promise<{ rows: QueryRow[]; used: number }> {
+  const shown = new Map<string, ShownLine>();
+  let [used, bytes] = [0, 0];
+  for await (const around of linesOfHits(scope, page)) {
+    const added = around
+      .filter((line) => !shown.has(keyOf(line)))
+      .map(({ frame, ...line }) => {
+        const { partition } = line;
+        const own = page.compiled.rows(
+          packItems(scope.shownName(partition), [frame]),
+          scope.readingOf(partition),
+        );
+        bytes += own.bytes;
+        return { ...line, rows: own.rows, rank: page.returned + used + 1 };
+      });
+    if (
+      used > 0 &&
+      (bytes > LIMITS.searchPageBytesMax || shown.size + added.length > LIMITS.searchPageRecordsMax)
+    )
+      break;
+    if (bytes > MATCH_BYTES_MAX) throw tooLarge();
+    for (const line of added) shown.set(keyOf(line), line);
+    used++;
+  }
+  return { rows: inGroups([...shown.values()]), used };
+}
+
+function keyOf({ partition, version }: Pick<Line, 'partition' | 'version'>): string {
+  return `${partition} ${formatVersion(version)}`;
+}
+
+async function* linesOfHits(scope: QueryScope, page: ContextPage): AsyncGenerator<Line[]> {
+  for (let at = 0; at < page.hits.length; at += CONCURRENT_MATCHES)
+    yield* await Promise.all(
+      page.hits.slice(at, at + CONCURRENT_MATCHES).map((hit) => linesAround(scope, page, hit)),
+    );
+}
+
+async function linesAround(scope: QueryScope, page: ContextPage, hit: Hit): Promise<Line[]> {
+  const { before, after } = page.context;
+  const { partition } = hit;
+  const side = async (needed: number, descending: boolean): Promise<Uint8Array[]> => {
+    // One more tells whether two groups touch.
+    const count = (page.after === undefined ? needed : before + after) + Number(descending);
+    const { frames, isCut } = await scope.neighbours({ partition, version: hit.version, count, descending });
+    if (isCut && frames.length < needed) throw tooLarge();
+    return frames;
+  };
+  const [earlier, later] = await Promise.all([side(before, true), side(after, false)]);
+  const frames = [...earlier.reverse(), hit.frame, ...later];
+  const { positions, timesMs, nanos } = page.compiled
+    .on(scope.shownName(partition), scope.readingOf(partition))
+    .match(packItems(partition, frames), { window: scope.window });
+  const versions = frames.map(frameVersion);
+  const isWanted = frames.map(() => false);
+  const markAround = (at: number, value: boolean) =>
+    isWanted.fill(value, Math.max(0, at - before), at + after + 1);
+  markAround(earlier.length, true);
+  for (const [i, at] of positions.entries()) {
+    const position = {
+      partition,
+      version: versions[at] ?? hit.version,
+      eventTimeMs: timesMs[i] ?? 0,
+      nanos: nanos[i],
+    };
+    if (page.after !== undefined && compareHits(position, page.after) <= 0) markAround(at, false);
+  }
+  const matches = new Set(positions);
+  return frames.flatMap((frame, at) =>
+    isWanted[at]
+      ? {
+          partition,
+          frame,
+          version: frameVersion(frame),
+          previous: versions[at - 1],
+          isMatch: matches.has(at),
+        }
+      : [],
+  );
+}
+
+function inGroups(lines: ShownLine[]): QueryRow[] {
+  const groupOf = new Map<string, { rank: number; readonly lines: ShownLine[] }>();
+  for (const line of lines.sort((a, b) => compareVersions(a.version, b.version))) {
+    const { partition, previous, rank } = line;
+    const group = (previous && groupOf.get(keyOf({ partition, version: previous }))) ?? { rank, lines: [] };
+    group.rank = Math.min(group.rank, rank);
+    group.lines.push(line);
+    groupOf.set(keyOf(line), group);
+  }
+  return [...new Set(groupOf.values())]
+    .sort((a, b) => a.rank - b.rank)
+    .flatMap(({ rank, lines }) =>
+      lines.flatMap(({ rows, isMatch }) => rows.map((row) => ({ ...row, _match: isMatch, _group: rank }))),
+    );
+}
+
+function tooLarge(): MendlogError {
+  return new MendlogError('TOO_LARGE', 'the lines around a match are too large; ask for fewer of them');
+}

@@ -1,0 +1,53 @@
+/** Reads the records on one side of a version, for the lines around a match. */
+
+import {
+  frameIsTombstone,
+  LIMITS,
+  VERSION_HIGHEST,
+  VERSION_LOWEST,
+  type Version,
+  type VersionRange,
+  versionAfter,
+  versionBefore,
+} from '@mendlog/core';
+import type { ReadOutcome } from '../../protocol/record-service.js';
+
+export interface NeighbourRequest {
+  readonly partition: string;
+  readonly version: Version;
+  readonly count: number;
+  readonly descending: boolean;
+}
+
+export interface Neighbours {
+  /** The nearest first. */
+  readonly frames: Uint8Array[];
+  /** A limit has ended the reading early. */
+  readonly isCut: boolean;
+}
+
+/** A read may find only deleted keys. */
+const READS_MAX = 1000;
+
+export async function readNeighbours(
+  { version, count, descending }: NeighbourRequest,
+  read: (range: VersionRange) => Promise<ReadOutcome | undefined>,
+): Promise<Neighbours> {
+  const frames: Uint8Array[] = [];
+  let start = descending ? versionBefore(version) : versionAfter(version);
+  for (let reads = 0, bytes = 0; start !== undefined && frames.length < count; reads++) {
+    if (reads === READS_MAX || bytes > LIMITS.searchPageBytesMax) return { frames, isCut: true };
+    const ends = descending ? { from: VERSION_LOWEST, to: start } : { from: start, to: VERSION_HIGHEST };
+    const outcome = await read({
+      ...ends,
+      descending,
+      limit: Math.min(count - frames.length, LIMITS.searchPageRecordsMax),
+    });
+    for (const frame of outcome?.frames ?? []) {
+      bytes += frame.length;
+      if (!frameIsTombstone(frame)) frames.push(frame);
+    }
+    start = outcome?.next;
+  }
+  return { frames, isCut: false };
+}

@@ -69,9 +69,12 @@ const search = [
   Buffer.from(`${String.fromCharCode(kind, flags)}${field}\n${text}\n${line}`),
 );
 
-const formats = readFileSync(new URL('../../packages/query/test/log-formats.jsonl', crate), 'utf8')
-  .trim()
-  .split('\n')
+const formats = ['log-formats', 'log-families']
+  .flatMap((name) =>
+    readFileSync(new URL(`../../packages/query/test/${name}.jsonl`, crate), 'utf8')
+      .trim()
+      .split('\n'),
+  )
   .map((sample) => Buffer.from(JSON.parse(sample).line));
 
 const numbered = Array.from(
@@ -81,7 +84,7 @@ const numbered = Array.from(
 const columns = [
   [line, JSON.stringify(line)],
   numbered,
-  ...[0, 1, 2, 3, 4, 5, 6].map((part) => formats.filter((_, i) => i % 7 === part)),
+  ...Array.from({ length: 20 }, (_, part) => formats.filter((_, i) => i % 20 === part)),
 ].map((lines) => Buffer.from(['00abc', 'a', '5', ...lines].join('\n')));
 
 const targets = {

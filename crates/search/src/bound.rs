@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 use crate::address::parse_address;
 use crate::format::level::{Level, Scale};
 use crate::format::names::scale_of;
-use crate::number::{Number, parse_float};
+use crate::number::{Number, is_canonical, parse_float};
 use crate::quantity::Quantity;
 use crate::time::{EventTime, parse_event_time, parse_iso, parse_time};
 
@@ -68,6 +68,10 @@ impl Bound {
             {
                 Value::Instant(time)
             }
+            // Zeros that a number would drop show that it is a version or an id, as in 1.10 and 007.
+            Value::Quoted(_, text) if !is_canonical(&text) && !text.iter().any(u8::is_ascii_alphabetic) => {
+                Value::Text(text)
+            }
             Value::Text(_) if is_range && let Some(level) = Level::named(text) => {
                 Value::Level(level, scale_of(field))
             }
@@ -104,12 +108,22 @@ impl Bound {
                 .map(|quantity| quantity.millionths.cmp(&bound.millionths)),
         };
         let bit = match ordering {
-            None => 0,
+            None => return self.admits_attempt(text),
             Some(Ordering::Less) => LESS,
             Some(Ordering::Equal) => EQUAL,
             Some(Ordering::Greater) => GREATER,
         };
         self.accepts & bit != 0
+    }
+
+    /// nginx lists a number for each upstream that it has tried, as in `502, 504 : -`. A range treats that as an array.
+    fn admits_attempt(&self, text: &[u8]) -> bool {
+        let words = text.split(|&byte| byte == b' ');
+        self.accepts != EQUAL
+            && matches!(self.value, Value::Number(_) | Value::Quantity(..))
+            && text.iter().all(|byte| byte.is_ascii_digit() || b".,: -".contains(byte))
+            && text.windows(2).any(|pair| matches!(pair, b", " | b": "))
+            && words.map(|word| word.strip_suffix(b",").unwrap_or(word)).any(|word| self.admits(word))
     }
 }
 

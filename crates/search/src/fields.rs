@@ -63,6 +63,10 @@ pub struct Trace {
     pub has_colours: bool,
     /// How many fields the line's own JSON object has, if it was read to its end.
     pub members: Option<usize>,
+    /// A field may be the status of a request.
+    pub may_have_status: bool,
+    /// How many of the last fields were inferred from the others, or from the message.
+    pub inferred: usize,
     /// The names whose value is `{}`.
     pub empty_objects: Vec<Span>,
 }
@@ -77,6 +81,12 @@ impl Fields {
     #[inline(always)]
     pub fn get(&self, span: Span) -> &[u8] {
         &self.text[span.range()]
+    }
+
+    /// Without the prefix of an envelope.
+    #[inline(always)]
+    pub fn short_name(&self, field: &Field) -> &[u8] {
+        &self.get(field.name)[usize::from(field.prefix_length)..]
     }
 
     #[inline(always)]

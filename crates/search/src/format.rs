@@ -4,7 +4,12 @@
 //! an envelope, such as Docker's or syslog's, is a line in turn. Stored block summaries depend on the result: raise
 //! SUMMARY_RULES and SEARCH_RULES with any change to it.
 
+mod aliases;
 pub mod custom;
+mod dialects;
+mod documents;
+mod doubt;
+mod durations;
 mod header;
 mod layout;
 mod layouts;
@@ -12,16 +17,19 @@ pub mod level;
 pub mod names;
 pub mod object;
 pub mod pairs;
+mod requests;
 pub mod stated_time;
 mod structured_data;
 mod timestamp;
 mod traits;
 mod words;
+mod zones;
 
 use crate::fields::{Fields, Source, Span};
 use crate::readable::{ESCAPE, without_colours};
-pub use layouts::is_layout_field;
-use layouts::{Body, LAYOUTS};
+use doubt::Doubt;
+pub use durations::DURATION;
+use layouts::Body;
 use level::Level;
 pub use pairs::quoted;
 use stated_time::StatedTime;
@@ -35,7 +43,10 @@ const FIELDS_MAX: usize = 10_000;
 /// What a line says about itself.
 #[derive(Default)]
 pub struct Event {
+    /// The name of the innermost format that was recognized. Empty for plain text.
+    pub format: &'static str,
     pub time: Option<StatedTime>,
+    doubt: Doubt,
     pub level: Option<Level>,
     pub message: Span,
     /// The line has only fields, and stands in for its message.
@@ -48,22 +59,51 @@ impl Event {
     fn around(self, inner: Self) -> Self {
         let has_zone = |event: &Self| matches!(event.time, Some(StatedTime::Zoned(_)));
         // An envelope without a level has the time at which the line was collected.
-        let is_inner_time = has_zone(&inner) && !(has_zone(&self) && self.level.is_some());
+        let is_inner_time = has_zone(&inner)
+            && !(has_zone(&self) && self.level.is_some())
+            && !inner.doubt.is_confirmed(inner.time, self.time);
         let level = self.level.filter(|_| !self.is_default_level).or(inner.level).or(self.level);
-        Self { time: if is_inner_time { inner.time } else { self.time.or(inner.time) }, level, ..inner }
+        let Self { time, doubt, .. } = *if is_inner_time || self.time.is_none() { &inner } else { &self };
+        let format = if inner.format.is_empty() { self.format } else { inner.format };
+        Self { format, time, doubt, level, ..inner }
     }
+}
+
+/// Whether a line can have this field without containing its name.
+pub fn is_layout_field(name: &[u8]) -> bool {
+    let headers = layouts::LAYOUTS.iter().map(|layout| &layout.steps);
+    headers
+        .chain(requests::REQUESTS.iter().map(|(.., steps)| steps))
+        .any(|steps| layout::has_field(steps, name))
 }
 
 /// Appends the line's fields. Returns the line's own span too.
 pub fn detect(line: &[u8], fields: &mut Fields) -> (Event, Span) {
     let raw = fields.store(line);
     if memchr::memchr(ESCAPE, line).is_none() {
-        return (read_line(Source { bytes: line, start: raw.start }, fields, 0), raw);
+        return (read_record(Source { bytes: line, start: raw.start }, fields), raw);
     }
     fields.trace.has_colours = true;
     let plain = without_colours(line);
     let start = fields.store(&plain).start;
-    (read_line(Source { bytes: &plain, start }, fields, 0), raw)
+    (read_record(Source { bytes: &plain, start }, fields), raw)
+}
+
+fn read_record(line: Source, fields: &mut Fields) -> Event {
+    let first = fields.list.len();
+    fields.trace.may_have_status = false;
+    let mut event = read_line(line, fields, 0);
+    let end = fields.list.len();
+    if fields.trace.may_have_status {
+        aliases::add(fields, first);
+    }
+    if !event.is_whole_line
+        && let Some(format) = requests::read(event.message, fields, first)
+    {
+        event.format = format;
+    }
+    fields.trace.inferred = fields.list.len() - end;
+    event
 }
 
 fn read_line(line: Source, fields: &mut Fields, depth: usize) -> Event {
@@ -76,17 +116,32 @@ fn read_line(line: Source, fields: &mut Fields, depth: usize) -> Event {
 
 fn read_structured(line: Source, fields: &mut Fields, depth: usize) -> Option<Event> {
     let first = fields.list.len();
-    if line.bytes.starts_with(b"{") {
+    let format = if line.bytes.starts_with(b"{") {
         if object::read(line, fields).is_some() && depth == 0 && line.start == 0 {
             fields.trace.members = Some(fields.list.len());
         }
+        "json"
     } else if pairs::starts_with_pair(line.bytes) {
         pairs::read(line, fields, first);
-    }
+        "logfmt"
+    } else if line.bytes.starts_with(b"<Event") {
+        documents::read_windows_event(line, fields);
+        "windows-xml"
+    } else {
+        return None;
+    };
     if fields.list.len() == first {
         return None;
     }
     let (event, is_envelope) = names::interpret(fields, first, line.span());
+    let event = Event { format, ..event };
+    if event.is_whole_line
+        && event.time.is_none()
+        && let Some(batch) = documents::read_batch(fields, first, depth)
+    {
+        let message = if batch.is_whole_line { event.message } else { batch.message };
+        return Some(Event { message, ..event.around(batch) });
+    }
     if !is_envelope {
         return Some(event);
     }
@@ -99,8 +154,9 @@ fn read_text(line: Source, fields: &mut Fields, depth: usize) -> Event {
     let first = fields.list.len();
     let mut reader = header::Reader::new(line);
     let traits = reader.traits();
-    let found = LAYOUTS.iter().find(|layout| layout.needs & !traits == 0 && reader.matches(&layout.steps));
-    let (event, rest) = reader.finish(fields);
+    let found = layouts::candidates(line.bytes, traits).find(|layout| reader.matches(&layout.steps));
+    let (mut event, rest) = reader.finish(fields);
+    event.format = found.map_or("", |layout| layout.name);
     let message = match found.map_or(Body::Message, |layout| layout.body) {
         Body::Line => return event.around(read_line(rest, fields, depth + 1)),
         // As after the timestamp that `kubectl logs` adds.
@@ -115,30 +171,83 @@ fn read_text(line: Source, fields: &mut Fields, depth: usize) -> Event {
             pairs::read_context(rest, fields);
             rest.span()
         }
+        Body::Cell => rest.span_of(words::leading_cell(rest.bytes)),
+        Body::SlowQuery => {
+            documents::read_slow_query(line, fields, &mut event);
+            read_message(line, fields, first);
+            line.span()
+        }
         Body::Message | Body::Unknown => {
-            match event.level.is_none().then(|| read_structured(rest, fields, depth)).flatten() {
-                Some(inner) => return event.around(inner),
-                None => read_message(rest, fields, first),
+            if event.level.is_none()
+                && let Some(inner) = read_structured(rest, fields, depth)
+            {
+                return event.around(inner);
             }
+            let (message, object) = read_words_and_object(rest, fields, first);
+            let event = Event { message, ..event };
+            let Some((words, start)) = object else { return event };
+            let is_prefix = words.is_empty()
+                || event.level.is_none() && words::is_prefix(words, depth == 0 && found.is_none());
+            return with_object(event, is_prefix, fields, start);
         }
     };
     Event { message, ..event }
 }
 
+/// The object at the end of a line, whose fields start at `first`, may be a logger's whole record behind a prefix.
+/// Otherwise it is data, of which only winston's `timestamp` says something about the line.
+fn with_object(event: Event, is_prefix: bool, fields: &mut Fields, first: usize) -> Event {
+    if is_prefix {
+        let (inner, _) = names::interpret(fields, first, event.message);
+        let parts = [inner.time.is_some(), inner.level.is_some(), !inner.is_whole_line];
+        if parts.into_iter().filter(|&has| has).count() >= 2 + usize::from(event.level.is_some()) {
+            // Lambda and Fly.io put info before all that a program prints.
+            let is_default_level =
+                event.level == Some(Level::Info) && !Doubt::Unrelated.is_confirmed(inner.time, event.time);
+            let level = event.level.filter(|_| !is_default_level);
+            return Event { level, ..event }.around(Event {
+                format: "json",
+                doubt: Doubt::Unrelated,
+                ..inner
+            });
+        }
+    }
+    if event.time.is_some() || event.level.is_none() {
+        return event;
+    }
+    let stamp = fields.list[first..].iter().find(|field| fields.get(field.name) == b"timestamp");
+    let time = stamp.and_then(|field| timestamp::parse_start(fields.get(field.value), timestamp::USUAL)?.0);
+    Event { time, doubt: Doubt::Unrelated, ..event }
+}
+
 /// Takes fields from the pairs in a message, and from an object after it.
 fn read_message(message: Source, fields: &mut Fields, first: usize) -> Span {
+    read_words_and_object(message, fields, first).0
+}
+
+/// If there is an object, also returns the words before it and the index of its first field.
+fn read_words_and_object<'a>(
+    message: Source<'a>,
+    fields: &mut Fields,
+    first: usize,
+) -> (Span, Option<(&'a [u8], usize)>) {
     let text = message.bytes;
     if let Some((raw, rest)) = quoted(text)
         && (rest.is_empty() || pairs::starts_with_pair(rest.trim_ascii_start()))
     {
         pairs::read(message.part(rest), fields, first);
-        return fields.unescape(message, raw);
+        return (fields.unescape(message, raw), None);
     }
-    let is_object =
-        |&at: &usize| text[at..].starts_with(b"{\"") && text[..at].last().is_none_or(u8::is_ascii_whitespace);
+    let is_object = |&at: &usize| {
+        text[at..].starts_with(b"{\"")
+            && text[..at].last().is_none_or(|&byte| byte.is_ascii_whitespace() || byte == b']')
+    };
     let (words, object) =
         text.split_at(memchr::memchr_iter(b'{', text).find(is_object).unwrap_or(text.len()));
     pairs::read(message.part(words), fields, first);
+    let start = fields.list.len();
     object::read(message.part(object), fields);
-    message.span_of(words.strip_suffix(b"\t").unwrap_or(text))
+    let has_object = fields.list.len() > start;
+    fields.trace.may_have_status |= has_object;
+    (message.span_of(words.strip_suffix(b"\t").unwrap_or(text)), has_object.then_some((words, start)))
 }

@@ -43,6 +43,11 @@ impl<'a> Cursor<'a> {
         Self { bytes, at: 0 }
     }
 
+    /// What has not been read yet.
+    pub fn rest(&self) -> &'a [u8] {
+        &self.bytes[self.at..]
+    }
+
     /// Skips white space.
     #[inline(always)]
     pub fn peek(&mut self) -> Option<u8> {

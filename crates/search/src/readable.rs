@@ -1,9 +1,11 @@
-//! The readable form of a text: without terminal colours, and with the escapes of JSON inside it decoded. A container
-//! runtime puts an application's JSON line into a string, or behind a prefix. Terms match either form.
+//! The readable form of a text: without terminal colours, and with the escapes of JSON and of `key="value"` inside it
+//! decoded. A container runtime puts an application's JSON line into a string, or behind a prefix.
+//! Terms match either form.
 
 use memchr::{memchr, memchr_iter, memchr2};
 
 use crate::escapes::{Decoded, has_backslash};
+use crate::json::Cursor;
 
 pub const ESCAPE: u8 = 0x1b;
 /// Levels of JSON within JSON.
@@ -24,17 +26,31 @@ pub fn readable(text: &[u8]) -> Option<Vec<u8>> {
 
 /// Decodes from the first object on, and again from the first object that was itself escaped.
 fn unescaped(text: &[u8], levels: usize) -> Vec<u8> {
-    let Some(start) = find_object(text, b"\"").filter(|_| levels > 0 && has_backslash(text)) else {
+    if levels == 0 || !has_backslash(text) {
         return text.to_vec();
-    };
-    let (prefix, object) = text.split_at(start);
+    }
+    let (prefix, object) = text.split_at(find_object(text, b"\"").unwrap_or(text.len()));
     let (outer, inner) = object.split_at(find_object(object, b"\\\"").unwrap_or(object.len()));
     let [outer, inner] = [outer, inner].map(|part| {
         let mut decoded = Decoded::default();
         decoded.decode(part);
         decoded
     });
-    [prefix, outer.bytes(), &unescaped(inner.bytes(), levels - 1)].concat()
+    [&unescaped_pairs(prefix, levels), outer.bytes(), &unescaped(inner.bytes(), levels - 1)].concat()
+}
+
+/// Decodes each quoted value. The last may be cut off.
+fn unescaped_pairs(mut text: &[u8], levels: usize) -> Vec<u8> {
+    let (mut out, mut decoded) = (Vec::with_capacity(text.len()), Decoded::default());
+    while let Some(at) = memchr_iter(b'=', text).find(|at| text.get(at + 1) == Some(&b'"')) {
+        let value = Cursor::new(&text[at + 1..]).leaf().map_or(&text[at + 2..], |leaf| leaf.raw);
+        decoded.decode(value);
+        out.extend_from_slice(&text[..at + 2]);
+        out.extend(unescaped(decoded.bytes(), levels - 1));
+        text = &text[at + 2 + value.len()..];
+    }
+    out.extend_from_slice(text);
+    out
 }
 
 fn find_object(text: &[u8], quote: &[u8]) -> Option<usize> {

@@ -4,7 +4,7 @@ use crate::Error;
 use crate::bound::{Bound, EQUAL, Value};
 use crate::escapes::Decoded;
 use crate::format::custom::visit_detected;
-use crate::format::is_layout_field;
+use crate::format::{DURATION, is_layout_field};
 use crate::json::{Leaf, bare_leaf, visit_field};
 use crate::needle::{Needle, is_literal};
 use crate::number::Number;
@@ -65,7 +65,9 @@ impl Term {
     pub fn require(&self, required: &mut Required, detects: bool) {
         match &self.test {
             _ if detects && self.field == FALLBACK_FIELD => required.text(FALLBACK_TOKEN, true, true),
-            _ if detects && (is_derived(&self.field) || self.field == b"_raw") => required.all(0),
+            _ if detects && (is_derived(&self.field) || self.field == b"_raw" || self.field == DURATION) => {
+                required.all(0)
+            }
             Test::Exists if detects && !is_built_in(&self.field) && !is_layout_field(&self.field) => {
                 required.text(&self.field, true, true);
             }
@@ -136,7 +138,10 @@ impl Term {
 
     /// The prefilter of [`Self::select`]. A detected field's name need not be in the stored bytes.
     pub fn may_select(&mut self, record: &mut Record) -> bool {
-        is_derived(&self.field) || self.may_have_value(record) || record.hides_ascii()
+        is_derived(&self.field)
+            || self.may_have_value(record)
+            || self.field == DURATION
+            || record.hides_ascii()
     }
 
     #[inline(always)]

@@ -1,6 +1,6 @@
 // What a query detects in a line.
 import { describe, expect, test } from 'vitest';
-import { LOG_FORMATS, WRITTEN_MS } from './log-formats.js';
+import { ALL_FORMATS, WRITTEN_MS } from './log-formats.js';
 import { MATCHERS } from './matchers.js';
 import { runnerOf } from './run-plan.js';
 
@@ -15,7 +15,7 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
     },
   );
 
-  test.each(LOG_FORMATS)(
+  test.each(ALL_FORMATS)(
     'parses $name, also as a JSON string and with a BOM and CR',
     ({ line, time, level, fields }) => {
       const { rows } = run('*', [line, JSON.stringify(line), `\ufeff${line}\r`]);
@@ -79,11 +79,48 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
       [{ body: { app: 'a' } }, { app: 'b', labels: { app: 'a' } }],
     ],
     ['_time:2026-01-02', ['2026-01-02 10:00:00 x'], ['2026-01-03 10:00:00 x']],
+    ['release:="1.10" OR shop:="007"', ['release=1.10', 'shop=007'], ['release=1.1', 'shop=7']],
+    ['release:="1.1"', ['release=1.1'], ['release=1.10']],
+    [
+      'upstream_response_time:>1s',
+      [{ upstream_response_time: '0.001, 3.002 : -' }],
+      [{ upstream_response_time: '0.1, -' }],
+    ],
+    ['duration_ms:/^1200$/', ['GET / 200 in 1.2s'], ['GET / 200 in 1.3s']],
+    [
+      'status:500',
+      ['GET /a 500'],
+      [
+        'GET /a 500 ms',
+        'GET /a 500.5',
+        'GET /a returned 500 rows',
+        'Completed 500 jobs in 2s',
+        'Sent 500 mails',
+        'FORGET /a 500',
+        { status: 'open', statusCode: 500 },
+        { message: 'GET /a 500', labels: { status: 'live' } },
+      ],
+    ],
     ['two', ['msg="one\\ntwo"'], ['C:\\ntwo']],
     ['/a|b/ "c|d" || e', ['a c|d', 'e'], ['c|d']],
   ])('evaluates the filter %s', (query, matching, others) => {
     expect(run(query, matching).rows).toHaveLength(matching.length);
     expect(run(query, others).rows).toEqual([]);
+  });
+
+  test('every named zone is read, in winter and in summer', () => {
+    for (const timeZone of Intl.supportedValuesOf('timeZone')) {
+      const times = ['2022-01-15T12:00:00.000Z', '2022-07-15T12:00:00.000Z'];
+      const { format } = new Intl.DateTimeFormat('sv', { timeZone, dateStyle: 'short', timeStyle: 'medium' });
+      const { rows } = run(
+        '*',
+        times.map((time) => `${format(new Date(time))} ${timeZone} x`),
+      );
+      expect(
+        rows.map((row) => row._time),
+        timeZone,
+      ).toEqual(times);
+    }
   });
 
   test('long integers keep their digits, and invalid JSON becomes text', () => {
@@ -94,12 +131,22 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
     ]);
   });
 
-  test.each(['{"a":', '[', 'a=" ', 'a=1 ', '<1>', '{"log":"', '2026-01-01T00:00:00Z stdout F ', ', a: "'])(
-    'a megabyte of %s is one row of bounded size',
-    (part) => {
-      const { rows } = run('*', [part.repeat(1e6 / part.length)]);
-      expect(rows).toHaveLength(1);
-      expect(JSON.stringify(rows).length).toBeLessThan(5e6);
-    },
-  );
+  test.each([
+    '{"a":',
+    '[',
+    'a=" ',
+    'a=1 ',
+    '<1>',
+    '{"log":"',
+    '2026-01-01T00:00:00Z stdout F ',
+    ', a: "',
+    '<Event>1',
+    '# Query_time: 1\n',
+    'GET / ',
+    '0|a | ',
+  ])('a megabyte of %s is one row of bounded size', (part) => {
+    const { rows } = run('*', [part.repeat(1e6 / part.length)]);
+    expect(rows).toHaveLength(1);
+    expect(JSON.stringify(rows).length).toBeLessThan(5e6);
+  });
 });

@@ -3,13 +3,20 @@ import { readFileSync } from 'node:fs';
 
 export const WRITTEN_MS = Date.parse('2026-12-30T09:00:00Z');
 
-export const LOG_FORMATS: {
+interface Sample {
   name: string;
   line: string;
   time: string;
   level?: string;
   fields: Record<string, unknown>;
-}[] = readFileSync(new URL('log-formats.jsonl', import.meta.url), 'utf8')
-  .trim()
-  .split('\n')
-  .map((line) => JSON.parse(line));
+}
+
+const samplesIn = (file: string): Sample[] =>
+  readFileSync(new URL(file, import.meta.url), 'utf8')
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+
+/** The most common ones, for tests in which each is costly. */
+export const LOG_FORMATS = samplesIn('log-formats.jsonl');
+export const ALL_FORMATS = [...LOG_FORMATS, ...samplesIn('log-families.jsonl')];

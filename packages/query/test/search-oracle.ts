@@ -90,6 +90,9 @@ function holds(term: Exclude<Query, { kind: 'and' | 'or' | 'not' }>, text: strin
     }
     case 'compare': {
       if (term.isQuoted && term.operator === '=' && !isBare) return text === term.value;
+      const isList = /^[\d.,: -]*$/.test(text) && /[,:] /.test(text);
+      if (isList && term.operator !== '=' && NUMBER.test(term.value))
+        return text.split(' ').some((word) => holds(term, word.replace(/,$/, ''), false));
       const order = compare(text, term.value, term.operator === '=');
       if (order === undefined || (isNull && term.operator !== '=')) return false;
       return term.operator.includes(order < 0 ? '<' : order > 0 ? '>' : '=');
@@ -160,13 +163,14 @@ function textOf({ kind, raw = '' }: Value): string {
 }
 
 function readable(text: string): string {
-  const unescaped = (part: string, levels: number): string =>
-    levels === 0
-      ? part
-      : part.replace(
-          /(\{[ \t\n\f\r]*".*?)(\{[ \t\n\f\r]*\\".*)?$/s,
-          (_, outer, inner = '') => decoded(outer) + unescaped(decoded(inner), levels - 1),
-        );
+  const unescaped = (part: string, levels: number): string => {
+    if (levels === 0) return part;
+    const again = (escaped: string) => unescaped(decoded(escaped), levels - 1);
+    const [, prefix = '', outer = '', inner = ''] =
+      /^(.*?)(?:(\{[ \t\n\f\r]*".*?)(\{[ \t\n\f\r]*\\".*)?)?$/s.exec(part) ?? [];
+    const pairs = prefix.replace(/="((?:[^"\\]|\\.?)*)/gs, (_, value) => `="${again(value)}`);
+    return pairs + decoded(outer) + again(inner);
+  };
   return unescaped(text, 3).replace(COLOUR, '');
 }
 

@@ -5,7 +5,7 @@
 use super::{Form, Role, Traits};
 use crate::escapes::{Decoded, EscapeMap, has_backslash, unescaped};
 use crate::fields::{Fields, Kind, Span};
-use crate::format::Event;
+use crate::format::{DURATION, Event};
 use crate::json::Cursor;
 use crate::record::Record;
 use crate::unicode::is_separator;
@@ -44,7 +44,7 @@ pub struct Split {
     pub entries: Vec<Entry>,
     /// The entries that are pieces, in the order of the stored bytes.
     pub pieces: Vec<usize>,
-    /// The record is a JSON object whose values are all pieces, so its literals determine its names.
+    /// The record is a JSON object whose values are all pieces, so its literals determine the names of its members.
     pub is_regular: bool,
     located: Vec<usize>,
     map: EscapeMap,
@@ -70,9 +70,17 @@ impl Split {
         };
         let message = self.list(fields, event, members);
         self.locate(record, fields, message + usize::from(!event.is_whole_line));
+        let own = message - fields.trace.inferred;
+        if own < message {
+            // An inferred field does not cut the one that it is a part of.
+            let (entries, inferred) = (&self.entries, own..message);
+            let is_alias =
+                |index: usize| entries[..own].iter().any(|entry| entry.place == entries[index].place);
+            self.located.retain(|index| !inferred.contains(index) || is_alias(*index));
+        }
         self.choose_pieces(message);
-        self.is_regular = members == Some(message)
-            && self.pieces.len() == message
+        self.is_regular = members == Some(own)
+            && self.pieces.len() == own
             && self.entries[message].keeping != Keeping::Piece;
         if !self.is_regular {
             self.cut_gaps(record.value);
@@ -81,7 +89,9 @@ impl Split {
             entry.form.is_piece = entry.keeping != Keeping::Hidden;
             if !entry.form.is_piece {
                 (entry.form.escapes, entry.form.is_wrapped) = (0, false);
-                if entry.form.role != Role::EmptyObject && entry.value.range().len() <= COPY_BYTES_MAX {
+                let is_short = entry.value.range().len() <= COPY_BYTES_MAX;
+                let is_duration = entry.form.kind == Kind::Literal && fields.get(entry.name) == DURATION;
+                if entry.form.role != Role::EmptyObject && (is_short || is_duration) {
                     entry.keeping = Keeping::Copy;
                 }
             }

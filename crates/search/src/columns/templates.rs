@@ -3,7 +3,7 @@
 use super::layouts::LayoutCollector;
 use super::split::{Entry, Keeping, Split};
 use super::template_set::TemplateSet;
-use super::{COLUMNS_MAX, Form, ROWS_MAX, TEMPLATES_MAX, Traits};
+use super::{COLUMNS_MAX, Form, ROWS_MAX, Role, TEMPLATES_MAX, Traits};
 use crate::fields::Fields;
 use crate::texts::{Dictionary, append, is_same};
 
@@ -20,7 +20,7 @@ pub struct Collected {
     pub form: Form,
     /// `SameAs` names a column.
     pub keeping: Keeping,
-    /// Another column is the same as this one.
+    /// The message is the same as this column.
     pub is_shared: bool,
     pub templates: TemplateSet<'static>,
     pub entries: Dictionary,
@@ -112,7 +112,7 @@ impl Templates {
         out.extend_from_slice(&(split.entries.len() as u16).to_le_bytes());
         for entry in &split.entries {
             out.extend_from_slice(&signature_of(entry.form, entry.keeping));
-            if !split.is_regular {
+            if !split.is_regular || entry.form.role == Role::Field {
                 out.extend_from_slice(&(entry.name.end - entry.name.start).to_le_bytes());
                 append(out, &fields.text, entry.name.range());
             }
@@ -133,7 +133,8 @@ impl Templates {
         for &Entry { name, form, mut keeping, .. } in &split.entries {
             if let Keeping::SameAs(earlier) = keeping {
                 let other = columns[usize::from(earlier)];
-                (keeping, self.columns[other].is_shared) = (Keeping::SameAs(other as u16), true);
+                keeping = Keeping::SameAs(other as u16);
+                self.columns[other].is_shared |= form.role == Role::BuiltIn;
             }
             columns.push(self.column_of(fields.get(name), form, keeping));
         }

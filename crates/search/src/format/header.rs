@@ -4,10 +4,14 @@ use super::layout::{Part, Shape, Step};
 use super::level::Level;
 use super::stated_time::StatedTime;
 use super::traits::{Traits, of_line};
-use super::words::{after_gap, has_shape, later_level, leading_level, value_length};
-use super::{Event, structured_data, timestamp};
+use super::words::{after_gap, has_shape, later_duration, later_level, leading_level, value_length};
+use super::{Event, durations, pairs, structured_data, timestamp};
 use crate::fields::{Fields, Source};
 use crate::number::small_integer;
+use crate::time::parse_event_time;
+
+/// Room for the fields of an access log.
+const VALUES_USUAL: usize = 12;
 
 type Timestamp<'a> = Option<(Option<StatedTime>, &'a [u8])>;
 
@@ -17,12 +21,15 @@ struct Progress<'a> {
     time: Option<StatedTime>,
     level: Option<Level>,
     structured: Option<&'a [u8]>,
+    message: Option<&'a [u8]>,
 }
 
 pub struct Reader<'a> {
     line: Source<'a>,
     progress: Progress<'a>,
     values: Vec<(&'static str, Shape, &'a [u8])>,
+    /// The words that [`Part::LaterLevel`] has passed. No layout fails after it.
+    skipped: Option<&'a [u8]>,
     /// Most layouts start with a time, so the last one is kept, with the length of the text from it on.
     last_timestamp: (usize, Timestamp<'a>),
 }
@@ -34,6 +41,7 @@ impl<'a> Reader<'a> {
             line,
             progress,
             values: Vec::new(),
+            skipped: None,
             last_timestamp: (line.bytes.len(), timestamp::parse_start(line.bytes, timestamp::USUAL)),
         }
     }
@@ -57,7 +65,7 @@ impl<'a> Reader<'a> {
 
     /// Appends the header's fields, and returns the rest of the line.
     pub fn finish(self, fields: &mut Fields) -> (Event, Source<'a>) {
-        let Progress { rest, time, level, structured } = self.progress;
+        let Progress { rest, time, level, structured, message } = self.progress;
         let first = fields.list.len();
         let has_priority = self.values.first().is_some_and(|value| value.1 == Shape::Priority);
         let is_default_level = has_priority && level == Some(Level::Info);
@@ -65,6 +73,10 @@ impl<'a> Reader<'a> {
             let value = match value {
                 b"-" if shape == Shape::Size => fields.store(b"0"),
                 b"-" | b"" => continue,
+                _ if matches!(shape, Shape::Duration | Shape::Seconds | Shape::Milliseconds) => {
+                    durations::push(self.line.part(value), shape, fields);
+                    continue;
+                }
                 _ => self.line.span_of(value),
             };
             let name = fields.store(name.as_bytes());
@@ -73,7 +85,10 @@ impl<'a> Reader<'a> {
         if let Some(text) = structured {
             structured_data::read(self.line.part(text), fields, first);
         }
-        (Event { time, level, is_default_level, ..Event::default() }, self.line.part(rest))
+        if let Some(text) = self.skipped {
+            pairs::read(self.line.part(text), fields, first);
+        }
+        (Event { time, level, is_default_level, ..Event::default() }, self.line.part(message.unwrap_or(rest)))
     }
 
     /// Returns what follows the step.
@@ -83,7 +98,9 @@ impl<'a> Reader<'a> {
         match step {
             Step::Byte(byte) => (text.first()? == byte).then(|| &text[1..]),
             Step::Space => text.first().is_none_or(u8::is_ascii_whitespace).then(|| text.trim_ascii_start()),
-            Step::Optional(steps) if matches!(steps[0], Step::Byte(byte) if text.first() != Some(&byte)) => {
+            Step::Optional(steps)
+                if text.is_empty() || matches!(steps[0], Step::Byte(byte) if text.first() != Some(&byte)) =>
+            {
                 Some(text)
             }
             Step::Optional(steps) => {
@@ -101,6 +118,7 @@ impl<'a> Reader<'a> {
                         Some(Level::of_priority(small_integer(value).filter(|&number| number < 192)?));
                 }
                 if !name.is_empty() {
+                    self.values.reserve(VALUES_USUAL.saturating_sub(self.values.len()));
                     self.values.push((name, *shape, value.trim_ascii()));
                 }
                 Some(rest)
@@ -112,6 +130,20 @@ impl<'a> Reader<'a> {
         let (level, rest) = match part {
             Part::Time | Part::SyslogTime | Part::KlogTime => return self.time(part, text),
             Part::Gap => return Some(after_gap(text)),
+            Part::Epoch => {
+                let (number, rest) = text.split_at(value_length(text, Shape::Word, &[]));
+                self.progress.time = Some(StatedTime::Zoned(parse_event_time(number)?));
+                return Some(rest);
+            }
+            Part::Message => return Some(*self.progress.message.insert(text)),
+            Part::Origin => {
+                let host = text.strip_prefix(b"https://").or(text.strip_prefix(b"http://"));
+                return Some(host.map_or(text, |host| &host[value_length(host, Shape::Word, b"/\"")..]));
+            }
+            Part::LaterDuration => {
+                self.values.extend(later_duration(text).map(|value| ("", Shape::Duration, value)));
+                return Some(text);
+            }
             Part::Structured => {
                 let rest = structured_data::after(text)?;
                 self.progress.structured = Some(&text[..text.len() - rest.len()]);
@@ -119,7 +151,13 @@ impl<'a> Reader<'a> {
             }
             Part::Level => leading_level(text)?,
             Part::CapitalLevel => leading_level(text).filter(|_| text[1].is_ascii_uppercase())?,
-            Part::LaterLevel => later_level(text)?,
+            Part::LaterLevel => {
+                let (level, rest) = later_level(text)?;
+                self.skipped =
+                    Some(&text[..text.len() - rest.len()]).filter(|skipped| skipped.len() > "WARNING".len());
+                (level, rest)
+            }
+            Part::RedisLevel => (Level::of_redis_mark(*text.first()?)?, &text[1..]),
             Part::Letter => (Level::of_letter(*text.first()?)?, &text[1..]),
         };
         self.progress.level = Some(level);

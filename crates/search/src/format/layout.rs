@@ -1,5 +1,6 @@
 //! The notation of a header. A space stands for white space or the end of the line, `(…)` is optional, and `{…}` is
-//! a [`Part`] or a field: `{name}` or `{name:shape}`. Without a name, the value is skipped.
+//! a [`Part`] or a field: `{name}` or `{name:shape}`. Without a name, the value is skipped. A backslash makes the next
+//! character literal.
 
 pub enum Step {
     Byte(u8),
@@ -20,12 +21,22 @@ pub enum Part {
     /// Without a year, or ISO 8601 with a numeric offset.
     SyslogTime,
     KlogTime,
+    /// Seconds since 1970.
+    Epoch,
     Level,
     CapitalLevel,
     /// A level, possibly after a few other parts of a header.
     LaterLevel,
     /// A level's first letter.
     Letter,
+    /// The mark by which Redis shows a level.
+    RedisLevel,
+    /// The message starts here, although the layout goes on.
+    Message,
+    /// The scheme and host of a URL, if it has them.
+    Origin,
+    /// A duration among the next few words, if there is one.
+    LaterDuration,
     /// Any white space and separators.
     Gap,
     /// The structured data of RFC 5424.
@@ -44,7 +55,7 @@ pub enum Shape {
     Priority,
     Capitals,
     Host,
-    /// A name that ends in a number.
+    /// The name before the bar in the output of Compose.
     Container,
     Protocol,
     /// A word that is not a level.
@@ -52,6 +63,18 @@ pub enum Shape {
     Stream,
     /// The name of a class, module or source file.
     Source,
+    /// An IP address, possibly with a port.
+    Address,
+    Method,
+    Path,
+    /// An HTTP status that is in use, and does not look like a count.
+    Status,
+    /// A word that is not an integer.
+    Label,
+    /// With its unit. Like the next two, it is converted as in durations.rs.
+    Duration,
+    Seconds,
+    Milliseconds,
 }
 
 /// Panics if the notation is wrong. Layouts are constants.
@@ -69,6 +92,11 @@ fn sequence(rest: &mut &str) -> Vec<Step> {
             b')' => break,
             b'(' => Step::Optional(sequence(rest)),
             b' ' => Step::Space,
+            b'\\' => {
+                let literal;
+                (literal, *rest) = rest.split_at(1);
+                Step::Byte(literal.as_bytes()[0])
+            }
             b'{' => {
                 let inner;
                 (inner, *rest) = rest.split_once('}').expect("a closing brace");
@@ -89,6 +117,11 @@ fn part(name: &str) -> Option<Part> {
         "LEVEL" => Part::CapitalLevel,
         "later_level" => Part::LaterLevel,
         "letter" => Part::Letter,
+        "epoch" => Part::Epoch,
+        "redis_level" => Part::RedisLevel,
+        "message" => Part::Message,
+        "origin" => Part::Origin,
+        "later_duration" => Part::LaterDuration,
         "gap" => Part::Gap,
         "structured" => Part::Structured,
         _ => return None,
@@ -110,6 +143,14 @@ fn field(notation: &str) -> Step {
         "protocol" => Shape::Protocol,
         "stream" => Shape::Stream,
         "source" => Shape::Source,
+        "address" => Shape::Address,
+        "method" => Shape::Method,
+        "path" => Shape::Path,
+        "status" => Shape::Status,
+        "label" => Shape::Label,
+        "duration" => Shape::Duration,
+        "seconds" => Shape::Seconds,
+        "ms" => Shape::Milliseconds,
         _ => panic!("unknown shape {shape}"),
     };
     Step::Field { name: name.to_owned(), shape, stops: Vec::new() }

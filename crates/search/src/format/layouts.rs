@@ -2,8 +2,8 @@
 
 use std::sync::LazyLock;
 
-use super::layout::{Step, compile, has_field};
-use super::traits::{Traits, needed_by};
+use super::layout::{Step, compile};
+use super::traits::{Traits, may_start_with, needed_by};
 
 /// What follows a header.
 #[derive(Clone, Copy)]
@@ -17,89 +17,202 @@ pub enum Body {
     Extras,
     /// A message that ends in `, key: value` pairs.
     Context,
+    /// A message in a CSV cell, and more cells.
+    Cell,
+    /// More of MySQL's comments, and a statement.
+    SlowQuery,
 }
 
-const ACCESS: &str = r#"[{time}] "({method:capitals} {path}(?({query}))( {protocol:protocol})){:text}" {status:int} {bytes:size}( "{referer:text}" "{user_agent:text}")"#;
+const ACCESS: &str = r#"[{time}] "({method:capitals} {path}(?({query}))( {protocol:protocol})){:text}" {status:int} {bytes:size}( "{referer:text}" "{user_agent:text}")( {:int} {duration_ms:seconds} [)( {:int} "{:text}" {} {duration_ms:duration})( (- ){duration_ms:duration} )"#;
+/// A path or a whole URL.
+pub const TARGET: &str = "{origin}{path:path}(?({query}))";
+/// A proxy also logs requests that it could not parse, and may cut off long ones.
+const REQUEST: &str = r#""({method:capitals} {origin}{path}(?({query}))( {protocol:protocol})){:text}(")"#;
+const ELB: &str = "{time} {elb} {client:address} {upstream} {:seconds} {duration_ms:seconds} {:seconds} {status} {upstream_status} {:int} {bytes:int} ";
+const AGENT: &str = r#"( "{user_agent:text}")"#;
+const HAPROXY: &str = "{client:address} [{time}] {frontend} {backend}/{server} {}/{}/";
+const FLOW: &str = " {srcaddr} {dstaddr} {srcport} {dstport} {protocol} {packets} {bytes} {epoch} {:int} {action} {log_status:capitals} ";
 /// What often stands between a level and the message.
 const ORIGIN: &str = "{gap}([{thread:thread}]{gap})({logger:source}{gap})";
 
-const TABLE: &[(&[&str], Body)] = &[
+const TABLE: &[(&str, &[&str], Body)] = &[
     // CRI
-    (&["{time} {stream:stream} {:capitals} "], Body::Line),
+    ("cri", &["{time} {stream:stream} {:capitals} "], Body::Line),
+    // Istio adds three details after the flags.
+    (
+        "envoy",
+        &[
+            "[{time}] ",
+            REQUEST,
+            r#" {status:int} {response_flags:label} ({details:label} {:label} "{:text}" )("{:text}" )("{:text}" ){:int} {bytes:int} {duration_ms:ms} {}"#,
+            r#"( "{client:text}" "{user_agent:text}" "{request_id:text}" "{host:text}" "{upstream:text}")"#,
+        ],
+        Body::Extras,
+    ),
     // Common and combined access logs, also after a virtual host
-    (&["{client} {} {user} ", ACCESS], Body::Extras),
-    (&["{client}, ({}, )({}, ){} {} {user} ", ACCESS], Body::Extras),
-    (&[ACCESS], Body::Extras),
-    (&["{host:host} {client} {} {user} ", ACCESS], Body::Extras),
+    ("access", &["{client} {} {user} ", ACCESS], Body::Extras),
+    ("access", &["{client}, ({}, )({}, ){} {} {user} ", ACCESS], Body::Extras),
+    ("access", &[ACCESS], Body::Extras),
+    ("access", &["{host:host} {client} {} {user} ", ACCESS], Body::Extras),
+    // Load balancers and proxies
+    ("aws-alb", &["{type:label} ", ELB, REQUEST, AGENT], Body::Extras),
+    ("aws-elb", &[ELB, REQUEST, AGENT], Body::Extras),
+    (
+        "aws-nlb",
+        &["tls {} {time} {elb} {} {client:address} {upstream} {duration_ms:ms} {} {:int} {bytes:int} "],
+        Body::Extras,
+    ),
+    (
+        "aws-s3",
+        &[
+            "{:label} {bucket} [{time}] {client} {user} {request_id} {operation} {key} ",
+            REQUEST,
+            " {status:int} {error_code} {bytes:size} {} {duration_ms:ms} ",
+        ],
+        Body::Extras,
+    ),
+    ("aws-vpc-flow", &["{:int} {account_id} {interface_id:label}", FLOW], Body::Extras),
+    (
+        "haproxy",
+        &[
+            HAPROXY,
+            r"{}/{}/(+){duration_ms:ms} {status} (+){bytes:int} {} {} {termination_state} {} {} (\{{:text}} )(\{{:text}} )(",
+            REQUEST,
+            ")",
+        ],
+        Body::Extras,
+    ),
+    ("haproxy", &[HAPROXY, "(+){duration_ms:ms} (+){bytes:int} {termination_state} "], Body::Extras),
+    (
+        "squid",
+        &[
+            "{epoch} {duration_ms:ms} {client:address} {result}/{status:int} {bytes:int} {method} (",
+            TARGET,
+            ")",
+        ],
+        Body::Extras,
+    ),
+    ("php-fpm-access", &["{client:address} - {user} {time} ", REQUEST, " {status:int} "], Body::Extras),
+    ("php-fpm-access", &["{client:address} - {time} ", REQUEST, " {status:int} "], Body::Extras),
+    ("rails", &["{message}Started {:method} {} for {} at {time}"], Body::Message),
+    ("gin", &["[GIN] {time} | "], Body::Message),
+    ("uwsgi", &[r"[pid: {pid:int}|{:text}] {client} \({user:text}\) \{{:text}} [{time}] "], Body::Message),
+    // Prefixes of platforms and process managers
+    ("heroku", &["{time} app[{process:label}]: "], Body::Line),
+    ("heroku", &["{time} heroku[{process}]: "], Body::Line),
+    ("heroku", &["{:int} <{:int}>1 {time} host {app} {process} - "], Body::Line),
+    ("kubectl", &["[pod/{pod}/{container}] "], Body::Line),
+    ("pm2", &["{process_id:int}|{process}( )| "], Body::Line),
     // Syslog: RFC 5424, then RFC 3164 and the files that daemons write
-    (&["<{priority:priority}>1 ({time})(-) {hostname} {app} {pid} {msgid} {structured} "], Body::Line),
-    (&["(<{priority:priority}>){time} {hostname:host} {app}[{pid:int}]: "], Body::Line),
-    (&["(<{priority:priority}>){syslog_time} {hostname:host} {app}: "], Body::Line),
-    (&["{syslog_time} ({hostname:host} {}.{level} )({}.{level} ){app}[{pid:int}]: "], Body::Line),
-    (&["<{priority:priority}>({time} ({hostname:host} ))({app}([{pid:int}]): )"], Body::Line),
+    (
+        "syslog",
+        &["<{priority:priority}>1 ({time})(-) {hostname} {app} {pid} {msgid} {structured} "],
+        Body::Line,
+    ),
+    ("syslog", &["(<{priority:priority}>){time} {hostname:host} {app}[{pid:int}]: "], Body::Line),
+    ("syslog", &["(<{priority:priority}>){syslog_time} {hostname:host} {app}: "], Body::Line),
+    ("syslog", &["{syslog_time} ({hostname:host} {}.{level} )({}.{level} ){app}[{pid:int}]: "], Body::Line),
+    ("syslog", &["<{priority:priority}>({time} ({hostname:host} ))({app}([{pid:int}]): )"], Body::Line),
     // nginx errors
-    (&["{time} [{level}] {pid:int}#{tid:int}: (*{connection:int} )"], Body::Context),
-    (&["nginx: [{level}] "], Body::Message),
+    ("nginx-error", &["{time} [{level}] {pid:int}#{tid:int}: (*{connection:int} )"], Body::Context),
+    ("nginx-error", &["nginx: [{level}] "], Body::Message),
     // Apache errors
     (
+        "apache-error",
         &["[{time}] [(({module}):){level}] [pid {pid:int}(:tid {tid:int})] ([client {client:text}] )"],
         Body::Message,
     ),
-    (&["[{time}] [{level}] [client {client:text}] "], Body::Message),
+    ("apache-error", &["[{time}] [{level}] [client {client:text}] "], Body::Message),
     // klog and glog
-    (&["{letter}{klog_time} {thread:int} {source}] "], Body::Message),
+    ("klog", &["{letter}{klog_time} {thread:int} {source}] "], Body::Message),
+    ("cockroachdb", &["{letter}{klog_time} {thread:int} {source} "], Body::Message),
     // PostgreSQL, also with the prefix of Amazon RDS
-    (&["{time} [{pid:int}(-{:int})](:) ([{:int}-{:int}] )({user}@{database} ){level}: "], Body::Message),
     (
+        "postgresql",
+        &["{time} [{pid:int}(-{:int})](:) ([{:int}-{:int}] )({user}@{database} ){level}: "],
+        Body::Message,
+    ),
+    (
+        "postgresql",
         &["{time} [{pid:int}]: ([{:int}-{:int}] )user=({user}),db=({database})(,{}) ({level}: )"],
         Body::Message,
     ),
-    (&["{time}:({client}):({user})@({database}):[{pid:int}]:({level}: )"], Body::Message),
+    ("postgresql", &["{time}:({client}):({user})@({database}):[{pid:int}]:({level}: )"], Body::Message),
+    (
+        "postgresql-csv",
+        &[
+            r#"{time},("{user:text}"),("{database:text}"),{pid:int},("{client:text}"),{session_id},{:int},"#,
+            r#"("{command:text}"),{:text},({}),({}),{level},{sql_state},"#,
+        ],
+        Body::Cell,
+    ),
+    // Other databases
+    (
+        "mysql-slow",
+        &["# Time: {time}( # User@Host: ({user})[{:text}] @ {:text}[({client})])"],
+        Body::SlowQuery,
+    ),
+    ("mysql-slow", &["# User@Host: ({user})[{:text}] @ {:text}[({client})]"], Body::SlowQuery),
+    ("mysql-slow", &["# Query_time: "], Body::SlowQuery),
+    (
+        "sql-server",
+        &["{time} {message}{} {level}: {error:int}, Severity: {severity:int}, State: {state:int}."],
+        Body::Message,
+    ),
+    ("mongodb-text", &["{time} {letter}({:int}) {component} [{context:text}] "], Body::Message),
     // Spring Boot
     (
+        "spring-boot",
         &["{time} {level} {pid:int} --- ([{app:text}] [{thread:text}] )([{thread:text}] ){logger} : "],
         Body::Message,
     ),
     // Python, Ruby, Monolog, Redis and logrus
-    (&["{time} - {logger} - {level} - "], Body::Message),
-    (&["{LEVEL}:{logger}:"], Body::Message),
-    (&["{letter}, [{time} #{pid:int}] {level} -- ({logger}): "], Body::Message),
-    (&["[{time}] {logger}.{LEVEL}: "], Body::Message),
-    (&["{pid:int}:{role:capitals} {time} "], Body::Message),
-    (&["{LEVEL}[({time})({:int})] "], Body::Message),
+    ("python", &["{time} - {logger} - {level} - "], Body::Message),
+    ("python", &["{LEVEL}:{logger}:"], Body::Message),
+    ("ruby", &["{letter}, [{time} #{pid:int}] {level} -- ({logger}): "], Body::Message),
+    ("monolog", &["[{time}] {logger}.{LEVEL}: "], Body::Message),
+    ("redis", &["{pid:int}:{role:capitals} {time} {message}({redis_level} )"], Body::Message),
+    ("logrus", &["{LEVEL}[({time})({:int})] "], Body::Message),
     // env_logger, Celery, NLog, NestJS, PHP and Telegraf
-    (&["[{time} {LEVEL} {logger}] "], Body::Message),
-    (&["[{time}: {LEVEL}/{thread}] "], Body::Message),
-    (&["{time}|{level}|{logger}|"], Body::Message),
-    (&["[Nest] {pid:int} - {time} {LEVEL} ([{logger}] )"], Body::Message),
-    (&["[{time}( {})] PHP (Parse ){level}( error): "], Body::Message),
-    (&["{time} {letter}! "], Body::Message),
+    ("env_logger", &["[{time} {LEVEL} {logger}] "], Body::Message),
+    ("celery", &["[{time}: {LEVEL}/{thread}] "], Body::Message),
+    ("nlog", &["{time}|{level}|{logger}|"], Body::Message),
+    ("nestjs", &["[Nest] {pid:int} - {time} {LEVEL} ([{logger}] )"], Body::Message),
+    ("php", &["[{time}( {})] PHP (Parse ){level}( error): "], Body::Message),
+    ("telegraf", &["{time} {letter}! "], Body::Message),
     // A time and a level in either order, or one of them
-    (&["{time} [{thread:thread}] {LEVEL} ", ORIGIN], Body::Message),
-    (&["([){time}(]){gap}{later_level}", ORIGIN], Body::Message),
-    (&["([){level}( )(]){gap}([){time}(])", ORIGIN], Body::Message),
-    (&["{LEVEL} [{thread:text}] {time}", ORIGIN], Body::Message),
-    (&["{time} [{pid:int}] ({user}@{database} )"], Body::Message),
-    (&["([){time}(]){gap}"], Body::Unknown),
+    ("text", &["{time} [{thread:thread}] {LEVEL} ", ORIGIN], Body::Message),
+    ("text", &["([){time}(]){gap}{later_level}", ORIGIN], Body::Message),
+    ("text", &["([){level}( )(]){gap}([){time}(])", ORIGIN], Body::Message),
+    ("text", &["{LEVEL} [{thread:text}] {time}", ORIGIN], Body::Message),
+    ("text", &["{time} [{pid:int}] ({user}@{database} )"], Body::Message),
+    ("text", &["([){time}(]){gap}"], Body::Unknown),
     // Docker Compose
-    (&["{container:container} | "], Body::Line),
-    (&["[{level}( )]{gap}"], Body::Message),
-    (&["{level}: "], Body::Message),
-    (&["{LEVEL} {gap}"], Body::Message),
+    ("compose", &["{container:container} | "], Body::Line),
+    ("text", &["[{level}( )]{gap}"], Body::Message),
+    ("text", &["{level}: "], Body::Message),
+    ("text", &["{LEVEL} {gap}"], Body::Message),
 ];
 
 pub struct Layout {
+    pub name: &'static str,
     pub steps: Vec<Step>,
-    pub needs: Traits,
+    needs: Traits,
     pub body: Body,
 }
 
 pub static LAYOUTS: LazyLock<Vec<Layout>> = LazyLock::new(|| {
-    let compiled = TABLE.iter().map(|&(parts, body)| (compile(&parts.concat()), body));
-    compiled.map(|(steps, body)| Layout { needs: needed_by(&steps), steps, body }).collect()
+    let compiled = TABLE.iter().map(|&(name, parts, body)| (name, compile(&parts.concat()), body));
+    compiled.map(|(name, steps, body)| Layout { name, needs: needed_by(&steps), steps, body }).collect()
 });
 
-/// Whether a line can have this field without containing its name.
-pub fn is_layout_field(name: &[u8]) -> bool {
-    LAYOUTS.iter().any(|layout| has_field(&layout.steps, name))
+static BY_FIRST_BYTE: LazyLock<Vec<Vec<&Layout>>> = LazyLock::new(|| {
+    let starting_with = |byte| LAYOUTS.iter().filter(|layout| may_start_with(&layout.steps, byte)).collect();
+    (0..=u8::MAX).map(starting_with).collect()
+});
+
+/// The layouts that a line with these traits could match.
+pub fn candidates(line: &[u8], traits: Traits) -> impl Iterator<Item = &'static Layout> {
+    let layouts = &BY_FIRST_BYTE[usize::from(line.first().copied().unwrap_or_default())];
+    layouts.iter().copied().filter(move |layout| layout.needs & !traits == 0)
 }

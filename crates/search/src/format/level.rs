@@ -56,6 +56,10 @@ impl Level {
         b"TDIWEF".iter().position(|&known| known == letter).map(|index| LEVELS[index])
     }
 
+    pub fn of_redis_mark(mark: u8) -> Option<Self> {
+        b".-*#".iter().position(|&known| known == mark).map(|index| [Debug, Debug, Info, Warn][index])
+    }
+
     pub fn of_priority(priority: i64) -> Self {
         [Fatal, Fatal, Fatal, Error, Warn, Info, Info, Debug][priority as usize % 8]
     }

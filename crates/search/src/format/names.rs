@@ -1,6 +1,9 @@
 //! The names under which structured loggers write the time, the level and the message.
 
 use super::Event;
+use super::aliases::is_status_name;
+use super::dialects::Siblings;
+use super::doubt::{Doubt, is_likely};
 use super::level::{Level, Scale};
 use super::stated_time::StatedTime;
 use super::timestamp;
@@ -14,9 +17,15 @@ pub const ENVELOPE_OBJECTS: [&[u8]; 7] =
 
 enum Role {
     Time,
+    /// A name that applications also use for other times and for durations.
+    VagueTime,
     Level(Scale),
     /// The severity that a syslog daemon gives to a line. Jobs and tickets have priorities too, in other words.
     Priority,
+    /// The outcome of a request, or Datadog's level.
+    Status,
+    /// The level of a Kubernetes event.
+    Type,
     Message,
     /// A message that may be another logger's whole line.
     Line,
@@ -27,17 +36,29 @@ enum Role {
 /// Among the fields of a role, the first with the lowest rank and a valid value counts.
 fn role_of(name: &[u8]) -> Option<(Role, u8)> {
     Some(match name {
-        b"time" | b"timestamp" | b"@timestamp" | b"ts" | b"@t" | b"_time" => (Role::Time, 0),
+        b"time" => (Role::VagueTime, 0),
+        b"Time" => (Role::VagueTime, 1),
+        b"t" | b"T" => (Role::VagueTime, 2),
+        b"timestamp" | b"@timestamp" | b"ts" | b"@t" | b"_time" => (Role::Time, 0),
         b"__REALTIME_TIMESTAMP" => (Role::Time, 0),
         b"timereported" | b"ISODATE" => (Role::Time, 1),
         b"t.$date" | b"datetime.date" | b"record.time.timestamp" => (Role::Time, 1),
         b"instant.epochSecond" | b"timestamp.seconds" | b"timestampSeconds" => (Role::Time, 3),
-        b"Time" | b"Timestamp" | b"TimeStamp" | b"timeStamp" | b"timeMillis" | b"timeUnixNano" => {
-            (Role::Time, 1)
-        }
+        b"Timestamp" | b"TimeStamp" | b"timeStamp" | b"timeMillis" | b"timeUnixNano" => (Role::Time, 1),
         b"asctime" | b"datetime" | b"eventTime" | b"event_time" | b"log_time" => (Role::Time, 1),
         b"time_iso8601" | b"time_local" | b"StartUTC" | b"requestReceivedTimestamp" => (Role::Time, 1),
-        b"t" | b"T" | b"date" | b"start_time" | b"startTime" | b"observedTime" => (Role::Time, 2),
+        b"date" | b"start_time" | b"startTime" | b"observedTime" => (Role::Time, 2),
+        b"TimeCreated" | b"TimeGenerated" | b"EventTime" | b"UtcTime" | b"TimeCreated.value" => {
+            (Role::Time, 2)
+        }
+        b"Event.System.TimeCreated.#attributes.SystemTime" | b"System.TimeCreated.SystemTime" => {
+            (Role::Time, 2)
+        }
+        b"EdgeStartTimestamp" | b"Datetime" | b"EventTimestampMs" | b"lastTimestamp" => (Role::Time, 2),
+        b"EdgeEndTimestamp" | b"firstTimestamp" | b"deprecatedLastTimestamp" | b"observedTimeUnixNano" => {
+            (Role::Time, 3)
+        }
+        b"requestTime" | b"requestTimeEpoch" | b"msec" => (Role::VagueTime, 3),
         b"instant.nanoOfSecond" | b"timestamp.nanos" | b"timestampNanos" => (Role::Nanos, 3),
 
         b"levelname" | b"level_name" | b"levelName" | b"log.level" | b"@l" | b"@level" | b"_level" => {
@@ -55,6 +76,10 @@ fn role_of(name: &[u8]) -> Option<(Role, u8)> {
         }
         b"PRIORITY" | b"detected_level" | b"L" | b"at" => (Role::Level(Scale::Common), 3),
         b"syslogseverity" | b"syslogseverity-text" => (Role::Level(Scale::Common), 3),
+        b"LevelDisplayName" | b"EntryType" | b"Event.System.Level" | b"System.Level" | b"severity_label" => {
+            (Role::Level(Scale::Common), 2)
+        }
+        b"type" => (Role::Type, 0),
         b"priority" => (Role::Priority, 3),
         b"levelno" => (Role::Level(Scale::Python), 3),
         b"s" => (Role::Level(Scale::Letter), 3),
@@ -63,8 +88,9 @@ fn role_of(name: &[u8]) -> Option<(Role, u8)> {
         b"message" | b"MESSAGE" | b"short_message" | b"textPayload" => (Role::Line, 1),
         b"Message" | b"record.message" | b"fields.message" | b"jsonPayload.message" => (Role::Message, 1),
         b"@mt" | b"MessageTemplate" => (Role::Message, 2),
-        b"log" | b"body" | b"Body" => (Role::Line, 2),
+        b"log" | b"body" | b"Body" | b"body.stringValue" => (Role::Line, 2),
         b"event" | b"M" => (Role::Message, 3),
+        _ if is_status_name(name) => (Role::Status, 0),
         _ => return None,
     })
 }
@@ -98,42 +124,87 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, bool)
         fields.list[first..].iter_mut().for_each(|field| field.prefix_length = 0);
     }
     let (mut time, mut level, mut message) = (Best::NONE, Best::NONE, Best::NONE);
-    let mut priority = Best::NONE;
+    let (mut priority, mut message_name, mut has_status) = (Best::NONE, None, false);
+    let (mut digit, mut status, mut kind) = (Best::NONE, None, None);
+    let siblings = Siblings(fields, first);
     for field in &fields.list[first..] {
-        let name = &fields.get(field.name)[usize::from(field.prefix_length)..];
+        let name = fields.short_name(field);
         let Some((role, rank)) = role_of(name) else { continue };
         let (value, rank) = (fields.get(field.value), rank + DEMOTION * field.prefix_length.min(1));
         match role {
-            Role::Time => {
-                let stated = timestamp::parse_value(value);
-                // A weak name with a zone, such as `start_time`, does not beat a usual one without.
-                time.offer(2 * rank + u8::from(!matches!(stated, Some(StatedTime::Zoned(_)))), stated);
+            Role::Time | Role::VagueTime => {
+                if let Some(stated) = timestamp::parse_value(value)
+                    && let Some(doubt) = match role {
+                        Role::Time => Some(Doubt::None),
+                        _ => Doubt::about(value, stated, message_name),
+                    }
+                {
+                    time.offer(time_rank(rank, stated, doubt), Some((stated, doubt)));
+                }
                 // Serilog's compact format omits this level.
                 level.offer(DEMOTION, (name == b"@t").then_some(Level::Info));
             }
-            Role::Nanos if time.rank != 2 * rank => {}
+            Role::Nanos if time.rank != TIME_STEPS * rank => {}
             Role::Nanos => {
-                if let (Some(StatedTime::Zoned(whole)), Some(nanos)) = (&mut time.value, small_integer(value))
+                if let (Some((StatedTime::Zoned(whole), _)), Some(nanos)) =
+                    (&mut time.value, small_integer(value))
                 {
                     *whole = EventTime::after(whole.ms - whole.ms % 1000, nanos);
                 }
             }
             Role::Level(_) if name.len() <= 2 && field.kind != Kind::Text => {}
+            Role::Level(Scale::Common) if matches!(value, [b'0'..=b'7']) => {
+                digit.offer(rank, Some((name, value[0] - b'0')))
+            }
+            Role::Status => {
+                has_status = true;
+                status = status.or((name == b"status").then_some(value));
+            }
+            Role::Type => kind = Some(value),
             Role::Level(scale) => level.offer(rank, Level::parse(value, scale)),
             Role::Priority => priority.offer(rank, Level::of_syslog_keyword(value)),
             Role::Message | Role::Line if field.kind == Kind::Literal && value == b"null" => {}
             Role::Message | Role::Line => {
+                message_name = Some(name);
+                // auditd
+                if let Some(stamp) = value.strip_prefix(b"audit(").and_then(|rest| rest.get(..14)) {
+                    time.offer(
+                        u8::MAX - 1,
+                        timestamp::parse_value(stamp).map(|stated| (stated, Doubt::None)),
+                    );
+                }
                 message.offer(rank, Some((field.value, matches!(role, Role::Line))))
             }
         }
     }
+    level.offer(digit.rank, digit.value.and_then(|(name, digit)| siblings.level_of_digit(name, digit)));
+    if level.value.is_none() {
+        priority.offer(2 * DEMOTION, status.and_then(|value| siblings.level_of_status(value)));
+        priority.offer(2 * DEMOTION, kind.and_then(|value| siblings.level_of_type(value)));
+    }
+    fields.trace.may_have_status |= has_status;
     let is_whole_line = message.value.is_none();
     let (message, may_be_line) = message.value.unwrap_or((line, false));
     // A record with a level of its own comes from a logger, unless it is known as an envelope.
     let unwraps = may_be_line && (is_envelope || level.value.is_none());
     let level = if level.value.is_some() { level } else { priority };
     let is_default_level = level.rank >= DEMOTION || level.rank == 3 && level.value == Some(Level::Info);
-    (Event { time: time.value, level: level.value, message, is_whole_line, is_default_level }, unwraps)
+    let (time, doubt) = time.value.map_or((None, Doubt::None), |(time, doubt)| (Some(time), doubt));
+    (Event { format: "", time, doubt, level: level.value, message, is_whole_line, is_default_level }, unwraps)
+}
+
+/// Divides the rank of a time's name.
+const TIME_STEPS: u8 = 4;
+
+/// A weak name with a zone, such as `start_time`, does not beat a usual one without. Any of them beats a duration.
+fn time_rank(rank: u8, time: StatedTime, doubt: Doubt) -> u8 {
+    let penalty = match doubt {
+        Doubt::None => 0,
+        Doubt::Appointment => 1,
+        Doubt::Unrelated if is_likely(time) => TIME_STEPS - 1,
+        Doubt::Unrelated => DEMOTION * TIME_STEPS - 1,
+    };
+    TIME_STEPS * rank + 2 * u8::from(!matches!(time, StatedTime::Zoned(_))) + penalty
 }
 
 fn marks_envelope(name: &[u8]) -> bool {

@@ -1,17 +1,29 @@
 //! Flattens a JSON object into fields with dotted names. What precedes a syntax error counts.
+//!
+//! A template, as in nginx, may leave a value without quotes that is empty, a list or an address. That is read too.
 
 use super::FIELDS_MAX;
 use super::names::ENVELOPE_OBJECTS;
 use crate::fields::{Field, Fields, Kind, Source, Span};
-use crate::json::{Cursor, Leaf};
+use crate::json::{Cursor, Leaf, bare_leaf};
 
 /// An object with a longer name stays whole, because each of its fields would repeat the name. It also bounds the depth.
 const NAME_LENGTH_MAX: u32 = 200;
 
-/// `None` unless it has read the whole object.
+/// `None` unless the whole object is valid.
 pub fn read(source: Source, fields: &mut Fields) -> Option<()> {
-    let fields_end = fields.list.len() + FIELDS_MAX;
-    Flattener { source, cursor: Cursor::new(source.bytes), fields, fields_end }.object(None, 0)
+    let (first, cursor) = (fields.list.len(), Cursor::new(source.bytes));
+    let (unescaped, empty_objects) = (fields.trace.unescaped.len(), fields.trace.empty_objects.len());
+    let mut flattener =
+        Flattener { source, cursor, fields, fields_end: first + FIELDS_MAX, is_lenient: false };
+    let outcome = flattener.object(None, 0);
+    if outcome.is_none() && source.bytes.ends_with(b"}") {
+        flattener.fields.list.truncate(first);
+        flattener.fields.trace.unescaped.truncate(unescaped);
+        flattener.fields.trace.empty_objects.truncate(empty_objects);
+        Flattener { cursor: Cursor::new(source.bytes), is_lenient: true, ..flattener }.object(None, 0);
+    }
+    outcome
 }
 
 struct Flattener<'a> {
@@ -19,6 +31,7 @@ struct Flattener<'a> {
     cursor: Cursor<'a>,
     fields: &'a mut Fields,
     fields_end: usize,
+    is_lenient: bool,
 }
 
 impl Flattener<'_> {
@@ -62,8 +75,28 @@ impl Flattener<'_> {
         if self.cursor.is_at_container() {
             return Some((self.source.span_of(self.cursor.value_text()?), Kind::Json));
         }
+        if self.is_lenient
+            && let Some(text) = self.unquoted()
+        {
+            return Some((text, Kind::Text));
+        }
         let leaf = self.cursor.leaf()?;
         Some((self.span_of(leaf), if leaf.is_string { Kind::Text } else { Kind::Literal }))
+    }
+
+    /// Reads up to the next member, unless the value is valid.
+    #[cold]
+    fn unquoted(&mut self) -> Option<Span> {
+        let rest = self.cursor.rest();
+        let end = rest.iter().position(|byte| !byte.is_ascii_alphanumeric() && !b".,:-/_ ".contains(byte))?;
+        let text = match (rest[..end].trim_ascii_end(), rest[end]) {
+            ([text @ .., b','], b'"' | b'}') | (text, b'}') => text.trim_ascii_end(),
+            _ => return None,
+        };
+        bare_leaf(text).is_none_or(|leaf| leaf.raw != text).then(|| {
+            self.cursor = Cursor::new(&rest[text.len()..]);
+            self.source.span_of(text)
+        })
     }
 
     #[inline(always)]

@@ -1,6 +1,7 @@
 //! Pairs in text: logfmt's `key=value`, and the `, key: value` that ends an nginx error.
 
 use super::FIELDS_MAX;
+use super::aliases::is_status_name;
 use crate::fields::{Fields, Kind, Source};
 use crate::json::Cursor;
 
@@ -58,6 +59,7 @@ pub fn read_context(source: Source, fields: &mut Fields) {
 /// Returns what follows the value with which `text` starts.
 fn push_pair<'a>(source: Source, fields: &mut Fields, key: &[u8], text: &'a [u8]) -> &'a [u8] {
     let name = source.span_of(key);
+    fields.trace.may_have_status |= is_status_name(key);
     if text.starts_with(b"\"") {
         let (raw, rest) = quoted(text).unwrap_or((&text[1..], &text[text.len()..]));
         let value = fields.unescape(source, raw);

@@ -1,12 +1,13 @@
 //! The spellings of a timestamp.
 
 use super::stated_time::StatedTime;
+use super::zones::{abbreviation, leading_region, offset_in};
 use crate::time::{EventTime, days_since_1970, parse_event_time};
 use crate::zone::DAY_MS;
 
 /// Y is a year, m a month, d a day, b a month's name and a a weekday. x and y are a day and a month in either order,
 /// and n is two digits of unknown meaning. C is a time of day, c one without colons, and z an optional zone.
-/// A hyphen stands for any of `-/.`, and `_` for what separates a date from a time.
+/// A hyphen stands for any of `-/.`, and `_` for what separates a date from a time. j is a year without its century.
 pub const USUAL: &[&str] = &[
     "Y-m-d_Cz",
     "d-b-Y_Cz",
@@ -27,36 +28,11 @@ pub const USUAL: &[&str] = &[
     "n-n C",
     "C",
 ];
-pub const KLOG: &[&str] = &["md C", "Ymd C"];
+pub const KLOG: &[&str] = &["md C", "jmd C", "Ymd C"];
 
 const MONTHS: [&[u8]; 12] =
     [b"Jan", b"Feb", b"Mar", b"Apr", b"May", b"Jun", b"Jul", b"Aug", b"Sep", b"Oct", b"Nov", b"Dec"];
 const WEEKDAYS: [&[u8]; 7] = [b"Mon", b"Tue", b"Wed", b"Thu", b"Fri", b"Sat", b"Sun"];
-
-/// The offset in hours of a zone's abbreviation. It is unknown for those that several zones use.
-fn abbreviation(name: &[u8]) -> Option<Option<i64>> {
-    Some(Some(match name {
-        b"UTC" | b"GMT" | b"WET" => 0,
-        b"CET" | b"WEST" | b"WAT" => 1,
-        b"CEST" | b"EET" | b"SAST" => 2,
-        b"EEST" | b"MSK" | b"EAT" => 3,
-        b"HKT" | b"SGT" | b"AWST" => 8,
-        b"JST" | b"KST" => 9,
-        b"AEST" => 10,
-        b"AEDT" => 11,
-        b"NZST" => 12,
-        b"NZDT" => 13,
-        b"EDT" => -4,
-        b"EST" | b"CDT" => -5,
-        b"MDT" => -6,
-        b"MST" | b"PDT" => -7,
-        b"PST" => -8,
-        b"CST" | b"IST" | b"BST" | b"AST" | b"ADT" | b"IDT" | b"ACST" | b"ACDT" | b"PKT" | b"WIB" => {
-            return Some(None);
-        }
-        _ => return None,
-    }))
-}
 
 pub fn is_date_word(word: &[u8]) -> bool {
     matches!(word, [b'A'..=b'W', _, _]) && (MONTHS.contains(&word) || WEEKDAYS.contains(&word))
@@ -86,6 +62,10 @@ pub fn parse_value(text: &[u8]) -> Option<StatedTime> {
             parse_event_time(text).map(StatedTime::Zoned)
         };
     }
+    // .NET and PowerShell
+    if let Some(rest) = text.strip_prefix(b"/Date(") {
+        return parse_event_time(&rest[..crate::number::digit_count(rest)?]).map(StatedTime::Zoned);
+    }
     parse_start(text.strip_prefix(b"[").unwrap_or(text), USUAL)?.0
 }
 
@@ -98,12 +78,15 @@ struct Parts<'a> {
     seconds: i64,
     nanos: i64,
     offset_minutes: Option<i64>,
+    region: Option<&'static str>,
 }
 
 impl Parts<'_> {
     fn time(&self) -> Option<StatedTime> {
         let Self { year, month, day, offset_minutes, .. } = *self;
         let days = days_since_1970(year.unwrap_or(2000), month, day)?;
+        let offset_minutes =
+            offset_minutes.or_else(|| offset_in(year.and(self.region)?, days * 86_400 + self.seconds));
         let clock = EventTime::after((self.seconds - 60 * offset_minutes.unwrap_or(0)) * 1000, self.nanos);
         let time = EventTime { ms: days * DAY_MS + clock.ms, ..clock };
         match (year, offset_minutes.is_some()) {
@@ -118,6 +101,7 @@ impl Parts<'_> {
     fn read(&mut self, code: u8) -> Option<()> {
         match code {
             b'Y' => self.year = Some(self.number(4, 4)?),
+            b'j' => self.year = Some(2000 + self.number(2, 2)?),
             b'm' | b'x' => self.month = self.number(1, 2)?,
             b'd' => self.day = self.number(1, 2)?,
             b'y' => {
@@ -137,7 +121,7 @@ impl Parts<'_> {
             }
             b'-' => _ = self.take(b"-/.")?,
             b'_' | b' ' => {
-                self.take(if code == b' ' { b" " } else { b"Tt :_-," })?;
+                self.take(if code == b' ' { b" " } else { b"Tt :_-,\t" })?;
                 let ([b'-', b' ', rest @ ..] | [b' ', rest @ ..] | rest) = self.rest;
                 self.rest = rest;
             }
@@ -199,11 +183,20 @@ impl Parts<'_> {
     }
 
     fn named_zone(&mut self) -> Option<()> {
-        self.take(b" ");
-        let name;
-        (name, self.rest) =
-            self.rest.split_at(self.rest.iter().take(5).take_while(|byte| byte.is_ascii_uppercase()).count());
-        self.offset_minutes = self.offset_minutes.or(abbreviation(name)?.map(|hours| 60 * hours));
+        let is_bracketed = self.take(b" [") == Some(b'[');
+        self.rest.first().filter(|byte| byte.is_ascii_uppercase())?;
+        let (name, rest) =
+            self.rest.split_at(self.rest.iter().take_while(|byte| byte.is_ascii_alphabetic()).count());
+        if rest.first() == Some(&b'/')
+            && let Some(region) = leading_region(self.rest)
+        {
+            (self.region, self.rest) = (Some(region), &self.rest[region.len()..]);
+        } else {
+            (self.offset_minutes, self.rest) = (self.offset_minutes.or(abbreviation(name)?), rest);
+        }
+        if is_bracketed {
+            self.take(b"]")?;
+        }
         (self.is_at_boundary() && !self.rest.starts_with(b"-")).then_some(())
     }
 

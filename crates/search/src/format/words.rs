@@ -1,13 +1,20 @@
 //! Tells the words of a header from those of a message.
 
+use super::durations;
 use super::layout::Shape;
 use super::level::Level;
+use crate::number::small_integer;
 use crate::time::parse_iso;
 
-/// Words between a time and its level.
+/// Words between a time and its level, between a status and its duration, or in a prefix.
 const SKIPPED_MAX: usize = 5;
 
 pub fn value_length(text: &[u8], shape: Shape, stops: &[u8]) -> usize {
+    match shape {
+        Shape::Duration => return durations::length(text),
+        Shape::Status => return text.iter().take_while(|byte| byte.is_ascii_alphanumeric()).count(),
+        _ => {}
+    }
     let (mut at, mut brackets) = (0, 0_usize);
     while let Some(&byte) = text.get(at) {
         match byte {
@@ -36,7 +43,21 @@ pub fn has_shape(value: &[u8], shape: Shape, rest: &[u8]) -> bool {
         Shape::Int | Shape::Size | Shape::Priority => value.iter().all(u8::is_ascii_digit),
         Shape::Capitals => value.iter().all(u8::is_ascii_uppercase),
         Shape::Thread => Level::named(value).is_none(),
-        Shape::Container => first.is_ascii_lowercase() && last.is_ascii_digit() && consists_of(b".-_"),
+        Shape::Container => {
+            let is_padded =
+                matches!(rest, [b' ', b' ', ..] | [b' ', b'|', b' ', b'{' | b'[' | b'0'..=b'9', ..]);
+            first.is_ascii_lowercase()
+                && consists_of(b".-_@")
+                && (last.is_ascii_digit() || is_padded && Level::named(value).is_none())
+        }
+        Shape::Address => value.iter().any(|byte| matches!(byte, b'.' | b':')) && consists_of(b".:[]%"),
+        Shape::Method => is_method(value),
+        Shape::Path => *first == b'/',
+        Shape::Status => is_status(value, rest),
+        Shape::Label => !value.iter().all(u8::is_ascii_digit),
+        Shape::Duration | Shape::Seconds | Shape::Milliseconds => {
+            value == b"-" || durations::milliseconds(value, shape).is_some()
+        }
         Shape::Protocol => value.starts_with(b"HTTP/"),
         Shape::Stream => matches!(value, b"stdout" | b"stderr"),
         Shape::Host => {
@@ -56,6 +77,52 @@ pub fn has_shape(value: &[u8], shape: Shape, rest: &[u8]) -> bool {
                     || matches!(rest.trim_ascii_start(), [b'-' | b':' | b'|' | b'>', b' ' | b'-', ..]))
         }
     }
+}
+
+pub fn is_method(word: &[u8]) -> bool {
+    matches!(
+        word,
+        b"GET" | b"POST" | b"PUT" | b"DELETE" | b"PATCH" | b"HEAD" | b"OPTIONS" | b"CONNECT" | b"PROPFIND"
+    )
+}
+
+/// The 500 in "500 ms" or "500 rows" is not one.
+fn is_status(value: &[u8], rest: &[u8]) -> bool {
+    let next = rest.trim_ascii_start();
+    let (word, after) = next.split_at(next.iter().take_while(|byte| byte.is_ascii_lowercase()).count());
+    let is_count = !matches!(word, b"" | b"in" | b"took" | b"after" | b"from")
+        && !matches!(after, [b'=' | b'/' | b':' | b'_' | b'0'..=b'9', ..]);
+    matches!(
+        small_integer(value),
+        Some(100..=103 | 200..=208 | 300..=308 | 400..=431 | 444 | 451 | 460..=530 | 561 | 598 | 599)
+    ) && !is_count
+        && !matches!(rest, [b'%' | b'/', ..] | [b'.' | b',', b'0'..=b'9', ..])
+}
+
+pub fn later_duration(text: &[u8]) -> Option<&[u8]> {
+    let starts = (1..text.len()).filter(|&at| text[at - 1] == b' ' && text[at] != b' ');
+    starts.take(SKIPPED_MAX + 1).find_map(|at| {
+        let ([b'(' | b'[' | b'+', rest @ ..] | rest) = &text[at..];
+        let value = &rest[..durations::length(rest)];
+        durations::milliseconds(value, Shape::Duration).filter(|_| value.ends_with(b"s")).and(Some(value))
+    })
+}
+
+/// Whether the words before an object are labels, such as the name of a pod, rather than a sentence about it.
+pub fn is_prefix(text: &[u8], starts_line: bool) -> bool {
+    let (mut plain, mut labels) = (0, 0);
+    for word in text.split(u8::is_ascii_whitespace).filter(|word| !word.is_empty()).take(SKIPPED_MAX + 1) {
+        let is_plain = word.strip_suffix(b":").unwrap_or(word).iter().all(u8::is_ascii_alphabetic);
+        *if is_plain { &mut plain } else { &mut labels } += 1;
+    }
+    plain + labels <= SKIPPED_MAX && plain <= usize::from(labels > 0 || starts_line)
+}
+
+/// The contents of the quoted CSV cell with which `text` starts, or else all of it. Doubled quotes stay.
+pub fn leading_cell(text: &[u8]) -> &[u8] {
+    let Some(cell) = text.strip_prefix(b"\"") else { return text };
+    let end = memchr::memchr_iter(b'"', cell).step_by(2).find(|&at| cell.get(at + 1) != Some(&b'"'));
+    &cell[..end.unwrap_or(cell.len())]
 }
 
 pub fn after_gap(mut text: &[u8]) -> &[u8] {
@@ -84,9 +151,9 @@ fn is_plain_name(level: Level, text: &[u8]) -> bool {
 }
 
 /// Skips what looks like a header: ids, dotted names, brackets, and one plain word. After those, a level has to be in
-/// capitals or brackets, so that "connection error" has none.
+/// capitals or brackets, so that "connection error" has none. Directly after a bracket, a colon is enough.
 pub fn later_level(mut text: &[u8]) -> Option<(Level, &[u8])> {
-    let mut has_plain_word = false;
+    let (mut has_plain_word, mut follows_bracket) = (false, false);
     for skipped in 0..=SKIPPED_MAX {
         let is_bracket = matches!(text.first()?, b'[' | b'<' | b'(');
         let inner = text[usize::from(is_bracket)..].trim_ascii_start();
@@ -102,6 +169,12 @@ pub fn later_level(mut text: &[u8]) -> Option<(Level, &[u8])> {
                 [b'a'..=b'z', ..] if skipped == 0 && !is_marked && inner[0].is_ascii_uppercase() => {
                     return Some((level, text));
                 }
+                [b':', ..] if follows_bracket && !has_plain_word && is_plain_name(level, inner) => {
+                    return Some((
+                        level,
+                        if inner[0].is_ascii_uppercase() && !is_marked { text } else { rest },
+                    ));
+                }
                 _ if skipped == 0 || is_marked => return Some((level, rest)),
                 _ => {}
             }
@@ -116,6 +189,7 @@ pub fn later_level(mut text: &[u8]) -> Option<(Level, &[u8])> {
             return None;
         }
         has_plain_word |= is_plain;
+        follows_bracket = is_bracket;
         text = after_gap(rest);
     }
     None

@@ -1,0 +1,57 @@
+//! A field named `time` may also hold a duration or an appointment. Then it yields to the record's other times.
+
+use std::ops::Range;
+
+use super::stated_time::StatedTime;
+use crate::zone::{DAY_MS, Zone};
+
+const MINUTE_MS: i64 = 60_000;
+/// The years from 2000 to 2099. Any other number is not a time.
+const POSSIBLE_MS: Range<i64> = 946_684_800_000..4_102_444_800_000;
+/// From 2020 to 2039. As nanoseconds, these seconds are durations from 1.6 to 2.2 s.
+const LIKELY_MS: Range<i64> = 1_577_836_800_000..2_208_988_800_000;
+
+#[derive(Clone, Copy, Default, PartialEq)]
+pub enum Doubt {
+    #[default]
+    None,
+    Appointment,
+    /// A duration, or the time of an object that the message quotes.
+    Unrelated,
+}
+
+pub fn is_likely(time: StatedTime) -> bool {
+    matches!(time, StatedTime::Zoned(time) if LIKELY_MS.contains(&time.ms))
+}
+
+impl Doubt {
+    /// `message` is the name of the message, if that precedes the field. `None` if the value is certainly no time.
+    pub fn about(value: &[u8], time: StatedTime, message: Option<&[u8]>) -> Option<Self> {
+        let (StatedTime::Zoned(time) | StatedTime::Local(time)) = time else { return Some(Self::None) };
+        if !value.iter().take(9).all(u8::is_ascii_digit) {
+            // Bunyan and logrus write their own time after `msg`.
+            let is_argument = message.is_some_and(|name| name != b"msg");
+            let is_round = time.ms % (5 * MINUTE_MS) == 0 && (message.is_some() || !value.contains(&b'.'));
+            return Some(if is_argument || is_round { Self::Appointment } else { Self::None });
+        }
+        let is_certain = value.len() > 12 || message.is_none() && LIKELY_MS.contains(&time.ms);
+        POSSIBLE_MS.contains(&time.ms).then_some(if is_certain { Self::None } else { Self::Unrelated })
+    }
+
+    /// Whether the time of the line's header or envelope shows that the line's own is something else.
+    pub fn is_confirmed(self, own: Option<StatedTime>, outer: Option<StatedTime>) -> bool {
+        let (Some(StatedTime::Zoned(own)), Some(outer)) = (own, outer) else { return false };
+        let ahead_ms = || own.ms - outer.resolve(Zone(&[]), own.ms).ms;
+        match (self, outer) {
+            (Self::None, _) => false,
+            // A line may be collected late, but not before it is written.
+            (Self::Appointment, _) => ahead_ms() > DAY_MS,
+            (Self::Unrelated, StatedTime::Zoned(_)) => ahead_ms().abs() > MINUTE_MS,
+            // Zones differ by quarters of an hour.
+            (Self::Unrelated, _) => {
+                ahead_ms().abs() >= DAY_MS
+                    || (ahead_ms().abs() + MINUTE_MS) % (15 * MINUTE_MS) > 2 * MINUTE_MS
+            }
+        }
+    }
+}

@@ -1,0 +1,97 @@
+// What a query detects is the same in rows and in column blocks, and no summary rules it out.
+import { readFileSync } from 'node:fs';
+import { candidatesFor, packItems } from '@mendlog/core';
+import { ALL_TIME, planQuery, prepareSearch } from '@mendlog/query';
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { columnsOf, onColumns, onRows } from './column-search.js';
+import { ALL_FORMATS, WRITTEN_MS } from './log-formats.js';
+import { frameOf, MATCHERS } from './matchers.js';
+import { runnerOf } from './run-plan.js';
+
+const GUIDE = readFileSync(new URL('../../../docs/incident.md', import.meta.url), 'utf8');
+const LINES = ALL_FORMATS.map(({ line }) => line);
+const REQUESTS = '* | stats by (_time:1s, _level, status, method) count(), sum(duration_ms)';
+
+const framesOf = (lines: string[]) =>
+  packItems(
+    'p',
+    lines.map((line, n) =>
+      frameOf(line, { timeMs: WRITTEN_MS, version: { counter: n + 1, origin: '0123456789abc' } }),
+    ),
+  );
+
+describe.for(MATCHERS)('formats in blocks ($kind)', ({ matcher }) => {
+  const run = runnerOf(matcher);
+
+  function compare(query: string, lines: string[]) {
+    const [frames, goal] = [framesOf(lines), { kind: 'aggregate', window: ALL_TIME } as const];
+    const search = () =>
+      prepareSearch(matcher, { partition: 'p', query, goal, detection: { name: 'p' } })(goal);
+    const result = onColumns(search(), columnsOf(matcher, frames));
+    expect(result.answer, query).toEqual(onRows(search(), frames));
+    return result;
+  }
+
+  test.for(ALL_FORMATS)('$name is found by its fields', ({ line, time, level, fields }) => {
+    const terms = Object.entries({ ...fields, ...(level && { _level: level }) }).map(
+      ([name, value]) => `${name}:* ${name}:=${JSON.stringify(value)}`,
+    );
+    const query = `_time:"${time.slice(0, -1)}" ${terms.join(' ')} | stats count() n`;
+    expect(compare(query, [line, JSON.stringify(line)]).answer).toMatchObject({ rows: [{ n: 2 }] });
+    const { tokens } = matcher.summarize(framesOf([line]), { wantsColumns: true });
+    const required = matcher.compilePlan(planQuery(query)).requiredTokens();
+    expect(candidatesFor(required, [line], (token, left) => (tokens.includes(token) ? left : []))).toEqual([
+      line,
+    ]);
+  });
+
+  test('the incident guide finds the failed request of every request log', () => {
+    const failed = ALL_FORMATS.filter(({ fields }) => Number(fields.status) >= 500);
+    expect(failed.map(({ name }) => name)).toContain('pino-http');
+    const [when = '', where = ''] = Array.from(
+      GUIDE.matchAll(/mendlog query '\*' '(.+?)'/g),
+      ([, query]) => query,
+    );
+    for (const { name, line, fields } of failed) {
+      expect(compare(when, [line]).answer, name).toMatchObject({ rows: [{ 'count(*)': 1 }] });
+      if (fields.path)
+        expect(compare(where, [line]).answer, name).toMatchObject({ rows: [{ example: fields.path }] });
+    }
+  });
+
+  test('inferred fields, and those that they come from, are read from columns', () => {
+    const lines = ALL_FORMATS.filter(({ name }) => ['pino-http', 'gin', 'aws-alb'].includes(name)).map(
+      ({ line }) => line,
+    );
+    expect(compare(`${REQUESTS}, count(req.url)`, lines).rebuilt).toBe(0);
+  });
+
+  test('lines that are cut and spliced at random give one row each, and the same answers', () => {
+    const line = fc.constantFrom(...LINES);
+    const spliced = fc
+      .tuple(
+        line,
+        fc.option(line, { freq: 2 }),
+        fc.nat(),
+        fc.nat(9),
+        fc.constantFrom('', ...' "\\[]{},:-0\né'),
+      )
+      .map(
+        ([head, tail, at, cut, glue]) =>
+          head.slice(0, at % head.length) + glue + (tail ?? head).slice((at % head.length) + cut),
+      );
+    fc.assert(
+      fc.property(fc.array(spliced, { minLength: 100, maxLength: 100 }), (lines) => {
+        expect(run('*', lines, { batch: 100 }).rows).toHaveLength(lines.length);
+        for (const query of [
+          REQUESTS,
+          'status:>=500 | stats by (path) count()',
+          'cart | stats by (_message) count()',
+        ])
+          compare(query, lines);
+      }),
+      { seed: 1, numRuns: 40, endOnFailure: true },
+    );
+  });
+});

@@ -1,7 +1,7 @@
 // What a query detects is the same in rows and in column blocks, and no summary rules it out.
 import { readFileSync } from 'node:fs';
 import { candidatesFor, packItems } from '@mendlog/core';
-import { ALL_TIME, planQuery, prepareSearch } from '@mendlog/query';
+import { ALL_TIME, planQuery, prepareSearch, timeZoneNamed } from '@mendlog/query';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { columnsOf, onColumns, onRows } from './column-search.js';
@@ -40,7 +40,7 @@ describe.for(MATCHERS)('formats in blocks ($kind)', ({ matcher }) => {
     const query = `_time:"${time.slice(0, -1)}" ${terms.join(' ')} | stats count() n`;
     expect(compare(query, [line, JSON.stringify(line)]).answer).toMatchObject({ rows: [{ n: 2 }] });
     const { tokens } = matcher.summarize(framesOf([line]), { wantsColumns: true });
-    const required = matcher.compilePlan(planQuery(query)).requiredTokens();
+    const required = matcher.compilePlan(planQuery(query)).on('p', timeZoneNamed()).requiredTokens();
     expect(candidatesFor(required, [line], (token, left) => (tokens.includes(token) ? left : []))).toEqual([
       line,
     ]);

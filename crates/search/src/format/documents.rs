@@ -7,6 +7,9 @@ use super::{Event, FIELDS_MAX, durations, read_line, timestamp};
 use crate::fields::{Fields, Kind, Source};
 use crate::json::{Cursor, visit_below};
 
+/// Each pair in the statement is compared with them.
+const SLOW_QUERY_FIELDS_MAX: usize = 100;
+
 /// The format's name, the field with the batch, the path from it to the events, and a key that they have.
 const BATCHES: [(&str, &str, &str, &str); 4] = [
     ("cloudtrail", "Records", "", "\"eventTime\""),
@@ -64,7 +67,7 @@ pub fn read_windows_event(line: Source, fields: &mut Fields) {
 
 /// Reads the `Name: value` pairs of the comments before the statement.
 pub fn read_slow_query(text: Source, fields: &mut Fields, event: &mut Event) {
-    let fields_end = fields.list.len() + FIELDS_MAX;
+    let fields_end = fields.list.len() + SLOW_QUERY_FIELDS_MAX;
     for line in text.bytes.split(|&byte| byte == b'\n') {
         if let Some([seconds @ .., b';']) = line.trim_ascii().strip_prefix(b"SET timestamp=") {
             event.time = event.time.or(timestamp::parse_value(seconds));

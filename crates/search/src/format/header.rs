@@ -12,6 +12,8 @@ use crate::time::parse_event_time;
 
 /// Room for the fields of an access log.
 const VALUES_USUAL: usize = 12;
+/// Each pair in the message is compared with those before the level.
+const PAIRS_BYTES_MAX: usize = 512;
 
 type Timestamp<'a> = Option<(Option<StatedTime>, &'a [u8])>;
 
@@ -28,7 +30,7 @@ pub struct Reader<'a> {
     line: Source<'a>,
     progress: Progress<'a>,
     values: Vec<(&'static str, Shape, &'a [u8])>,
-    /// The words that [`Part::LaterLevel`] has passed. No layout fails after it.
+    /// The pairs that [`Part::LaterLevel`] has passed. No layout fails after it.
     skipped: Option<&'a [u8]>,
     /// Most layouts start with a time, so the last one is kept, with the length of the text from it on.
     last_timestamp: (usize, Timestamp<'a>),
@@ -85,7 +87,7 @@ impl<'a> Reader<'a> {
         if let Some(text) = structured {
             structured_data::read(self.line.part(text), fields, first);
         }
-        if let Some(text) = self.skipped {
+        if let Some(text) = self.skipped.filter(|_| message.is_none()) {
             pairs::read(self.line.part(text), fields, first);
         }
         (Event { time, level, is_default_level, ..Event::default() }, self.line.part(message.unwrap_or(rest)))
@@ -153,8 +155,8 @@ impl<'a> Reader<'a> {
             Part::CapitalLevel => leading_level(text).filter(|_| text[1].is_ascii_uppercase())?,
             Part::LaterLevel => {
                 let (level, rest) = later_level(text)?;
-                self.skipped =
-                    Some(&text[..text.len() - rest.len()]).filter(|skipped| skipped.len() > "WARNING".len());
+                self.skipped = Some(&text[..text.len() - rest.len()])
+                    .filter(|words| words.len() <= PAIRS_BYTES_MAX && pairs::starts_with_pair(words));
                 (level, rest)
             }
             Part::RedisLevel => (Level::of_redis_mark(*text.first()?)?, &text[1..]),

@@ -98,8 +98,8 @@ const TABLE: &[(&str, &[&str], Body)] = &[
     ("gin", &["[GIN] {time} | "], Body::Message),
     ("uwsgi", &[r"[pid: {pid:int}|{:text}] {client} \({user:text}\) \{{:text}} [{time}] "], Body::Message),
     // Prefixes of platforms and process managers
-    ("heroku", &["{time} app[{process:label}]: "], Body::Line),
-    ("heroku", &["{time} heroku[{process}]: "], Body::Line),
+    ("heroku", &["{time} app[{process:label}]: {message}({later_level})"], Body::Line),
+    ("heroku", &["{time} heroku[{process}]: {message}({later_level})"], Body::Line),
     ("heroku", &["{:int} <{:int}>1 {time} host {app} {process} - "], Body::Line),
     ("kubectl", &["[pod/{pod}/{container}] "], Body::Line),
     ("pm2", &["{process_id:int}|{process}( )| "], Body::Line),

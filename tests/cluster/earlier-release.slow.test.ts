@@ -407,6 +407,25 @@ test('release 4378b67: queries and searches return correct results during the up
   );
 });
 
+test('release bd029b3: a query warns of the records that such peers hold', async () => {
+  await using cluster = await TestCluster.start(3, {}, (options) =>
+    options.id === 'n1' ? createNode(options) : format11.createNode(options),
+  );
+  const client = cluster.client('n1');
+  for (const name of 'abcdef') {
+    await client.createPartition(name, { replicationFactor: 1 });
+    await client.partition(name).appendMany([{ n: 'many' }, { time: WRITTEN_MS, n: 1, [name]: 1 }]);
+  }
+  expect((await client.query('*', 'NOT n=1 NOT a:2 | sum(n)')).warnings).toEqual(
+    [
+      'skipped 6 values',
+      'write n:1',
+      'no record of b, c, d, e, f in',
+      '6 of 12 (in a, b, c, d, e and 1 more)',
+    ].map((part) => expect.stringContaining(part)),
+  );
+});
+
 test('release bd029b3: its block summaries hide no level or time that it did not detect', async () => {
   let release: Release = format11;
   await using cluster = await TestCluster.start(1, {}, (options) => release.createNode(options));

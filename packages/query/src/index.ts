@@ -14,9 +14,11 @@ export type {
   CompiledQuery,
   Matcher,
   MatchOptions,
+  TimeTally,
 } from './matcher/compiled-query.js';
 export type { Matches } from './matcher/matches.js';
-export { emptyResultHint } from './pipes/filter-hints.js';
+export { type FieldNeed, fieldNeeds, partitionFilter } from './pipes/field-needs.js';
+export { type FilterHint, filterHints } from './pipes/filter-hints.js';
 export { logsql, type QueryValue } from './pipes/logsql.js';
 export { type PipeName, parsePipeline, splitPipeline } from './pipes/parse-pipeline.js';
 export { FUNCTIONS as STATS_FUNCTIONS } from './pipes/parse-stats.js';
@@ -81,6 +83,7 @@ export {
   type OutlineRequest,
   outlineOf,
 } from './search/outline.js';
+export { PartitionFinder } from './search/partition-finder.js';
 export { type Reading, type ReadingOptions, readingOf } from './search/reading.js';
 export {
   type ColumnScanner,

@@ -1,6 +1,7 @@
 /** The queries of an alert, which select records by event time. */
 import { MendlogError, type TimeWindow } from '@mendlog/core';
 import { warn } from '../search/partition-argument.js';
+import { kindOf } from '../search/query-warnings.js';
 import type { ClusterCalls } from './cluster-calls.js';
 import { type AlertRule, periodOf, SAMPLES_MAX } from './rule.js';
 
@@ -27,8 +28,8 @@ export class AlertQueries {
         throw new MendlogError('NOT_FOUND', `there is no partition ${patterns.join(' or ')}`);
       const missing = patterns.filter((name) => !name.endsWith('*') && !partitions.includes(name));
       const current = [...warnings, ...missing.map((name) => `there is no partition ${name}`)];
-      for (const warning of current) if (!this.#warnings.includes(warning)) warn(warning);
-      this.#warnings = current;
+      for (const warning of current) if (!this.#warnings.includes(kindOf(warning))) warn(warning);
+      this.#warnings = current.map(kindOf);
       return { count: Number(rows[0]?.matches ?? 0), partitions };
     });
   }

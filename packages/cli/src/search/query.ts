@@ -16,7 +16,8 @@ import {
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { type ContextFlags, withContext } from './context-flags.js';
 import { followRows } from './follow-rows.js';
-import { expectPartitions, patternsOf, warn } from './partition-argument.js';
+import { expectPartitions, patternsOf } from './partition-argument.js';
+import { PageWarnings } from './query-warnings.js';
 import { type RowFormat, RowLines } from './row-lines.js';
 
 export interface QueryCommandOptions extends ClusterOptions, RowFormat, ContextFlags {
@@ -55,6 +56,7 @@ export async function runQuery(
   await using cluster = await connectCluster(options, signal);
 
   async function* pages(client: Client, total: number | undefined): AsyncGenerator<readonly QueryRow[]> {
+    const warnings = new PageWarnings();
     let cursor: string | undefined;
     for (let left = total ?? Number.POSITIVE_INFINITY; left > 0; ) {
       const size = paging === undefined ? total : Math.min(left, LIMITS.searchPageRecordsMax);
@@ -68,12 +70,13 @@ export async function runQuery(
         limit: size,
       });
       if (cursor === undefined && !options.follow) expectPartitions(patterns, page.partitions);
-      for (const warning of page.warnings ?? []) warn(warning);
+      warnings.add(page);
       yield page.rows;
-      if (page.next === undefined) return;
+      if (page.next === undefined) break;
       left -= page.rows.length;
       cursor = page.next;
     }
+    warnings.end();
   }
 
   const { client } = cluster;

@@ -72,7 +72,7 @@ export class RowLines {
     if (raw) return rows.map((row) => shown(textOf(row._raw)));
     const isFirst = this.#columns === undefined;
     const columns = this.#columnsFor(rows);
-    const cells = rows.map((row) =>
+    const cells = (isTTY && !csv ? rows.map(withTimeMarked) : rows).map((row) =>
       columns.map((name) => (Object.hasOwn(row, name) ? row[name] : undefined)),
     );
     const headed = isFirst ? [columns, ...cells] : cells;
@@ -104,6 +104,10 @@ export class RowLines {
     this.#hasWarned ||= omitted !== undefined;
     return this.#columns;
   }
+}
+
+function withTimeMarked(row: QueryRow): QueryRow {
+  return row._time_fallback && row._time ? { ...row, _time: `${row._time} (written)` } : row;
 }
 
 function textOf(value: unknown): string {

@@ -10,7 +10,7 @@ export function noMatchHint(query: Query): string | undefined {
 }
 
 /** Text that was copied from a line may contain syntax. */
-export function pastedTextHint(query: Query): string | undefined {
+function pastedTextHint(query: Query): string | undefined {
   if (query.kind === 'not' && query.operand.kind === 'text' && query.operand.field === undefined)
     return `records with ${query.operand.text} were excluded; to find text with a leading - or !, put it in "double quotes"`;
   if (query.kind === 'text' && /[\n\r\t]/.test(query.text))
@@ -20,7 +20,7 @@ export function pastedTextHint(query: Query): string | undefined {
   return undefined;
 }
 
-export function habitHint(query: Query): string | undefined {
+function habitHint(query: Query): string | undefined {
   if (query.kind !== 'text' && query.kind !== 'compare') return undefined;
   const text = query.kind === 'text' ? query.text : query.value;
   if (query.field === 'level' && LEVEL_NAME.test(text))

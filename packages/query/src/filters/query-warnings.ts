@@ -7,7 +7,7 @@ import { partsOf, type Query } from './query.js';
 export const LEVEL =
   /^(trace|debug|info(rmation)?|notice|warn(ing)?|err(or)?|severe|crit(ical)?|alert|emerg(ency)?|fatal|panic)$/i;
 /** No unit may match two alternatives, or a long value would take exponential time. */
-const QUANTITY = /^-?(\d+(\.\d+)? ?([nuµμm]?s|sec|min|[hdw%]|[kmgt]i?b?|b))+$/i;
+export const QUANTITY = /^-?(\d+(\.\d+)? ?([nuµμm]?s|sec|min|[hdw%]|[kmgt]i?b?|b))+$/i;
 
 /** `by` is the field by which a count groups. */
 export function queryWarnings(query: Query, by?: string): string[] {

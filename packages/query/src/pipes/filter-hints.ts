@@ -1,38 +1,195 @@
-/** Terms of a `query` that are valid, but cannot match what was probably meant. */
+/** Terms of a `query` that are valid, but may not match what was meant. The records decide which hints are given. */
 
-import { habitHint, pastedTextHint } from '../filters/no-match-hint.js';
-import { partsOf, type Query } from '../filters/query.js';
-import { LEVEL } from '../filters/query-warnings.js';
+import { ALL_RECORDS } from '../filters/parse-query.js';
+import type { Query, TextTerm } from '../filters/query.js';
+import { quote, quotedName } from '../filters/query-reader.js';
+import { LEVEL, QUANTITY } from '../filters/query-warnings.js';
+import { BUILT_IN_FIELDS, type Pipeline } from './pipe.js';
+import { addedFields, fieldUse, termsIn } from './pipeline-fields.js';
 
-/** Filters of LogsQL and LogQL, which are plain words here. */
-const FOREIGN_SYNTAX: readonly (readonly [RegExp, string])[] = [
-  [/:!/, 'to exclude a value, write NOT field:value'],
-  [/:~/, 'write a regular expression as field:/pattern/'],
-  [/[a-z]\(/, 'filters have no functions: write field:(a OR b) for a list, and field:[1 TO 5] for a range'],
-  [/\{[\w.]+[!=]/, 'filters have no stream selectors: write field:=value'],
-  [/=""\*/, 'write a prefix as field:"text"*, without ='],
-  [/(?:^|\s)(?:and|or|not)\s/, 'the operators AND, OR and NOT are written in capitals'],
-];
-
-/** What to suggest for a filter without matches. */
-export function emptyResultHint(text: string, filter: Query): string | undefined {
-  const [start = ''] = text.replace(/"(?:[^"\\]|\\.)*"/g, '""').split(/(?<!\|)\|(?!\|)/);
-  return (
-    FOREIGN_SYNTAX.find(([pattern]) => pattern.test(start))?.[1] ??
-    partsOf(filter)
-      .map(hintFor)
-      .find((hint) => hint !== undefined)
-  );
+/** Without a condition, it is always given. */
+export interface FilterHint {
+  readonly message: string;
+  /** It is given for the partitions in which a recent record matches this filter. */
+  readonly where?: string;
+  /** It is not given if a record matches this filter, which shows that the text was meant. */
+  readonly unless?: string;
 }
 
-function hintFor(term: Query): string | undefined {
-  if (term.kind !== 'text' && term.kind !== 'compare') return undefined;
-  const [field, text] = [term.field, term.kind === 'text' ? term.text : term.value];
-  if (field === '_time' && !/^\d{4}/.test(text))
-    return '_time takes ISO times; for the last minutes or hours, set the time range (--from-time 5m)';
-  if (field === '_level')
-    return LEVEL.test(text) ? undefined : 'the levels are trace, debug, info, warn, error and fatal';
-  if (field !== undefined && /level|severity/i.test(field) && LEVEL.test(text))
-    return `_level:${text} finds that level in any spelling`;
-  return habitHint(term) ?? (field === undefined ? pastedTextHint(term) : undefined);
+interface Context {
+  /** The whole query. */
+  readonly text: string;
+  /** The fields that earlier pipes have made, of which the records say nothing. */
+  readonly made: readonly string[];
+}
+
+type Comparison = Extract<Query, { kind: 'compare' }>;
+
+/** The syntax of other query languages, which is plain text here. */
+const FIELD_HABITS: readonly (readonly [RegExp, string])[] = [
+  [/^(?:!|<>)/, 'to exclude a value, write NOT field:value'],
+  [/^~/, 'write a regular expression as field:/pattern/'],
+  [/^[^\s,]+,/, 'write a list as field:(a OR b)'],
+  [/^\d+(?:\.\.|-)\d+$/, 'write a range as field:[1 TO 5]'],
+  [/^%|\D%$/, 'the wildcard is *'],
+];
+const HABITS: readonly (readonly [RegExp, string])[] = [
+  [/^\{[\w.]+[!=]/, 'filters have no stream selectors: write field:=value'],
+  [/^[\w.@]*[=!]~/, 'write a regular expression as field:/pattern/'],
+  [/^'/, 'put a phrase in "double quotes"'],
+  [/\?$|~\d?$/, '? and ~ are not wildcards: use prefix* or a /regular expression/'],
+];
+const OPERATOR_WORDS: readonly (readonly [RegExp, string])[] = [
+  [/^(?:and|or|not)$/, 'the operators AND, OR and NOT are written in capitals'],
+  [/^(?:[=!]?=|<>|IN|LIKE|BETWEEN|IS)$/, 'compare a field as in field:=value or field:(a OR b)'],
+];
+const ASSIGNMENT = /^([a-z_@][\w.@-]*)(==?|!=|<>|[<>]=?)(?!~)(.*)$/i;
+const NUMBER = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?$/i;
+const ISO_DATE = /^\d{4}-\d\d/;
+
+/** For the terms of all filters and conditions. */
+export function filterHints(text: string, { filter, pipes }: Pipeline): FilterHint[] {
+  const stages = [{ filter, pipes: [] }, ...pipes.map((pipe) => ({ filter: ALL_RECORDS, pipes: [pipe] }))];
+  return stages.flatMap((stage, i) => {
+    const earlier = pipes.slice(0, Math.max(0, i - 1));
+    const hasStats = earlier.some(({ kind }) => kind === 'stats');
+    const made = hasStats
+      ? (fieldUse({ filter, pipes: earlier }).columns ?? [])
+      : earlier.flatMap(addedFields);
+    return termsIn(stage).flatMap((term, at, terms) => [
+      ...termHints(term, { text, made }),
+      ...operatorHints(text, [terms[at - 1], term, terms[at + 1]]),
+    ]);
+  });
+}
+
+function termHints(term: Query, context: Context): FilterHint[] {
+  if (term.kind !== 'text' && term.kind !== 'compare') return [];
+  if (term.field === '_time') return timeHints(term);
+  if (term.field === '_level') return levelHints(term);
+  const hints = [
+    ...(term.kind === 'text' ? textHints(term, context) : comparisonHints(term, context)),
+    ...levelFieldHints(term),
+  ];
+  return context.made.includes(term.field ?? '') ? hints.filter(({ where }) => where === undefined) : hints;
+}
+
+function timeHints(term: TextTerm | Comparison): FilterHint[] {
+  const value = term.kind === 'text' ? term.text : term.value;
+  if (/^\d{4}(?:-\d\d|$|\d{6})/.test(value) || (term.kind === 'text' && term.isOpenStart)) return [];
+  return [
+    {
+      message: `_time was compared with the text ${value}; write a whole time, as in _time:>2026-12-28T14:00:00Z, or an age, as in _time:5m`,
+    },
+  ];
+}
+
+function levelHints(term: TextTerm | Comparison): FilterHint[] {
+  const value = term.kind === 'text' ? term.text : term.value;
+  if (LEVEL.test(value) || /^\d+$/.test(value)) return [];
+  const message = `${value} is not a level; the levels are trace, debug, info, warn, error and fatal`;
+  return [{ message, unless: term.kind === 'text' ? spelled(term) : `_level:=${quote(value)}` }];
+}
+
+function levelFieldHints(term: TextTerm | Comparison): FilterHint[] {
+  if (term.kind === 'compare' && term.operator !== '=') return [];
+  const [field = '', value] = [term.field, term.kind === 'text' ? term.text : term.value];
+  if (!/level|severity/i.test(field) || !LEVEL.test(value)) return [];
+  const name = quotedName(field);
+  const own = `${name}:${term.kind === 'text' ? '' : '='}${value}`;
+  const message = `${own} misses other spellings of that level, such as numbers; write _level:${value}`;
+  return [{ message, where: `(${name}:>=0 OR _level:${value} ${name}:*) NOT ${own}` }];
+}
+
+function textHints(term: TextTerm, context: Context): FilterHint[] {
+  const { field, text } = term;
+  const unless = spelled(term);
+  if (/[\n\r\t]/.test(text))
+    return [
+      {
+        message: String.raw`in quotes, \n, \r and \t are control characters; write \\ for a backslash`,
+        unless,
+      },
+    ];
+  const [, name, operator = '', value = ''] = (field === undefined && ASSIGNMENT.exec(text)) || [];
+  // Quotes say that the text is meant.
+  if (context.text.includes(quote(text))) return [];
+  if (name !== undefined) return [assignmentHint({ name, operator, value }, context)];
+  if (/^(?:in|i|re|range|exact|seq|contains\w*|\w+_range)$/.test(text) && context.text.includes(`${text}(`)) {
+    const message = `${text}() is not a filter; write field:(a OR b) for a list, and field:[1 TO 5] for a range`;
+    return [{ message, unless: spelled({ ...term, text: `${text}(` }) }];
+  }
+  const habit = [...(field === undefined ? [] : FIELD_HABITS), ...HABITS].find(([form]) => form.test(text));
+  return habit === undefined ? [] : [{ message: `${text} was searched as text; ${habit[1]}`, unless }];
+}
+
+/** `status=200` is right for lines that are written so. The value of `path="/a"` is a term of its own. */
+function assignmentHint(
+  { name, operator, value }: Record<'name' | 'operator' | 'value', string>,
+  { made }: Context,
+): FilterHint {
+  const field = name === 'level' && LEVEL.test(value) ? '_level' : quotedName(name);
+  const comparison = `${field}:${/^[<>]=?$/.test(operator) ? operator : ''}${value || '"value"'}`;
+  const meant = ['!=', '<>'].includes(operator) ? `NOT ${comparison}` : comparison;
+  const written = name + operator + value;
+  const message = `${written} was searched as text; to test the field, write ${meant}`;
+  if (made.includes(name) || BUILT_IN_FIELDS.includes(name)) return { message };
+  const otherwise = `${field}:* NOT ${quote(name + operator)}`;
+  return { message, where: `${otherwise} OR ${quotedName(name)}:=${quote(value)} NOT ${quote(written)}` };
+}
+
+/** `file not found` is right if some line says so. */
+function operatorHints(text: string, neighbours: readonly (Query | undefined)[]): FilterHint[] {
+  const words = neighbours.map((term) =>
+    term?.kind === 'text' && term.field === undefined ? term.text : '',
+  );
+  const [, word = ''] = words;
+  const remedy = OPERATOR_WORDS.find(([form]) => form.test(word))?.[1];
+  if (remedy === undefined || text.includes(quote(word))) return [];
+  return [
+    { message: `${word} was searched as text; ${remedy}`, unless: `*${quote(words.join(' ').trim())}*` },
+  ];
+}
+
+function comparisonHints({ field, operator, value, isQuoted }: Comparison, { text }: Context): FilterHint[] {
+  const name = quotedName(field);
+  if (operator !== '=') return rangeHints(name, value);
+  if (isQuoted && text.includes(`=${quote(value)}*`))
+    return [{ message: 'write a prefix as field:"text"*, without =' }];
+  const habit = value.includes('*')
+    ? '* is a wildcard in field:text*, but not after ='
+    : [...FIELD_HABITS, ...HABITS].find(([form]) => form.test(value))?.[1];
+  if (isQuoted || habit === undefined) return [];
+  return [{ message: `${value} was compared as text; ${habit}`, unless: `${name}:=${quote(value)}` }];
+}
+
+function rangeHints(name: string, value: string): FilterHint[] {
+  if (/^now($|[-+/(])/.test(value))
+    return [{ message: 'now is not a time in a query; write an age, as in _time:5m, or set the time range' }];
+  if (LEVEL.test(value) || ISO_DATE.test(value)) return [];
+  // A dash is how request logs write that there is no value.
+  const others = 'NOT (>=0 OR <0 OR ="-" OR ="")';
+  if (NUMBER.test(value)) {
+    const remedy = 'if they have a unit, add one, as in 500ms or 10MB';
+    return [
+      {
+        message: `${name} has values that are not plain numbers, which a comparison with ${value} skips; ${remedy}`,
+        where: `${name}:(* ${others})`,
+      },
+    ];
+  }
+  if (!QUANTITY.test(value))
+    return [
+      {
+        message: `${value} is not a number, so the numbers in ${name} were compared with it as text`,
+        where: `${name}:>=0`,
+      },
+    ];
+  const message = `${name} has text or numbers of an unknown unit, which a comparison with ${value} skips; compare such numbers with a plain number`;
+  return [{ message, where: `${name}:(* NOT (>=${quote(value)} OR <${quote(value)} OR =0 OR ="-" OR =""))` }];
+}
+
+function spelled({ field, text, isOpenStart, isOpenEnd }: TextTerm): string {
+  const phrase = `${isOpenStart ? '*' : ''}${quote(text)}${isOpenEnd ? '*' : ''}`;
+  return field === undefined ? phrase : `${quotedName(field)}:${phrase}`;
 }

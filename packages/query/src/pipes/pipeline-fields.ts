@@ -118,7 +118,7 @@ export function provenFields({ filter, pipes }: Pipeline, rows: readonly QueryRo
   return [...requiredFields(filter), ...keys.map(({ field }) => field)];
 }
 
-function requiredFields(filter: Query): string[] {
+export function requiredFields(filter: Query): string[] {
   if (filter.kind === 'and') return filter.operands.flatMap(requiredFields);
   return 'field' in filter ? fieldsIn(filter) : [];
 }
@@ -128,7 +128,7 @@ export function termsIn({ filter, pipes }: Pipeline): Query[] {
   return [filter, ...pipes.flatMap(filtersOf)].flatMap(partsOf).filter(({ kind }) => kind !== 'not');
 }
 
-function filtersOf(pipe: Pipe): Query[] {
+export function filtersOf(pipe: Pipe): Query[] {
   if (pipe.kind === 'stats') return pipe.functions.map(({ condition }) => condition);
   if ('condition' in pipe) return [pipe.condition];
   return pipe.kind === 'filter' ? [pipe.filter] : [];

@@ -71,6 +71,11 @@ export function LogTable({ search, rows, columns, onFilter, onColumn, onOpen }: 
             <button type="button" class="bare" aria-expanded={isOpen}>
               <Cell name="_time" value={row._time} />
             </button>
+            {row._time_fallback !== undefined && (
+              <span class="hint" title="No time was detected in this line, so this is when it was written">
+                {' (written)'}
+              </span>
+            )}
           </td>
           <td>
             <Cell name="_level" value={row._level} />

@@ -41,6 +41,10 @@ export class SearchCoordinator {
     });
   }
 
+  pace(caller: RequestCaller): Promise<void> | undefined {
+    return this.#parts.replicaFilter.pace(caller);
+  }
+
   /** Visits the newest records of each partition, as any one replica has them. It finds none where that fails. */
   async sample(
     partitions: readonly string[],

@@ -23,6 +23,7 @@ import type { RequestCaller } from '../../../protocol/request-caller.js';
 import type { PartitionSurvey } from '../../../quorum/partition-survey.js';
 import { QuerySlots } from '../../overload/query-slots.js';
 import { recordJson } from '../records/message.js';
+import { Findings } from './diagnosis/findings.js';
 import { type NameSources, partitionsMatching } from './partition-names.js';
 import { patternsIn, type search } from './procedures.js';
 import type { QueryScope } from './query-scope.js';
@@ -48,6 +49,7 @@ export interface SearchSources extends NameSources {
 
 export function searchOnNode(parts: SearchSources): Handlers<typeof search> {
   const slots = new QuerySlots(LIMITS.searchesMax);
+  const findings = new Findings(parts.runtime);
   let admitted = 0;
 
   const inSlot = async <Result>(caller: RequestCaller, work: () => Promise<Result>): Promise<Result> => {
@@ -75,7 +77,8 @@ export function searchOnNode(parts: SearchSources): Handlers<typeof search> {
     );
 
   return {
-    rows: (input, caller) => inSlot(caller, () => runQuery(scopeOf(parts, input, caller), input)),
+    rows: (input, caller) =>
+      inSlot(caller, () => runQuery({ ...scopeOf(parts, input, caller), findings }, input)),
 
     async records(input, caller) {
       const after = input.cursor === undefined ? undefined : parseSearchCursor(input.cursor);
@@ -130,7 +133,7 @@ function scopeOf(
   parts: SearchSources,
   input: Searched & { readonly prefix?: string | undefined },
   caller: RequestCaller,
-): QueryScope {
+): Omit<QueryScope, 'findings'> {
   const { searches, catalog, matcher } = parts;
   const { prefix = '', consistency: level } = input;
   const patterns = patternsIn(input.partition);
@@ -147,17 +150,17 @@ function scopeOf(
   return {
     matcher,
     prefix,
-    nowMs: parts.runtime.wallMs(),
     neighbours: (request) => searches.neighbours(request, level, caller),
     shownName,
     readingOf: (partition) => readingOf(readings.of(partition)),
     window: windowOf(input),
+    nowMs: parts.runtime.wallMs(),
+    pace: () => searches.pace(caller),
     confirmations: (partition) => parts.survey.confirmations(partition, level),
     sample: (partitions, visit) => searches.sample(partitions, caller, visit),
-    search: (query, collector, options) =>
-      searches.search(
-        { query, collector, level, caller, detection: { options, readings, shownName } },
-        () => (names ??= list()),
+    search: (query, collector, options, only) =>
+      searches.search({ query, collector, level, caller, detection: { options, readings, shownName } }, () =>
+        only ? Promise.resolve(only) : (names ??= list()),
       ),
   };
 }

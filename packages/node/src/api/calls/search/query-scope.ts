@@ -3,19 +3,28 @@
 import type { PackedGroup, TimeWindow } from '@mendlog/core';
 import type { Collector, Confirmations, Matcher, PlanOptions, Reading } from '@mendlog/query';
 import type { NeighbourRequest, Neighbours } from '../../../logs/search/neighbours.js';
+import type { Findings } from './diagnosis/findings.js';
 
 export interface QueryScope {
   readonly matcher: Matcher;
   readonly window: TimeWindow;
   /** When the call began. */
   readonly nowMs: number;
+  readonly findings: Findings;
   /** The tenant's prefix, which results omit. */
   readonly prefix: string;
   readonly shownName: (partition: string) => string;
   /** The partition's time zone and format. */
   readingOf(partition: string): Reading;
-  /** Resolves to the partitions that exist. */
-  search(query: string, collector: Collector, options: PlanOptions): Promise<string[]>;
+  /** Resolves to the partitions that exist. `only` selects some of those of an earlier search. */
+  search(
+    query: string,
+    collector: Collector,
+    options: PlanOptions,
+    only?: readonly string[],
+  ): Promise<string[]>;
+  /** Lets other work run, if searches have had their slice of time. */
+  pace(): Promise<void> | undefined;
   neighbours(request: NeighbourRequest): Promise<Neighbours>;
   confirmations(partition: string): Confirmations;
   /** Visits the records that were written last to each partition, whatever their times, in any order. */

@@ -15,14 +15,16 @@ import {
   TopHits,
 } from '@mendlog/query';
 import { contextRows } from './context-rows.js';
+import { type Answered, diagnose } from './diagnosis/diagnose.js';
 import type { QueryResult } from './procedures.js';
-import { diagnose } from './query-diagnosis.js';
 import type { QueryScope } from './query-scope.js';
 
 interface QueryInput extends PlanOptions {
   readonly q: string;
   readonly cursor?: string | undefined;
 }
+
+type Found = QueryResult & Pick<Answered, 'records'>;
 
 const PAGE_ROWS = 100;
 /** The number of matches in earlier pages, the time of the first page if it matters, and the position of the last match. */
@@ -40,10 +42,10 @@ export async function runQuery(called: QueryScope, input: QueryInput): Promise<Q
   const scope: QueryScope = {
     ...called,
     window,
-    search: (query, collector, options) => called.search(query, collector, { ...options, nowMs }),
+    search: (query, collector, options, only) => called.search(query, collector, { ...options, nowMs }, only),
   };
   const compiled = scope.matcher.compilePlan(plan);
-  let result: QueryResult;
+  let result: Found;
   if (plan.paging !== undefined)
     result = await pageOf(scope, compiled, {
       ...input,
@@ -56,11 +58,11 @@ export async function runQuery(called: QueryScope, input: QueryInput): Promise<Q
   else {
     const aggregation = new Aggregation({ kind: 'aggregate', window: scope.window }, compiled);
     const partitions = await scope.search(q, aggregation, { timeZone, limit });
-    const { rows, warnings } = aggregation.finish();
-    result = { rows, warnings, partitions };
+    const { rows, warnings, tallies } = aggregation.finish();
+    result = { rows, warnings, partitions, records: { tallies } };
   }
-  const { warnings: own = [], ...rest } = result;
-  const warnings = [...own, ...(cursor === undefined ? await diagnose(scope, q, result) : [])];
+  const { warnings: own = [], records, ...rest } = result;
+  const warnings = [...new Set([...own, ...(await diagnose(scope, input, { ...rest, records }))])];
   const [replicas] = result.partitions
     .map((partition) => scope.confirmations(partition))
     .sort((a, b) => a.confirmed - b.confirmed || b.total - a.total);
@@ -83,7 +85,7 @@ async function pageOf(
     total,
     context,
   }: QueryInput & { total: number; context: ContextPipe | undefined },
-): Promise<QueryResult> {
+): Promise<Found> {
   const [, returned = 0, , position = ''] = CURSOR.exec(cursor ?? '') ?? [];
   const last = cursor === undefined ? undefined : parseSearchCursor(position);
   const after = last && { ...last, nanos: last.nanos ?? 0, partition: scope.prefix + last.partition };
@@ -102,14 +104,15 @@ async function pageOf(
     context === undefined
       ? rowsOf(scope, compiled, hits)
       : await contextRows(scope, { compiled, context, hits, after, returned: Number(returned) });
+  const records = { hits: hits.slice(0, used) };
   const end = page.hits[used - 1];
   if (end === undefined || used === left || (used === page.hits.length && page.last === undefined))
-    return { rows, partitions };
+    return { rows, partitions, records };
   const next = formatSearchCursor({ ...end, partition: scope.shownName(end.partition) });
   return {
     rows,
     next: `${Number(returned) + used}${nowMs === undefined ? '' : `.${nowMs}`}~${next}`,
-    partitions,
+    partitions, records,
   };
 }
 

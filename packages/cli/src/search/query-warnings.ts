@@ -1,0 +1,31 @@
+/** Prints the warnings of a query that is sent repeatedly, page by page or as an alert. */
+
+import type { QueryResult } from '@mendlog/query';
+import { warn } from './partition-argument.js';
+
+const UNTIMED_COUNT = /(?<=have their write time: )(\d+) of .*/;
+
+/** Equal for two warnings that differ only in the records that they count. */
+export function kindOf(warning: string): string {
+  return warning.replace(UNTIMED_COUNT, '');
+}
+
+/** Each page counts its own records without a time. This prints the first count, and then the total. */
+export class PageWarnings {
+  #pages = 0;
+  #untimed = 0;
+
+  add({ warnings = [] }: Pick<QueryResult, 'warnings'>): void {
+    this.#pages++;
+    for (const warning of warnings) {
+      const count = Number(UNTIMED_COUNT.exec(warning)?.[1] ?? 0);
+      if (count === 0 || this.#untimed === 0) warn(warning);
+      this.#untimed += count;
+    }
+  }
+
+  end(): void {
+    if (this.#pages > 1 && this.#untimed > 0)
+      warn(`records with their write time on all pages: ${this.#untimed}`);
+  }
+}

@@ -1,0 +1,123 @@
+/** Warns of the fields of a query that some or all of its partitions lack. */
+
+import {
+  coversField,
+  type FieldNeed,
+  fieldNeeds,
+  provenFields,
+  quotedName,
+  TopHits,
+  unknownField,
+} from '@mendlog/query';
+import type { Answer } from './answer.js';
+import { type Evidence, without } from './evidence.js';
+
+interface Lack extends FieldNeed {
+  readonly needing: readonly string[];
+  readonly lacking: readonly string[];
+  /** No partition has it. */
+  readonly isUnknown: boolean;
+}
+
+/** Fields that the samples do not show, and that are therefore searched for. */
+const SEARCHED_FIELDS_MAX = 6;
+/** Records whose field names are compared with an unknown one. */
+const NAMING_RECORDS = 1000;
+const NAMING = '* | field_names | limit 1000';
+const COLON_HINT = ' To find text with a colon, put it in "double quotes"';
+
+export async function fieldWarnings(
+  evidence: Evidence,
+  answer: Answer,
+  partitions: readonly string[],
+): Promise<string[]> {
+  const { window } = evidence.scope;
+  const unseen = await unseenFields(evidence, answer, partitions);
+  const lacks = await Promise.all(
+    unseen.slice(0, SEARCHED_FIELDS_MAX).map(async (lack): Promise<Lack> => {
+      const found = await evidence.find(anyOf([lack.field]), lack.lacking, { window });
+      return {
+        ...lack,
+        lacking: without(lack.lacking, found),
+        isUnknown: lack.isUnknown && found.length === 0,
+      };
+    }),
+  );
+  const warnings = await Promise.all([
+    unknownWarnings(
+      evidence,
+      lacks.filter(({ isUnknown }) => isUnknown),
+      answer.text,
+    ),
+    ...lacks.filter(({ isUnknown }) => !isUnknown).map((lack) => lackWarnings(evidence, lack)),
+  ]);
+  return warnings.flat();
+}
+
+/** The fields that neither the result nor the samples show in all the partitions that need them. */
+async function unseenFields(
+  evidence: Evidence,
+  { pipeline, rows, tallies }: Answer,
+  partitions: readonly string[],
+): Promise<Lack[]> {
+  const names = new Set(tallies.map(({ partition }) => partition));
+  const matching = partitions.filter((partition) => names.has(evidence.scope.shownName(partition)));
+  const proven = provenFields(pipeline, rows);
+  const unseen: Lack[] = [];
+  for (const need of fieldNeeds(pipeline)) {
+    const { field, alternatives, isRequired } = need;
+    if (partitions.length === 1 && proven.includes(field)) continue;
+    const open = without(partitions, isRequired ? matching : []);
+    const rest = without(open, await evidence.sampled(anyOf([field]), open));
+    const needing = { all: partitions, matching, any: [] }[need.partitions];
+    const isUnknown = rest.length === partitions.length && !proven.includes(field) && field !== '_level';
+    const excused =
+      alternatives.length > 0 ? await evidence.sampled(anyOf([field, ...alternatives]), rest) : [];
+    const lacking = isUnknown ? rest : among(without(rest, excused), needing);
+    if (lacking.length > 0) unseen.push({ ...need, lacking, isUnknown, needing });
+  }
+  return unseen;
+}
+
+async function lackWarnings(
+  evidence: Evidence,
+  { field, alternatives, lacking, needing }: Lack,
+): Promise<string[]> {
+  const { window } = evidence.scope;
+  const fields = [...new Set([field, ...alternatives])].sort();
+  const open = among(lacking, needing);
+  const excused = fields.length > 1 ? await evidence.find(anyOf(fields), open, { window }) : [];
+  // A partition without records in the time range is not passed over.
+  const affected = await evidence.find('*', without(open, excused), { window });
+  if (affected.length === 0) return [];
+  return [`no record of ${evidence.list(affected)} in this time range has a field ${fields.join(' or ')}`];
+}
+
+async function unknownWarnings(
+  evidence: Evidence,
+  unknown: readonly Lack[],
+  text: string,
+): Promise<string[]> {
+  if (unknown.length === 0) return [];
+  const { scope } = evidence;
+  const page = new TopHits({ kind: 'hits', window: scope.window, limit: NAMING_RECORDS });
+  await scope.search('*', page, {}, unknown[0]?.lacking);
+  if (page.hits.length === 0) return [];
+  const names = evidence.aggregate(NAMING, page.hits).rows.map(({ name }) => String(name));
+  return unknown
+    .filter(({ field }) => !names.some((name) => coversField(field, name)))
+    .map(({ field }) => {
+      const problem = unknownField(field, names, 'no record in this time range has a');
+      return text.includes(`${field}:`)
+        ? `${problem}${problem.endsWith('?') ? '' : '.'}${COLON_HINT}`
+        : problem;
+    });
+}
+
+function among(some: readonly string[], others: readonly string[]): string[] {
+  return without(some, without(some, others));
+}
+
+function anyOf(fields: readonly string[]): string {
+  return [...new Set(fields)].map((field) => `${quotedName(field)}:*`).join(' OR ');
+}

@@ -1,0 +1,46 @@
+/** Remembers which partitions have a match of a filter, so that most queries need no search for their warnings. */
+
+import { LruCache, type TimeWindow } from '@mendlog/core';
+
+/** What was searched. */
+export interface Searched {
+  /** Identifies the partition, how it is read, and the filter. */
+  readonly key: string;
+  readonly window: TimeWindow;
+  /** The partition's highest counter. */
+  readonly head: number;
+}
+
+const BYTES_MAX = 2 * 1024 * 1024;
+const ENTRY_BYTES = 200;
+/** Repairs and trims change a partition without moving its head. */
+const AGE_MS_MAX = 60_000;
+/** A finding of no match holds while the partition has grown by at most this share. */
+const GROWTH_MAX = 0.001;
+
+export class Findings {
+  readonly #known = new LruCache<string, Searched & { hasMatch: boolean; atMs: number }>(BYTES_MAX);
+  readonly #clock: { now(): number };
+
+  constructor(clock: { now(): number }) {
+    this.#clock = clock;
+  }
+
+  get({ key, window, head }: Searched): boolean | undefined {
+    const known = this.#known.get(key);
+    if (known === undefined || this.#clock.now() - known.atMs > AGE_MS_MAX) return undefined;
+    const holds = known.hasMatch
+      ? contains(window, known.window)
+      : contains(known.window, window) && Math.abs(head - known.head) <= GROWTH_MAX * head;
+    return holds ? known.hasMatch : undefined;
+  }
+
+  set(searched: Searched, hasMatch: boolean): void {
+    const { key } = searched;
+    this.#known.set(key, { ...searched, hasMatch, atMs: this.#clock.now() }, ENTRY_BYTES + key.length);
+  }
+}
+
+function contains(outer: TimeWindow, inner: TimeWindow): boolean {
+  return outer.fromMs <= inner.fromMs && inner.toMs <= outer.toMs;
+}

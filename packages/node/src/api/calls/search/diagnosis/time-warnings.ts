@@ -1,0 +1,126 @@
+/** Warns of records that go by their write time, and of times that are read in the wrong zone. */
+
+import { itemAt, readFrame } from '@mendlog/core';
+import {
+  ALL_TIME,
+  type Hit,
+  type Query,
+  splitPipeline,
+  type TimeTally,
+  termsIn,
+  timeZoneNamed,
+  zoneWarning,
+} from '@mendlog/query';
+import type { Answer } from './answer.js';
+import type { Evidence } from './evidence.js';
+
+const UNTIMED = '_time_fallback:*';
+/** A partition without a match never states times, so its write times are what its user expects. */
+const STATES_TIME = 'NOT _time_fallback:missing';
+/** A range that ends this close to the present is expected to miss what is still on its way. */
+const DELIVERY_MS = 60_000;
+
+/** The tallies of a page. A partition may have several. */
+export function talliesOf(evidence: Evidence, hits: readonly Hit[]): TimeTally[] {
+  const [tallies, doubtful]: [TimeTally[], Hit[]] = [[], []];
+  for (const hit of hits) {
+    if (hit.eventTimeMs === readFrame(hit.frame).timeMs) doubtful.push(hit);
+    else
+      tallies.push({
+        partition: evidence.scope.shownName(hit.partition),
+        stated: 1,
+        missing: 0,
+        unreadable: 0,
+      });
+  }
+  return doubtful.length === 0
+    ? tallies
+    : [...tallies, ...evidence.aggregate('* | count()', doubtful).tallies];
+}
+
+/** For the records of the result. */
+export async function untimedWarnings(
+  evidence: Evidence,
+  { pipeline, tallies, isPartial }: Answer,
+): Promise<string[]> {
+  const sum = (kind: Exclude<keyof TimeTally, 'partition'>) =>
+    tallies.reduce((all, one) => all + one[kind], 0);
+  const [stated, unreadable] = [sum('stated'), sum('unreadable')];
+  const untimed = sum('missing') + unreadable;
+  if (untimed === 0 || termsOn('_time_fallback', termsIn(pipeline)).length > 0) return [];
+  const names = new Set(tallies.flatMap((one) => (one.missing + one.unreadable > 0 ? one.partition : [])));
+  const partitions = evidence.partitions.filter((partition) =>
+    names.has(evidence.scope.shownName(partition)),
+  );
+  if (stated + unreadable === 0 && (await evidence.sampled(STATES_TIME, partitions)).length === 0) return [];
+  const count = `${untimed} of ${untimed + stated}${isPartial ? ' on this page' : ''}`;
+  const place = partitions.length === 0 ? '' : ` (in ${evidence.list(partitions)})`;
+  const remedy =
+    unreadable > 0
+      ? 'to see the times that were not understood, run mendlog inspect'
+      : `${UNTIMED} finds them, and --multiline keeps a stack trace with its error`;
+  return [`records without a time of their own have their write time: ${count}${place}; ${remedy}`];
+}
+
+/** For records outside the result. A line is written after its event, so only the end of a range can miss it. */
+export async function missedWarnings(
+  evidence: Evidence,
+  { text, pipeline, tallies }: Answer,
+  partitions: readonly string[],
+): Promise<string[]> {
+  const terms = termsOn('_time', termsIn(pipeline));
+  const nowMs = evidence.scope.nowMs;
+  const endMs = Math.min(evidence.scope.window.toMs, ...terms.map((term) => endOf(term, nowMs)));
+  if (endMs >= nowMs - DELIVERY_MS) return [];
+  const window = { fromMs: endMs + 1, toMs: ALL_TIME.toMs };
+  const later = partitions.filter(
+    (partition) => (evidence.samples.get(partition)?.writtenMs ?? Infinity) > endMs,
+  );
+  // An empty result is worth a longer search.
+  const isRecent = tallies.length > 0;
+  const untimed = await evidence.find(UNTIMED, later, { window, isRecent });
+  const mixed = await evidence.find(STATES_TIME, untimed, { isRecent });
+  const filter = (terms.length === 0 && splitPipeline(text)[0]?.trim()) || '*';
+  const missed = await evidence.find(`${UNTIMED} (${filter})`, mixed, { window, isRecent });
+  if (missed.length === 0) return [];
+  return [
+    `this time range may miss records of ${evidence.list(missed)} that have no time of their own and were written after it; to find them, query ${UNTIMED} without a time range`,
+  ];
+}
+
+function termsOn(field: string, terms: readonly Query[]): Query[] {
+  return terms.filter((term) => 'field' in term && term.field === field);
+}
+
+/** The latest time that a term on `_time` selects. */
+function endOf(term: Query, nowMs: number): number {
+  if (term.kind === 'range' && term.of === 'age') return nowMs - term.low;
+  if (term.kind === 'compare' && !term.operator.startsWith('>'))
+    return completed(term.value, '0000-01-01T00:00:00Z');
+  return term.kind === 'text' ? completed(term.text, '0000-12-31T23:59:59Z') : Infinity;
+}
+
+/** Takes what the start of an ISO time omits from `rest`. */
+function completed(start: string, rest: string): number {
+  return Date.parse(start + rest.slice(start.length)) || Date.parse(start) || Infinity;
+}
+
+export async function zoneWarnings(evidence: Evidence): Promise<string[]> {
+  const { scope, samples, partitions } = evidence;
+  const warnings: string[] = [];
+  for (const { frames } of partitions.flatMap((partition) => samples.get(partition) ?? [])) {
+    await scope.pace();
+    const reading = scope.readingOf(frames.partition);
+    const { positions, timesMs } = evidence.match('*', frames);
+    // A time that states its zone is the same in any other.
+    const elsewhere = evidence.match('*', frames, {
+      reading: { ...reading, ...timeZoneNamed('+00:01') },
+    }).timesMs;
+    const leadsMs = [...timesMs].flatMap((timeMs, i) =>
+      timeMs === elsewhere[i] ? [] : timeMs - readFrame(itemAt(frames, positions[i] ?? 0)).timeMs,
+    );
+    const warning = zoneWarning(scope.shownName(frames.partition), reading.name, leadsMs);
+    if (warning !== undefined) warnings.push(warning);
+  }
+  return warnings;
+}

@@ -1,0 +1,67 @@
+/** Which fields a partition needs, so that a query does not pass over its records. */
+
+import { partsOf, type Query } from '../filters/query.js';
+import { BUILT_IN_FIELDS, type Pipeline } from './pipe.js';
+import { fieldUse, filtersOf, requiredFields } from './pipeline-fields.js';
+
+export interface FieldNeed {
+  readonly field: string;
+  /** `all` for a field that is compared, `matching` for one that is aggregated, and `any` for one that may be absent. */
+  readonly partitions: 'all' | 'matching' | 'any';
+  /** Every match has it. */
+  readonly isRequired: boolean;
+  /** A partition can do with one of these instead, as in `status:500 OR code:500`. */
+  readonly alternatives: readonly string[];
+}
+
+export function fieldNeeds(pipeline: Pipeline): FieldNeed[] {
+  const { filter, pipes } = pipeline;
+  const filters = [filter, ...pipes.flatMap(filtersOf)];
+  const [selecting, compared] = [comparedIn(filter), filters.flatMap(comparedIn)];
+  const filtered = pipes.flatMap((pipe) => (pipe.kind === 'filter' ? comparedIn(pipe.filter) : []));
+  const aggregated = pipes.flatMap((pipe) =>
+    pipe.kind === 'stats'
+      ? [...pipe.keys.map(({ field }) => field), ...pipe.functions.flatMap(({ fields }) => fields)]
+      : [],
+  );
+  const sorted = pipes.flatMap((pipe) => (pipe.kind === 'sort' ? pipe.keys.map(({ field }) => field) : []));
+  const choices = filters.flatMap(choicesIn);
+  const partitionsFor = (field: string): FieldNeed['partitions'] => {
+    // `code:* code:>5` expects records without the field.
+    if (filters.flatMap(partsOf).some((term) => term.kind === 'exists' && term.field === field)) return 'any';
+    if ([...selecting, ...filtered, ...sorted].includes(field)) return 'all';
+    return [...compared, ...aggregated].includes(field) ? 'matching' : 'any';
+  };
+  return fieldUse(pipeline)
+    .read.filter((field) => (field === '_level' ? compared.includes(field) : isOwn(field)))
+    .map((field) => ({
+      field,
+      partitions: partitionsFor(field),
+      isRequired: requiredFields(filter).includes(field),
+      // A level does not stand in for a field: a request log may write its failures at info.
+      alternatives: choices.flatMap((some) => (some.includes(field) ? some.filter(isOwn) : [])),
+    }));
+}
+
+/** The parts of a filter that test nothing but `_partition`. */
+export function partitionFilter(filter: Query): Query[] {
+  if (filter.kind === 'and') return filter.operands.flatMap(partitionFilter);
+  const isOwnTest = (part: Query) => part.kind === 'not' || ('field' in part && part.field === '_partition');
+  return partsOf(filter).every(isOwnTest) ? [filter] : [];
+}
+
+function isOwn(field: string): boolean {
+  return !BUILT_IN_FIELDS.includes(field) && !field.endsWith('*');
+}
+
+function comparedIn(filter: Query): string[] {
+  return partsOf(filter).flatMap((part) =>
+    'field' in part && part.kind !== 'exists' ? (part.field ?? []) : [],
+  );
+}
+
+function choicesIn(filter: Query): string[][] {
+  if (filter.kind === 'not') return choicesIn(filter.operand);
+  if (filter.kind === 'and') return filter.operands.flatMap(choicesIn);
+  return filter.kind === 'or' ? [comparedIn(filter)] : [];
+}

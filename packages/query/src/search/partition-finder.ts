@@ -1,0 +1,61 @@
+/** Finds the partitions that have a match of a filter. It stops searching each at its first. */
+
+import type { PackedGroup, TimeWindow } from '@mendlog/core';
+import type { CompiledPlan, Matcher } from '../matcher/compiled-query.js';
+import type { Matches } from '../matcher/matches.js';
+import { planQuery } from '../pipes/plan.js';
+import {
+  type AggregateGoal,
+  type Collected,
+  type Collector,
+  type Extent,
+  timesOverlap,
+} from './collector.js';
+
+interface FinderOptions {
+  readonly window: TimeWindow;
+  /** The value of `_partition`. */
+  readonly shownName: (partition: string) => string;
+  /** Records below this counter need not be searched. */
+  readonly floorOf: (partition: string) => number;
+}
+
+export class PartitionFinder implements Collector {
+  /** The query to search with. Its tallies name the partitions. */
+  readonly query: string;
+  readonly goal: AggregateGoal;
+  readonly collected: Collected = { kind: 'aggregate', partial: undefined };
+  readonly #plan: CompiledPlan;
+  readonly #options: FinderOptions;
+  readonly #found = new Set<string>();
+
+  constructor(matcher: Matcher, filter: string, options: FinderOptions) {
+    this.query = `${filter} | stats count()`;
+    this.goal = { kind: 'aggregate', window: options.window };
+    this.#plan = matcher.compilePlan(planQuery(this.query));
+    this.#options = options;
+  }
+
+  has(partition: string): boolean {
+    return this.#found.has(this.#options.shownName(partition));
+  }
+
+  /** A match stays true even if its range is searched again. */
+  fork(): Collector {
+    return this;
+  }
+
+  wants({ partition, counters, times }: Extent): boolean {
+    const { window, floorOf } = this.#options;
+    return !this.has(partition) && counters.to >= floorOf(partition) && timesOverlap(times, window);
+  }
+
+  add(_frames: PackedGroup, { partial }: Matches): void {
+    this.merge({ kind: 'aggregate', partial });
+  }
+
+  merge(collected: Collected): void {
+    if (collected.kind !== 'aggregate' || collected.partial === undefined) return;
+    for (const { partition } of this.#plan.finish([collected.partial]).tallies) this.#found.add(partition);
+  }
+}

@@ -74,7 +74,7 @@ export class Evidence {
       .match(frames, { window });
   }
 
-  aggregate(query: string, hits: readonly Hit[]) {
+  aggregate(query: string, hits: readonly Hit[]): ReturnType<CompiledPlan['finish']> {
     const partials = [...new Set(hits.map(({ partition }) => partition))].flatMap((partition) => {
       const frames = hits.filter((hit) => hit.partition === partition).map(({ frame }) => frame);
       return this.match(query, packItems(partition, frames)).partial ?? [];
@@ -133,7 +133,7 @@ export class Evidence {
     const { name, format } = this.scope.readingOf(partition);
     return (
       sample && {
-        key: JSON.stringify([partition, this.scope.prefix, name, format?.id, request]),
+        key: JSON.stringify([partition, this.scope.prefix, name, format, request]),
         window,
         head: sample.head,
       }

@@ -112,7 +112,8 @@ async function pageOf(
   return {
     rows,
     next: `${Number(returned) + used}${nowMs === undefined ? '' : `.${nowMs}`}~${next}`,
-    partitions, records,
+    partitions,
+    records,
   };
 }
 

@@ -87,6 +87,12 @@ const columns = [
   ...Array.from({ length: 20 }, (_, part) => formats.filter((_, i) => i % 20 === part)),
 ].map((lines) => Buffer.from(['00abc', 'a', '5', ...lines].join('\n')));
 
+const customFormat = [
+  ['%d/%m/%y %I:%M:%S %p %z', '[', '] ', '|', '[03/04/26 9:05:06.25 PM +02:00] E|slow ms=5'],
+  ['%a %b %d %H%M%S,%L %Y', '', ' "', '" ', '{"log":"Fri Apr 3 210506,7 2026 \\"3\\" up"}'],
+  ['%s', '', ',', ',', '1775250306.5,"a,b",{"n":1}'],
+].map((parts) => Buffer.from(parts.join('\0')));
+
 const targets = {
   decode_symbols: decodeSymbols,
   peel_sketch: peelSketch,
@@ -94,6 +100,7 @@ const targets = {
   trees,
   search,
   formats,
+  custom_format: customFormat,
   columns,
 };
 for (const [target, inputs] of Object.entries(targets)) {

@@ -449,6 +449,29 @@ test('release bd029b3: its block summaries hide no level or time that it did not
   }
 });
 
+test('release bd029b3: a log format waits for every node, and keeps that release out', async () => {
+  const old = new Set(['n2', 'old']);
+  const start: Create = (options) => (old.has(options.id) ? format11 : today).createNode(options);
+  await using cluster = await TestCluster.start(2, {}, start);
+  const logFormat = { pattern: '<till>·<_level>' };
+  for (const name of 'abcd')
+    await expect(cluster.client('n1').createPartition(name, { logFormat })).rejects.toThrow(/logFormat/);
+  await cluster.stop('n2');
+  old.delete('n2');
+  await cluster.start('n2');
+  await cluster.allSeen();
+  const client = cluster.client('n1');
+  await client.createPartition('a', { logFormat });
+  await client.partition('a').append('7·E');
+  expect((await client.query('a', '_level:error | fields till')).rows).toEqual([{ till: 7 }]);
+  await cluster.start('old');
+  await expect(client.cluster.change({ add: ['old'] })).rejects.toThrow('does not know the logFormat');
+  await cluster.stopAll();
+  expect((await runMendlog(['downgrade', '--data', cluster.dataDirOf('n1')])).stderr).toContain(
+    '--no-log-format',
+  );
+});
+
 test('earlier release: one upgraded node serves idempotency keys, and the others refuse them', async () => {
   const start: Create = (options) => (options.id === 'n1' ? today : format11).createNode(options);
   await using cluster = await TestCluster.start(3, {}, start);

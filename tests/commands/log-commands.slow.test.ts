@@ -355,6 +355,18 @@ describe('search', () => {
   });
 });
 
+test('query: follows a partition in its own format', async () => {
+  await runScript("mendlog partitions create tills --pattern '<till>|<_level>' --level-scale 3=warn");
+  await client.partition('tills').append('a|3');
+  await using follower = startScript("mendlog query tills '_level:warn' -f --json");
+  await expect.poll(() => follower.stdout, { timeout: 30_000 }).toContain('"till":"a"');
+  await client.partition('tills').append('b|3');
+  await expect.poll(() => follower.stdout, { timeout: 30_000 }).toContain('"till":"b"');
+  expect((await runScript('mendlog partitions update tills --no-pattern --json')).stdout).toContain(
+    '"logFormat":{"levelScale":"3=warn"}',
+  );
+});
+
 test('query: prints columns, safe CSV and every page, and follows a filter', async () => {
   await client.createPartition('asked', { timeZone: '+01:00' });
   const lines = [

@@ -330,6 +330,24 @@ test('ship: multiline records stay whole across batches and a restart', async ()
   expect(await drain({ multiline: /^\S/ })).toEqual(['last\n  at rest']);
 });
 
+test('ship: --multiline auto is suggested, and keeps a trace whole through a restart in its middle', async () => {
+  log(['failed', '\tat a.B.c(B.java:1)']);
+  start('*.log');
+  await drain();
+  expect(stderr).toContain('--multiline auto');
+  const begun = ['ERROR failed', 'Traceback (most recent call last):', '  File "a.py", line 1'];
+  log(['INFO ok', ...begun]);
+  utimesSync(at('app.log'), new Date(), new Date(Date.now() + 60_000));
+  start('*.log', stop());
+  expect(await drain({ multiline: 'auto' }, 1)).toEqual(['INFO ok']);
+  start('*.log', stop());
+  log(['shop.Declined: 17', 'INFO next']);
+  expect(await drain({ multiline: 'auto' })).toEqual([
+    [...begun, 'shop.Declined: 17'].join('\n'),
+    'INFO next',
+  ]);
+});
+
 test('ship: unreadable files are reported, and do not block other files', async () => {
   writeFileSync(at('a.xz'), Buffer.from('fd377a585a00', 'hex'));
   writeFileSync(at('b.gz'), gzipSync('cut off\n').subarray(0, 15));

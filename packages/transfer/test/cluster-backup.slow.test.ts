@@ -52,7 +52,12 @@ test('backup: with a node down, it restores records, options, tokens and consume
   using folder = temporaryFolder();
   await using cluster = await startCluster();
   const { client } = cluster;
-  const settings = { consistency: 'TWO', retention: { maxRecords: 1e6 }, waitFor: 'billing' } as const;
+  const settings = {
+    consistency: 'TWO',
+    retention: { maxRecords: 1e6 },
+    waitFor: 'billing',
+    logFormat: { levelScale: 'python' },
+  } as const;
   await client.createPartition('orders', { replicationFactor: 3, ...settings });
   await client.createPartition('empty');
   await fill(client, 'orders', 1000);

@@ -126,6 +126,15 @@ impl CustomFormat {
             fields.push_inferred(name, source.span_of(value));
         }
         fields.list[first..].rotate_left(in_message);
+        let has = |names: &[Vec<u8>]| find(fields, first, names).is_some();
+        if event.time.is_none() && !has(&self.time_fields)
+            || event.level.is_none() && !has(&self.level_fields)
+        {
+            let end = fields.list.len();
+            let (usual, _) = detect(line, fields);
+            fields.list.truncate(end);
+            (event.time, event.level) = (event.time.or(usual.time), event.level.or(usual.level));
+        }
         Some(event)
     }
 

@@ -2,6 +2,7 @@
 
 import type { Command } from 'commander';
 import { addConsumerCommands } from './consumer-flags.js';
+import { addInspectCommand } from './inspect-flags.js';
 import { addMembershipCommands } from './membership-flags.js';
 import { addPartitionCommands } from './partition-flags.js';
 import { addReadCommands, addWriteCommands } from './record-flags.js';
@@ -15,6 +16,7 @@ export function addClusterCommands(program: Command): void {
   addWriteCommands(program);
   addReadCommands(program);
   addSearchCommands(program);
+  addInspectCommand(program);
   program.commandsGroup('Operate a running cluster:');
   addPartitionCommands(program);
   addRetentionCommands(program);

@@ -3,8 +3,16 @@
 import { LIMITS } from '@mendlog/core';
 import { type Command, Option } from 'commander';
 import { VALUE_FORMATS } from '../records/value-format.js';
-import { clusterCommand, examples, exec, outputFormat, readLevel, writeLevel } from './shared-flags.js';
-import { integerFrom, pastTimeMs, regularExpression } from './value-parsers.js';
+import {
+  clusterCommand,
+  examples,
+  exec,
+  multiline,
+  outputFormat,
+  readLevel,
+  writeLevel,
+} from './shared-flags.js';
+import { integerFrom, pastTimeMs } from './value-parsers.js';
 
 export function addWriteCommands(program: Command): void {
   clusterCommand(program, 'append')
@@ -16,18 +24,14 @@ export function addWriteCommands(program: Command): void {
       '--keep-going',
       'store invalid lines as text or bytes, and skip overlong ones, instead of stopping',
     )
-    .option(
-      '--multiline <pattern>',
-      'regular expression for the first line of a record; other lines are joined to it',
-      regularExpression,
-    )
+    .addOption(multiline())
     .addOption(writeLevel())
     .addHelpText(
       'after',
       examples(
         'mendlog append logs "hello"',
         'cat app.log | mendlog append logs',
-        "gzip <app.log | mendlog append logs --keep-going --multiline '^\\S'",
+        'gzip <app.log | mendlog append logs --keep-going --multiline auto',
       ),
     )
     .action((name, values, options) =>

@@ -4,7 +4,7 @@ import { type Command, Option } from 'commander';
 import { exitStatusOf } from '../common/exit-status.js';
 import { type CommandRun, run } from '../common/run-command.js';
 import { namingTokenSource } from '../connection/token-variable.js';
-import { listed } from './value-parsers.js';
+import { listed, regularExpression } from './value-parsers.js';
 
 export function clusterCommand(program: Command, name: string, how: { isDefault?: boolean } = {}): Command {
   return withCluster(program.command(name, how)).option('--json', 'print one JSON object per line');
@@ -39,6 +39,13 @@ export function outputFormat(): Option {
   return new Option('--format <format>', 'print only the values, exactly as stored')
     .choices(['bytes'])
     .conflicts(['raw', 'json']);
+}
+
+export function multiline(): Option {
+  return new Option(
+    '--multiline <pattern>',
+    'auto to join stack traces, or a regular expression for the first line of each record',
+  ).argParser((text) => (text === 'auto' ? text : regularExpression(text)));
 }
 
 export function readLevel(): Option {

@@ -1,7 +1,7 @@
 /** Defines `mendlog ship`. */
 import { type Command, Option } from 'commander';
-import { clusterCommand, examples, exec, writeLevel } from './shared-flags.js';
-import { listed, regularExpression } from './value-parsers.js';
+import { clusterCommand, examples, exec, multiline, writeLevel } from './shared-flags.js';
+import { listed } from './value-parsers.js';
 
 export function addShipCommand(program: Command): void {
   clusterCommand(program, 'ship')
@@ -10,11 +10,7 @@ export function addShipCommand(program: Command): void {
     .helpGroup('Read and write a running cluster:')
     .description('follow log files through rotations and restarts, or receive syslog')
     .option('--state <dir>', 'directory for the positions in the files (created if missing)')
-    .option(
-      '--multiline <pattern>',
-      'regular expression for the first line of a record; other lines are joined to it',
-      regularExpression,
-    )
+    .addOption(multiline())
     .option('--once', 'exit at the end of the files instead of following them')
     .addOption(
       new Option(

@@ -10,16 +10,16 @@ import { BadLines } from './bad-lines.js';
 import { decodedInput } from './decoded-input.js';
 import { inputLines } from './input-lines.js';
 import { type BatchTarget, LineAppender } from './line-appender.js';
-import { LineJoiner } from './line-joiner.js';
+import { LineJoiner, type Multiline } from './line-joiner.js';
 import { warnAboutLines } from './line-warnings.js';
+import { isStackFrame, MULTILINE_HINT } from './stack-traces.js';
 import type { ValueFormat } from './value-format.js';
 
 export interface InputOptions {
   readonly format: ValueFormat;
   readonly consistency?: WriteLevel;
   readonly keepGoing?: boolean;
-  /** Matches the first line of each record. */
-  readonly multiline?: RegExp;
+  readonly multiline?: Multiline;
   readonly json?: boolean;
 }
 
@@ -78,10 +78,15 @@ async function appendLines(
   const batches = inputLines(decoded, { keepGoing });
   using progress = new Progress('records');
   let isJudged = format === 'bytes' || joiner !== undefined;
+  let seeksTraces = !isJudged;
   try {
     for await (const lines of joiner && !stat.isFile() ? joiner.flushingWhenIdle(batches) : batches) {
       if (!isJudged && lines[0] !== undefined) warnAboutLines(lines[0], warn);
       isJudged ||= lines.length > 0;
+      if (seeksTraces && lines.some(isStackFrame)) {
+        seeksTraces = false;
+        warn(MULTILINE_HINT);
+      }
       for (const line of lines) {
         if (appender.isFull) await appender.waitForCapacity();
         if (!appender.mayProceed) return;

@@ -1,11 +1,15 @@
 /**
  * Joins the lines of one event, such as a stack trace, into one record. A line that matches the pattern
  * starts a record, and the others continue it. Lines before the first match are records of their own.
+ * With `auto`, only the lines of stack traces continue a record.
  *
  * A record also ends when it is full, or when a live input pauses. Its remaining lines then form the next.
  */
 import { setFlagsFromString } from 'node:v8';
 import { LIMITS } from '@mendlog/core';
+import { continueRecord, startRecord, type TraceState } from './stack-traces.js';
+
+export type Multiline = RegExp | 'auto';
 
 const LINES_MAX = 10_000;
 /** How long a record waits for its next line, and for all its lines together. */
@@ -14,17 +18,18 @@ const WAIT_MS_MAX = 5000;
 const LF = Buffer.from('\n');
 
 export class LineJoiner {
-  readonly #firstLine: RegExp;
+  readonly #firstLine: Multiline;
   readonly #onRecord: (record: Uint8Array, lineCount: number) => void;
   #lines: Uint8Array[] = [];
   /** Size of the record as a JSON string, which is its largest stored form. */
   #storedBytes = 0;
   #waitedMs = 0;
+  #trace: TraceState | undefined;
   #hasMatched: boolean;
 
   /** `hasMatched` continues an input in which an earlier line has matched. */
   constructor(
-    firstLine: RegExp,
+    firstLine: Multiline,
     onRecord: (record: Uint8Array, lineCount: number) => void,
     hasMatched = false,
   ) {
@@ -32,7 +37,7 @@ export class LineJoiner {
     setFlagsFromString('--enable-experimental-regexp-engine-on-excessive-backtracks');
     this.#firstLine = firstLine;
     this.#onRecord = onRecord;
-    this.#hasMatched = hasMatched;
+    this.#hasMatched = hasMatched || firstLine === 'auto';
   }
 
   get hasMatched(): boolean {
@@ -43,9 +48,11 @@ export class LineJoiner {
     const text = Buffer.from(line.buffer, line.byteOffset, line.length).toString();
     // The two quotes account for the escaped line break.
     const storedBytes = Buffer.byteLength(JSON.stringify(text));
-    const isFirst = this.#firstLine.test(text);
+    this.#trace &&= continueRecord(this.#trace, text);
+    const isFirst = this.#firstLine === 'auto' ? this.#trace === undefined : this.#firstLine.test(text);
     this.#hasMatched ||= isFirst;
     if (isFirst || this.#storedBytes + storedBytes > LIMITS.valueBytesMax) this.flush();
+    if (this.#firstLine === 'auto') this.#trace ??= startRecord(text);
     this.#lines.push(line);
     this.#storedBytes += storedBytes;
     const isFull = this.#lines.length >= LINES_MAX || this.#storedBytes >= LIMITS.valueBytesMax;
@@ -56,6 +63,7 @@ export class LineJoiner {
   flush(): void {
     const lines = this.#lines;
     this.#lines = [];
+    this.#trace = undefined;
     this.#storedBytes = 0;
     this.#waitedMs = 0;
     if (lines.length === 0) return;

@@ -32,7 +32,9 @@ export function compileFormat(format: LogFormat): CompiledFormat {
   checkTexts(format);
   const { pattern, timeField, timeLayout, levelField, levelScale } = format;
   const { names, literals } = pattern === undefined ? { names: [], literals: [] } : parseLinePattern(pattern);
-  const timeFields = fieldsOf(timeField, names, TIME_FIELDS) ?? (timeLayout ? TIME_FIELDS : []);
+  // Beside a date, a time is only the time of day.
+  const whole = names.filter((name) => name !== 'time' || !names.includes('date'));
+  const timeFields = fieldsOf(timeField, whole, TIME_FIELDS) ?? (timeLayout ? TIME_FIELDS : []);
   const levelFields = fieldsOf(levelField, names, LEVEL_FIELDS) ?? (levelScale ? LEVEL_FIELDS : []);
   const scale = levelScale === undefined ? [] : parseLevelScale(levelScale);
   return {
@@ -67,8 +69,10 @@ function checkTexts(format: LogFormat): void {
     const text = texts.get(name);
     if (
       text !== undefined &&
-      (text.length > lengthMax || text.trim() === '' || /(?!\t)[\p{Cc}\p{Cs}]/u.test(text))
+      (new TextEncoder().encode(text).length > lengthMax ||
+        text.trim() === '' ||
+        /(?!\t)[\p{Cc}\p{Cs}]/u.test(text))
     )
-      throw badFormat(`${name} must be one line of 1 to ${lengthMax} characters`);
+      throw badFormat(`${name} must be one line of 1 to ${lengthMax} bytes`);
   }
 }

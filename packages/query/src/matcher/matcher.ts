@@ -4,7 +4,6 @@ import type { PackedGroup } from '@mendlog/core';
 import type * as glue from '../../wasm/search.js';
 import { ALL_RECORDS } from '../filters/parse-query.js';
 import type { QueryRow } from '../pipes/pipe.js';
-import { fieldUse, hasField } from '../pipes/pipeline-fields.js';
 import type { Plan } from '../pipes/plan.js';
 import type { Reading } from '../search/reading.js';
 import type { TimeZone } from '../search/time-zone.js';
@@ -18,7 +17,7 @@ import {
   unpackScan,
   unpackSummary,
 } from './matcher-results.js';
-import { encodePlan } from './plan-program.js';
+import { builtInFieldsOf, encodePlan } from './plan-program.js';
 import { encodeParts, encodeProgram } from './query-program.js';
 
 export type Search = Pick<
@@ -96,10 +95,7 @@ function compiledPlan(module: Search, plan: Plan): CompiledPlan {
   const merge = (partials: readonly Uint8Array[], finishes = false): Buffer =>
     checked(module.mergePartials(program, Buffer.concat(partials), finishes)).subarray(4);
   return {
-    on: withFormats(module, program, () => {
-      const { read, columns } = fieldUse(plan);
-      return hasField(read, '_level') || (columns === undefined && plan.paging === undefined);
-    }),
+    on: withFormats(module, program, () => builtInFieldsOf(plan, false).includes('_level')),
     merge,
     rows(frames, reading) {
       rendering ??= compileRendering();

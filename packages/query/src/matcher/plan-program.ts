@@ -26,11 +26,17 @@ const FUNCTIONS = {
   quantile: 7,
 } as const;
 
-export function encodePlan(plan: Plan, { wantsRows }: { readonly wantsRows: boolean }): Uint8Array {
+/** The built-in fields that the matcher has to provide. */
+export function builtInFieldsOf(plan: Plan, wantsRows: boolean): string[] {
   const { read, columns } = fieldUse(plan);
   const needsAll = columns === undefined && (wantsRows || plan.paging === undefined);
+  return BUILT_IN_FIELDS.filter((name) => needsAll || hasField(read, name));
+}
+
+export function encodePlan(plan: Plan, { wantsRows }: { readonly wantsRows: boolean }): Uint8Array {
+  const used = builtInFieldsOf(plan, wantsRows);
   const builtIn = BUILT_IN_FIELDS.reduce(
-    (bits, name, i) => (needsAll || hasField(read, name) ? bits | (1 << i) : bits),
+    (bits, name, i) => (used.includes(name) ? bits | (1 << i) : bits),
     0,
   );
   const pipes = list(plan.pipes, (pipe) => pipeParts(pipe, plan.bucketZone));

@@ -3,7 +3,7 @@
  * offset is all that has to be saved.
  */
 import { isUtf16Log, LIMITS } from '@mendlog/core';
-import { LineJoiner } from '../../records/line-joiner.js';
+import { LineJoiner, type Multiline } from '../../records/line-joiner.js';
 import { characterStart } from '../character-start.js';
 import { SHORTEST_HOLE } from './reserved-space.js';
 
@@ -18,7 +18,7 @@ export interface CutOptions {
   /** What counts as complete at the end of the window: nothing, the last record, or also a partial line. */
   readonly flush: 'nothing' | 'record' | 'line';
   readonly recordsMax: number;
-  readonly multiline?: RegExp | undefined;
+  readonly multiline?: Multiline | undefined;
   /** Whether an earlier line of the file has matched `multiline`. */
   readonly hasMatched: boolean;
 }

@@ -1,5 +1,8 @@
 /** Reads the records of one generation, and decides when its last line or record is complete. */
+
+import type { Multiline } from '../../records/line-joiner.js';
 import { warnAboutLines } from '../../records/line-warnings.js';
+import { isStackFrame, MULTILINE_HINT } from '../../records/stack-traces.js';
 import { warnRarely } from '../messages.js';
 import { type CutOptions, cutRecords } from './cut-records.js';
 import { type Generation, WRITER_IDLE_MS } from './generation.js';
@@ -9,7 +12,7 @@ import type { LogFile } from './log-file.js';
 const RECORD_IDLE_MS = 1000;
 
 export interface ReadOptions {
-  readonly multiline?: RegExp;
+  readonly multiline?: Multiline;
   readonly once?: boolean;
 }
 
@@ -17,6 +20,7 @@ export class RecordReader {
   readonly #generation: Generation;
   readonly #options: ReadOptions;
   #hasMatched = false;
+  #hasSeenTrace = false;
   /** The size and flush mode with which the rest of the file was found incomplete. */
   #incomplete = '';
 
@@ -55,6 +59,10 @@ export class RecordReader {
     if (offset === 0 && values[0] !== undefined) {
       warnAboutLines(values[0], (message) => warnRarely(`${path}: ${message}`));
       if (multiline && !hasMatched) warnRarely(`no line of ${path} has matched --multiline so far`);
+    }
+    if (!multiline && !this.#hasSeenTrace && values.some(isStackFrame)) {
+      this.#hasSeenTrace = true;
+      warnRarely(`${path}: ${MULTILINE_HINT}`);
     }
     this.#hasMatched = hasMatched;
     this.#incomplete = bytes === 0 ? attempt : '';

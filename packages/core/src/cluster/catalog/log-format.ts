@@ -12,7 +12,7 @@ export interface LogFormat {
   readonly levelScale?: string | undefined;
 }
 
-/** In characters. */
+/** In bytes. A page of the catalog must fit in one message. */
 export const LOG_FORMAT_LENGTHS_MAX = {
   pattern: 500,
   timeField: 100,

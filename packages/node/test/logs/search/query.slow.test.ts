@@ -115,6 +115,43 @@ test('query: blocks are skipped by their detected times, in whichever zone the p
   }
 });
 
+test('query: a log format applies to compressed records, whatever earlier queries have cached', async () => {
+  const app = client.partition('app');
+  const sum = async (filter: string, time?: string) => {
+    const at = time === undefined ? {} : { fromTimeMs: Date.parse(time), toTimeMs: Date.parse(time) };
+    return (await client.query('app', `${filter} | count() c, max(n) n`, at)).rows[0];
+  };
+  const [january, october] = ['2026-01-10T00:05Z', '2026-10-01T00:05Z'];
+  expect(await sum('*', october)).toMatchObject({ c: 0 });
+  await app.update({ logFormat: { timeLayout: '%Y-%d-%m %T' } });
+  // Tokens still rule out blocks, and times do once a query has read them.
+  for (const [filter, c, bytesMax] of [
+    ['absent', 0, 1000],
+    ['*', 1, 2e6],
+    ['*', 1, 300_000],
+  ] as const) {
+    const before = await bytesFiltered();
+    expect(await sum(filter, october)).toMatchObject({ c });
+    expect((await bytesFiltered()) - before).toBeLessThan(bytesMax);
+  }
+  expect(await sum('*', january)).toMatchObject({ c: 0 });
+
+  const logFormat = { pattern: '<_time> <_> <verb>ed <_message>', levelField: 'n', levelScale: '1..7=fatal' };
+  await app.update({ logFormat: { ...logFormat, timeLayout: null } });
+  expect((await app.configure({})).logFormat).toEqual(logFormat);
+  await client.ensurePartition('app', { logFormat });
+  await expect(client.ensurePartition('app', { logFormat: { levelField: 'm' } })).rejects.toThrow(
+    'logFormat.levelField is n',
+  );
+  await expect(app.update({ logFormat: { timeField: 'at' } })).rejects.toThrow('invalid log format');
+  expect(await sum('*', january)).toEqual({ c: 1, n: 5 });
+  expect(await sum('verb:=serv verb:* _level:fatal')).toEqual({ c: 7, n: 7 });
+  const { rows, warnings } = await client.query('app', 'rare | fields verb, _level');
+  expect([rows, warnings]).toEqual([[{ verb: 'serv', _level: 'fatal' }], undefined]);
+  expect(await app.update({ logFormat: null })).not.toHaveProperty('logFormat');
+  expect(await sum('_level:fatal')).toMatchObject({ c: 0 });
+});
+
 test('query: a constant time offset is reported until the time zone is set, and the zone survives reconfiguration', async () => {
   await write('west', [`${local(Date.now() - 7 * HOUR_MS)} ERROR late`]);
   const recent = () => client.query('west', '* | fields _message', { fromTimeMs: Date.now() - HOUR_MS });

@@ -1,0 +1,27 @@
+/** Defines `mendlog inspect`. */
+import type { Command } from 'commander';
+import { withLogFormat } from './log-format-flags.js';
+import { clusterCommand, examples, exec, multiline } from './shared-flags.js';
+import { integerFrom } from './value-parsers.js';
+
+export function addInspectCommand(program: Command): void {
+  withLogFormat(clusterCommand(program, 'inspect'))
+    .argument('<source>', 'a file, which needs no cluster, - for stdin, or else a partition')
+    .description('show the format, times, levels and fields detected in a log')
+    .option('--time-zone <zone>', 'zone of log times that state none, such as Europe/Berlin')
+    .addOption(multiline())
+    .option(
+      '--limit <n>',
+      'records to examine: the first of a file, or the last of a partition',
+      integerFrom(1, 100_000),
+      1000,
+    )
+    .option('--partition', 'inspect the partition, even if a file has its name')
+    .addHelpText(
+      'after',
+      examples('mendlog inspect app.log', "mendlog inspect logs --time-layout '%d/%m/%Y %H:%M:%S'"),
+    )
+    .action((source, options) =>
+      exec(async (signal) => (await import('../inspect/inspect.js')).runInspect(source, options, signal)),
+    );
+}

@@ -1,0 +1,132 @@
+/**
+ * Recognizes the stack traces of Java, Python, Node.js, Go and PHP.
+ *
+ * Whether a line continues a record depends only on that record. So a shipper that resumes at the start of any record
+ * cuts the file as if it had never stopped.
+ */
+
+/** How far a record has come. */
+type Phase =
+  | 'closed'
+  | 'heading'
+  | 'text'
+  | 'exception'
+  | 'frames'
+  | 'traceback'
+  | 'raised'
+  | 'chained'
+  | 'location'
+  | 'source'
+  | 'goroutines';
+
+export interface TraceState {
+  /** The start of the record's first line. */
+  readonly first: string;
+  readonly phase: Phase;
+}
+
+/** The start of a line decides, which bounds the work of the expressions. */
+const EXAMINED_LENGTH = 300;
+
+const STAMPED = /^.{0,60}?\d:\d\d:\d\d/;
+const ENTRY =
+  /^ {0,4}\[?(?:(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL|CRITICAL)\b|[\d/.-]{6,10}[T ]\d\d?:\d\d)/;
+const ROUTINE = /^.{0,80}?\b(?:info|debug|trace|notice)\b| HTTP\/[\d.]+" [1-4]\d\d /i;
+const ALARMING = /error|fatal|panic|fail|exception|severe|crit/i;
+
+const FRAME =
+  /^\s+at \S|^#\d+ +(?:\/|[A-Za-z]:\\|phar:|\{main\}|\[internal|\S+\()|^(?:\[[^\]]+\] )?PHP +\d+\. /;
+const CAUSE =
+  /^(?:Caused by|Wrapped by|Suppressed):|^Next [\w\\]+(?:Exception|Error)\b|^Next (?:Exception|Error):|^\[previous exception\]/;
+const FRAMES_TITLE = /^(?:(?:\[[^\]]+\] )?PHP )?Stack trace:\s*$|^\[stacktrace\]/;
+const FRAMES_END = /^["}\]][\s"{}[\]),]*$|^\.\.\. \d+ (?:more|common)|^Node\.js v\d|^Emitted 'error' event/;
+const JAVA_EXCEPTION =
+  /^(?:[a-z]\w*\.)+[\w$]*(?:Exception|Error|Throwable|Failure|Fault)[\w$]*(?::|$)|^(?:[a-z]\w*\.){2,}[A-Z][\w$]*(?::|$)/;
+/** java.util.logging writes the time on one line, and the level and the message on the next. */
+const JAVA_HEADING = /^\w{3} \d\d, \d{4} [\d:]+\s[AP]M [\w$]+\.[\w.$]+ \S+$/;
+const EXCEPTION = /^(?:Uncaught |\[)?[\w\\.]*(?:Error|Exception)(?: \[\w+\])?(?::|$)/;
+const TRACEBACK = /^(?:Traceback|Stack) \(most recent call last\):/;
+const CHAIN = /^(?:During handling of the above exception|The above exception was the direct cause)/;
+const RAISED = /^[A-Za-z_][\w.<>]*(?::|$)/;
+/** Node.js prints the place and the source line of an uncaught error first. */
+const LOCATION = /^(?:node:[\w/]+|(?:file:|\/|[A-Z]:\\)\S*\.[cm]?[jt]s|\[eval\]):\d+$/;
+const PANIC = /^(?:panic|fatal error): /;
+const GOROUTINE = /^goroutine \d+ (?:gp=.* )?\[|^runtime stack:|^\[signal SIG/;
+const GO_CALL = /^[\w./%~-]+\.\S+\(|^panic\(|^created by |^exit status \d|^\.\.\..*frames elided/;
+/** As zap and pkg/errors print a frame. */
+const GO_FUNCTION = /^(?:main|runtime|testing|[\w.-]+\/[\w./-]+)\.[\w(*).[\]-]+$/;
+const INDENTED = /^(?:\s|$)/;
+
+/** The state of a record that starts with this line. */
+export function startRecord(line: string): TraceState {
+  const first = startOf(line);
+  // With more lines, it would no longer be JSON.
+  if (first === '' || (first.startsWith('{') && line.trimEnd().endsWith('}')))
+    return { first, phase: 'closed' };
+  if (JAVA_HEADING.test(first)) return { first, phase: 'heading' };
+  if (line.endsWith('(most recent call last):')) return { first, phase: 'traceback' };
+  return { first, phase: openedBy(first)?.phase ?? nextPhase({ first, phase: 'text' }, first) ?? 'text' };
+}
+
+/** The state of the record with this line, or undefined if the line starts the next one. */
+export function continueRecord(state: TraceState, line: string): TraceState | undefined {
+  const phase = nextPhase(state, startOf(line));
+  return phase && { first: state.first, phase };
+}
+
+function startOf(line: string): string {
+  return line.slice(0, EXAMINED_LENGTH).replace(/\p{Cc}\[[\d;]*m/gu, '');
+}
+
+function nextPhase({ first, phase }: TraceState, line: string): Phase | undefined {
+  if (phase === 'traceback' && line.startsWith('  ')) return phase;
+  if (phase === 'heading' && /^[A-Z]+: /.test(line)) return 'text';
+  if (phase === 'closed' || ENTRY.test(line)) return undefined;
+  if (phase === 'location') return 'source';
+  if (phase === 'traceback' && RAISED.test(line)) return 'raised';
+  if (phase === 'goroutines' && GO_CALL.test(line)) return phase;
+  if (phase === 'frames' && FRAMES_END.test(line)) return phase;
+  if (FRAME.test(line) || FRAMES_TITLE.test(line)) return 'frames';
+  if (INDENTED.test(line)) return phase;
+  if (CAUSE.test(line)) return 'exception';
+  if (CHAIN.test(line)) return 'chained';
+  if (GOROUTINE.test(line)) return 'goroutines';
+  if (phase === 'source') return line.startsWith('^') ? phase : 'exception';
+  const opened = openedBy(line);
+  if (opened !== undefined)
+    return phase === 'chained' || (phase === 'text' && opened.follows(first)) ? opened.phase : undefined;
+  // The message of an exception may have several lines, which differ from log lines in having no time.
+  const mayBelong = phase === 'exception' || phase === 'raised' || GO_FUNCTION.test(line);
+  if (mayBelong && STAMPED.test(first) && !STAMPED.test(line) && !line.startsWith('{"')) return phase;
+  return phase === 'exception' && /^Require stack:|^[-+] /.test(line) ? phase : undefined;
+}
+
+/** The first lines of traces. A crash does not belong to whatever was logged before it. */
+const OPENINGS: readonly { line: RegExp; phase: Phase; follows: (first: string) => boolean }[] = [
+  { line: TRACEBACK, phase: 'traceback', follows: () => true },
+  { line: JAVA_EXCEPTION, phase: 'exception', follows: () => true },
+  { line: EXCEPTION, phase: 'exception', follows: (first) => ALARMING.test(first) || !ROUTINE.test(first) },
+  { line: /^Exception in thread "/, phase: 'exception', follows: (first) => ALARMING.test(first) },
+  { line: LOCATION, phase: 'location', follows: (first) => ALARMING.test(first) },
+  { line: PANIC, phase: 'goroutines', follows: (first) => ALARMING.test(first) },
+];
+
+function openedBy(text: string): (typeof OPENINGS)[number] | undefined {
+  return OPENINGS.find(({ line }) => line.test(text));
+}
+
+const CERTAIN_FRAME =
+  /^\s+at \S.*(?:\)|:\d+)|^\s+File ".+", line \d|^\t\S+\.go:\d|^#\d+ (?:\S+\(\d+\): |\{main\})/;
+const [TAB, SPACE, HASH] = [9, 32, 35];
+
+export const MULTILINE_HINT =
+  'the input has stack traces, whose lines become separate records without a time or level; to keep each with its error, use --multiline auto';
+
+/** Rules out most lines by their first byte. */
+export function isStackFrame(line: Uint8Array): boolean {
+  const byte = line[0];
+  return (
+    (byte === TAB || byte === SPACE || byte === HASH) &&
+    CERTAIN_FRAME.test(Buffer.from(line.subarray(0, EXAMINED_LENGTH)).toString())
+  );
+}

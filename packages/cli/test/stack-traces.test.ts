@@ -1,0 +1,61 @@
+// `--multiline auto`, as the shipper cuts a file.
+import { Seeded } from '@mendlog/core/conformance';
+import { expect, test } from 'vitest';
+import { isStackFrame } from '../src/records/stack-traces.js';
+import { type CutOptions, cutRecords } from '../src/ship/files/cut-records.js';
+
+const FAILED = '2026-12-28 14:01:02 ERROR Checkout failed';
+const PYTHON = 'Traceback (most recent call last):\n  File "a.py", line 4, in pay\n    charge()\n';
+const TRACES = [
+  `${FAILED}\n\njava.lang.IllegalStateException: no cart\nDetail: none\n\tat c.Cart.pay(Cart.java:41)\nCaused by: c.Timeout\n\t... 9 more`,
+  'Exception in thread "main" java.lang.Error\n\tat c.Main.main(Main.java:1)',
+  `${FAILED}\n${PYTHON}KeyError: 17\n\nDuring handling of the above exception, another exception occurred:\n\n${PYTHON}shop.Declined`,
+  'Dec 28, 2026 2:01:02 PM c.Cart pay\nWARNING: failed\njava.io.IOException\n\tat c.Cart.pay(Cart.java:41)',
+  `ERROR:root:failed\n${PYTHON}KeyboardInterrupt`,
+  `${FAILED}\nTypeError [ERR_X]: no\n    at pay (/a.js:4:1) {\n  code: 1\n}`,
+  "/srv/a.js:1\nthrow new Error('no');\n^\n\nError: no\n    at /srv/a.js:1:7\n\nNode.js v22.1.0",
+  'panic: nil map\n[signal SIGSEGV]\n\ngoroutine 1 [running]:\nmain.(*Cart).pay(0x0, {0x1})\n\t/a.go:4 +0x1d\ncreated by main.main\n\t/a.go:9\nexit status 2',
+  '2026/12/28 14:01:02 http: panic serving: no\ngoroutine 7 [running]:\npanic({0x1})\n\t/panic.go:7',
+  `${FAILED}\nexample.com/shop.(*Cart).Pay\n\t/a.go:4\nmain.main\n\t/a.go:9`,
+  '[28-Dec-2026 14:01:02 UTC] PHP Fatal error:  Uncaught Error\nStack trace:\n#0 /a.php(4): pay()\n\nNext App\\CartException: no\nStack trace:\n#0 {main}\n  thrown in /a.php',
+  '[2026-12-28 14:01:02] local.ERROR: no {"exception":"[object]\n[stacktrace]\n#0 {main}\n"} ',
+];
+const ORDINARY = [
+  '2026-12-28 14:01:03 INFO ok',
+  ' INFO padded',
+  'ready',
+  'a.txt',
+  '#1 in line',
+  '{"level":50}',
+];
+
+function cut(window: Buffer, flush: CutOptions['flush'] = 'line') {
+  const { values, bytes } = cutRecords(window, {
+    encoding: 'utf8',
+    flush,
+    recordsMax: 1000,
+    multiline: 'auto',
+    hasMatched: false,
+  });
+  return { records: values.map(String), bytes };
+}
+
+test.each(TRACES)('multiline auto: a trace is one record, and is noticed (%#)', (trace) => {
+  const records = [...ORDINARY, trace, ...ORDINARY.slice(0, 1), trace, trace, ...ORDINARY];
+  expect(cut(Buffer.from(records.join('\n'))).records).toEqual(records);
+  const hasFrame = (lines: string[]) => lines.some((line) => isStackFrame(Buffer.from(line)));
+  expect([trace.split('\n'), ORDINARY].map(hasFrame)).toEqual([true, false]);
+});
+
+test('multiline auto: a restart at any byte gives the same records, with each line once', () => {
+  const pieces = [...TRACES, ...ORDINARY, ...TRACES.flatMap((trace) => trace.split('\n'))];
+  for (let seed = 1; seed <= 500; seed++) {
+    const random = new Seeded(seed);
+    const lines = Array.from({ length: 20 }, () => random.of(pieces));
+    const file = Buffer.from(`${lines.join('\n')}\n`);
+    const before = cut(file.subarray(0, random.below(file.length)), 'nothing');
+    const records = [...before.records, ...cut(file.subarray(before.bytes)).records];
+    expect(records, `seed ${seed}`).toEqual(cut(file).records);
+    expect(records.join('\n').match(/.+/g)).toEqual(lines.join('\n').match(/.+/g));
+  }
+});

@@ -95,6 +95,6 @@ export {
   splitBlocks,
 } from './search/scan-blocks.js';
 export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.js';
-export { type TimeZone, timeZoneNamed } from './search/time-zone.js';
+export { timeZoneNamed } from './search/time-zone.js';
 export { firstPositionOf, TopHits } from './search/top-hits.js';
 export { zoneWarning } from './search/zone-warning.js';

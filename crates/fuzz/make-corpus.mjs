@@ -93,12 +93,25 @@ const customFormat = [
   ['%s', '', ',', ',', '1775250306.5,"a,b",{"n":1}'],
 ].map((parts) => Buffer.from(parts.join('\0')));
 
+const pipes = [
+  '00a b\n(?P<a>\\w+?)=(?<b>.*)|x{2,3}\nkey=é 1',
+  '11a* b\np.\n{"a":{"c":[1]},"b":"\\n"}',
+  '10*\n\na=1 b="x y"',
+  '20app a*\n\n{"labels":{"app":1},"ab":2}',
+  '30app\nb\n{"labels":{"app":{"c":1}},"b":2}',
+  '40a\n$a $_time / 0.1 round ln 2 ^ 0 default\na=1.5s',
+  '5010.0.0.0/8\n::ffff:11.0.0.0/120\n10.1.2.3:80',
+  '642001:db8::1\n\n[fe80::1%eth0]:80',
+  '70\x01\0\0\0\x01\0\0\0a\x01\0\0\0b\n\na=1',
+].map((input) => Buffer.from(input));
+
 const targets = {
   decode_symbols: decodeSymbols,
   peel_sketch: peelSketch,
   rows,
   trees,
   search,
+  pipes,
   formats,
   custom_format: customFormat,
   columns,

@@ -19,8 +19,8 @@ const NOW_MS = Date.parse('2026-03-01T12:00:00Z');
 /** Each is `n` minutes old. */
 const EVENTS = [
   { ip: '10.0.1.5', status: 200, took: '1.5s', req: { url: '/a', id: 7 }, msg: 'took [512] ms.\nat é' },
-  { ip: '10.0.1.200:443', status: 502, body: '{"a":{"b":1},"status":"","_partition":"x"}', v: '1.2.4' },
-  { ip: '::ffff:10.0.1.9', status: '599', body: 'paid a=2 note="x y"', labels: { app: 'web' } },
+  { ip: '10.0.1.200:443', status: 502, payload: '{"a":{"b":1},"status":"","_partition":"x"}', v: '1.2.4' },
+  { ip: '::ffff:10.0.1.9', status: '599', payload: 'paid a=2 note="x y"', labels: { app: 'web' } },
   { ip: '10.0.0.0/8', status: '5xx', msg: 'many 5xx' },
   { ip: '[2001:DB8::ff]:80', status: 5000 },
   { ip: ['9.0.0.1', '11.0.0.1', '::1'] },
@@ -107,10 +107,10 @@ describe.each(MATCHERS)('row pipes ($kind)', ({ matcher }) => {
       '* | delete req, st*, app | count(req.id) a, count(status) b, count(app) c, count(n) d',
       { a: 0, b: 0, c: 0, d: 7 },
     ],
-    ['n:1 | unpack_json from body | uniq (a.b, status, _partition)', { 'a.b': 1, _partition: 'p' }],
-    ['n:1 | unpack_json body skip_empty_results | uniq (status)', { status: 502 }],
+    ['n:1 | unpack_json from payload | uniq (a.b, status, _partition)', { 'a.b': 1, _partition: 'p' }],
+    ['n:1 | unpack_json payload skip_empty_results | uniq (status)', { status: 502 }],
     [
-      'n:2 | unpack_logfmt from body fields (note) result_prefix "b." | uniq (b.a, b.note)',
+      'n:2 | unpack_logfmt from payload fields (note) result_prefix "b." | uniq (b.a, b.note)',
       { 'b.note': 'x y' },
     ],
     [raw`n:0 | extract_regexp "\[(?P<a>\d+?)(\\d*)\] ms\..(?<b>.*)" | uniq (a, b)`, { a: 5, b: 'at é' }],
@@ -155,10 +155,10 @@ describe.each(MATCHERS)('row pipes ($kind)', ({ matcher }) => {
     const long = `${'x'.repeat(300_000)}7`;
     expect(run('* | extract_regexp "(?P<a>[0-9])" | fields a', [long]).rows).toEqual([{ a: 7 }]);
     expect(() => run('* | extract_regexp "(?P<a>7|y{900})"', [long])).toThrow('too expensive');
-    const wide = Array(8).fill({ body: 'a=1 '.repeat(10_000) });
-    expect(() => run(`* | unpack_logfmt body result_prefix ${'p'.repeat(4000)}`, wide, { batch: 8 })).toThrow(
-      'too many or too long',
-    );
+    const wide = Array(8).fill({ payload: 'a=1 '.repeat(10_000) });
+    expect(() =>
+      run(`* | unpack_logfmt payload result_prefix ${'p'.repeat(4000)}`, wide, { batch: 8 }),
+    ).toThrow('too many or too long');
   });
 });
 

@@ -36,7 +36,10 @@ const queries = fc
   )
   .map(([pipes, edits]) =>
     edits.reduce(
-      (text, [at, removed, added]) => [...text].toSpliced(at % text.length, removed, added).join(''),
+      (text, [at, removed, added]) =>
+        Array.from(text)
+          .toSpliced(at % text.length, removed, added)
+          .join(''),
       `* | ${pipes.join(' | ')}`,
     ),
   );

@@ -1,6 +1,7 @@
 /** What the page derives from the text of a query. */
 import {
   fieldUse,
+  hasField,
   highlightTerms,
   keepsRecords,
   type Pipe,
@@ -31,12 +32,14 @@ export interface Search extends ParsedQuery {
 /** Throws BAD_REQUEST. */
 export function parse(text: string): ParsedQuery {
   const pipeline = parsePipeline(text);
+  const { columns, removed } = fieldUse(pipeline);
+  const isRecord = !['_time', '_message', '_partition', '_version'].some((name) => hasField(removed, name));
   return {
     text,
     selection: splitPipeline(text).slice(0, selectingStages(pipeline.pipes)).join('|'),
     pipes: pipeline.pipes,
     terms: highlightTerms(pipeline.filter),
-    columns: fieldUse(pipeline).columns,
+    columns: columns ?? (isRecord ? undefined : ['*']),
     isPaged: planQuery(text).paging !== undefined,
   };
 }

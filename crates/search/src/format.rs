@@ -90,9 +90,15 @@ pub fn detect(line: &[u8], fields: &mut Fields) -> (Event, Span) {
 }
 
 fn read_record(line: Source, fields: &mut Fields) -> Event {
+    with_inferred(fields, |fields| read_line(line, fields, 0))
+}
+
+/// Adds the fields that follow from those that are read, or from the message.
+#[inline(always)]
+fn with_inferred(fields: &mut Fields, read: impl FnOnce(&mut Fields) -> Event) -> Event {
     let first = fields.list.len();
     fields.trace.may_have_status = false;
-    let mut event = read_line(line, fields, 0);
+    let mut event = read(fields);
     let end = fields.list.len();
     if fields.trace.may_have_status {
         aliases::add(fields, first);

@@ -24,7 +24,7 @@ test('inspect: a file gives the same findings however it was saved', async () =>
   const found = await inspect(LOG);
   expect(found).toMatchObject({
     isComplete: true,
-    formats: { JSON: 1, 'text with a header': 1, 'plain text': 1 },
+    formats: { json: 1, text: 1, unknown: 1 },
     time: { records: 2, withoutZone: 1, latest: '2026-04-03T11:00:00.000Z' },
     levels: { error: 1, info: 1, none: 1 },
     notUnderstood: { examples: [{ at: 4, problem: 'no time', text: 'x|7' }] },

@@ -6,7 +6,7 @@ export { ALL_RECORDS, parseQuery } from './filters/parse-query.js';
 export { QUERY_LIMITS, type Query, queryError, type TextTerm } from './filters/query.js';
 export { fieldEquals, quote, quotedName, unquote } from './filters/query-reader.js';
 export { queryWarnings, searchedFields, undetectedField } from './filters/query-warnings.js';
-export { compileFormat } from './log-format/compile-format.js';
+export { compileFormat, reportingFormat } from './log-format/compile-format.js';
 export type {
   BlockSummary,
   ColumnMatches,

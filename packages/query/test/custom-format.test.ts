@@ -44,6 +44,7 @@ describe.each(MATCHERS)('custom format ($kind)', ({ matcher }) => {
     ],
     [{ pattern: '<_> user <user>' }, `${_time} WARN user ann`, { _time, _level: 'warn', user: 'ann' }],
     [{ ...TILL, pattern: '<date> <time> <level> <msg>' }, LINE, { _time, _level: 'warn', time: '21:05:06' }],
+    [TILL, '03/04/26 21:05:06 INFO [7] GET /tea 502 3.1 ms - 12', { status: 502, path: '/tea' }],
     [{ levelScale: 'python' }, '{"level":30}', { _level: 'warn' }],
     [{ levelScale: '-4..-1=debug' }, 'level=error', { _level: 'error' }],
     [{ levelField: 'g', levelScale: 'bad=error' }, 'level=info g=BAD', { _level: 'error' }],

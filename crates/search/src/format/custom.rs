@@ -14,7 +14,7 @@ mod time_layout;
 
 use super::level::{Level, Scale};
 use super::stated_time::StatedTime;
-use super::{Event, detect, read_message, read_structured};
+use super::{Event, detect, read_message, read_structured, with_inferred};
 use crate::Error;
 use crate::fields::{Field, Fields, Kind, Source, Span};
 use crate::json::Leaf;
@@ -30,7 +30,7 @@ const LINE_FIELDS: [&[u8]; 5] = [b"log", b"message", b"MESSAGE", b"body", b"text
 const MESSAGE_FIELDS: [&[u8]; 3] = [b"_message", b"message", b"msg"];
 
 pub struct CustomFormat {
-    /// Adds the field `_fit`, with a bit each if the pattern, the time and the level were found.
+    /// Adds the fields `_format` and `_fit`, with a bit each if the pattern, the time and the level were found.
     reports: bool,
     pattern: LinePattern,
     layout: TimeLayout,
@@ -93,6 +93,9 @@ impl CustomFormat {
                 u8::from(is_match) + 2 * u8::from(time.is_some()) + 4 * u8::from(level.flatten().is_some());
             let (name, value) = (fields.store(b"_fit"), fields.store(&[b'0' + bits]));
             fields.push(name, value, Kind::Literal);
+            let format = if is_match { "pattern" } else { event.format };
+            let (name, value) = (fields.store(b"_format"), fields.store(format.as_bytes()));
+            fields.push(name, value, Kind::Text);
         }
         (event, raw)
     }
@@ -116,8 +119,12 @@ impl CustomFormat {
         let mut event = Event { message: source.span(), is_whole_line: true, ..Event::default() };
         if let Some((_, text)) = values.iter().find(|(name, _)| MESSAGE_FIELDS.contains(name)) {
             let text = source.part(text);
-            event = read_structured(text, fields, 1)
-                .unwrap_or_else(|| Event { message: read_message(text, fields, first), ..Event::default() });
+            event = with_inferred(fields, |fields| {
+                read_structured(text, fields, 1).unwrap_or_else(|| Event {
+                    message: read_message(text, fields, first),
+                    ..Event::default()
+                })
+            });
             fields.remove_from(first, |own| values.iter().any(|(name, _)| *name == own));
         }
         let in_message = fields.list.len() - first;

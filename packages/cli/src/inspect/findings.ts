@@ -7,6 +7,7 @@ import {
   planQuery,
   type QueryRow,
   type Reading,
+  reportingFormat,
   timeZoneNamed,
 } from '@mendlog/query';
 import type { SampledRecord } from './samples.js';
@@ -70,17 +71,17 @@ export function findingsOf(matcher: Matcher, records: readonly SampledRecord[], 
 
 function readerOf(plan: CompiledPlan, reading: Reading): (record: SampledRecord) => Line {
   const { format } = reading;
-  const reporting = { ...reading, format: format && { ...format, reports: true } };
+  const reporting = { ...reading, format: reportingFormat(format) };
   const [utc, elsewhere] = ['UTC', '+00:01'].map((zone) => plan.on('', { ...timeZoneNamed(zone), format }));
   return ({ at, value, timeMs }) => {
     const frames = packItems('', [
       encodeFrame({ version: { ...VERSION_LOWEST, counter: 1 }, timeMs, value }),
     ]);
-    const { _fit, ...row } = plan.rows(frames, reporting).rows[0] ?? {};
+    const { _fit, _format, ...row } = plan.rows(frames, reporting).rows[0] ?? {};
     // A time that states its zone is the same in any other.
     const stated = utc?.match(frames).timesMs[0] === elsewhere?.match(frames).timesMs[0] ? 'zoned' : 'local';
     const time = row._time_fallback === undefined ? stated : 'none';
-    const fits = (bit: number): boolean => format !== undefined && (Number(_fit) & bit) !== 0;
+    const fits = (bit: number): boolean => (Number(_fit) & bit) !== 0;
     const problems = [
       [format?.reads.pattern && !fits(1), 'does not match the pattern'],
       [row._time_fallback === 'unreadable', 'unreadable time'],
@@ -92,21 +93,10 @@ function readerOf(plan: CompiledPlan, reading: Reading): (record: SampledRecord)
       at,
       row,
       time,
-      format: fits(1) ? 'pattern' : familyOf(row),
+      format: String(_format || 'unknown'),
       problem: problems.find(([has]) => has)?.[1],
     };
   };
-}
-
-function familyOf(row: QueryRow): string {
-  const line = String(row._raw).trim();
-  const hasFields = Object.keys(row).some((name) => !isBuiltIn(name));
-  if (hasFields && line.startsWith('{')) return 'JSON';
-  if (hasFields && /^[\w.@-]+=/.test(line)) return 'logfmt';
-  if (hasFields && /\s\{"/.test(line) && !String(row._message).includes('{"')) return 'JSON after a header';
-  if ('status' in row && 'path' in row) return 'request log';
-  if ('priority' in row || ('hostname' in row && 'app' in row)) return 'syslog';
-  return row._message === line ? 'plain text' : 'text with a header';
 }
 
 function isBuiltIn(name: string): boolean {

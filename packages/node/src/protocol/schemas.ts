@@ -106,18 +106,23 @@ export const TimeZoneName = z
   .refine(({ length }) => length > 0 && length <= 64, 'expected a time zone such as Europe/Berlin')
   .meta({ format: 'time-zone', examples: ['Europe/Berlin'] });
 
-function formatPart(name: keyof typeof LOG_FORMAT_LENGTHS_MAX, format: string) {
-  return z.string().min(1).max(LOG_FORMAT_LENGTHS_MAX[name]).meta({ format }).optional();
+function formatPart(name: keyof typeof LOG_FORMAT_LENGTHS_MAX, format: string, example: string) {
+  const max = LOG_FORMAT_LENGTHS_MAX[name];
+  return z
+    .string()
+    .refine(({ length }) => length > 0 && length <= max, `expected 1 to ${max} bytes, such as ${example}`)
+    .meta({ format, examples: [example] })
+    .optional();
 }
 
 /** Its notation is checked where it is set. */
 const LogFormatShape = z
   .strictObject({
-    pattern: formatPart('pattern', 'line-pattern'),
-    timeField: formatPart('timeField', 'field-name'),
-    timeLayout: formatPart('timeLayout', 'time-layout'),
-    levelField: formatPart('levelField', 'field-name'),
-    levelScale: formatPart('levelScale', 'level-scale'),
+    pattern: formatPart('pattern', 'line-pattern', '<at>|<grade>|<_message>'),
+    timeField: formatPart('timeField', 'field-name', 'at'),
+    timeLayout: formatPart('timeLayout', 'time-layout', '%d/%m/%Y %T'),
+    levelField: formatPart('levelField', 'field-name', 'grade'),
+    levelScale: formatPart('levelScale', 'level-scale', 'python'),
   })
   .meta({ minProperties: 1 });
 

@@ -9,7 +9,7 @@ export interface CompiledFormat {
   /** What it reads in a line. */
   readonly reads: { readonly pattern: boolean; readonly time: boolean; readonly level: boolean };
   readonly parts: readonly (number | string)[];
-  /** Adds `_fit` to each row, with the bits 1, 2 and 4 if the pattern, the time and the level were found. */
+  /** Adds the name `_format` to each row, and `_fit` with the bits 1, 2 and 4 if the pattern, the time and the level were found. */
   readonly reports?: boolean;
 }
 
@@ -30,6 +30,15 @@ const LEVEL_FIELDS = [
 /** Throws BAD_REQUEST. */
 export function compileFormat(format: LogFormat): CompiledFormat {
   checkTexts(format);
+  return compiled(format);
+}
+
+/** Also reports how each line was read, with a format or without one. */
+export function reportingFormat(format: CompiledFormat = compiled({})): CompiledFormat {
+  return { ...format, reports: true };
+}
+
+function compiled(format: LogFormat): CompiledFormat {
   const { pattern, timeField, timeLayout, levelField, levelScale } = format;
   const { names, literals } = pattern === undefined ? { names: [], literals: [] } : parseLinePattern(pattern);
   // Beside a date, a time is only the time of day.

@@ -4,6 +4,7 @@ import { ALL_RECORDS } from '../filters/parse-query.js';
 import type { Query, TextTerm } from '../filters/query.js';
 import { quote, quotedName } from '../filters/query-reader.js';
 import { LEVEL, QUANTITY } from '../filters/query-warnings.js';
+import { mathHints } from './math-hints.js';
 import { BUILT_IN_FIELDS, type Pipeline } from './pipe.js';
 import { addedFields, fieldUse, termsIn } from './pipeline-fields.js';
 
@@ -50,7 +51,7 @@ const ISO_DATE = /^\d{4}-\d\d/;
 /** For the terms of all filters and conditions. */
 export function filterHints(text: string, { filter, pipes }: Pipeline): FilterHint[] {
   const stages = [{ filter, pipes: [] }, ...pipes.map((pipe) => ({ filter: ALL_RECORDS, pipes: [pipe] }))];
-  return stages.flatMap((stage, i) => {
+  const ofTerms = stages.flatMap((stage, i) => {
     const earlier = pipes.slice(0, Math.max(0, i - 1));
     const hasStats = earlier.some(({ kind }) => kind === 'stats');
     const made = hasStats
@@ -61,6 +62,7 @@ export function filterHints(text: string, { filter, pipes }: Pipeline): FilterHi
       ...operatorHints(text, [terms[at - 1], term, terms[at + 1]]),
     ]);
   });
+  return [...ofTerms, ...mathHints({ filter, pipes })];
 }
 
 function termHints(term: Query, context: Context): FilterHint[] {

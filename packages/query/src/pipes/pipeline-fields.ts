@@ -146,7 +146,8 @@ function inputsOf(pipe: Pipe): readonly string[] {
     case 'context':
       return filtered;
     case 'fields':
-      return pipe.fields;
+      // stream_context adds these two after all pipes.
+      return pipe.fields.filter((name) => name !== '_match' && name !== '_group');
     case 'extract':
     case 'regexp':
     case 'unpack':

@@ -100,6 +100,13 @@ test('query: replicas and later pages count an age from the same time', async ()
   expect(await gauges.text()).toContain('mendlog_query_hourly 2\n');
 });
 
+test('query: math warns of text, and of nothing that it can use', async () => {
+  await write('mixed', ['a=1 b=1', 'a=2s b=slow', 'a=-']);
+  expect((await client.query('mixed', '* | math a + b as c | sum(c)')).warnings).toEqual([
+    expect.stringContaining('b has values that are not numbers'),
+  ]);
+});
+
 test('context: the lines are complete while a node is down', async () => {
   await cluster.stop('n3');
   expect(await rowsOf('app', 'n:700 | stream_context before 2 after 2')).toHaveLength(5);

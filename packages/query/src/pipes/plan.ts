@@ -32,7 +32,7 @@ export interface Plan extends Pipeline {
 }
 
 /** The plan of the node that answers a query. */
-export interface CoordinatorPlan extends Plan {
+interface CoordinatorPlan extends Plan {
   /** The times that can match. */
   readonly window: TimeWindow;
   /** Set if replicas and later pages need it. */

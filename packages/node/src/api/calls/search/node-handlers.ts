@@ -147,6 +147,7 @@ function scopeOf(
       (name) => !/^\.{0,2}$/.test(shownName(name)),
     );
   let names: Promise<string[]> | undefined;
+  const listOnce = () => (names ??= list());
   return {
     matcher,
     prefix,
@@ -160,7 +161,7 @@ function scopeOf(
     sample: (partitions, visit) => searches.sample(partitions, caller, visit),
     search: (query, collector, options, only) =>
       searches.search({ query, collector, level, caller, detection: { options, readings, shownName } }, () =>
-        only ? Promise.resolve(only) : (names ??= list()),
+        only ? Promise.resolve(only) : listOnce(),
       ),
   };
 }

@@ -416,7 +416,9 @@ test('release bd029b3: a query warns of the records that such peers hold', async
     await client.createPartition(name, { replicationFactor: 1 });
     await client.partition(name).appendMany([{ n: 'many' }, { time: WRITTEN_MS, n: 1, [name]: 1 }]);
   }
-  expect((await client.query('*', 'NOT n=1 NOT a:2 | sum(n)')).warnings).toEqual(
+  const input = new URLSearchParams({ partition: '*', q: 'NOT n=1 NOT a:2 | sum(n)' });
+  const response = await fetch(`${cluster.urlOf('n1')}/api/query?${input}`);
+  expect(JSON.parse(await response.text()).warnings).toEqual(
     [
       'skipped 6 values',
       'write n:1',

@@ -442,3 +442,9 @@ test('node kill: a pino app stores each line once, and search -f prints each mat
   ];
   expect(ending.stdout.trimEnd().split('\n').sort()).toEqual(matches.sort());
 });
+
+test('query: records without a time are reported once, and summed over the pages', async () => {
+  await runScript("seq 2500 | sed 's/^/10:00:00 line /' | mendlog append undated");
+  const { stderr } = await runScript("mendlog query undated '* | fields _message'");
+  expect(stderr).toMatch(/^.*1000 of 1000 on this page.*\n.*on all pages: 2500\n$/);
+});

@@ -159,8 +159,7 @@ fn read_structured(line: Source, fields: &mut Fields, depth: usize) -> Option<Ev
 fn read_text(line: Source, fields: &mut Fields, depth: usize) -> Event {
     let first = fields.list.len();
     let mut reader = header::Reader::new(line);
-    let traits = reader.traits();
-    let found = layouts::candidates(line.bytes, traits).find(|layout| reader.matches(&layout.steps));
+    let found = layouts::find(line.bytes, &mut reader);
     let (mut event, rest) = reader.finish(fields);
     event.format = found.map_or("", |layout| layout.name);
     let message = match found.map_or(Body::Message, |layout| layout.body) {
@@ -184,7 +183,8 @@ fn read_text(line: Source, fields: &mut Fields, depth: usize) -> Event {
             line.span()
         }
         Body::Message | Body::Unknown => {
-            if event.level.is_none()
+            if found.is_some()
+                && event.level.is_none()
                 && let Some(inner) = read_structured(rest, fields, depth)
             {
                 return event.around(inner);
@@ -252,7 +252,9 @@ fn read_words_and_object<'a>(
         text.split_at(memchr::memchr_iter(b'{', text).find(is_object).unwrap_or(text.len()));
     pairs::read(message.part(words), fields, first);
     let start = fields.list.len();
-    object::read(message.part(object), fields);
+    if !object.is_empty() {
+        object::read(message.part(object), fields);
+    }
     let has_object = fields.list.len() > start;
     fields.trace.may_have_status |= has_object;
     (message.span_of(words.strip_suffix(b"\t").unwrap_or(text)), has_object.then_some((words, start)))

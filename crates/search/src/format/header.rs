@@ -3,7 +3,6 @@
 use super::layout::{Part, Shape, Step};
 use super::level::Level;
 use super::stated_time::StatedTime;
-use super::traits::{Traits, of_line};
 use super::words::{after_gap, has_shape, later_duration, later_level, leading_level, value_length};
 use super::{Event, durations, pairs, structured_data, timestamp};
 use crate::fields::{Fields, Source};
@@ -48,9 +47,9 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Call before matching.
-    pub fn traits(&self) -> Traits {
-        of_line(self.line.bytes, self.last_timestamp.1.is_some())
+    /// What follows the time with which the line starts. Call before matching.
+    pub fn after_time(&self) -> Option<&'a [u8]> {
+        Some(self.last_timestamp.1?.1)
     }
 
     /// Consumes all of the steps or none.
@@ -120,7 +119,9 @@ impl<'a> Reader<'a> {
                         Some(Level::of_priority(small_integer(value).filter(|&number| number < 192)?));
                 }
                 if !name.is_empty() {
-                    self.values.reserve(VALUES_USUAL.saturating_sub(self.values.len()));
+                    if self.values.is_empty() {
+                        self.values.reserve(VALUES_USUAL);
+                    }
                     self.values.push((name, *shape, value.trim_ascii()));
                 }
                 Some(rest)

@@ -2,8 +2,9 @@
 
 use std::sync::LazyLock;
 
+use super::header::Reader;
 use super::layout::{Step, compile};
-use super::traits::{Traits, may_start_with, needed_by};
+use super::traits::{Traits, may_continue_with, may_start_with, needed_by, of_line};
 
 /// What follows a header.
 #[derive(Clone, Copy)]
@@ -156,7 +157,7 @@ const TABLE: &[(&str, &[&str], Body)] = &[
     ("mysql-slow", &["# Query_time: "], Body::SlowQuery),
     (
         "sql-server",
-        &["{time} {message}{} {level}: {error:int}, Severity: {severity:int}, State: {state:int}."],
+        &["{time} {message}{:host} {level}: {error:int}, Severity: {severity:int}, State: {state:int}."],
         Body::Message,
     ),
     ("mongodb-text", &["{time} {letter}({:int}) {component} [{context:text}] "], Body::Message),
@@ -206,13 +207,31 @@ pub static LAYOUTS: LazyLock<Vec<Layout>> = LazyLock::new(|| {
     compiled.map(|(name, steps, body)| Layout { name, needs: needed_by(&steps), steps, body }).collect()
 });
 
-static BY_FIRST_BYTE: LazyLock<Vec<Vec<&Layout>>> = LazyLock::new(|| {
-    let starting_with = |byte| LAYOUTS.iter().filter(|layout| may_start_with(&layout.steps, byte)).collect();
-    (0..=u8::MAX).map(starting_with).collect()
-});
+/// For each byte, a bit for each layout.
+type Index = LazyLock<[u128; 256]>;
+const _: () = assert!(TABLE.len() <= u128::BITS as usize);
 
-/// The layouts that a line with these traits could match.
-pub fn candidates(line: &[u8], traits: Traits) -> impl Iterator<Item = &'static Layout> {
-    let layouts = &BY_FIRST_BYTE[usize::from(line.first().copied().unwrap_or_default())];
-    layouts.iter().copied().filter(move |layout| layout.needs & !traits == 0)
+static BY_FIRST_BYTE: Index = LazyLock::new(|| index_by(may_start_with));
+static BY_BYTE_AFTER_TIME: Index = LazyLock::new(|| index_by(may_continue_with));
+
+fn index_by(admits: fn(&[Step], u8) -> bool) -> [u128; 256] {
+    std::array::from_fn(|byte| {
+        LAYOUTS.iter().rfold(0, |set, layout| set << 1 | u128::from(admits(&layout.steps, byte as u8)))
+    })
+}
+
+/// Reads the header of a line, for which `reader` is new.
+pub fn find(line: &[u8], reader: &mut Reader) -> Option<&'static Layout> {
+    let first_of = |text: &[u8]| usize::from(text.trim_ascii_start().first().copied().unwrap_or_default());
+    let (layouts, after_time) = (&LAYOUTS[..], reader.after_time());
+    let traits = of_line(line, after_time.is_some());
+    let mut candidates = BY_FIRST_BYTE[first_of(line)]
+        & after_time.map_or(u128::MAX, |rest| BY_BYTE_AFTER_TIME[first_of(rest)]);
+    loop {
+        let layout = layouts.get(candidates.trailing_zeros() as usize)?;
+        if layout.needs & !traits == 0 && reader.matches(&layout.steps) {
+            return Some(layout);
+        }
+        candidates &= candidates - 1;
+    }
 }

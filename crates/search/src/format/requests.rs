@@ -99,7 +99,17 @@ pub fn read(message: Span, fields: &mut Fields, first: usize) -> Option<&'static
     let text = fields.get(message);
     let (method, outcome) = (find_method(&fields.text, message), find_outcome(text));
     method.or(outcome)?;
-    let bytes = &text.to_vec();
+    read_at([method, outcome], message, fields, first)
+}
+
+#[inline(never)]
+fn read_at(
+    [method, outcome]: [Option<usize>; 2],
+    message: Span,
+    fields: &mut Fields,
+    first: usize,
+) -> Option<&'static str> {
+    let bytes = &fields.get(message).to_vec();
     let word_before = |at: usize| bytes[..at].trim_ascii_end().iter().rposition(u8::is_ascii_whitespace);
     let (name, reader) = REQUESTS.iter().find_map(|(name, anchor, steps)| {
         let start = match anchor {
@@ -125,7 +135,8 @@ pub fn read(message: Span, fields: &mut Fields, first: usize) -> Option<&'static
 /// Looks only at runs of three capitals. Reading past the message's end in `buffer` is faster than stopping there.
 fn find_method(buffer: &[u8], message: Span) -> Option<usize> {
     let text = &buffer[message.range()];
-    for at in (0..text.len().min(START_MAX)).step_by(LANES - 2) {
+    let (mut at, end) = (0, text.len().min(START_MAX));
+    while at < end {
         let chunk = load(buffer, message.start as usize + at);
         let capitals = chunk.max(u8x16::splat(b'A')).min(u8x16::splat(b'Z')).simd_eq(chunk).to_bitmask();
         let mut starts = capitals & capitals >> 1 & capitals >> 2 & !(capitals << 1);
@@ -138,6 +149,7 @@ fn find_method(buffer: &[u8], message: Span) -> Option<usize> {
                 return Some(before.len());
             }
         }
+        at += LANES - 2;
     }
     None
 }

@@ -43,7 +43,14 @@ pub fn parse_start<'a>(text: &'a [u8], formats: &[&str]) -> Option<(Option<State
     if !text.first()?.is_ascii_digit() && !is_date_word(text.get(..3)?) {
         return None;
     }
-    let starts_alike = |format: &&&str| format.starts_with(['a', 'b']) != text[0].is_ascii_digit();
+    let digits = text.iter().take(6).take_while(|byte| byte.is_ascii_digit()).count();
+    let starts_alike = |format: &&&str| match format.as_bytes() {
+        [b'a' | b'b', ..] => digits == 0,
+        [b'Y', b'-', ..] => digits == 4,
+        [b'Y', b'm', b'd', ..] | [b'n', b'n', b'n', ..] => digits == 6,
+        [b'd' | b'x' | b'n', b'-' | b' ', ..] => matches!(digits, 1 | 2),
+        _ => digits > 0,
+    };
     formats.iter().filter(starts_alike).find_map(|format| {
         let mut parts = Parts { rest: text, ..Parts::default() };
         format.bytes().try_for_each(|code| parts.read(code))?;
@@ -116,8 +123,12 @@ impl Parts<'_> {
             b'a' => _ = self.name(&WEEKDAYS)?,
             b'C' | b'c' => self.clock(code == b'C')?,
             b'z' => {
-                self.attempt(Self::numeric_zone);
-                self.attempt(Self::named_zone);
+                if matches!(self.ahead(), [b'Z' | b'z' | b'+' | b'-' | b'G' | b'U', ..]) {
+                    self.attempt(Self::numeric_zone);
+                }
+                if matches!(self.ahead(), [b'A'..=b'[', ..]) {
+                    self.attempt(Self::named_zone);
+                }
             }
             b'-' => _ = self.take(b"-/.")?,
             b'_' | b' ' => {
@@ -140,7 +151,9 @@ impl Parts<'_> {
             self.seconds = self.seconds * 60 + number;
         }
         self.attempt(Self::fraction);
-        self.attempt(Self::half_day);
+        if matches!(self.ahead(), [_, b'M' | b'm', ..]) {
+            self.attempt(Self::half_day);
+        }
         Some(())
     }
 
@@ -198,6 +211,13 @@ impl Parts<'_> {
             self.take(b"]")?;
         }
         (self.is_at_boundary() && !self.rest.starts_with(b"-")).then_some(())
+    }
+
+    /// The rest without a leading space. A look at it spares most attempts.
+    #[inline(always)]
+    fn ahead(&self) -> &[u8] {
+        let ([b' ', rest @ ..] | rest) = self.rest;
+        rest
     }
 
     /// Reads an optional part.

@@ -12,8 +12,9 @@ import {
   UNREADABLE,
 } from '../encoding/block-encoding.js';
 import { BROTLI_ENCODING } from '../encoding/brotli-encoding.js';
+import { checksumOf } from '../encoding/checksums.js';
 import { COLUMN_ENCODING, FLAT_COLUMN_ENCODING } from '../encoding/column-encoding.js';
-import { checksumOf, plainView } from '../encoding/frames.js';
+import { plainView } from '../encoding/frames.js';
 import { RAW_ENCODING, RAW_RECORD_BYTES } from '../encoding/raw-encoding.js';
 import type { Files } from '../ports/files.js';
 import { type Block, IN_DATABASE, type StoredBlock } from './block.js';

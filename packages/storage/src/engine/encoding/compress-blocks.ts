@@ -5,9 +5,10 @@ import { loadMatcher } from '@mendlog/merkle';
 import { distinctBytes } from '../../bytes/distinct-bytes.js';
 import type { EncodedBlock } from './block-encoding.js';
 import { BROTLI_ENCODING, encodeBrotli } from './brotli-encoding.js';
+import { checksumOf } from './checksums.js';
 import { COLUMN_ENCODING } from './column-encoding.js';
 import { packEventTimes } from './event-times.js';
-import { checksumOf, type Frames, joinFrames } from './frames.js';
+import { type Frames, joinFrames } from './frames.js';
 import { buildFilter, SUMMARY_RULES } from './token-filter.js';
 
 /** A listing decodes the records that it hashes, so large ones stay raw. */

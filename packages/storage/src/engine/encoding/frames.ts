@@ -1,7 +1,6 @@
 /** Consecutive frames in memory, with or without their record hashes. */
 
 import { BufferViews, checkFrame, itemStart, MendlogError, type PackedGroup, TAG_BYTES } from '@mendlog/core';
-import { loadCrc32 } from '@mendlog/merkle';
 
 export type Frames = Pick<PackedGroup, 'bytes' | 'ends'>;
 
@@ -18,7 +17,6 @@ export interface FrameSlice {
 
 /** The groups of a call usually share a buffer. */
 const views = new BufferViews();
-let crc32: ReturnType<typeof loadCrc32> | undefined;
 
 export function tagAt(tags: Uint8Array, index: number): Uint8Array {
   return tags.subarray(index * TAG_BYTES, (index + 1) * TAG_BYTES);
@@ -28,16 +26,12 @@ export function sliceBytes({ frames, from, to }: FrameSlice): number {
   return itemStart(frames, to) - itemStart(frames, from);
 }
 
-export function totalBytes(chunks: readonly Uint8Array[]): number {
-  return chunks.reduce((sum, { length }) => sum + length, 0);
+export function sliceView({ frames, from, to }: FrameSlice): Uint8Array {
+  return frames.bytes.subarray(itemStart(frames, from), itemStart(frames, to));
 }
 
-export function checksumOf(chunks: readonly Uint8Array[], seed = 0): number {
-  crc32 ??= loadCrc32();
-  let sum = seed;
-  // zlib resets the sum when it is given an empty buffer that has no memory.
-  for (const chunk of chunks) if (chunk.length > 0) sum = crc32(chunk, sum);
-  return sum;
+export function totalBytes(chunks: readonly Uint8Array[]): number {
+  return chunks.reduce((sum, { length }) => sum + length, 0);
 }
 
 /** Not zeroed. It is no Buffer, whose views are slower to create. */

@@ -10,9 +10,11 @@ import { crc32 } from 'node:zlib';
 import { compareTags, itemAt, itemStart, TAG_BYTES } from '@mendlog/core';
 import { viewOf } from '../../bytes/view-of.js';
 import { type BlockContents, type BlockEncoding, type EncodedBlock, UNREADABLE } from './block-encoding.js';
-import { checksumOf, type HashedFrames, tagAt, totalBytes } from './frames.js';
+import { checksumOf } from './checksums.js';
+import { type FrameSlice, type HashedFrames, sliceView, tagAt, totalBytes } from './frames.js';
 
 const CRC_BYTES = 4;
+const SLICES_MAX = 4;
 /** What a record takes beside its frame. */
 export const RAW_RECORD_BYTES = 8 + TAG_BYTES;
 
@@ -46,9 +48,16 @@ export const RAW_ENCODING: BlockEncoding = {
   },
 };
 
-export function encodeRaw({ bytes, ends, tags }: HashedFrames, id: number): EncodedBlock {
+/** `slices` are those that the frames were joined from. */
+export function encodeRaw(
+  { bytes, ends, tags }: HashedFrames,
+  slices: readonly FrameSlice[],
+  id: number,
+): EncodedBlock {
   const table = new Uint8Array(ends.buffer, ends.byteOffset, ends.byteLength);
-  const chunks = [sealed([table, tags], id), bytes, sealed([table], id)];
+  // Large slices have cached checksums, and small ones are faster to write in one piece.
+  const body = slices.length <= SLICES_MAX ? slices.map(sliceView) : [bytes];
+  const chunks = [sealed([table, tags], id), ...body, sealed([table], id)];
   const format = {
     encoding: RAW_ENCODING.version,
     bytes: totalBytes(chunks),

@@ -2,7 +2,7 @@
 
 import type { StoredHintBatch } from '@mendlog/core';
 import { CONTENT_ROWS } from '../blocks/block-rows.js';
-import { checksumOf } from '../encoding/frames.js';
+import { checksumOf } from '../encoding/checksums.js';
 import { Rows } from '../tables/rows.js';
 import type { Tables } from '../tables/tables.js';
 import { namedRows, rowName } from './metadata.js';

@@ -9,6 +9,7 @@ import type { HintBatch, RecordKey, RecordSource, StoredHintBatch, Version } fro
 import { LIMITS, MendlogError, type PartitionSummary } from '@mendlog/core';
 import { viewOf } from '../../bytes/view-of.js';
 import type { EncodedBlock } from '../encoding/block-encoding.js';
+import { cacheChecksums } from '../encoding/checksums.js';
 import { type Frames, uninitialized } from '../encoding/frames.js';
 import { tupleFormat } from '../tables/row-format.js';
 
@@ -124,6 +125,7 @@ export function encodeCommand(
     encoded.set(bytes, framesAt + start);
     start += bytes.length;
   }
+  cacheChecksums(encoded);
   // The fields of a plain write share nothing with the caller.
   const own = command.kind === 'apply' && command.hints.length === 0 ? command : FIELDS.decode(fields);
   return { encoded, command: own, frames: { bytes: encoded.subarray(framesAt), ends: allEnds } };

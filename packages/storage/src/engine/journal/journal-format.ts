@@ -10,7 +10,8 @@
  */
 
 import { crc32 } from 'node:zlib';
-import { checksumOf, plainView, totalBytes } from '../encoding/frames.js';
+import { checksumOf } from '../encoding/checksums.js';
+import { plainView, totalBytes } from '../encoding/frames.js';
 
 export interface JournalLayout {
   readonly salt: number;

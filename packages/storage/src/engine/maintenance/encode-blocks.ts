@@ -84,7 +84,7 @@ async function encodePart(
   for (const [i, { contents }] of wanted.entries()) contents.encoded = results?.[i];
   return joined.map(({ partition, block, contents, frames }) => {
     if (contents.encoded) return { partition, block, ...contents.encoded };
-    const { format, chunks } = encodeRaw(frames, block.id);
+    const { format, chunks } = encodeRaw(frames, contents.slices, block.id);
     return { partition, block, format: { ...format, eventTimes: findEventTimes(frames) }, chunks };
   });
 }

@@ -265,10 +265,12 @@ test('downgrade: the records of a corrupt block stay corrupt in the earlier rele
   using options = oldDirectory();
   await migrateStore(options);
   spoilBlock(options.dataDir);
-  await downgradeStore({ ...options, format: 10 });
+  const warnings = [];
+  await downgradeStore({ ...options, format: 10, onDamage: (what) => warnings.push(what) });
   await using store = await closing(release.LmdbStore.open(options));
   const { records, counts } = await store.verify();
   expect([records, counts.record > 500]).toEqual([9002, true]);
+  expect(warnings.at(-1)).toContain(`: ${counts.record}; they stay unreadable`);
   await writeLines(store, 'p', LINES.length);
   await expectWhole(store);
 });

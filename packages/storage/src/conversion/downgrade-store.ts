@@ -69,7 +69,11 @@ async function writeDowngraded(store: LmdbStore, options: DowngradeOptions): Pro
       `decompressing ${dataDir} needs about ${Math.ceil(needed / 1e6)} MB of free disk`,
     );
   try {
-    await writeLegacyLog(store, nextLogOf(dataDir), { meta: { ...meta, format }, kernel });
+    const corrupt = await writeLegacyLog(store, nextLogOf(dataDir), { meta: { ...meta, format }, kernel });
+    if (corrupt > 0)
+      options.onDamage?.(
+        `corrupt records in ${dataDir}: ${corrupt}; they stay unreadable until another replica repairs them`,
+      );
     return format;
   } catch (cause) {
     // While the disk is still full, because LMDB reports that as an I/O error.

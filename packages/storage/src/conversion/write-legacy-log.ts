@@ -32,31 +32,36 @@ const COMMIT_BYTES = 32 * 1024 ** 2;
 const RECORD_BYTES = 300;
 const PAGE_HINTS = 64;
 
-/** Flushed when it resolves. */
+/** Resolves, once the log is flushed, to the number of records that were corrupt in the store. */
 export async function writeLegacyLog(
   store: LmdbStore,
   path: string,
   { meta, kernel }: { meta: StoreMeta; kernel: DigestKernel },
-): Promise<void> {
+): Promise<number> {
   const root = openLmdb(path);
+  let corrupt: number;
   try {
     const checksum = logChecksum(kernel, meta.logId ?? '');
     const ids = new Map(store.partitions().map(({ partition }, i) => [partition, i + 1]));
-    writeEntries(root, store, { ids, checksum });
+    corrupt = writeEntries(root, store, { ids, checksum });
     writeHints(root, store, checksum);
     writeMetadata(root, metadataOf(store, meta, ids), meta.format === CHECKED_FORMAT);
   } finally {
     await root.close();
   }
   flushFile(join(path, 'data.mdb'));
+  return corrupt;
 }
 
-/** An entry may get records from blocks that are far apart, so each commit adds to what the earlier ones have written. */
+/**
+ * An entry may get records from blocks that are far apart, so each commit adds to what the earlier ones have written.
+ * Returns the number of corrupt records.
+ */
 function writeEntries(
   root: RootDatabase,
   store: LmdbStore,
   { ids, checksum }: { ids: ReadonlyMap<string, number>; checksum: Checksum },
-): void {
+): number {
   const table = binaryTable(root, 'entries') as BinaryTable;
   const byPosition = (a: HashedRecord, b: HashedRecord): number => a.position - b.position;
   const waiting: HashedRecord[] = [];
@@ -72,8 +77,9 @@ function writeEntries(
         table.putSync(numberKey(arrival), encodeEntry([...earlier, ...records].sort(byPosition), checksum));
       }
     });
-  let bytes = 0;
-  for (const { partition, records } of store.dump()) {
+  let [bytes, corrupt] = [0, 0];
+  for (const { partition, records, corruptRecords } of store.dump()) {
+    corrupt += corruptRecords;
     for (const { position, frame, tag } of records) {
       waiting.push({ partitionId: ids.get(partition) as number, position, frame, tag });
       bytes += frame.length + RECORD_BYTES;
@@ -83,6 +89,7 @@ function writeEntries(
     bytes = 0;
   }
   commit();
+  return corrupt;
 }
 
 function writeHints(root: RootDatabase, store: LmdbStore, checksum: Checksum): void {

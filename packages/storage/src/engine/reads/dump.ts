@@ -9,6 +9,7 @@ import { placeholdersOf } from './placeholders.js';
 
 export interface DumpedBlock {
   readonly partition: string;
+  readonly corruptRecords: number;
   /** A corrupt record has the frame of a placeholder. */
   readonly records: readonly {
     readonly position: number;
@@ -29,12 +30,13 @@ export function* dumpBlocks({ partitions }: StoreState): Generator<DumpedBlock> 
       partition,
       live.filter((_, i) => frames[i] === undefined),
     );
+    const corruptRecords = placeholders.length;
     const { tags } = hashesOf(partition, live);
     const records = live.map((record, i) => ({
       position: positionOf(record),
       frame: frames[i] ?? (placeholders.shift() as Placeholder).frame,
       tag: tagAt(tags, i),
     }));
-    yield { partition: partition.row.name, records };
+    yield { partition: partition.row.name, corruptRecords, records };
   }
 }

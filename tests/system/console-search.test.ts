@@ -203,6 +203,31 @@ test('search: a row has a time, level, partition and message without colour code
   await texts(page, '.opened pre').toEqual([expect.stringContaining('⟨U+001B⟩[31mERROR')]);
 });
 
+test('search: a write time is marked, and a warning counts such rows', async () => {
+  await write('untimed', ['2026-01-05T12:00:00Z ERROR failed', 'no time here']);
+  await using page = await search({ partition: 'untimed' }, { viewport: { width: 400, height: 800 } });
+  await texts(page, '.line td:first-child').toEqual([
+    expect.stringMatching(/\d \(written\)$/),
+    '2026-01-05 17:30:00.000',
+  ]);
+  await page.getByText('have their write time: 1 of 2').waitFor();
+  await expectAccessible(page);
+});
+
+test('search: matches stand out from the lines around them, and groups are separated', async () => {
+  await using page = await search({
+    partition: 'api',
+    query: 'level:50 | limit 2 | stream_context before 1',
+  });
+  await expectRequests(page, [1199, 1200, 1189, 1190]);
+  await texts(page, '.line:has(td > mark) .message').toEqual([
+    'payment failed r1200',
+    'payment failed r1190',
+  ]);
+  await texts(page, '.group-start .message').toEqual(['done r1189']);
+  await expectAccessible(page);
+});
+
 test('search: markup stays text, and every field of an opened row is a filter', async () => {
   const markup = '<img src=x onerror=alert(1)>';
   const json = String.raw`{"id":1234567890123456789,"price":1.10,"zip":"01234","a b":"\"OR\" | (x*) C:\\new\n","tags":["red"],"none":null,"empty":"","msg":"${markup}"}`;

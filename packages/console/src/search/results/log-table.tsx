@@ -31,11 +31,28 @@ interface LogTableProps {
   readonly onOpen: () => void;
 }
 
+interface Line {
+  readonly row: QueryRow;
+  readonly isMatch?: boolean;
+  readonly startsGroup?: boolean;
+}
+
 const keyOf = ({ _partition, _version }: QueryRow) => `${_partition} ${_version}`;
+const keyOfLine = ({ row }: Line) => keyOf(row);
 const ownFields = (row: QueryRow) => Object.entries(row).filter(([name]) => !BUILT_IN_FIELDS.includes(name));
 
+/** Turns the fields that `stream_context` adds into a note on the row. */
+function withoutMarks({ _match, _group, ...row }: QueryRow, i: number, rows: readonly QueryRow[]): Line {
+  return { row, isMatch: _match === true, startsGroup: i > 0 && rows[i - 1]?._group !== _group };
+}
+
 export function LogTable({ search, rows, columns, onFilter, onColumn, onOpen }: LogTableProps) {
-  const { terms, scope } = search;
+  const { terms, scope, pipes } = search;
+  const hasContext = pipes.some(({ kind }) => kind === 'context');
+  const lines = useMemo(
+    () => rows.map<Line>(hasContext ? withoutMarks : (row) => ({ row })),
+    [rows, hasContext],
+  );
   const highlighter = useMemo(() => highlighterOf(terms), [terms]);
   const [opened, setOpened] = useState<readonly string[]>([]);
   const [surrounded, setSurrounded] = useState<Entry>();
@@ -62,11 +79,11 @@ export function LogTable({ search, rows, columns, onFilter, onColumn, onOpen }: 
     )),
     <th class="message">Message</th>,
   ];
-  const rowsOf = (row: QueryRow) => {
+  const rowsOf = ({ row, isMatch, startsGroup }: Line) => {
     const isOpen = opened.includes(keyOf(row));
     return (
       <>
-        <tr class="line" onClick={(event) => toggle(row, event)}>
+        <tr class={startsGroup ? 'line group-start' : 'line'} onClick={(event) => toggle(row, event)}>
           <td>
             <button type="button" class="bare" aria-expanded={isOpen}>
               <Cell name="_time" value={row._time} />
@@ -76,6 +93,7 @@ export function LogTable({ search, rows, columns, onFilter, onColumn, onOpen }: 
                 {' (written)'}
               </span>
             )}
+            {isMatch && <mark>match</mark>}
           </td>
           <td>
             <Cell name="_level" value={row._level} />
@@ -102,7 +120,7 @@ export function LogTable({ search, rows, columns, onFilter, onColumn, onOpen }: 
   };
   return (
     <>
-      <VirtualTable label="Matching records" kind="logs" head={head} items={rows} keyOf={keyOf}>
+      <VirtualTable label="Matching records" kind="logs" head={head} items={lines} keyOf={keyOfLine}>
         {rowsOf}
       </VirtualTable>
       {surrounded && (

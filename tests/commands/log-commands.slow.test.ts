@@ -355,6 +355,14 @@ describe('search', () => {
   });
 });
 
+test.each([
+  ["echo 'a;03.04.26 9h15' | mendlog inspect - --pattern '<till>;<_time>'", '--time-layout'],
+  ["mendlog append split '  at a.B.c(B.java:1)'; mendlog inspect split", 'give append or ship --multiline'],
+  ["mendlog query split '* | count()' -C 1", '-C take a query that does not sort or aggregate'],
+])('a hint names the flag to change: %s', async (script, hint) => {
+  expect((await runScript(script)).stderr).toContain(hint);
+});
+
 test('query: follows a partition in its own format', async () => {
   await runScript("mendlog partitions create tills --pattern '<till>|<_level>' --level-scale 3=warn");
   await client.partition('tills').append('a|3');

@@ -24,6 +24,9 @@ export interface InspectOptions extends ClusterOptions, LogFormat {
 
 type Source = Sample & ReadingOptions & { readonly kind: 'file' | 'partition' };
 
+const STORED_TRACES_HINT =
+  'the lines of stack traces are stored as separate records; read them with mendlog query -A 20, and give append or ship --multiline auto from now on';
+
 export async function runInspect(
   name: string,
   options: InspectOptions,
@@ -43,10 +46,14 @@ export async function runInspect(
     source.records.some(({ value }) => isStackFrame(value)) ||
     failed.some(({ text }) => isStackFrame(Buffer.from(text)))
   )
-    hints.push(MULTILINE_HINT);
+    hints.push(kind === 'file' ? MULTILINE_HINT : STORED_TRACES_HINT);
   else if (failed.length > 0 && logFormat === undefined)
     hints.push(
       'records without a time get their write time; if they state one, try --time-layout, --time-field or --pattern',
+    );
+  if (findings.formats.pattern === undefined && failed.length > 0 && logFormat?.pattern?.match(/<_?time>/))
+    hints.push(
+      'a line matches the pattern only if its time can be read; check the pattern and --time-layout',
     );
   if (tried !== undefined && findings.notUnderstood.records < findings.records) {
     const zone = options.timeZone === undefined ? '' : ` --time-zone ${options.timeZone}`;

@@ -16,11 +16,14 @@ export function withContext(
   flags: ContextFlags,
 ): { query: string; limit: number | undefined } {
   const { context, beforeContext: before = context, afterContext: after = context, limit } = flags;
-  const at = parsePipeline(query).pipes.findIndex(({ kind }) => kind === 'context');
+  const { pipes } = parsePipeline(query);
+  const at = pipes.findIndex(({ kind }) => kind === 'context');
   const hasFlags = before !== undefined || after !== undefined;
   if (at < 0 && !hasFlags) return { query, limit };
   if (at >= 0 && hasFlags)
     throw new MendlogError('BAD_REQUEST', 'use either -A, -B and -C, or stream_context');
+  if (hasFlags && pipes.some(({ kind }) => kind === 'stats' || kind === 'sort'))
+    throw new MendlogError('BAD_REQUEST', '-A, -B and -C take a query that does not sort or aggregate');
   const { contextLinesMax } = QUERY_LIMITS;
   if (Math.max(before ?? 0, after ?? 0) > contextLinesMax)
     throw new MendlogError('BAD_REQUEST', `-A, -B and -C take at most ${contextLinesMax} lines`);

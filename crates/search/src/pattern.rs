@@ -16,6 +16,7 @@ use syntax::{Node, Set, Syntax};
 
 /// Seeking more literals than this takes longer than running the DFA.
 const LITERALS_MAX: usize = 8;
+const TOO_EXPENSIVE: &str = "the regular expression is too expensive; avoid long repetitions such as .{200}";
 
 pub struct Pattern {
     /// Unless this is empty, every match contains one of these, in some case.
@@ -39,8 +40,7 @@ impl Pattern {
 
     /// Bytes that are not UTF-8 count as the U+FFFD that a decoder shows for them.
     pub fn occurs_in(&mut self, text: &[u8]) -> Result<bool, Error> {
-        let problem = "the regular expression is too expensive; avoid long repetitions such as .{200}";
-        self.automaton.is_match(text).ok_or(Error::Query { offset: self.offset, problem })
+        self.automaton.is_match(text).ok_or(Error::Query { offset: self.offset, problem: TOO_EXPENSIVE })
     }
 
     /// The most memory that it can take.

@@ -150,6 +150,14 @@ describe.each(MATCHERS)('row pipes ($kind)', ({ matcher }) => {
     expect(() => rowsOf(query)).toThrow(problem);
   });
 
+  test('the work of extract_regexp on many rows is bounded', () => {
+    const run = runnerOf(matcher);
+    const lines = Array(40).fill(`${'x'.repeat(2000)}7`);
+    expect(() => run('* | extract_regexp "(?P<a>x{1,400}7)"', lines)).toThrow('too expensive');
+    const hashes = Array(2000).fill(`the image has the digest ${'a1'.repeat(64)}`);
+    expect(run('* | extract_regexp "(?P<a>[0-9a-f]{128})" | count(a) n', hashes).rows).toEqual([{ n: 2000 }]);
+  });
+
   test('the work and memory for a row are bounded', () => {
     const run = runnerOf(matcher);
     const long = `${'x'.repeat(300_000)}7`;

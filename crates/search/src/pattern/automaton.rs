@@ -17,8 +17,8 @@ const NFA_BYTES_MAX: usize = 16 << 20;
 const STATES_BYTES_MAX: usize = 2 << 20;
 /// A new transition costs the size of its state. Each byte searched pays for this much, and this much is paid in
 /// advance. An expression that needs a new large state for most bytes, such as `\d.{200}x`, exceeds that.
-const WORK_PER_BYTE: usize = 64;
-const CREDIT_MAX: usize = 8 << 20;
+pub const WORK_PER_BYTE: usize = 64;
+pub const CREDIT_MAX: usize = 8 << 20;
 /// What the cache takes for a state besides its transitions and its NFA states: two pointers, an id and a header.
 const STATE_OVERHEAD_BYTES: usize = 2 * size_of::<&[u8]>() + 13;
 
@@ -27,6 +27,7 @@ pub struct Automaton {
     cache: Cache,
     /// About a byte for each NFA state that a DFA state stands for.
     sizes: HashMap<LazyStateID, usize>,
+    largest_size: usize,
     credit: usize,
 }
 
@@ -46,7 +47,13 @@ impl Automaton {
         let config = DFA::config().match_kind(MatchKind::All);
         let capacity = config.get_minimum_cache_capacity(&nfa).ok()? + STATES_BYTES_MAX;
         let dfa = DFA::builder().configure(config.cache_capacity(capacity)).build_from_nfa(nfa).ok()?;
-        Some(Self { cache: dfa.create_cache(), dfa, sizes: HashMap::new(), credit: CREDIT_MAX })
+        Some(Self {
+            cache: dfa.create_cache(),
+            dfa,
+            sizes: HashMap::new(),
+            largest_size: 0,
+            credit: CREDIT_MAX,
+        })
     }
 
     pub fn bytes_max(&self) -> usize {
@@ -78,6 +85,20 @@ impl Automaton {
             };
         }
         Some(state.is_match())
+    }
+
+    /// About how many steps an NFA takes on a text that has been searched. It is 0 while all states are small.
+    pub fn nfa_work(&mut self, text: &[u8]) -> Option<usize> {
+        if self.largest_size <= WORK_PER_BYTE {
+            return Some(0);
+        }
+        let start = start::Config::new().anchored(Anchored::Yes);
+        let mut state = self.dfa.start_state(&mut self.cache, &start).ok()?;
+        text.iter().try_fold(0_usize, |total, &byte| {
+            let mut work = 0;
+            state = self.build(state, byte, &mut work)?;
+            total.checked_add(work)
+        })
     }
 
     /// A cached transition to a state that does not end the search.
@@ -112,6 +133,7 @@ impl Automaton {
         }
         let growth = self.cache.memory_usage().saturating_sub(before + row_bytes + STATE_OVERHEAD_BYTES);
         *work = size.max(*work).max(*self.sizes.entry(next).or_insert(growth));
+        self.largest_size = self.largest_size.max(*work);
         Some(next)
     }
 }

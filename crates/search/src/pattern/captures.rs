@@ -8,7 +8,8 @@ use regex_automata::nfa::thompson::pikevm::{self, PikeVM};
 use regex_automata::nfa::thompson::{Compiler, Config};
 use regex_automata::util::captures::Captures;
 
-use super::{Pattern, error_at, syntax, translate};
+use super::automaton::{CREDIT_MAX, WORK_PER_BYTE};
+use super::{Pattern, TOO_EXPENSIVE, error_at, syntax, translate};
 use crate::Error;
 
 const STATES_MAX: usize = 2000;
@@ -21,6 +22,8 @@ pub struct CapturingPattern {
     for_short: (BoundedBacktracker, backtrack::Cache),
     for_long: (PikeVM, pikevm::Cache),
     captures: Captures,
+    /// Bounds the work on many texts, as in the DFA.
+    credit: usize,
 }
 
 impl CapturingPattern {
@@ -37,7 +40,13 @@ impl CapturingPattern {
                 (BoundedBacktracker::new_from_nfa(nfa.clone()).ok()?, PikeVM::new_from_nfa(nfa).ok()?);
             let (short_cache, long_cache, captures) =
                 (short.create_cache(), long.create_cache(), long.create_captures());
-            Some(Self { pattern, for_short: (short, short_cache), for_long: (long, long_cache), captures })
+            Some(Self {
+                pattern,
+                for_short: (short, short_cache),
+                for_long: (long, long_cache),
+                captures,
+                credit: CREDIT_MAX,
+            })
         };
         build().ok_or(Error::Query {
             offset,
@@ -47,7 +56,8 @@ impl CapturingPattern {
 
     /// Where each group is in the first match. A group that took no part in it is empty.
     pub fn find(&mut self, text: &str, mut found: impl FnMut(Range<usize>)) -> Result<(), Error> {
-        let Self { pattern, for_short: (short, short_cache), for_long: (long, long_cache), captures } = self;
+        let Self { pattern, for_short: (short, short_cache), for_long: (long, long_cache), captures, credit } =
+            self;
         if !pattern.occurs_in(text.as_bytes())? {
             return Ok(());
         }
@@ -59,6 +69,11 @@ impl CapturingPattern {
         if short.try_captures(short_cache, text, captures).is_err() {
             long.captures(long_cache, text, captures);
         }
+        let searched = &text.as_bytes()[..captures.get_match().map_or(0, |whole| whole.end())];
+        let budget = credit.saturating_add(text.len().saturating_mul(WORK_PER_BYTE));
+        let left = pattern.automaton.nfa_work(searched).and_then(|work| budget.checked_sub(work));
+        *credit = left.unwrap_or(CREDIT_MAX).min(CREDIT_MAX);
+        left.ok_or(Error::Query { offset: pattern.offset, problem: TOO_EXPENSIVE })?;
         captures.iter().skip(1).for_each(|span| found(span.map_or(0..0, |span| span.range())));
         Ok(())
     }

@@ -168,9 +168,10 @@ fn read_text(line: Source, fields: &mut Fields, depth: usize) -> Event {
         Body::Unknown if matches!(event.time, Some(StatedTime::Zoned(_))) => {
             return event.around(read_line(rest, fields, depth + 1));
         }
-        Body::Extras => {
+        body @ (Body::Extras | Body::Fields) => {
             pairs::read(rest, fields, first);
-            return Event { message: line.span(), is_whole_line: true, ..event };
+            let message = if matches!(body, Body::Extras) { line } else { rest };
+            return Event { message: message.span(), is_whole_line: true, ..event };
         }
         Body::Context => {
             pairs::read_context(rest, fields);

@@ -15,6 +15,16 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
     },
   );
 
+  test.each([
+    ['Completed 500 Orders in 25ms', 'status'],
+    ['Completed 500', 'status'],
+    ['PUT /a 500 MB', 'status'],
+    ['GET /a returned 503, retrying in 5s', 'duration_ms'],
+    ['[worker-1] received {"level":"error","msg":"x"}', '_level'],
+  ])('the message %s gives no %s', (message, field) => {
+    expect(run(`NOT ${field}:*`, [`2026-12-28T14:01:02Z ${message}`]).rows).toHaveLength(1);
+  });
+
   test.each(ALL_FORMATS)(
     'parses $name, also as a JSON string and with a BOM and CR',
     ({ line, time, level, fields }) => {

@@ -28,9 +28,14 @@ impl Siblings<'_> {
             "syslogfacility",
             "syslog_facility",
             "procid",
+            "gl2_source_input",
+            "gl2_message_id",
         ];
         let scale: &[Level] = match name {
-            _ if matches!(name, b"PRIORITY" | b"syslogseverity") || self.has(SYSLOG) => {
+            _ if matches!(name, b"PRIORITY" | b"syslogseverity")
+                || self.has(SYSLOG)
+                || name == b"severity" && self.has(&["appname"]) && self.has(&["hostname"]) =>
+            {
                 return Some(Level::of_priority(digit.into()));
             }
             // Windows

@@ -16,6 +16,8 @@ pub enum Body {
     Unknown,
     /// More fields. The whole line is the message.
     Extras,
+    /// A message that consists of the layout's fields, and maybe more.
+    Fields,
     /// A message that ends in `, key: value` pairs.
     Context,
     /// A message in a CSV cell, and more cells.
@@ -29,7 +31,7 @@ const ACCESS: &str = r#"[{time}] "({method:capitals} {path}(?({query}))( {protoc
 pub const TARGET: &str = "{origin}{path:path}(?({query}))";
 /// A proxy also logs requests that it could not parse, and may cut off long ones.
 const REQUEST: &str = r#""({method:capitals} {origin}{path}(?({query}))( {protocol:protocol})){:text}(")"#;
-const ELB: &str = "{time} {elb} {client:address} {upstream} {:seconds} {duration_ms:seconds} {:seconds} {status} {upstream_status} {:int} {bytes:int} ";
+const ELB: &str = "{elb} {client:address} {upstream} {:seconds} {duration_ms:seconds} {:seconds} {status} {upstream_status} {:int} {bytes:int} ";
 const AGENT: &str = r#"( "{user_agent:text}")"#;
 const HAPROXY: &str = "{client:address} [{time}] {frontend} {backend}/{server} {}/{}/";
 const FLOW: &str = " {srcaddr} {dstaddr} {srcport} {dstport} {protocol} {packets} {bytes} {epoch} {:int} {action} {log_status:capitals} ";
@@ -43,12 +45,12 @@ const TABLE: &[(&str, &[&str], Body)] = &[
     (
         "envoy",
         &[
-            "[{time}] ",
+            "[{time}] {message}",
             REQUEST,
-            r#" {status:int} {response_flags:label} ({details:label} {:label} "{:text}" )("{:text}" )("{:text}" ){:int} {bytes:int} {duration_ms:ms} {}"#,
+            r#" {status:int} {response_flags:label} ({details:label} ({}} ){:label} "{:text}" )("{:text}" )("{:text}" ){:int} {bytes:int} {duration_ms:ms} {}"#,
             r#"( "{client:text}" "{user_agent:text}" "{request_id:text}" "{host:text}" "{upstream:text}")"#,
         ],
-        Body::Extras,
+        Body::Fields,
     ),
     // Common and combined access logs, also after a virtual host
     ("access", &["{client} {} {user} ", ACCESS], Body::Extras),
@@ -56,8 +58,8 @@ const TABLE: &[(&str, &[&str], Body)] = &[
     ("access", &[ACCESS], Body::Extras),
     ("access", &["{host:host} {client} {} {user} ", ACCESS], Body::Extras),
     // Load balancers and proxies
-    ("aws-alb", &["{type:label} ", ELB, REQUEST, AGENT], Body::Extras),
-    ("aws-elb", &[ELB, REQUEST, AGENT], Body::Extras),
+    ("aws-alb", &["{type:label} {time} ", ELB, REQUEST, AGENT], Body::Extras),
+    ("aws-elb", &["{time} {message}", ELB, REQUEST, AGENT], Body::Fields),
     (
         "aws-nlb",
         &["tls {} {time} {elb} {} {client:address} {upstream} {duration_ms:ms} {} {:int} {bytes:int} "],

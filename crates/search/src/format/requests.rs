@@ -28,8 +28,8 @@ pub enum Anchor {
     Outcome,
 }
 
-const METHOD: &str = r#"{method:method}(") (")"#;
-const CLOSING: &str = r#"(")( {protocol:protocol})(")"#;
+const METHOD: &str = r#"{method:method}(")(]) (")"#;
+const CLOSING: &str = r#"(")( ("){protocol:protocol})( 1.1 )( 1.1")(")"#;
 const GIN: &str = r#"{status:status} | {duration_ms:duration} | ({client} | )(| ){method:method} (| )(")"#;
 
 const TABLE: &[(&str, Anchor, &[&str])] = &[
@@ -48,7 +48,7 @@ const TABLE: &[(&str, Anchor, &[&str])] = &[
         Method,
         &[
             "{method:method} {path:path} {query} {:int} {user} {client:address} ({protocol:protocol} )({user_agent:label} )",
-            "({:label} )({:label} )({:label} ){status:status} {substatus:int} {:int}( {bytes:int} {:int})( {duration_ms:ms})",
+            "({:label} )({:label} )({:label} ){status:status}( {substatus:int} {:int}( {bytes:int} {:int})( {duration_ms:ms}))",
         ],
     ),
     (
@@ -79,13 +79,29 @@ const TABLE: &[(&str, Anchor, &[&str])] = &[
             METHOD,
             TARGET,
             CLOSING,
-            r"( from {client})( responded)( returned)( completed)( with)( status)( ->)( =>){gap}([)(\(){status:status}{later_duration}",
+            r"( from {client})( for {client:address},)( responded)( returned)( completed)( with)( status)( ->)( =>){gap}([)(\(){status:status}{later_duration}",
         ],
+    ),
+    // Strapi
+    ("request", Method, &[METHOD, TARGET, r" {gap}(\(){duration_ms:duration}(\)){gap}{status:status}"]),
+    // With fewer fields, the status is the first of three numbers in a row.
+    (
+        "iis",
+        Method,
+        &[
+            "{method:method} {path:path} ({:label} )({:int} {:label} )({:label} )({:label} )({:label} )({:label} )",
+            "({:label} )({:label} ){status:status} {:int} {:int} ",
+        ],
+    ),
+    (
+        "ktor",
+        Start,
+        &["({:label} - ){status:status} {:text}: {method:method} - ", TARGET, "{later_duration}"],
     ),
     // Tornado, and PHP's own server
     ("request", BeforeMethod, &["([){status:status}(]:) ", METHOD, TARGET, "{later_duration}"]),
     ("rails", BeforeMethod, &["Started ", METHOD, TARGET, r#"" for {client}"#]),
-    ("rails", Outcome, &["Completed {status:status}{later_duration}"]),
+    ("rails", Outcome, &["Completed {status:status}{later_duration} {:label}"]),
     ("phoenix", Outcome, &["Sent {status:status} in {duration_ms:duration}"]),
     ("postgresql", Outcome, &["duration: {duration_ms:duration}"]),
 ];
@@ -143,7 +159,7 @@ fn find_method(buffer: &[u8], message: Span) -> Option<usize> {
         while starts != 0 {
             let (before, rest) = text.split_at_checked(at + starts.trailing_zeros() as usize)?;
             starts &= starts - 1;
-            if matches!(before, [] | [.., b' ' | b'\t' | b'"'])
+            if matches!(before, [] | [.., b' ' | b'\t' | b'"' | b'['])
                 && is_method(&rest[..rest.iter().take_while(|byte| byte.is_ascii_alphanumeric()).count()])
             {
                 return Some(before.len());

@@ -89,9 +89,12 @@ pub fn is_method(word: &[u8]) -> bool {
 /// The 500 in "500 ms" or "500 rows" is not one.
 fn is_status(value: &[u8], rest: &[u8]) -> bool {
     let next = rest.trim_ascii_start();
-    let (word, after) = next.split_at(next.iter().take_while(|byte| byte.is_ascii_lowercase()).count());
-    let is_count = !matches!(word, b"" | b"in" | b"took" | b"after" | b"from")
-        && !matches!(after, [b'=' | b'/' | b':' | b'_' | b'0'..=b'9', ..]);
+    let (word, after) = next.split_at(next.iter().take_while(|byte| byte.is_ascii_alphabetic()).count());
+    let is_unit = match word {
+        b"in" | b"took" | b"after" | b"from" | b"ok" | b"error" | b"Success" => false,
+        _ => matches!(word, [b'a'..=b'z', ..] | [.., b's'] | [b'K' | b'M' | b'G', .., b'B']),
+    };
+    let is_count = is_unit && !matches!(after, [b'=' | b'/' | b':' | b'_' | b'0'..=b'9', ..]);
     matches!(
         small_integer(value),
         Some(100..=103 | 200..=208 | 300..=308 | 400..=431 | 444 | 451 | 460..=530 | 561 | 598 | 599)
@@ -99,9 +102,15 @@ fn is_status(value: &[u8], rest: &[u8]) -> bool {
         && !matches!(rest, [b'%' | b'/', ..] | [b'.' | b',', b'0'..=b'9', ..])
 }
 
+/// The 5s in "retrying in 5s" is not one.
 pub fn later_duration(text: &[u8]) -> Option<&[u8]> {
+    const WAITS: [&[u8]; 7] = [b"retr", b"slee", b"wait", b"agai", b"next", b"expi", b"ttl "];
+    let is_wait = |at: usize| {
+        let ([b'(' | b'[', word @ ..] | word) = &text[at..];
+        word.get(..4).is_some_and(|start| WAITS.iter().any(|wait| start.eq_ignore_ascii_case(wait)))
+    };
     let starts = (1..text.len()).filter(|&at| text[at - 1] == b' ' && text[at] != b' ');
-    starts.take(SKIPPED_MAX + 1).find_map(|at| {
+    starts.take(SKIPPED_MAX + 1).take_while(|&at| !is_wait(at)).find_map(|at| {
         let ([b'(' | b'[' | b'+', rest @ ..] | rest) = &text[at..];
         let value = &rest[..durations::length(rest)];
         durations::milliseconds(value, Shape::Duration).filter(|_| value.ends_with(b"s")).and(Some(value))
@@ -115,7 +124,9 @@ pub fn is_prefix(text: &[u8], starts_line: bool) -> bool {
         let is_plain = word.strip_suffix(b":").unwrap_or(word).iter().all(u8::is_ascii_alphabetic);
         *if is_plain { &mut plain } else { &mut labels } += 1;
     }
-    plain + labels <= SKIPPED_MAX && plain <= usize::from(labels > 0 || starts_line)
+    // A word after a thread or a tag is the message, as in "[worker-1] received".
+    let may_have_name = (labels > 0 || starts_line) && !text.starts_with(b"[");
+    plain + labels <= SKIPPED_MAX && plain <= usize::from(may_have_name)
 }
 
 /// The contents of the quoted CSV cell with which `text` starts, or else all of it. Doubled quotes stay.

@@ -215,3 +215,30 @@ test.each([
   },
   TIMEOUT_MS,
 );
+
+test(
+  "alert: a partition's format gives the level and the time, also of late lines",
+  async () => {
+    await using cluster = await startCluster({ nodes: 1 });
+    using webhook = await startWebhook();
+    await cluster.client.createPartition('tills', {
+      logFormat: { pattern: '<_level>;<_time>;<_message>', timeLayout: '%s', levelScale: '1=info,9=error' },
+    });
+    await using alert = mendlog(
+      ['alert', 'tills', '_level:error', '--over', '1m', '--every', '100ms', '--webhook', webhook.url],
+      { env: { MENDLOG_CLUSTER: cluster.urls[0] } },
+    );
+    await eventually(
+      'the first check',
+      () => alert.stdout,
+      (text) => text.includes('ok: 0 matches'),
+    );
+
+    const tills = cluster.client.partition('tills');
+    await tills.appendMany([`1;${Date.now()};opened`, `9;${Date.now() - 300_000};jammed`]);
+    expect((await webhook.until(1))[0]).toMatch(/late.*jammed/is);
+    await tills.appendMany([`9;${Date.now()};declined`]);
+    expect((await webhook.until(2))[1]).toMatch(/Firing.*1 match.*declined/s);
+  },
+  TIMEOUT_MS,
+);

@@ -18,7 +18,7 @@ export type {
 } from './matcher/compiled-query.js';
 export type { Matches } from './matcher/matches.js';
 export { type FieldNeed, fieldNeeds, partitionFilter } from './pipes/field-needs.js';
-export { type FilterHint, filterHints } from './pipes/filter-hints.js';
+export type { FilterHint } from './pipes/filter-hints.js';
 export { logsql, type QueryValue } from './pipes/logsql.js';
 export { type PipeName, parsePipeline, splitPipeline } from './pipes/parse-pipeline.js';
 export { FUNCTIONS as STATS_FUNCTIONS } from './pipes/parse-stats.js';
@@ -43,6 +43,7 @@ export {
   termsIn,
   unknownField,
 } from './pipes/pipeline-fields.js';
+export { pipelineHints } from './pipes/pipeline-hints.js';
 export { type Plan, type PlanOptions, planOnCoordinator, planQuery } from './pipes/plan.js';
 export type { Confirmations, QueryPageOptions, QueryResult } from './pipes/query-call.js';
 export { hasAges } from './pipes/query-time.js';

@@ -1,12 +1,10 @@
 /** Terms of a `query` that are valid, but may not match what was meant. The records decide which hints are given. */
 
-import { ALL_RECORDS } from '../filters/parse-query.js';
+import { rangeOfWord } from '../filters/parse-range.js';
 import type { Query, TextTerm } from '../filters/query.js';
 import { quote, quotedName } from '../filters/query-reader.js';
 import { LEVEL, QUANTITY } from '../filters/query-warnings.js';
-import { mathHints } from './math-hints.js';
-import { BUILT_IN_FIELDS, type Pipeline } from './pipe.js';
-import { addedFields, fieldUse, termsIn } from './pipeline-fields.js';
+import { BUILT_IN_FIELDS } from './pipe.js';
 
 /** Without a condition, it is always given. */
 export interface FilterHint {
@@ -15,12 +13,14 @@ export interface FilterHint {
   readonly where?: string;
   /** It is not given if a record matches this filter, which shows that the text was meant. */
   readonly unless?: string;
+  /** With `unless`: it is given only if a record matches this filter. */
+  readonly provided?: string;
 }
 
 interface Context {
   /** The whole query. */
   readonly text: string;
-  /** The fields that earlier pipes have made, of which the records say nothing. */
+  /** The fields that earlier pipes have made. */
   readonly made: readonly string[];
 }
 
@@ -32,6 +32,11 @@ const FIELD_HABITS: readonly (readonly [RegExp, string])[] = [
   [/^~/, 'write a regular expression as field:/pattern/'],
   [/^[^\s,]+,/, 'write a list as field:(a OR b)'],
   [/^\d+(?:\.\.|-)\d+$/, 'write a range as field:[1 TO 5]'],
+  [/^[1-5]\dx$/i, 'write a class as field:5xx, and a range as field:[500 TO 509]'],
+  [
+    /^(?:\d+\.){1,2}\d+\/\d\d?$|^(?:\d+\.){3}\d+\/(?:3[3-9]|[4-9]\d|\d{3})$/,
+    'write a network as field:10.0.0.0/8, with at most 32 bits',
+  ],
   [/^%|\D%$/, 'the wildcard is *'],
 ];
 const HABITS: readonly (readonly [RegExp, string])[] = [
@@ -44,36 +49,38 @@ const OPERATOR_WORDS: readonly (readonly [RegExp, string])[] = [
   [/^(?:and|or|not)$/, 'the operators AND, OR and NOT are written in capitals'],
   [/^(?:[=!]?=|<>|IN|LIKE|BETWEEN|IS)$/, 'compare a field as in field:=value or field:(a OR b)'],
 ];
+const UNKNOWN_SCALE: FilterHint = {
+  message:
+    'levels from 0 to 7 on an unknown scale give no _level; set the scale, as in mendlog partitions update --level-scale syslog',
+  where: `NOT _level:* (${['level', 'Level', 'lvl', 'log.level', 'logLevel', 'LogLevel', 'loglevel', 'log_level', 'severity', 'Severity'].map((name) => `${name}:[0 TO 7]`).join(' OR ')})`,
+};
 const ASSIGNMENT = /^([a-z_@][\w.@-]*)(==?|!=|<>|[<>]=?)(?!~)(.*)$/i;
 const NUMBER = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?$/i;
 const ISO_DATE = /^\d{4}-\d\d/;
 
-/** For the terms of all filters and conditions. */
-export function filterHints(text: string, { filter, pipes }: Pipeline): FilterHint[] {
-  const stages = [{ filter, pipes: [] }, ...pipes.map((pipe) => ({ filter: ALL_RECORDS, pipes: [pipe] }))];
-  const ofTerms = stages.flatMap((stage, i) => {
-    const earlier = pipes.slice(0, Math.max(0, i - 1));
-    const hasStats = earlier.some(({ kind }) => kind === 'stats');
-    const made = hasStats
-      ? (fieldUse({ filter, pipes: earlier }).columns ?? [])
-      : earlier.flatMap(addedFields);
-    return termsIn(stage).flatMap((term, at, terms) => [
-      ...termHints(term, { text, made }),
-      ...operatorHints(text, [terms[at - 1], term, terms[at + 1]]),
-    ]);
-  });
-  return [...ofTerms, ...mathHints({ filter, pipes })];
+export function filterHints(terms: readonly Query[], context: Context): FilterHint[] {
+  return terms.flatMap((term, at) => [
+    ...termHints(term, context),
+    ...operatorHints(context.text, [terms[at - 1], term, terms[at + 1]]),
+  ]);
 }
 
 function termHints(term: Query, context: Context): FilterHint[] {
+  if (term.kind === 'range' && term.of === 'address') return [addressListHint(quotedName(term.field))];
   if (term.kind !== 'text' && term.kind !== 'compare') return [];
   if (term.field === '_time') return timeHints(term);
   if (term.field === '_level') return levelHints(term);
-  const hints = [
+  return [
     ...(term.kind === 'text' ? textHints(term, context) : comparisonHints(term, context)),
     ...levelFieldHints(term),
   ];
-  return context.made.includes(term.field ?? '') ? hints.filter(({ where }) => where === undefined) : hints;
+}
+
+function addressListHint(name: string): FilterHint {
+  return {
+    message: `${name} has lists of addresses, which a range skips; take one with extract`,
+    where: String.raw`${name}:/[.:][\da-f]+, ?[\da-f]+[.:]/`,
+  };
 }
 
 function timeHints(term: TextTerm | Comparison): FilterHint[] {
@@ -88,16 +95,20 @@ function timeHints(term: TextTerm | Comparison): FilterHint[] {
 
 function levelHints(term: TextTerm | Comparison): FilterHint[] {
   const value = term.kind === 'text' ? term.text : term.value;
-  if (LEVEL.test(value) || /^\d+$/.test(value)) return [];
+  if (LEVEL.test(value) || /^\d+$/.test(value)) return [UNKNOWN_SCALE];
   const message = `${value} is not a level; the levels are trace, debug, info, warn, error and fatal`;
   return [{ message, unless: term.kind === 'text' ? spelled(term) : `_level:=${quote(value)}` }];
 }
 
 function levelFieldHints(term: TextTerm | Comparison): FilterHint[] {
-  if (term.kind === 'compare' && term.operator !== '=') return [];
   const [field = '', value] = [term.field, term.kind === 'text' ? term.text : term.value];
   if (!/level|severity/i.test(field) || !LEVEL.test(value)) return [];
   const name = quotedName(field);
+  if (term.kind === 'compare' && term.operator !== '=') {
+    const [written, meant] = [name, '_level'].map((one) => `${one}:${term.operator}${value}`);
+    const message = `${written} may read numbers on the wrong scale; write ${meant}`;
+    return [{ message, where: `${name}:>=0 (${written} NOT ${meant} OR ${meant} NOT ${written})` }];
+  }
   const own = `${name}:${term.kind === 'text' ? '' : '='}${value}`;
   const message = `${own} misses other spellings of that level, such as numbers; write _level:${value}`;
   return [{ message, where: `(${name}:>=0 OR _level:${value} ${name}:*) NOT ${own}` }];
@@ -116,6 +127,13 @@ function textHints(term: TextTerm, context: Context): FilterHint[] {
   const [, name, operator = '', value = ''] = (field === undefined && ASSIGNMENT.exec(text)) || [];
   // Quotes say that the text is meant.
   if (context.text.includes(quote(text))) return [];
+  if (field === undefined && ['', '='].includes(operator) && rangeOfWord('', value || text))
+    return [
+      {
+        message: `${text} was searched as text; for the range, write ${name ?? 'field'}:${value || text}`,
+        unless,
+      },
+    ];
   if (name !== undefined) return [assignmentHint({ name, operator, value }, context)];
   if (/^(?:in|i|re|range|exact|seq|contains\w*|\w+_range)$/.test(text) && context.text.includes(`${text}(`)) {
     const message = `${text}() is not a filter; write field:(a OR b) for a list, and field:[1 TO 5] for a range`;
@@ -158,6 +176,13 @@ function comparisonHints({ field, operator, value, isQuoted }: Comparison, { tex
   if (operator !== '=') return rangeHints(name, value);
   if (isQuoted && text.includes(`=${quote(value)}*`))
     return [{ message: 'write a prefix as field:"text"*, without =' }];
+  if (!isQuoted && rangeOfWord(field, value))
+    return [
+      {
+        message: `${value} was compared as text; for the range, write ${name}:${value}`,
+        unless: `${name}:=${quote(value)}`,
+      },
+    ];
   const habit = value.includes('*')
     ? '* is a wildcard in field:text*, but not after ='
     : [...FIELD_HABITS, ...HABITS].find(([form]) => form.test(value))?.[1];

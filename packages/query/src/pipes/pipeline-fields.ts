@@ -138,7 +138,7 @@ function fieldsIn(filter: Query): string[] {
   return partsOf(filter).flatMap((part) => ('field' in part ? (part.field ?? []) : []));
 }
 
-function inputsOf(pipe: Pipe): readonly string[] {
+export function inputsOf(pipe: Pipe): readonly string[] {
   const filtered = filtersOf(pipe).flatMap(fieldsIn);
   switch (pipe.kind) {
     case 'filter':

@@ -1,13 +1,13 @@
 /** Finds what a query has probably not understood: its own terms, or the fields and times of its records. */
 
-import { itemAt, packItems } from '@mendlog/core';
+import { itemAt, packItems, type TimeWindow } from '@mendlog/core';
 import {
   type FilterHint,
   fieldUse,
-  filterHints,
   type Hit,
   parsePipeline,
   partitionFilter,
+  pipelineHints,
   planQuery,
   type TimeTally,
   timeZoneNamed,
@@ -51,7 +51,7 @@ async function allWarnings(evidence: Evidence, answer: Answer): Promise<string[]
   await evidence.takeSamples();
   const partitions = selectedPartitions(evidence, answer);
   const hints = new Map(
-    filterHints(answer.text, answer.pipeline).map((hint) => [hint.where ?? hint.message, hint]),
+    pipelineHints(answer.text, answer.pipeline).map((hint) => [hint.where ?? hint.message, hint]),
   );
   // The answer is complete, and stands even if the replicas fail now.
   const checks = await Promise.allSettled([
@@ -85,7 +85,7 @@ function selectedPartitions(
 
 async function hintWarnings(
   evidence: Evidence,
-  { message, where, unless }: FilterHint,
+  { message, where, unless, provided }: FilterHint,
   partitions: readonly string[],
 ): Promise<string[]> {
   if (where !== undefined) {
@@ -94,8 +94,9 @@ async function hintWarnings(
     return [found.length === partitions.length ? message : `in ${evidence.list(found)}: ${message}`];
   }
   if (unless === undefined) return [message];
-  if ((await evidence.sampled(unless, partitions)).length > 0) return [];
-  return (await evidence.find(unless, partitions, { window: evidence.scope.window })).length > 0
-    ? []
-    : [message];
+  const occurs = async (filter: string, sampledWindow?: TimeWindow): Promise<boolean> =>
+    (await evidence.sampled(filter, partitions, sampledWindow)).length > 0 ||
+    (await evidence.find(filter, partitions, { window: evidence.scope.window })).length > 0;
+  if (await occurs(unless)) return [];
+  return provided === undefined || (await occurs(provided, evidence.scope.window)) ? [message] : [];
 }

@@ -1,0 +1,61 @@
+/** The hints of a whole query. Those of a pipe are checked against the rows that the earlier pipes make. */
+
+import { ALL_RECORDS } from '../filters/parse-query.js';
+import { quotedName } from '../filters/query-reader.js';
+import { type FilterHint, filterHints } from './filter-hints.js';
+import { mathHints } from './math-hints.js';
+import { splitPipeline } from './parse-pipeline.js';
+import { BUILT_IN_FIELDS, type Pipe, type Pipeline } from './pipe.js';
+import { addedFields, fieldUse, hasField, inputsOf, termsIn } from './pipeline-fields.js';
+import { hasAges } from './query-time.js';
+
+export function pipelineHints(text: string, { filter, pipes }: Pipeline): FilterHint[] {
+  return [
+    ...filterHints(termsIn({ filter, pipes: [] }), { text, made: [] }),
+    ...pipes.flatMap((pipe, i) => pipeHints(text, pipe, { filter, pipes: pipes.slice(0, i) })),
+  ];
+}
+
+function pipeHints(text: string, pipe: Pipe, earlier: Pipeline): FilterHint[] {
+  const terms = termsIn({ filter: ALL_RECORDS, pipes: [pipe] });
+  // Records say nothing about the rows of an aggregate.
+  if (earlier.pipes.some(({ kind }) => kind === 'stats'))
+    return filterHints(terms, { text, made: fieldUse(earlier).columns ?? [] }).filter(
+      ({ where }) => where === undefined,
+    );
+  const made = earlier.pipes.flatMap(addedFields);
+  const hints = [...filterHints(terms, { text, made }), ...mathHints(pipe)];
+  if (made.length === 0) return hints;
+  const source = sourceOf(text, earlier);
+  return [...hints, ...unpackHints(pipe, earlier)].map(({ message, where, unless, provided }) => ({
+    message,
+    ...(where && { where: `${source} | filter ${where}` }),
+    ...(unless && { unless: `${source} | filter ${unless}` }),
+    ...(provided && { provided: `${source} | filter ${provided}` }),
+  }));
+}
+
+/** The stages that select records or make fields. Ages are left out, because a check has its own time range. */
+function sourceOf(text: string, { filter, pipes }: Pipeline): string {
+  const [first = '', ...rest] = splitPipeline(text);
+  const kept = pipes.flatMap((pipe, i) =>
+    (pipe.kind === 'filter' || addedFields(pipe).length > 0) &&
+    !hasAges({ filter: ALL_RECORDS, pipes: [pipe] })
+      ? (rest[i] ?? [])
+      : [],
+  );
+  return [hasAges({ filter, pipes: [] }) ? '*' : first.trim() || '*', ...kept].join(' |');
+}
+
+/** The query does not show which fields unpacking makes, so a misspelled one looks like any other. */
+function unpackHints(pipe: Pipe, { pipes }: Pipeline): FilterHint[] {
+  const unpacked = pipes.filter(({ kind }) => kind === 'unpack').flatMap(addedFields);
+  const known = [...BUILT_IN_FIELDS, ...pipes.filter(({ kind }) => kind !== 'unpack').flatMap(addedFields)];
+  return inputsOf(pipe)
+    .filter((field) => hasField(unpacked, field) && !hasField(known, field) && !field.endsWith('*'))
+    .map((field) => ({
+      message: `no matching record has a field ${field}, even after unpacking`,
+      unless: `${quotedName(field)}:*`,
+      provided: '*',
+    }));
+}

@@ -3,7 +3,9 @@
 use super::layout::{Part, Shape, Step};
 use super::level::Level;
 use super::stated_time::StatedTime;
-use super::words::{after_gap, has_shape, later_duration, later_level, leading_level, value_length};
+use super::words::{
+    after_gap, has_shape, later_duration, later_level, leading_level, value_length, without_port,
+};
 use super::{Event, durations, pairs, structured_data, timestamp};
 use crate::fields::{Fields, Source};
 use crate::number::small_integer;
@@ -78,6 +80,7 @@ impl<'a> Reader<'a> {
                     durations::push(self.line.part(value), shape, fields);
                     continue;
                 }
+                _ if shape == Shape::Endpoint => self.line.span_of(without_port(value)),
                 _ => self.line.span_of(value),
             };
             let name = fields.store(name.as_bytes());

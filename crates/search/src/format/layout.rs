@@ -65,6 +65,8 @@ pub enum Shape {
     Source,
     /// An IP address, possibly with a port.
     Address,
+    /// An address and a port. The field is the address, so that it has one value per client.
+    Endpoint,
     Method,
     Path,
     /// An HTTP status that is in use, and does not look like a count.
@@ -144,6 +146,7 @@ fn field(notation: &str) -> Step {
         "stream" => Shape::Stream,
         "source" => Shape::Source,
         "address" => Shape::Address,
+        "endpoint" => Shape::Endpoint,
         "method" => Shape::Method,
         "path" => Shape::Path,
         "status" => Shape::Status,

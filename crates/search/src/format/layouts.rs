@@ -31,9 +31,9 @@ const ACCESS: &str = r#"[{time}] "({method:capitals} {path}(?({query}))( {protoc
 pub const TARGET: &str = "{origin}{path:path}(?({query}))";
 /// A proxy also logs requests that it could not parse, and may cut off long ones.
 const REQUEST: &str = r#""({method:capitals} {origin}{path}(?({query}))( {protocol:protocol})){:text}(")"#;
-const ELB: &str = "{elb} {client:address} {upstream} {:seconds} {duration_ms:seconds} {:seconds} {status} {upstream_status} {:int} {bytes:int} ";
+const ELB: &str = "{elb} {client:endpoint} {upstream} {:seconds} {duration_ms:seconds} {:seconds} {status} {upstream_status} {:int} {bytes:int} ";
 const AGENT: &str = r#"( "{user_agent:text}")"#;
-const HAPROXY: &str = "{client:address} [{time}] {frontend} {backend}/{server} {}/{}/";
+const HAPROXY: &str = "{client:endpoint} [{time}] {frontend} {backend}/{server} {}/{}/";
 const FLOW: &str = " {srcaddr} {dstaddr} {srcport} {dstport} {protocol} {packets} {bytes} {epoch} {:int} {action} {log_status:capitals} ";
 /// What often stands between a level and the message.
 const ORIGIN: &str = "{gap}([{thread:thread}]{gap})({logger:source}{gap})";
@@ -62,7 +62,7 @@ const TABLE: &[(&str, &[&str], Body)] = &[
     ("aws-elb", &["{time} {message}", ELB, REQUEST, AGENT], Body::Fields),
     (
         "aws-nlb",
-        &["tls {} {time} {elb} {} {client:address} {upstream} {duration_ms:ms} {} {:int} {bytes:int} "],
+        &["tls {} {time} {elb} {} {client:endpoint} {upstream} {duration_ms:ms} {} {:int} {bytes:int} "],
         Body::Extras,
     ),
     (

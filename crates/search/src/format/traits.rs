@@ -77,7 +77,8 @@ pub fn may_start_with(steps: &[Step], byte: u8) -> bool {
 pub fn needed_by(steps: &[Step]) -> Traits {
     let start = match steps.first() {
         Some(
-            Step::Part(Part::Epoch) | Step::Field { shape: Shape::Int | Shape::Address | Shape::Label, .. },
+            Step::Part(Part::Epoch)
+            | Step::Field { shape: Shape::Int | Shape::Address | Shape::Endpoint | Shape::Label, .. },
         ) => STARTS_WITHOUT_TIME,
         Some(Step::Part(Part::Time | Part::SyslogTime)) => STARTS_WITH_TIME,
         Some(Step::Part(Part::Level | Part::CapitalLevel)) => STARTS_WITH_LEVEL,

@@ -50,7 +50,9 @@ pub fn has_shape(value: &[u8], shape: Shape, rest: &[u8]) -> bool {
                 && consists_of(b".-_@")
                 && (last.is_ascii_digit() || is_padded && Level::named(value).is_none())
         }
-        Shape::Address => value.iter().any(|byte| matches!(byte, b'.' | b':')) && consists_of(b".:[]%"),
+        Shape::Address | Shape::Endpoint => {
+            value.iter().any(|byte| matches!(byte, b'.' | b':')) && consists_of(b".:[]%")
+        }
         Shape::Method => is_method(value),
         Shape::Path => *first == b'/',
         Shape::Status => is_status(value, rest),
@@ -204,4 +206,9 @@ pub fn later_level(mut text: &[u8]) -> Option<(Level, &[u8])> {
         text = after_gap(rest);
     }
     None
+}
+
+pub fn without_port(endpoint: &[u8]) -> &[u8] {
+    let address = &endpoint[..memchr::memrchr(b':', endpoint).unwrap_or(endpoint.len())];
+    address.strip_prefix(b"[").and_then(|inner| inner.strip_suffix(b"]")).unwrap_or(address)
 }

@@ -88,7 +88,7 @@ function timeHints(term: TextTerm | Comparison): FilterHint[] {
   if (/^\d{4}(?:-\d\d|$|\d{6})/.test(value) || (term.kind === 'text' && term.isOpenStart)) return [];
   return [
     {
-      message: `_time was compared with the text ${value}; write a whole time, as in _time:>2026-12-28T14:00:00Z, or set the time range (--from-time 5m)`,
+      message: `_time was compared with the text ${value}; write an age, as in _time:5m, or a whole time, as in _time:>2026-12-28T14:00:00Z, or set the time range (--from-time 5m)`,
     },
   ];
 }

@@ -58,7 +58,7 @@ export async function untimedWarnings(
   const remedy =
     unreadable > 0
       ? 'to see the times that were not understood, run mendlog inspect'
-      : `${UNTIMED} finds them, and --multiline keeps a stack trace with its error`;
+      : `${UNTIMED} finds them, and --multiline auto keeps a stack trace with its error`;
   return [`records without a time of their own have their write time: ${count}${place}; ${remedy}`];
 }
 

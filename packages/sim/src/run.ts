@@ -17,7 +17,7 @@ import { isolate, linksBetween } from './faults/fault.js';
 import { FaultInjector } from './faults/fault-injector.js';
 import type { History } from './history/history.js';
 import type { FinalRead } from './history/history-line.js';
-import { checkLostRecord, checkSecondCluster } from './invariants/epilogues.js';
+import { checkLostRecord, checkOldStore, checkSecondCluster } from './invariants/epilogues.js';
 import { checkKeysKept, differenceOf, finalReadOf } from './invariants/final-state.js';
 import { Monitors } from './invariants/monitors.js';
 import type { LedgerRecord } from './invariants/record-ledger.js';
@@ -62,6 +62,11 @@ const EVENTS_MAX = 2_000_000;
 const CONVERGENCE_MS = 40_000;
 /** With a node down, its peers and clients first have to notice. */
 const FAILOVER_MS = 20_000;
+const EPILOGUES = {
+  'second cluster': checkSecondCluster,
+  'lost record': checkLostRecord,
+  'old store returns': checkOldStore,
+};
 
 /** One run at a time in a thread: it lowers the global limits. */
 export async function runSeed(
@@ -167,7 +172,7 @@ async function run(world: World, scenario: Scenario): Promise<void> {
   } else {
     await Promise.all(workloads.map((workload) => workload.close()));
     cluster.observeWith(new Monitors(cluster));
-    await (scenario.epilogue === 'second cluster' ? checkSecondCluster(cluster) : checkLostRecord(cluster));
+    await EPILOGUES[scenario.epilogue](cluster);
   }
 }
 

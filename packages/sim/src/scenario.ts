@@ -41,6 +41,7 @@ export const SIMULATIONS = [
   'rules',
   'degraded',
   'idempotency',
+  'rollbacks',
 ] as const;
 export type Simulation = (typeof SIMULATIONS)[number];
 
@@ -61,7 +62,7 @@ export interface Scenario {
   /** Selects the workload. The `members` simulation runs one of the others while the members change. */
   readonly simulation: Exclude<
     Simulation,
-    'members' | 'retries' | 'removals' | 'blocks' | 'refills' | 'columns'
+    'members' | 'retries' | 'removals' | 'blocks' | 'refills' | 'columns' | 'rollbacks'
   >;
   /** The nodes run the block store on simulated files, instead of a MemoryStore. */
   readonly hasBlockStore?: boolean;
@@ -103,7 +104,7 @@ export interface Scenario {
   /** How far the other clocks are from true time, at most. */
   readonly clockSkewMs: number;
   /** A last experiment on the healed cluster. */
-  readonly epilogue: 'no epilogue' | 'minority down' | 'second cluster' | 'lost record';
+  readonly epilogue: 'no epilogue' | 'minority down' | 'second cluster' | 'lost record' | 'old store returns';
 }
 
 export function kindOfPartition(partition: string): PartitionKind {
@@ -377,6 +378,20 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       blocked: [],
       latency: undefined,
       epilogue: 'no epilogue',
+    };
+  },
+
+  /** Random faults seldom hit one node in the order of this epilogue. */
+  rollbacks(random) {
+    const base = recordsScenario(random, 'hints and anti-entropy');
+    return {
+      ...base,
+      nodeIds: NODE_IDS.slice(0, 3),
+      node: { ...base.node, replicationFactor: 3 },
+      durationMs: 500,
+      faults: 0,
+      blocked: [],
+      epilogue: 'old store returns',
     };
   },
 

@@ -164,6 +164,10 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     });
   });
 
+  test('simulator: a store that was replaced recovers when it returns', async () => {
+    await sweep('rollbacks', 5, (perRun) => expect(perRun('old store returns')).toBe(1));
+  });
+
   test('simulator: a client with a short timeout completes an append that another left unfinished', async () => {
     expect((await runSeed(44, { simulation: 'idempotency' })).violations).toEqual([]);
   });

@@ -54,7 +54,6 @@ export function outlineOf(
 export function compareOutlines(outlines: readonly Outline[], level: number): OutlineRow[] {
   const trimmedTo = Math.max(...outlines.map((outline) => outline.trimmedTo));
   const replicas = outlines.map(({ rows }) => unpackIndexedRows(rows));
-  // @mutation search-trusts-unfinished-trim
   const isClean = outlines.every(({ cleanedTo }) => cleanedTo === trimmedTo);
   const span = rowSpan(level);
   const compared: OutlineRow[] = [];
@@ -66,6 +65,7 @@ export function compareOutlines(outlines: readonly Outline[], level: number): Ou
     // @mutation search-not-confirmed
     const isAgreed = others.every((other) => isSameDigest(digest, other));
     const counters = { from: Math.max(first, trimmedTo + 1), to };
+    // @mutation trimmed-row-not-compared
     compared.push({
       index,
       counters,

@@ -17,6 +17,7 @@ import { recordName } from '../cluster/disk.js';
 import type { Machine } from '../cluster/machine.js';
 import { SteadyWorkload } from '../workloads/steady.js';
 import type { WorkloadContext } from '../workloads/workload.js';
+import { LONG_WAIT } from '../world/socket.js';
 import type { Degradation } from './degradation.js';
 import { lastingFaults } from './lasting-faults.js';
 
@@ -26,6 +27,7 @@ const MEDIAN_BASELINE_MS = 3000;
 const RETURN_MS_MAX = 60_000;
 /** Coordination has to stay with the victim for so long. */
 const RETURNED_MS = 500;
+const STEP_ASIDE_MS = 4000;
 const POLL_MS = 100;
 
 export class DegradedRun {
@@ -70,6 +72,11 @@ export class DegradedRun {
       healingMsMax &&
         this.#expect('healed during the fault', healingMsMax, () => this.#unhealed(machine, fromMs)),
     ]);
+    if (healingMsMax !== undefined && LONG_WAIT in cluster.world.counts)
+      this.#findings.push({
+        atMs: scheduler.nowMs,
+        text: 'healing has filled a socket, so that control messages had to wait',
+      });
     end();
     trace.note('fault', `ends: ${title}`);
     const fault = { fromMs, toMs: scheduler.nowMs };
@@ -140,13 +147,30 @@ export class DegradedRun {
     };
   }
 
+  /** The other replicas can acknowledge writes without the victim's disk, so the calls alone do not show this. */
+  #checkSteppedAside({ fault }: Timeline): Finding[] {
+    const { kind, victim } = this.#degradation;
+    if (kind !== 'hung disk') return [];
+    const late = this.workloads
+      .flatMap(({ calls }) => calls)
+      .find(
+        ({ coordinator, startMs, endMs }) =>
+          coordinator === victim && startMs > fault.fromMs + STEP_ASIDE_MS && endMs < fault.toMs,
+      );
+    return late ? [{ atMs: late.startMs, text: `the victim still coordinates at ${ms(late.startMs)}` }] : [];
+  }
+
   /** One violation lists all findings, the earliest first. */
   #report(title: string, timeline: Timeline): void {
     const { cluster } = this.#context;
     const { partitions, comparesMedians } = this.#degradation;
     const calls = this.workloads.flatMap((workload) => workload.calls);
     const checks = [checkCalls, checkFlapping, ...(comparesMedians ? [checkMedians] : [])];
-    const findings = [...this.#findings, ...checks.flatMap((check) => check(calls, timeline))];
+    const findings = [
+      ...this.#findings,
+      ...this.#checkSteppedAside(timeline),
+      ...checks.flatMap((check) => check(calls, timeline)),
+    ];
     const [first] = findings.sort((a, b) => a.atMs - b.atMs);
     if (first === undefined) return;
     const replicas = Object.values(partitions).map(

@@ -4,6 +4,8 @@ import { Disk, recordName, type StoredRecord } from '../cluster/disk.js';
 import { versionOf } from '../workloads/recorder.js';
 
 const MERGE_MS = 3000;
+/** Enough for a node and its peers to save what they have seen of each other. */
+const SAVE_MS = 3000;
 
 /**
  * I17: two histories never merge. A majority loses its disks while the third node is down, founds a new cluster and takes
@@ -63,4 +65,25 @@ export async function checkLostRecord(cluster: Cluster): Promise<void> {
   await world.eventually('I16', () =>
     machine.disk.isInSync && machine.disk.holds(kept) ? undefined : `${machine.id} has not recovered`,
   );
+}
+
+/** I13: a store that was replaced recovers when it returns, even if its successor has forgotten its own generation. */
+export async function checkOldStore(cluster: Cluster): Promise<void> {
+  const { world } = cluster;
+  const machine = world.random.of(cluster.machines);
+  const runOn = async (disk: Disk): Promise<void> => {
+    machine.replaceDisk(disk);
+    await machine.start();
+    await world.eventually('I16', () => (disk.isInSync ? undefined : `${machine.id} has not recovered`));
+    await world.scheduler.sleep(SAVE_MS);
+  };
+  await runOn(new Disk(world));
+  const old = new Disk(world, machine.disk);
+  const { storeId } = old.meta;
+  await runOn(new Disk(world));
+  const successor = new Disk(world, machine.disk);
+  successor.meta.seen = undefined;
+  await runOn(successor);
+  await runOn(old);
+  if (old.meta.storeId === storeId) world.violated('I13', `${machine.id} has not noticed its rollback`);
 }

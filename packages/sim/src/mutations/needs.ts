@@ -32,6 +32,7 @@ export const twoCoordinators: Condition = (scenario) => scenario.blocked.length 
 export const busy: Condition = (scenario) =>
   scenario.thinkMsMax <= 80 && scenario.blocked.length === 0 && threeNodes(scenario);
 export const impatient: Condition = ({ clientTimeoutMs }) => clientTimeoutMs < 300;
+export const lateMessages: Condition = ({ latency }) => latency !== undefined;
 export const purges: Condition = ({ node }) => node.tombstones?.purgeIntervalMs === 150;
 export const scans: Condition = ({ hasScans }) => hasScans;
 export const noScans: Condition = ({ hasScans }) => !hasScans;

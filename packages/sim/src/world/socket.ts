@@ -14,6 +14,9 @@ export interface Route {
 
 type Deliver = (peer: SimSocket) => void;
 
+/** Counted for a message that has waited long in the kernel, where nothing can overtake it. */
+export const LONG_WAIT = 'message queued for seconds';
+const LONG_WAIT_MS = 3000;
 /** The IP, TCP and WebSocket headers of a message. */
 const HEADER_BYTES = 60;
 /** What the kernel accepts before the process sees a backlog. */
@@ -31,7 +34,7 @@ export class SimSocket implements MessageSocket {
   readonly #route: Route;
   readonly #inFlight: { readonly arrivesUs: number; readonly deliver: Deliver }[] = [];
   /** What waits for a link with a limited rate. The first is being transferred. */
-  readonly #unsent: { readonly bytes: number; readonly deliver: Deliver }[] = [];
+  readonly #unsent: { readonly bytes: number; readonly queuedMs: number; readonly deliver: Deliver }[] = [];
   #unsentBytes = 0;
   #abandonTransfer: (() => void) | undefined;
   readonly #forgetExit: () => void;
@@ -82,7 +85,8 @@ export class SimSocket implements MessageSocket {
     if (!this.isOpen) return;
     if (this.#route.wire.isLimited || this.#unsent.length > 0) {
       this.#unsentBytes += bytes;
-      if (this.#unsent.push({ bytes, deliver }) === 1) this.#transferFirst();
+      if (this.#unsent.push({ bytes, queuedMs: this.#world.scheduler.nowMs, deliver }) === 1)
+        this.#transferFirst();
     } else this.#propagate(deliver);
   }
 
@@ -93,6 +97,7 @@ export class SimSocket implements MessageSocket {
       this.#route.wire.transfer(first.bytes + HEADER_BYTES, () => {
         this.#unsent.shift();
         this.#unsentBytes -= first.bytes;
+        if (this.#world.scheduler.nowMs - first.queuedMs > LONG_WAIT_MS) this.#world.count(LONG_WAIT);
         this.#propagate(first.deliver);
         this.#transferFirst();
       });

@@ -168,6 +168,10 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     await sweep('rollbacks', 5, (perRun) => expect(perRun('old store returns')).toBe(1));
   });
 
+  test('simulator: a node that recovers over a slow link does not make its source step aside', async () => {
+    expect((await runSeed(7_500_098, { simulation: 'degraded' })).violations).toEqual([]);
+  });
+
   test('simulator: a client with a short timeout completes an append that another left unfinished', async () => {
     expect((await runSeed(44, { simulation: 'idempotency' })).violations).toEqual([]);
   });

@@ -12,11 +12,14 @@ import { TopHits } from '../src/search/top-hits.js';
 test('event time cache: the least recently used entry is evicted', () => {
   const cache = new EventTimeCache(2);
   const [a, b, c] = [Uint8Array.of(1), Uint8Array.of(2), Uint8Array.of(3)];
-  cache.set(a, ALL_TIME);
-  cache.set(b, ALL_TIME);
+  const times = { fromMs: 1, toMs: 2 };
+  cache.set(a, times);
+  cache.set(b, times);
   cache.get(a);
-  cache.set(c, ALL_TIME);
-  expect([a, b, c].map((digest) => cache.get(digest))).toEqual([ALL_TIME, undefined, ALL_TIME]);
+  cache.set(c, times);
+  // Unknown times are not cached, so they evict nothing.
+  cache.set(b, ALL_TIME);
+  expect([a, b, c].map((digest) => cache.get(digest))).toEqual([times, undefined, times]);
 });
 
 test('group counts: long values are refused, even in few groups', () => {

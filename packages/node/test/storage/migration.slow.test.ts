@@ -265,7 +265,7 @@ test('downgrade: the records of a corrupt block stay corrupt in the earlier rele
   using options = oldDirectory();
   await migrateStore(options);
   spoilBlock(options.dataDir);
-  const warnings = [];
+  const warnings: string[] = [];
   await downgradeStore({ ...options, format: 10, onDamage: (what) => warnings.push(what) });
   await using store = await closing(release.LmdbStore.open(options));
   const { records, counts } = await store.verify();

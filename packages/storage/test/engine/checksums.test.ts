@@ -21,7 +21,7 @@ test('checksums: a cached page is not read again, and a part of a shared buffer 
   const [whole, shared] = [noise(), noise().subarray(0, 60_000)];
   for (const bytes of [whole, shared]) {
     cacheChecksums(bytes);
-    bytes[100] ^= 1;
+    bytes.fill(0, 100, 200);
   }
   expect(checksumOf([whole])).toBe(crc32(noise()));
   expect(checksumOf([shared])).toBe(crc32(shared));

@@ -22,8 +22,15 @@ fn stats(field: &str) -> Vec<u8> {
     [head.concat(), (0..8).flat_map(function).collect(), string("0.5")].concat()
 }
 
+/// The row of an aggregate is followed by lines with tallies and warnings.
 fn row_in(bytes: &[u8]) -> Map<String, Value> {
-    serde_json::from_str(&String::from_utf8_lossy(bytes)).expect("a row is JSON")
+    let text = String::from_utf8_lossy(bytes);
+    let mut lines = text.lines();
+    let row = serde_json::from_str(lines.next().unwrap_or_default()).expect("a row is JSON");
+    for line in lines {
+        assert!(!serde_json::from_str::<Value>(line).expect("each line is JSON").is_object());
+    }
+    row
 }
 
 fuzz_target!(|line: &[u8]| {

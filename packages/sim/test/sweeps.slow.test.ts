@@ -172,6 +172,10 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     expect((await runSeed(7_500_098, { simulation: 'degraded' })).violations).toEqual([]);
   });
 
+  test('simulator: a node may complete its own removal while it starts', async () => {
+    expect((await runSeed(3662, { simulation: 'removals' })).violations).toEqual([]);
+  });
+
   test('simulator: a client with a short timeout completes an append that another left unfinished', async () => {
     expect((await runSeed(44, { simulation: 'idempotency' })).violations).toEqual([]);
   });

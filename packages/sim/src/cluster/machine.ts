@@ -124,7 +124,7 @@ export class Machine {
           this.crash();
           if (onFailure !== undefined) onFailure(error);
           else if (this.#options.isRemoved()) world.count('removed node refused');
-          else world.violated('I16', `${this.id} does not start: ${toMendlogError(error).message}`);
+          else this.#failedToStart(error);
         },
       ),
     );
@@ -145,6 +145,16 @@ export class Machine {
   holdDown(): void {
     this.isHeldDown = true;
     this.crash();
+  }
+
+  #failedToStart(error: unknown): void {
+    const { world, isRemoved } = this.#options;
+    const { message, details } = toMendlogError(error);
+    const problem = `${this.id} does not start: ${message}`;
+    // A starting node can complete its own removal, which the monitors see only once another node stores it.
+    if (details.refused === 'removed')
+      void world.eventually('I16', () => (isRemoved() ? undefined : problem));
+    else world.violated('I16', problem);
   }
 
   release(): Promise<void> {

@@ -21,7 +21,7 @@ export interface Findings {
   /** The number of records of each. */
   readonly formats: Readonly<Record<string, number>>;
   readonly levels: Readonly<Record<string, number>>;
-  /** Of the records that state a time. */
+  /** The number and time range of the records that state a time. */
   readonly time: {
     readonly records: number;
     readonly withoutZone: number;
@@ -99,15 +99,11 @@ function readerOf(plan: CompiledPlan, reading: Reading): (record: SampledRecord)
   };
 }
 
-function isBuiltIn(name: string): boolean {
-  return BUILT_IN_FIELDS.some((own) => own === name);
-}
-
 function fieldsOf(lines: readonly Line[]): Pick<Findings, 'fields' | 'hasMoreFields'> {
   const fields = new Map<string, Findings['fields'][number]>();
   for (const { row } of lines)
     for (const [name, value] of Object.entries(row)) {
-      if (isBuiltIn(name) && name !== '_message') continue;
+      if (BUILT_IN_FIELDS.includes(name) && name !== '_message') continue;
       const field = fields.get(name) ?? { name: shortened(name), records: 0, example: shortened(value) };
       field.records++;
       fields.set(name, field);

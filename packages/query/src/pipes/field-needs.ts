@@ -26,9 +26,10 @@ export function fieldNeeds(pipeline: Pipeline): FieldNeed[] {
   );
   const sorted = pipes.flatMap((pipe) => (pipe.kind === 'sort' ? pipe.keys.map(({ field }) => field) : []));
   const choices = filters.flatMap(choicesIn);
+  const [terms, required] = [filters.flatMap(partsOf), requiredFields(filter)];
   const partitionsFor = (field: string): FieldNeed['partitions'] => {
     // `code:* code:>5` expects records without the field.
-    if (filters.flatMap(partsOf).some((term) => term.kind === 'exists' && term.field === field)) return 'any';
+    if (terms.some((term) => term.kind === 'exists' && term.field === field)) return 'any';
     if ([...selecting, ...filtered, ...sorted].includes(field)) return 'all';
     return [...compared, ...aggregated].includes(field) ? 'matching' : 'any';
   };
@@ -37,7 +38,7 @@ export function fieldNeeds(pipeline: Pipeline): FieldNeed[] {
     .map((field) => ({
       field,
       partitions: partitionsFor(field),
-      isRequired: requiredFields(filter).includes(field),
+      isRequired: required.includes(field),
       // A level does not stand in for a field: a request log may write its failures at info.
       alternatives: choices.flatMap((some) => (some.includes(field) ? some.filter(isOwn) : [])),
     }));

@@ -9,8 +9,8 @@ export interface HashedFrames extends Frames {
 }
 
 /** The frames from `from` up to `to`. */
-export interface FrameSlice {
-  readonly frames: HashedFrames;
+export interface FrameSlice<Of extends Frames = HashedFrames> {
+  readonly frames: Of;
   readonly from: number;
   readonly to: number;
 }
@@ -26,7 +26,7 @@ export function sliceBytes({ frames, from, to }: FrameSlice): number {
   return itemStart(frames, to) - itemStart(frames, from);
 }
 
-export function sliceView({ frames, from, to }: FrameSlice): Uint8Array {
+export function sliceView({ frames, from, to }: FrameSlice<Frames>): Uint8Array {
   return frames.bytes.subarray(itemStart(frames, from), itemStart(frames, to));
 }
 
@@ -59,15 +59,14 @@ export function joinSlices(slices: readonly FrameSlice[]): HashedFrames {
   return { bytes, ends, tags };
 }
 
-export function joinFrames(slices: readonly { frames: Frames; from: number; to: number }[]): Frames {
+export function joinFrames(slices: readonly FrameSlice<Frames>[]): Frames {
   const ends = new Uint32Array(slices.reduce((sum, { from, to }) => sum + to - from, 0));
-  const chunks: Uint8Array[] = [];
+  const chunks = slices.map(sliceView);
   let [place, end] = [0, 0];
   for (const { frames, from, to } of slices) {
     const start = itemStart(frames, from);
     for (let i = from; i < to; i++) ends[place++] = end + (frames.ends[i] as number) - start;
     end += itemStart(frames, to) - start;
-    chunks.push(frames.bytes.subarray(start, itemStart(frames, to)));
   }
   return { bytes: chunks.length === 1 ? (chunks[0] as Uint8Array) : joinChunks(chunks), ends };
 }

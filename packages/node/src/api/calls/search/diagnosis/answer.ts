@@ -5,7 +5,7 @@ export interface Answer {
   readonly text: string;
   readonly pipeline: Pipeline;
   readonly rows: readonly QueryRow[];
-  /** Of the records behind the rows. Empty if there are none. */
+  /** Counts the result's records by partition and by the source of their time. Empty if there are no records. */
   readonly tallies: readonly TimeTally[];
   /** There are other pages. */
   readonly isPartial: boolean;

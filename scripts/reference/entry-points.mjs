@@ -62,7 +62,7 @@ export const ENTRY_POINTS = [
     source: 'transfer/src/index.ts',
     title: 'Cluster backups and mirrors',
     purpose:
-      'Copies data out of and into a running cluster. See [backups](../backup.md) and [consumers](../consumers.md).',
+      'Copies data out of and into a running cluster. See [backups](../backup.md) and [mirrors](../mirrors.md).',
     main: ['backupCluster', 'restoreCluster', 'mirror'],
   },
   {
@@ -71,7 +71,7 @@ export const ENTRY_POINTS = [
     source: 'node/src/backup/index.ts',
     title: 'Node backups',
     purpose:
-      'Verifies and restores the backup of a single node, and exports or imports its partitions. See [backups](../backup.md).',
+      'Verifies and restores the backup of a single node, and exports or imports its partitions. See [backups](../details/backup.md).',
     main: ['verifyBackup', 'restoreBackup'],
   },
   {

@@ -1,4 +1,4 @@
-// The quickstart's advice for esbuild, Next.js and PM2, with its samples.
+// The manual's advice for esbuild, Next.js and PM2, with its samples.
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
@@ -10,9 +10,9 @@ import { ROOT } from '../system/support/project.js';
 const PATIENTLY = { timeout: 120_000, interval: 250 };
 
 function sample(file: string): string {
-  const page = readFileSync(join(ROOT, 'docs/quickstart.md'), 'utf8');
+  const page = readFileSync(join(ROOT, 'docs/details/embedding.md'), 'utf8');
   const code = page.split(`\`\`\`js ${file}\n`)[1]?.split('```')[0];
-  if (code === undefined) throw new Error(`the quickstart has no sample ${file}`);
+  if (code === undefined) throw new Error(`the embedding reference has no sample ${file}`);
   return code;
 }
 

@@ -48,7 +48,7 @@ async function logErrors(cwd: string, messages: readonly string[]): Promise<void
   const script = [
     'import logging, sys, time',
     'from logging.handlers import SysLogHandler',
-    `logging.root.addHandler(${docBlocks('ship.md', 'python')[0]?.replace('/dev/log', 'socket')})`,
+    `logging.root.addHandler(${docBlocks('details/ingest.md', 'python')[0]?.replace('/dev/log', 'socket')})`,
     'for message in sys.argv[1:]: logging.error("shop: " + message); time.sleep(0.003)',
   ];
   expect(await runTool('python3', ['-c', script.join('\n'), ...messages], { cwd })).toEqual({
@@ -58,7 +58,7 @@ async function logErrors(cwd: string, messages: readonly string[]): Promise<void
 }
 
 test.each([
-  { page: 'ship.md', file: 'rsyslog.conf', start: rsyslog, host: 'hostname' },
+  { page: 'details/ingest.md', file: 'rsyslog.conf', start: rsyslog, host: 'hostname' },
   { page: 'logs.md', file: 'rsyslog.conf', start: rsyslog, host: 'fromhost' },
   { page: 'logs.md', file: 'syslog-ng.conf', start: syslogNg, host: 'hostname' },
 ])(
@@ -74,7 +74,7 @@ test.each([
     const { token } = await client.createToken('sender', { append: ['syslog'], read: ['syslog'] });
     const env = { MENDLOG_CLUSTER: node.url, MENDLOG_TOKEN: token };
     const startShipper = () =>
-      page === 'ship.md' ? mendlog(['ship', 'syslog', '--syslog', `tcp://:${port + 1}`], { env }) : undefined;
+      page === 'details/ingest.md' ? mendlog(['ship', 'syslog', '--syslog', `tcp://:${port + 1}`], { env }) : undefined;
     const [documented = ''] = docBlocks(page, `text ${file}`);
     const settings = documented
       .replace('5514', `${port + 1}`)

@@ -169,7 +169,7 @@ function checkCopies(what: string, replicas: number, gone: readonly string[]): v
   throw new MendlogError(
     'UNAVAILABLE',
     `${gone.join(', ')} may hold the only copies of acknowledged records, since ${what} has ${replicas} replicas: ` +
-      'start or restore them first (docs/replace-disk.md)',
+      'start or restore them first (docs/recovery.md)',
     { details: { missing: gone } },
   );
 }

@@ -17,7 +17,7 @@ import { isolate, linksBetween } from './faults/fault.js';
 import { FaultInjector } from './faults/fault-injector.js';
 import type { History } from './history/history.js';
 import type { FinalRead } from './history/history-line.js';
-import { checkLostRecord, checkOldStore, checkSecondCluster } from './invariants/epilogues.js';
+import { checkLateJob, checkLostRecord, checkOldStore, checkSecondCluster } from './invariants/epilogues.js';
 import { checkKeysKept, differenceOf, finalReadOf } from './invariants/final-state.js';
 import { Monitors } from './invariants/monitors.js';
 import type { LedgerRecord } from './invariants/record-ledger.js';
@@ -66,6 +66,7 @@ const EPILOGUES = {
   'second cluster': checkSecondCluster,
   'lost record': checkLostRecord,
   'old store returns': checkOldStore,
+  'late job': checkLateJob,
 };
 
 /** One run at a time in a thread: it lowers the global limits. */

@@ -42,6 +42,7 @@ export const SIMULATIONS = [
   'degraded',
   'idempotency',
   'rollbacks',
+  'late-jobs',
 ] as const;
 export type Simulation = (typeof SIMULATIONS)[number];
 
@@ -62,7 +63,7 @@ export interface Scenario {
   /** Selects the workload. The `members` simulation runs one of the others while the members change. */
   readonly simulation: Exclude<
     Simulation,
-    'members' | 'retries' | 'removals' | 'blocks' | 'refills' | 'columns' | 'rollbacks'
+    'members' | 'retries' | 'removals' | 'blocks' | 'refills' | 'columns' | 'rollbacks' | 'late-jobs'
   >;
   /** The nodes run the block store on simulated files, instead of a MemoryStore. */
   readonly hasBlockStore?: boolean;
@@ -104,7 +105,13 @@ export interface Scenario {
   /** How far the other clocks are from true time, at most. */
   readonly clockSkewMs: number;
   /** A last experiment on the healed cluster. */
-  readonly epilogue: 'no epilogue' | 'minority down' | 'second cluster' | 'lost record' | 'old store returns';
+  readonly epilogue:
+    | 'no epilogue'
+    | 'minority down'
+    | 'second cluster'
+    | 'lost record'
+    | 'old store returns'
+    | 'late job';
 }
 
 export function kindOfPartition(partition: string): PartitionKind {
@@ -394,6 +401,8 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       epilogue: 'old store returns',
     };
   },
+
+  'late-jobs': (random) => ({ ...SCENARIOS.rollbacks(random), epilogue: 'late job' }),
 
   /** Lost disks and new members receive compressed blocks. */
   refills(random) {

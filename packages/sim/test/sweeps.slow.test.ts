@@ -168,6 +168,10 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     await sweep('rollbacks', 5, (perRun) => expect(perRun('old store returns')).toBe(1));
   });
 
+  test('simulator: a repair job that outlasts a move does not refill a former replica', async () => {
+    await sweep('late-jobs', 5, (perRun) => expect(perRun('late job')).toBe(1));
+  });
+
   test('simulator: a node that recovers over a slow link does not make its source step aside', async () => {
     expect((await runSeed(7_500_098, { simulation: 'degraded' })).violations).toEqual([]);
   });

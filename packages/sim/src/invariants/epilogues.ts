@@ -6,6 +6,8 @@ import { versionOf } from '../workloads/recorder.js';
 const MERGE_MS = 3000;
 /** Enough for a node and its peers to save what they have seen of each other. */
 const SAVE_MS = 3000;
+/** Just less than a job waits for one peer before it goes on to the next. */
+const STALL_MS = 950;
 
 /**
  * I17: two histories never merge. A majority loses its disks while the third node is down, founds a new cluster and takes
@@ -86,4 +88,41 @@ export async function checkOldStore(cluster: Cluster): Promise<void> {
   await runOn(successor);
   await runOn(old);
   if (old.meta.storeId === storeId) world.violated('I13', `${machine.id} has not noticed its rollback`);
+}
+
+/** I20: a repair job that is held up at one replica while a move ends does not refill the next, which has lost the partition. */
+export async function checkLateJob(cluster: Cluster): Promise<void> {
+  const { world } = cluster;
+  const partition = 'shrinking';
+  const [leader, kept, former] = cluster.replicasOf(partition);
+  if (!leader?.node || !kept?.observer || !former) throw new TypeError('it needs three running replicas');
+  const { observer } = kept;
+  const serving = observer.serving.bind(observer);
+  observer.serving = (machine, handlers) => {
+    serving(machine, handlers);
+    const { sides } = handlers.peer;
+    const stalled: typeof sides = async (input, caller) => {
+      const response = await sides(input, caller);
+      await machine.process?.pause(STALL_MS);
+      return response;
+    };
+    Object.assign(handlers.peer, { sides: stalled });
+  };
+  await kept.shutDown();
+  await kept.start();
+  await using client = cluster.connect('shrinker');
+  const succeed = (call: () => Promise<unknown>): Promise<boolean> =>
+    world.eventually('I16', () => call().then(() => undefined, String));
+  await succeed(() => client.partition(partition).put('key', 0, { consistency: 'ALL' }));
+  let isMoving = true;
+  void succeed(() => client.cluster.change({ replicationFactor: 2 })).then(() => {
+    isMoving = false;
+  });
+  while (isMoving) {
+    await world.scheduler.sleep(world.random.below(STALL_MS));
+    await leader.node.replica.antiEntropy.queue(partition, 'manual');
+  }
+  await world.scheduler.sleep(5 * STALL_MS);
+  if (former.disk.contents.partitions.get(partition)?.records.size)
+    world.violated('I20', `${former.id} has records of a partition that is placed elsewhere`, partition);
 }

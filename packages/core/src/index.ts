@@ -188,6 +188,7 @@ export {
   frameIsTombstone,
   frameKey,
   frameKeyAt,
+  frameTimeAt,
   frameTimeMs,
   frameVersion,
   type LogRecord,

@@ -205,7 +205,12 @@ export function frameCounter(frame: Uint8Array): number {
 
 /** The timestamp of a frame that was already checked. */
 export function frameTimeMs(frame: Uint8Array): number {
-  return readCounter(views.of({ bytes: frame }), frame.byteOffset + FRAME_TIME_AT);
+  return frameTimeAt(frame, 0);
+}
+
+/** The write time of the frame at `start`. */
+export function frameTimeAt(bytes: Uint8Array, start: number): number {
+  return readCounter(views.of({ bytes }), bytes.byteOffset + start + FRAME_TIME_AT);
 }
 
 /**

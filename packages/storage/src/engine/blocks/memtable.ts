@@ -1,6 +1,6 @@
 /** The blocks that no checkpoint has written yet. Their contents are views of the journal's commands. */
 
-import { frameTimeMs, itemAt, itemStart } from '@mendlog/core';
+import { frameTimeAt, itemAt, itemStart } from '@mendlog/core';
 import { lowerBound } from '../../bytes/lower-bound.js';
 import type { BlockContents, EncodedBlock } from '../encoding/block-encoding.js';
 import { isWorthCompressing } from '../encoding/compress-blocks.js';
@@ -24,13 +24,16 @@ export class MemoryBlock<Owner> implements BlockContents {
   readonly directory = this;
   /** Set if it has arrived encoded, or has been compressed. */
   encoded: EncodedBlock | undefined;
+  /** Bounds that it has inherited from the blocks that it replaces. */
+  readonly eventTimes: Uint8Array | undefined;
   /** Set once its compression has begun. */
   compressing: Promise<unknown> | undefined;
   /** It will be compressed, and so may grow larger. */
   isLarge = false;
 
-  constructor(owner: Owner) {
+  constructor(owner: Owner, eventTimes: Uint8Array | undefined) {
     this.owner = owner;
+    this.eventTimes = eventTimes;
   }
 
   add({ frames, from, to }: FrameSlice): void {
@@ -118,16 +121,16 @@ export class Memtable<Owner extends BlockOwner> {
       : 0;
   }
 
-  create(owner: Owner, id: number): Block {
+  create(owner: Owner, id: number, eventTimes?: Uint8Array): Block {
     const block = emptyBlock(id);
     owner.blocks.set(id, block);
-    this.blocks.set(id, new MemoryBlock(owner));
+    this.blocks.set(id, new MemoryBlock(owner, eventTimes));
     return block;
   }
 
   /** The records of the slice have one write time. */
   add(block: Block, run: Run, slice: FrameSlice): void {
-    addWriteTime(block, run, frameTimeMs(itemAt(slice.frames, slice.from)));
+    addWriteTime(block, run, frameTimeAt(slice.frames.bytes, itemStart(slice.frames, slice.from)));
     this.bytes += sliceBytes(slice) + RAW_RECORD_BYTES * run.records;
     this.blocks.get(block.id)?.add(slice);
     addRun(block, run, sliceBytes(slice));

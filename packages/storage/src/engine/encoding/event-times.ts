@@ -1,5 +1,7 @@
 /** Bounds on the event times of some records. They are stored apart from them, so a search can rule out lost ones. */
 import type { DetectedTimes, TimeWindow } from '@mendlog/core';
+import { joinTimes, NO_TIME } from '@mendlog/query';
+import { SUMMARY_RULES } from './token-filter.js';
 
 export interface EventTimes {
   /** The version of the rules that found them. */
@@ -16,6 +18,18 @@ export function packEventTimes({ rules, times, detectedTimes: { absolute, local 
   const numbers = [rules, ...[times, absolute, local].flatMap(({ fromMs, toMs }) => [fromMs, toMs])];
   for (const [i, number] of numbers.entries()) packed.writeDoubleLE(number, 8 * i);
   return packed;
+}
+
+/** Bounds that cover all of these. Undefined if one is missing or was found by other rules. */
+export function joinEventTimes(packed: readonly (Uint8Array | undefined)[]): Uint8Array | undefined {
+  let [times, absolute, local] = [NO_TIME, NO_TIME, NO_TIME];
+  for (const one of packed.map(unpackEventTimes)) {
+    if (one?.rules !== SUMMARY_RULES) return undefined;
+    times = joinTimes(times, one.times);
+    absolute = joinTimes(absolute, one.detectedTimes.absolute);
+    local = joinTimes(local, one.detectedTimes.local);
+  }
+  return packEventTimes({ rules: SUMMARY_RULES, times, detectedTimes: { absolute, local } });
 }
 
 export function unpackEventTimes(packed: Uint8Array | undefined): EventTimes | undefined {

@@ -19,6 +19,11 @@ export function emptySum(): DigestSum {
   return [0, 0, 0, 0, 0, 0];
 }
 
+/** V8 boxes the numbers of a decoded array, and then those of every sum that is added to it. */
+export function unboxedSum(sum: Readonly<DigestSum>): DigestSum {
+  return [sum[0], sum[1], sum[2], sum[3], sum[4], sum[5]];
+}
+
 /** The halves of `change` may exceed 32 bits. */
 export function addSum(sum: DigestSum, change: Readonly<DigestSum>, sign: 1 | -1): DigestSum {
   const low0 = sum[0] + sign * change[0];

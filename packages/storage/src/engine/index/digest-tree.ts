@@ -8,7 +8,7 @@ import { NUMBER_KEYS, tupleFormat } from '../tables/row-format.js';
 import { Rows, type RowsFormat } from '../tables/rows.js';
 import { TABLES } from '../tables/schema.js';
 import type { Tables } from '../tables/tables.js';
-import { addSum, type DigestSum, emptySum, SUM_RECORDS } from './digest-sum.js';
+import { addSum, type DigestSum, emptySum, SUM_RECORDS, unboxedSum } from './digest-sum.js';
 
 export interface SpanRow {
   readonly sum: DigestSum;
@@ -32,7 +32,7 @@ const SPAN_ROWS: RowsFormat<number, SpanRow> = {
   keys: NUMBER_KEYS,
   values: tupleFormat(
     ({ sum, fromMs, toMs }: SpanRow) => [sum, fromMs, toMs - fromMs] as const,
-    ([sum, fromMs, ms]) => ({ sum, fromMs, toMs: fromMs + ms }),
+    ([sum, fromMs, ms]) => ({ sum: unboxedSum(sum), fromMs, toMs: fromMs + ms }),
   ),
   cachedBytes: () => 400,
 };
@@ -52,7 +52,7 @@ const SEGMENT_ROWS: RowsFormat<number, SegmentRow> = {
         row.isPartial,
       ] as const,
     ([sum, fromMs, ms, blocks, buckets, hasHadTombstones, isPartial]) => ({
-      sum,
+      sum: unboxedSum(sum),
       fromMs,
       toMs: fromMs + ms,
       blocks,

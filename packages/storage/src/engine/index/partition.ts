@@ -13,7 +13,7 @@ import { TABLES } from '../tables/schema.js';
 import type { Tables } from '../tables/tables.js';
 import { AppendIndex, type TrimmedKeys } from './append-index.js';
 import { CorruptRecordSet } from './corrupt-record-set.js';
-import { type DigestSum, emptySum } from './digest-sum.js';
+import { type DigestSum, emptySum, unboxedSum } from './digest-sum.js';
 import { DigestTree } from './digest-tree.js';
 import { PUT_ROWS, type PutRow } from './put-rows.js';
 
@@ -69,7 +69,7 @@ export const PARTITION_ROWS: RowsFormat<number, PartitionRow> = {
         purgedTo,
         lastPosition,
         isDiscarded,
-        root,
+        root: unboxedSum(root),
         trimmedKeys,
       };
     },

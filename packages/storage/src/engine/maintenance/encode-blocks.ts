@@ -85,6 +85,7 @@ async function encodePart(
   return joined.map(({ partition, block, contents, frames }) => {
     if (contents.encoded) return { partition, block, ...contents.encoded };
     const { format, chunks } = encodeRaw(frames, contents.slices, block.id);
-    return { partition, block, format: { ...format, eventTimes: findEventTimes(frames) }, chunks };
+    const eventTimes = contents.eventTimes ?? findEventTimes(frames);
+    return { partition, block, format: { ...format, eventTimes }, chunks };
   });
 }

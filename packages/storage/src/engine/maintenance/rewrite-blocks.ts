@@ -6,6 +6,7 @@
 import { packItems } from '@mendlog/core';
 import { type Block, type Located, liveRecords, partOfRun } from '../blocks/block.js';
 import { BLOCK_RECORDS_MAX, COMPRESSED_RECORDS_MAX } from '../blocks/memtable.js';
+import { joinEventTimes } from '../encoding/event-times.js';
 import { totalBytes } from '../encoding/frames.js';
 import { segmentOf } from '../index/digest-tree.js';
 import type { Partition } from '../index/partition.js';
@@ -52,11 +53,12 @@ export function rewriteBlock({ storage, settings }: StoreState, partition: Parti
     merged.flatMap(({ frames }) => frames),
   );
   const frames = { bytes: packed.bytes, ends: packed.ends, tags: partition.hash(packed) };
+  const eventTimes = joinEventTimes(merged.map(({ block }) => block.stored?.eventTimes));
   for (const { block } of merged) {
     if (block.stored !== undefined) storage.segments.pin(block.stored.file);
     removeBlock(partition, block);
   }
-  const block = storage.memtable.create(partition, id);
+  const block = storage.memtable.create(partition, id, eventTimes);
   for (const [i, { run, counter }] of merged.flatMap(({ records }) => records).entries()) {
     // @mutation rewrite-shifts-positions
     const moved = partOfRun(run, counter - run.counter, 1);

@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest';
+import { findEventTimes } from '../../src/engine/encoding/compress-blocks.js';
+import { joinEventTimes, packEventTimes, unpackEventTimes } from '../../src/engine/encoding/event-times.js';
+import { lineFrame } from '../support/log-lines.js';
+import { groupOf } from '../support/records.js';
+
+const LINES = ['{"time":"2026-03-01T10:00:00Z"}', '2025-07-01 08:00:00 INFO local', 'no time'];
+const timesOf = (...lines: string[]) =>
+  findEventTimes(
+    groupOf(
+      'app',
+      lines.map((line, i) => lineFrame(i + 1, { timeMs: 1.8e12, value: Buffer.from(line) })),
+    ),
+  );
+
+test('event times: those of merged blocks equal those of all their records', () => {
+  const whole = timesOf(...LINES);
+  expect(whole).toBeDefined();
+  expect(joinEventTimes(LINES.map((line) => timesOf(line)))).toEqual(whole);
+});
+
+test('event times: a merged block inherits none if a part has none, or outdated ones', () => {
+  const known = timesOf(...LINES);
+  expect(joinEventTimes([known, undefined])).toBeUndefined();
+  expect(joinEventTimes([known, packEventTimes({ ...unpackEventTimes(known), rules: 0 })])).toBeUndefined();
+});

@@ -35,6 +35,16 @@ describe.each(MATCHERS)('custom format ($kind)', ({ matcher }) => {
       'x y\t\t"a\\" b" 1775250306',
       { _time, a: 'x y', c: 'a\\" b' },
     ],
+    [
+      { timeLayout: '%d|%m|%Y %T %Z' },
+      'n1 03|07|2026 12:00:00 Europe/Berlin up',
+      { _time: '2026-07-03T10:00:00.000Z' },
+    ],
+    [
+      { timeLayout: '%d|%m|%Y %T %Z' },
+      'n1 03|01|2026 12:00:00 Europe/Berlin up',
+      { _time: '2026-01-03T11:00:00.000Z' },
+    ],
     [{ timeLayout: '%A, %B %e %I:%M:%S %p %Z' }, 'n1 Friday, APRIL  3 11:05:06 pm CEST up', { _time }],
     [{ timeLayout: '%d.%m.%Y' }, `${_time} due 01.02.2027`, { _time }],
     [

@@ -1,5 +1,6 @@
 //! A time as a line states it. The partition's zone and the write time supply what it lacks.
 
+use super::zones::offset_in;
 use crate::time::{EventTime, civil_date, days_since_1970};
 use crate::zone::{DAY_MS, HOUR_MS, Zone};
 
@@ -18,6 +19,36 @@ pub enum StatedTime {
         clock: EventTime,
         has_zone: bool,
     },
+}
+
+/// What a parser has read of a timestamp.
+#[derive(Clone, Copy, Default)]
+pub struct TimeFields {
+    pub year: Option<i64>,
+    pub month: i64,
+    pub day: i64,
+    pub seconds: i64,
+    pub nanos: i64,
+    pub offset_minutes: Option<i64>,
+    pub region: Option<&'static str>,
+}
+
+impl TimeFields {
+    pub fn time(&self) -> Option<StatedTime> {
+        let Self { year, month, day, offset_minutes, .. } = *self;
+        let days = days_since_1970(year.unwrap_or(2000), month, day)?;
+        let offset_minutes =
+            offset_minutes.or_else(|| offset_in(year.and(self.region)?, days * 86_400 + self.seconds));
+        let clock = EventTime::after((self.seconds - 60 * offset_minutes.unwrap_or(0)) * 1000, self.nanos);
+        let time = EventTime { ms: days * DAY_MS + clock.ms, ..clock };
+        match (year, offset_minutes.is_some()) {
+            (None, has_zone) => Some(StatedTime::Yearless { month, day, clock, has_zone }),
+            // Placeholders for "never" and "forever".
+            (Some(year), _) if time.ms < 0 || year == 9999 => None,
+            (_, true) => Some(StatedTime::Zoned(time)),
+            (_, false) => Some(StatedTime::Local(time)),
+        }
+    }
 }
 
 impl StatedTime {

@@ -1,9 +1,8 @@
 //! The spellings of a timestamp.
 
-use super::stated_time::StatedTime;
-use super::zones::{abbreviation, leading_region, offset_in};
-use crate::time::{EventTime, days_since_1970, parse_event_time};
-use crate::zone::DAY_MS;
+use super::stated_time::{StatedTime, TimeFields};
+use super::zones::{abbreviation, leading_region};
+use crate::time::parse_event_time;
 
 /// Y is a year, m a month, d a day, b a month's name and a a weekday. x and y are a day and a month in either order,
 /// and n is two digits of unknown meaning. C is a time of day, c one without colons, and z an optional zone.
@@ -54,7 +53,7 @@ pub fn parse_start<'a>(text: &'a [u8], formats: &[&str]) -> Option<(Option<State
     formats.iter().filter(starts_alike).find_map(|format| {
         let mut parts = Parts { rest: text, ..Parts::default() };
         format.bytes().try_for_each(|code| parts.read(code))?;
-        parts.is_at_boundary().then(|| (parts.time(), parts.rest))
+        parts.is_at_boundary().then(|| (parts.fields.time(), parts.rest))
     })
 }
 
@@ -79,47 +78,26 @@ pub fn parse_value(text: &[u8]) -> Option<StatedTime> {
 #[derive(Clone, Copy, Default)]
 struct Parts<'a> {
     rest: &'a [u8],
-    year: Option<i64>,
-    month: i64,
-    day: i64,
-    seconds: i64,
-    nanos: i64,
-    offset_minutes: Option<i64>,
-    region: Option<&'static str>,
+    fields: TimeFields,
 }
 
 impl Parts<'_> {
-    fn time(&self) -> Option<StatedTime> {
-        let Self { year, month, day, offset_minutes, .. } = *self;
-        let days = days_since_1970(year.unwrap_or(2000), month, day)?;
-        let offset_minutes =
-            offset_minutes.or_else(|| offset_in(year.and(self.region)?, days * 86_400 + self.seconds));
-        let clock = EventTime::after((self.seconds - 60 * offset_minutes.unwrap_or(0)) * 1000, self.nanos);
-        let time = EventTime { ms: days * DAY_MS + clock.ms, ..clock };
-        match (year, offset_minutes.is_some()) {
-            (None, has_zone) => Some(StatedTime::Yearless { month, day, clock, has_zone }),
-            // Placeholders for "never" and "forever".
-            (Some(year), _) if time.ms < 0 || year == 9999 => None,
-            (_, true) => Some(StatedTime::Zoned(time)),
-            (_, false) => Some(StatedTime::Local(time)),
-        }
-    }
-
     fn read(&mut self, code: u8) -> Option<()> {
         match code {
-            b'Y' => self.year = Some(self.number(4, 4)?),
-            b'j' => self.year = Some(2000 + self.number(2, 2)?),
-            b'm' | b'x' => self.month = self.number(1, 2)?,
-            b'd' => self.day = self.number(1, 2)?,
+            b'Y' => self.fields.year = Some(self.number(4, 4)?),
+            b'j' => self.fields.year = Some(2000 + self.number(2, 2)?),
+            b'm' | b'x' => self.fields.month = self.number(1, 2)?,
+            b'd' => self.fields.day = self.number(1, 2)?,
             b'y' => {
                 let other = self.number(1, 2)?;
-                (self.month, self.day) = (other.min(self.month), other.max(self.month));
-                if self.day <= 12 && self.day != self.month {
-                    self.day = 0;
+                (self.fields.month, self.fields.day) =
+                    (other.min(self.fields.month), other.max(self.fields.month));
+                if self.fields.day <= 12 && self.fields.day != self.fields.month {
+                    self.fields.day = 0;
                 }
             }
             b'n' => _ = self.number(2, 2)?,
-            b'b' => self.month = self.name(&MONTHS)? + 1,
+            b'b' => self.fields.month = self.name(&MONTHS)? + 1,
             b'a' => _ = self.name(&WEEKDAYS)?,
             b'C' | b'c' => self.clock(code == b'C')?,
             b'z' => {
@@ -144,11 +122,11 @@ impl Parts<'_> {
     fn clock(&mut self, has_colons: bool) -> Option<()> {
         for (index, max) in [23, 59, 60].into_iter().enumerate() {
             if has_colons && index > 0 && self.take(b":").is_none() {
-                self.seconds *= 60;
-                return (index == 2 && self.year.is_some()).then(|| self.attempt(Self::half_day));
+                self.fields.seconds *= 60;
+                return (index == 2 && self.fields.year.is_some()).then(|| self.attempt(Self::half_day));
             }
             let number = self.number(if has_colons { 1 } else { 2 }, 2).filter(|&number| number <= max)?;
-            self.seconds = self.seconds * 60 + number;
+            self.fields.seconds = self.fields.seconds * 60 + number;
         }
         self.attempt(Self::fraction);
         if matches!(self.ahead(), [_, b'M' | b'm', ..]) {
@@ -162,7 +140,8 @@ impl Parts<'_> {
         let is_count = self.take(b".,:")? == b':';
         let before = self.rest.len();
         let number = self.number(1, if is_count { 3 } else { 9 })?;
-        self.nanos = number * 10_i64.pow(if is_count { 6 } else { 9 - (before - self.rest.len()) as u32 });
+        self.fields.nanos =
+            number * 10_i64.pow(if is_count { 6 } else { 9 - (before - self.rest.len()) as u32 });
         while self.number(1, 9).is_some() {}
         Some(())
     }
@@ -170,7 +149,7 @@ impl Parts<'_> {
     fn half_day(&mut self) -> Option<()> {
         self.take(b" ");
         let half = self.name(&[b"AM", b"PM", b"am", b"pm"])? % 2;
-        self.seconds = self.seconds % 43_200 + half * 43_200;
+        self.fields.seconds = self.fields.seconds % 43_200 + half * 43_200;
         self.is_at_boundary().then_some(())
     }
 
@@ -191,7 +170,7 @@ impl Parts<'_> {
                 return None;
             }
         }
-        self.offset_minutes = Some(if sign == b'-' { -minutes } else { minutes });
+        self.fields.offset_minutes = Some(if sign == b'-' { -minutes } else { minutes });
         self.is_at_boundary().then_some(())
     }
 
@@ -203,9 +182,10 @@ impl Parts<'_> {
         if rest.first() == Some(&b'/')
             && let Some(region) = leading_region(self.rest)
         {
-            (self.region, self.rest) = (Some(region), &self.rest[region.len()..]);
+            (self.fields.region, self.rest) = (Some(region), &self.rest[region.len()..]);
         } else {
-            (self.offset_minutes, self.rest) = (self.offset_minutes.or(abbreviation(name)?), rest);
+            (self.fields.offset_minutes, self.rest) =
+                (self.fields.offset_minutes.or(abbreviation(name)?), rest);
         }
         if is_bracketed {
             self.take(b"]")?;

@@ -8,6 +8,8 @@ use crate::time::parse_iso;
 
 /// Words between a time and its level, between a status and its duration, or in a prefix.
 const SKIPPED_MAX: usize = 5;
+/// Longer than the name of any level.
+const LONG_WORD: usize = 16;
 
 pub fn value_length(text: &[u8], shape: Shape, stops: &[u8]) -> usize {
     match shape {
@@ -150,7 +152,8 @@ pub fn after_gap(mut text: &[u8]) -> &[u8] {
 
 /// The level with which `text` starts, and the rest.
 pub fn leading_level(text: &[u8]) -> Option<(Level, &[u8])> {
-    let (word, rest) = text.split_at(text.iter().take_while(|byte| byte.is_ascii_alphanumeric()).count());
+    let length = text.iter().take(LONG_WORD).take_while(|byte| byte.is_ascii_alphanumeric()).count();
+    let (word, rest) = text.split_at(length);
     let continues = matches!(rest, [b'_' | b'=' | b'.' | b'-' | b'@' | 0x80.., ..]);
     Some((Level::named(word).filter(|_| !continues)?, rest))
 }

@@ -3,6 +3,7 @@ import { hash, randomInt } from 'node:crypto';
 import type { PackedGroup } from '@mendlog/core';
 import type * as glue from '../../wasm/search.js';
 import { ALL_RECORDS } from '../filters/parse-query.js';
+import type { CompiledFormat } from '../log-format/compile-format.js';
 import type { QueryRow } from '../pipes/pipe.js';
 import type { Plan } from '../pipes/plan.js';
 import type { Reading } from '../search/reading.js';
@@ -74,14 +75,22 @@ function compiledQuery(
 /** Appends the partition's format to the program, unless it only gives levels that the program does not use. */
 function withFormats(module: Search, program: Uint8Array, usesLevel: () => boolean): CompiledPlan['on'] {
   const plain = compiledQuery(module, program);
+  const byFormat = new WeakMap<CompiledFormat, CompiledPlan['on']>();
   return (name: string, reading: Reading) => {
     const { format } = reading;
     if (format === undefined || !(format.reads.pattern || format.reads.time || usesLevel()))
       return plain(name, reading);
-    const encoded = encodeParts([Number(format.reports === true), ...format.parts]);
-    const own = compiledQuery(module, Buffer.concat([program, encoded]));
-    return { ...own(name, reading), formatId: hash('sha256', encoded, 'base64') };
+    const own = byFormat.get(format) ?? withFormat(module, program, format);
+    byFormat.set(format, own);
+    return own(name, reading);
   };
+}
+
+function withFormat(module: Search, program: Uint8Array, format: CompiledFormat): CompiledPlan['on'] {
+  const encoded = encodeParts([Number(format.reports === true), ...format.parts]);
+  const own = compiledQuery(module, Buffer.concat([program, encoded]));
+  const formatId = hash('sha256', encoded, 'base64');
+  return (name, reading) => ({ ...own(name, reading), formatId });
 }
 
 function compiledPlan(module: Search, plan: Plan): CompiledPlan {

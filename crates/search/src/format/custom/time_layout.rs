@@ -1,9 +1,9 @@
 //! Reads times by a layout in the notation of strptime.
 
-use crate::format::stated_time::StatedTime;
+use crate::format::stated_time::{StatedTime, TimeFields};
 use crate::format::timestamp;
-use crate::time::{EventTime, days_since_1970, parse_event_time};
-use crate::zone::DAY_MS;
+use crate::format::zones::{abbreviation, leading_region};
+use crate::time::parse_event_time;
 
 /// How far into a line a time is sought.
 const SOUGHT_BYTES: usize = 256;
@@ -53,7 +53,7 @@ impl TimeLayout {
                 _ => parts.take(byte)?,
             }
         }
-        (!parts.rest.first().is_some_and(u8::is_ascii_digit)).then_some((parts.time()?, parts.rest))
+        (!parts.rest.first().is_some_and(u8::is_ascii_digit)).then_some((parts.fields.time()?, parts.rest))
     }
 }
 
@@ -66,58 +66,43 @@ fn since_1970(text: &[u8]) -> Option<(StatedTime, &[u8])> {
 #[derive(Default)]
 struct Parts<'a> {
     rest: &'a [u8],
-    year: Option<i64>,
-    month: i64,
-    day: i64,
-    seconds: i64,
-    nanos: i64,
-    offset_ms: Option<i64>,
+    fields: TimeFields,
 }
 
 impl<'a> Parts<'a> {
     /// `later` is the rest of the layout.
     fn read(&mut self, code: u8, later: &[u8]) -> Option<()> {
         match code {
-            b'Y' => self.year = Some(self.number(4, 1970, 9998)?),
-            b'y' => self.year = Some(1970 + (self.number(2, 0, 99)? + 30) % 100),
-            b'm' => self.month = self.number(2, 1, 12)?,
-            b'd' => self.day = self.number(2, 1, 31)?,
-            b'b' => self.month = self.month_name()?,
+            b'Y' => self.fields.year = Some(self.number(4, 1970, 9998)?),
+            b'y' => self.fields.year = Some(1970 + (self.number(2, 0, 99)? + 30) % 100),
+            b'm' => self.fields.month = self.number(2, 1, 12)?,
+            b'd' => self.fields.day = self.number(2, 1, 31)?,
+            b'b' => self.fields.month = self.month_name()?,
             b'a' => _ = self.run(|byte| byte.is_ascii_alphabetic() || !byte.is_ascii())?,
-            b'H' => self.seconds += 3600 * self.number(2, 0, 23)?,
-            b'I' => self.seconds += 3600 * (self.number(2, 1, 12)? % 12),
+            b'H' => self.fields.seconds += 3600 * self.number(2, 0, 23)?,
+            b'I' => self.fields.seconds += 3600 * (self.number(2, 1, 12)? % 12),
             b'p' => {
                 let name = self.rest.split_off(..2)?;
-                self.seconds +=
+                self.fields.seconds +=
                     43_200 * [b"am", b"pm"].iter().position(|half| name.eq_ignore_ascii_case(*half))? as i64;
             }
-            b'M' => self.seconds += 60 * self.number(2, 0, 59)?,
+            b'M' => self.fields.seconds += 60 * self.number(2, 0, 59)?,
             b'S' => {
-                self.seconds += self.number(2, 0, 60)?;
+                self.fields.seconds += self.number(2, 0, 60)?;
                 if matches!(self.rest, [b'.', b'0'..=b'9', ..]) && !later.starts_with(b".") {
                     self.take(b'.')?;
                     self.read(b'f', later)?;
                 }
             }
-            b'f' => self.nanos = value_of(self.run(u8::is_ascii_digit)?.iter().chain(&[b'0'; 9]).take(9)),
-            b'L' => self.nanos = 1_000_000 * self.number(3, 0, 999)?,
+            b'f' => {
+                self.fields.nanos = value_of(self.run(u8::is_ascii_digit)?.iter().chain(&[b'0'; 9]).take(9))
+            }
+            b'L' => self.fields.nanos = 1_000_000 * self.number(3, 0, 999)?,
             b'z' => self.zone()?,
             b'%' => self.take(code)?,
             _ => return None,
         }
         Some(())
-    }
-
-    fn time(&self) -> Option<StatedTime> {
-        let Self { year, month, day, offset_ms, .. } = *self;
-        let clock = EventTime::after(self.seconds * 1000 - offset_ms.unwrap_or(0), self.nanos);
-        let time =
-            EventTime { ms: days_since_1970(year.unwrap_or(2000), month, day)? * DAY_MS + clock.ms, ..clock };
-        (time.ms >= 0).then_some(match (year, offset_ms.is_some()) {
-            (None, has_zone) => StatedTime::Yearless { month, day, clock, has_zone },
-            (_, true) => StatedTime::Zoned(time),
-            (_, false) => StatedTime::Local(time),
-        })
     }
 
     fn month_name(&mut self) -> Option<i64> {
@@ -129,13 +114,14 @@ impl<'a> Parts<'a> {
 
     /// A name, an offset, or both as in `GMT+2`. An unknown or ambiguous name leaves the partition's zone.
     fn zone(&mut self) -> Option<()> {
+        if let Some(region) = leading_region(self.rest).filter(|region| region.contains('/')) {
+            (self.fields.region, self.rest) = (Some(region), &self.rest[region.len()..]);
+            return Some(());
+        }
         let name = self.run(|byte| byte.is_ascii_alphabetic() || matches!(byte, b'/' | b'_'));
         let [sign @ (b'+' | b'-'), b'0'..=b'9', ..] = *self.rest else {
-            if let Some(StatedTime::Zoned(time)) =
-                timestamp::parse_value(&[b"2000-01-01 00:00:00 ", name?].concat())
-            {
-                self.offset_ms.get_or_insert(days_since_1970(2000, 1, 1)? * DAY_MS - time.ms);
-            }
+            let named = if matches!(name?, b"Z" | b"z") { Some(0) } else { abbreviation(name?).flatten() };
+            self.fields.offset_minutes = self.fields.offset_minutes.or(named);
             return Some(());
         };
         self.take(sign)?;
@@ -144,7 +130,7 @@ impl<'a> Parts<'a> {
             self.take(b':');
             minutes += self.number(2, 0, 59)?;
         }
-        self.offset_ms = Some(60_000 * if sign == b'-' { -minutes } else { minutes });
+        self.fields.offset_minutes = Some(if sign == b'-' { -minutes } else { minutes });
         Some(())
     }
 

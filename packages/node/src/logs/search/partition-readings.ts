@@ -1,12 +1,13 @@
 /** The `timeZone` and `logFormat` of each partition for one query. They are fixed at their first use, so that no answer mixes two. */
 
 import { type CatalogEntry, mergeEntries } from '@mendlog/core/cluster';
-import type { ReadingOptions } from '@mendlog/query';
+import { type Reading, type ReadingOptions, readingOf } from '@mendlog/query';
 import type { Catalog } from '../../cluster/catalog/catalog.js';
 
 export class PartitionReadings {
   readonly #catalog: Pick<Catalog, 'entry'>;
   readonly #readings = new Map<string, ReadingOptions>();
+  readonly #compiled = new Map<string, Reading>();
 
   constructor(catalog: Pick<Catalog, 'entry'>) {
     this.#catalog = catalog;
@@ -22,5 +23,12 @@ export class PartitionReadings {
   of(partition: string): ReadingOptions {
     this.fix(partition, []);
     return this.#readings.get(partition) ?? {};
+  }
+
+  /** Throws BAD_REQUEST. */
+  compiled(partition: string): Reading {
+    const reading = this.#compiled.get(partition) ?? readingOf(this.of(partition));
+    this.#compiled.set(partition, reading);
+    return reading;
   }
 }

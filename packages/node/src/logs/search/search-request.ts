@@ -8,7 +8,6 @@ import {
   type Matcher,
   type PlanOptions,
   planQuery,
-  readingOf,
 } from '@mendlog/query';
 import type { RequestedLevel } from '../../protocol/record-service.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
@@ -44,5 +43,5 @@ export function compilerOf(
     return () => compiled;
   }
   const plan = matcher.compilePlan(planQuery(query, detection.options));
-  return (partition) => plan.on(detection.shownName(partition), readingOf(detection.readings.of(partition)));
+  return (partition) => plan.on(detection.shownName(partition), detection.readings.compiled(partition));
 }

@@ -9,7 +9,6 @@ import {
   GroupCounts,
   type Matcher,
   parseSearchCursor,
-  readingOf,
   TopHits,
 } from '@mendlog/query';
 import type { Catalog } from '../../../cluster/catalog/catalog.js';
@@ -153,7 +152,7 @@ function scopeOf(
     prefix,
     neighbours: (request) => searches.neighbours(request, level, caller),
     shownName,
-    readingOf: (partition) => readingOf(readings.of(partition)),
+    readingOf: (partition) => readings.compiled(partition),
     window: windowOf(input),
     nowMs: parts.runtime.wallMs(),
     pace: () => searches.pace(caller),

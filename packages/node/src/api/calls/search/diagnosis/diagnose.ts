@@ -1,6 +1,6 @@
 /** Finds what a query has probably not understood: its own terms, or the fields and times of its records. */
 
-import { itemAt, packItems, type TimeWindow } from '@mendlog/core';
+import { itemAt, packItems, type TimeWindow, toMendlogError } from '@mendlog/core';
 import {
   type FilterHint,
   fieldUse,
@@ -61,9 +61,15 @@ async function allWarnings(evidence: Evidence, answer: Answer): Promise<string[]
     missedWarnings(evidence, answer, partitions),
     zoneWarnings(evidence),
   ]);
+  const failed = checks.find((check) => check.status === 'rejected');
   return [
     ...fieldUse(answer.pipeline).warnings,
     ...checks.flatMap((check) => (check.status === 'fulfilled' ? check.value : [])),
+    ...(failed === undefined
+      ? []
+      : [
+          `the result is complete, but warnings about it may be missing: ${toMendlogError(failed.reason).message}`,
+        ]),
   ];
 }
 

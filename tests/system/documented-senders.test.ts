@@ -74,7 +74,9 @@ test.each([
     const { token } = await client.createToken('sender', { append: ['syslog'], read: ['syslog'] });
     const env = { MENDLOG_CLUSTER: node.url, MENDLOG_TOKEN: token };
     const startShipper = () =>
-      page === 'details/ingest.md' ? mendlog(['ship', 'syslog', '--syslog', `tcp://:${port + 1}`], { env }) : undefined;
+      page === 'details/ingest.md'
+        ? mendlog(['ship', 'syslog', '--syslog', `tcp://:${port + 1}`], { env })
+        : undefined;
     const [documented = ''] = docBlocks(page, `text ${file}`);
     const settings = documented
       .replace('5514', `${port + 1}`)

@@ -242,8 +242,7 @@ test('S3: more partitions than slots are archived, ClickHouse queries the files,
   expect(await inArchive(s3, 'archive')).toHaveLength(42);
 
   const [, query = ''] =
-    /```sql\n([^`]+)```/.exec(readFileSync(join(import.meta.dirname, '../../docs/mirrors.md'), 'utf8')) ??
-    [];
+    /```sql\n([^`]+)```/.exec(readFileSync(join(import.meta.dirname, '../../docs/mirrors.md'), 'utf8')) ?? [];
   const sql = query.replace('https://logs.s3.amazonaws.com', `${s3.options.endpoint}/${BUCKET}`);
   const program = 'import chdb, sys; print(chdb.query(sys.argv[1], "CSV"), end="")';
   await using clickhouse = startCommand('python3', ['-c', program, sql], { env: s3.env, cwd: folder.path });

@@ -98,7 +98,7 @@ export const LOW_LEVEL = new Set(
   `ApiServer ApiServerOptions AppRouter AppRouterError clusterSecret ConsumerState createApiServer Described DEVELOPMENT_SECRET
   DigestKernel Disks Health HintStats Jobs JobsQuery Layout Loaded MembershipNote MembershipRequest NewTokenInput NodeCalls
   MemoryDisk parseListen Partitions PeerService peerToken Preview Processes ReadOutcome SearchCounts SearchPage Segment Segments
-  Service Summary TailEvent TokenFacts Trigger`.split(/\s+/),
+  MerkleTreePair Service Summary TailEvent TokenFacts Trigger`.split(/\s+/),
 );
 
 /** The methods of these take the store's internal types, which get no sections of their own. */

@@ -46,7 +46,10 @@ export function writePage(
 
 /** Fields that change on every run. Only their type and format are compared. */
 const VARYING =
-  /^(version|versions|timeMs|eventTimeMs|firstTimeMs|lastTimeMs|durationMs|took|rootHash|root|root1|root2|jobIds|createdAt|startedAt|finishedAt|expiresAt|nextAttemptAt|bytesExchanged|bytesSent|bytesReceived|diskFreeBytes|diskTotalBytes|storedBytes|oldestAgeMs|acks|cursor|next|id|token)$/;
+  /^(version|versions|timeMs|eventTimeMs|firstTimeMs|lastTimeMs|durationMs|took|rootHash|root|root1|root2|digest1|digest2|firstMissing|jobIds|createdAt|startedAt|finishedAt|expiresAt|nextAttemptAt|bytesExchanged|bytesSent|bytesReceived|diskFreeBytes|diskTotalBytes|storedBytes|oldestAgeMs|acks|cursor|next|id|token)$/;
+
+/** Fields that depend on how far the background comparisons have come. */
+const BACKGROUND = /^(verifiedAt|oldestVerifiedAt|neverVerified)$/;
 
 /** A body as it is compared: JSON with what varies replaced by its form, or text line by line. */
 export function formOf(body: string): unknown {
@@ -61,7 +64,9 @@ function formOfJson(value: unknown, key: string): unknown {
   if (Array.isArray(value)) return value.map((item) => formOfJson(item, key));
   if (typeof value === 'object' && value !== null) {
     // Whether there is a forecast depends on what else writes to this machine's disk.
-    const fields = Object.entries(value).filter(([name]) => name !== 'diskDaysLeft');
+    const fields = Object.entries(value).filter(
+      ([name]) => name !== 'diskDaysLeft' && !BACKGROUND.test(name),
+    );
     return Object.fromEntries(fields.map(([name, inner]) => [name, formOfJson(inner, name)]));
   }
   // The one that is built: native, else wasm.

@@ -2,7 +2,7 @@ export { type ErrorCode, MendlogError } from '@mendlog/core';
 export type { LogFormat, PartitionSettings } from '@mendlog/core/cluster';
 export type { Retention, RetentionRule } from '@mendlog/core/logs';
 export type { ConsistencyLevel, Level, WriteLevel, WriteOrder } from '@mendlog/core/quorum';
-export type { HealthCheck } from '@mendlog/node';
+export type { HealthCheck, ProofStatus, Verification } from '@mendlog/node';
 export { type CountGroup, logsql, type QueryResult, type QueryValue } from '@mendlog/query';
 export type { LostRecord, TailCursor, TailGap, TailPlace } from '@mendlog/transport/tail';
 export type { ReadyOptions } from '@mendlog/transport/waiting';
@@ -16,6 +16,7 @@ export type {
   PartitionTotals,
   UpdateOptions,
 } from './admin/partition-options.js';
+export type { ProofOptions, VerifyOptions } from './admin/proof-calls.js';
 export type { RetentionAdmin, RuleOptions } from './admin/retention-admin.js';
 export type { CreateTokenOptions, RevokedToken, Token } from './admin/token-admin.js';
 export type {

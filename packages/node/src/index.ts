@@ -38,5 +38,6 @@ export type { Gateway, GatewayOptions } from './process/gateway/gateway.js';
 export { letHeapGrow } from './process/lifecycle/heap-growth.js';
 export type { MendlogNode } from './process/lifecycle/mendlog-node.js';
 export type { ConsumerState } from './protocol/consumer-messages.js';
+export type { MerkleTreePair, ProofStatus, Verification } from './protocol/proof-messages.js';
 export type { ReadOutcome } from './protocol/record-service.js';
 export type { LimitOptions } from './settings/server-settings.js';

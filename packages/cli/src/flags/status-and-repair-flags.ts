@@ -1,4 +1,4 @@
-/** Defines `mendlog status`, `jobs`, `repair`, `healing` and `hints`. */
+/** Defines `mendlog status`, `jobs`, `verify`, `repair`, `healing` and `hints`. */
 
 import { JOB_STATUSES } from '@mendlog/core/repair';
 import { type Command, Option } from 'commander';
@@ -21,6 +21,15 @@ export function addStatusAndRepairCommands(program: Command): void {
     .addHelpText('after', examples('mendlog jobs --status FAILED'))
     .action((options) =>
       exec(async (signal) => (await import('../operating/jobs.js')).runJobs(options, signal)),
+    );
+
+  clusterCommand(program, 'verify')
+    .argument('[partition]', 'name of a partition (default: all partitions)')
+    .description('compare all replicas without repairing them, and fail unless they are equal')
+    .option('--status', 'only show when each partition was last verified and scrubbed')
+    .addHelpText('after', examples('mendlog verify', 'mendlog verify logs --json', 'mendlog verify --status'))
+    .action((name, options) =>
+      exec(async (signal) => (await import('../operating/verify.js')).runVerify(name, options, signal)),
     );
 
   clusterCommand(program, 'repair')

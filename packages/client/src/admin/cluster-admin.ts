@@ -1,10 +1,18 @@
 /** Shows and changes the members of the cluster. A change runs on the nodes, and continues if its caller stops. */
 import { MendlogError, toMendlogError } from '@mendlog/core';
-import type { HealingLimit, MembershipPlan, MembershipRequest, MembershipStatus } from '@mendlog/node';
+import type {
+  HealingLimit,
+  MembershipPlan,
+  MembershipRequest,
+  MembershipStatus,
+  ProofStatus,
+  Verification,
+} from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/node-pool.js';
 import { checkNames, namesOf } from '../option-names.js';
 import type { ChangeOptions } from './partition-options.js';
+import { callProof, type ProofOptions, type VerifyOptions } from './proof-calls.js';
 
 export interface WaitOptions extends ChangeOptions {
   /** Called several times a second until the change has ended. */
@@ -21,6 +29,14 @@ const OPTION_NAMES = namesOf<MembershipOptions>({
   replicationFactor: true,
   bytesPerSecond: true,
   onProgress: true,
+  signal: true,
+});
+const VERIFY_NAMES = namesOf<VerifyOptions>({ partition: true, limit: true, signal: true });
+const PROOF_NAMES = namesOf<ProofOptions>({
+  partition: true,
+  limit: true,
+  order: true,
+  cursor: true,
   signal: true,
 });
 const POLL_MS = 200;
@@ -63,6 +79,28 @@ export class ClusterAdmin {
   abort({ signal }: ChangeOptions = {}): Promise<MembershipStatus> {
     return untilAborted(signal, () =>
       this.#pool.request('', ({ call }) => call.membership.abort.mutate(undefined, { signal })),
+    );
+  }
+
+  /** Compares all replicas now, without repairing them. It also resolves if they differ: check `isEqual`. */
+  async verify(options: VerifyOptions = {}): Promise<Verification> {
+    checkNames('verify', options, VERIFY_NAMES);
+    const { partition: partitionId, limit, signal } = options;
+    return await callProof(
+      this.#pool,
+      ({ verify }, how) => verify.query({ partitionId, limit }, how),
+      signal,
+    );
+  }
+
+  /** Returns when the replicas of each partition were last verified equal, and when they were last scrubbed. */
+  async proof(options: ProofOptions = {}): Promise<ProofStatus> {
+    checkNames('proof', options, PROOF_NAMES);
+    const { partition: partitionId, signal, ...page } = options;
+    return await callProof(
+      this.#pool,
+      ({ status }, how) => status.query({ partitionId, ...page }, how),
+      signal,
     );
   }
 

@@ -12,7 +12,7 @@ type Alternatives = 'adoptPurge' | 'arrivalsOf' | 'shipping';
 
 export interface CompleteStore extends Required<Omit<Store, Alternatives>>, Pick<Store, Alternatives> {
   /** Whether the engine has these members itself. Their defaults cannot stand in for every use. */
-  readonly supports: Readonly<Record<'changeTracking' | 'handover' | 'listKeys', boolean>>;
+  readonly supports: Readonly<Record<'changeTracking' | 'handover' | 'integrity' | 'listKeys', boolean>>;
   /** See StoreIntegrity.rewrites(); 0 if the engine does not count them. */
   rewrites(partition: string): number;
 }
@@ -43,6 +43,7 @@ export function completeStore(store: Store): CompleteStore {
     supports: {
       changeTracking: store.changeTracking !== undefined,
       handover: store.handover !== undefined,
+      integrity: store.integrity !== undefined,
       listKeys: store.listKeys !== undefined,
     },
     integrity: store.integrity ?? NO_INTEGRITY,

@@ -90,6 +90,17 @@ export {
   hintWithout,
 } from './hints/hinted-records.js';
 export { planReplay } from './hints/replay-plan.js';
+export { branchesAt, treeShape } from './proof/digest-tree.js';
+export {
+  type CompleteListing,
+  countersOfGaps,
+  type Gap,
+  gapsBetween,
+  recordsInGaps,
+  remainingGaps,
+  versionsInGap,
+} from './proof/gaps.js';
+export { type Matched, MatchTimes } from './proof/match-times.js';
 export { COMPARED_PAGE_MAX, type ComparedPage } from './recovery/catch-up.js';
 export {
   type ClusterClaim,

@@ -13,7 +13,12 @@ function minimalEngine(): Store {
 test('complete store: an engine without optional members gets defaults that skip and hide nothing', async () => {
   const store = completeStore(minimalEngine());
   await store.apply([groupOf('p', [frame(1), frame(2)])], []);
-  expect(store.supports).toEqual({ changeTracking: false, handover: false, listKeys: false });
+  expect(store.supports).toEqual({
+    changeTracking: false,
+    handover: false,
+    integrity: false,
+    listKeys: false,
+  });
   expect([store.changeTracking.takeChanged(), store.changeTracking.takeChanged()]).toEqual([['p'], ['p']]);
   expect([...store.usage.extents('p')]).toEqual([{ from: 1, to: 2, bytes: store.summary('p')?.bytes }]);
   expect(store.usage.skipOlder('p', 1, Number.MAX_SAFE_INTEGER)).toBe(1);

@@ -7,6 +7,7 @@ import type { Handlers } from '../protocol/handler-types.js';
 import type { MerkleBuild, MerkleComparison } from '../protocol/merkle-messages.js';
 import type { PartitionDetails } from '../protocol/partition-details.js';
 import type { peer } from '../protocol/peer-procedures.js';
+import type { MerkleTreePair, ProofStatus, Verification } from '../protocol/proof-messages.js';
 import type { RecordService } from '../protocol/record-service.js';
 import { LOCAL_CALLER } from '../protocol/request-caller.js';
 import type { Disks, Health, Layout, Summary } from './calls/cluster/procedures.js';
@@ -22,6 +23,12 @@ import {
 } from './calls/membership/procedures.js';
 import type { merkle } from './calls/merkle/procedures.js';
 import type { Partitions } from './calls/partitions/procedures.js';
+import {
+  type ProofQuery,
+  proof as proofCalls,
+  type TreesQuery,
+  type VerifyQuery,
+} from './calls/proof/procedures.js';
 import { type RetentionPreview, retention as retentionCalls } from './calls/retention/procedures.js';
 
 /** The calls that a node serves to its peers. */
@@ -59,6 +66,11 @@ export interface Service extends RecordService {
   setRetentionRule(rule: RetentionRule): Promise<RetentionRule>;
   removeRetentionRule(pattern: string): Promise<void>;
 
+  /** Compares all replicas without repairing them. */
+  verify(query?: VerifyQuery): Promise<Verification>;
+  /** Returns when partitions were last verified and scrubbed. */
+  proof(query?: ProofQuery): Promise<ProofStatus>;
+  merkleTrees(query: TreesQuery): Promise<MerkleTreePair>;
   merkleBuild(partition: string, nodeUrl: string): Promise<MerkleBuild>;
   merkleCompare(partition: string, node1Url: string, node2Url: string): Promise<MerkleComparison>;
   merkleHealth(): Promise<Awaited<ReturnType<Handlers<typeof merkle>['health']>>>;
@@ -82,7 +94,7 @@ function copyOf({ partition, bytes, ends }: PackedGroup): PackedGroup {
 
 export function serviceOf(
   records: RecordService,
-  { cluster, membership, partitions, retention, merkle, hints, antiEntropy }: NodeHandlers,
+  { cluster, membership, partitions, retention, merkle, proof, hints, antiEntropy }: NodeHandlers,
 ): Service {
   const caller = LOCAL_CALLER;
   return {
@@ -111,6 +123,9 @@ export function serviceOf(
       retention.preview(valid(retentionCalls.preview.declared.input, rule), caller),
     setRetentionRule: async (rule) => retention.set(valid(retentionCalls.set.declared.input, rule), caller),
     removeRetentionRule: async (pattern) => void (await retention.remove({ pattern }, caller)),
+    verify: async (query = {}) => proof.verify(valid(proofCalls.verify.declared.input, query), caller),
+    proof: async (query = {}) => proof.status(valid(proofCalls.status.declared.input, query), caller),
+    merkleTrees: async (query) => proof.trees(valid(proofCalls.trees.declared.input, query), caller),
     merkleBuild: async (partitionId, nodeUrl) => merkle.build({ partitionId, nodeUrl }, caller),
     merkleCompare: async (partitionId, node1Url, node2Url) =>
       merkle.compare({ partitionId, node1Url, node2Url }, caller),

@@ -28,6 +28,8 @@ interface Announcement extends FeatureFlags {
 const INFERRED = {
   /** `tokenSummary` and `tokenPage`. */
   hasTokenPages: ({ hasAllTokens }: Announcement) => hasAllTokens !== undefined,
+  /** `proofReport`, `proofs`, `verified`, and the public `proof` calls. */
+  hasProofs: ({ hasOffers }: Announcement) => hasOffers === true,
   /** The partition option `logFormat`, which came in the same release as offers. */
   hasLogFormats: ({ hasOffers }: Announcement) => hasOffers === true,
   /** Its purge watermarks are evidence. Without safe recovery, a node raises them early until it is in sync. */

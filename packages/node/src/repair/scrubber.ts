@@ -43,6 +43,8 @@ export class Scrubber {
   readonly #ticks: PeriodicTask;
   #steps: Iterator<IntegrityStep> | undefined;
   #beginsAtMs: number;
+  #walkBeganAtMs = 0;
+  #scrubbedAtMs: number | undefined;
   #walks = 0;
   #records = 0;
   readonly #found = { record: 0, entry: 0, index: 0 };
@@ -58,6 +60,11 @@ export class Scrubber {
   get counts(): ScrubCounts {
     const damaged = recordsOf(this.#options.store.damaged());
     return { walks: this.#walks, records: this.#records, found: { ...this.#found }, damaged };
+  }
+
+  /** The wall-clock time at which the last complete scan of this process began. */
+  get scrubbedAtMs(): number | undefined {
+    return this.#scrubbedAtMs;
   }
 
   close(): void {
@@ -78,12 +85,14 @@ export class Scrubber {
     const { store, bytesPerSecondMax, pauseMs } = this.#options;
     const endsAtMs = this.#runtime.now() + TICK_WORK_MS;
     let bytes = (bytesPerSecondMax * TICK_MS) / 1000;
+    if (this.#steps === undefined) this.#walkBeganAtMs = this.#runtime.wallMs();
     this.#steps ??= store.checkSteps();
     while (bytes > 0 && this.#runtime.now() < endsAtMs) {
       const step = this.#steps.next();
       if (step.done === true) {
         this.#steps = undefined;
         this.#walks++;
+        this.#scrubbedAtMs = this.#walkBeganAtMs;
         this.#beginsAtMs = this.#runtime.now() + pauseMs;
         return;
       }

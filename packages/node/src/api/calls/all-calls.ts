@@ -13,6 +13,7 @@ import { membership } from './membership/procedures.js';
 import { merkle } from './merkle/procedures.js';
 import { partitions } from './partitions/procedures.js';
 import { processes } from './processes/procedures.js';
+import { proof } from './proof/procedures.js';
 import { records } from './records/procedures.js';
 import { retention } from './retention/procedures.js';
 import { search } from './search/procedures.js';
@@ -29,6 +30,7 @@ export const jsonCalls: JsonCalls = {
   cluster,
   membership,
   merkle,
+  proof,
   hints,
   antiEntropy,
   healing,
@@ -46,6 +48,7 @@ type JsonCalls = {
   readonly cluster: typeof cluster;
   readonly membership: typeof membership;
   readonly merkle: typeof merkle;
+  readonly proof: typeof proof;
   readonly hints: typeof hints;
   readonly antiEntropy: typeof antiEntropy;
   readonly healing: typeof healing;

@@ -18,6 +18,7 @@ import { membershipHandlers } from './membership/handlers.js';
 import { merkleOnNode } from './merkle/handlers.js';
 import { partitionsOnNode } from './partitions/handlers.js';
 import { processHandlers } from './processes/handlers.js';
+import { proofOnNode } from './proof/handlers.js';
 import { recordHandlers } from './records/handlers.js';
 import { retentionOnNode } from './retention/handlers.js';
 import { searchOnNode } from './search/node-handlers.js';
@@ -51,6 +52,7 @@ export function nodeHandlers(
       ownChanges: (after) => partitionUpdates(replica, after),
     }),
     membership: membershipHandlers({ ...replica, hasSecret }),
+    proof: proofOnNode(replica),
     merkle: merkleOnNode(replica),
     hints: hintsOnNode(replica),
     antiEntropy: jobsOnNode(antiEntropy),

@@ -62,6 +62,7 @@ export function metricSourcesOf(
     jobs: () => antiEntropy.countByStatus(),
     oldestPendingJobMs: () => antiEntropy.oldestPendingMs(),
     unverifiedMs: () => detector?.unverifiedMs ?? 0,
+    oldestProofMs: (kind) => replica.proofs.oldestAgeMs(kind),
     cachedTrees: () => trees.cachedTrees,
     heldPartitions: () => replica.retention.heldBack?.count ?? 0,
     keyHeldPartitions: () => replica.retention.heldByKeys?.count ?? 0,

@@ -35,6 +35,7 @@ export interface MetricSources {
   /** The age of the oldest pending job, or 0 if there is none. */
   oldestPendingJobMs(): number;
   unverifiedMs(): number;
+  oldestProofMs(kind: 'verified' | 'scrubbed'): number;
   cachedTrees(): number;
   /** Partitions in which retention is waiting for a consumer. */
   heldPartitions(): number;
@@ -161,6 +162,16 @@ export function registerStateGauges(registry: Registry, sources: MetricSources):
     'mendlog_unverified_age_seconds',
     'Age of the oldest data that has not been verified against all other replicas',
     () => sources.unverifiedMs() / 1000,
+  );
+  gauge(
+    'mendlog_oldest_verified_age_seconds',
+    'Longest time since the replicas of a partition were verified equal',
+    () => sources.oldestProofMs('verified') / 1000,
+  );
+  gauge(
+    'mendlog_oldest_scrubbed_age_seconds',
+    'Longest time since a replica of a partition was scrubbed',
+    () => sources.oldestProofMs('scrubbed') / 1000,
   );
   gauge(
     'mendlog_damaged_records',

@@ -18,6 +18,7 @@ import { membershipHandlers } from '../../api/calls/membership/handlers.js';
 import { merkleOnGateway } from '../../api/calls/merkle/handlers.js';
 import { partitionsOnGateway } from '../../api/calls/partitions/handlers.js';
 import { processHandlers, type Supervisor } from '../../api/calls/processes/handlers.js';
+import { proofOnGateway } from '../../api/calls/proof/handlers.js';
 import { recordHandlers } from '../../api/calls/records/handlers.js';
 import { searchOnGateway } from '../../api/calls/search/gateway-handlers.js';
 import { tokenHandlers } from '../../api/calls/tokens/handlers.js';
@@ -138,6 +139,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     cluster: clusterOnGateway(clusterNodes, { runtime, placement, clocks }),
     membership: membershipHandlers({ peers, hasSecret: options.secret !== undefined }),
     search: searchOnGateway(clusterNodes),
+    proof: proofOnGateway(clusterNodes),
     merkle: merkleOnGateway(clusterNodes),
     hints: hintsOnGateway(clusterNodes),
     antiEntropy: jobsOnGateway(clusterNodes),

@@ -52,6 +52,7 @@ export interface NodePorts<Server extends NodeServer> extends NetworkPorts {
   readonly scanHelper?: ScanHelper | undefined;
   readonly observer?: ReplicationObserver;
   openStorage(context: StorageContext): Promise<NodeStore>;
+  startProofTask?(replica: Replica): { close(): Promise<void> };
   createServer(options: ApiServerOptions): Server;
 }
 
@@ -203,6 +204,7 @@ export async function startNode<Server extends NodeServer>(
   metrics.observe(metricSourcesOf(replica, { totals, disk, forecast, gate, faults: server.faults }));
 
   const warmUp = scheduleWarmUp(replica, () => disk.storedBytes.compressed ?? 0);
+  const proofTask = ports.startProofTask?.(replica);
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => {
     // No load balancer sends calls to a node that failed to start.
@@ -211,9 +213,11 @@ export async function startNode<Server extends NodeServer>(
     forecast.close();
     if (diskMonitor.problem === 'stalled')
       log.warn('the shutdown waits for a stalled disk; killing the process loses no acknowledged write');
-    closing ??= Promise.all([drainServer(runtime, server, shutdown), warmUp.close()]).then(() =>
-      shutDown({ replica, server, storage }),
-    );
+    closing ??= Promise.all([
+      drainServer(runtime, server, shutdown),
+      warmUp.close(),
+      proofTask?.close(),
+    ]).then(() => shutDown({ replica, server, storage }));
     return closing;
   };
   try {

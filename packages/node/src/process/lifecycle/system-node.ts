@@ -7,6 +7,7 @@ import { scanThread } from '../../logs/search/scan-thread.js';
 import type { NodeOptions } from '../config/node-options.js';
 import { type RunningNode, startNode } from './node-lifecycle.js';
 import { openNodeStore } from './node-store.js';
+import { startProofTask } from './proof-task.js';
 
 export function startSystemNode(options: NodeOptions): Promise<RunningNode<ApiServer>> {
   return startNode(options, {
@@ -16,6 +17,7 @@ export function startSystemNode(options: NodeOptions): Promise<RunningNode<ApiSe
     matcher: loadMatcher(),
     scanHelper: scanThread,
     openStorage: (context) => openNodeStore(options, context),
+    startProofTask: (replica) => startProofTask(replica, options.dataDir),
     createServer: createApiServer,
   });
 }

@@ -14,6 +14,7 @@ import { FINGERPRINT_BYTES, type FingerprintResponse } from '../fingerprint-chec
 import type { MerkleComparison, TreeView } from '../merkle-messages.js';
 import type { PackedRange, PackedSnapshots } from '../packed-snapshots.js';
 import { mutation, query } from '../peer-call.js';
+import type { PartitionProof, ProofReport } from '../proof-messages.js';
 import { Bytes, Counter, NodeId, PartitionId } from '../schemas.js';
 import {
   type Packed,
@@ -35,6 +36,7 @@ const ReplicaSummaryShape = z.object({
 
 const Segment = z.int().min(0).max(allRows(0).to);
 
+export const PROOFS_PER_PAGE = 10_000;
 export const ABANDONED_CLAIMS_MAX = 256;
 
 const ClaimId = z.string().max(100);
@@ -139,6 +141,14 @@ export const repairCalls = {
       suspects: z.array(PartitionId).max(VERIFIED_MAX),
     }),
   ).returns<FingerprintResponse>(),
+  proofReport: query(z.object({})).returns<ProofReport>(),
+  /** This node's proof ledger in name order, starting at the given name. */
+  proofs: query(
+    z.object({ from: z.string().max(LIMITS.partitionNameMax), limit: z.int().min(1).max(PROOFS_PER_PAGE) }),
+    { inAnyEpoch: true },
+  ).returns<{ readonly proofs: readonly PartitionProof[] }>(),
+  /** The result of a verification that began `ageMs` ago. */
+  verified: mutation(Partitions.extend({ isEqual: z.boolean(), ageMs: z.number().min(0) })).returns<void>(),
   /** For records of which no replica has an intact copy. */
   placeholders: query(Versions).returns<{ readonly placeholders: readonly Placeholder[] }>(),
   /** Queues a repair job here, for a node that found missing records or received a repair request. */

@@ -8,7 +8,7 @@
  */
 
 import { type FingerprintSource, type Store, toMendlogError } from '@mendlog/core';
-import { type ReplicaVerdict, UnverifiedPartitions } from '@mendlog/core/repair';
+import { MatchTimes, type ReplicaVerdict, UnverifiedPartitions } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import { PeriodicTask } from '../../common/periodic-task.js';
@@ -21,6 +21,7 @@ import {
   watermarksOf,
 } from '../../protocol/fingerprint-check.js';
 import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
+import type { ProofReport } from '../../protocol/proof-messages.js';
 import type { ChangedPartitions } from './changed-partitions.js';
 
 export interface DivergenceDetectorOptions {
@@ -50,6 +51,7 @@ export class DivergenceDetector {
   readonly #runtime: Runtime;
   readonly #options: DivergenceDetectorOptions;
   readonly #unverified = new UnverifiedPartitions();
+  readonly #matches = new MatchTimes();
   readonly #heartbeats = new Map<string, Heartbeat>();
   readonly #rounds: PeriodicTask;
   #comparable: ReadonlySet<string> = new Set();
@@ -74,6 +76,11 @@ export class DivergenceDetector {
     return nowMs - Math.min(this.#unverified.oldestMs ?? nowMs, this.#incompleteSinceMs ?? nowMs);
   }
 
+  get matched(): ProofReport['matched'] {
+    const matched = this.#matches.matched(this.#runtime.now());
+    return matched && { ...matched, nodes: [...this.#comparable] };
+  }
+
   /** Whether the detector keeps up with this peer, so that a scheduled comparison would find nothing more. */
   isVerified(nodeId: string): boolean {
     const lagMs = this.#runtime.now() - (this.#unverified.oldestMs ?? Number.POSITIVE_INFINITY);
@@ -94,10 +101,13 @@ export class DivergenceDetector {
     this.#updateView();
     const { revision, partitions } = ledger.changedSince(this.#revision);
     this.#revision = revision;
-    this.#unverified.advance(partitions, this.#runtime.now());
+    const beganMs = this.#runtime.now();
+    this.#unverified.advance(partitions, beganMs);
+    this.#matches.advance(partitions, beganMs);
     if (isPaused() || !this.#comparable.has(peers.self)) return;
     const { fresh, suspects } = this.#unverified.due((partition) => this.#leaderOf(partition) === peers.self);
     const verdicts = await this.#compare([...fresh, ...suspects], new Set(suspects));
+    this.#matches.judge(verdicts);
     const nowMs = this.#runtime.now();
     for (const [partition, ofReplicas] of verdicts) {
       if (!this.#unverified.judge(partition, ofReplicas, nowMs) || this.#rounds.isClosed) continue;
@@ -121,6 +131,7 @@ export class DivergenceDetector {
     this.#view = view;
     this.#comparable = new Set(comparable);
     this.#revision = 0;
+    this.#matches.reset();
   }
 
   async #compare(

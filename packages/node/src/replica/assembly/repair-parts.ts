@@ -14,6 +14,9 @@ import { HintRedirect } from '../../repair/hints/hint-redirect.js';
 import { HintedHandoff } from '../../repair/hints/hinted-handoff.js';
 import { createMerkleService, type MerkleService } from '../../repair/merkle-view/merkle-service.js';
 import { MerkleTrees } from '../../repair/merkle-view/merkle-trees.js';
+import { ProofExchange } from '../../repair/proof/proof-exchange.js';
+import { ProofLedger } from '../../repair/proof/proof-ledger.js';
+import { Verifier } from '../../repair/proof/verifier.js';
 import { Scrubber } from '../../repair/scrubber.js';
 import { Transfers } from '../../repair/transfer/transfers.js';
 import type { ClusterParts } from './cluster-parts.js';
@@ -33,6 +36,9 @@ export interface RepairParts {
   readonly antiEntropy: AntiEntropy;
   readonly hints: HintedHandoff;
   readonly scrubber: Scrubber;
+  readonly proofs: ProofLedger;
+  readonly proofExchange: ProofExchange;
+  readonly verifier: Verifier;
   readonly trees: MerkleTrees;
   readonly merkle: MerkleService;
   closeRepair(): Promise<void>;
@@ -100,6 +106,9 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     ended: (outcome) => metrics.purgeEnded(outcome),
   });
   const scrubber = new Scrubber({ ...parts, ...settings.scrub, store: integrity });
+  const proofs = new ProofLedger({ ...parts, ledger });
+  const proofExchange = new ProofExchange({ ...parts, proofs, detector, scrubber });
+  const verifier = new Verifier({ ...parts, proofExchange });
   const trees = new MerkleTrees({ ...parts, options: settings.merkle });
   const merkle = createMerkleService({ ...parts, trees, exists: (partition) => catalog.exists(partition) });
   const closeRepair = async (): Promise<void> => {
@@ -122,6 +131,9 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     antiEntropy,
     hints,
     scrubber,
+    proofs,
+    proofExchange,
+    verifier,
     trees,
     merkle,
     closeRepair,

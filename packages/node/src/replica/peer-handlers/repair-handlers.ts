@@ -65,6 +65,9 @@ export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
       await catalog.writes.settled();
       return fingerprintResponse(store, fingerprints, request);
     },
+    proofReport: () => replica.proofExchange.ownReport(),
+    proofs: (page) => ({ proofs: replica.proofs.page(page) }),
+    verified: (result) => replica.proofs.verified(result),
     placeholders: ({ partition, versions }) => ({
       placeholders: integrity.placeholders(partition, versions),
     }),

@@ -8,6 +8,7 @@ import { entryOf, type GatewayHandlers, type SomeHandlers, withDerivedHandlers }
 import { recordHandlers } from '../records/handlers.js';
 import { authorizedConsumers } from './authorized-consumers.js';
 import { authorizedPartitions } from './authorized-partitions.js';
+import { authorizedProof } from './authorized-proof.js';
 import { authorizedRecords, type RecordParts } from './authorized-records.js';
 import { authorizedRetention } from './authorized-retention.js';
 import { authorizedSearch } from './authorized-search.js';
@@ -38,6 +39,7 @@ export function authorizedHandlers<All extends GatewayHandlers>(
     batches: batchHandlers(allowed),
     search: authorizedSearch(identity, handlers.search),
     partitions: authorizedPartitions(identity, handlers.partitions),
+    proof: authorizedProof(identity, handlers.proof),
     retention: authorizedRetention(identity, handlers.retention),
     consumers: authorizedConsumers(identity, handlers.consumers),
     cluster: {

@@ -20,7 +20,7 @@ export interface MerkleParts {
 }
 
 /** Throws BAD_REQUEST if both name the same node. */
-function twoNodes(peers: Peers<NodeCalls>, node1: string, node2: string): readonly [string, string] {
+export function twoNodes(peers: Peers<NodeCalls>, node1: string, node2: string): readonly [string, string] {
   const [first, second] = [nodeIdOf(peers, node1), nodeIdOf(peers, node2)];
   if (first === second)
     throw new MendlogError('BAD_REQUEST', `both nodes are ${first}: specify two different nodes`);

@@ -1,0 +1,110 @@
+/** `mendlog verify` and `mendlog repair --preview`: compare the replicas without repairing them. */
+import type { Client } from '@mendlog/client';
+import type { ProofStatus, Verification } from '@mendlog/node';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { counted } from '../terminal/format-numbers.js';
+import { type Columns, printRows } from '../terminal/table.js';
+
+export interface VerifyCommandOptions extends ClusterOptions {
+  readonly status?: boolean;
+}
+
+const LISTED_MAX = 10_000;
+const PAGE_PARTITIONS = 1000;
+
+export async function runVerify(
+  partition: string | undefined,
+  options: VerifyCommandOptions,
+  signal: AbortSignal,
+): Promise<number> {
+  await using cluster = await connectCluster(options, signal);
+  if (options.status) return await printTimes(cluster.client, { partition, signal }, options);
+  const result = await cluster.client.cluster.verify({ partition, limit: LISTED_MAX, signal });
+  if (options.json) process.stdout.write(`${JSON.stringify(result)}\n`);
+  else {
+    // A node's own problem is stated once, instead of for each of its partitions.
+    const rows = rowsOf(result).filter(
+      ({ node, missing, problem }) =>
+        missing > 0 || (problem && !result.nodes.some((one) => one.node === node)),
+    );
+    if (rows.length > 0)
+      printRows(rows, { ...MISSING, first: (row) => row.firstMissing, problem: (row) => row.problem }, {});
+    warnIncomplete(result);
+    (result.isEqual ? process.stdout : process.stderr).write(`${conclusionOf(result)}\n`);
+  }
+  return result.isEqual ? 0 : 1;
+}
+
+/** Unlike `verify`, it succeeds whatever it finds. */
+export async function runPreview(
+  partition: string | undefined,
+  options: ClusterOptions,
+  signal: AbortSignal,
+): Promise<number> {
+  await using cluster = await connectCluster(options, signal);
+  const result = await cluster.client.cluster.verify({ partition, limit: LISTED_MAX, signal });
+  const rows = rowsOf(result).flatMap(({ partition, node, missing }) =>
+    missing > 0 ? { partition, node, missing } : [],
+  );
+  printRows(rows, MISSING, options);
+  warnIncomplete(result);
+  if (result.isEqual) process.stderr.write('No replica is missing any records.\n');
+  else if (rows.length === 0) process.stderr.write(`${conclusionOf(result)}\n`);
+  return 0;
+}
+
+const MISSING: Columns<{ partition: string; node: string; missing: number }> = {
+  partition: (row) => row.partition,
+  node: (row) => row.node,
+  missing: (row) => row.missing,
+};
+
+function rowsOf({ partitions }: Verification) {
+  return partitions.flatMap(({ partitionId, replicas }) =>
+    replicas.map((replica) => ({ partition: partitionId, ...replica })),
+  );
+}
+
+function warnIncomplete({ nodes, partitions }: Verification): void {
+  const lines = nodes.map(({ node, problem }) => `${node} could not be verified: ${problem}`);
+  const estimated = partitions.filter(({ isExact }) => !isExact).length;
+  if (estimated > 0) lines.push(`The counts of ${counted(estimated, 'partition')} are estimates.`);
+  if (partitions.length === LISTED_MAX) lines.push(`Only ${counted(LISTED_MAX, 'partition')} are listed.`);
+  for (const line of lines) process.stderr.write(`${line}\n`);
+}
+
+function conclusionOf({ isEqual, total, differing, uncompared }: Verification): string {
+  const checked = `${counted(total, 'partition')} checked`;
+  if (isEqual)
+    return total === 0 ? 'There are no partitions to verify.' : `${checked}: all replicas are equal.`;
+  const remedy = differing > 0 ? 'Run mendlog repair.' : 'See mendlog status.';
+  return `${checked}: ${differing} with differences, ${uncompared} not fully compared. ${remedy}`;
+}
+
+async function printTimes(
+  client: Client,
+  selection: { readonly partition: string | undefined; readonly signal: AbortSignal },
+  options: ClusterOptions,
+): Promise<number> {
+  const rows: ProofStatus['partitions'] = [];
+  let page: ProofStatus | undefined;
+  do {
+    page = await client.cluster.proof({ ...selection, limit: PAGE_PARTITIONS, cursor: page?.next });
+    rows.push(...page.partitions);
+  } while (page.next !== undefined);
+  printRows(
+    rows,
+    {
+      partition: (row) => row.partitionId,
+      verified: (row) => row.verifiedAt ?? 'never',
+      scrubbed: (row) => row.scrubbedAt ?? 'never',
+      replicas: (row) => row.replicas.join(),
+    },
+    options,
+  );
+  if (page.unreachable !== undefined)
+    process.stderr.write(
+      `${page.unreachable.join(', ')} cannot be reached: partitions stored only there are not listed\n`,
+    );
+  return 0;
+}

@@ -1,0 +1,58 @@
+/**
+ * Tracks up to which time the divergence detector has found this replica's states on its peers. A match shows only
+ * that the peer has at least these records, so replicas are equal as of the earliest time that all of them report.
+ */
+import type { ReplicaVerdict } from '../anti-entropy/unverified-partitions.js';
+
+export interface Matched {
+  /** The state of this long ago has matched, in every partition that is not `behind`. */
+  readonly ageMs: number;
+  readonly behind: readonly string[];
+}
+
+/** Busy partitions match within this time, so a report need not name them. */
+const LAG_MS_MAX = 8000;
+const BEHIND_MAX = 10_000;
+const NEVER = Number.NEGATIVE_INFINITY;
+
+export class MatchTimes {
+  /** For each partition that has changed since, the time of its last state that matched. */
+  readonly #changed = new Map<string, number>();
+  #roundMs = NEVER;
+  #comparedMs = NEVER;
+
+  /** Forgets all matches, because the peers have changed. The next round must name every partition. */
+  reset(): void {
+    this.#changed.clear();
+    this.#roundMs = NEVER;
+    this.#comparedMs = NEVER;
+  }
+
+  /** Begins a round with the partitions that have changed since the previous one. */
+  advance(changed: Iterable<string>, nowMs: number): void {
+    for (const partition of changed)
+      if (!this.#changed.has(partition)) this.#changed.set(partition, this.#roundMs);
+    this.#roundMs = nowMs;
+  }
+
+  /** Takes the verdicts on the states at the start of this round. */
+  judge(verdicts: ReadonlyMap<string, readonly ReplicaVerdict[]>): void {
+    for (const [partition, ofReplicas] of verdicts) {
+      if (ofReplicas.every(({ is }) => is === 'equal')) this.#changed.delete(partition);
+      else if (ofReplicas.every(({ is }) => is === 'equal' || is === 'lagging'))
+        this.#changed.set(partition, this.#comparedMs);
+    }
+    this.#comparedMs = this.#roundMs;
+  }
+
+  /** Undefined before the first round, and while too many partitions are behind to name them. */
+  matched(nowMs: number): Matched | undefined {
+    const behind: string[] = [];
+    let asOfMs = this.#roundMs;
+    for (const [partition, matchedMs] of this.#changed) {
+      if (nowMs - matchedMs > LAG_MS_MAX) behind.push(partition);
+      else asOfMs = Math.min(asOfMs, matchedMs);
+    }
+    return asOfMs === NEVER || behind.length > BEHIND_MAX ? undefined : { ageMs: nowMs - asOfMs, behind };
+  }
+}

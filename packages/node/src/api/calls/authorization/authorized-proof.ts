@@ -1,0 +1,52 @@
+/** Restricts the proof calls to a token's partitions. A token that only observes or operates sees all of them. */
+import { allowsCluster, covers, PARTITION_OPERATIONS } from '@mendlog/core/cluster';
+import type { TokenHandlers } from '../../../protocol/handler-types.js';
+import { forbidden, type Identity } from '../../../protocol/identity.js';
+import type { proof } from '../proof/procedures.js';
+import { fullName, withoutPrefix } from './tenant-names.js';
+
+type ProofHandlers = TokenHandlers<typeof proof>;
+
+export function authorizedProof(identity: Identity, handlers: ProofHandlers): ProofHandlers {
+  const { grants, prefix } = identity;
+  const granted = [...new Set(PARTITION_OPERATIONS.flatMap((operation) => grants[operation] ?? []))];
+  const visible = granted.length === 0 && allowsCluster(grants, 'observe') ? ['*'] : granted;
+  if (prefix === '' && visible.includes('*') && allowsCluster(grants, 'observe')) return handlers;
+
+  const allowed = (name: string): string => {
+    if (!visible.some((pattern) => covers(pattern, name))) throw forbidden(identity, 'read', name);
+    return name;
+  };
+  const selection = ({
+    partitionId,
+    within,
+  }: {
+    partitionId?: string | undefined;
+    within?: string | undefined;
+  }) => {
+    if (visible.length === 0) throw forbidden(identity, 'observe');
+    return {
+      ...(partitionId !== undefined && { partitionId: fullName(identity, allowed(partitionId)) }),
+      within: (within?.split(',').map(allowed) ?? visible).map((pattern) => prefix + pattern).join(),
+    };
+  };
+  return {
+    async verify(input, caller) {
+      const result = await handlers.verify({ ...input, ...selection(input) }, caller);
+      return { ...result, partitions: result.partitions.map((one) => withoutPrefix(identity, one)) };
+    },
+    async status({ cursor, ...input }, caller) {
+      const after = cursor !== undefined && { cursor: prefix + cursor };
+      const { next, ...page } = await handlers.status({ ...input, ...selection(input), ...after }, caller);
+      return {
+        ...page,
+        partitions: page.partitions.map((one) => withoutPrefix(identity, one)),
+        ...(next !== undefined && { next: next.slice(prefix.length) }),
+      };
+    },
+    async trees(input, caller) {
+      const partitionId = fullName(identity, allowed(input.partitionId));
+      return withoutPrefix(identity, await handlers.trees({ ...input, partitionId }, caller));
+    },
+  };
+}

@@ -1,0 +1,94 @@
+/** Handlers for the proof calls. A gateway forwards them to a node of this release. */
+import { LIMITS, MendlogError } from '@mendlog/core';
+import { covers } from '@mendlog/core/cluster';
+import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
+import { coordinatorAmong } from '../../../peers/choose-coordinator.js';
+import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
+import { forwardedFor, type RequestCaller } from '../../../protocol/request-caller.js';
+import { treePair } from '../../../repair/merkle-view/tree-pair.js';
+import type { Replica } from '../../../replica/replica-lifecycle.js';
+import type { NodeCalls } from '../all-calls.js';
+import type { Nodes } from '../cluster-nodes.js';
+import { twoNodes } from '../merkle/handlers.js';
+import type { proof } from './procedures.js';
+import { statusPage } from './status-page.js';
+
+const FORWARD_TIMEOUT_MS = 120_000;
+const PATTERNS_MAX = 1000;
+
+export function proofOnNode(replica: Replica<NodeCalls>): Handlers<typeof proof> {
+  const { store, peers, placement, catalog, verifier, proofExchange } = replica;
+  const replicasOf = (partition: string) => placement.oldReplicas(partition);
+  const exists = (partition: string) => catalog.exists(partition);
+  const bytesOn = async (node: string, partition: string): Promise<number> => {
+    if (node === peers.self) return store.summary(partition)?.bytes ?? 0;
+    // Unlike a partition's details, the list needs no quorum. This cursor is just before the name.
+    const lastCode = partition.charCodeAt(partition.length - 1);
+    const cursor = `${partition.slice(0, -1)}${String.fromCharCode(lastCode - 1)}~`.slice(
+      0,
+      LIMITS.partitionNameMax,
+    );
+    const [found] = (await peers.connectionTo(node).call.partitions.list.query({ cursor, limit: 1 }))
+      .partitions;
+    return found?.partitionId === partition ? found.bytes : 0;
+  };
+  return {
+    verify: ({ within, ...input }, caller) =>
+      verifier.verify({ ...input, includes: filterOf(within) }, caller),
+
+    async status({ partitionId, within, ...page }, caller) {
+      if (page.order !== 'name' && page.cursor !== undefined)
+        throw new MendlogError('BAD_REQUEST', 'a cursor needs the order "name"');
+      const includes = filterOf(within);
+      const { proofs: all, unreachable } = await proofExchange.collect(partitionId, caller);
+      const proofs = all.filter(
+        ({ partition }) => includes(partition) && !INTERNAL_PARTITIONS.includes(partition),
+      );
+      if (partitionId !== undefined && proofs.length + unreachable.length === 0)
+        throw new MendlogError('NOT_FOUND', `there is no partition ${partitionId}`);
+      return statusPage({ proofs, unreachable, replicasOf }, page);
+    },
+
+    trees(input, caller) {
+      const { from = 0, to = from } = input;
+      if (from > to) throw new MendlogError('BAD_REQUEST', `from is ${from}, which is after to, ${to}`);
+      const [node1, node2] = twoNodes(peers, input.node1, input.node2);
+      const replicas = placement.replicaSet(input.partitionId);
+      const other = [node1, node2].find((node) => !replicas.includes(node));
+      if (other !== undefined)
+        throw new MendlogError(
+          'BAD_REQUEST',
+          `${other} is not a replica: choose among ${replicas.join(', ')}`,
+        );
+      return treePair({ ...replica, exists, bytesOn }, { ...input, node1, node2 }, caller);
+    },
+  };
+}
+
+export function proofOnGateway(nodes: Nodes): LocalHandlers<typeof proof> {
+  const { peers } = nodes;
+  const calls = (): NodeCalls['proof'] => {
+    const able = peers.nodeIds.filter((node) => peers.isAlive(node) && peers.features.has(node, 'hasProofs'));
+    const node = coordinatorAmong(peers, able);
+    if (node === undefined) throw new MendlogError('UNAVAILABLE', 'no node of this release can be reached');
+    return nodes.callTo(node).proof;
+  };
+  const optionsOf = (caller: RequestCaller) => ({ timeoutMs: FORWARD_TIMEOUT_MS, ...forwardedFor(caller) });
+  return {
+    verify: (input, caller) => calls().verify.query(input, optionsOf(caller)),
+    status: (input, caller) => calls().status.query(input, optionsOf(caller)),
+    trees: (input, caller) => calls().trees.query(input, optionsOf(caller)),
+  };
+}
+
+/** Throws BAD_REQUEST. Patterns never match an internal partition. */
+function filterOf(within: string | undefined): (partition: string) => boolean {
+  if (within === undefined) return () => true;
+  const patterns = within.split(',');
+  if (patterns.length > PATTERNS_MAX || !patterns.every((pattern) => /^(?:[^*\s]+\*?|\*)$/.test(pattern)))
+    throw new MendlogError(
+      'BAD_REQUEST',
+      `within takes up to ${PATTERNS_MAX} names or prefixes, such as "orders,logs-*"`,
+    );
+  return (name) => !INTERNAL_PARTITIONS.includes(name) && patterns.some((pattern) => covers(pattern, name));
+}

@@ -1,0 +1,74 @@
+/** Calls that show whether replicas are equal. Each covers the whole cluster, and repairs nothing. */
+import { z } from 'zod';
+import {
+  MerkleTreePairShape,
+  ProofStatusShape,
+  VerificationShape,
+} from '../../../protocol/proof-messages.js';
+import { NodeId, PageInput, PartitionId } from '../../../protocol/schemas.js';
+import { query } from '../json-call.js';
+
+/** A query string gives it as decimal digits. */
+function wholeNumber(min: number, max: number) {
+  const wanted = `expected a whole number from ${min} to ${max}`;
+  return z.preprocess(
+    (value: number | string) => (typeof value === 'string' && /^[0-9]+$/.test(value) ? Number(value) : value),
+    z.int(wanted).min(min, wanted).max(max, wanted),
+  );
+}
+
+const SELECTION = {
+  /** Defaults to all partitions. */
+  partitionId: PartitionId.optional(),
+  /** Only these partitions: names, or prefixes that end in `*`, separated by commas. */
+  within: z.string().min(1).max(262_144).optional(),
+};
+
+const VerifyShape = z.strictObject({ ...SELECTION, limit: wholeNumber(1, 10_000).default(100) });
+export type VerifyQuery = z.input<typeof VerifyShape>;
+
+const StatusShape = PageInput.extend({ ...SELECTION, order: z.enum(['name', 'oldest']).default('name') });
+export type ProofQuery = z.input<typeof StatusShape>;
+
+const TreesShape = z.strictObject({
+  partitionId: PartitionId,
+  node1: NodeId,
+  node2: NodeId,
+  /** Counters, both included. They default to those in use. */
+  from: wholeNumber(0, Number.MAX_SAFE_INTEGER).optional(),
+  to: wholeNumber(0, Number.MAX_SAFE_INTEGER).optional(),
+  depth: wholeNumber(1, 6).default(3),
+});
+export type TreesQuery = z.input<typeof TreesShape>;
+
+/** Like other monitoring, they must work during an outage. */
+const POLICY = { needs: 'token', route: 'local', scope: 'custom', needsLease: false } as const;
+
+export const proof = {
+  verify: query({
+    at: 'GET /api/verify',
+    summary: 'Compare all replicas now, without repairing them',
+    ...POLICY,
+    input: VerifyShape,
+    output: VerificationShape,
+    errors: ['NOT_FOUND', 'UNAVAILABLE'],
+  }),
+
+  status: query({
+    at: 'GET /api/proof',
+    summary: 'List when each partition was last verified and scrubbed',
+    ...POLICY,
+    input: StatusShape,
+    output: ProofStatusShape,
+    errors: ['NOT_FOUND', 'UNAVAILABLE'],
+  }),
+
+  trees: query({
+    at: 'GET /api/merkle/trees/:partitionId',
+    summary: 'Show the Merkle trees of two replicas side by side',
+    ...POLICY,
+    input: TreesShape,
+    output: MerkleTreePairShape,
+    errors: ['NOT_FOUND', 'UNAVAILABLE'],
+  }),
+};

@@ -1,0 +1,63 @@
+/** Merges what the replicas know of each partition into one page of proof. */
+import type { PartitionProof, ProofStatus } from '../../../protocol/proof-messages.js';
+
+interface Collected {
+  readonly proofs: readonly PartitionProof[];
+  readonly unreachable: string[];
+  readonly replicasOf: (partition: string) => readonly string[];
+}
+
+interface Page {
+  readonly order: 'name' | 'oldest';
+  readonly limit: number;
+  readonly cursor?: string | undefined;
+}
+
+export function statusPage(collected: Collected, { order, limit, cursor = '' }: Page): ProofStatus {
+  const { unreachable, replicasOf } = collected;
+  const all = merged(collected).sort((a, b) => (a.partition < b.partition ? -1 : 1));
+  if (order === 'oldest')
+    all.sort((a, b) => Number(a.isCurrent) - Number(b.isCurrent) || a.verifiedAtMs - b.verifiedAtMs);
+  const left = all.filter(({ partition }) => partition > cursor);
+  const next = order === 'name' && left.length > limit ? left[limit - 1]?.partition : undefined;
+  const oldest = (time: 'verifiedAtMs' | 'scrubbedAtMs') =>
+    shown(all.reduce((ms, one) => Math.min(ms, one[time]), all[0]?.[time] ?? 0));
+  return {
+    total: all.length,
+    stale: all.filter(({ isCurrent }) => !isCurrent).length,
+    neverVerified: all.filter(({ verifiedAtMs }) => verifiedAtMs === 0).length,
+    neverScrubbed: all.filter(({ scrubbedAtMs }) => scrubbedAtMs === 0).length,
+    oldestVerifiedAt: oldest('verifiedAtMs'),
+    oldestScrubbedAt: oldest('scrubbedAtMs'),
+    partitions: left.slice(0, limit).map(({ partition, verifiedAtMs, scrubbedAtMs, isCurrent }) => ({
+      partitionId: partition,
+      replicas: [...replicasOf(partition)],
+      verifiedAt: shown(verifiedAtMs),
+      scrubbedAt: shown(scrubbedAtMs),
+      isCurrent,
+    })),
+    ...(next !== undefined && { next }),
+    ...(unreachable.length > 0 && { unreachable }),
+  };
+}
+
+/** Any replica's verification covers all of them. Only a replica itself knows whether its scrub saw the partition. */
+function merged({ proofs, unreachable, replicasOf }: Collected): PartitionProof[] {
+  const byName = new Map<string, PartitionProof>();
+  for (const one of proofs) {
+    const { partition } = one;
+    const other = byName.get(partition) ?? one;
+    byName.set(partition, {
+      partition,
+      verifiedAtMs: Math.max(one.verifiedAtMs, other.verifiedAtMs),
+      scrubbedAtMs: Math.min(one.scrubbedAtMs, other.scrubbedAtMs),
+      isCurrent:
+        one.isCurrent && other.isCurrent && !unreachable.some((node) => replicasOf(partition).includes(node)),
+    });
+  }
+  return [...byName.values()];
+}
+
+function shown(timeMs: number): string | null {
+  return timeMs === 0 ? null : new Date(timeMs).toISOString();
+}

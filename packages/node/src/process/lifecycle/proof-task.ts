@@ -1,0 +1,63 @@
+/** Keeps a node's proof ledger current, and saves it. After a crash the saved times are older, and still true. */
+import { messageOf } from '@mendlog/core';
+import { SideFile } from '@mendlog/storage/data-dir';
+import { z } from 'zod';
+import { PeriodicTask } from '../../common/periodic-task.js';
+import type { SavedProofs } from '../../repair/proof/proof-ledger.js';
+import type { Replica } from '../../replica/replica-lifecycle.js';
+
+const POLL_MS = 2000;
+const SAVE_MS_MIN = 10_000;
+/** Keeps the file's writes at a few kilobytes per second. */
+const SAVE_MS_PER_PARTITION = 50;
+
+type Content = SavedProofs & { readonly format: 1; readonly storeId: string };
+
+const shape: z.ZodType<Content> = z.object({
+  format: z.literal(1),
+  storeId: z.string(),
+  partitions: z.array(
+    z.object({
+      partition: z.string(),
+      replicas: z.array(z.string()),
+      floor: z.number(),
+      sinceMs: z.number(),
+      verifiedAtMs: z.number(),
+    }),
+  ),
+  scrubs: z.array(z.tuple([z.string(), z.number()])),
+});
+
+export function startProofTask(replica: Replica, dataDir: string | undefined): { close(): Promise<void> } {
+  const { runtime, store, proofs, proofExchange, log } = replica;
+  const onProblem = (problem: string) => log.warn('the times of verification are not kept', { problem });
+  const file =
+    dataDir === undefined ? undefined : new SideFile(dataDir, { name: 'proof.json', shape, onProblem });
+  const loaded = file?.load();
+  if (loaded?.storeId === store.storeId) proofs.restore(loaded);
+
+  const current = (): Content => ({ format: 1, storeId: store.storeId, ...proofs.saved });
+  let savedText = JSON.stringify(current());
+  let saveAtMs = runtime.now() + SAVE_MS_MIN;
+  const save = async (): Promise<void> => {
+    const content = current();
+    const text = JSON.stringify(content);
+    saveAtMs = runtime.now() + Math.max(SAVE_MS_MIN, SAVE_MS_PER_PARTITION * content.partitions.length);
+    if (text !== savedText && (await file?.save(content))) savedText = text;
+  };
+  const task = new PeriodicTask(runtime, POLL_MS, async () => {
+    if (runtime.now() >= saveAtMs) void save();
+    await proofExchange
+      .poll()
+      .catch((thrown: unknown) => log.debug('the proof could not be updated', { error: messageOf(thrown) }));
+  }).unref();
+
+  return {
+    async close() {
+      // A poll in flight no longer reads the store, and may be waiting for a hung peer.
+      task.stop();
+      const content = current();
+      await file?.close(JSON.stringify(content) === savedText ? undefined : content);
+    },
+  };
+}

@@ -1,0 +1,134 @@
+/**
+ * Finds the records in which the replicas of many partitions differ, and changes nothing.
+ *
+ *   roots --differ--> digest rows --> listings --> gaps --> pause --> listings of what has changed --> ...
+ *
+ * It ends as soon as no gap is left. A key that is being overwritten can be in a gap twice, when its record arrives
+ * and when that is replaced, so a difference takes at least three looks.
+ */
+import { LIMITS, rangeOfCounters, type VersionRange } from '@mendlog/core';
+import {
+  type CompleteListing,
+  countersOfGaps,
+  EMPTY_REPLICA,
+  type Gap,
+  gapsBetween,
+  type ReplicaSummary,
+  remainingGaps,
+} from '@mendlog/core/repair';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { forEachConcurrently } from '../../common/for-each-concurrently.js';
+import type { PartitionCheck } from './partition-check.js';
+import { chunksOf, type ReplicaReaders } from './replica-readers.js';
+
+export interface Effort {
+  /** The pauses between looks. A write that takes longer than their sum counts as missing. */
+  readonly pausesMs: readonly number[];
+  /** The differing segments of one partition in which records are counted. */
+  readonly segmentsMax: number;
+}
+
+interface Suspect {
+  readonly check: PartitionCheck;
+  readonly partition: string;
+  readonly range: VersionRange;
+  /** Undefined before the first look. */
+  gaps?: Gap[];
+}
+
+/** The segments whose gaps are held at once. The partitions share them. */
+const SEGMENTS_MAX = 8192;
+/** A partition whose share has not decided it is compared again, with a larger one. */
+const SHARES_MIN = [1, 32, 4096];
+/** So many full listings fit in a message. */
+const RANGES_PER_CALL = 60;
+const DESCENTS_MAX = 64;
+const LISTING_CALLS_MAX = 4;
+
+/** Yields the checks in batches, as they end. The caller should release their gaps. */
+export async function* findGaps(
+  { runtime, readers }: { readonly runtime: Runtime; readonly readers: ReplicaReaders },
+  checks: readonly PartitionCheck[],
+  { pausesMs, segmentsMax }: Effort,
+): AsyncGenerator<PartitionCheck[]> {
+  let undecided = checks;
+  for (const shareMin of SHARES_MIN) {
+    const left: PartitionCheck[] = [];
+    for (const batch of chunksOf(undecided, SEGMENTS_MAX / shareMin)) {
+      const share = Math.max(shareMin, Math.min(segmentsMax, Math.floor(SEGMENTS_MAX / batch.length)));
+      await firstLook(readers, batch, share);
+      for (const pauseMs of pausesMs) {
+        const open = batch.filter(({ gaps }) => gaps.length > 0);
+        if (open.length === 0) break;
+        await runtime.pause(pauseMs);
+        await lookAgain(readers, open);
+      }
+      left.push(...batch.filter(({ isUndecided }) => isUndecided));
+      yield batch.filter(({ isUndecided }) => !isUndecided);
+    }
+    undecided = left;
+  }
+  yield [...undecided];
+}
+
+/** Picks a partition's summaries from those of whole nodes. */
+export function summariesFor(
+  { partition, replicas }: PartitionCheck,
+  byNode: ReadonlyMap<string, ReadonlyMap<string, ReplicaSummary>>,
+): Map<string, ReplicaSummary> {
+  const responding = replicas.filter((node) => byNode.has(node));
+  return new Map(responding.map((node) => [node, byNode.get(node)?.get(partition) ?? EMPTY_REPLICA]));
+}
+
+async function firstLook(readers: ReplicaReaders, checks: PartitionCheck[], share: number): Promise<void> {
+  await changedAmong(readers, checks);
+  const suspects: Suspect[] = [];
+  await forEachConcurrently(checks, DESCENTS_MAX, async (check) => {
+    for (const counters of await check.differingRanges(readers, share))
+      suspects.push({ check, partition: check.partition, range: rangeOfCounters(counters) });
+  });
+  await list(readers, suspects);
+}
+
+async function lookAgain(readers: ReplicaReaders, checks: PartitionCheck[]): Promise<void> {
+  const suspects: Suspect[] = [];
+  for (const check of await changedAmong(readers, checks))
+    for (const gaps of check.gaps.splice(0))
+      suspects.push({
+        check,
+        partition: check.partition,
+        range: rangeOfCounters(countersOfGaps(gaps)),
+        gaps,
+      });
+  await list(readers, suspects);
+}
+
+async function changedAmong(readers: ReplicaReaders, checks: PartitionCheck[]): Promise<PartitionCheck[]> {
+  const namesOn = (node: string) =>
+    checks.filter(({ replicas }) => replicas.includes(node)).map(({ partition }) => partition);
+  const nodes = checks.flatMap(({ replicas }) => replicas);
+  const byNode = await readers.fromEach(nodes, (node) => readers.summaries(node, namesOn(node)));
+  return checks.filter((check) => check.update(summariesFor(check, byNode)));
+}
+
+/** Adds the gaps that are open now to their checks. */
+async function list(readers: ReplicaReaders, suspects: readonly Suspect[]): Promise<void> {
+  const calls = [...chunksOf(suspects, Math.min(RANGES_PER_CALL, LIMITS.rangesMax))];
+  await forEachConcurrently(calls, LISTING_CALLS_MAX, async (chunk) => {
+    const heldBy = (node: string) => chunk.filter(({ check }) => check.replicas.includes(node));
+    const nodes = chunk.flatMap(({ check }) => check.replicas);
+    const byNode = await readers.fromEach(nodes, (node) => readers.listings(node, heldBy(node)));
+    for (const suspect of chunk) {
+      const listings = new Map<string, CompleteListing>();
+      for (const [node, ofNode] of byNode) {
+        const listing = ofNode.get(suspect);
+        if (listing === undefined) continue;
+        listings.set(node, listing);
+        if (suspect.gaps === undefined) suspect.check.countBytes(node, listing.entries.length);
+      }
+      const now = gapsBetween(listings);
+      suspect.gaps = suspect.gaps === undefined ? now : remainingGaps(suspect.gaps, now);
+    }
+  });
+  for (const { check, gaps = [] } of suspects) if (gaps.length > 0) check.gaps.push(gaps);
+}

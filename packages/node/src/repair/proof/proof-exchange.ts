@@ -1,0 +1,147 @@
+/** Carries reports and results between the proof ledgers of the nodes. Earlier releases have no ledger. */
+import { type CompleteStore, LIMITS, rowCount } from '@mendlog/core';
+import type { Caller } from '@mendlog/core/quorum';
+import type { DiskMonitor } from '../../peers/disk-monitor.js';
+import type { Placement } from '../../peers/placement.js';
+import { PROOFS_PER_PAGE } from '../../protocol/peer-calls/repair-calls.js';
+import type { PartitionProof, ProofReport, ReplicaProblem } from '../../protocol/proof-messages.js';
+import { LOCAL_CALLER } from '../../protocol/request-caller.js';
+import type { DivergenceDetector } from '../anti-entropy/divergence-detector.js';
+import type { Scrubber } from '../scrubber.js';
+import type { ProofLedger } from './proof-ledger.js';
+import { chunksOf, type ReaderParts, ReplicaReaders } from './replica-readers.js';
+
+export interface ProofExchangeParts extends ReaderParts {
+  readonly placement: Placement;
+  readonly proofs: ProofLedger;
+  readonly detector: DivergenceDetector | undefined;
+  readonly scrubber: Scrubber;
+  readonly store: CompleteStore;
+  readonly diskMonitor: DiskMonitor;
+  readonly recovery: { readonly isInSync: boolean };
+}
+
+interface Verified {
+  readonly startedMs: number;
+  readonly equal: readonly string[];
+  readonly doubted: readonly string[];
+}
+
+/** With more corrupt partitions, the whole node counts as corrupt. */
+const CORRUPT_MAX = 1000;
+
+export class ProofExchange {
+  readonly #parts: ProofExchangeParts;
+
+  constructor(parts: ProofExchangeParts) {
+    this.#parts = parts;
+  }
+
+  ownReport(): ProofReport {
+    const { peers, proofs, detector, scrubber, store, diskMonitor, recovery } = this.#parts;
+    const corrupt = store.integrity
+      .damaged()
+      .flatMap(({ partition, versions }) => (versions.length > 0 ? partition : []));
+    return {
+      problem: problemOf({
+        isStalled: diskMonitor.problem === 'stalled',
+        isRecovering: !recovery.isInSync,
+        isCorrupt: corrupt.length > CORRUPT_MAX || scrubber.counts.found.index > 0,
+      }),
+      corrupt: corrupt.slice(0, CORRUPT_MAX),
+      matched: detector?.matched,
+      scrubbedAtMs: store.supports.integrity ? (scrubber.scrubbedAtMs ?? proofs.lastScrubOn(peers.self)) : 0,
+    };
+  }
+
+  reports(readers: ReplicaReaders, nodes: Iterable<string>): Promise<Map<string, ProofReport>> {
+    return readers.fromEach(nodes, async (node) => {
+      const remote = readers.remote(node);
+      if (remote === undefined) return this.ownReport();
+      if (this.#hasLedger(node)) return await remote.proofReport.query({});
+      const { flushes, withoutVote, isIndexCorrupt, lostRecords } = await remote.totals.query();
+      const { count = 0, first = [] } = lostRecords ?? {};
+      const problem = problemOf({
+        isStalled: flushes === 'stalled',
+        isRecovering: withoutVote !== undefined,
+        isCorrupt: isIndexCorrupt === true || count > first.length,
+      });
+      return { problem, corrupt: first.map(({ partitionId }) => partitionId), scrubbedAtMs: 0 };
+    });
+  }
+
+  /** Updates this node's ledger with what the background comparisons and scrubs of all replicas have found. */
+  async poll(): Promise<void> {
+    const { runtime, peers, proofs } = this.#parts;
+    proofs.refresh();
+    const nodes = [...proofs.nodes()].filter((node) => peers.isAlive(node) && this.#hasLedger(node));
+    const askedMs = runtime.now();
+    proofs.learn(await this.reports(new ReplicaReaders(this.#parts, LOCAL_CALLER), nodes), askedMs);
+  }
+
+  /** Tells the replicas what a verification has found. */
+  async publish(readers: ReplicaReaders, { startedMs, equal, doubted }: Verified): Promise<void> {
+    const { runtime, peers, placement, proofs } = this.#parts;
+    const nodes = peers.nodeIds.filter((node) => this.#hasLedger(node));
+    await readers.fromEach(nodes, async (node) => {
+      for (const names of [equal, doubted]) {
+        const held = names.filter((name) => placement.oldReplicas(name).includes(node));
+        for (const partitions of chunksOf(held, LIMITS.batchGroupsMax)) {
+          const result = { partitions, isEqual: names === equal, ageMs: runtime.now() - startedMs };
+          if (node === peers.self) proofs.verified(result);
+          else await readers.remote(node)?.verified.mutate(result);
+        }
+      }
+    });
+  }
+
+  /** The entries of all ledgers, for one partition or all. */
+  async collect(
+    partition: string | undefined,
+    caller: Caller,
+  ): Promise<{ proofs: PartitionProof[]; unreachable: string[] }> {
+    const { peers, placement } = this.#parts;
+    const readers = new ReplicaReaders(this.#parts, caller);
+    const nodes = partition === undefined ? peers.nodeIds : placement.oldReplicas(partition);
+    const byNode = await readers.fromEach(nodes, (node) => this.#entriesOn(readers, node, partition));
+    const proofs = [...byNode.values()]
+      .flat()
+      .filter((one) => one.partition === (partition ?? one.partition));
+    return { proofs, unreachable: [...readers.failed.keys()].sort() };
+  }
+
+  async #entriesOn(
+    readers: ReplicaReaders,
+    node: string,
+    only: string | undefined,
+  ): Promise<PartitionProof[]> {
+    if (!this.#hasLedger(node)) {
+      const held = [...(await readers.allSummaries(node))].filter(([, { root }]) => rowCount(root) > 0);
+      return held.map(([partition]) => ({ partition, verifiedAtMs: 0, scrubbedAtMs: 0, isCurrent: false }));
+    }
+    const found: PartitionProof[] = [];
+    // Consecutive pages share one entry.
+    for (let from = only ?? ''; ; ) {
+      const request = { from, limit: only === undefined ? PROOFS_PER_PAGE : 1 };
+      const page =
+        (await readers.remote(node)?.proofs.query(request))?.proofs ?? this.#parts.proofs.page(request);
+      found.push(...page);
+      const last = page[PROOFS_PER_PAGE - 1]?.partition;
+      if (last === undefined || last <= from) return found;
+      from = last;
+    }
+  }
+
+  #hasLedger(node: string): boolean {
+    const { peers } = this.#parts;
+    return node === peers.self || peers.features.has(node, 'hasProofs');
+  }
+}
+
+function problemOf(
+  node: Record<'isStalled' | 'isRecovering' | 'isCorrupt', boolean>,
+): ReplicaProblem | undefined {
+  if (node.isStalled) return 'disk stalled';
+  if (node.isRecovering) return 'recovering';
+  return node.isCorrupt ? 'corrupt' : undefined;
+}

@@ -1,0 +1,139 @@
+/**
+ * Reads digests and listings from any node, for one comparison, with calls that earlier releases serve too. A node
+ * whose call fails is left out from then on, so it costs one timeout.
+ */
+import {
+  type IndexRange,
+  LIMITS,
+  type Listing,
+  MendlogError,
+  rangeBehind,
+  type Store,
+  toMendlogError,
+  type VersionRange,
+} from '@mendlog/core';
+import { type Caller, requestAbandoned } from '@mendlog/core/quorum';
+import { type ReplicaSummary, replicaSummary } from '@mendlog/core/repair';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import type { PeerCalls, Peers } from '../../peers/peers.js';
+import type { ReplicaProblem } from '../../protocol/proof-messages.js';
+import { summariesOf } from '../anti-entropy/watermark-sync.js';
+
+export interface ReaderParts {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly peers: Peers;
+  readonly log: Log;
+}
+
+interface ListedRange {
+  readonly partition: string;
+  readonly range: VersionRange;
+}
+
+const BULK = { lane: 'bulk' } as const;
+const LISTING_PAGES_MAX = 256;
+
+export function* chunksOf<Item>(items: readonly Item[], size: number): Generator<Item[]> {
+  for (let at = 0; at < items.length; at += size) yield items.slice(at, at + size);
+}
+
+export class ReplicaReaders {
+  readonly failed = new Map<string, ReplicaProblem>();
+  readonly #parts: ReaderParts;
+  readonly #caller: Caller;
+
+  constructor(parts: ReaderParts, caller: Caller) {
+    this.#parts = parts;
+    this.#caller = caller;
+  }
+
+  /** The results of the nodes that respond. Rejects only if the caller has stopped waiting. */
+  async fromEach<Result>(
+    nodes: Iterable<string>,
+    read: (node: string) => Promise<Result>,
+  ): Promise<Map<string, Result>> {
+    if (this.#caller.isCancelled) throw requestAbandoned();
+    const results = await Promise.all(
+      [...new Set(nodes)].map(async (node): Promise<[string, Result][]> => {
+        try {
+          return this.failed.has(node) ? [] : [[node, await read(node)]];
+        } catch (thrown) {
+          const { peers, log } = this.#parts;
+          log.debug('a replica could not be compared', { node, error: toMendlogError(thrown).message });
+          this.failed.set(node, peers.isAlive(node) ? 'unresponsive' : 'down');
+          return [];
+        }
+      }),
+    );
+    return new Map(results.flat());
+  }
+
+  /** Undefined for this node. Throws UNREACHABLE. */
+  remote(node: string): PeerCalls['peer'] | undefined {
+    const { peers } = this.#parts;
+    return node === peers.self ? undefined : peers.connectionTo(node).call.peer;
+  }
+
+  async allSummaries(node: string): Promise<Map<string, ReplicaSummary>> {
+    const { store, peers } = this.#parts;
+    if (node === peers.self) return new Map(store.partitions().map((one) => [one.partition, one]));
+    const found = new Map<string, ReplicaSummary>();
+    for await (const [partition, summary] of summariesOf(peers, node)) found.set(partition, summary);
+    return found;
+  }
+
+  async summaries(node: string, names: readonly string[]): Promise<Map<string, ReplicaSummary>> {
+    const { store, peers } = this.#parts;
+    const remote = this.remote(node);
+    if (remote === undefined) return new Map(names.map((name) => [name, replicaSummary(store, name)]));
+    if (!peers.features.has(node, 'exchanges')) return await this.allSummaries(node);
+    const found = new Map<string, ReplicaSummary>();
+    for (const partitions of chunksOf(names, LIMITS.batchGroupsMax)) {
+      const { sides } = await remote.sides.query({ partitions }, BULK);
+      for (const [i, partition] of partitions.entries()) found.set(partition, present(sides[i]));
+    }
+    return found;
+  }
+
+  async rows(
+    node: string,
+    request: { partition: string; level: number; ranges: IndexRange[] },
+  ): Promise<Uint8Array> {
+    const response = await this.remote(node)?.rows.query(request, BULK);
+    return response?.rows ?? this.#parts.store.rows(request.partition, request.level, request.ranges);
+  }
+
+  async firstPages(node: string, ranges: ListedRange[]): Promise<Listing[]> {
+    const response = await this.remote(node)?.list.query({ ranges }, BULK);
+    return (
+      response?.listings ?? ranges.map(({ partition, range }) => this.#parts.store.list(partition, range))
+    );
+  }
+
+  /** Lists each range to its end. */
+  async listings<Range extends ListedRange>(node: string, ranges: Range[]): Promise<Map<Range, Listing>> {
+    const found = new Map<Range, Listing>();
+    const first = await this.firstPages(
+      node,
+      ranges.map(({ partition, range }) => ({ partition, range })),
+    );
+    for (const [i, listed] of ranges.entries()) {
+      let page = present(first[i]);
+      const pages = [page.entries];
+      for (let range = rangeBehind(listed.range, page); range; range = rangeBehind(range, page)) {
+        if (pages.length === LISTING_PAGES_MAX) throw new MendlogError('TOO_LARGE', 'a listing does not end');
+        page = present((await this.firstPages(node, [{ partition: listed.partition, range }]))[0]);
+        pages.push(page.entries);
+      }
+      found.set(listed, pages.length === 1 ? page : { ...page, entries: Buffer.concat(pages) });
+    }
+    return found;
+  }
+}
+
+function present<Item>(item: Item | undefined): Item {
+  if (item === undefined) throw new MendlogError('MALFORMED', 'a response has fewer items than its request');
+  return item;
+}

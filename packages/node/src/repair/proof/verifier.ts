@@ -1,0 +1,208 @@
+/** Compares all replicas of some or all partitions on request, from any node, without repairing them. */
+import { compareVersions, formatVersion, MendlogError, rowCount } from '@mendlog/core';
+import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
+import type { Caller } from '@mendlog/core/quorum';
+import { versionsInGap } from '@mendlog/core/repair';
+import type { Placement } from '../../peers/placement.js';
+import type { ReplicationMetrics } from '../../ports/metrics.js';
+import type { ReplicaProblem, Verification } from '../../protocol/proof-messages.js';
+import { type Effort, findGaps, summariesFor } from './find-gaps.js';
+import { PartitionCheck } from './partition-check.js';
+import type { ProofExchange } from './proof-exchange.js';
+import type { ProofCatalog } from './proof-ledger.js';
+import { type ReaderParts, ReplicaReaders } from './replica-readers.js';
+
+export interface VerifierParts extends ReaderParts {
+  readonly placement: Placement;
+  readonly catalog: ProofCatalog;
+  readonly metrics: ReplicationMetrics;
+  readonly proofExchange: ProofExchange;
+  readonly writeTimeoutMs: number;
+}
+
+export interface Selection {
+  /** Defaults to all that `includes` accepts. */
+  readonly partitionId?: string | undefined;
+  readonly includes: (partition: string) => boolean;
+}
+
+export interface MissingRecords {
+  readonly partitionId: string;
+  readonly node: string;
+  readonly peer: string;
+  readonly missingOnNode: number;
+  readonly missingOnPeer: number;
+}
+
+type Finding = Verification['partitions'][number];
+
+const SEGMENTS_MAX = 4096;
+const RUNNING_MAX = 4;
+const LAST_PAUSE_MS_MAX = 4000;
+/** For views that are refreshed, where a slow write may show up as a difference for a moment. */
+export const BRIEF_PAUSES_MS = [20, 80, 200];
+
+export class Verifier {
+  readonly #parts: VerifierParts;
+  #running = 0;
+
+  constructor(parts: VerifierParts) {
+    this.#parts = parts;
+  }
+
+  /** Rejects with NOT_FOUND for an unknown partition, or with OVERLOADED. */
+  async verify(selection: Selection & { readonly limit: number }, caller: Caller): Promise<Verification> {
+    if (this.#running >= RUNNING_MAX)
+      throw new MendlogError('OVERLOADED', `${RUNNING_MAX} verifications are running: wait for one to end`);
+    this.#running++;
+    try {
+      return await this.#parts.peers.view.retried((epoch) => this.#verify(selection, caller, epoch));
+    } finally {
+      this.#running--;
+    }
+  }
+
+  /** What this node and each peer that responds lack of each other's records. */
+  async pairs(partitionId: string | undefined, caller: Caller): Promise<MissingRecords[]> {
+    const { peers, placement } = this.#parts;
+    const node = peers.self;
+    const readers = new ReplicaReaders(this.#parts, caller);
+    const includes = (partition: string) => placement.oldReplicas(partition).includes(node);
+    const checks = await this.#checksOf(readers, { partitionId, includes });
+    const pairs: MissingRecords[] = [];
+    for await (const check of this.#compared(readers, checks, BRIEF_PAUSES_MS))
+      for (const peer of check.replicas.filter((other) => other !== node && !readers.failed.has(other)))
+        pairs.push({
+          partitionId: check.partition,
+          node,
+          peer,
+          missingOnNode: check.missingOn(node, [peer]),
+          missingOnPeer: check.missingOn(peer, [node]),
+        });
+    const [silent] = [...readers.failed].find(([, problem]) => problem === 'unresponsive') ?? [];
+    if (silent !== undefined) throw new MendlogError('READ_TIMEOUT', `${silent} did not respond in time`);
+    return pairs;
+  }
+
+  async #verify(
+    selection: Selection & { readonly limit: number },
+    caller: Caller,
+    epoch: number,
+  ): Promise<Verification> {
+    const { runtime, peers, catalog, proofExchange, writeTimeoutMs } = this.#parts;
+    const [startedMs, startedAt] = [runtime.now(), new Date(runtime.wallMs()).toISOString()];
+    const readers = new ReplicaReaders(this.#parts, caller);
+    const nodeIds = this.#nodesOf(selection);
+    const [checks, reports] = await Promise.all([
+      this.#checksOf(readers, selection),
+      proofExchange.reports(readers, nodeIds),
+    ]);
+    const corrupt = new Map([...reports].map(([node, report]) => [node, new Set(report.corrupt)]));
+    const problemOf = (node: string) => readers.failed.get(node) ?? reports.get(node)?.problem;
+
+    const findings: Finding[] = [];
+    const equal: string[] = [];
+    const pausesMs = [20, 80, 400, Math.min(writeTimeoutMs, LAST_PAUSE_MS_MAX)];
+    for await (const check of this.#compared(readers, checks, pausesMs)) {
+      const finding = findingOf(
+        check,
+        (node) => problemOf(node) ?? (corrupt.get(node)?.has(check.partition) ? 'corrupt' : undefined),
+      );
+      if (missingIn(finding) > 0 || isUncompared(finding)) findings.push(finding);
+      else if (catalog.exists(check.partition) || finding.replicas.some(({ records }) => records !== 0))
+        equal.push(check.partition);
+    }
+    peers.view.expect(epoch);
+    if (selection.partitionId !== undefined && equal.length + findings.length === 0)
+      throw new MendlogError('NOT_FOUND', `there is no partition ${selection.partitionId}`);
+    const nodes = nodeIds.flatMap((node) => {
+      const problem = problemOf(node);
+      return problem === undefined ? [] : { node, problem };
+    });
+    await proofExchange.publish(readers, {
+      startedMs,
+      equal,
+      doubted: findings.map((one) => one.partitionId),
+    });
+    findings.sort((a, b) => missingIn(b) - missingIn(a) || (a.partitionId < b.partitionId ? -1 : 1));
+    return {
+      // A node that does not respond may hold partitions that no other node knows.
+      isEqual: findings.length + nodes.length === 0,
+      total: findings.length + equal.filter((name) => !INTERNAL_PARTITIONS.includes(name)).length,
+      differing: findings.filter((finding) => missingIn(finding) > 0).length,
+      uncompared: findings.filter(isUncompared).length,
+      startedAt,
+      durationMs: Math.round(runtime.now() - startedMs),
+      nodes,
+      partitions: findings.slice(0, selection.limit),
+    };
+  }
+
+  /** During a move, the old replicas are those that must hold every record. */
+  #nodesOf({ partitionId }: Selection): readonly string[] {
+    const { peers, placement } = this.#parts;
+    if (partitionId !== undefined) return placement.oldReplicas(partitionId);
+    return peers.view.current.roster.members.map(({ id }) => id);
+  }
+
+  async #checksOf(readers: ReplicaReaders, selection: Selection): Promise<PartitionCheck[]> {
+    const { catalog, placement } = this.#parts;
+    const { partitionId, includes } = selection;
+    const byNode = await readers.fromEach(this.#nodesOf(selection), (node) =>
+      partitionId === undefined ? readers.allSummaries(node) : readers.summaries(node, [partitionId]),
+    );
+    const names = new Set(catalog.existing().map(({ partition }) => partition));
+    for (const summaries of byNode.values())
+      for (const [partition, { root }] of summaries) if (rowCount(root) > 0) names.add(partition);
+    return (partitionId === undefined ? [...names] : [partitionId]).filter(includes).map((partition) => {
+      const check = new PartitionCheck(partition, placement.oldReplicas(partition));
+      check.update(summariesFor(check, byNode));
+      return check;
+    });
+  }
+
+  /** Yields each check once it has ended, and then releases its gaps. */
+  async *#compared(
+    readers: ReplicaReaders,
+    checks: readonly PartitionCheck[],
+    pausesMs: Effort['pausesMs'],
+  ): AsyncGenerator<PartitionCheck> {
+    const { runtime, metrics } = this.#parts;
+    metrics.compared(checks.length);
+    yield* checks.filter(({ hasEqualRoots }) => hasEqualRoots);
+    const others = checks.filter(({ hasEqualRoots }) => !hasEqualRoots);
+    for await (const batch of findGaps({ runtime, readers }, others, {
+      pausesMs,
+      segmentsMax: SEGMENTS_MAX,
+    })) {
+      yield* batch;
+      for (const check of batch) check.gaps = [];
+    }
+  }
+}
+
+function findingOf(check: PartitionCheck, problemOf: (node: string) => ReplicaProblem | undefined): Finding {
+  const replicas = check.replicas.map((node) => {
+    const problem = problemOf(node) ?? (check.isUndecided ? 'too busy' : undefined);
+    const [first] = check.gaps
+      .flat()
+      .flatMap((gap) => (gap.missingOn === node ? versionsInGap(gap, 1) : []))
+      .sort(compareVersions);
+    return {
+      node,
+      records: check.recordsOn(node) ?? null,
+      missing: check.missingOn(node),
+      ...(first && { firstMissing: formatVersion(first) }),
+      ...(problem && { problem }),
+    };
+  });
+  return { partitionId: check.partition, isExact: check.unlistedFrom === undefined, replicas };
+}
+
+function missingIn({ replicas }: Finding): number {
+  return replicas.reduce((sum, { missing }) => sum + missing, 0);
+}
+
+function isUncompared({ replicas }: Finding): boolean {
+  return replicas.some(({ problem }) => problem !== undefined);
+}

@@ -1,0 +1,96 @@
+import { expect, test } from 'vitest';
+import { eventually } from '../../../../storage/test/support/eventually.js';
+import { frame, groupOf } from '../../../../storage/test/support/records.js';
+import { steadyWrites } from '../../support/steady-writes.js';
+import { TestCluster } from '../../support/test-cluster.js';
+
+const BACKGROUND = { reconciliation: { intervalMs: 3_600_000 }, scrub: { pauseMs: 500 } };
+const ALL = { consistency: 'ALL' } as const;
+const TIMEOUT_MS = 120_000;
+
+async function timesOf(cluster: TestCluster, name: string) {
+  const { partitions } = await cluster.node('n1').service.proof({ within: name });
+  const [{ verifiedAt = null, scrubbedAt = null } = {}] = partitions;
+  return { verified: new Date(verifiedAt ?? 0).getTime(), scrubbed: new Date(scrubbedAt ?? 0).getTime() };
+}
+
+function provenAfter(cluster: TestCluster, name: string, timeMs: number) {
+  return eventually(
+    { for: `${name} to be verified and scrubbed`, deadlineMs: 40_000 },
+    () => timesOf(cluster, name),
+    ({ verified, scrubbed }) => verified > timeMs && scrubbed > timeMs,
+  );
+}
+
+test.concurrent(
+  'proof: advances for idle and busy partitions (n=4, 3 replicas)',
+  async () => {
+    await using cluster = await TestCluster.start(4, BACKGROUND);
+    const client = cluster.client('n1');
+    await client.partition('idle').append('x');
+    await client.createPartition('empty');
+    await using _writes = steadyWrites(client);
+    await provenAfter(cluster, 'idle', 0);
+    const nowMs = Date.now();
+    for (const name of ['idle', 'empty', 'busy', 'trimmed']) await provenAfter(cluster, name, nowMs);
+  },
+  TIMEOUT_MS,
+);
+
+test.concurrent(
+  'proof: stands still while any replica has an extra record',
+  async () => {
+    await using cluster = await TestCluster.start(3, BACKGROUND);
+    for (const name of ['equal', ...cluster.ids]) await cluster.client('n1').partition(name).append('x', ALL);
+    for (const name of ['equal', ...cluster.ids]) await provenAfter(cluster, name, 0);
+    await Promise.all(cluster.services.map((service) => service.setPaused(true)));
+    for (const id of cluster.ids) await cluster.storeOnlyOn(id, [groupOf(id, [frame(500)])]);
+    const divergedMs = Date.now();
+    await provenAfter(cluster, 'equal', divergedMs + 2000);
+    for (const name of cluster.ids)
+      expect((await timesOf(cluster, name)).verified).toBeLessThanOrEqual(divergedMs);
+    await Promise.all(cluster.services.map((service) => service.setPaused(false)));
+    for (const name of cluster.ids) await provenAfter(cluster, name, divergedMs);
+  },
+  TIMEOUT_MS,
+);
+
+test.concurrent(
+  'proof: survives a restart, and ages while a replica is down',
+  async () => {
+    await using cluster = await TestCluster.start(3, BACKGROUND);
+    await cluster.client('n1').partition('orders').append('x', ALL);
+    await provenAfter(cluster, 'orders', (await provenAfter(cluster, 'orders', 0)).verified + 2500);
+    await cluster.stopAll();
+    const stoppedMs = Date.now();
+    await cluster.startAll({}, ['n1', 'n2']);
+    await eventually(
+      { for: 'both ages to grow', deadlineMs: 40_000 },
+      async () => [
+        ...(await cluster.node('n1').service.metrics()).matchAll(/^mendlog_oldest_\w+_age_seconds\S* (.*)/gm),
+      ],
+      (samples) => samples.filter(([, seconds]) => Number(seconds) > 10).length === 2,
+    );
+    for (const timeMs of Object.values(await timesOf(cluster, 'orders'))) {
+      expect(timeMs).toBeGreaterThan(0);
+      expect(timeMs).toBeLessThanOrEqual(stoppedMs);
+    }
+  },
+  TIMEOUT_MS,
+);
+
+test.concurrent(
+  'proof: a partition that is dropped and written again starts over (n=1)',
+  async () => {
+    await using cluster = await TestCluster.start(1, { scrub: BACKGROUND.scrub });
+    const partition = cluster.client('n1').partition('orders');
+    await partition.append('x');
+    await provenAfter(cluster, 'orders', 0);
+    await partition.drop();
+    await partition.append('y');
+    expect(await timesOf(cluster, 'orders')).toEqual({ verified: 0, scrubbed: 0 });
+    await partition.drop();
+    expect(await cluster.node('n1').service.proof()).toMatchObject({ total: 0, oldestVerifiedAt: null });
+  },
+  TIMEOUT_MS,
+);

@@ -1,0 +1,178 @@
+import { createGateway, createNode, type Verification } from '@mendlog/node';
+import { expect, test } from 'vitest';
+import { loadRelease } from '../../../../../tests/support/releases.js';
+import { eventually } from '../../../../storage/test/support/eventually.js';
+import { counters, frame, groupOf } from '../../../../storage/test/support/records.js';
+import { spoilFrame } from '../../../../storage/test/support/spoil-frame.js';
+import { steadyWrites } from '../../support/steady-writes.js';
+import { TestCluster } from '../../support/test-cluster.js';
+
+const QUICK = { writeTimeoutMs: 2000 };
+
+async function store(cluster: TestCluster, ids: readonly string[], name: string, held: number[]) {
+  for (const id of ids)
+    for (let at = 0; at < held.length; at += 4000)
+      await cluster.storeOnlyOn(id, [
+        groupOf(
+          name,
+          held.slice(at, at + 4000).map((counter) => frame(counter)),
+        ),
+      ]);
+}
+
+function findings({ partitions }: Verification): string[] {
+  return partitions
+    .flatMap(({ partitionId, replicas }) =>
+      replicas.flatMap(({ node, missing, problem }) =>
+        problem || missing ? `${partitionId} ${node} ${problem ?? missing}` : [],
+      ),
+    )
+    .sort();
+}
+
+test.concurrent('verify: counts what each replica lacks, ignores a trim, and repairs nothing', async () => {
+  await using cluster = await TestCluster.start(3, QUICK);
+  const { service } = cluster.node('n1');
+  for (const name of ['equal', 'trimmed', 'both']) await store(cluster, cluster.ids, name, counters(1, 600));
+  await cluster.ask('n2', ({ peer }) => peer.trim.mutate({ partition: 'trimmed', counter: 300 }));
+  expect(await service.verify()).toMatchObject({ isEqual: true, total: 3, partitions: [] });
+  await store(cluster, ['n2'], 'both', [700, 701]);
+  await store(cluster, ['n3'], 'both', [701, 702]);
+  await store(cluster, ['n3'], 'lone', [1]);
+  const before = await cluster.recordsOn('n1');
+  const results = Promise.all([
+    service.verify(),
+    service.verify({ limit: 1 }),
+    service.verify({ within: 'lo*' }),
+    service.verify(),
+  ]);
+  await expect(service.verify()).rejects.toMatchObject({ code: 'OVERLOADED' });
+  const [all, first, some] = await results;
+  expect(findings(all)).toEqual(['both n1 3', 'both n2 1', 'both n3 1', 'lone n1 1', 'lone n2 1']);
+  expect(first).toMatchObject({
+    isEqual: false,
+    total: 4,
+    differing: 2,
+    partitions: [{ partitionId: 'both' }],
+  });
+  expect(some).toMatchObject({ total: 1, differing: 1 });
+  expect(await cluster.recordsOn('n1')).toBe(before);
+  await expect(service.verify({ partitionId: 'unknown' })).rejects.toMatchObject({ code: 'NOT_FOUND' });
+});
+
+test.concurrent('verify: appends, overwrites and trims in flight are no difference, but a lost record is', async () => {
+  await using cluster = await TestCluster.start(3, QUICK);
+  await store(cluster, cluster.ids, 'busy', [1000]);
+  await using writes = steadyWrites(cluster.client('n1'));
+  while (writes.rounds < 40)
+    for (const service of cluster.services) expect(findings(await service.verify())).toEqual([]);
+  await store(cluster, ['n1', 'n2'], 'busy', [1001]);
+  expect(findings(await cluster.node('n3').service.verify())).toEqual(['busy n3 1']);
+});
+
+test.concurrent('verify: a replica that is down, recovering or corrupt fails it', async () => {
+  await using cluster = await TestCluster.start(3, { ...QUICK, scrub: { pauseMs: 0 } });
+  const record = frame(1, 'a value that is long enough to be damaged');
+  for (const id of cluster.ids) await cluster.storeOnlyOn(id, [groupOf('orders', [record])]);
+  await cluster.stopAll();
+  spoilFrame(cluster.dataDirOf('n1'), record, 40);
+  cluster.wipe('n2');
+  await cluster.startAll({}, ['n1', 'n2']);
+  const result = await eventually(
+    { for: 'all three problems' },
+    () => cluster.node('n1').service.verify(),
+    (one) => findings(one).join() === 'orders n1 corrupt,orders n2 recovering,orders n3 down',
+  );
+  expect(result).toMatchObject({ isEqual: false, uncompared: 1 });
+  expect(await cluster.node('n1').service.proof()).toMatchObject({ neverVerified: 1, unreachable: ['n3'] });
+});
+
+test.concurrent('verify: tokens see only their partitions, also through a gateway (n=4, 2 replicas)', async () => {
+  const closed = { secret: 'the secret of a cluster with tokens', access: 'tokens' } as const;
+  await using cluster = await TestCluster.start(4, { ...closed, replicationFactor: 2 });
+  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls, ...closed });
+  const owner = cluster.client('n1', { secret: closed.secret });
+  for (const name of ['t-a1', 't-a2', 't-b', 'a3'])
+    await owner.partition(name).append('x', { consistency: 'ALL' });
+  const { token } = await owner.tokens.create({ name: 'tenant', prefix: 't-', read: ['a*'] });
+  const headers = { authorization: `Bearer ${token}` };
+  for (const url of [...Object.values(cluster.urls), ...gateway.urls]) {
+    const get = async (path: string) => (await fetch(`${url}/api/${path}`, { headers })).json();
+    expect(await get('verify')).toMatchObject({ isEqual: true, total: 2 });
+    expect(await get('proof?limit=1')).toMatchObject({ total: 2, neverVerified: 0, next: 'a1' });
+    expect(await get('proof?cursor=a1')).toMatchObject({ partitions: [{ partitionId: 'a2' }] });
+    for (const path of [
+      'verify?partitionId=b',
+      'verify?within=*',
+      'proof?within=a1,b',
+      'merkle/trees/b?node1=n1&node2=n2',
+    ])
+      expect(await get(path)).toMatchObject({ code: 'FORBIDDEN' });
+  }
+  expect(await owner.cluster.proof()).toMatchObject({ total: 4, neverVerified: 2 });
+});
+
+test('verify: one upgraded node compares those of the previous release', async () => {
+  const earlier = await loadRelease('bd029b3');
+  await using cluster = await TestCluster.start(3, QUICK, (options) =>
+    options.id === 'n2' ? createNode(options) : earlier.createNode(options),
+  );
+  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
+  await store(cluster, cluster.ids, 'orders', counters(1, 600));
+  expect(await (await fetch(`${gateway.urls[0]}/api/verify`)).json()).toMatchObject({ isEqual: true });
+  expect(await cluster.client('n3').cluster.proof()).toMatchObject({
+    total: 1,
+    neverVerified: 0,
+    neverScrubbed: 1,
+  });
+  await store(cluster, ['n1', 'n2'], 'orders', [601]);
+  expect(findings(await cluster.client('n1').cluster.verify())).toEqual(['orders n3 1']);
+  const trees = await cluster
+    .node('n2')
+    .service.merkleTrees({ partitionId: 'orders', node1: 'n1', node2: 'n3' });
+  expect(trees.missingOnNode2).toBe(1);
+  expect(trees.partitionBytes).toBeGreaterThan(0);
+});
+
+test('trees: the marked branch leads to the missing record, and is cleared by a repair', async () => {
+  await using cluster = await TestCluster.start(3, QUICK);
+  const { service } = cluster.node('n3');
+  const held = counters(1, 20_000).map((i) => i * 70);
+  await store(cluster, ['n1', 'n2'], 'orders', held);
+  await store(cluster, ['n1'], 'orders', [777_777]);
+  const pair = { partitionId: 'orders', node1: 'n1', node2: 'n2' };
+  let trees = await service.merkleTrees(pair);
+  const [summary] = await cluster.node('n1').service.summary();
+  expect(trees.levels[0]).toMatchObject([
+    { digest1: summary?.partitions[0]?.root.slice(0, 32), records1: 20_001, records2: 20_000 },
+  ]);
+  expect(trees.bytesExchanged).toBeLessThan(trees.partitionBytes / 20);
+  while (trees.levels.length > 1) {
+    const marked = trees.levels.flat().filter(({ differs }) => differs);
+    expect(marked).toHaveLength(trees.levels.length);
+    trees = await service.merkleTrees({
+      ...pair,
+      from: marked.at(-1)?.from,
+      to: marked.at(-1)?.to,
+      depth: 6,
+    });
+  }
+  expect(trees).toMatchObject({
+    isBottom: true,
+    levels: [[{ from: 777_750, to: 777_999 }]],
+    records: [{ version: expect.stringMatching(/^777777-/), missingOn: 'n2' }],
+  });
+  const empty = await service.merkleTrees({ ...pair, node2: 'n3', to: Number.MAX_SAFE_INTEGER });
+  expect(empty).toMatchObject({ isExact: false, missingOnNode2: 20_001 });
+  expect(empty.records).toHaveLength(100);
+  const result = await service.verify();
+  expect([result.partitions[0]?.isExact, ...findings(result)]).toEqual([
+    false,
+    'orders n2 1',
+    'orders n3 20001',
+  ]);
+  await store(cluster, ['n2'], 'orders', [777_777]);
+  expect(await service.merkleTrees(pair)).toMatchObject({ isEqual: true, records: [] });
+  await cluster.stop('n2');
+  await expect(service.merkleTrees(pair)).rejects.toThrow('n2 is down');
+});

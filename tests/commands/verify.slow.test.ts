@@ -1,0 +1,33 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { TestCluster } from '../../packages/node/test/support/test-cluster.js';
+import { frame, groupOf } from '../../packages/storage/test/support/records.js';
+import { MAIN, startCommand } from '../support/command.js';
+
+test('verify: the samples of docs/verify.md run, and a difference or a stopped node fails the command', async () => {
+  await using cluster = await TestCluster.start(3, { writeTimeoutMs: 2000 });
+  const run = async (script = '') => {
+    const begin = `set -euo pipefail; mendlog() { '${process.execPath}' '${MAIN}' "$@"; }`;
+    await using command = startCommand('bash', ['-c', `${begin}\n${script}`], {
+      env: { MENDLOG_CLUSTER: cluster.urlOf('n1') },
+    });
+    return await command.ended;
+  };
+  const page = readFileSync(new URL('../../docs/verify.md', import.meta.url), 'utf8');
+  const [sample, output, times] = [...page.matchAll(/```\w+\n([^`]+)```/g)].map(([, text]) => text);
+  expect(await run(sample)).toMatchObject({ status: 0, stdout: output });
+  expect((await run(times)).stdout).toMatch(/^orders\t\S+Z\tnever\tn\d,n\d,n\d\n$/);
+  expect(await run('mendlog verify unknown')).toMatchObject({ status: 2 });
+
+  for (const id of ['n1', 'n2']) await cluster.storeOnlyOn(id, [groupOf('orders', [frame(7), frame(8)])]);
+  expect(await Promise.all([run('mendlog verify'), run('mendlog repair --preview')])).toMatchObject([
+    { status: 1, stdout: expect.stringMatching(/^orders\tn3\t2\t7-\w+\t\n$/) },
+    { status: 0, stdout: 'orders\tn3\t2\n' },
+  ]);
+  await cluster.stop('n3');
+  expect(await run('mendlog verify')).toMatchObject({
+    status: 1,
+    stderr:
+      'n3 could not be verified: down\n1 partition checked: 0 with differences, 1 not fully compared. See mendlog status.\n',
+  });
+}, 60_000);

@@ -26,6 +26,15 @@ function examplesBelow(command: Command): string[][] {
   return [help.split('\nExamples:\n')[1]?.trimEnd().split('\n') ?? []];
 }
 
+/** The example before has paused repair, so the job stays pending. */
+async function queueJob(url: string): Promise<string> {
+  const response = await fetch(`${url}/api/coordinator/trigger`, {
+    method: 'POST',
+    body: '{"partitionId":"logs"}',
+  });
+  return JSON.parse(await response.text()).jobIds[0];
+}
+
 test(
   'help: the examples work when run in order',
   async () => {
@@ -48,7 +57,10 @@ test(
     const env = { MENDLOG_CLUSTER: nodes.urls.node2 };
     // Commands that follow a partition exit only on Ctrl-C.
     for (const example of examples.flat().filter((line) => !line.includes(' -f '))) {
-      const line = example.replace('http://127.0.0.1:8080', nodes.urls.node1);
+      const jobId = example.includes('jobs cancel') ? await queueJob(nodes.urls.node1) : '';
+      const line = example
+        .replace('http://127.0.0.1:8080', nodes.urls.node1)
+        .replace(/(?<=jobs cancel ).*/, jobId);
       const script = `set -euo pipefail; mendlog() { '${process.execPath}' '${MAIN}' "$@"; }\n${line}`;
       await using command = startCommand('bash', ['-c', script], { env, cwd: folder.path });
       expect(await command.ended, line).toMatchObject({ status: 0 });

@@ -5,7 +5,7 @@ export type { AppRouterError } from './api/calls/call-pipeline.js';
 export type { Disks, Health, HealthCheck, Layout, Summary } from './api/calls/cluster/procedures.js';
 export type { HealingLimit } from './api/calls/healing/procedures.js';
 export type { HintStats } from './api/calls/hints/procedures.js';
-export type { Jobs, JobsQuery, Preview, Trigger } from './api/calls/jobs/procedures.js';
+export type { Jobs, JobsQuery, PauseResult, Preview, Trigger } from './api/calls/jobs/procedures.js';
 export type {
   MembershipPlan,
   MembershipRequest,

@@ -31,6 +31,7 @@ import {
 import { differenceOfStores } from './storage/compare-stores.js';
 import { runStorage } from './storage/run-storage.js';
 import { ConsumersWorkload } from './workloads/consumers.js';
+import { ControlsWorkload } from './workloads/controls.js';
 import { idempotencyWorkloads } from './workloads/idempotency.js';
 import { MembersWorkload } from './workloads/members.js';
 import { PartitionsWorkload } from './workloads/partitions.js';
@@ -185,6 +186,7 @@ function workloadsOf(context: WorkloadContext): Workload[] {
       ? idempotencyWorkloads(context)
       : Array.from({ length: clients }, (_, i) => new Kind(i + 1, context))),
     ...(simulation === 'retention' ? [retentionWorkload(context)] : []),
+    ...(simulation === 'controls' ? [new ControlsWorkload(context)] : []),
     ...(simulation === 'rules' ? [rulesWorkload(context)] : []),
     ...(simulation === 'consumers' ? [new ConsumersWorkload(context)] : []),
     ...(simulation === 'search' ? [1, 2, 3].map((i) => new SearchWorkload(clients + i, context)) : []),

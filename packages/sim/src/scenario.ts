@@ -34,6 +34,7 @@ export const SIMULATIONS = [
   'retries',
   'removals',
   'consumers',
+  'controls',
   'storage',
   'blocks',
   'refills',
@@ -132,6 +133,13 @@ const NODE_IDS = ['a', 'b', 'c', 'd', 'e'] as const;
 
 export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
   records: recordsScenario,
+
+  /** An operator pauses and cancels repair jobs, which a rate limit keeps running for a while. */
+  controls(random) {
+    const base = recordsScenario(random, 'anti-entropy alone');
+    const node = { ...base.node, healing: { bytesPerSecondMax: 20_000 } };
+    return { ...base, node, simulation: 'controls', blocked: [], epilogue: 'no epilogue' };
+  },
 
   partitions(random) {
     const base = recordsScenario(random, 'hints and anti-entropy');

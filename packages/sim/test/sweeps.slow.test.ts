@@ -71,6 +71,13 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     });
   });
 
+  test('simulator: paused and cancelled jobs stay so, and the replicas converge after a resume', async () => {
+    await sweep('controls', 30, (perRun) => {
+      for (const name of ['pauseJob', 'cancelJob', 'pauseRepair'])
+        expect(perRun(name), name).toBeGreaterThan(0.1);
+    });
+  });
+
   test('simulator: a search misses no acknowledged match', async () => {
     await sweep('search', 20, (perRun) => {
       expect(perRun('search ok')).toBeGreaterThan(10);

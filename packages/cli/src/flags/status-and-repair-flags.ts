@@ -1,9 +1,9 @@
 /** Defines `mendlog status`, `jobs`, `verify`, `repair`, `healing` and `hints`. */
 
-import { JOB_STATUSES } from '@mendlog/core/repair';
 import { type Command, Option } from 'commander';
+import { addJobCommands } from './job-flags.js';
 import { clusterCommand, examples, exec } from './shared-flags.js';
-import { byteCount, integerFrom } from './value-parsers.js';
+import { byteCount } from './value-parsers.js';
 
 export function addStatusAndRepairCommands(program: Command): void {
   clusterCommand(program, 'status')
@@ -14,14 +14,7 @@ export function addStatusAndRepairCommands(program: Command): void {
       exec(async (signal) => (await import('../operating/status.js')).runStatus(options, signal)),
     );
 
-  clusterCommand(program, 'jobs')
-    .description('list repair jobs, newest first')
-    .addOption(new Option('--status <status>', 'filter by status').choices(JOB_STATUSES))
-    .option('--limit <n>', 'maximum number of jobs', integerFrom(1, 1000), 20)
-    .addHelpText('after', examples('mendlog jobs --status FAILED'))
-    .action((options) =>
-      exec(async (signal) => (await import('../operating/jobs.js')).runJobs(options, signal)),
-    );
+  addJobCommands(program);
 
   clusterCommand(program, 'verify')
     .argument('[partition]', 'name of a partition (default: all partitions)')

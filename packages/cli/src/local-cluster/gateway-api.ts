@@ -85,7 +85,7 @@ export class GatewayApi {
     return new Set(partitions.map(({ partitionId }) => partitionId));
   }
 
-  /** Pauses repair jobs on all nodes that are currently up. */
+  /** Pauses repair jobs on all nodes. */
   async pauseAntiEntropy(): Promise<void> {
     await this.#request('POST', '/api/coordinator/pause', {});
   }

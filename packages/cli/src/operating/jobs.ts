@@ -1,9 +1,11 @@
-/** `mendlog jobs`: lists repair jobs, newest first. */
+/** `mendlog jobs`: lists, pauses, resumes and cancels repair jobs. */
 import type { JobStatus } from '@mendlog/core/repair';
 import type { Jobs } from '@mendlog/node';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { percentOf, timeInWords } from '../terminal/format-numbers.js';
 import { printRows } from '../terminal/table.js';
 import { EveryNode } from './every-node.js';
+import { warnIfPaused } from './paused-repair.js';
 
 export interface JobsCommandOptions extends ClusterOptions {
   readonly status?: JobStatus;
@@ -21,9 +23,60 @@ export async function runJobs(options: JobsCommandOptions, signal: AbortSignal):
   const jobs = pages.flatMap((page) => page.jobs).sort((a, b) => (a.createdAt < b.createdAt ? 1 : -1));
   printRows(jobs.slice(0, limit), COLUMNS, options);
   nodes.warnUnreachable('jobs');
+  warnIfPaused(cluster.health);
   return 0;
 }
 
+export async function runPause(
+  { action, jobId }: { readonly action: 'pause' | 'resume'; readonly jobId: string | undefined },
+  options: ClusterOptions,
+  signal: AbortSignal,
+): Promise<number> {
+  await using running = await connectCluster(options, signal);
+  const { client } = running;
+  if (jobId === undefined) {
+    const result = await client.cluster[`${action}Repair`]({ signal });
+    print(result, `repair is ${action}d`, options);
+    if (result.unreachable !== undefined)
+      process.stderr.write(
+        `${result.unreachable.join(', ')} cannot be reached, and will ${action} on return\n`,
+      );
+  } else {
+    await client.cluster[`${action}Job`](jobId, { signal });
+    print({ paused: action === 'pause' }, `job ${jobId} is ${action}d`, options);
+  }
+  if (action === 'resume') warnIfPaused(await client.health({ signal }));
+  return 0;
+}
+
+export async function runCancel(
+  jobId: string,
+  options: ClusterOptions,
+  signal: AbortSignal,
+): Promise<number> {
+  await using running = await connectCluster(options, signal);
+  await running.client.cluster.cancelJob(jobId, { signal });
+  const text = `job ${jobId} is cancelled; if the replicas still differ, automatic repair starts again within about 5 minutes`;
+  print({ cancelled: jobId }, running.health.isRepairPaused ? `job ${jobId} is cancelled` : text, options);
+  return 0;
+}
+
+function print(result: object, text: string, { json }: ClusterOptions): void {
+  process.stdout.write(`${json ? JSON.stringify(result) : text}\n`);
+}
+
+/** Such as `25 % of 20000, 500/s, 30 s left`. */
+export function progressOf({ status, recordsRepaired, progress }: ShownJob): string {
+  if (!progress?.recordsTotal) return '';
+  const { recordsTotal, recordsPerSecond, timeLeftMs } = progress;
+  return [
+    `${percentOf(recordsRepaired, recordsTotal)} of ${recordsTotal}`,
+    ...(status === 'RUNNING' ? [`${Math.ceil(recordsPerSecond)}/s`] : []),
+    ...(timeLeftMs === null ? [] : [`${timeInWords(timeLeftMs / 1000)} left`]),
+  ].join(', ');
+}
+
+/** Scripts read these by position, so new ones go last. */
 const COLUMNS = {
   created: ({ createdAt }: ShownJob) => createdAt,
   partition: ({ partitionId }: ShownJob) => partitionId,
@@ -32,4 +85,6 @@ const COLUMNS = {
   nodes: ({ nodes }: ShownJob) => nodes.join(','),
   repaired: ({ recordsRepaired }: ShownJob) => recordsRepaired,
   problem: ({ error, waitingFor }: ShownJob) => error ?? waitingFor ?? '',
+  progress: progressOf,
+  id: ({ id }: ShownJob) => id,
 };

@@ -7,6 +7,7 @@ import { type ClusterOptions, connectCluster } from '../connection/connect-clust
 import { counted, shownUrl } from '../terminal/format-numbers.js';
 import { printRows } from '../terminal/table.js';
 import { printDisks } from './disk-status.js';
+import { warnIfPaused } from './paused-repair.js';
 
 type NodeHealth = Health['nodes'][number];
 
@@ -21,10 +22,16 @@ export async function runStatus(
   if (options.disk) await printDisks(url, options, signal);
   else if (options.json) process.stdout.write(`${JSON.stringify(health)}\n`);
   else {
-    if (process.stdout.isTTY) process.stdout.write(`The cluster at ${url} is ${health.status}.\n`);
+    if (process.stdout.isTTY)
+      process.stdout.write(
+        `The cluster at ${url} is ${health.status}${health.isRepairPaused ? ', and repair is paused' : ''}.\n`,
+      );
     const isSecured = url.startsWith('https:');
     const nodes = health.nodes.map((node) => ({ ...node, url: shownUrl(node.url, isSecured) }));
-    printRows(nodes, COLUMNS, options);
+    const problem = (node: NodeHealth): string =>
+      [...problems(node), ...repairProblems(node, nodes)].join('; ');
+    printRows(nodes, { ...COLUMNS, problem }, options);
+    warnIfPaused(health);
     // The proof of the secret is never sent in plaintext, so the node list may be missing.
     if (nodes.length === 0)
       process.stderr.write(`${health.status}; to list the nodes, use HTTPS or run this command on a node\n`);
@@ -44,7 +51,6 @@ const COLUMNS = {
   url: ({ url }: NodeHealth) => url,
   partitions: ({ partitions }: NodeHealth) => partitions,
   records: ({ records }: NodeHealth) => records,
-  problem: (node: NodeHealth) => problems(node).join('; '),
 };
 
 const LINK_PROBLEMS = {
@@ -94,5 +100,19 @@ function problems({
       : [`its zone ${unappliedZone} is not in effect: run mendlog cluster set-factor`]),
     ...(isOpen ? ['asks nobody for a token'] : []),
     ...(withoutVote === undefined ? [] : [`catches up with ${counted(withoutVote.partitions, 'partition')}`]),
+  ];
+}
+
+function repairProblems(
+  { withoutVote, isRepairPaused, pausedJobs }: NodeHealth,
+  nodes: readonly NodeHealth[],
+): string[] {
+  const awaited = (withoutVote?.waitsFor ?? []).map((nodeId) =>
+    nodes.some(({ id, status }) => id === nodeId && status === 'DOWN') ? `${nodeId} (down)` : nodeId,
+  );
+  return [
+    ...(awaited.length > 0 ? [`its recovery waits for ${awaited.join(', ')}`] : []),
+    ...(isRepairPaused ? ['repair is paused'] : []),
+    ...(pausedJobs === undefined ? [] : [`${counted(pausedJobs.count, 'repair job')} paused`]),
   ];
 }

@@ -1,7 +1,7 @@
 /** Waits for repair jobs to finish. There is no timeout: it takes as long as the repair does. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { Progress } from '../terminal/progress.js';
-import type { ShownJob } from './jobs.js';
+import { progressOf, type ShownJob } from './jobs.js';
 
 const POLL_MS = 200;
 const POLL_MS_MAX = 5000;
@@ -32,7 +32,12 @@ export async function waitForJobs(
     const [first] = open;
     if (first === undefined) return { ended: [...ended.values()], unseen: jobIds.size - ended.size };
     const done = jobIds.size - open.length;
-    progress.show(done, done / jobIds.size);
+    const copying = open.find((job) => job.progress?.timeLeftMs);
+    if (copying === undefined) progress.show(done, done / jobIds.size);
+    else
+      progress.showText(
+        `${done} of ${jobIds.size} partitions; ${copying.partitionId}: ${progressOf(copying)}`,
+      );
 
     const nowMs = performance.now();
     if (open.length !== openBefore || open.some(({ status }) => status === 'RUNNING')) movedMs = nowMs;

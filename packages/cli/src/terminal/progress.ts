@@ -1,4 +1,5 @@
 /** A progress bar on stderr, with count, rate and estimated time remaining. */
+import { timeInWords } from './format-numbers.js';
 import { MessagePrinter } from './message-printer.js';
 
 const BAR_CHARACTERS = 20;
@@ -27,6 +28,11 @@ export class Progress implements Disposable {
     this.#printer.progress(share === undefined ? text : `${barOf(share)} ${text}${timeLeft(share, seconds)}`);
   }
 
+  /** Shows progress that was measured elsewhere. */
+  showText(text: string): void {
+    this.#printer?.progress(text);
+  }
+
   clear(): void {
     this.#printer?.clear();
   }
@@ -44,6 +50,5 @@ function barOf(share: number): string {
 
 function timeLeft(share: number, seconds: number): string {
   if (share <= 0) return '';
-  const left = Math.ceil((seconds / share) * Math.max(0, 1 - share));
-  return left < 60 ? `, ${left} s left` : `, ${Math.ceil(left / 60)} min left`;
+  return `, ${timeInWords((seconds / share) * Math.max(0, 1 - share))} left`;
 }

@@ -2,16 +2,19 @@
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type {
   HealingLimit,
+  Jobs,
+  JobsQuery,
   MembershipPlan,
   MembershipRequest,
   MembershipStatus,
+  PauseResult,
   ProofStatus,
   Verification,
 } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/node-pool.js';
 import { checkNames, namesOf } from '../option-names.js';
-import type { ChangeOptions } from './partition-options.js';
+import { CHANGE_OPTION_NAMES, type ChangeOptions } from './partition-options.js';
 import { callProof, type ProofOptions, type VerifyOptions } from './proof-calls.js';
 
 export interface WaitOptions extends ChangeOptions {
@@ -21,6 +24,9 @@ export interface WaitOptions extends ChangeOptions {
 
 /** A change to the members of the cluster, or to its replication factor. */
 export interface MembershipOptions extends Omit<MembershipRequest, 'dryRun'>, WaitOptions {}
+
+/** Selects a page of repair jobs. `limit` defaults to 100, and `cursor` is the `next` of the previous page. */
+export interface JobsOptions extends Partial<JobsQuery>, ChangeOptions {}
 
 const OPTION_NAMES = namesOf<MembershipOptions>({
   add: true,
@@ -104,6 +110,38 @@ export class ClusterAdmin {
     );
   }
 
+  /** Lists the repair jobs of all nodes with their progress, newest first. */
+  jobs({ signal, ...query }: JobsOptions = {}): Promise<Jobs> {
+    return untilAborted(signal, () =>
+      this.#pool.read('', ({ call }) => call.jobs.list.query(query, { signal }), signal),
+    );
+  }
+
+  /** Pauses the repair jobs of all nodes, including running ones, until `resumeRepair` or until all nodes are stopped at once. */
+  pauseRepair(options: ChangeOptions = {}): Promise<PauseResult> {
+    return this.#controlRepair('pause', options);
+  }
+
+  /** Ends the pause on all nodes. Jobs that were paused singly stay paused. */
+  resumeRepair(options: ChangeOptions = {}): Promise<PauseResult> {
+    return this.#controlRepair('resume', options);
+  }
+
+  /** Pauses a job, which keeps its progress. Rejects with NOT_FOUND, or with JOB_NOT_WAITING if it has ended. */
+  pauseJob(jobId: string, options: ChangeOptions = {}): Promise<void> {
+    return this.#controlJob('pause', jobId, options);
+  }
+
+  /** Resumes a job, and the other paused jobs of its partition. Rejects like `pauseJob`. */
+  resumeJob(jobId: string, options: ChangeOptions = {}): Promise<void> {
+    return this.#controlJob('resume', jobId, options);
+  }
+
+  /** Cancels a job. The automatic repair of its partition then waits for five minutes. Rejects like `pauseJob`. */
+  cancelJob(jobId: string, options: ChangeOptions = {}): Promise<void> {
+    return this.#controlJob('cancel', jobId, options);
+  }
+
   /** Returns the limit on the record bytes that a node receives per second from hints and repairs. */
   healingLimit({ signal }: ChangeOptions = {}): Promise<HealingLimit> {
     return untilAborted(signal, () =>
@@ -126,6 +164,27 @@ export class ClusterAdmin {
     const input = { ...structuredClone(change), dryRun };
     return await untilAborted(signal, () =>
       this.#pool.request('', ({ call }) => call.membership.change.mutate(input, { signal })),
+    );
+  }
+
+  async #controlRepair(action: 'pause' | 'resume', options: ChangeOptions): Promise<PauseResult> {
+    checkNames(`${action}Repair`, options, CHANGE_OPTION_NAMES.change);
+    const { signal } = options;
+    return await untilAborted(signal, () =>
+      this.#pool.request('', ({ call }) => call.jobs[action].mutate({}, { signal })),
+    );
+  }
+
+  async #controlJob(
+    action: 'pause' | 'resume' | 'cancel',
+    jobId: string,
+    { signal }: ChangeOptions,
+  ): Promise<void> {
+    // Without an ID, the call would apply to all jobs.
+    if (typeof jobId !== 'string')
+      throw new MendlogError('BAD_REQUEST', `${action}Job needs the ID of a job`);
+    await untilAborted(signal, () =>
+      this.#pool.request<unknown>('', ({ call }) => call.jobs[action].mutate({ jobId }, { signal })),
     );
   }
 

@@ -1,7 +1,7 @@
 interface ReportedNode {
   readonly id: string;
   readonly status: 'UP' | 'DOWN';
-  readonly withoutVote?: object | undefined;
+  readonly withoutVote?: { readonly waitsFor: readonly string[] } | undefined;
   readonly flushes?: 'stalled' | 'slow' | undefined;
 }
 
@@ -10,7 +10,9 @@ export function describeMissingQuorum(nodes: readonly ReportedNode[]): string {
   const faults = nodes.flatMap(({ id, status, withoutVote, flushes }) => {
     if (status === 'DOWN') return `${id} is down`;
     if (flushes === 'stalled') return `the disk of ${id} is stalled`;
-    return withoutVote === undefined ? [] : `${id} is recovering`;
+    if (withoutVote === undefined) return [];
+    const { waitsFor } = withoutVote;
+    return `${id} is recovering${waitsFor.length > 0 ? ` and waits for ${waitsFor.join(' and ')}` : ''}`;
   });
   return `too few replicas are up and in sync${faults.length > 0 ? ` (${faults.join(', ')})` : ''}`;
 }

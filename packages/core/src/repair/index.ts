@@ -6,7 +6,15 @@ export {
   type ExchangeStep,
   type MovedPartition,
 } from './anti-entropy/exchange.js';
+export { JobHolds } from './anti-entropy/job-holds.js';
 export { JobList } from './anti-entropy/job-list.js';
+export {
+  JobMeter,
+  type JobPace,
+  missingByRoots,
+  missingByRows,
+  type ProgressReport,
+} from './anti-entropy/job-meter.js';
 export { JOB_PRIORITIES, newJob, nextJobs } from './anti-entropy/job-order.js';
 export {
   isJobDue,
@@ -25,7 +33,10 @@ export {
   jobInterrupted,
   jobLeft,
   jobMoved,
+  jobPaused,
+  jobResumed,
   jobStarted,
+  jobStopped,
 } from './anti-entropy/job-states.js';
 export {
   firstGap,

@@ -14,7 +14,13 @@ import type { Disks, Health, Layout, Summary } from './calls/cluster/procedures.
 import { valid } from './calls/error-shape.js';
 import type { NodeHandlers } from './calls/handler-table.js';
 import type { HintStats, HintsPage } from './calls/hints/procedures.js';
-import type { Jobs, JobsQuery, Preview, Trigger } from './calls/jobs/procedures.js';
+import {
+  type Jobs,
+  type JobsQuery,
+  jobs as jobCalls,
+  type Preview,
+  type Trigger,
+} from './calls/jobs/procedures.js';
 import {
   type MembershipPlan,
   type MembershipRequest,
@@ -83,8 +89,10 @@ export interface Service extends RecordService {
   trigger(request: Trigger): Promise<string[]>;
   preview(partition: string | undefined): Promise<Preview>;
   cancel(jobId: string): Promise<void>;
-  /** Pauses or resumes anti-entropy jobs. Running jobs continue to completion. */
+  /** Pauses or resumes the jobs of this node, including those that are running. */
   setPaused(paused: boolean): Promise<void>;
+  /** Pauses or resumes one job, on any node. */
+  setJobPaused(jobId: string, paused: boolean): Promise<void>;
 }
 
 /** The coordinator keeps and modifies the bytes of a write, and the caller may reuse its own. */
@@ -94,7 +102,7 @@ function copyOf({ partition, bytes, ends }: PackedGroup): PackedGroup {
 
 export function serviceOf(
   records: RecordService,
-  { cluster, membership, partitions, retention, merkle, proof, hints, antiEntropy }: NodeHandlers,
+  { cluster, membership, partitions, retention, merkle, proof, hints, antiEntropy, jobs }: NodeHandlers,
 ): Service {
   const caller = LOCAL_CALLER;
   return {
@@ -138,6 +146,9 @@ export function serviceOf(
     preview: async (partitionId) => antiEntropy.preview({ partitionId }, caller),
     async cancel(jobId) {
       await antiEntropy.cancel({ jobId }, caller);
+    },
+    async setJobPaused(jobId, paused) {
+      await jobs[paused ? 'pause' : 'resume'](valid(jobCalls.cancel.declared.input, { jobId }), caller);
     },
     async setPaused(paused) {
       await (paused ? antiEntropy.pause(undefined, caller) : antiEntropy.resume(undefined, caller));

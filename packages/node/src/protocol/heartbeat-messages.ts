@@ -41,6 +41,12 @@ export interface HeartbeatRequest extends HandshakeRequest, HistoryFields {
   readonly secretCheck?: string | undefined;
 }
 
+/** Whether repair is paused in the whole cluster. The highest revision wins, and a pause wins a tie. */
+export interface ClusterPause {
+  readonly isPaused: boolean;
+  readonly revision: number;
+}
+
 /** The response to a heartbeat. */
 export interface Heartbeat extends HandshakeResponse, HistoryFields, FeatureFlags {
   readonly node: string;
@@ -67,6 +73,8 @@ export interface Heartbeat extends HandshakeResponse, HistoryFields, FeatureFlag
   readonly hasPayloads?: true;
   /** The rate limit of healing, if it was changed at run time. */
   readonly healingRate?: RateOverride;
+  /** Missing until repair is first paused. */
+  readonly repairPause?: ClusterPause;
   /** Missing in epoch 0, except from a node that waits to be added. */
   readonly membership?: EpochResponse | undefined;
   /** The hash secret, encrypted under each accepted secret. Missing while the two are the same. */

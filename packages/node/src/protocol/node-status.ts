@@ -30,11 +30,19 @@ export interface HeldByKeys {
   readonly first: string[];
 }
 
+/** The jobs that wait because an operator has paused them, or has paused or cancelled a job of their partition. */
+export interface PausedJobs {
+  readonly count: number;
+  readonly first: { readonly jobId: string; readonly partitionId: string }[];
+}
+
 export interface NodeTotals {
   readonly partitions: number;
   readonly records: number;
   /** Set while the node is recovering: it is not in sync on all partitions yet. */
   readonly withoutVote?: RecoveryStatus | undefined;
+  readonly isRepairPaused?: true | undefined;
+  readonly pausedJobs?: PausedJobs | undefined;
   /** Why its disk refuses writes. */
   readonly disk?: DiskTrouble | undefined;
   /** Its disk reports no error, but hangs or is far slower than those of the other nodes. */

@@ -1,6 +1,7 @@
 /** The RPCs between nodes. They require the cluster secret, and are served by nodes, not gateways. */
 
 import { catalogCalls } from './peer-calls/catalog-calls.js';
+import { jobCalls } from './peer-calls/job-calls.js';
 import { membershipCalls } from './peer-calls/membership-calls.js';
 import { readCalls } from './peer-calls/read-calls.js';
 import { repairCalls } from './peer-calls/repair-calls.js';
@@ -19,6 +20,7 @@ export const peer: typeof statusCalls &
   typeof repairCalls &
   typeof catalogCalls &
   typeof tokenCalls &
+  typeof jobCalls &
   typeof membershipCalls = {
   ...statusCalls,
   ...writeCalls,
@@ -28,6 +30,7 @@ export const peer: typeof statusCalls &
   ...repairCalls,
   ...catalogCalls,
   ...tokenCalls,
+  ...jobCalls,
   ...membershipCalls,
 };
 

@@ -3,7 +3,7 @@
  *
  *   PENDING --taken--> RUNNING --done--> COMPLETED
  *      ^                  |----done with the live nodes, others remain----> PENDING
- *      |                  |----interrupted by the link or the load----> PENDING
+ *      |                  |----interrupted by the link, the load or an operator----> PENDING
  *      |                  |----failed, attempts left, after a backoff----> PENDING
  *      |                  |----failed for the last time----> FAILED
  *      '--cancelled--> CANCELLED
@@ -42,6 +42,8 @@ export interface Job {
   readonly bytesSent: number;
   readonly bytesReceived: number;
   readonly error?: string;
+  /** Applies to a pending job. It is no status, so that earlier releases can read the job; they run it. */
+  readonly isPaused?: true;
 }
 
 export interface JobProgress {
@@ -109,6 +111,19 @@ export function jobFailed(
 /** Requeues a job that was running when its node stopped. The interrupted attempt counts. */
 export function jobAfterRestart(job: Job): Job {
   return job.status === 'RUNNING' ? { ...job, status: 'PENDING' } : job;
+}
+
+/** Requeues a job whose attempt an operator has stopped. The attempt does not count. */
+export function jobStopped({ error: _earlier, ...job }: Job): Job {
+  return { ...job, status: 'PENDING', attempts: job.attempts - 1 };
+}
+
+export function jobPaused(job: Job): Job {
+  return { ...job, isPaused: true };
+}
+
+export function jobResumed({ isPaused: _ended, ...job }: Job): Job {
+  return job;
 }
 
 export function jobCancelled(job: Job, nowMs: number): Job {

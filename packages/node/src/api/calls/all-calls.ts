@@ -8,7 +8,7 @@ import { cluster } from './cluster/procedures.js';
 import { consumers, leases } from './consumers/procedures.js';
 import { healing } from './healing/procedures.js';
 import { hints } from './hints/procedures.js';
-import { antiEntropy } from './jobs/procedures.js';
+import { antiEntropy, jobs } from './jobs/procedures.js';
 import { membership } from './membership/procedures.js';
 import { merkle } from './merkle/procedures.js';
 import { partitions } from './partitions/procedures.js';
@@ -33,6 +33,7 @@ export const jsonCalls: JsonCalls = {
   proof,
   hints,
   antiEntropy,
+  jobs,
   healing,
   tokens,
   processes,
@@ -51,6 +52,7 @@ type JsonCalls = {
   readonly proof: typeof proof;
   readonly hints: typeof hints;
   readonly antiEntropy: typeof antiEntropy;
+  readonly jobs: typeof jobs;
   readonly healing: typeof healing;
   readonly tokens: typeof tokens;
   readonly processes: typeof processes;

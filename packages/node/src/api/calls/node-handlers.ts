@@ -13,6 +13,7 @@ import { routedOnNode } from './forwarding.js';
 import type { NodeHandlers } from './handler-table.js';
 import { healingOnNode } from './healing/handlers.js';
 import { hintsOnNode } from './hints/handlers.js';
+import { clusterJobs } from './jobs/cluster-jobs.js';
 import { jobsOnNode } from './jobs/handlers.js';
 import { membershipHandlers } from './membership/handlers.js';
 import { merkleOnNode } from './merkle/handlers.js';
@@ -36,7 +37,7 @@ export function nodeHandlers(
   replica: Replica<NodeCalls>,
   { metrics, totals, history, hasSecret }: NodeState,
 ): NodeHandlers {
-  const { runtime, records, antiEntropy } = replica;
+  const { runtime, records, peers } = replica;
   return routedOnNode(replica, {
     records: recordHandlers(runtime, records),
     batches: batchHandlers(records),
@@ -55,7 +56,8 @@ export function nodeHandlers(
     proof: proofOnNode(replica),
     merkle: merkleOnNode(replica),
     hints: hintsOnNode(replica),
-    antiEntropy: jobsOnNode(antiEntropy),
+    jobs: clusterJobs(runtime, peers, replica),
+    antiEntropy: jobsOnNode(replica),
     healing: healingOnNode(replica),
     tokens: tokenHandlers(replica),
     transfer: transferOnNode(replica),

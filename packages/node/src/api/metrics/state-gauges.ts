@@ -31,6 +31,9 @@ export interface MetricSources {
   storedBytes(): Readonly<Record<string, number>>;
   diskSpace(): DiskSpace;
   partitionBytes(): [partition: string, bytes: number][];
+  isRepairPaused(): boolean;
+  pausedJobs(): number;
+  repairRecordsLeft(): number;
   jobs(): Readonly<Record<string, number>>;
   /** The age of the oldest pending job, or 0 if there is none. */
   oldestPendingJobMs(): number;
@@ -150,6 +153,15 @@ export function registerStateGauges(registry: Registry, sources: MetricSources):
   gauge('mendlog_read_queue_reads', 'Queued key reads', () => sources.readQueueReads());
   gauge('mendlog_calls', 'Calls in flight in this process', () => sources.calls().inFlight);
   gauge('mendlog_merkle_cached_trees', 'Cached Merkle trees', () => sources.cachedTrees());
+  gauge('mendlog_repair_paused', '1 while repair is paused on this node', () =>
+    Number(sources.isRepairPaused()),
+  );
+  gauge('mendlog_jobs_paused', 'Jobs that are paused singly, or wait after a cancellation', () =>
+    sources.pausedJobs(),
+  );
+  gauge('mendlog_repair_records_left', 'Estimated records that started jobs have yet to repair', () =>
+    sources.repairRecordsLeft(),
+  );
   gaugeBy('status', 'mendlog_jobs', 'Retained anti-entropy jobs, by status', () =>
     Object.entries(sources.jobs()),
   );

@@ -13,6 +13,7 @@ import { clusterOnGateway } from '../../api/calls/cluster/handlers.js';
 import { Nodes } from '../../api/calls/cluster-nodes.js';
 import { routedOnGateway } from '../../api/calls/forwarding.js';
 import { hintsOnGateway } from '../../api/calls/hints/handlers.js';
+import { clusterJobs } from '../../api/calls/jobs/cluster-jobs.js';
 import { jobsOnGateway } from '../../api/calls/jobs/handlers.js';
 import { membershipHandlers } from '../../api/calls/membership/handlers.js';
 import { merkleOnGateway } from '../../api/calls/merkle/handlers.js';
@@ -132,6 +133,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   const tokenSync = new TokenSync({ runtime, peers, tokens, log });
   const appendKeys = new AppendKeyBinding({ runtime, peers, kernel, secret: accepted.at(-1) ?? accepted[0] });
   followHashSecret(peers, accepted, appendKeys);
+  const jobs = clusterJobs(runtime, peers);
   const handlers = routedOnGateway(clusterNodes, {
     records: recordHandlers(runtime, records),
     batches: batchHandlers(records),
@@ -142,7 +144,8 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     proof: proofOnGateway(clusterNodes),
     merkle: merkleOnGateway(clusterNodes),
     hints: hintsOnGateway(clusterNodes),
-    antiEntropy: jobsOnGateway(clusterNodes),
+    jobs,
+    antiEntropy: jobsOnGateway(clusterNodes, jobs),
     tokens: tokenHandlers({ runtime, peers, tokens, tokenSync }),
     processes: processHandlers(options.supervisor),
   });

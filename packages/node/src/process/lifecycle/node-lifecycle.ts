@@ -124,6 +124,7 @@ export async function startNode<Server extends NodeServer>(
   const totals = (): NodeTotals => ({
     ...replica.ledger.totals(),
     withoutVote: replica.recovery.withoutVote(),
+    ...replica.repairPause.status,
     disk: disk.diskTrouble,
     flushes: diskMonitor.problem,
     steppedAside: conditions.aside,

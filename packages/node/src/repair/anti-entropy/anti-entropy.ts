@@ -6,14 +6,17 @@
  */
 
 import { MendlogError } from '@mendlog/core';
-import type { Job, JobReason, JobStatus } from '@mendlog/core/repair';
+import type { Job, JobPace, JobReason, JobStatus } from '@mendlog/core/repair';
 import { coordinatorAmong } from '../../peers/choose-coordinator.js';
+import { stoppedByOperator } from '../transfer/interruption.js';
 import { Comparisons, type ComparisonsOptions } from './comparisons.js';
+import { JobControl } from './job-control.js';
 import type { JobOptions } from './job-options.js';
 import { JobQueue, type JobQueueOptions } from './job-queue.js';
 import { JobRunner } from './job-runner.js';
 import { JobSchedule, type JobScheduleOptions } from './job-schedule.js';
 import { PeerVisits } from './peer-visits.js';
+import { RunningJobs } from './running-jobs.js';
 
 export interface AntiEntropyOptions
   extends Omit<ComparisonsOptions, 'leads' | 'peers'>,
@@ -32,7 +35,19 @@ export interface MissingRecords {
   readonly missingOnPeer: number;
 }
 
+export interface ListedJob {
+  readonly job: Job;
+  readonly waitingFor: string | null;
+  /** An operator holds it back, other than by the pause of all jobs. */
+  readonly isHeld: boolean;
+  readonly pace: JobPace | undefined;
+}
+
 export class AntiEntropy {
+  readonly control: JobControl;
+  readonly #running: RunningJobs;
+  /** The sessions that run outside the queue. */
+  readonly #sessions = new Set<AbortController>();
   readonly #options: AntiEntropyOptions;
   readonly #comparisons: Comparisons;
   readonly #queue: JobQueue;
@@ -44,7 +59,10 @@ export class AntiEntropy {
     const visits = new PeerVisits(options.runtime);
     this.#queue = new JobQueue({ ...options, visits }, () => this.#runner.runNext());
     this.#comparisons = new Comparisons({ ...options, leads: (partition) => this.#leads(partition) });
-    this.#runner = new JobRunner({ ...options, visits, queue: this.#queue, comparisons: this.#comparisons });
+    this.#running = new RunningJobs(options.runtime, this.#queue);
+    const parts = { ...options, queue: this.#queue, running: this.#running };
+    this.control = new JobControl(parts);
+    this.#runner = new JobRunner({ ...parts, visits, comparisons: this.#comparisons });
     this.#schedule = new JobSchedule(
       { ...options, isPaused: () => this.isPaused },
       this.#queue,
@@ -56,8 +74,16 @@ export class AntiEntropy {
     return this.#runner.isPaused;
   }
 
+  /** Whether jobs may start. An operator's pause (repair-pause.ts) also stops the transfers in flight. */
   setPaused(paused: boolean): void {
+    if (!paused) this.#queue.holds.lift();
     this.#runner.setPaused(paused);
+  }
+
+  stopTransfers(): void {
+    this.#running.stop(() => true);
+    this.#options.purges.stop();
+    for (const session of this.#sessions) session.abort(stoppedByOperator());
   }
 
   /** Queues a job at this node, and returns the job's id. */
@@ -65,8 +91,9 @@ export class AntiEntropy {
     return this.#queue.add(partition, reason, options);
   }
 
-  cancel(jobId: string): Promise<void> {
-    return this.#queue.cancel(jobId);
+  /** An estimate, for the unfinished jobs that have started. */
+  get recordsLeft(): number {
+    return this.#running.recordsLeft;
   }
 
   countByStatus(): Record<JobStatus, number> {
@@ -87,8 +114,13 @@ export class AntiEntropy {
   }
 
   /** All jobs, newest first, with what each pending job is waiting for. */
-  list(): { readonly job: Job; readonly waitingFor: string | null }[] {
-    return this.#queue.newestFirst().map((job) => ({ job, waitingFor: this.#runner.waitingFor(job) }));
+  list(): ListedJob[] {
+    return this.#queue.newestFirst().map((job) => ({
+      job,
+      waitingFor: this.#runner.waitingFor(job),
+      isHeld: this.#queue.holdOn(job) !== undefined,
+      pace: this.#running.paceOf(job),
+    }));
   }
 
   /** Queues jobs without waiting for them; `fields` are logged with a failure. */
@@ -174,17 +206,24 @@ export class AntiEntropy {
 
   /** Runs a session now, outside the queue. Rejects like runSession(), with FENCED, or with OVERLOADED while paused. */
   async compareNow(partition: string, peerId: string): Promise<boolean> {
-    if (this.isPaused) throw new MendlogError('OVERLOADED', 'anti-entropy is paused');
+    if (this.isPaused || this.#queue.holds.onPartition(partition, this.#options.runtime.now()) !== undefined)
+      throw new MendlogError('OVERLOADED', 'anti-entropy is paused');
     const { peers, placement } = this.#options;
     const replicas = placement.replicaSet(partition);
     if (peers.view.epoch > 0 && !(replicas.includes(peers.self) && replicas.includes(peerId)))
       throw new MendlogError('FENCED', `${partition} has moved`);
-    const counted = this.#comparisons.with(
-      peerId,
-      (_, { recordsRepaired = 0, bytesSent = 0, bytesReceived = 0 }) =>
+    const stop = new AbortController();
+    const counted = this.#comparisons.with(peerId, {
+      signal: stop.signal,
+      onProgress: (_, { recordsRepaired = 0, bytesSent = 0, bytesReceived = 0 }) =>
         this.#options.metrics.repaired(recordsRepaired, { sent: bytesSent, received: bytesReceived }),
-    );
-    return (await this.#comparisons.session(partition, peerId, {}, counted)).isWhole;
+    });
+    this.#sessions.add(stop);
+    try {
+      return (await this.#comparisons.session(partition, peerId, {}, counted)).isWhole;
+    } finally {
+      this.#sessions.delete(stop);
+    }
   }
 
   close(): Promise<void> {

@@ -8,7 +8,6 @@ import {
   EMPTY_REPLICA,
   type ExchangeOutcome,
   type Job,
-  type JobProgress,
   type ReplicaSummary,
   replicaSummary,
   type SessionOutcome,
@@ -19,6 +18,7 @@ import type { Log } from '../../common/log.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
 import type { ReplicationMetrics } from '../../ports/metrics.js';
+import { abortablePeer } from '../transfer/abortable-peer.js';
 import type { Transfers } from '../transfer/transfers.js';
 import type { CorruptionRepair } from './corruption-repair.js';
 import { copyByListing } from './listing-copy.js';
@@ -52,6 +52,11 @@ export interface ComparisonsOptions {
   readonly brings: (partition: string, nodeId: string) => boolean;
 }
 
+/** How a caller follows and stops a comparison. */
+export type Supervision = Pick<RepairPeers, 'onProgress' | 'signal'>;
+
+const UNSUPERVISED: Supervision = { onProgress() {} };
+
 export class Comparisons {
   readonly #options: ComparisonsOptions;
 
@@ -60,14 +65,21 @@ export class Comparisons {
   }
 
   /** This replica and a live peer, in the current epoch. Throws UNREACHABLE. */
-  with(peerId: string, onProgress: RepairPeers['onProgress'] = () => {}): RepairPeers {
+  with(peerId: string, { onProgress, signal } = UNSUPERVISED): RepairPeers {
     const { runtime, kernel, store, purges, peers, transfers } = this.#options;
+    const peer = peers.connectionTo(peerId);
     return {
       runtime,
       kernel,
       store,
-      purges,
-      peer: peers.connectionTo(peerId),
+      purges: {
+        raise(...request) {
+          signal?.throwIfAborted();
+          return purges.raise(...request);
+        },
+      },
+      peer: signal === undefined ? peer : abortablePeer(peer, signal),
+      signal,
       link: transfers.linkTo(peerId),
       onProgress,
     };
@@ -100,13 +112,13 @@ export class Comparisons {
   async exchange(
     peerId: string,
     partitions: readonly string[],
-    onProgress?: RepairPeers['onProgress'],
+    supervision?: Supervision,
   ): Promise<ExchangeOutcome | undefined> {
     const { log, metrics, peers, sessionBegins } = this.#options;
     if (!peers.features.has(peerId, 'exchanges')) return undefined;
     const ended = sessionBegins();
     try {
-      const report = await runExchange(this.with(peerId, onProgress), partitions);
+      const report = await runExchange(this.with(peerId, supervision), partitions);
       metrics.compared(report.equal.size);
       for (const partition of report.equal.keys()) ended(partition, peerId, { isWhole: true });
       return report;
@@ -121,16 +133,12 @@ export class Comparisons {
    * whether the peers need another visit: this replica gained records, or has more to send. Rejects like
    * runSession().
    */
-  async reconcile(
-    { partition, reason }: Job,
-    peerId: string,
-    moved: (more: Partial<JobProgress>) => void,
-  ): Promise<boolean> {
+  async reconcile({ partition, reason }: Job, peerId: string, supervision: Supervision): Promise<boolean> {
     let fetched = 0;
-    const replicas = this.with(peerId, (_, more) => moved(more));
+    const replicas = this.with(peerId, supervision);
     const onProgress: RepairPeers['onProgress'] = (_, more) => {
       fetched += more.recordsRepaired ?? 0;
-      moved(more);
+      replicas.onProgress(partition, more);
     };
     if (this.#options.peers.features.has(peerId, 'exchanges'))
       await streamRanges({ ...replicas, onProgress }, partition).catch((thrown: unknown) => {
@@ -142,7 +150,10 @@ export class Comparisons {
       { isBrief: reason === 'divergence', onlyNeedsPull: reason === 'new-store' },
       replicas,
     );
-    moved({ recordsCompared: report.recordsCompared });
+    replicas.onProgress(partition, {
+      recordsCompared: report.recordsCompared,
+      missing: { here: 0, there: 0 },
+    });
     return fetched + missingHere > 0 || (missingThere > 0 && !report.isWhole);
   }
 
@@ -176,7 +187,7 @@ export class Comparisons {
   }
 
   /** Fetches what a session cannot. If the replicas still differ, the peer is asked to do the same. */
-  async #copy(partition: string, { peer, link, onProgress }: RepairPeers): Promise<SessionOutcome> {
+  async #copy(partition: string, { peer, link, signal, onProgress }: RepairPeers): Promise<SessionOutcome> {
     const { store, corruptRecords } = this.#options;
     const there = await peer.call.peer.root.query({ partition });
     const missingHere = await copyByListing({
@@ -186,8 +197,9 @@ export class Comparisons {
       purgedTo: there.purgedTo,
       corruptRecords,
       link,
+      signal,
+      onProgress: (more) => onProgress(partition, more),
     });
-    onProgress(partition, { recordsRepaired: missingHere });
     const here = replicaSummary(store, partition);
     const equal = summariesAreEqual(here, there);
     // Only the leader requests a repair, or two replicas could pass the job back and forth.

@@ -39,14 +39,14 @@ interface Moved {
 
 /** Fetches the records from the peer. */
 export async function pullItems(
-  { store, peer, link, onProgress }: RepairPeers,
+  { store, peer, link, signal, onProgress }: RepairPeers,
   { partition, items, purgedTo }: Moved,
 ): Promise<Shortfall> {
   const total = { unread: 0, vanished: 0 };
   let countMax: number = LIMITS.recordItemsMax;
   for (const rest = [...items]; rest.length > 0; ) {
     const next = rest.splice(0, countMax);
-    const claim = await link.intake.claim(new Map([[partition, counterSpan(next)]]));
+    const claim = await link.intake.claim(new Map([[partition, counterSpan(next)]]), signal);
     try {
       const requested = missingItems(store, partition, next);
       if (requested.length === 0) continue;
@@ -124,7 +124,7 @@ export async function pushItems(
         const { added } = await peer.call.peer.replay
           .mutate({ packed, source: { purgedTo }, claim })
           .catch(blamePeer);
-        onProgress(partition, { recordsRepaired: added, bytesSent: packed.length });
+        onProgress(partition, { recordsRepaired: added, bytesSent: packed.length, isPush: true });
       },
     });
   }

@@ -22,9 +22,10 @@ import type { Peers } from '../../peers/peers.js';
 import type { ReplicationMetrics } from '../../ports/metrics.js';
 import { isInterruption } from '../transfer/interruption.js';
 import { BatchComparison } from './batch-comparison.js';
-import type { Comparisons } from './comparisons.js';
+import type { Comparisons, Supervision } from './comparisons.js';
 import type { JobQueue } from './job-queue.js';
 import type { PeerVisits } from './peer-visits.js';
+import type { RunningJobs } from './running-jobs.js';
 
 export interface JobAttemptsOptions {
   readonly runtime: Runtime;
@@ -34,6 +35,7 @@ export interface JobAttemptsOptions {
   readonly queue: JobQueue;
   readonly comparisons: Comparisons;
   readonly visits: PeerVisits;
+  readonly running: RunningJobs;
   readonly isClosed: () => boolean;
 }
 
@@ -41,6 +43,12 @@ export interface JobAttemptsOptions {
 const NO_PROGRESS: JobProgress = { recordsCompared: 0, recordsRepaired: 0, bytesSent: 0, bytesReceived: 0 };
 
 type PlacementCheck = (job: Job, nodeId: string) => boolean;
+
+interface Attempt {
+  readonly signal: AbortSignal;
+  readonly isStillPlaced: PlacementCheck;
+  readonly onWaiting: () => void;
+}
 
 /** The nodes that an attempt could not visit. */
 interface Unvisited {
@@ -58,7 +66,9 @@ export class JobAttempts {
 
   /** The RUNNING state is not persisted: if the node stops, the jobs safely start over. */
   async together(waiting: readonly Job[], onWaiting: () => void): Promise<void> {
-    const { runtime, peers, queue, visits } = this.#options;
+    const { runtime, peers, queue, visits, running } = this.#options;
+    using attempt = running.begin(waiting);
+    const { signal } = attempt;
     const startedMs = runtime.now();
     const jobs = waiting.map((job) => jobStarted(job, runtime.wallMs()));
     for (const job of jobs) queue.update(job);
@@ -72,14 +82,16 @@ export class JobAttempts {
       visit: async (nodeId) => {
         const due = batch.takeDue(nodeId);
         const isPossible = due.length > 0 && due.every((job) => isStillPlaced(job, nodeId));
-        return batch.compared(due, isPossible ? await this.#exchange(nodeId, due) : undefined);
+        return batch.compared(due, isPossible ? await this.#exchange(nodeId, due, signal) : undefined);
       },
       onWaiting(nodeIds) {
+        if (signal.aborted) return onWaiting();
         batch.takeLeft().forEach(retryAlone);
         for (const job of batch.jobs) queue.waitFor(job, nodeIds);
         onWaiting();
       },
     });
+    if (signal.aborted) return;
     batch.takeLeft().forEach(retryAlone);
     await Promise.all(
       batch.jobs.map(async (job) => {
@@ -92,31 +104,35 @@ export class JobAttempts {
   }
 
   async alone(waiting: Job, onWaiting: () => void): Promise<void> {
-    const { runtime, queue, isClosed } = this.#options;
+    const { runtime, queue, running, isClosed } = this.#options;
+    using attempt = running.begin([waiting]);
+    const { signal } = attempt;
     const job = jobStarted(waiting, runtime.wallMs());
     const startedMs = runtime.now();
     const isStillPlaced = this.#placementCheck();
     await queue.save(job);
+    let isEnding = false;
     try {
-      const { dead, occupied } = await this.#reconcile(job, isStillPlaced, onWaiting);
+      const { dead, occupied } = await this.#reconcile(job, { signal, isStillPlaced, onWaiting });
+      if (signal.aborted) return;
       if (dead.length > 0 && job.reason === 'manual')
         throw new MendlogError('UNREACHABLE', `${dead.join(', ')} cannot be reached`);
+      isEnding = true;
       await this.#end(job, { dead, occupied }, startedMs);
     } catch (thrown) {
       // The job is stored as RUNNING, and starts over after a restart.
-      if (!isClosed()) await this.#fail(job, toMendlogError(thrown), startedMs);
+      if (isClosed()) return;
+      // A failure to store its end has set the job back to RUNNING, whether or not it was stopped since.
+      if (!signal.aborted || isEnding) await this.#fail(job, toMendlogError(thrown), startedMs);
     }
   }
 
-  #exchange(nodeId: string, jobs: readonly Job[]): ReturnType<Comparisons['exchange']> {
-    const byPartition = new Map(jobs.map((job) => [job.partition, job]));
-    return this.#options.comparisons.exchange(nodeId, [...byPartition.keys()], (partition, more) => {
-      const job = byPartition.get(partition);
-      if (job !== undefined) this.#addProgress(job, more);
-    });
+  #exchange(nodeId: string, jobs: readonly Job[], signal: AbortSignal): ReturnType<Comparisons['exchange']> {
+    const partitions = jobs.map(({ partition }) => partition);
+    return this.#options.comparisons.exchange(nodeId, partitions, this.#supervision(nodeId, jobs, signal));
   }
 
-  async #reconcile(job: Job, isStillPlaced: PlacementCheck, onWaiting: () => void): Promise<Unvisited> {
+  async #reconcile(job: Job, { signal, isStillPlaced, onWaiting }: Attempt): Promise<Unvisited> {
     const { peers, queue, comparisons, visits } = this.#options;
     const dead = job.left.filter((nodeId) => !peers.isAlive(nodeId));
     const failures = new Map<string, unknown>();
@@ -125,14 +141,14 @@ export class JobAttempts {
       visit: async (peerId) => {
         try {
           if (failures.has(peerId) || !isStillPlaced(job, peerId)) return false;
-          return await comparisons.reconcile(job, peerId, (more) => this.#addProgress(job, more));
+          return await comparisons.reconcile(job, peerId, this.#supervision(peerId, [job], signal));
         } catch (thrown) {
           failures.set(peerId, thrown);
           return false;
         }
       },
       onWaiting(nodeIds) {
-        queue.waitFor(job, nodeIds);
+        if (!signal.aborted) queue.waitFor(job, nodeIds);
         onWaiting();
       },
     });
@@ -168,14 +184,23 @@ export class JobAttempts {
     await queue.save(jobFailed(job, failure, runtime.wallMs()));
   }
 
-  #addProgress(job: Job, more: Partial<JobProgress>): void {
-    const { queue, metrics } = this.#options;
-    const progress = { ...NO_PROGRESS, ...more };
-    metrics.repaired(progress.recordsRepaired, {
-      sent: progress.bytesSent,
-      received: progress.bytesReceived,
-    });
-    queue.addProgress(job, progress);
+  #supervision(peerId: string, jobs: readonly Job[], signal: AbortSignal): Supervision {
+    const { queue, metrics, running } = this.#options;
+    const byPartition = new Map(jobs.map((job) => [job.partition, job]));
+    return {
+      signal,
+      onProgress(partition, more) {
+        const job = byPartition.get(partition);
+        if (job === undefined) return;
+        const progress = { ...NO_PROGRESS, ...more };
+        metrics.repaired(progress.recordsRepaired, {
+          sent: progress.bytesSent,
+          received: progress.bytesReceived,
+        });
+        queue.addProgress(job, progress);
+        running.report(job, peerId, more);
+      },
+    };
   }
 
   /** Returns a check for a job that starts now. A move may end while it runs, and leave a node without the partition. */

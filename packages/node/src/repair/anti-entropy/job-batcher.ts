@@ -13,7 +13,7 @@ interface JobBatcherOptions {
   readonly isAlive: (nodeId: string) => boolean;
   /** The nodes that a job still has to visit. */
   readonly leftOf: (job: Job) => readonly string[];
-  /** Whether a job has to wait for nodes that other jobs occupy. */
+  /** Whether a job has to wait for an operator, or for nodes that other jobs occupy. */
   readonly isBlocked: (job: Job) => boolean;
 }
 

@@ -6,13 +6,14 @@
 import { MendlogError, type Store } from '@mendlog/core';
 import {
   type Job,
+  JobHolds,
   JobList,
   type JobProgress,
   type JobReason,
   type JobStatus,
   jobAfterRestart,
-  jobCancelled,
   jobMoved,
+  jobStopped,
   newJob,
 } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -41,6 +42,8 @@ export class JobQueue {
   readonly #runtime: Runtime;
   readonly #options: JobQueueOptions;
   readonly #jobs = new JobList();
+  readonly jobs: Pick<JobList, 'get' | 'all' | 'openOf'> = this.#jobs;
+  readonly holds = new JobHolds(this.#jobs);
   readonly #scheduler: JobBatcher;
   readonly #onQueued: () => void;
   /** The slow nodes of each open job that is done with its other nodes for now. */
@@ -54,7 +57,7 @@ export class JobQueue {
     this.#scheduler = new JobBatcher(this.#jobs, {
       isAlive: (nodeId) => options.peers.isAlive(nodeId),
       leftOf: (job) => this.leftOf(job),
-      isBlocked: (job) => this.blockersOf(job).length > 0,
+      isBlocked: (job) => this.holdOn(job) !== undefined || this.blockersOf(job).length > 0,
     });
     for (const job of options.store.jobs()) this.#jobs.put(jobAfterRestart(job));
   }
@@ -70,6 +73,7 @@ export class JobQueue {
         `${options.nodes.join(', ')}: name a replica of ${partition} other than ${self}, which runs the comparison`,
       );
     }
+    if (reason === 'manual') this.holds.lift(partition);
     const open = this.#jobs.openOf(partition).filter((job) => job.reason === reason);
     // A recovering store repeats its request until it has everything.
     const running = open.find(({ status }) => status === 'RUNNING');
@@ -105,18 +109,27 @@ export class JobQueue {
     return job.id;
   }
 
-  /** Cancels a pending job. Throws NOT_FOUND or JOB_NOT_WAITING. */
-  async cancel(jobId: string): Promise<void> {
-    const job = this.#jobs.get(jobId);
-    if (job === undefined) throw new MendlogError('NOT_FOUND', `there is no job ${jobId}`);
-    if (job.status !== 'PENDING')
-      throw new MendlogError(
-        'JOB_NOT_WAITING',
-        `job ${jobId} is ${job.status}: only a waiting job can be cancelled`,
-      );
-    this.#scheduler.cancelled(jobId);
+  /** Why an operator's pause or cancellation keeps the job from running, if it does. */
+  holdOn(job: Job): string | undefined {
+    return this.holds.reasonFor(job, this.#runtime.now());
+  }
+
+  /** Requeues a job whose attempt was stopped, unless it has ended or is queued already. */
+  takeBack({ id }: Job): void {
+    const running = this.#jobs.get(id);
+    if (running?.status !== 'RUNNING') return;
+    const job = jobStopped(running);
     this.waitFor(job, []);
-    await this.save(jobCancelled(job, this.#runtime.wallMs()));
+    this.#jobs.put(job);
+    this.#scheduler.changed();
+    // This only keeps its counts across a restart. A pause must work on a full disk too.
+    this.#options.store.putJob(job).catch(() => {});
+  }
+
+  /** Drops the scheduling state of a job that is cancelled. */
+  forget(job: Job): void {
+    this.#scheduler.cancelled(job.id);
+    this.waitFor(job, []);
   }
 
   /** The jobs to run next; none if no job is due. */
@@ -187,7 +200,8 @@ export class JobQueue {
       await this.#options.store.putJob(job);
     } catch (error) {
       if (before === undefined) this.#jobs.delete(job.id);
-      else this.#jobs.put(before);
+      // An operator may have stopped the job meanwhile.
+      else if (job.status !== 'RUNNING' || this.current(job).status === 'RUNNING') this.#jobs.put(before);
       throw error;
     }
   }

@@ -58,6 +58,8 @@ export class JobRunner {
   /** Why a pending job is not running; null for any other job. */
   waitingFor(job: Job): string | null {
     if (job.status !== 'PENDING') return null;
+    const hold = this.#queue.holdOn(job);
+    if (hold !== undefined) return hold;
     if (this.#paused) return 'resume: anti-entropy is paused';
     const isAnyAlive = job.left.some((nodeId) => this.#options.peers.isAlive(nodeId));
     if (!isAnyAlive && job.reason !== 'manual' && job.left.length > 0)

@@ -17,7 +17,7 @@ import {
   versionAfter,
 } from '@mendlog/core';
 import { mergeListings } from '@mendlog/core/quorum';
-import { counterSpan, missingVersions } from '@mendlog/core/repair';
+import { counterSpan, missingVersions, type ProgressReport } from '@mendlog/core/repair';
 import type { PeerConnection } from '../../peers/peers.js';
 import type { HealingLink } from '../transfer/healing-link.js';
 import { adoptTrim } from './adopt-trim.js';
@@ -32,6 +32,9 @@ export interface CopySource {
   readonly purgedTo: number;
   readonly corruptRecords: Pick<CorruptionRepair, 'salvage'>;
   readonly link: HealingLink;
+  /** As in RepairPeers. */
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress?: ((more: ProgressReport) => void) | undefined;
 }
 
 /** A record that is replaced during the copy moves to the end. The copy follows it this many times. */
@@ -103,18 +106,19 @@ async function fetchVersions(
   source: CopySource,
   wanted: readonly Version[],
 ): Promise<{ found: number; added: number }> {
-  const { store, partition, peer, link, purgedTo, corruptRecords } = source;
+  const { store, partition, peer, link, purgedTo, corruptRecords, signal, onProgress } = source;
+  onProgress?.({ missingAtLeast: { here: wanted.length, there: 0 } });
   const total = { found: 0, added: 0 };
   for (const rest = [...wanted]; rest.length > 0; ) {
     const next = rest.splice(0, LIMITS.fillPageRecords);
-    const claim = await link.intake.claim(new Map([[partition, counterSpan(next)]]));
+    const claim = await link.intake.claim(new Map([[partition, counterSpan(next)]]), signal);
     try {
       const versions = [...missingVersions(store, partition, next)];
       total.found += next.length - versions.length;
       if (versions.length === 0) continue;
       const { frames, unread, reached } = await link.pull(
         (bytesMax) => framePage(peer, { partition, versions, bytesMax }),
-        (page) => page.frames.reduce((sum, { length }) => sum + length, 0),
+        (page) => bytesOf(page.frames),
       );
       rest.unshift(...versions.slice(reached));
       const { added, purged } = await link.intake.store([packItems(partition, frames)], {
@@ -126,9 +130,14 @@ async function fetchVersions(
       if (unread.length > 0) await corruptRecords.salvage(source, unread);
       total.found += frames.length + unread.length;
       total.added += added + unread.length;
+      onProgress?.({ recordsRepaired: added + unread.length, bytesReceived: bytesOf(frames) });
     } finally {
       claim.release();
     }
   }
   return total;
+}
+
+function bytesOf(frames: readonly Uint8Array[]): number {
+  return frames.reduce((sum, { length }) => sum + length, 0);
 }

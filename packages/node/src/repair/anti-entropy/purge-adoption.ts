@@ -10,6 +10,8 @@
 import { APPEND_NAMESPACE, frameKey, MendlogError, type Store, type Version } from '@mendlog/core';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
+import { abortablePeer } from '../transfer/abortable-peer.js';
+import { stoppedByOperator } from '../transfer/interruption.js';
 import type { Transfers } from '../transfer/transfers.js';
 import type { CorruptionRepair } from './corruption-repair.js';
 import { type CopySource, copyByListing } from './listing-copy.js';
@@ -27,13 +29,14 @@ export interface PurgeAdoptionOptions {
 export class PurgeAdoption {
   readonly #options: PurgeAdoptionOptions;
   readonly #running = new Map<string, Promise<number>>();
+  readonly #stops = new Map<string, AbortController>();
 
   constructor(options: PurgeAdoptionOptions) {
     this.#options = options;
   }
 
   /** Returns the number of records fetched. Rejects with UNAVAILABLE if no live peer has the watermark. */
-  async raise(partition: string, counter: number): Promise<number> {
+  async raise(partition: string, counter: number, onProgress?: CopySource['onProgress']): Promise<number> {
     const { store } = this.#options;
     // Up to its fence, this replica took part in the proof. Up to the trim watermark, it has nothing to lose.
     const isSafe = () =>
@@ -45,7 +48,10 @@ export class PurgeAdoption {
       const isFirst = !this.#running.has(partition);
       const running =
         this.#running.get(partition) ??
-        this.#adopt(partition, counter).finally(() => this.#running.delete(partition));
+        this.#adopt(partition, counter, onProgress).finally(() => {
+          this.#running.delete(partition);
+          this.#stops.delete(partition);
+        });
       this.#running.set(partition, running);
       const adopted = await running;
       if (isFirst) fetched = adopted;
@@ -55,14 +61,22 @@ export class PurgeAdoption {
     return fetched;
   }
 
+  /** Interrupts a partition's adoption, or all. The records that they have fetched stay. */
+  stop(partition?: string): void {
+    for (const [name, stop] of this.#stops)
+      if (partition === undefined || name === partition) stop.abort(stoppedByOperator());
+  }
+
   /** Resolves when the adoptions in flight have ended. */
   async settled(): Promise<void> {
     await Promise.allSettled(this.#running.values());
   }
 
-  async #adopt(partition: string, counter: number): Promise<number> {
+  async #adopt(partition: string, counter: number, onProgress: CopySource['onProgress']): Promise<number> {
     const { store, recoveryOrigins } = this.#options;
-    const source = await this.#sourceOf(partition, counter);
+    const stop = new AbortController();
+    this.#stops.set(partition, stop);
+    const source = { ...(await this.#sourceOf(partition, counter, stop.signal)), onProgress };
     // @mutation dropped-before-fetched
     if (store.adoptPurge === undefined) {
       await store.purge(partition, source.purgedTo);
@@ -88,15 +102,15 @@ export class PurgeAdoption {
     return fetched;
   }
 
-  async #sourceOf(partition: string, counter: number): Promise<CopySource> {
+  async #sourceOf(partition: string, counter: number, signal: AbortSignal): Promise<CopySource> {
     const { store, peers, placement, corruptRecords, transfers } = this.#options;
     for (const nodeId of placement.replicaSet(partition)) {
       if (!peers.features.has(nodeId, 'hasSafeWatermarks') || !peers.isAlive(nodeId)) continue;
-      const peer = peers.connectionTo(nodeId);
+      const peer = abortablePeer(peers.connectionTo(nodeId), signal);
       const { purgedTo } = await peer.call.peer.root.query({ partition });
       if (purgedTo < counter) continue;
 
-      return { store, partition, peer, purgedTo, corruptRecords, link: transfers.linkTo(nodeId) };
+      return { store, partition, peer, purgedTo, corruptRecords, signal, link: transfers.linkTo(nodeId) };
     }
     throw noSource(partition, counter);
   }

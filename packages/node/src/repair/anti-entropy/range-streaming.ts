@@ -1,7 +1,7 @@
 /** Streams long missing ranges before a session finds the rest. Fetches a page while storing the last. */
 
 import { decodePacked, encodePacked, type IndexRange, MendlogError, type Store } from '@mendlog/core';
-import { firstGap, missingRanges, RANGE_ROWS, streamedPage } from '@mendlog/core/repair';
+import { firstGap, missingByRows, missingRanges, RANGE_ROWS, streamedPage } from '@mendlog/core/repair';
 import type { PackedRange } from '../../protocol/packed-snapshots.js';
 import { packedBytes } from '../transfer/healing-link.js';
 import { adoptTrim } from './adopt-trim.js';
@@ -48,19 +48,20 @@ export async function streamRanges(replicas: RepairPeers, partition: string): Pr
     { partition, level, ranges: [...ranges] },
     { lane: 'bulk' },
   );
-  for (const range of missingRanges(store.rows(partition, level, ranges), rows))
-    await streamRange(replicas, partition, range);
+  const ours = store.rows(partition, level, ranges);
+  replicas.onProgress(partition, { missing: missingByRows(ours, rows) });
+  for (const range of missingRanges(ours, rows)) await streamRange(replicas, partition, range);
 }
 
 /** Skips what this replica holds, so a stream that was cut off resumes where it ended. */
 async function streamRange(replicas: RepairPeers, partition: string, range: IndexRange): Promise<void> {
-  const { runtime, store, link } = replicas;
+  const { runtime, store, link, signal } = replicas;
   const { to } = range;
   let storing: Promise<void> | undefined;
   let emptyGaps = 0;
   try {
     for (let { from } = range; from <= to && emptyGaps < EMPTY_GAPS_MAX; ) {
-      const claim = await link.intake.claim(new Map([[partition, { from, to }]]));
+      const claim = await link.intake.claim(new Map([[partition, { from, to }]]), signal);
       try {
         const { gap, next } = firstGap(store, partition, { from, to });
         if (gap !== undefined) claim.narrow(new Map([[partition, gap]]));

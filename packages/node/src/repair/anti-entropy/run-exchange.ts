@@ -13,6 +13,7 @@ import {
   type ExchangeStep,
   isWhole,
   type MovedPartition,
+  missingByRoots,
   partitionFrames,
   partitionSnapshots,
   type ReplicaSummary,
@@ -30,7 +31,7 @@ export async function runExchange(
   replicas: RepairPeers,
   partitions: readonly string[],
 ): Promise<ExchangeOutcome> {
-  const { runtime, store, purges, link, onProgress } = replicas;
+  const { runtime, store, purges, link, signal, onProgress } = replicas;
   const { peer } = replicas.peer.call;
   const exchange = new Exchange(partitions);
   const theirs = new Map<string, ReplicaSummary>();
@@ -41,10 +42,15 @@ export async function runExchange(
     link.intake.checkOpen();
     switch (step.need) {
       case 'sides': {
-        const { sides } = await peer.sides.query({ partitions: [...step.partitions] });
-        for (const [i, partition] of step.partitions.entries())
-          theirs.set(partition, sides[i] ?? EMPTY_REPLICA);
-        step = exchange.sides(localSummaries(step.partitions), sides);
+        const names = [...step.partitions];
+        const { sides } = await peer.sides.query({ partitions: names });
+        const ours = localSummaries(names);
+        step = exchange.sides(ours, sides);
+        for (const [i, partition] of names.entries()) {
+          const [here, there] = [ours[i] ?? EMPTY_REPLICA, sides[i] ?? EMPTY_REPLICA];
+          theirs.set(partition, there);
+          onProgress(partition, { missing: missingByRoots(here.root, there.root) });
+        }
         break;
       }
       case 'raise':
@@ -52,9 +58,8 @@ export async function runExchange(
           step.marks.map(async ({ partition, trimTo, purgeTo }) => {
             if (trimTo > store.trimmedTo(partition)) await adoptTrim(store, { partition, counter: trimTo });
             if (purgeTo <= store.purgedTo(partition)) return;
-            const recordsRepaired = await purges.raise(partition, purgeTo);
-            exchange.fetched(partition, recordsRepaired);
-            onProgress(partition, { recordsRepaired });
+            const fetched = await purges.raise(partition, purgeTo, (more) => onProgress(partition, more));
+            exchange.fetched(partition, fetched);
           }),
         );
         step = exchange.raised();
@@ -62,6 +67,7 @@ export async function runExchange(
       case 'pull': {
         const claim = await link.intake.claim(
           new Map(step.partitions.map((partition) => [partition, ALL_COUNTERS])),
+          signal,
         );
         let backoffMs: number;
         try {
@@ -127,7 +133,7 @@ async function push(
         const side = sides[i] ?? EMPTY_REPLICA;
         const recordsRepaired =
           added?.[i] ?? Math.max(0, rowCount(side.root) - rowCount(there(partition).root));
-        onProgress(partition, { recordsRepaired, bytesSent: bytes.length });
+        onProgress(partition, { recordsRepaired, bytesSent: bytes.length, isPush: true });
         theirs.set(partition, side);
         if (taken[i] !== true) refused.add(partition);
       }

@@ -7,6 +7,9 @@ import { type Listing, MendlogError } from '@mendlog/core';
 import {
   AntiEntropySession,
   heldRecords,
+  missingByRoots,
+  missingByRows,
+  type ProgressReport,
   replicaSummary,
   type SessionOptions,
   type SessionOutcome,
@@ -34,7 +37,8 @@ export async function runSession(
     ...options,
     listingBytesMax: link && (() => Math.min(link.pullBytesMax, link.intake.pacer.begin().bytesMax())),
   });
-  const received = (bytesReceived: number): void => replicas.onProgress(partition, { bytesReceived });
+  const report = (more: ProgressReport): void => replicas.onProgress(partition, more);
+  const received = (bytesReceived: number): void => report({ bytesReceived });
   let unread = 0;
   let adopted = 0;
   let step: SessionStep = session.start();
@@ -43,7 +47,9 @@ export async function runSession(
       case 'roots': {
         const there = await peer.root.query({ partition });
         received(there.root.length);
-        step = session.roots(replicaSummary(store, partition), there);
+        const here = replicaSummary(store, partition);
+        step = session.roots(here, there);
+        report({ missing: missingByRoots(here.root, there.root) });
         break;
       }
       case 'trim': {
@@ -56,9 +62,7 @@ export async function runSession(
         break;
       }
       case 'purge': {
-        const fetched = (await repairing?.purges.raise(partition, step.purgeTo)) ?? 0;
-        replicas.onProgress(partition, { recordsRepaired: fetched });
-        adopted += fetched;
+        adopted += (await repairing?.purges.raise(partition, step.purgeTo, report)) ?? 0;
         await peer.purge.mutate({ partition, counter: step.purgeTo }).catch(blamePeer);
         step = session.raised();
         break;
@@ -67,7 +71,9 @@ export async function runSession(
         const ranges = [...step.ranges];
         const { rows } = await peer.rows.query({ partition, level: step.level, ranges }, { lane: 'bulk' });
         received(rows.length);
-        step = session.rows(store.rows(partition, step.level, ranges), rows);
+        const ours = store.rows(partition, step.level, ranges);
+        step = session.rows(ours, rows);
+        report({ missingAtLeast: missingByRows(ours, rows) });
         break;
       }
       case 'held':
@@ -95,6 +101,7 @@ export async function runSession(
       case 'transfer': {
         const { purgedTo } = step;
         if (repairing === undefined) throw new Error('a preview transfers no records');
+        report({ missingAtLeast: { here: step.pull.length, there: step.push.length } });
         const pulled = await pullItems(repairing, { partition, items: step.pull, purgedTo });
         unread += pulled.unread + (await pushItems(repairing, { partition, items: step.push, purgedTo }));
         // Unreadable records fail the session only at the end, after all others are transferred.

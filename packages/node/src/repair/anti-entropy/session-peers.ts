@@ -1,5 +1,5 @@
 import type { DigestKernel, Store } from '@mendlog/core';
-import type { JobProgress } from '@mendlog/core/repair';
+import type { ProgressReport } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { PeerConnection } from '../../peers/peers.js';
 import type { HealingLink } from '../transfer/healing-link.js';
@@ -11,12 +11,16 @@ export interface SessionPeers {
   readonly store: Store;
   readonly peer: PeerConnection;
   /** Called after each page, so that a transfer that fails later is counted too. Only new records count as repaired. */
-  readonly onProgress: (partition: string, more: Partial<JobProgress>) => void;
+  readonly onProgress: (partition: string, more: ProgressReport) => void;
 }
 
 /** The two replicas of a comparison that also repairs them. */
 export interface RepairPeers extends SessionPeers {
   readonly link: HealingLink;
+  /** Ends waits for the intake. The calls of `peer` must follow it too. */
+  readonly signal?: AbortSignal | undefined;
   /** See PurgeAdoption. */
-  readonly purges: { raise(partition: string, counter: number): Promise<number> };
+  readonly purges: {
+    raise(partition: string, counter: number, onProgress: (more: ProgressReport) => void): Promise<number>;
+  };
 }

@@ -214,10 +214,12 @@ export class ReplicaRecovery {
       .filter((partition) => placement.replicaSet(partition).includes(peers.self))
       .filter((partition) => !this.#state.isInSyncOn(partition))
       .sort();
+    const { missing } = this.#state;
     return {
       partitions: names.length,
       first: names.slice(0, NAMES_SHOWN_MAX),
-      waitsFor: [...this.#state.missing],
+      // Having caught up, it still needs the ballots and tokens of every peer.
+      waitsFor: missing.length > 0 ? [...missing] : this.#others.filter((nodeId) => !peers.canStore(nodeId)),
     };
   }
 

@@ -73,12 +73,13 @@ export class Intake {
     if (this.#options.isClosed()) throw new MendlogError('CLOSED', 'the node is closing');
   }
 
-  /** Waits for overlapping pages and for the rate limit. Rejects with CLOSED. */
-  async claim(ranges: ClaimedRanges): Promise<LocalClaim> {
+  /** Waits for overlapping pages and for the rate limit. Rejects with CLOSED, or the signal's reason. */
+  async claim(ranges: ClaimedRanges, signal?: AbortSignal): Promise<LocalClaim> {
     const { runtime } = this.#options;
     const id = String(this.#localClaims++);
     for (;;) {
       this.checkOpen();
+      signal?.throwIfAborted();
       const waitMs = this.#take(id, ranges);
       if (waitMs === 0) break;
       await runtime.pause(waitMs);

@@ -1,4 +1,9 @@
-import type { MendlogError } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
+
+/** The reason with which a pause or a cancellation aborts a transfer. Others that shared the transfer try again. */
+export function stoppedByOperator(): MendlogError {
+  return new MendlogError('OVERLOADED', 'the repair was paused or cancelled');
+}
 
 /** Whether a transfer failed because of the link or the load, and not because of its records. It uses up no attempt. */
 export function isInterruption({ code }: MendlogError): boolean {

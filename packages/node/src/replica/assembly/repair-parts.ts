@@ -6,6 +6,7 @@ import { ChangedPartitions } from '../../repair/anti-entropy/changed-partitions.
 import { CorruptionRepair } from '../../repair/anti-entropy/corruption-repair.js';
 import { DivergenceDetector } from '../../repair/anti-entropy/divergence-detector.js';
 import { PurgeAdoption } from '../../repair/anti-entropy/purge-adoption.js';
+import { RepairPause } from '../../repair/anti-entropy/repair-pause.js';
 import { SummaryFingerprints } from '../../repair/anti-entropy/summary-fingerprints.js';
 import { TombstonePurger } from '../../repair/anti-entropy/tombstone-purger.js';
 import { WatermarkSync } from '../../repair/anti-entropy/watermark-sync.js';
@@ -34,6 +35,7 @@ export interface RepairParts {
   readonly purges: PurgeAdoption;
   readonly purger: TombstonePurger;
   readonly antiEntropy: AntiEntropy;
+  readonly repairPause: RepairPause;
   readonly hints: HintedHandoff;
   readonly scrubber: Scrubber;
   readonly proofs: ProofLedger;
@@ -129,6 +131,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     purges,
     purger,
     antiEntropy,
+    repairPause: new RepairPause({ ...parts, antiEntropy }),
     hints,
     scrubber,
     proofs,

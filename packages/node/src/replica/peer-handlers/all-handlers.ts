@@ -6,6 +6,7 @@ import type { peer } from '../../protocol/peer-procedures.js';
 import { observedHandlers } from '../observed-calls.js';
 import type { Replica } from '../replica-lifecycle.js';
 import { catalogHandlers } from './catalog-handlers.js';
+import { jobHandlers } from './job-handlers.js';
 import { membershipHandlers } from './membership-handlers.js';
 import { readHandlers } from './read-handlers.js';
 import { repairHandlers } from './repair-handlers.js';
@@ -25,6 +26,7 @@ export function peerHandlers(replica: Replica & NodeReports): Handlers<typeof pe
     ...repairHandlers(replica),
     ...catalogHandlers(replica),
     ...tokenHandlers(replica),
+    ...jobHandlers(replica),
     ...membershipHandlers(replica),
   };
   return handlersInEpoch(observedHandlers(handlers, replica.transfers.intake.pacer), replica.view);

@@ -28,7 +28,7 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
     recovery,
   } = replica;
   const { catalog, clocks, tokens, tokenSync, appendKeys, fingerprints, hints, sealedSecret } = replica;
-  const { totals, history } = replica;
+  const { totals, history, repairPause } = replica;
   const { rate } = replica.transfers.intake;
   /** Only a node of this cluster may bring an epoch. Throws BAD_CONFIG. */
   const follow = (sender: HeartbeatRequest, state: Membership | undefined): void => {
@@ -74,6 +74,7 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
         hasFingerprints: fingerprints !== undefined,
         hintsFor: hints.targets,
         ...(rate.override && { healingRate: rate.override }),
+        ...(repairPause.ofCluster && { repairPause: repairPause.ofCluster }),
         ...(hints.hasPayloads && { hasPayloads: true }),
         ...((view.epoch > 0 || view.standing !== 'member') && {
           membership: epochResponseTo(peers, membership),

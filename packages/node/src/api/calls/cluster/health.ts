@@ -18,6 +18,7 @@ interface NodeHealth extends Partial<NodeTotals> {
 
 export interface ClusterHealth {
   readonly status: 'UP' | 'DEGRADED' | 'DOWN';
+  readonly isRepairPaused?: true;
   readonly nodes: NodeHealth[];
 }
 
@@ -79,11 +80,14 @@ export async function healthOf({
     nodes.every(({ disk, isSilent, clockAheadMs, lostRecords, isIndexCorrupt }) =>
       [disk, isSilent, clockAheadMs, lostRecords, isIndexCorrupt].every((problem) => problem === undefined),
     );
-  if (!view.isServing) return { status: 'DOWN', nodes };
+  // A pause is no fault, and must not fail a probe that expects UP.
+  const isPaused = nodes.some(({ isRepairPaused, pausedJobs }) => isRepairPaused || pausedJobs !== undefined);
+  const report = { ...(isPaused && { isRepairPaused: isPaused }), nodes };
+  if (!view.isServing) return { status: 'DOWN', ...report };
   // A joining node counts in no quorum before the joint phase.
   const counted = out.filter(({ id }) => view.isJoint || voters.includes(id)).length;
   const quorumEverywhere = counted <= placement.replicationFactor - majorityOf(placement.replicationFactor);
-  return { status: isHealthy ? 'UP' : quorumEverywhere ? 'DEGRADED' : 'DOWN', nodes };
+  return { status: isHealthy ? 'UP' : quorumEverywhere ? 'DEGRADED' : 'DOWN', ...report };
 }
 
 /** A node's connections that are broken, slow or long. Those to a node that nobody reaches say nothing new. */

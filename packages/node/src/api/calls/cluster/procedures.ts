@@ -8,6 +8,8 @@ import { query, Text } from '../json-call.js';
 
 const HealthReport = z.object({
   status: z.enum(['UP', 'DEGRADED', 'DOWN']),
+  /** Present while repair is paused on any node or for any job. It does not affect `status`. */
+  isRepairPaused: z.literal(true).optional(),
   nodes: z.array(
     z.object({
       id: NodeId,
@@ -25,6 +27,12 @@ const HealthReport = z.object({
           /** Nodes that it still has to contact or catch up with. */
           waitsFor: z.array(NodeId),
         })
+        .optional(),
+      /** Present while the node runs no repair jobs, including those of its recovery. */
+      isRepairPaused: z.literal(true).optional(),
+      /** Jobs that are paused singly, or wait after a cancellation, and the first few. */
+      pausedJobs: z
+        .object({ count: z.int(), first: z.array(z.object({ jobId: z.string(), partitionId: PartitionId })) })
         .optional(),
       /** Clock skew relative to the other nodes; negative if behind. Absent if the clocks agree. */
       clockAheadMs: z.int().optional(),
@@ -75,6 +83,8 @@ export interface HealthCheck {
   readonly reason?: string;
   /** The cluster is DEGRADED if it has a fault, and DOWN if it is out of reach or a partition has no quorum. */
   readonly status: 'UP' | 'DEGRADED' | 'DOWN';
+  /** Present while repair is paused on any node or for any job. It affects neither `isReady` nor `status`. */
+  readonly isRepairPaused?: true | undefined;
   /** Each node's state, as in `GET /api/health`. Empty for a token without the permission `observe`. */
   readonly nodes: Health['nodes'];
 }

@@ -1,24 +1,18 @@
 /** Handlers for anti-entropy calls. */
 
-import { MendlogError } from '@mendlog/core';
-import type { Job } from '@mendlog/core/repair';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
-import type { AntiEntropy } from '../../../repair/anti-entropy/anti-entropy.js';
+import type { Replica } from '../../../replica/replica-lifecycle.js';
 import type { Nodes } from '../cluster-nodes.js';
-import type { antiEntropy as declared, Jobs } from './procedures.js';
+import { jobsPage } from './job-pages.js';
+import type { antiEntropy as declared, jobs } from './procedures.js';
 
-type JobEntry = Jobs['jobs'][number];
-
-export function jobsOnNode(antiEntropy: AntiEntropy): Handlers<typeof declared> {
+export function jobsOnNode({ antiEntropy, repairPause }: Replica): Handlers<typeof declared> {
+  const setPaused = (paused: boolean): { paused: boolean } => {
+    repairPause.setHere(paused);
+    return { paused };
+  };
   return {
-    jobs({ status, limit, cursor }) {
-      const matching = antiEntropy
-        .list()
-        .filter(({ job }) => status === undefined || job.status === status)
-        .map(({ job, waitingFor }) => entryOf(job, waitingFor))
-        .filter((job) => cursor === undefined || cursorOf(job) < cursor);
-      return pageOf(matching, limit);
-    },
+    jobs: (query) => jobsPage(antiEntropy.list(), query),
     trigger: async ({ partitionId, ...options }) => ({
       jobIds: await antiEntropy.trigger(partitionId, options),
     }),
@@ -27,27 +21,17 @@ export function jobsOnNode(antiEntropy: AntiEntropy): Handlers<typeof declared> 
       return { pairs: pairs.map(({ partition, ...pair }) => ({ partitionId: partition, ...pair })) };
     },
     async cancel({ jobId }) {
-      await antiEntropy.cancel(jobId);
+      await antiEntropy.control.cancel(jobId);
       return { cancelled: jobId };
     },
-    pause: () => setPaused(antiEntropy, true),
-    resume: () => setPaused(antiEntropy, false),
+    pause: () => setPaused(true),
+    resume: () => setPaused(false),
   };
 }
 
-/** Running jobs continue to completion. */
-function setPaused(antiEntropy: AntiEntropy, paused: boolean): { paused: boolean } {
-  antiEntropy.setPaused(paused);
-  return { paused };
-}
-
-export function jobsOnGateway(nodes: Nodes): LocalHandlers<typeof declared> {
-  const { peers } = nodes;
+export function jobsOnGateway(nodes: Nodes, all: Handlers<typeof jobs>): LocalHandlers<typeof declared> {
   return {
-    async jobs(input) {
-      const { responses, ...rest } = await nodes.callAll((call) => call.antiEntropy.jobs.query(input));
-      return { ...merged(responses, input.limit), ...rest };
-    },
+    jobs: all.list,
 
     async trigger(input) {
       if (input.partitionId !== undefined)
@@ -61,74 +45,8 @@ export function jobsOnGateway(nodes: Nodes): LocalHandlers<typeof declared> {
       return { pairs: responses.flatMap(({ pairs }) => pairs) };
     },
 
-    /** Only the node that executes a job knows it. */
-    async cancel(input) {
-      for (const nodeId of peers.nodeIds.filter((id) => peers.isAlive(id))) {
-        try {
-          return await nodes.callTo(nodeId).antiEntropy.cancel.mutate(input);
-        } catch (thrown) {
-          if (!(thrown instanceof MendlogError) || thrown.code !== 'NOT_FOUND') throw thrown;
-        }
-      }
-      throw new MendlogError('NOT_FOUND', `unknown job ${input.jobId}`);
-    },
-
-    async pause() {
-      await nodes.callAll((call) => call.antiEntropy.pause.mutate());
-      return { paused: true };
-    },
-    async resume() {
-      await nodes.callAll((call) => call.antiEntropy.resume.mutate());
-      return { paused: false };
-    },
+    cancel: all.cancel,
+    pause: async (_, caller) => ({ paused: (await all.pause({}, caller)).paused }),
+    resume: async (_, caller) => ({ paused: (await all.resume({}, caller)).paused }),
   };
-}
-
-function entryOf(job: Job, waitingFor: string | null): JobEntry {
-  return {
-    id: job.id,
-    // The first node of a job executes it.
-    node: job.nodes[0] ?? '',
-    partitionId: job.partition,
-    nodes: [...job.nodes],
-    reason: job.reason,
-    priority: job.priority,
-    status: job.status,
-    attempts: job.attempts,
-    createdAt: new Date(job.createdAtMs).toISOString(),
-    startedAt: isoOrNull(job.startedAtMs),
-    finishedAt: isoOrNull(job.finishedAtMs),
-    recordsCompared: job.recordsCompared,
-    recordsRepaired: job.recordsRepaired,
-    bytesSent: job.bytesSent,
-    bytesReceived: job.bytesReceived,
-    error: job.error ?? null,
-    waitingFor,
-  };
-}
-
-function isoOrNull(timeMs: number | undefined): string | null {
-  return timeMs === undefined ? null : new Date(timeMs).toISOString();
-}
-
-/** A job's sort key, used for paging and for merging the pages of several nodes. */
-function cursorOf(job: Pick<JobEntry, 'createdAt' | 'id'>): string {
-  return `${job.createdAt}_${job.id}`;
-}
-
-function pageOf(matching: readonly JobEntry[], limit: number, isMoreElsewhere = false): Jobs {
-  const jobs = matching.slice(0, limit);
-  const last = jobs.at(-1);
-  const isMore = matching.length > limit || isMoreElsewhere;
-  return { jobs, ...(isMore && last !== undefined ? { next: cursorOf(last) } : {}) };
-}
-
-/** Merges the nodes' pages, newest first. Cursors sort by creation time on every node. */
-function merged(pages: readonly Jobs[], limit: number): Jobs {
-  const all = pages.flatMap(({ jobs }) => jobs).sort((a, b) => (cursorOf(a) < cursorOf(b) ? 1 : -1));
-  return pageOf(
-    all,
-    limit,
-    pages.some(({ next }) => next !== undefined),
-  );
 }

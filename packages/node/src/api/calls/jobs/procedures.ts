@@ -32,6 +32,19 @@ const JobsPage = z.object({
       bytesReceived: z.int(),
       error: z.string().nullable(),
       waitingFor: z.string().nullable(),
+      /** Present on a pending job that is paused singly, or waits after a cancellation. */
+      isPaused: z.literal(true).optional(),
+      /** Absent once the job has ended. The rates cover the last ten seconds. */
+      progress: z
+        .object({
+          /** An estimate of what `recordsRepaired` will reach. Null until the job has compared digests. */
+          recordsTotal: z.int().nullable(),
+          recordsPerSecond: z.number(),
+          bytesPerSecond: z.int(),
+          /** Null while no records move. */
+          timeLeftMs: z.int().nullable(),
+        })
+        .optional(),
     }),
   ),
   next: z.string().optional(),
@@ -61,7 +74,60 @@ const PreviewShape = z.object({
 export type Preview = z.infer<typeof PreviewShape>;
 
 const Paused = z.object({ paused: z.boolean() });
+const PausedNodes = Paused.extend({ unreachable: Unreachable });
+/** The result of pausing or resuming repair. Unreachable nodes follow when they return. */
+export type PauseResult = z.infer<typeof PausedNodes>;
 
+const OneJob = z.strictObject({ jobId: z.string().max(100) });
+const Cancelled = z.object({ cancelled: z.string() });
+const JOB_CONTROL = {
+  needs: 'operate',
+  route: 'local',
+  scope: 'cluster',
+  audit: true,
+  errors: ['NOT_FOUND', 'JOB_NOT_WAITING', 'DISK_FULL', 'DISK_FAILED'],
+} as const;
+
+/** These cover the whole cluster, on a node as on a gateway. */
+export const jobs = {
+  list: query({
+    at: 'GET /api/jobs',
+    summary: 'List the repair jobs of all nodes with their progress, newest first',
+    needs: 'observe',
+    route: 'local',
+    scope: 'cluster',
+    // It waits for calls that take a slot on the other nodes.
+    takesSlot: false,
+    input: JobsQueryShape,
+    output: JobsPage,
+  }),
+
+  pause: mutation({
+    ...JOB_CONTROL,
+    at: 'POST /api/jobs/pause',
+    summary: 'Pause one repair job, or repair on all nodes',
+    input: OneJob.partial(),
+    output: PausedNodes,
+  }),
+
+  resume: mutation({
+    ...JOB_CONTROL,
+    at: 'POST /api/jobs/resume',
+    summary: 'Resume one repair job, or repair on all nodes',
+    input: OneJob.partial(),
+    output: PausedNodes,
+  }),
+
+  cancel: mutation({
+    ...JOB_CONTROL,
+    at: 'POST /api/jobs/cancel',
+    summary: 'Cancel a pending or running repair job on any node',
+    input: OneJob,
+    output: Cancelled,
+  }),
+};
+
+/** On a node, these cover only that node. */
 export const antiEntropy = {
   jobs: query({
     at: 'GET /api/coordinator/jobs',
@@ -98,15 +164,11 @@ export const antiEntropy = {
   }),
 
   cancel: mutation({
+    ...JOB_CONTROL,
     at: 'POST /api/coordinator/cancel',
-    summary: 'Cancel a pending job',
-    needs: 'operate',
-    route: 'local',
-    scope: 'cluster',
-    audit: true,
-    input: z.strictObject({ jobId: z.string().max(100) }),
-    output: z.object({ cancelled: z.string() }),
-    errors: ['NOT_FOUND', 'JOB_NOT_WAITING', 'DISK_FULL', 'DISK_FAILED'],
+    summary: 'Cancel a pending or running job',
+    input: OneJob,
+    output: Cancelled,
   }),
 
   pause: mutation({

@@ -1,0 +1,21 @@
+import type { Health } from '@mendlog/node';
+
+/** Says on stderr that repair is paused, and how to resume it. */
+export function warnIfPaused({ isRepairPaused, nodes }: Health): void {
+  if (!isRepairPaused) return;
+  const paused = nodes.filter((node) => node.isRepairPaused).map(({ id }) => id);
+  const lines = [
+    // The caller may not see the nodes.
+    ...(nodes.length === 0 ? ['Repair is paused.'] : []),
+    ...(paused.length > 0
+      ? [`Repair is paused on ${paused.join(', ')}. To continue: mendlog jobs resume`]
+      : []),
+    ...nodes
+      .flatMap(({ pausedJobs }) => pausedJobs?.first ?? [])
+      .map(
+        ({ jobId, partitionId }) =>
+          `Repair of ${partitionId} is paused. To continue: mendlog jobs resume ${jobId}`,
+      ),
+  ];
+  process.stderr.write(`${lines.join('\n')}\n`);
+}

@@ -1,0 +1,116 @@
+/**
+ * Estimates the work that a job has left, and measures its rate. The estimate costs no message: it comes from the
+ * record counts in the digests that the job compares anyway, and rises if the job finds more than they show.
+ */
+import { rowCount } from '../../digest/row-count.js';
+import type { JobProgress } from './job-states.js';
+import { recordsOfRows } from './rows-of-records.js';
+
+/** The records that this node and a peer have yet to receive from each other. */
+interface Missing {
+  readonly here: number;
+  readonly there: number;
+}
+
+/** What a comparison with one peer reports as it goes. */
+export interface ProgressReport extends Partial<JobProgress> {
+  /** The repaired records went to the peer. */
+  readonly isPush?: true;
+  /** Replaces the estimate. */
+  readonly missing?: Missing;
+  readonly missingAtLeast?: Missing;
+}
+
+export interface JobPace {
+  /** Undefined until the job has compared digests. */
+  readonly recordsLeft: number | undefined;
+  readonly recordsPerSecond: number;
+  readonly bytesPerSecond: number;
+  /** Undefined while no records move, and while the job looks for more. */
+  readonly timeLeftMs: number | undefined;
+}
+
+const WINDOW_SECONDS = 10;
+
+export class JobMeter {
+  readonly #missing = new Map<string, { here: number; there: number }>();
+  /** By the second of the current attempt. */
+  readonly #moved = new Map<number, { records: number; bytes: number }>();
+  #startedMs = 0;
+
+  /** The time before an attempt does not lower its rate. */
+  start(nowMs: number): void {
+    this.#startedMs = nowMs;
+    this.#moved.clear();
+  }
+
+  add(peerId: string, report: ProgressReport, nowMs: number): void {
+    this.#estimate(peerId, report);
+    const { recordsRepaired = 0, bytesSent = 0, bytesReceived = 0 } = report;
+    const second = this.#slide(nowMs);
+    const { records = 0, bytes = 0 } = this.#moved.get(second) ?? {};
+    this.#moved.set(second, { records: records + recordsRepaired, bytes: bytes + bytesSent + bytesReceived });
+  }
+
+  /** This node fetches a record from one peer, but sends it to each that lacks it. */
+  get recordsLeft(): number | undefined {
+    if (this.#missing.size === 0) return undefined;
+    const all = [...this.#missing.values()];
+    return Math.max(...all.map(({ here }) => here)) + all.reduce((sum, { there }) => sum + there, 0);
+  }
+
+  pace(nowMs: number): JobPace {
+    const firstSecond = Math.max(0, this.#slide(nowMs) - WINDOW_SECONDS);
+    // The first pages come in a burst.
+    const seconds = Math.max(1, (nowMs - this.#startedMs) / 1000 - firstSecond);
+    const moved = [...this.#moved.values()];
+    const recordsPerSecond = moved.reduce((sum, { records }) => sum + records, 0) / seconds;
+    const { recordsLeft } = this;
+    return {
+      recordsLeft,
+      recordsPerSecond,
+      bytesPerSecond: moved.reduce((sum, { bytes }) => sum + bytes, 0) / seconds,
+      timeLeftMs:
+        recordsLeft && recordsPerSecond ? Math.ceil((1000 * recordsLeft) / recordsPerSecond) : undefined,
+    };
+  }
+
+  #estimate(peerId: string, { missing, missingAtLeast, recordsRepaired = 0, isPush }: ProgressReport): void {
+    for (const [id, left] of this.#missing) {
+      if (!isPush) left.here = Math.max(0, left.here - recordsRepaired);
+      else if (id === peerId) left.there = Math.max(0, left.there - recordsRepaired);
+    }
+    if (missing !== undefined) this.#missing.set(peerId, { ...missing });
+    if (missingAtLeast === undefined) return;
+    const { here = 0, there = 0 } = this.#missing.get(peerId) ?? {};
+    this.#missing.set(peerId, {
+      here: Math.max(here, missingAtLeast.here),
+      there: Math.max(there, missingAtLeast.there),
+    });
+  }
+
+  /** Forgets what has left the window, and returns the current second. */
+  #slide(nowMs: number): number {
+    const current = Math.floor((nowMs - this.#startedMs) / 1000);
+    for (const second of this.#moved.keys())
+      if (second < current - WINDOW_SECONDS) this.#moved.delete(second);
+    return current;
+  }
+}
+
+export function missingByRoots(here: Uint8Array, there: Uint8Array): Missing {
+  const surplus = rowCount(here) - rowCount(there);
+  return { here: Math.max(0, -surplus), there: Math.max(0, surplus) };
+}
+
+/** Takes both replicas' indexed rows of the same ranges. */
+export function missingByRows(here: Uint8Array, there: Uint8Array): Missing {
+  const [ours, theirs] = [recordsOfRows(here), recordsOfRows(there)];
+  return { here: surplusOf(theirs, ours), there: surplusOf(ours, theirs) };
+}
+
+function surplusOf(rows: ReadonlyMap<number, number>, others: ReadonlyMap<number, number>): number {
+  let surplus = 0;
+  for (const [index, records] of rows) surplus += Math.max(0, records - (others.get(index) ?? 0));
+  return surplus;
+}

@@ -1,0 +1,142 @@
+/** Lists and controls the jobs of all nodes, from a node or a gateway. A hung node delays only the response. */
+import { MendlogError, toMendlogError } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Peers } from '../../../peers/peers.js';
+import type { Handlers } from '../../../protocol/handler-types.js';
+import type { ClusterPause } from '../../../protocol/heartbeat-messages.js';
+import { isInterruption } from '../../../repair/transfer/interruption.js';
+import type { Replica } from '../../../replica/replica-lifecycle.js';
+import type { NodeCalls } from '../all-calls.js';
+import type { AllResponses } from '../cluster-nodes.js';
+import { jobsPage, mergedPages } from './job-pages.js';
+import type { Jobs, JobsQuery, jobs, PauseResult } from './procedures.js';
+
+/** The jobs of one node, which may be this one. */
+interface NodeJobs {
+  list(query: JobsQuery): Promise<Jobs>;
+  pauseRepair(pause: ClusterPause): Promise<ClusterPause>;
+  pauseJob(jobId: string, isPaused: boolean): Promise<void>;
+  cancel(jobId: string): Promise<unknown>;
+}
+
+const PROMPTLY = { timeoutMs: 2000 };
+
+/** A gateway has no replica. */
+export function clusterJobs(
+  runtime: Runtime,
+  peers: Peers<NodeCalls>,
+  replica?: Replica,
+): Handlers<typeof jobs> {
+  const jobsOf = (nodeId: string): NodeJobs =>
+    replica !== undefined && nodeId === peers.self ? ownJobs(replica) : peerJobs(peers, nodeId);
+
+  async function onAll<Result>(send: (node: NodeJobs) => Promise<Result>): Promise<AllResponses<Result>> {
+    const responses: Result[] = [];
+    const missing: string[] = [];
+    await Promise.all(
+      peers.nodeIds.map(async (nodeId) => {
+        try {
+          responses.push(await send(jobsOf(nodeId)));
+        } catch (thrown) {
+          if (!isSilence(toMendlogError(thrown))) throw thrown;
+          missing.push(nodeId);
+        }
+      }),
+    );
+    missing.sort();
+    if (responses.length === 0)
+      throw new MendlogError('UNAVAILABLE', 'no node can be reached', { details: { missing } });
+    return { responses, ...(missing.length > 0 && { unreachable: missing }) };
+  }
+
+  /** Only the node that runs a job knows it. Resolves as soon as that one has responded. */
+  async function onOwner(jobId: string, send: (node: NodeJobs) => Promise<unknown>): Promise<void> {
+    const { nodeIds } = peers;
+    await Promise.any(nodeIds.map(async (nodeId) => send(jobsOf(nodeId)))).catch(
+      ({ errors }: AggregateError) => {
+        throw failureOf(
+          jobId,
+          nodeIds,
+          errors.map((thrown) => toMendlogError(thrown)),
+        );
+      },
+    );
+  }
+
+  async function setPaused(isPaused: boolean, jobId: string | undefined): Promise<PauseResult> {
+    if (jobId !== undefined) {
+      await onOwner(jobId, (node) => node.pauseJob(jobId, isPaused));
+      return { paused: isPaused };
+    }
+    const propose = (revision: number) => onAll((node) => node.pauseRepair({ isPaused, revision }));
+    const nowMs = Math.floor(runtime.wallMs());
+    const first = await propose(nowMs);
+    // The last change may have come from a clock that is ahead.
+    const later = first.responses.filter((known) => known.revision > nowMs || known.isPaused !== isPaused);
+    const { unreachable } =
+      later.length === 0 ? first : await propose(1 + Math.max(...later.map(({ revision }) => revision)));
+    return { paused: isPaused, ...(unreachable && { unreachable }) };
+  }
+
+  return {
+    async list(query) {
+      const { responses, ...rest } = await onAll((node) => node.list(query));
+      return { ...mergedPages(responses, query.limit), ...rest };
+    },
+    pause: ({ jobId }) => setPaused(true, jobId),
+    resume: ({ jobId }) => setPaused(false, jobId),
+    async cancel({ jobId }) {
+      await onOwner(jobId, (node) => node.cancel(jobId));
+      return { cancelled: jobId };
+    },
+  };
+}
+
+function ownJobs({ antiEntropy, repairPause }: Replica): NodeJobs {
+  const { control } = antiEntropy;
+  return {
+    list: async (query) => jobsPage(antiEntropy.list(), query),
+    pauseRepair: async (pause) => repairPause.adopt(pause),
+    pauseJob: (jobId, isPaused) => (isPaused ? control.pause(jobId) : control.resume(jobId)),
+    cancel: (jobId) => control.cancel(jobId),
+  };
+}
+
+/** Throws UNREACHABLE. */
+function peerJobs(peers: Peers<NodeCalls>, nodeId: string): NodeJobs {
+  const { antiEntropy, peer } = peers.connectionTo(nodeId).call;
+  const hasJobControl = peers.features.has(nodeId, 'hasJobControl');
+  return {
+    list: (query) => antiEntropy.jobs.query(query, PROMPTLY),
+    async pauseRepair(pause) {
+      if (hasJobControl) return await peer.pauseRepair.mutate(pause, PROMPTLY);
+      await antiEntropy[pause.isPaused ? 'pause' : 'resume'].mutate(undefined, PROMPTLY);
+      return pause;
+    },
+    async pauseJob(jobId, isPaused) {
+      if (hasJobControl) return await peer.pauseJob.mutate({ jobId, isPaused }, PROMPTLY);
+      throw new MendlogError(
+        'UNAVAILABLE',
+        `job ${jobId} may be on ${nodeId}, whose release cannot pause single jobs: upgrade it`,
+      );
+    },
+    cancel: (jobId) => antiEntropy.cancel.mutate({ jobId }, PROMPTLY),
+  };
+}
+
+function isSilence(error: MendlogError): boolean {
+  return isInterruption(error) || error.code === 'CLOSED';
+}
+
+/** `errors` has the response of each node. */
+function failureOf(jobId: string, nodeIds: readonly string[], errors: readonly MendlogError[]): MendlogError {
+  const refusals = errors.filter((error) => error.code !== 'NOT_FOUND' && !isSilence(error));
+  const refusal = refusals.find(({ code }) => code !== 'UNAVAILABLE') ?? refusals[0];
+  if (refusal !== undefined) return refusal;
+  const missing = nodeIds.filter((_, i) => errors[i]?.code !== 'NOT_FOUND');
+  if (missing.length === 0) return new MendlogError('NOT_FOUND', `unknown job ${jobId}`);
+  // A node that was sent the request may still carry it out.
+  const isSettled = errors.every(({ code }) => code === 'NOT_FOUND' || code === 'UNREACHABLE');
+  const why = `job ${jobId} is unknown, or on a node that does not respond: ${missing.join(', ')}`;
+  return new MendlogError(isSettled ? 'NOT_FOUND' : 'UNAVAILABLE', why, { details: { missing } });
+}

@@ -13,7 +13,7 @@ export type {
 } from './api/calls/membership/procedures.js';
 export type { Partitions } from './api/calls/partitions/procedures.js';
 export type { Supervisor } from './api/calls/processes/handlers.js';
-export type { Processes } from './api/calls/processes/procedures.js';
+export type { DemoAction, DemoState, Processes } from './api/calls/processes/procedures.js';
 export type { TailEvent } from './api/calls/records/tail-events.js';
 export type { RetentionPreview } from './api/calls/retention/procedures.js';
 export type { SearchCounts, SearchPage } from './api/calls/search/procedures.js';

@@ -9,8 +9,10 @@ import type { ClusterProcesses } from '../local-cluster/cluster-processes.js';
 import { type LocalClusterOptions, localCluster } from '../local-cluster/local-cluster-settings.js';
 import { createPatientClient } from '../local-cluster/write-tracker.js';
 import { MessagePrinter } from '../terminal/message-printer.js';
+import { DemoActions } from './actions.js';
+import { EAGER_SCRUB } from './corrupt-block.js';
 import { findInputs, readInputs } from './input.js';
-import { runScenario, type StoryResult } from './scenario.js';
+import { runScenario } from './scenario.js';
 import { showPatterns } from './show-patterns.js';
 
 export interface DemoOptions extends LocalClusterOptions {
@@ -28,19 +30,17 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
   if (given !== undefined) makeDataDir(given);
   const keptDir = given === undefined ? undefined : resolve(given);
   const dataDir = keptDir ?? mkdtempSync(join(tmpdir(), 'mendlog-'));
-  const cluster = clusterIn(dataDir);
+  // A directory that the user named may hold other data, now or later.
+  const hasActions = keptDir === undefined && !options.exit;
+  const cluster = clusterIn(dataDir, hasActions ? { env: { ...process.env, ...EAGER_SCRUB } } : {});
   try {
     await unlessAborted(signal, cluster.start());
     printer.say(`Open ${cluster.gatewayUrl} to watch it.`);
-    const client = createPatientClient(Object.values(cluster.nodeUrls));
-    let result: StoryResult;
-    try {
-      // A signal during the scenario closes the client, which aborts its pending requests.
-      result = await unlessAborted(signal, runScenario({ cluster, client, files, printer, signal }));
-      await showPatterns(client, printer, signal);
-    } finally {
-      await client.close();
-    }
+    await using client = createPatientClient(Object.values(cluster.nodeUrls));
+    // A signal during the scenario closes the client, which aborts its pending requests.
+    const result = await unlessAborted(signal, runScenario({ cluster, client, files, printer, signal }));
+    await showPatterns(client, printer, signal);
+    if (hasActions) cluster.demoActions = new DemoActions({ cluster, client, signal });
     if (!options.exit) printExamples(printer, cluster, files[0]?.partition ?? 'events');
     if (options.json) process.stdout.write(`${JSON.stringify(result)}\n`);
     if (!options.exit) {
@@ -58,7 +58,13 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
 function printExamples(printer: MessagePrinter, cluster: ClusterProcesses, partition: string): void {
   const url = cluster.gatewayUrl;
   printer.say('');
-  printer.say(`The cluster keeps serving until Ctrl-C. Kill a node yourself at ${url}, or try:`);
+  printer.say(`See what healed, and how, at ${url}/#/healing`);
+  printer.say(
+    cluster.demoActions === undefined
+      ? 'The console can kill a node. Without a data directory, the demo can also drop hints and corrupt a block.'
+      : 'There you can keep writing, kill a node, drop its hints, corrupt a block and pause repair.',
+  );
+  printer.say('The cluster keeps serving until Ctrl-C. You can also try:');
   printer.say(`  curl ${url}/api/health`);
   printer.say(`  curl -X POST ${url}/api/write -d '{"partitionId":"notes","message":"hello"}'`);
   printer.say(`  curl ${url}/api/read/notes/1`);

@@ -64,13 +64,23 @@ export class ClusterProcesses {
   }
 
   async startNode(nodeId: NodeId): Promise<void> {
-    const data = join(this.#options.dataDir, nodeId);
+    const data = this.dataDirOf(nodeId);
     const listen = new URL(this.nodeUrls[nodeId]).host;
     await this.#spawn(nodeId, ['serve', '--id', nodeId, '--data', data, '--listen', listen]);
   }
 
+  dataDirOf(nodeId: NodeId): string {
+    return join(this.#options.dataDir, nodeId);
+  }
+
+  isRunning(nodeId: NodeId): boolean {
+    return this.#running.has(nodeId);
+  }
+
   /** Whether nodes can be killed and started from the console. */
   isControlled = false;
+  /** The console's further actions. Set only if the data is temporary. */
+  demoActions: Pick<Required<Supervisor>, 'demo' | 'act'> | undefined;
 
   /** Sends SIGKILL: no graceful shutdown, no flush. */
   async kill(name: string): Promise<void> {
@@ -94,7 +104,7 @@ export class ClusterProcesses {
     );
   }
 
-  get #supervisor(): Supervisor {
+  get #supervisor(): Required<Supervisor> {
     const idOf = (node: string) => {
       const id = this.isControlled ? NODE_IDS.find((one) => one === node) : undefined;
       if (id === undefined) throw new MendlogError('NOT_FOUND', `${node} cannot be killed or started now`);
@@ -102,11 +112,13 @@ export class ClusterProcesses {
     };
     return {
       list: async () =>
-        this.isControlled ? NODE_IDS.map((node) => ({ node, isRunning: this.#running.has(node) })) : [],
+        this.isControlled ? NODE_IDS.map((node) => ({ node, isRunning: this.isRunning(node) })) : [],
       kill: async (node) => await this.kill(idOf(node)),
       start: async (node) => {
-        if (!this.#running.has(idOf(node))) await this.startNode(idOf(node));
+        if (!this.isRunning(idOf(node))) await this.startNode(idOf(node));
       },
+      demo: async () => await this.demoActions?.demo(),
+      act: async (action) => await this.demoActions?.act(action),
     };
   }
 

@@ -105,6 +105,8 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'processes.list': ['observe', 'operate'],
   'processes.kill': ['operate'],
   'processes.start': ['operate'],
+  'processes.demo': ['observe', 'operate'],
+  'processes.act': ['operate'],
   'tokens.create': ['any'],
   'tokens.list': ['any'],
   'tokens.revoke': ['any'],

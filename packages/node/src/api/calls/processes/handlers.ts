@@ -1,7 +1,7 @@
 /** Handlers for process calls, which delegate to the supervisor. */
 import { MendlogError } from '@mendlog/core';
 import type { Handlers } from '../../../protocol/handler-types.js';
-import type { Processes, processes } from './procedures.js';
+import type { DemoAction, DemoState, Processes, processes } from './procedures.js';
 
 /** The process that started the nodes and can kill and restart them. */
 export interface Supervisor {
@@ -10,6 +10,10 @@ export interface Supervisor {
   kill(node: string): Promise<void>;
   /** Resolves when the node is listening. */
   start(node: string): Promise<void>;
+  /** Resolves to undefined unless the nodes belong to a demo on temporary data. */
+  demo?(): Promise<DemoState | undefined>;
+  /** Resolves to a description of the result, or to undefined if there is no such demo. */
+  act?(action: DemoAction): Promise<string | undefined>;
 }
 
 const NO_SUPERVISOR: Supervisor = {
@@ -33,6 +37,15 @@ export function processHandlers(supervisor = NO_SUPERVISOR): Handlers<typeof pro
     async start({ node }) {
       await supervisor.start(node);
       return await now();
+    },
+    demo: async () => (await supervisor.demo?.()) ?? { isAvailable: false, isWriting: false },
+    async act(action) {
+      const message = await supervisor.act?.(action);
+      if (message !== undefined) return { message };
+      throw new MendlogError(
+        'NOT_FOUND',
+        'only mendlog demo has this action, and only without a data directory',
+      );
     },
   };
 }

@@ -1,4 +1,4 @@
-/** Kills and restarts the nodes of a `mendlog dev` or `npm start` cluster, to demonstrate recovery. */
+/** Kills and restarts the nodes of a `mendlog dev` or `npm start` cluster, and runs the demo's actions. */
 import { z } from 'zod';
 import { NodeId, NoInput } from '../../../protocol/schemas.js';
 import { mutation, query } from '../json-call.js';
@@ -8,6 +8,20 @@ const Processes = z.object({
 });
 export type Processes = z.infer<typeof Processes>;
 const OneNode = z.strictObject({ node: NodeId });
+
+const DemoState = z.object({
+  /** True only on the gateway of a demo whose data is temporary. */
+  isAvailable: z.boolean(),
+  isWriting: z.boolean(),
+});
+export type DemoState = z.infer<typeof DemoState>;
+
+const DemoAction = z.strictObject({
+  action: z.enum(['startWriting', 'stopWriting', 'read', 'corrupt']),
+  /** The node on which `corrupt` damages a block. */
+  node: NodeId.optional(),
+});
+export type DemoAction = z.infer<typeof DemoAction>;
 
 export const processes = {
   list: query({
@@ -37,5 +51,24 @@ export const processes = {
     audit: false,
     input: OneNode,
     output: Processes,
+  }),
+
+  demo: query({
+    summary: "Get the state of the demo's actions",
+    needs: 'observe',
+    route: 'local',
+    scope: 'cluster',
+    input: NoInput,
+    output: DemoState,
+  }),
+
+  act: mutation({
+    summary: "Write, read or corrupt the demo's temporary data",
+    needs: 'operate',
+    route: 'local',
+    scope: 'cluster',
+    audit: false,
+    input: DemoAction,
+    output: z.object({ message: z.string() }),
   }),
 };

@@ -2,11 +2,20 @@ export { type ErrorCode, MendlogError } from '@mendlog/core';
 export type { LogFormat, PartitionSettings } from '@mendlog/core/cluster';
 export type { Retention, RetentionRule } from '@mendlog/core/logs';
 export type { ConsistencyLevel, Level, WriteLevel, WriteOrder } from '@mendlog/core/quorum';
-export type { HealthCheck, Jobs, PauseResult, ProofStatus, Verification } from '@mendlog/node';
+export type {
+  HealingEntry,
+  HealingHistory,
+  HealingIncident,
+  HealthCheck,
+  Jobs,
+  PauseResult,
+  ProofStatus,
+  Verification,
+} from '@mendlog/node';
 export { type CountGroup, logsql, type QueryResult, type QueryValue } from '@mendlog/query';
 export type { LostRecord, TailCursor, TailGap, TailPlace } from '@mendlog/transport/tail';
 export type { ReadyOptions } from '@mendlog/transport/waiting';
-export type { ClusterAdmin, JobsOptions, MembershipOptions } from './admin/cluster-admin.js';
+export type { ClusterAdmin, HistoryOptions, JobsOptions, MembershipOptions } from './admin/cluster-admin.js';
 export type {
   ChangeOptions,
   ConfigureOptions,

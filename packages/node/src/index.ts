@@ -3,6 +3,12 @@ export type { GrantedAccess } from './api/access/login.js';
 export type { AppRouter, NodeCalls } from './api/calls/all-calls.js';
 export type { AppRouterError } from './api/calls/call-pipeline.js';
 export type { Disks, Health, HealthCheck, Layout, Summary } from './api/calls/cluster/procedures.js';
+export type {
+  HealingEntry,
+  HealingHistory,
+  HealingIncident,
+  HealingLinks,
+} from './api/calls/healing/history-shapes.js';
 export type { HealingLimit } from './api/calls/healing/procedures.js';
 export type { HintStats } from './api/calls/hints/procedures.js';
 export type { Jobs, JobsQuery, PauseResult, Preview, Trigger } from './api/calls/jobs/procedures.js';

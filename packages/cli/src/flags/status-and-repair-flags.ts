@@ -1,9 +1,9 @@
-/** Defines `mendlog status`, `jobs`, `verify`, `repair`, `healing` and `hints`. */
+/** Defines `mendlog status`, `jobs`, `verify`, `repair`, `healing`, `history` and `hints`. */
 
 import { type Command, Option } from 'commander';
 import { addJobCommands } from './job-flags.js';
 import { clusterCommand, examples, exec } from './shared-flags.js';
-import { byteCount } from './value-parsers.js';
+import { byteCount, integerFrom, pastTimeMs } from './value-parsers.js';
 
 export function addStatusAndRepairCommands(program: Command): void {
   clusterCommand(program, 'status')
@@ -48,6 +48,17 @@ export function addStatusAndRepairCommands(program: Command): void {
     )
     .action((options) =>
       exec(async (signal) => (await import('../operating/healing.js')).runHealing(options, signal)),
+    );
+
+  clusterCommand(program, 'history')
+    .argument('[partition]', 'name of a partition (default: all partitions)')
+    .description('list outages and other incidents, and what repaired them')
+    .option('--since <time>', 'an ISO time, or a duration before now such as 12h', pastTimeMs)
+    .option('--limit <n>', 'maximum number of incidents', integerFrom(1, 1000), 50)
+    .option('--entries', 'list what each node recorded during these incidents')
+    .addHelpText('after', examples('mendlog history --since 12h', 'mendlog history logs --entries'))
+    .action((name, options) =>
+      exec(async (signal) => (await import('../operating/history.js')).runHistory(name, options, signal)),
     );
 
   clusterCommand(program, 'hints')

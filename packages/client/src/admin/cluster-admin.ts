@@ -1,6 +1,7 @@
 /** Shows and changes the members of the cluster. A change runs on the nodes, and continues if its caller stops. */
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type {
+  HealingHistory,
   HealingLimit,
   Jobs,
   JobsQuery,
@@ -16,6 +17,7 @@ import type { NodePool } from '../connections/node-pool.js';
 import { checkNames, namesOf } from '../option-names.js';
 import { CHANGE_OPTION_NAMES, type ChangeOptions } from './partition-options.js';
 import { callProof, type ProofOptions, type VerifyOptions } from './proof-calls.js';
+import { readUpgraded } from './read-upgraded.js';
 
 export interface WaitOptions extends ChangeOptions {
   /** Called several times a second until the change has ended. */
@@ -28,6 +30,17 @@ export interface MembershipOptions extends Omit<MembershipRequest, 'dryRun'>, Wa
 /** Selects a page of repair jobs. `limit` defaults to 100, and `cursor` is the `next` of the previous page. */
 export interface JobsOptions extends Partial<JobsQuery>, ChangeOptions {}
 
+/** Selects incidents of the healing history. */
+export interface HistoryOptions extends ChangeOptions {
+  /** Leaves out the incidents that ended earlier. A number is milliseconds since 1970. */
+  readonly since?: Date | number | undefined;
+  /** Counts only the records of this partition. */
+  readonly partition?: string | undefined;
+  /** From 1 to 1000. Defaults to 50. */
+  readonly limit?: number | undefined;
+}
+
+const HISTORY_NAMES = namesOf<HistoryOptions>({ since: true, partition: true, limit: true, signal: true });
 const OPTION_NAMES = namesOf<MembershipOptions>({
   add: true,
   remove: true,
@@ -140,6 +153,17 @@ export class ClusterAdmin {
   /** Cancels a job. The automatic repair of its partition then waits for five minutes. Rejects like `pauseJob`. */
   cancelJob(jobId: string, options: ChangeOptions = {}): Promise<void> {
     return this.#controlJob('cancel', jobId, options);
+  }
+
+  /** Returns what went wrong in the cluster and what repaired it: ongoing incidents first, and then the newest. */
+  async history(options: HistoryOptions = {}): Promise<HealingHistory> {
+    checkNames('history', options, HISTORY_NAMES);
+    const { since, partition: partitionId, limit, signal } = options;
+    return await readUpgraded(
+      this.#pool,
+      ({ healing }) => healing.history.query({ since, partitionId, limit }, { signal }),
+      { what: 'the healing history', signal },
+    );
   }
 
   /** Returns the limit on the record bytes that a node receives per second from hints and repairs. */

@@ -1,9 +1,8 @@
 /** Sends a proof call, which any node of this release can serve for the whole cluster. */
-import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
-import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { NodeConnection, NodePool } from '../connections/node-pool.js';
+import type { NodePool } from '../connections/node-pool.js';
 import type { ChangeOptions } from './partition-options.js';
+import { readUpgraded } from './read-upgraded.js';
 
 /** Selects what `client.cluster.verify()` compares. */
 export interface VerifyOptions extends ChangeOptions {
@@ -29,21 +28,8 @@ export function callProof<Result>(
   send: (proof: NodeCalls['proof'], options: ChangeOptions & { timeoutMs: number }) => Promise<Result>,
   signal: AbortSignal | undefined,
 ): Promise<Result> {
-  const skippingEarlierReleases = async (first: NodeConnection): Promise<Result> => {
-    const tried: NodeConnection[] = [];
-    let next: NodeConnection | undefined = first;
-    for (; next !== undefined && !tried.includes(next); next = pool.pickOther('', tried)) {
-      tried.push(next);
-      try {
-        return await send(next.call.proof, { signal, timeoutMs: TIMEOUT_MS });
-      } catch (thrown) {
-        if (!toMendlogError(thrown).message.startsWith('unknown query proof.')) throw thrown;
-      }
-    }
-    throw new MendlogError(
-      'BAD_REQUEST',
-      'verification needs a node or gateway of this release: upgrade one',
-    );
-  };
-  return untilAborted(signal, () => pool.read('', skippingEarlierReleases, signal));
+  return readUpgraded(pool, ({ proof }) => send(proof, { signal, timeoutMs: TIMEOUT_MS }), {
+    what: 'verification',
+    signal,
+  });
 }

@@ -101,6 +101,18 @@ export {
   hintWithout,
 } from './hints/hinted-records.js';
 export { planReplay } from './hints/replay-plan.js';
+export {
+  ENTRY_KINDS,
+  ENTRY_PARTITIONS_MAX,
+  type EntryKind,
+  type HistoryEntry,
+  NOTHING_SHARED,
+  type PartitionCount,
+  totalOf,
+} from './history/entries.js';
+export { HISTORY_ENTRIES_MAX, HistoryLog, type Observation } from './history/history-log.js';
+export { INCIDENT_KINDS, INCIDENT_STATUSES, incidentsOf, incidentWithin } from './history/incidents.js';
+export { mergeEntries } from './history/merge-entries.js';
 export { branchesAt, treeShape } from './proof/digest-tree.js';
 export {
   type CompleteListing,

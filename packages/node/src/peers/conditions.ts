@@ -140,6 +140,12 @@ export class Conditions implements ClusterConditions {
     return linkTo(this.#own, nodeId)?.latencyMs ?? 0;
   }
 
+  /** As measured, whereas latencyTo() changes only in steps. */
+  roundTripTo(nodeId: string): number | undefined {
+    const peer = this.#options.peers.get(nodeId);
+    return peer?.alive ? this.#stateOf(peer).judge.roundTripMs : undefined;
+  }
+
   /** Orders live nodes by how soon they are expected to respond. */
   distanceTo(nodeId: string): number {
     if (this.#isAllWell) return 0;

@@ -28,6 +28,8 @@ interface Announcement extends FeatureFlags {
 const INFERRED = {
   /** `tokenSummary` and `tokenPage`. */
   hasTokenPages: ({ hasAllTokens }: Announcement) => hasAllTokens !== undefined,
+  /** `healingEntries`, `copyEntries` and `healingLinks`. */
+  hasHistory: ({ hasOffers }: Announcement) => hasOffers === true,
   /** `proofReport`, `proofs`, `verified`, and the public `proof` calls. */
   hasProofs: ({ hasOffers }: Announcement) => hasOffers === true,
   /** The partition option `logFormat`, which came in the same release as offers. */

@@ -1,6 +1,7 @@
 /** The RPCs between nodes. They require the cluster secret, and are served by nodes, not gateways. */
 
 import { catalogCalls } from './peer-calls/catalog-calls.js';
+import { historyCalls } from './peer-calls/history-calls.js';
 import { jobCalls } from './peer-calls/job-calls.js';
 import { membershipCalls } from './peer-calls/membership-calls.js';
 import { readCalls } from './peer-calls/read-calls.js';
@@ -19,6 +20,7 @@ export const peer: typeof statusCalls &
   typeof retentionCalls &
   typeof repairCalls &
   typeof catalogCalls &
+  typeof historyCalls &
   typeof tokenCalls &
   typeof jobCalls &
   typeof membershipCalls = {
@@ -29,6 +31,7 @@ export const peer: typeof statusCalls &
   ...retentionCalls,
   ...repairCalls,
   ...catalogCalls,
+  ...historyCalls,
   ...tokenCalls,
   ...jobCalls,
   ...membershipCalls,

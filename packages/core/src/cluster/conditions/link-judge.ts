@@ -43,6 +43,11 @@ export class LinkJudge {
     this.#to = to;
   }
 
+  /** The shortest of the recent round trips. */
+  get roundTripMs(): number | undefined {
+    return this.#roundTrips.length === 0 ? undefined : Math.min(...this.#roundTrips);
+  }
+
   /** `lagMs` is that of both nodes together. It averages half an iteration, and a round trip takes up to two. */
   roundTrip(tookMs: number, lagMs: number, nowMs: number): void {
     const sentMs = nowMs - tookMs;

@@ -75,6 +75,7 @@ export function metricSourcesOf(
     clock: () => ({ aheadMs: clocks.aheadMs(self), behindMs: clocks.behindMs }),
     peers: () => peers.nodeIds.filter((id) => id !== self).map((id) => ({ id, alive: peers.isAlive(id) })),
     links: () => peers.conditions.own.links,
+    traffic: (peer) => replica.transfers.linkTo(peer).traffic,
     steppedAside: () => peers.conditions.aside,
   };
 }

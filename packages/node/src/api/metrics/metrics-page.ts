@@ -1,6 +1,7 @@
 /** Renders a node's metrics. This is loaded by the first scrape, because prom-client is slow to load. */
 import { AggregatorRegistry, collectDefaultMetrics, type PrometheusContentType, Registry } from 'prom-client';
 import { registerConsumerGauges } from './consumer-gauges.js';
+import { registerLinkCounters } from './link-counters.js';
 import { type MetricSources, registerStateGauges } from './state-gauges.js';
 import type { Tally } from './tallies.js';
 
@@ -29,6 +30,7 @@ export async function metricsPage(
   ]);
   if (sources !== undefined) {
     registerStateGauges(own, sources);
+    registerLinkCounters(own, node, sources);
     registerConsumerGauges(own, sources.consumers);
   }
   const all = Registry.merge([own, processRegistry()]);

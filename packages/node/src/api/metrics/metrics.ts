@@ -4,6 +4,7 @@
  */
 
 import { CONSISTENCY_LEVELS, WRITE_LEVELS } from '@mendlog/core/quorum';
+import { ENTRY_KINDS, type EntryKind } from '@mendlog/core/repair';
 import {
   type CountedReads,
   type CountedWrites,
@@ -102,6 +103,17 @@ export class Metrics implements ReplicationMetrics {
     ['source'],
   );
 
+  readonly #healingEvents = this.#counter(
+    'mendlog_healing_events_total',
+    'Events in the healing history, by kind',
+    ['kind'],
+  );
+  readonly #healingRecords = this.#counter(
+    'mendlog_healing_records_total',
+    'Records in the events of the healing history, by kind',
+    ['kind'],
+  );
+
   readonly #recent = new RecentHistory();
 
   constructor(nodeId: string) {
@@ -115,6 +127,8 @@ export class Metrics implements ReplicationMetrics {
     for (const outcome of PURGE_OUTCOMES) this.#purges.add(0, { outcome });
     for (const outcome of READ_OUTCOMES) this.#searches.add(0, { outcome });
     for (const source of SEARCH_SOURCES) this.#searchedBytes.add(0, { source });
+    for (const kind of ENTRY_KINDS)
+      for (const counter of [this.#healingEvents, this.#healingRecords]) counter.add(0, { kind });
     for (const direction of ['sent', 'received']) this.#repairBytes.add(0, { direction });
   }
 
@@ -180,6 +194,11 @@ export class Metrics implements ReplicationMetrics {
     this.#repairedRecords.add(records);
     this.#repairBytes.add(bytes.sent, { direction: 'sent' });
     this.#repairBytes.add(bytes.received, { direction: 'received' });
+  }
+
+  healed(kind: EntryKind, records: number): void {
+    this.#healingEvents.add(1, { kind });
+    this.#healingRecords.add(records, { kind });
   }
 
   purgeEnded(outcome: (typeof PURGE_OUTCOMES)[number]): void {

@@ -7,6 +7,7 @@ import { DISK_TROUBLES, type DiskTrouble } from '@mendlog/core';
 import { ASIDE_REASONS, type AsideReason, type LinkCondition } from '@mendlog/core/cluster';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { ConsumerState } from '../../protocol/consumer-messages.js';
+import type { LinkTraffic } from '../../protocol/history-messages.js';
 import type { DiskSpace, RecoveryStatus } from '../../protocol/node-status.js';
 import type { HintSummary } from '../../repair/hints/hint-counts.js';
 import type { ScrubCounts } from '../../repair/scrubber.js';
@@ -50,6 +51,7 @@ export interface MetricSources {
   connectionFaults(): ReadonlyMap<string, number>;
   peers(): readonly { id: string; alive: boolean }[];
   links(): readonly LinkCondition[];
+  traffic(peer: string): LinkTraffic;
   steppedAside(): AsideReason | undefined;
   clock(): { readonly aheadMs: number; readonly behindMs: number };
 }

@@ -12,6 +12,7 @@ import { batchHandlers } from '../../api/calls/batches/handlers.js';
 import { clusterOnGateway } from '../../api/calls/cluster/handlers.js';
 import { Nodes } from '../../api/calls/cluster-nodes.js';
 import { routedOnGateway } from '../../api/calls/forwarding.js';
+import { clusterHistory } from '../../api/calls/healing/gather-history.js';
 import { hintsOnGateway } from '../../api/calls/hints/handlers.js';
 import { clusterJobs } from '../../api/calls/jobs/cluster-jobs.js';
 import { jobsOnGateway } from '../../api/calls/jobs/handlers.js';
@@ -140,6 +141,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     partitions: partitionsOnGateway(clusterNodes),
     cluster: clusterOnGateway(clusterNodes, { runtime, placement, clocks }),
     membership: membershipHandlers({ peers, hasSecret: options.secret !== undefined }),
+    healing: clusterHistory(peers),
     search: searchOnGateway(clusterNodes),
     proof: proofOnGateway(clusterNodes),
     merkle: merkleOnGateway(clusterNodes),

@@ -41,6 +41,7 @@ import {
 } from '../../replica/replica-lifecycle.js';
 import type { NodeOptions } from '../config/node-options.js';
 import { replicationConfigOf } from '../config/replication-config.js';
+import type { HistoryContext, NodeHealingHistory } from './node-history.js';
 import type { NodeStore, StorageContext } from './node-store.js';
 
 export type NodeServer = Pick<ApiServer, 'listen' | 'drain' | 'close' | 'faults' | 'notify' | 'announce'>;
@@ -53,6 +54,8 @@ export interface NodePorts<Server extends NodeServer> extends NetworkPorts {
   readonly observer?: ReplicationObserver;
   openStorage(context: StorageContext): Promise<NodeStore>;
   startProofTask?(replica: Replica): { close(): Promise<void> };
+  /** Without it, the node keeps no healing history. */
+  openHistory?(context: HistoryContext): NodeHealingHistory;
   createServer(options: ApiServerOptions): Server;
 }
 
@@ -101,11 +104,13 @@ export async function startNode<Server extends NodeServer>(
     store: completeStore(storage.store),
     diskStallMs: config.settings.diskStallMs,
   });
+  const healing = ports.openHistory?.({ runtime, self: options.id, store: diskMonitor.store, metrics, log });
   const replica = await startReplica<NodeCalls>({
     ...config,
     ...ports,
     ...storage,
     store: diskMonitor.store,
+    ...healing?.parts,
     diskMonitor,
     secret: hashSecret,
     secretCheck: secretCheckText(kernel, hashSecret),
@@ -218,11 +223,12 @@ export async function startNode<Server extends NodeServer>(
       drainServer(runtime, server, shutdown),
       warmUp.close(),
       proofTask?.close(),
-    ]).then(() => shutDown({ replica, server, storage }));
+    ]).then(() => shutDown({ replica, server, storage }, healing));
     return closing;
   };
   try {
     forecast.start();
+    healing?.watch(replica);
     await syncMetadata(replica);
     const url = await server.listen(listen);
     if (nodes.get(options.id) === '') nodes.set(options.id, url);
@@ -241,13 +247,14 @@ export async function startNode<Server extends NodeServer>(
   }
 }
 
-async function shutDown({
-  replica,
-  server,
-  storage,
-}: Pick<RunningNode, 'replica' | 'server' | 'storage'>): Promise<void> {
+async function shutDown(
+  { replica, server, storage }: Pick<RunningNode, 'replica' | 'server' | 'storage'>,
+  healing: NodeHealingHistory | undefined,
+): Promise<void> {
   await drainWrites(replica);
+  if (healing !== undefined) await healing.stopWatching();
   await server.close();
   await stopReplica(replica);
+  if (healing !== undefined) await healing.close();
   await storage.close();
 }

@@ -5,6 +5,7 @@ import { systemNetwork } from '@mendlog/transport/websocket';
 import { type ApiServer, createApiServer } from '../../api/http/server.js';
 import { scanThread } from '../../logs/search/scan-thread.js';
 import type { NodeOptions } from '../config/node-options.js';
+import { NodeHealingHistory } from './node-history.js';
 import { type RunningNode, startNode } from './node-lifecycle.js';
 import { openNodeStore } from './node-store.js';
 import { startProofTask } from './proof-task.js';
@@ -17,6 +18,7 @@ export function startSystemNode(options: NodeOptions): Promise<RunningNode<ApiSe
     matcher: loadMatcher(),
     scanHelper: scanThread,
     openStorage: (context) => openNodeStore(options, context),
+    openHistory: (context) => new NodeHealingHistory(options.store ? undefined : options.dataDir, context),
     startProofTask: (replica) => startProofTask(replica, options.dataDir),
     createServer: createApiServer,
   });

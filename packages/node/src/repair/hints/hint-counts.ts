@@ -2,6 +2,7 @@
 
 import { type HintBatch, LIMITS, MendlogError } from '@mendlog/core';
 import { carriedBytes, hintedRecords } from '@mendlog/core/repair';
+import type { HealingRecorder } from '../history/healing-recorder.js';
 
 export type HintEnding = 'replayed' | 'expired' | 'dropped' | 'failed';
 
@@ -17,6 +18,11 @@ export class HintCounts {
   readonly #totals = { stored: 0, replayed: 0, expired: 0, dropped: 0, failed: 0 };
   /** Payload bytes in hints, including hints that are not flushed yet. */
   #carriedBytes = 0;
+  readonly #recorder: HealingRecorder | undefined;
+
+  constructor(recorder: HealingRecorder | undefined) {
+    this.#recorder = recorder;
+  }
 
   /** Totals since this process started. */
   get totals(): Readonly<Record<HintEnding | 'stored', number>> {
@@ -56,6 +62,7 @@ export class HintCounts {
     for (const hint of hints) {
       this.#totals.stored += hintedRecords(hint);
       this.#count(hint, 1);
+      this.#recorder?.hintStored(hint);
     }
   }
 
@@ -65,7 +72,8 @@ export class HintCounts {
     this.#count(hint, 1);
   }
 
-  ended(hint: HintBatch, as: HintEnding): void {
+  ended(hint: HintBatch, as: HintEnding, rest?: HintBatch): void {
+    if (as !== 'replayed') this.#recorder?.hintDropped(hint, as, rest);
     this.#totals[as] += hintedRecords(hint);
     this.release([hint]);
     this.#count(hint, -1);
@@ -73,7 +81,7 @@ export class HintCounts {
 
   /** Some of the hint's records were dropped, and `rest` holds the others. */
   shrunk(hint: HintBatch, rest: HintBatch): void {
-    this.ended(hint, 'dropped');
+    this.ended(hint, 'dropped', rest);
     this.found(rest);
     this.#totals.dropped -= hintedRecords(rest);
   }

@@ -18,6 +18,7 @@ export function hintDelivery(peers: Pick<Peers, 'connectionTo'>, transfers: Tran
       peer,
       checkOpen,
       isUrgent,
+      isHint: true,
       async send(groups, claim) {
         const { fenced } = await peer.call.peer.replay.mutate({
           packed: encodePacked(groups),

@@ -10,19 +10,21 @@ import { hintedPartitions, hintedRecords, hintWithout } from '@mendlog/core/repa
 import { KeyedMutex } from '../../common/keyed-mutex.js';
 import { PeriodicTask } from '../../common/periodic-task.js';
 import type { Peers } from '../../peers/peers.js';
+import type { HealingRecorder } from '../history/healing-recorder.js';
 import { HintCounts, type HintSummary } from './hint-counts.js';
 import { type HintPlace, hintPages, hintsOf, pendingHints } from './hint-pages.js';
 import { HintReplay, type HintReplayOptions } from './hint-replay.js';
 
 export interface HintedHandoffOptions extends HintReplayOptions {
   readonly peers: Pick<Peers, 'self' | 'canStore' | 'onAlive'>;
+  readonly recorder?: HealingRecorder;
 }
 
 const TICK_MS = 500;
 
 export class HintedHandoff {
   readonly #options: HintedHandoffOptions;
-  readonly #counts = new HintCounts();
+  readonly #counts: HintCounts;
   readonly #replay: HintReplay;
   /** Keyed by target. */
   readonly #work = new KeyedMutex();
@@ -32,6 +34,7 @@ export class HintedHandoff {
   constructor(options: HintedHandoffOptions) {
     const { store, peers } = options;
     this.#options = options;
+    this.#counts = new HintCounts(options.recorder);
     this.#replay = new HintReplay(options, this.#counts);
     for (const target of store.hintTargets())
       for (const hint of hintsOf(store, target)) this.#counts.found(hint);
@@ -71,6 +74,7 @@ export class HintedHandoff {
       this.noteStored([hint]);
     } catch (error) {
       this.#options.log.warn('a hint could not be stored', { target: hint.target, error });
+      this.#options.recorder?.hintDropped(hint, 'not stored');
       this.#options.onLost(hint.target, hintedPartitions([hint]));
     }
   }
@@ -82,6 +86,10 @@ export class HintedHandoff {
 
   get targets(): readonly string[] {
     return this.#counts.targets;
+  }
+
+  pendingFor(target: string): number {
+    return this.#counts.pendingFor(target);
   }
 
   hasPendingFor(target: string): boolean {

@@ -16,6 +16,7 @@ import {
 } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { PeerConnection } from '../../peers/peers.js';
+import type { LinkTraffic } from '../../protocol/history-messages.js';
 import { ABANDONED_CLAIMS_MAX } from '../../protocol/peer-calls/repair-calls.js';
 import { TYPICAL_RECORD_BYTES } from './healing-pacer.js';
 import type { Intake } from './intake.js';
@@ -36,6 +37,7 @@ export interface Delivery {
   readonly checkOpen?: () => void;
   /** Does not yield to calls. */
   readonly isUrgent?: boolean;
+  readonly isHint?: boolean;
 }
 
 /** While the peer holds all that is offered, offers grow by this factor. */
@@ -46,6 +48,7 @@ const BYTES_PER_LATENCY_MS = 8 * 1024;
 export class HealingLink {
   /** This node's. */
   readonly intake: Intake;
+  readonly traffic: LinkTraffic = { hintRecords: 0, hintBytes: 0, pushedBytes: 0, pulledBytes: 0 };
   readonly #options: HealingLinkOptions;
   readonly #incoming = new PageSize();
   readonly #outgoing = new PageSize();
@@ -75,7 +78,7 @@ export class HealingLink {
   /** Sends those of the records that the peer lacks, in as many pages as they need. */
   async push(
     records: readonly PartitionFrame[],
-    { peer, send, checkOpen, isUrgent }: Delivery,
+    { peer, send, checkOpen, isUrgent, isHint }: Delivery,
   ): Promise<void> {
     const { runtime } = this.#options;
     const slices = this.intake.pacer.begin(isUrgent);
@@ -97,6 +100,8 @@ export class HealingLink {
             () => send(groups, claim),
             () => bytesOfGroups(groups),
           );
+        this.traffic[isHint ? 'hintBytes' : 'pushedBytes'] += bytesOfGroups(groups);
+        if (isHint) this.traffic.hintRecords += page.length;
         if (waitMs > 0) await runtime.pause(waitMs);
         else await slices.did(bytesOfGroups(groups) + offered.length * TYPICAL_RECORD_BYTES);
         reach = wanted.length === 0 ? reach * SKIP_GROWTH : 1;
@@ -135,6 +140,7 @@ export class HealingLink {
     try {
       const page = await transfer();
       size.arrived(bytesOf(page), runtime.now() - startedMs);
+      if (size === this.#incoming) this.traffic.pulledBytes += bytesOf(page);
       return page;
     } catch (thrown) {
       size.failed();

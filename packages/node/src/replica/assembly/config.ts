@@ -5,6 +5,8 @@ import type { ClusterLayout } from '@mendlog/core/cluster';
 import type { PeerKey } from '../../common/cluster-secret.js';
 import type { DiskMonitor } from '../../peers/disk-monitor.js';
 import type { ReplicationPorts } from '../../ports/ports.js';
+import type { DeliveryCounter } from '../../repair/history/delivery-counter.js';
+import type { HealingRecorder } from '../../repair/history/healing-recorder.js';
 import type { NodeSettings, RequestSettings } from '../../settings/node-settings.js';
 
 export interface ReplicationConfig extends RequestSettings {
@@ -24,6 +26,9 @@ export interface ReplicationContext extends ReplicationConfig, ReplicationPorts 
   readonly store: CompleteStore;
   /** Times the writes to `store`. */
   readonly diskMonitor: DiskMonitor;
+  /** These two are missing if the node keeps no healing history. */
+  readonly recorder?: HealingRecorder;
+  readonly deliveries?: DeliveryCounter;
   /** Keys the record hashes. */
   readonly secret: Uint8Array;
   /** The credentials for other nodes, in the order in which they are tried. */

@@ -98,7 +98,10 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
       status: () => ({ votes: recovery.greeting.votes, hintsFor: hints.targets, hasFingerprints: true }),
       // New replicas copy by themselves in the joint phase.
       isPaused: () => antiEntropy.isPaused || peers.view.isJoint,
-      repair: (partition, differing) => antiEntropy.diverged(partition, differing),
+      repair(partition, differing) {
+        parts.recorder?.differenceFound(partition, differing);
+        return antiEntropy.diverged(partition, differing);
+      },
     });
   const purger = new TombstonePurger({
     ...parts,

@@ -6,6 +6,7 @@ import type { peer } from '../../protocol/peer-procedures.js';
 import { observedHandlers } from '../observed-calls.js';
 import type { Replica } from '../replica-lifecycle.js';
 import { catalogHandlers } from './catalog-handlers.js';
+import { historyHandlers } from './history-handlers.js';
 import { jobHandlers } from './job-handlers.js';
 import { membershipHandlers } from './membership-handlers.js';
 import { readHandlers } from './read-handlers.js';
@@ -24,6 +25,7 @@ export function peerHandlers(replica: Replica & NodeReports): Handlers<typeof pe
     ...searchHandlers(replica),
     ...retentionHandlers(replica),
     ...repairHandlers(replica),
+    ...historyHandlers(replica),
     ...catalogHandlers(replica),
     ...tokenHandlers(replica),
     ...jobHandlers(replica),

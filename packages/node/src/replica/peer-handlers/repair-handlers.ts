@@ -28,8 +28,14 @@ export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
   };
   return {
     offer: (offer) => intake.offered(offer),
-    replay: ({ packed, source, claim, isUrgent }) =>
-      intake.store(decodePacked(packed), { source, isUrgent }).finally(() => intake.release(claim)),
+    replay({ packed, source, claim, isUrgent }) {
+      const groups = decodePacked(packed);
+      const take = () => intake.store(groups, { source, isUrgent }).finally(() => intake.release(claim));
+      // The store cannot tell hints from writes.
+      return source === undefined && replica.deliveries
+        ? replica.deliveries.count('hints-replayed', groups, take)
+        : take();
+    },
     sides: ({ partitions, from }) => ({
       sides: partitions.map((partition) => replicaSummary(store, partition)),
       // This node fetches nothing while anti-entropy is paused.

@@ -94,6 +94,8 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'antiEntropy.preview': ['observe', 'operate'],
   'antiEntropy.trigger': ['operate'],
   'antiEntropy.cancel': ['operate'],
+  'healing.history': ['any'],
+  'healing.links': ['observe', 'operate'],
   'healing.limit': ['observe', 'operate'],
   'healing.setLimit': ['operate'],
   'antiEntropy.pause': ['operate'],

@@ -7,6 +7,7 @@ import { batchHandlers } from '../batches/handlers.js';
 import { entryOf, type GatewayHandlers, type SomeHandlers, withDerivedHandlers } from '../handler-table.js';
 import { recordHandlers } from '../records/handlers.js';
 import { authorizedConsumers } from './authorized-consumers.js';
+import { authorizedHistory } from './authorized-history.js';
 import { authorizedPartitions } from './authorized-partitions.js';
 import { authorizedProof } from './authorized-proof.js';
 import { authorizedRecords, type RecordParts } from './authorized-records.js';
@@ -37,6 +38,7 @@ export function authorizedHandlers<All extends GatewayHandlers>(
         }),
     },
     batches: batchHandlers(allowed),
+    healing: { history: authorizedHistory(identity, handlers.healing.history) },
     search: authorizedSearch(identity, handlers.search),
     partitions: authorizedPartitions(identity, handlers.partitions),
     proof: authorizedProof(identity, handlers.proof),

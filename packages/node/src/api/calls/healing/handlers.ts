@@ -1,15 +1,19 @@
 import { MendlogError } from '@mendlog/core';
 import type { Handlers } from '../../../protocol/handler-types.js';
+import { historyHandlers } from '../../../replica/peer-handlers/history-handlers.js';
 import type { Replica } from '../../../replica/replica-lifecycle.js';
+import { clusterHistory } from './gather-history.js';
 import type { HealingLimit, healing } from './procedures.js';
 
-export function healingOnNode({ runtime, peers, transfers }: Replica): Handlers<typeof healing> {
+export function healingOnNode(replica: Replica): Handlers<typeof healing> {
+  const { runtime, peers, transfers } = replica;
   const { rate } = transfers.intake;
   const limit = (): HealingLimit => ({
     bytesPerSecondMax: rate.bytesPerSecondMax,
     source: typeof rate.override?.bytesPerSecondMax === 'number' ? 'override' : 'setting',
   });
   return {
+    ...clusterHistory(peers, historyHandlers(replica)),
     limit,
     setLimit({ bytesPerSecondMax }) {
       if (bytesPerSecondMax && peers.features.isLacking('hasOffers'))

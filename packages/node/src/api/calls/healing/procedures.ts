@@ -1,7 +1,9 @@
-/** The rate limit of hint replay, anti-entropy and recovery. */
+/** The history, traffic and rate limit of hint replay, anti-entropy and recovery. */
 import { z } from 'zod';
-import { NoInput } from '../../../protocol/schemas.js';
+import { NoInput, PageLimit, PartitionId } from '../../../protocol/schemas.js';
 import { mutation, query } from '../json-call.js';
+import { Time } from '../time-input.js';
+import { HistoryShape, LinksShape } from './history-shapes.js';
 
 const Limit = z.object({
   /** The record bytes that a node receives per second. 0 is no limit. */
@@ -13,6 +15,33 @@ const Limit = z.object({
 export type HealingLimit = z.infer<typeof Limit>;
 
 export const healing = {
+  history: query({
+    at: 'GET /api/healing/history',
+    summary: 'List the incidents of the cluster, and what repaired them',
+    needs: 'token',
+    route: 'local',
+    scope: 'custom',
+    // It is needed most when there is no quorum.
+    needsLease: false,
+    input: z.strictObject({
+      /** Leaves out the incidents that ended earlier. */
+      since: Time,
+      partitionId: PartitionId.optional(),
+      limit: PageLimit.default(50),
+    }),
+    output: HistoryShape,
+  }),
+
+  links: query({
+    at: 'GET /api/healing/links',
+    summary: 'Get the latency, hints and repair traffic between the nodes',
+    needs: 'observe',
+    route: 'local',
+    scope: 'cluster',
+    input: NoInput,
+    output: LinksShape,
+  }),
+
   limit: query({
     at: 'GET /api/healing/limit',
     summary: 'Get the rate limit of hint replay and repairs',

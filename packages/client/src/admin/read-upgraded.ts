@@ -1,0 +1,26 @@
+import { MendlogError, toMendlogError } from '@mendlog/core';
+import type { NodeCalls } from '@mendlog/node';
+import { untilAborted } from '@mendlog/transport/abort-signals';
+import type { NodeConnection, NodePool } from '../connections/node-pool.js';
+
+/** Sends a query about the whole cluster to any node that knows it. `what` names the feature in the error. */
+export function readUpgraded<Result>(
+  pool: NodePool,
+  send: (call: NodeCalls) => Promise<Result>,
+  { what, signal }: { readonly what: string; readonly signal: AbortSignal | undefined },
+): Promise<Result> {
+  const skippingEarlierReleases = async (first: NodeConnection): Promise<Result> => {
+    const tried: NodeConnection[] = [];
+    let next: NodeConnection | undefined = first;
+    for (; next !== undefined && !tried.includes(next); next = pool.pickOther('', tried)) {
+      tried.push(next);
+      try {
+        return await send(next.call);
+      } catch (thrown) {
+        if (!toMendlogError(thrown).message.startsWith('unknown query ')) throw thrown;
+      }
+    }
+    throw new MendlogError('BAD_REQUEST', `${what} needs a node or gateway of this release: upgrade one`);
+  };
+  return untilAborted(signal, () => pool.read('', skippingEarlierReleases, signal));
+}

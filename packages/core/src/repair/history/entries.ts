@@ -1,0 +1,120 @@
+/** The entries of the healing history. Each is one node's observation of a state, or of a burst of like events. */
+
+const STATE_KINDS = ['node-down', 'stepped-aside', 'recovery', 'repair-paused', 'corruption-found'] as const;
+/** Only the node that stores the records counts these, so no record counts twice. */
+const DELIVERY_KINDS = ['hints-replayed', 'read-repair', 'merkle-repair', 'corruption-repaired'] as const;
+
+export const ENTRY_KINDS = [
+  ...STATE_KINDS,
+  ...DELIVERY_KINDS,
+  'hints-stored',
+  'hints-dropped',
+  'difference-found',
+  'replicas-equal',
+] as const;
+export type EntryKind = (typeof ENTRY_KINDS)[number];
+
+export const ENTRY_PARTITIONS_MAX = 32;
+
+export interface PartitionCount {
+  readonly partitionId: string;
+  readonly records: number;
+  readonly bytes: number;
+}
+
+export interface HistoryEntry {
+  readonly id: string;
+  /** Of two copies, the one with the higher revision is newer. */
+  readonly revision: number;
+  readonly kind: EntryKind;
+  /** The node that it is about. */
+  readonly node: string;
+  readonly observer: string;
+  readonly reason?: string | undefined;
+  readonly startMs: number;
+  readonly durationMs: number;
+  readonly isOngoing: boolean;
+  /** Its start or its end was not seen, so it may have lasted longer. */
+  readonly isPartial: boolean;
+  readonly events: number;
+  readonly records: number;
+  readonly bytes: number;
+  readonly partitions: readonly PartitionCount[];
+  readonly hasMorePartitions: boolean;
+}
+
+export const endOf = ({ startMs, durationMs }: Pick<HistoryEntry, 'startMs' | 'durationMs'>): number =>
+  startMs + durationMs;
+
+export const isDelivery = ({ kind }: HistoryEntry): boolean => DELIVERY_KINDS.some((one) => one === kind);
+
+export const isCorruption = ({ kind }: HistoryEntry): boolean =>
+  kind === 'corruption-found' || kind === 'corruption-repaired';
+
+/** Whether replicas may differ afterwards. */
+export const needsProof = (entry: HistoryEntry): boolean =>
+  entry.kind !== 'replicas-equal' && entry.kind !== 'repair-paused';
+
+/** The reason of a `replicas-equal` entry whose observer had nothing to compare. */
+export const NOTHING_SHARED = 'no shared partitions';
+
+export const isProof = ({ kind, reason }: HistoryEntry): boolean =>
+  kind === 'replicas-equal' && reason !== NOTHING_SHARED;
+
+export function ofKind(entries: readonly HistoryEntry[], kind: EntryKind): HistoryEntry[] {
+  return entries.filter((entry) => entry.kind === kind);
+}
+
+export function totalOf(
+  counts: readonly Omit<PartitionCount, 'partitionId'>[],
+  unit: 'records' | 'bytes' = 'records',
+): number {
+  return counts.reduce((sum, count) => sum + count[unit], 0);
+}
+
+export function withCounts(entry: HistoryEntry, counts: readonly PartitionCount[]): HistoryEntry {
+  const named = new Map(entry.partitions.map((count) => [count.partitionId, count]));
+  let { hasMorePartitions } = entry;
+  for (const { partitionId, records, bytes } of counts) {
+    const known = named.get(partitionId);
+    if (known === undefined && named.size === ENTRY_PARTITIONS_MAX) hasMorePartitions = true;
+    else
+      named.set(partitionId, {
+        partitionId,
+        records: records + (known?.records ?? 0),
+        bytes: bytes + (known?.bytes ?? 0),
+      });
+  }
+  return {
+    ...entry,
+    records: entry.records + totalOf(counts),
+    bytes: entry.bytes + totalOf(counts, 'bytes'),
+    partitions: [...named.values()],
+    hasMorePartitions,
+  };
+}
+
+/** The separate periods that the entries cover, oldest first. */
+export function periodsOf(entries: readonly HistoryEntry[]): { startMs: number; durationMs: number }[] {
+  const periods: { startMs: number; durationMs: number }[] = [];
+  for (const entry of entries.toSorted((a, b) => a.startMs - b.startMs)) {
+    const last = periods.at(-1);
+    if (last === undefined || entry.startMs > endOf(last))
+      periods.push({ startMs: entry.startMs, durationMs: entry.durationMs });
+    else last.durationMs = Math.max(last.durationMs, endOf(entry) - last.startMs);
+  }
+  return periods;
+}
+
+export function entriesBy(
+  entries: readonly HistoryEntry[],
+  keyOf: (entry: HistoryEntry) => string,
+): Map<string, HistoryEntry[]> {
+  const groups = new Map<string, HistoryEntry[]>();
+  for (const entry of entries) {
+    const group = groups.get(keyOf(entry));
+    if (group === undefined) groups.set(keyOf(entry), [entry]);
+    else group.push(entry);
+  }
+  return groups;
+}

@@ -1,0 +1,50 @@
+/** Chooses what a full history keeps: whole incidents, first the ongoing and newest ones, and then the gravest. */
+import { type EntryKind, endOf, type HistoryEntry } from './entries.js';
+import { groupEntries } from './group-entries.js';
+
+const DAY_MS = 86_400_000;
+/** In records. A second of an outage weighs as much as ten. */
+const GRAVE = 100_000;
+const ROUTINE: readonly EntryKind[] = ['read-repair', 'difference-found', 'stepped-aside', 'replicas-equal'];
+const GRAVE_KINDS: readonly EntryKind[] = [
+  'corruption-found',
+  'corruption-repaired',
+  'recovery',
+  'hints-dropped',
+];
+
+export function entriesToKeep(
+  entries: readonly HistoryEntry[],
+  countMax: number,
+  nowMs: number,
+): Set<HistoryEntry> {
+  const newestFirst = groupEntries(entries).reverse();
+  const kept = new Set(entries.filter(({ isOngoing }) => isOngoing));
+  const keep = (incidents: readonly HistoryEntry[][], sizeMax: number): void => {
+    for (const incident of incidents)
+      if (kept.size + incident.length <= sizeMax) for (const entry of incident) kept.add(entry);
+  };
+  keep(
+    newestFirst.filter((incident) => incident.some(({ isOngoing }) => isOngoing)),
+    countMax,
+  );
+  keep(newestFirst, countMax / 3);
+  const weighed = newestFirst.map((incident) => ({
+    incident,
+    weight: Math.max(...incident.map((entry) => weightOf(entry, nowMs))),
+  }));
+  keep(
+    weighed.sort((a, b) => b.weight - a.weight).map(({ incident }) => incident),
+    countMax,
+  );
+  return kept;
+}
+
+/** It halves every week. */
+function weightOf(entry: HistoryEntry, nowMs: number): number {
+  const { kind, records, durationMs } = entry;
+  if (ROUTINE.includes(kind)) return 0;
+  const weight =
+    1 + records + (kind === 'node-down' ? durationMs / 100 : 0) + (GRAVE_KINDS.includes(kind) ? GRAVE : 0);
+  return weight / 2 ** (Math.max(0, nowMs - endOf(entry)) / (7 * DAY_MS));
+}

@@ -1,0 +1,131 @@
+/** Incidents as the API returns them. Everything about one follows from its entries. */
+import {
+  ENTRY_PARTITIONS_MAX,
+  type EntryKind,
+  endOf,
+  type HistoryEntry,
+  isDelivery,
+  isProof,
+  needsProof,
+  ofKind,
+  totalOf,
+} from './entries.js';
+import { groupEntries } from './group-entries.js';
+import { entrySentence, incidentSentences } from './sentences.js';
+
+export const INCIDENT_KINDS = [
+  'outage',
+  'recovery',
+  'stepped-aside',
+  'divergence',
+  'corruption',
+  'pause',
+] as const;
+export const INCIDENT_STATUSES = ['ongoing', 'unverified', 'equal', 'ended', 'lost'] as const;
+
+export interface Incident {
+  id: string;
+  kind: (typeof INCIDENT_KINDS)[number];
+  status: (typeof INCIDENT_STATUSES)[number];
+  summary: string;
+  nodes: string[];
+  partitions: string[];
+  hasMorePartitions: boolean;
+  startedAt: string;
+  durationMs: number;
+  equalAt: string | null;
+  records: number;
+  bytes: number;
+  repairedBy: Record<'hints' | 'readRepair' | 'merkle' | 'replacement', number>;
+  entries: (HistoryEntry & { readonly summary: string })[];
+}
+
+/** The first that an incident has determines its kind. */
+const CAUSES: readonly (readonly [EntryKind, Incident['kind']])[] = [
+  ['recovery', 'recovery'],
+  ['node-down', 'outage'],
+  ['stepped-aside', 'stepped-aside'],
+  ['corruption-found', 'corruption'],
+  ['corruption-repaired', 'corruption'],
+  ['repair-paused', 'pause'],
+];
+
+/** Ongoing incidents come first, and then the newest. */
+export function incidentsOf(entries: readonly HistoryEntry[]): Incident[] {
+  const rank = (group: readonly HistoryEntry[]): number => (group.some(({ isOngoing }) => isOngoing) ? 0 : 1);
+  return groupEntries(entries)
+    .reverse()
+    .sort((a, b) => rank(a) - rank(b))
+    .map(describe);
+}
+
+/**
+ * The incident with only the partitions to which `nameOf` gives a name, and only their counts. It is undefined if
+ * nothing is left: outages, pauses and the like concern all partitions, and remain.
+ */
+export function incidentWithin(
+  incident: Incident,
+  nameOf: (partition: string) => string | undefined,
+): Incident | undefined {
+  const entries = incident.entries.flatMap((entry) => {
+    if (entry.partitions.length === 0) return entry;
+    const partitions = entry.partitions.flatMap((count) => {
+      const partitionId = nameOf(count.partitionId);
+      return partitionId === undefined ? [] : { ...count, partitionId };
+    });
+    if (partitions.length === 0) return [];
+    // The size of a burst would reveal the activity in other partitions.
+    const events = partitions.length < entry.partitions.length || entry.hasMorePartitions ? 1 : entry.events;
+    return {
+      ...entry,
+      partitions,
+      events,
+      revision: 0,
+      records: totalOf(partitions),
+      bytes: totalOf(partitions, 'bytes'),
+    };
+  });
+  return entries.every(({ kind }) => kind === 'replicas-equal') ? undefined : describe(entries);
+}
+
+function describe(entries: readonly HistoryEntry[]): Incident {
+  const proof = entries.filter(isProof);
+  const events = entries.filter(({ kind }) => kind !== 'replicas-equal');
+  const startMs = Math.min(...events.map((entry) => entry.startMs));
+  const partitions = [
+    ...new Set(events.flatMap((entry) => entry.partitions.map(({ partitionId }) => partitionId))),
+  ];
+  const affected = events.filter(({ kind }) => kind !== 'difference-found');
+  const by = (kind: EntryKind): number => totalOf(ofKind(events, kind));
+  return {
+    id: events[0]?.id ?? '',
+    kind: CAUSES.find(([cause]) => events.some(({ kind }) => kind === cause))?.[1] ?? 'divergence',
+    status: statusOf(entries),
+    summary: incidentSentences(entries),
+    nodes: [...new Set((affected.length > 0 ? affected : events).map(({ node }) => node))].sort(),
+    partitions: partitions.sort().slice(0, ENTRY_PARTITIONS_MAX),
+    hasMorePartitions:
+      partitions.length > ENTRY_PARTITIONS_MAX || events.some((entry) => entry.hasMorePartitions),
+    startedAt: new Date(startMs).toISOString(),
+    durationMs: Math.max(...events.map(endOf)) - startMs,
+    equalAt: proof.length > 0 ? new Date(Math.max(...proof.map(endOf))).toISOString() : null,
+    records: totalOf(events.filter(isDelivery)),
+    bytes: totalOf(events.filter(isDelivery), 'bytes'),
+    repairedBy: {
+      hints: by('hints-replayed'),
+      readRepair: by('read-repair'),
+      merkle: by('merkle-repair'),
+      replacement: by('corruption-repaired'),
+    },
+    entries: entries.map((entry) => ({ ...entry, summary: entrySentence(entry) })),
+  };
+}
+
+function statusOf(entries: readonly HistoryEntry[]): Incident['status'] {
+  const isReplaced = entries.some(isDelivery);
+  if (entries.some(({ reason, isOngoing }) => reason === 'lost' && (isOngoing || !isReplaced))) return 'lost';
+  if (entries.some(({ isOngoing }) => isOngoing)) return 'ongoing';
+  if (entries.some(isProof)) return 'equal';
+  const hasNoReplicas = entries.some(({ kind, reason }) => kind === 'replicas-equal' || reason === 'removed');
+  return entries.some(needsProof) && !hasNoReplicas ? 'unverified' : 'ended';
+}

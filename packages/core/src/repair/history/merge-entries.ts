@@ -1,0 +1,27 @@
+/** Combines the entries of several nodes, which hold copies of one another's and may contradict one another. */
+import { endOf, entriesBy, type HistoryEntry, ofKind } from './entries.js';
+
+/** `responses` has the entries of each node that responded. */
+export function mergeEntries(responses: ReadonlyMap<string, readonly HistoryEntry[]>): HistoryEntry[] {
+  const newest = new Map<string, HistoryEntry>();
+  for (const entry of [...responses.values()].flat()) {
+    const { revision = -1 } = newest.get(entry.id) ?? {};
+    if (entry.revision < revision || (entry.revision === revision && !entry.isOngoing)) continue;
+    const isRunning = entry.kind === 'node-down' && entry.isOngoing && responses.has(entry.node);
+    newest.set(entry.id, isRunning ? { ...entry, reason: 'unreachable' } : entry);
+  }
+  const entries = [...newest.values()];
+  const outages = entriesBy(ofKind(entries, 'node-down'), ({ node }) => node);
+  const witnesses = (node: string, during: HistoryEntry): number =>
+    new Set(
+      outages
+        .get(node)
+        ?.filter((other) => other.startMs <= endOf(during) && endOf(other) >= during.startMs)
+        .map(({ observer }) => observer),
+    ).size;
+  // A node that is cut off sees all others as down. The outage is that of the node which more observers have lost.
+  return entries.filter(
+    (entry) =>
+      entry.reason !== 'unreachable' || witnesses(entry.observer, entry) <= witnesses(entry.node, entry),
+  );
+}

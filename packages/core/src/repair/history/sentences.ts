@@ -1,0 +1,154 @@
+/** Says what happened, in words that claim no more than the entries show. */
+import {
+  type EntryKind,
+  endOf,
+  entriesBy,
+  type HistoryEntry,
+  isCorruption,
+  isDelivery,
+  isProof,
+  ofKind,
+  periodsOf,
+  totalOf,
+} from './entries.js';
+import { counted, duration, listed, number } from './phrases.js';
+
+type Entries = readonly HistoryEntry[];
+
+const MECHANISMS = [
+  ['hints-replayed', 'Hints', 'hints'],
+  ['read-repair', 'Read repair', 'read repair'],
+  ['merkle-repair', 'Merkle repair', 'Merkle repair'],
+] as const;
+
+const ASIDE_CAUSES: Readonly<Record<string, string>> = {
+  'no quorum': 'a missing quorum',
+  disk: 'a slow or hung disk',
+  links: 'a slow or broken link',
+};
+
+const HINT_FATES: Readonly<Record<string, string>> = {
+  expired: 'expired',
+  failed: 'could not be delivered',
+  'not stored': 'could not be stored',
+};
+
+const isOngoing = (entries: Entries): boolean => entries.some((entry) => entry.isOngoing);
+const was = (entries: Entries): string => (isOngoing(entries) ? 'has been' : 'was');
+const nodes = (entries: Entries): string => listed(entries.map(({ node }) => node));
+const observers = (entries: Entries): string => listed(entries.map(({ observer }) => observer));
+const records = (entries: Entries, what?: string): string => counted(totalOf(entries), what);
+const partitions = (entries: Entries): string =>
+  listed(entries.flatMap((entry) => entry.partitions.map(({ partitionId }) => partitionId)));
+
+/** Time that several observers have seen counts once. */
+function lasting(entries: Entries): string {
+  const periods = periodsOf(entries);
+  const total = duration(periods.reduce((sum, { durationMs }) => sum + durationMs, 0));
+  if (entries.every(({ isPartial }) => isPartial)) return `for at least ${total}`;
+  return periods.length === 1 ? `for ${total}` : `${periods.length} times for ${total} in all`;
+}
+
+/** A sentence about one or more entries of a kind, without its full stop. */
+const CLAUSES: Record<EntryKind, (entries: Entries) => string> = {
+  'node-down'(all) {
+    const state = all.every(({ reason }) => reason === 'unreachable')
+      ? `unreachable from ${observers(all)}`
+      : 'down';
+    return `${nodes(all)} ${was(all)} ${state} ${lasting(all)}`;
+  },
+  'stepped-aside'(all) {
+    const causes = listed(all.map(({ reason = '' }) => ASIDE_CAUSES[reason] ?? reason));
+    return `${nodes(all)} ${isOngoing(all) ? 'has ' : ''}stepped aside as coordinator ${lasting(all)} because of ${causes}`;
+  },
+  recovery: (all) => `${nodes(all)} ${was(all)} recovering an empty or outdated store ${lasting(all)}`,
+  'repair-paused'(all) {
+    const lastMs = Math.max(...all.map(endOf));
+    const isResumed = !isOngoing(all) && all.some((entry) => !entry.isPartial && endOf(entry) === lastMs);
+    return `Repair ${was(all)} paused on ${nodes(all)} ${lasting(all)}${isResumed ? ', and then resumed' : ''}`;
+  },
+  'corruption-found'(all) {
+    const lost = all.some(({ reason }) => reason === 'lost')
+      ? ', with no intact copy of some or all on any replica'
+      : '';
+    return `${nodes(all)} ${isOngoing(all) ? 'has' : 'had'} ${records(all, 'corrupt record')} of ${partitions(all)}${lost}`;
+  },
+  'corruption-repaired': (all) =>
+    `${nodes(all)} found corruption on its disk, and replaced ${records(all)} of ${partitions(all)} with intact copies`,
+  'hints-stored': (all) =>
+    `${observers(all)} stored hints for ${records(all)} that ${nodes(all)} had not acknowledged`,
+  'hints-dropped': (all) =>
+    [...entriesBy(all, ({ reason = '' }) => HINT_FATES[reason] ?? 'were dropped')]
+      .map(([fate, alike]) => `Hints for ${records(alike)} ${fate}`)
+      .join('. '),
+  'hints-replayed': (all) => `Hints delivered ${records(all)} to ${nodes(all)}`,
+  'read-repair': (all) => `Read repair delivered ${records(all)} to ${nodes(all)}`,
+  'merkle-repair': (all) => `Merkle repair delivered ${records(all)} to ${nodes(all)}`,
+  'difference-found': (all) =>
+    `The replicas of ${partitions(all)} on ${listed(all.flatMap(({ node, observer }) => [node, observer]))} differed`,
+  'replicas-equal': (all) =>
+    !all.some(isProof)
+      ? `${observers(all)} had no replica on ${nodes(all)} to compare`
+      : `${observers(all)} verified that the replicas on ${nodes(all)} were equal to the others`,
+};
+
+export function entrySentence(entry: HistoryEntry): string {
+  return `${CLAUSES[entry.kind]([entry])}.`;
+}
+
+export function incidentSentences(entries: Entries): string {
+  const clauses = entries.some(isCorruption) ? corruptionClauses(entries) : healingClauses(entries);
+  if (entries.some(isProof)) clauses.push('The replicas were then verified equal');
+  return clauses.flatMap((text) => (text ? `${text}.` : [])).join(' ');
+}
+
+/** Empty if there is no such entry. */
+function clause(entries: Entries, kind: EntryKind): string {
+  const alike = ofKind(entries, kind);
+  return alike.length === 0 ? '' : CLAUSES[kind](alike);
+}
+
+function corruptionClauses(entries: Entries): string[] {
+  const replaced = clause(entries, 'corruption-repaired');
+  // After a restart the same records are found again, so only the last finding counts.
+  const found = ofKind(entries, 'corruption-found').slice(-1);
+  return [replaced, replaced && !isOngoing(found) ? '' : clause(found, 'corruption-found')];
+}
+
+function healingClauses(entries: Entries): string[] {
+  const deliveries = entries.filter(isDelivery);
+  const isEqual = entries.some(isProof);
+  const isRemoved = entries.some(({ reason }) => reason === 'removed');
+  const [outage, recovery] = [clause(entries, 'node-down'), clause(entries, 'recovery')];
+  // A hinted record may have arrived after all, or been overwritten, so in the end only deliveries count.
+  const hinted = isEqual && deliveries.length > 0 ? 0 : totalOf(ofKind(entries, 'hints-stored'));
+  const missed = Math.max(hinted, totalOf(deliveries));
+  const namesMissed = !recovery && missed > 0 && (outage !== '' || deliveries.length > 0);
+  const subject = outage ? `${outage} and` : nodes(deliveries);
+  const causes = [
+    namesMissed
+      ? `${subject} ${isOngoing(ofKind(entries, 'node-down')) ? 'has ' : ''}missed ${counted(missed)}`
+      : outage,
+    outage ? '' : clause(entries, 'stepped-aside'),
+    recovery,
+    namesMissed || recovery ? '' : clause(entries, 'hints-stored'),
+  ];
+  return [
+    clause(entries, 'repair-paused'),
+    ...causes,
+    clause(entries, 'hints-dropped'),
+    deliveries.length > 0 ? deliveryClause(deliveries, namesMissed) : clause(entries, 'difference-found'),
+    isRemoved ? 'The node was removed from the cluster' : '',
+  ];
+}
+
+function deliveryClause(deliveries: Entries, isUnitKnown: boolean): string {
+  const used = MECHANISMS.filter(([kind]) => ofKind(deliveries, kind).length > 0);
+  const parts = used.map(([kind, opening, name], i) => {
+    const count = totalOf(ofKind(deliveries, kind));
+    if (i === 0) return `${opening} delivered ${isUnitKnown ? number(count) : counted(count)}`;
+    return `${i === used.length - 1 ? 'and ' : ''}${name} ${number(count)}`;
+  });
+  const tookMs = Math.max(...deliveries.map(endOf)) - Math.min(...deliveries.map(({ startMs }) => startMs));
+  return `${parts.join(', ')}${parts.length > 1 ? ',' : ''} in ${duration(tookMs)}`;
+}

@@ -1,0 +1,145 @@
+import { expect, test } from 'vitest';
+import {
+  ENTRY_PARTITIONS_MAX,
+  HISTORY_ENTRIES_MAX,
+  HistoryLog,
+  incidentsOf,
+  incidentWithin,
+  mergeEntries,
+  NOTHING_SHARED,
+  type Observation,
+} from '../../src/repair/index.js';
+
+const counts = (records: number, partitionId = 'logs') => [{ partitionId, records, bytes: 100 * records }];
+const threeLogs = () => ({
+  n1: new HistoryLog('n1', 'a'),
+  n2: new HistoryLog('n2', 'b'),
+  n3: new HistoryLog('n3', 'c'),
+});
+const incidents = (logs: Record<string, HistoryLog>, nowMs = 0) =>
+  incidentsOf(mergeEntries(new Map(Object.entries(logs).map(([node, log]) => [node, log.entries(nowMs)]))));
+const summaries = (logs: Record<string, HistoryLog>, nowMs = 0) =>
+  incidents(logs, nowMs).map(({ summary }) => summary);
+
+function during(log: HistoryLog, seen: Observation, [fromMs, toMs]: [number, number]): void {
+  log.holds(seen, fromMs);
+  log.ends(seen, toMs);
+}
+
+const DOWN = { kind: 'node-down', node: 'n3' } as const;
+const EQUAL = { kind: 'replicas-equal', node: 'n3' } as const;
+const OUTAGE =
+  'n3 was down for 42 s and missed 4,000 records. Hints for 800 records were dropped. Hints delivered 3,200, and Merkle repair 800, in 1.9 s.';
+
+function outage() {
+  const logs = threeLogs();
+  during(logs.n1, DOWN, [0, 42_000]);
+  during(logs.n2, DOWN, [100, 42_100]);
+  for (let i = 0; i < 4000; i++) logs.n1.event({ kind: 'hints-stored', node: 'n3', counts: counts(1) }, i);
+  logs.n1.event({ kind: 'hints-dropped', node: 'n3', reason: 'dropped', counts: counts(800) }, 5000);
+  logs.n3.event({ kind: 'hints-replayed', node: 'n3', counts: counts(3200) }, 42_100);
+  logs.n3.event({ kind: 'difference-found', node: 'n1', counts: counts(0) }, 43_000);
+  logs.n3.event({ kind: 'merkle-repair', node: 'n3', counts: counts(800) }, 44_000);
+  return logs;
+}
+
+function proveAll(logs: Record<string, HistoryLog>, nowMs: number): void {
+  for (const log of Object.values(logs))
+    for (const [node] of log.unproven()) log.event({ ...EQUAL, node }, nowMs);
+}
+
+test('history: two observers and their copies make one incident, which is equal only once all have compared', () => {
+  const logs = outage();
+  logs.n2.adopt([...logs.n1.entries(0), ...logs.n3.entries(0)]);
+  logs.n1.event(EQUAL, 45_000);
+  expect(incidents(logs)).toMatchObject([
+    { summary: OUTAGE, status: 'unverified', records: 4000, bytes: 400_000, nodes: ['n3'] },
+  ]);
+  expect(summaries({ n2: logs.n2 })).toEqual([OUTAGE]);
+  proveAll(logs, 46_000);
+  expect(incidents(logs)).toMatchObject([{ status: 'equal', equalAt: new Date(46_000).toISOString() }]);
+  logs.n1.holds(DOWN, 47_000);
+  logs.n1.event({ kind: 'hints-stored', node: 'n3', counts: counts(1) }, 48_000);
+  expect(summaries({ n1: logs.n1, n2: logs.n2 }, 50_000)[0]).toBe(
+    'n3 has been down for 3.0 s and has missed 1 record.',
+  );
+  expect(logs.n1.unproven()).toEqual([]);
+});
+
+test('history: having nothing to compare is no proof', () => {
+  const { n1 } = threeLogs();
+  during(n1, DOWN, [0, 500]);
+  n1.event({ ...EQUAL, reason: NOTHING_SHARED }, 600);
+  expect(incidents({ n1 })).toMatchObject([
+    { status: 'ended', summary: 'n3 was down for 500 ms.', equalAt: null },
+  ]);
+});
+
+test('history: an isolated node does not blame the others', () => {
+  const logs = threeLogs();
+  for (const node of ['n1', 'n2'] as const) {
+    during(logs[node], { ...DOWN, reason: 'unreachable' }, [0, 20_000]);
+    during(logs.n3, { ...DOWN, node, reason: 'unreachable' }, [0, 20_000]);
+  }
+  expect(summaries(logs)).toEqual(['n3 was unreachable from n1 and n2 for 20 s.']);
+});
+
+test('history: a restart cuts ongoing states short, and a shutdown of all nodes is no incident', () => {
+  const { n1 } = threeLogs();
+  n1.holds(DOWN, 0);
+  expect(summaries({ n1: new HistoryLog('n1', 'd', n1.entries(200)) })).toEqual([]);
+  const restarted = new HistoryLog('n1', 'd', n1.entries(600_000));
+  expect(summaries({ n1: restarted })).toEqual(['n3 was down for at least 10 min.']);
+  expect(restarted.unproven()).toEqual([['n3', 600_000]]);
+});
+
+test.each<[Observation, string]>([
+  [
+    { kind: 'stepped-aside', node: 'n1', reason: 'disk' },
+    'n1 stepped aside as coordinator for 3 h 0 min because of a slow or hung disk.',
+  ],
+  [{ kind: 'repair-paused', node: 'n1' }, 'Repair was paused on n1 for 3 h 0 min, and then resumed.'],
+  [
+    { kind: 'corruption-found', node: 'n1', reason: 'lost', counts: counts(2) },
+    'n1 had 2 corrupt records of logs, with no intact copy of some or all on any replica.',
+  ],
+])('history: a state has its sentence (%j)', (seen, sentence) => {
+  const { n1 } = threeLogs();
+  during(n1, seen, [0, 10_800_000]);
+  expect(summaries({ n1 })).toEqual([sentence]);
+});
+
+test.each([true, false])(
+  'history: a night of noise is bounded, and evicts neither the real incident nor the newest (proofs=%s)',
+  (hasProofs) => {
+    const logs = outage();
+    proveAll(logs, 46_000);
+    const [real] = incidents(logs);
+    for (let atMs = 100_000; atMs <= 50_000_000; atMs += 50_000) {
+      during(logs.n1, DOWN, [atMs, atMs + 1000]);
+      logs.n3.event(
+        { kind: atMs % 100_000 ? 'read-repair' : 'merkle-repair', node: 'n3', counts: counts(5) },
+        atMs + 1000,
+      );
+      if (hasProofs) proveAll(logs, atMs + 2000);
+      for (const log of Object.values(logs)) log.evict(atMs);
+    }
+    for (const log of Object.values(logs))
+      expect(log.entries(0).length).toBeLessThanOrEqual(HISTORY_ENTRIES_MAX);
+    expect(incidents(logs).at(-1)).toEqual(real);
+    expect(incidents(logs)[0]?.startedAt).toBe(new Date(50_000_000).toISOString());
+  },
+);
+
+test('history: a burst counts all partitions and names a few, and a filter leaves no trace of the others', () => {
+  const { n3 } = threeLogs();
+  for (let i = 0; i < 5000; i++) n3.event({ kind: 'read-repair', node: 'n3', counts: counts(1, `p${i}`) }, i);
+  const all = incidents({ n3 });
+  expect(all).toMatchObject([
+    { records: 5000, hasMorePartitions: true, entries: [{ partitions: { length: ENTRY_PARTITIONS_MAX } }] },
+  ]);
+  const own = all.map((incident) => incidentWithin(incident, (name) => (name === 'p1' ? 'own' : undefined)));
+  expect(own).toMatchObject([{ records: 1, partitions: ['own'] }]);
+  expect(JSON.stringify(own)).not.toMatch(/p\d|5,?000/);
+  expect(all.map((incident) => incidentWithin(incident, () => undefined))).toEqual([undefined]);
+});

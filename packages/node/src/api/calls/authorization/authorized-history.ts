@@ -1,0 +1,39 @@
+/** Shows a token the healing history of its own partitions, under the names that it uses. */
+import { allowsCluster, PARTITION_OPERATIONS, seesPartition } from '@mendlog/core/cluster';
+import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
+import type { TokenHandlers } from '../../../protocol/handler-types.js';
+import { forbidden, type Identity } from '../../../protocol/identity.js';
+import { firstIncidents, historyWithin } from '../healing/gather-history.js';
+import { INCIDENTS_MAX } from '../healing/history-shapes.js';
+import type { healing } from '../healing/procedures.js';
+import { fullName } from './tenant-names.js';
+
+type HistoryHandler = TokenHandlers<typeof healing>['history'];
+
+export function authorizedHistory(identity: Identity, history: HistoryHandler): HistoryHandler {
+  const { grants, prefix } = identity;
+  const observes = allowsCluster(grants, 'observe');
+  // A token for monitoring names no partitions, and sees all, as it does in the metrics.
+  const isMonitor = observes && PARTITION_OPERATIONS.every((operation) => !grants[operation]?.length);
+  const sees = (name: string): boolean => isMonitor || seesPartition(grants, name);
+  if (observes && prefix === '' && sees('*')) return history;
+  const nameOf = (partition: string): string | undefined => {
+    const name = partition.slice(prefix.length);
+    return partition.startsWith(prefix) && !INTERNAL_PARTITIONS.includes(partition) && sees(name)
+      ? name
+      : undefined;
+  };
+  return async ({ since, partitionId, limit }, caller) => {
+    // Only monitoring goes on without a token lease.
+    if (!observes) identity.expectServed?.();
+    if (partitionId !== undefined && !sees(partitionId)) throw forbidden(identity, 'read', partitionId);
+    const input = {
+      since,
+      partitionId: partitionId && fullName(identity, partitionId),
+      limit: INCIDENTS_MAX,
+    };
+    const own = historyWithin(await history(input, caller), nameOf);
+    const incidents = own.incidents.filter(({ partitions }) => observes || partitions.length > 0);
+    return firstIncidents({ ...own, incidents }, limit);
+  };
+}

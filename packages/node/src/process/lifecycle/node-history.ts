@@ -1,0 +1,121 @@
+/** Runs the healing history of a node: loads it, watches the replica, and saves and copies it in the background. */
+import type { CompleteStore } from '@mendlog/core';
+import { SideFile } from '@mendlog/storage/data-dir';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { z } from 'zod';
+import type { Metrics } from '../../api/metrics/metrics.js';
+import type { Log } from '../../common/log.js';
+import { PeriodicTask } from '../../common/periodic-task.js';
+import { EntryShape } from '../../protocol/history-messages.js';
+import { DeliveryCounter } from '../../repair/history/delivery-counter.js';
+import { HealingRecorder } from '../../repair/history/healing-recorder.js';
+import { HistoryCopies } from '../../repair/history/history-copies.js';
+import { recordEquality } from '../../repair/history/record-equality.js';
+import { StateWatcher } from '../../repair/history/state-watcher.js';
+import type { Replica } from '../../replica/replica-lifecycle.js';
+
+const WATCH_MS = 250;
+const SAVE_MS = 1000;
+
+const HistoryFile = z.object({ format: z.literal(1), entries: z.array(EntryShape) });
+type Saved = z.infer<typeof HistoryFile>;
+
+export interface HistoryContext {
+  readonly runtime: Runtime;
+  readonly self: string;
+  readonly store: CompleteStore;
+  readonly metrics: Metrics;
+  readonly log: Log;
+}
+
+export class NodeHealingHistory {
+  /** What the replica is started with. */
+  readonly parts: {
+    readonly store: CompleteStore;
+    readonly recorder: HealingRecorder;
+    readonly deliveries: DeliveryCounter;
+  };
+  readonly #file: SideFile<Saved> | undefined;
+  #savedRevision: number;
+  #tasks: PeriodicTask[] = [];
+  #copies: HistoryCopies | undefined;
+
+  /** Without a data directory, the history is not saved. */
+  constructor(dataDir: string | undefined, { runtime, self, store, metrics, log }: HistoryContext) {
+    const onProblem = (problem: string): void => log.warn('the healing history is incomplete', { problem });
+    this.#file =
+      dataDir === undefined
+        ? undefined
+        : new SideFile(dataDir, { name: 'history.json', shape: HistoryFile, onProblem });
+    const saved = this.#file?.load()?.entries ?? [];
+    const loadProblem = this.#file?.problem;
+    const recorder = new HealingRecorder({
+      runtime,
+      self,
+      saved,
+      problems: () => [...new Set([loadProblem, this.#file?.problem])].flatMap((problem) => problem ?? []),
+      onEvent: (kind, records) => metrics.healed(kind, records),
+    });
+    const deliveries = new DeliveryCounter(self, store, recorder);
+    this.parts = { store: deliveries.store, recorder, deliveries };
+    this.#savedRevision = loadProblem === undefined ? recorder.log.revision : -1;
+  }
+
+  watch(replica: Replica): void {
+    const { runtime, self, peers, placement, log } = replica;
+    const { recorder, deliveries } = this.parts;
+    const states = new StateWatcher({ ...replica, recorder, deliveries });
+    const copies = new HistoryCopies(peers, recorder);
+    const guarded = (step: () => void) => (): void => {
+      try {
+        step();
+      } catch (error) {
+        log.debug('the healing history cannot read the store now', { error });
+      }
+    };
+    deliveries.isMovingIn = (partition) =>
+      peers.view.isJoint && !placement.oldReplicas(partition).includes(self);
+    recorder.observeStates = guarded(() => states.observe());
+    recorder.observeStates();
+    peers.conditions.onChange(() => recorder.observeStates());
+    const settle = guarded(() => {
+      recorder.log.evict(recorder.nowMs);
+      recordEquality(recorder, replica);
+    });
+    this.#copies = copies;
+    this.#tasks = [
+      new PeriodicTask(runtime, WATCH_MS, recorder.observeStates),
+      new PeriodicTask(runtime, SAVE_MS, settle),
+      new PeriodicTask(runtime, SAVE_MS, () => this.#save()),
+      new PeriodicTask(runtime, SAVE_MS, () => copies.send()),
+    ];
+  }
+
+  /** Call while the peers are still connected, or they would be recorded as down. */
+  async stopWatching(): Promise<void> {
+    const { recorder } = this.parts;
+    recorder.observeStates();
+    recorder.observeStates = () => {};
+    for (const task of this.#tasks) task.stop();
+    await this.#copies?.send();
+  }
+
+  async close(): Promise<void> {
+    const content = this.#content();
+    const isChanged =
+      this.parts.recorder.log.revision !== this.#savedRevision ||
+      content.entries.some(({ isOngoing }) => isOngoing);
+    await this.#file?.close(isChanged ? content : undefined);
+  }
+
+  async #save(): Promise<void> {
+    const { revision } = this.parts.recorder.log;
+    if (revision !== this.#savedRevision && (await this.#file?.save(this.#content())))
+      this.#savedRevision = revision;
+  }
+
+  #content(): Saved {
+    const { log, nowMs } = this.parts.recorder;
+    return { format: 1, entries: log.entries(nowMs) };
+  }
+}

@@ -1,0 +1,56 @@
+/** The healing history as it is stored and sent. */
+import type { LINK_STATES } from '@mendlog/core/cluster';
+import { ENTRY_KINDS, ENTRY_PARTITIONS_MAX, type HistoryEntry } from '@mendlog/core/repair';
+import { z } from 'zod';
+import { Counter, NodeId } from './schemas.js';
+
+/** The sum of two is still a valid date. */
+const Milliseconds = z.number().min(0).max(4e15);
+
+export const EntryShape = z.object({
+  id: z.string().max(100),
+  /** Rises when the entry changes. */
+  revision: Counter,
+  kind: z.enum(ENTRY_KINDS),
+  /** The node that it is about. */
+  node: NodeId,
+  /** The node that recorded it. */
+  observer: NodeId,
+  reason: z.string().max(100).optional(),
+  /** Milliseconds since 1970. */
+  startMs: Milliseconds,
+  durationMs: Milliseconds,
+  isOngoing: z.boolean(),
+  /** Its start or its end was not seen, so it may have lasted longer. */
+  isPartial: z.boolean(),
+  /** How many like events it summarizes. */
+  events: Counter,
+  records: Counter,
+  bytes: Counter,
+  partitions: z
+    .array(z.object({ partitionId: z.string().max(200), records: Counter, bytes: Counter }))
+    .max(ENTRY_PARTITIONS_MAX)
+    .readonly(),
+  hasMorePartitions: z.boolean(),
+});
+
+export interface HeldHistory {
+  readonly entries: readonly HistoryEntry[];
+  /** What is wrong with the node's history file. */
+  readonly problems: readonly string[];
+}
+
+/** What the transfers that a node drives have moved between it and one peer. */
+export interface LinkTraffic {
+  hintRecords: number;
+  hintBytes: number;
+  pushedBytes: number;
+  pulledBytes: number;
+}
+
+export interface LinkReport extends Readonly<LinkTraffic> {
+  readonly to: string;
+  readonly state: (typeof LINK_STATES)[number];
+  readonly latencyMs: number | null;
+  readonly pendingHints: number;
+}

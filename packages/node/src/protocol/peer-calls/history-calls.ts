@@ -1,0 +1,16 @@
+/** The peer calls for the healing history. They need the feature `hasHistory`. */
+import { HISTORY_ENTRIES_MAX } from '@mendlog/core/repair';
+import { z } from 'zod';
+import { EntryShape, type HeldHistory, type LinkReport } from '../history-messages.js';
+import { mutation, query } from '../peer-call.js';
+import { NoInput } from '../schemas.js';
+
+export const historyCalls = {
+  healingEntries: query(NoInput, { inAnyEpoch: true }).returns<HeldHistory>(),
+  /** Keeps copies of the caller's entries, so that they can be read without it. */
+  copyEntries: mutation(z.object({ entries: z.array(EntryShape).max(HISTORY_ENTRIES_MAX) }), {
+    inAnyEpoch: true,
+    priority: 'replay',
+  }).returns<void>(),
+  healingLinks: query(NoInput, { inAnyEpoch: true }).returns<{ readonly links: readonly LinkReport[] }>(),
+};

@@ -1,0 +1,140 @@
+/**
+ * Counts what healing adds to this replica, at the one place that every mechanism passes: Store.apply(). The store
+ * reports a record as new only once, however many senders deliver it.
+ */
+import {
+  type ApplyResult,
+  type CompleteStore,
+  formatVersion,
+  frameTimeMs,
+  frameVersion,
+  itemsOf,
+  type PackedGroup,
+} from '@mendlog/core';
+import { type EntryKind, missingVersions, type PartitionCount } from '@mendlog/core/repair';
+import type { HealingRecorder } from './healing-recorder.js';
+
+/** A repair that brings a younger record to a healthy replica has only overtaken its write. */
+const IN_FLIGHT_MS = 2000;
+
+interface CorruptFrame extends PartitionCount {
+  readonly name: string;
+}
+
+export class DeliveryCounter {
+  /** The store to use in place of the given one. */
+  readonly store: CompleteStore;
+  /** When this replica last may have missed a write. */
+  troubledMs = Number.POSITIVE_INFINITY;
+  /** Whether a membership change is copying the partition to this node, which is no repair. */
+  isMovingIn: (partition: string) => boolean = () => false;
+  /** The records that Merkle repair has added since the start. */
+  merkleRecords = 0;
+  readonly #self: string;
+  readonly #recorder: HealingRecorder;
+  /** Corrupt records whose intact copy is being stored. */
+  readonly #replacing = new Set<string>();
+
+  constructor(self: string, store: CompleteStore, recorder: HealingRecorder) {
+    this.#self = self;
+    this.#recorder = recorder;
+    const apply: CompleteStore['apply'] = (groups, hints, source) => {
+      if (source === undefined || source === 'write') return store.apply(groups, hints, source);
+      return this.count(source === 'repair' ? 'read-repair' : 'merkle-repair', groups, () =>
+        store.apply(groups, hints, source),
+      );
+    };
+    this.store = Object.assign(Object.create(store), { apply });
+  }
+
+  /** Runs `apply`, and records what it has added or replaced. */
+  async count(
+    kind: EntryKind,
+    groups: readonly PackedGroup[],
+    apply: () => Promise<ApplyResult>,
+  ): Promise<ApplyResult> {
+    const startMs = this.#recorder.nowMs;
+    const expected = this.#expected(kind, groups, startMs);
+    const corrupt = this.#corruptAmong(groups).filter(({ name }) => !this.#replacing.has(name));
+    for (const { name } of corrupt) this.#replacing.add(name);
+    try {
+      const result = await apply();
+      if (kind === 'merkle-repair') this.merkleRecords += result.added;
+      this.#record(kind, upTo(result.added, expected), startMs);
+      const left = new Set(this.#corruptAmong(groups).map(({ name }) => name));
+      this.#record(
+        'corruption-repaired',
+        corrupt.filter(({ name }) => !left.has(name)),
+        startMs,
+      );
+      return result;
+    } finally {
+      for (const { name } of corrupt) this.#replacing.delete(name);
+    }
+  }
+
+  #record(kind: EntryKind, counts: readonly PartitionCount[], startMs: number): void {
+    if (counts.length > 0) this.#recorder.event({ kind, node: this.#self, counts, startMs });
+  }
+
+  /** The most that each group can add. */
+  #expected(kind: EntryKind, groups: readonly PackedGroup[], nowMs: number): PartitionCount[] {
+    const whole = ({ partition, ends, bytes }: PackedGroup): PartitionCount => ({
+      partitionId: partition,
+      records: ends.length,
+      bytes: bytes.length,
+    });
+    // An offer has left out the hinted records that this replica holds.
+    if (kind === 'hints-replayed') return groups.map(whole);
+    const missedToMs = Math.max(nowMs - IN_FLIGHT_MS, this.troubledMs);
+    // The store reports one number for all partitions.
+    const isMixed = groups.some(({ partition }) => partition !== groups[0]?.partition);
+    try {
+      return groups
+        .filter(({ partition }) => !this.isMovingIn(partition))
+        .map((group) => {
+          const mayBeInFlight =
+            missedToMs < nowMs &&
+            group.ends.length > 0 &&
+            frameTimeMs(group.bytes.subarray(group.ends.at(-2) ?? 0)) > missedToMs;
+          if (!mayBeInFlight && !(isMixed && this.store.head(group.partition) > 0)) return whole(group);
+          const missed = [...itemsOf(group)].filter(
+            (frame) => !mayBeInFlight || frameTimeMs(frame) <= missedToMs,
+          );
+          return share(
+            whole(group),
+            missingVersions(this.store, group.partition, missed.map(frameVersion)).length,
+          );
+        });
+    } catch {
+      // Store.apply() reports malformed frames and a failing disk.
+      return groups.map(whole);
+    }
+  }
+
+  #corruptAmong(groups: readonly PackedGroup[]): CorruptFrame[] {
+    return this.store.integrity.damaged().flatMap(({ partition, versions }) => {
+      const frames = groups.flatMap((group) => (group.partition === partition ? [...itemsOf(group)] : []));
+      const corrupt = new Set(frames.length > 0 ? versions.map(formatVersion) : []);
+      return frames.flatMap((frame) => {
+        const version = formatVersion(frameVersion(frame));
+        return corrupt.delete(version)
+          ? { name: `${partition} ${version}`, partitionId: partition, records: 1, bytes: frame.length }
+          : [];
+      });
+    });
+  }
+}
+
+function share({ partitionId, records, bytes }: PartitionCount, part: number): PartitionCount {
+  return { partitionId, records: part, bytes: Math.round((bytes * part) / Math.max(1, records)) };
+}
+
+function upTo(added: number, expected: readonly PartitionCount[]): PartitionCount[] {
+  let left = added;
+  return expected.flatMap((count) => {
+    const records = Math.min(left, count.records);
+    left -= records;
+    return records > 0 ? share(count, records) : [];
+  });
+}

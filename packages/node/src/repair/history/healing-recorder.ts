@@ -1,0 +1,77 @@
+/** Takes the events of healing into the history and the metrics. It only updates memory, so it delays no write. */
+import { type HintBatch, VERSION_BYTES } from '@mendlog/core';
+import {
+  type EntryKind,
+  type HistoryEntry,
+  HistoryLog,
+  type Observation,
+  type PartitionCount,
+  totalOf,
+} from '@mendlog/core/repair';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { HeldHistory } from '../../protocol/history-messages.js';
+
+interface RecorderOptions {
+  readonly runtime: Runtime;
+  readonly self: string;
+  readonly saved: readonly HistoryEntry[];
+  readonly problems: () => readonly string[];
+  readonly onEvent: (kind: EntryKind, records: number) => void;
+}
+
+export class HealingRecorder {
+  readonly log: HistoryLog;
+  /** Set by the state watcher, which starts later. */
+  observeStates: () => void = () => {};
+  readonly #options: RecorderOptions;
+
+  constructor(options: RecorderOptions) {
+    this.#options = options;
+    this.log = new HistoryLog(options.self, options.runtime.randomUUID().slice(-12), options.saved);
+  }
+
+  get nowMs(): number {
+    return this.#options.runtime.wallMs();
+  }
+
+  held(): HeldHistory {
+    this.observeStates();
+    return { entries: this.log.entries(this.nowMs), problems: this.#options.problems() };
+  }
+
+  event(seen: Observation, atMs = this.nowMs): void {
+    this.log.event(seen, atMs);
+    this.#options.onEvent(seen.kind, totalOf(seen.counts ?? []));
+  }
+
+  state(holds: boolean, seen: Observation): void {
+    if (!holds) this.log.ends(seen, this.nowMs);
+    else if (this.log.holds(seen, this.nowMs)) this.#options.onEvent(seen.kind, totalOf(seen.counts ?? []));
+  }
+
+  hintStored(hint: HintBatch): void {
+    this.event({ kind: 'hints-stored', node: hint.target, counts: hintCounts(hint) });
+  }
+
+  /** `rest` is what remains of the hint. */
+  hintDropped(hint: HintBatch, reason: string, rest?: HintBatch): void {
+    this.event({ kind: 'hints-dropped', node: hint.target, reason, counts: hintCounts(hint, rest) });
+  }
+
+  differenceFound(partitionId: string, peerIds: readonly string[]): void {
+    for (const node of peerIds)
+      this.event({ kind: 'difference-found', node, counts: [{ partitionId, records: 0, bytes: 0 }] });
+  }
+}
+
+/** A hint lists versions, and does not know the size of their records. So its bytes are those of the list. */
+function hintCounts(hint: HintBatch, except?: HintBatch): PartitionCount[] {
+  const sizes = new Map<string, number>();
+  for (const { partition, versions } of hint.groups)
+    sizes.set(partition, (sizes.get(partition) ?? 0) + versions.length);
+  for (const { partition, versions } of except?.groups ?? [])
+    sizes.set(partition, (sizes.get(partition) ?? 0) - versions.length);
+  return [...sizes].flatMap(([partitionId, bytes]) =>
+    bytes > 0 ? { partitionId, records: Math.floor(bytes / VERSION_BYTES), bytes } : [],
+  );
+}

@@ -1,0 +1,64 @@
+/** Records when peers are down, and whether they restarted or were only unreachable. */
+import type { Peers } from '../../peers/peers.js';
+import type { HealingRecorder } from './healing-recorder.js';
+
+/** Nodes start in any order, so a peer that has not been up yet gets this long. */
+const START_GRACE_MS = 30_000;
+
+export interface OutageParts {
+  readonly peers: Peers;
+  readonly recorder: HealingRecorder;
+  readonly recovery: { readonly isInSync: boolean };
+  readonly hints: { hasPendingFor(nodeId: string): boolean };
+}
+
+export class OutageWatcher {
+  readonly #parts: OutageParts;
+  readonly #startMs: number;
+  /** The peers that should be up from the start. A new cluster has none. */
+  readonly #expected: readonly string[];
+  /** The process of each peer that has been up. */
+  readonly #processes = new Map<string, string | undefined>();
+  readonly #down = new Set<string>();
+
+  constructor(parts: OutageParts) {
+    const { peers, recorder, recovery } = parts;
+    this.#parts = parts;
+    this.#startMs = recorder.nowMs;
+    this.#expected = recovery.isInSync ? peers.nodeIds : [];
+    peers.onHeartbeat((node, { process }) => {
+      if (!peers.isAlive(node)) return;
+      this.#end(
+        node,
+        process !== undefined && process === this.#processes.get(node) ? 'unreachable' : undefined,
+      );
+      this.#processes.set(node, process);
+    });
+  }
+
+  observe(): void {
+    const { peers, recorder, hints } = this.#parts;
+    const isMember = peers.view.standing === 'member';
+    for (const node of [...this.#down, ...this.#processes.keys()]) {
+      if (peers.nodeIds.includes(node)) continue;
+      this.#end(node, 'removed');
+      this.#processes.delete(node);
+    }
+    const isOverdue = recorder.nowMs - this.#startMs > START_GRACE_MS;
+    for (const node of isMember ? peers.nodeIds : []) {
+      if (peers.isAlive(node)) continue;
+      const wasUp = this.#processes.has(node);
+      if (!wasUp && !(this.#expected.includes(node) && (isOverdue || hints.hasPendingFor(node)))) continue;
+      this.#down.add(node);
+      recorder.state(true, {
+        kind: 'node-down',
+        node,
+        ...(!wasUp && { startMs: this.#startMs, isPartial: true }),
+      });
+    }
+  }
+
+  #end(node: string, reason: string | undefined): void {
+    if (this.#down.delete(node)) this.#parts.recorder.state(false, { kind: 'node-down', node, reason });
+  }
+}

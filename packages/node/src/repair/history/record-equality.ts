@@ -1,0 +1,37 @@
+/** Ends a node's trouble in the history once comparisons have shown every partition shared with it to be equal. */
+import type { Store } from '@mendlog/core';
+import { NOTHING_SHARED } from '@mendlog/core/repair';
+import type { Peers } from '../../peers/peers.js';
+import type { Placement } from '../../peers/placement.js';
+import type { HealingRecorder } from './healing-recorder.js';
+
+interface EqualityParts {
+  readonly store: Store;
+  readonly peers: Peers;
+  readonly placement: Placement;
+  readonly proofs: { has(partition: string): boolean; verifiedAtMs(partition: string): number | undefined };
+}
+
+export function recordEquality(
+  recorder: HealingRecorder,
+  { store, peers, placement, proofs }: EqualityParts,
+): void {
+  const unproven = recorder.log.unproven().filter(([node]) => peers.isAlive(node));
+  if (unproven.length === 0) return;
+  const held = store.partitions().filter(({ partition, records }) => records > 0 || proofs.has(partition));
+  for (const [node, afterMs] of unproven) {
+    const shared = held.filter(({ partition }) => {
+      const replicas = placement.replicaSet(partition);
+      return replicas.length > 1 && replicas.includes(node) && replicas.includes(peers.self);
+    });
+    const equalMs = shared.reduce(
+      (oldest, { partition }) => Math.min(oldest, proofs.verifiedAtMs(partition) ?? 0),
+      recorder.nowMs,
+    );
+    if (equalMs > afterMs)
+      recorder.event(
+        { kind: 'replicas-equal', node, reason: shared.length === 0 ? NOTHING_SHARED : undefined },
+        Math.floor(equalMs),
+      );
+  }
+}

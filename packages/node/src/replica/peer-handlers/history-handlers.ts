@@ -1,0 +1,30 @@
+/** Serves the peer calls for the healing history. */
+import { linkTo } from '@mendlog/core/cluster';
+import type { HistoryEntry } from '@mendlog/core/repair';
+import type { HeldHistory, LinkReport } from '../../protocol/history-messages.js';
+import type { Replica } from '../replica-lifecycle.js';
+
+export interface HistoryHandlers {
+  healingEntries(): HeldHistory;
+  copyEntries(input: { readonly entries: readonly HistoryEntry[] }): void;
+  healingLinks(): { readonly links: readonly LinkReport[] };
+}
+
+export function historyHandlers({ recorder, peers, hints, transfers }: Replica): HistoryHandlers {
+  const { conditions } = peers;
+  return {
+    healingEntries: () => recorder?.held() ?? { entries: [], problems: [] },
+    copyEntries: ({ entries }) => recorder?.log.adopt(entries),
+    healingLinks: () => ({
+      links: peers.nodeIds
+        .filter((to) => to !== peers.self)
+        .map((to) => ({
+          to,
+          state: linkTo(conditions.own, to)?.state ?? 'up',
+          latencyMs: conditions.roundTripTo(to) ?? null,
+          pendingHints: hints.pendingFor(to),
+          ...transfers.linkTo(to).traffic,
+        })),
+    }),
+  };
+}

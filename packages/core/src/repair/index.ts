@@ -111,7 +111,13 @@ export {
   totalOf,
 } from './history/entries.js';
 export { HISTORY_ENTRIES_MAX, HistoryLog, type Observation } from './history/history-log.js';
-export { INCIDENT_KINDS, INCIDENT_STATUSES, incidentsOf, incidentWithin } from './history/incidents.js';
+export {
+  INCIDENT_KINDS,
+  INCIDENT_STATUSES,
+  type Incident,
+  incidentsOf,
+  incidentWithin,
+} from './history/incidents.js';
 export { mergeEntries } from './history/merge-entries.js';
 export { branchesAt, treeShape } from './proof/digest-tree.js';
 export {

@@ -57,7 +57,7 @@ test('history: two observers and their copies make one incident, which is equal 
   ]);
   expect(summaries({ n2: logs.n2 })).toEqual([OUTAGE]);
   proveAll(logs, 46_000);
-  expect(incidents(logs)).toMatchObject([{ status: 'equal', equalAt: new Date(46_000).toISOString() }]);
+  expect(incidents(logs)).toMatchObject([{ status: 'equal', equalMs: 46_000 }]);
   logs.n1.holds(DOWN, 47_000);
   logs.n1.event({ kind: 'hints-stored', node: 'n3', counts: counts(1) }, 48_000);
   expect(summaries({ n1: logs.n1, n2: logs.n2 }, 50_000)[0]).toBe(
@@ -71,7 +71,7 @@ test('history: having nothing to compare is no proof', () => {
   during(n1, DOWN, [0, 500]);
   n1.event({ ...EQUAL, reason: NOTHING_SHARED }, 600);
   expect(incidents({ n1 })).toMatchObject([
-    { status: 'ended', summary: 'n3 was down for 500 ms.', equalAt: null },
+    { status: 'ended', summary: 'n3 was down for 500 ms.', equalMs: null },
   ]);
 });
 
@@ -127,7 +127,7 @@ test.each([true, false])(
     for (const log of Object.values(logs))
       expect(log.entries(0).length).toBeLessThanOrEqual(HISTORY_ENTRIES_MAX);
     expect(incidents(logs).at(-1)).toEqual(real);
-    expect(incidents(logs)[0]?.startedAt).toBe(new Date(50_000_000).toISOString());
+    expect(incidents(logs)[0]?.startMs).toBe(50_000_000);
   },
 );
 

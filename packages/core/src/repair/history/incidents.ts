@@ -1,4 +1,4 @@
-/** Incidents as the API returns them. Everything about one follows from its entries. */
+/** Describes incidents. Everything about one follows from its entries. */
 import {
   ENTRY_PARTITIONS_MAX,
   type EntryKind,
@@ -31,9 +31,9 @@ export interface Incident {
   nodes: string[];
   partitions: string[];
   hasMorePartitions: boolean;
-  startedAt: string;
+  startMs: number;
   durationMs: number;
-  equalAt: string | null;
+  equalMs: number | null;
   records: number;
   bytes: number;
   repairedBy: Record<'hints' | 'readRepair' | 'merkle' | 'replacement', number>;
@@ -64,7 +64,7 @@ export function incidentsOf(entries: readonly HistoryEntry[]): Incident[] {
  * nothing is left: outages, pauses and the like concern all partitions, and remain.
  */
 export function incidentWithin(
-  incident: Incident,
+  incident: { readonly entries: readonly HistoryEntry[] },
   nameOf: (partition: string) => string | undefined,
 ): Incident | undefined {
   const entries = incident.entries.flatMap((entry) => {
@@ -106,9 +106,9 @@ function describe(entries: readonly HistoryEntry[]): Incident {
     partitions: partitions.sort().slice(0, ENTRY_PARTITIONS_MAX),
     hasMorePartitions:
       partitions.length > ENTRY_PARTITIONS_MAX || events.some((entry) => entry.hasMorePartitions),
-    startedAt: new Date(startMs).toISOString(),
+    startMs,
     durationMs: Math.max(...events.map(endOf)) - startMs,
-    equalAt: proof.length > 0 ? new Date(Math.max(...proof.map(endOf))).toISOString() : null,
+    equalMs: proof.length > 0 ? Math.max(...proof.map(endOf)) : null,
     records: totalOf(events.filter(isDelivery)),
     bytes: totalOf(events.filter(isDelivery), 'bytes'),
     repairedBy: {

@@ -1,11 +1,11 @@
 /** Collects the healing history and the link traffic from all nodes that respond in time. */
 
 import { MendlogError } from '@mendlog/core';
-import { incidentsOf, incidentWithin, mergeEntries } from '@mendlog/core/repair';
+import { type Incident, incidentsOf, incidentWithin, mergeEntries } from '@mendlog/core/repair';
 import type { PeerCalls, Peers } from '../../../peers/peers.js';
 import type { LocalHandlers } from '../../../protocol/handler-types.js';
 import type { HistoryHandlers } from '../../../replica/peer-handlers/history-handlers.js';
-import type { HealingHistory, HealingLinks } from './history-shapes.js';
+import type { HealingHistory, HealingIncident, HealingLinks } from './history-shapes.js';
 import type { healing } from './procedures.js';
 
 type Missing = HealingHistory['missing'];
@@ -67,9 +67,9 @@ async function gatherHistory(
   );
   const merged = mergeEntries(new Map([...responses].map(([node, { entries }]) => [node, entries])));
   return {
-    incidents: incidentsOf(merged).filter(
-      ({ startedAt, durationMs }) => Date.parse(startedAt) + durationMs >= sinceMs,
-    ),
+    incidents: incidentsOf(merged)
+      .filter(({ startMs, durationMs }) => startMs + durationMs >= sinceMs)
+      .map(dated),
     hasMore: false,
     isFiltered: false,
     missing,
@@ -82,6 +82,11 @@ async function gatherHistory(
   };
 }
 
+function dated({ startMs, equalMs, entries, ...rest }: Incident): HealingIncident {
+  const equalAt = equalMs === null ? null : new Date(equalMs).toISOString();
+  return { ...rest, startedAt: new Date(startMs).toISOString(), equalAt, entries };
+}
+
 /** Keeps the partitions to which `nameOf` gives a name. */
 export function historyWithin(
   history: HealingHistory,
@@ -92,7 +97,7 @@ export function historyWithin(
   );
   return {
     ...history,
-    incidents: history.incidents.flatMap((incident) => incidentWithin(incident, nameOf) ?? []),
+    incidents: history.incidents.flatMap((incident) => incidentWithin(incident, nameOf) ?? []).map(dated),
     isFiltered: true,
     warnings: isCut ? [...new Set([...history.warnings, UNNAMED])] : history.warnings,
   };

@@ -75,6 +75,16 @@ test('history: having nothing to compare is no proof', () => {
   ]);
 });
 
+test('history: a repair just before an outage is not counted as missed in it', () => {
+  const logs = threeLogs();
+  logs.n3.event({ kind: 'read-repair', node: 'n3', counts: counts(5) }, 0);
+  during(logs.n1, DOWN, [1000, 3000]);
+  expect(summaries(logs)).toEqual([
+    'n3 was down for 2.0 s.',
+    'n3 missed 5 records. Read repair delivered 5 in 1 ms.',
+  ]);
+});
+
 test('history: an isolated node does not blame the others', () => {
   const logs = threeLogs();
   for (const node of ['n1', 'n2'] as const) {

@@ -12,7 +12,7 @@ import { eventually } from '../../../storage/test/support/eventually.js';
 import { counters, frame, groupOf } from '../../../storage/test/support/records.js';
 import { spoilFrame } from '../../../storage/test/support/spoil-frame.js';
 import { startCluster } from '../../../testing/src/index.js';
-import { TestCluster } from '../support/test-cluster.js';
+import { type Create, TestCluster } from '../support/test-cluster.js';
 import { CLOSED, gatewayOf, ownerOf } from '../support/token-requests.js';
 
 const TIMEOUT_MS = 90_000;
@@ -200,12 +200,13 @@ test(
     const earlier = await loadRelease('bd029b3');
     // Clients ask this one first.
     const [old = '', other = ''] = preferenceList('', ['n1', 'n2', 'n3'], 3).primaries;
-    let create = createNode;
+    let create: Create = createNode;
     await using cluster = await TestCluster.start(3, {}, (options) => create(options));
     await cluster.stop(other);
     await cluster.start(other);
     await cluster.stop(old);
     expect(existsSync(join(cluster.dataDirOf(old), 'history.json'))).toBe(true);
+    expect(await runMendlog(['downgrade', '--data', cluster.dataDirOf(old)])).toMatchObject({ status: 0 });
     create = earlier.createNode;
     await cluster.start(old);
     await cluster.allSeen();
@@ -213,6 +214,20 @@ test(
     const expected = { missing: [{ node: old, reason: 'earlier release' }] };
     expect(await cluster.client('n1').cluster.history()).toMatchObject(expected);
     expect(await (await fetch(`${gateway.url}/api/healing/history`)).json()).toMatchObject(expected);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'history: adding and removing a node is no incident',
+  async () => {
+    await using cluster = await TestCluster.start(3, { reconciliation: {} });
+    const client = cluster.client('n1');
+    for (const name of 'abcdef') await client.partition(name).appendMany(lines(50), { consistency: 'ALL' });
+    await cluster.start('n4');
+    await client.cluster.change({ add: ['n4'] });
+    await client.cluster.change({ remove: ['n2'] });
+    expect((await client.cluster.history()).incidents.map(({ summary }) => summary)).toEqual([]);
   },
   TIMEOUT_MS,
 );

@@ -61,7 +61,8 @@ class Group {
     if (proof.length > 0 && proof.every((equal) => endOf(equal) <= entry.startMs)) return false;
     const isOwed = totalOf(ofKind(entries, 'hints-stored')) > totalOf(entries.filter(isDelivery));
     if (isOwed) return gapMs <= NEAR_MS || isDelivery(entry) || entry.kind === 'hints-dropped';
-    const isNextOutage = entry.kind === 'node-down' && ofKind(entries, 'node-down').length > 0;
+    const isNextOutage =
+      entry.kind === 'node-down' && entries.some((one) => one.kind === 'node-down' || isDelivery(one));
     return gapMs <= NEAR_MS && !isNextOutage;
   }
 

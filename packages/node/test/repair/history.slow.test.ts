@@ -213,7 +213,7 @@ test(
     await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
     const expected = { missing: [{ node: old, reason: 'earlier release' }] };
     expect(await cluster.client('n1').cluster.history()).toMatchObject(expected);
-    expect(await (await fetch(`${gateway.url}/api/healing/history`)).json()).toMatchObject(expected);
+    expect(await (await fetch(`${gateway.urls[0]}/api/healing/history`)).json()).toMatchObject(expected);
   },
   TIMEOUT_MS,
 );

@@ -74,7 +74,7 @@ export class NodeHealingHistory {
       }
     };
     deliveries.isMovingIn = (partition) =>
-      peers.view.isJoint && !placement.oldReplicas(partition).includes(self);
+      peers.view.current.move !== undefined && !placement.oldReplicas(partition).includes(self);
     recorder.observeStates = guarded(() => states.observe());
     recorder.observeStates();
     peers.conditions.onChange(() => recorder.observeStates());

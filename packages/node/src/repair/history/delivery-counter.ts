@@ -59,7 +59,7 @@ export class DeliveryCounter {
     for (const { name } of corrupt) this.#replacing.add(name);
     try {
       const result = await apply();
-      if (kind === 'merkle-repair') this.merkleRecords += result.added;
+      if (kind === 'merkle-repair' && expected.length > 0) this.merkleRecords += result.added;
       this.#record(kind, upTo(result.added, expected), startMs);
       const left = new Set(this.#corruptAmong(groups).map(({ name }) => name));
       this.#record(

@@ -11,10 +11,12 @@ COPY package.json package-lock.json ./
 RUN npm pkg delete scripts devDependencies peerDependencies peerDependenciesMeta && \
   npm install --ignore-scripts --omit=peer @aws-sdk/client-s3@3.1194.0 @platformatic/kafka@1.35.0
 
-FROM node:24-bookworm-slim AS build
+FROM node:24-bookworm-slim AS tools
 WORKDIR /checkout
 COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts
+
+FROM tools AS build
 COPY LICENSE README.md tsconfig.base.json tsconfig.json ./
 COPY scripts scripts
 COPY packages packages

@@ -54,7 +54,6 @@ install() {
   case $1 in
     cc) need cc build-essential ;;
     curl) need curl curl ;;
-    rsync) need rsync rsync ;;
     shellcheck) need shellcheck shellcheck ;;
     chromium) [[ -x /usr/bin/chromium ]] || debian chromium ;;
     # A service of the machine has no part in this: the tests start a Prometheus of their own.
@@ -78,6 +77,12 @@ install() {
       need ip iproute2
       need curl curl
       need docker-compose docker-compose
+      ;;
+    buildah)
+      need buildah buildah
+      need debootstrap debootstrap
+      conda_environment "$cache/node/24" nodejs=24
+      cached "$cache/base-image" "$(cat scripts/make-base-image.sh)" scripts/make-base-image.sh "$cache/base-image" "$cache/node/24"
       ;;
     senders)
       need syslog-ng syslog-ng-core syslog-ng-mod-http

@@ -58,7 +58,7 @@ export async function allJobs() {
     file('unattended', { minutes: 10, once: true, tools: ['senders', 'conda'] }),
     file('frameworks', { minutes: 5, once: true }),
     file('runtimes', { minutes: 5, once: true, tools: ['wine'] }),
-    file('image', { minutes: 5, once: true, tools: ['containers', 'rsync', 'java', 'conda'] }),
+    file('image', { minutes: 5, once: true, tools: ['buildah', 'java', 'conda'] }),
     file('helm-s3', { minutes: 3, once: true, tools: ['containers', 'python', 'conda'] }),
   ];
 }

@@ -1,17 +1,26 @@
-// Builds the files of the image, and runs them against real S3 and Kafka servers on loopback. Needs root.
+// Builds the image with Buildah, and runs the demo in it, and a node with real S3 and Kafka servers on loopback. Needs root.
 import { freePort } from '@mendlog/node/free-ports';
 import { expect, test } from 'vitest';
 import { startKafka } from '../../bench/src/targets/kafka-broker.js';
 import { BUCKET, startS3 } from '../../bench/src/targets/s3-server.js';
 import { eventually } from '../support/eventually.js';
+import { freeBasePort } from '../support/ports.js';
 import { temporaryFolder } from '../support/temporary-folder.js';
-import { buildImage, runImage } from '../system/support/image-build.js';
-import { outputOf } from '../system/support/namespaces.js';
+import { Image } from '../system/support/buildah.js';
+import { IMAGE_USER, outputOf } from '../system/support/namespaces.js';
 import { inTopic } from '../system/support/targets.js';
 
-test('image: builds its sources offline, serves, backs up to S3 and mirrors to Kafka', async () => {
+test('image: builds its sources offline, runs the demo, serves, backs up to S3 and mirrors to Kafka', async () => {
   using folder = temporaryFolder();
-  const root = await buildImage(folder.path);
+  const image = await Image.build(folder.path);
+  expect(await outputOf(image.exec(['id', '-u']), ['id'])).toBe(`${IMAGE_USER}\n`);
+  const demo = ['demo', '--exit', '--json', '--base-port', String(await freeBasePort())];
+  const report = await outputOf(image.run(demo, { MENDLOG_ACCESS: 'open' }), demo);
+  expect(JSON.parse(report.trimEnd().split('\n').at(-1) ?? '')).toMatchObject({
+    equal: true,
+    missingAfterHeal: 0,
+  });
+
   await using s3 = await startS3(folder.path);
   await using kafka = await startKafka(folder.path);
   const address = `127.0.0.1:${await freePort()}`;
@@ -23,8 +32,8 @@ test('image: builds its sources offline, serves, backs up to S3 and mirrors to K
     MENDLOG_CLUSTER: address,
     MENDLOG_CLUSTER_SECRET: 'the secret of this test cluster',
   };
-  const mendlog = (...args: string[]) => outputOf(runImage(root, args, environment), args);
-  await using node = runImage(root, ['serve'], environment);
+  const mendlog = (...args: string[]) => outputOf(image.run(args, environment), args);
+  await using node = image.run(['serve'], environment);
   await eventually(
     'the node to listen',
     () => node.stdout + node.stderr,
@@ -36,8 +45,7 @@ test('image: builds its sources offline, serves, backs up to S3 and mirrors to K
   expect(await mendlog('verify-backup', `s3://${BUCKET}/image`)).toContain('is intact');
 
   await kafka.createTopic('orders');
-  await using _mirror = runImage(
-    root,
+  await using _mirror = image.run(
     ['mirror', 'orders', '--to', `kafka://${kafka.address}/orders`],
     environment,
   );

@@ -48,7 +48,7 @@ storage:
   className: ""
 
 resources:
-  requests: { cpu: 500m, memory: 512Mi }
+  requests: { cpu: 500m, memory: 1Gi }
 # Pods are spread over zones and machines. DoNotSchedule makes that a requirement, and needs the label on all machines.
 spread:
   topology.kubernetes.io/zone: ScheduleAnyway

@@ -320,3 +320,66 @@ tests:
             exp_annotations:
               summary: Retention on node2 is waiting for a consumer
               description: The partition grows until its consumer catches up and all replicas are up. Health names both.
+  - name: one node stays unverified, and one is verified soon after a long stop
+    interval: 1m
+    input_series:
+      - series: mendlog_oldest_verified_age_seconds{node="node1"}
+        values: 3300+60x15
+      - series: mendlog_oldest_verified_age_seconds{node="node2"}
+        values: 90000x2 5x12
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: MendlogVerificationOld
+      - eval_time: 12m
+        alertname: MendlogVerificationOld
+        exp_alerts:
+          - exp_labels: { node: node1, severity: critical }
+            exp_annotations:
+              summary: A partition of node1 has not been verified equal on all replicas for over an hour
+              description: It may have fewer copies than it should. mendlog verify names the replicas that differ or cannot be compared.
+  - name: one scrub is overdue, and one completes in time
+    interval: 1m
+    input_series:
+      - series: mendlog_oldest_scrubbed_age_seconds{node="node1"}
+        values: 1209300+60x15
+      - series: mendlog_oldest_scrubbed_age_seconds{node="node2"}
+        values: 1209300+60x4 3600x10
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: MendlogScrubOld
+      - eval_time: 12m
+        alertname: MendlogScrubOld
+        exp_alerts:
+          - exp_labels: { node: node1, severity: warning }
+            exp_annotations:
+              summary: A partition of node1 has not been scrubbed for two weeks
+              description: Corruption in it may go unnoticed. Raise scrub.bytesPerSecondMax, or lower scrub.pauseMs. mendlog verify --status shows the times.
+  - name: a paused node and a paused job are forgotten, and a third pause ends in time
+    interval: 1m
+    input_series:
+      - series: mendlog_repair_paused{node="node1"}
+        values: 1x65
+      - series: mendlog_repair_paused{node="node2"}
+        values: 0x65
+      - series: mendlog_repair_paused{node="node3"}
+        values: 1x50 0x14
+      - series: mendlog_jobs_paused{node="node1"}
+        values: 0x65
+      - series: mendlog_jobs_paused{node="node2"}
+        values: 1x65
+      - series: mendlog_jobs_paused{node="node3"}
+        values: 0x65
+    alert_rule_test:
+      - eval_time: 59m
+        alertname: MendlogRepairPaused
+      - eval_time: 61m
+        alertname: MendlogRepairPaused
+        exp_alerts:
+          - exp_labels: { node: node1, severity: warning }
+            exp_annotations:
+              summary: Repair has been paused on node1 for an hour
+              description: Replicas that differ stay different. mendlog jobs shows what is paused, and mendlog jobs resume continues it.
+          - exp_labels: { node: node2, severity: warning }
+            exp_annotations:
+              summary: Repair has been paused on node2 for an hour
+              description: Replicas that differ stay different. mendlog jobs shows what is paused, and mendlog jobs resume continues it.

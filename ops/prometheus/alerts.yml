@@ -127,6 +127,27 @@ groups:
         annotations:
           summary: Data on {{ $labels.node }} has not been verified against all replicas for five minutes
           description: A replica is down, recovering or different, or anti-entropy is paused. Check health and the jobs.
+      - alert: MendlogVerificationOld
+        expr: mendlog_oldest_verified_age_seconds > 3600
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: A partition of {{ $labels.node }} has not been verified equal on all replicas for over an hour
+          description: It may have fewer copies than it should. mendlog verify names the replicas that differ or cannot be compared.
+      - alert: MendlogScrubOld
+        expr: mendlog_oldest_scrubbed_age_seconds > 14 * 86400
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: A partition of {{ $labels.node }} has not been scrubbed for two weeks
+          description: Corruption in it may go unnoticed. Raise scrub.bytesPerSecondMax, or lower scrub.pauseMs. mendlog verify --status shows the times.
+      - alert: MendlogRepairPaused
+        expr: mendlog_repair_paused + mendlog_jobs_paused > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: Repair has been paused on {{ $labels.node }} for an hour
+          description: Replicas that differ stay different. mendlog jobs shows what is paused, and mendlog jobs resume continues it.
 
   - name: mendlog-disk
     rules:

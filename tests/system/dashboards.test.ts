@@ -16,7 +16,7 @@ const OUTSTANDING = 16;
 const MISSED = 'missed';
 const MISSED_COUNT = 20;
 /** A healthy run draws these at 0. */
-const FLAT_GRAPHS = new Set(['Write queue']);
+const FLAT_GRAPHS = new Set(['Write queue', 'Link latency']);
 
 async function post(url: string, path: string, body: object): Promise<Response> {
   return await fetch(`${url}${path}`, { method: 'POST', body: JSON.stringify(body) });
@@ -76,6 +76,7 @@ async function breakAndMend(nodes: Nodes, prometheus: Prometheus): Promise<void>
   // Jobs wait until reads have repaired what the lost hints would have brought.
   await Promise.all([url, nodes.urls.node2].map((node) => post(node, '/api/coordinator/pause', {})));
   await Promise.all([url, nodes.urls.node2].map((node) => post(node, '/api/hints/drop', {})));
+  await seen('the pause', 'mendlog_repair_paused', (paused) => paused === 2);
   await seen('lost hints', 'mendlog_hints_total{state="dropped"}', (dropped) => dropped >= MISSED_COUNT);
   await seen('a waiting job', 'mendlog_reconciliation_oldest_pending_seconds', (age) => age > 0);
   await nodes.start(['node3']);

@@ -37,9 +37,9 @@ export function readDashboards(): Dashboard[] {
     .map((name) => JSON.parse(readFileSync(join(FOLDER, name), 'utf8')));
 }
 
-/** Replaces `$name` and `${name}`. Throws on a variable that Grafana would also leave unresolved. */
+/** Replaces `$name` and `${name}`, but not PromQL's `$1`. Throws on a variable that Grafana would leave unresolved. */
 export function substituted(expression: string, variables: Readonly<Record<string, string>>): string {
-  return expression.replace(/\$\{?(\w+)\}?/g, (_, name: string) => {
+  return expression.replace(/\$\{?([a-z_]\w*)\}?/gi, (_, name: string) => {
     const value = variables[name];
     if (value === undefined) throw new Error(`${expression}: there is no variable $${name}`);
     return value;

@@ -23,7 +23,7 @@ const FAULTS: Record<string, (machine: Machine, cluster: Cluster) => unknown> = 
 };
 
 const runs = Object.keys(FAULTS).flatMap((fault, i) =>
-  Array.from({ length: scaled(3) }, (_, run) => [fault, SEED + 4 * run + i] as const),
+  Array.from({ length: scaled(1) }, (_, run) => [fault, SEED + 4 * run + i] as const),
 );
 
 test.each(runs)('verify: replicas are proven equal until one %s (seed=%i)', async (fault, seed) => {

@@ -1,13 +1,13 @@
 /** `mendlog repair`: runs anti-entropy and waits for it, or with --preview only reports missing records. */
 import { MendlogError } from '@mendlog/core';
-import type { Jobs, Preview } from '@mendlog/node';
+import type { Jobs } from '@mendlog/node';
 import { type ClusterOptions, connectCluster, type RunningCluster } from '../connection/connect-cluster.js';
 import { requirePartition } from '../connection/require-partition.js';
 import { restCall } from '../connection/rest-call.js';
 import { counted } from '../terminal/format-numbers.js';
-import { printRows } from '../terminal/table.js';
 import { EveryNode } from './every-node.js';
 import type { ShownJob } from './jobs.js';
+import { runPreview } from './verify.js';
 import { waitForJobs } from './wait-for-jobs.js';
 
 export interface RepairCommandOptions extends ClusterOptions {
@@ -15,46 +15,19 @@ export interface RepairCommandOptions extends ClusterOptions {
 }
 
 const PAGE_JOBS = 1000;
-/** A preview responds only after comparing all partitions, and fetch waits at most 300 s. */
-const PREVIEW_TIMEOUT_MS = 290_000;
 
 export async function runRepair(
   partition: string | undefined,
   options: RepairCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
+  if (options.preview) return await runPreview(partition, options, signal);
   await using cluster = await connectCluster(options, signal);
   if (partition !== undefined) await requirePartition(cluster.client.partition(partition), signal);
   const nodes = await EveryNode.of(cluster, signal);
-  if (options.preview) await preview(nodes, partition, options);
-  else await repair(cluster, { nodes, partition, options, signal });
+  await repair(cluster, { nodes, partition, options, signal });
   nodes.warnUnreachable('records');
   return 0;
-}
-
-async function preview(
-  nodes: EveryNode,
-  partitionId: string | undefined,
-  options: RepairCommandOptions,
-): Promise<void> {
-  const query = partitionId === undefined ? '' : `?partitionId=${partitionId}`;
-  const responses = await nodes.request<Preview>(`/api/coordinator/preview${query}`, {
-    timeoutMs: PREVIEW_TIMEOUT_MS,
-  });
-  const missing = new Map<string, { partition: string; node: string; missing: number }>();
-  for (const { partitionId: partition, peer, missingOnPeer } of responses.flatMap(({ pairs }) => pairs)) {
-    const name = JSON.stringify([partition, peer]);
-    const known = missing.get(name)?.missing ?? 0;
-    // Nodes are compared in pairs, so the largest difference is a lower bound on what a node is missing.
-    if (missingOnPeer > known) missing.set(name, { partition, node: peer, missing: missingOnPeer });
-  }
-  const columns = {
-    partition: (row: { partition: string }) => row.partition,
-    node: (row: { node: string }) => row.node,
-    missing: (row: { missing: number }) => row.missing,
-  };
-  printRows([...missing.values()], columns, options);
-  if (missing.size === 0) process.stderr.write('No replica is missing any records.\n');
 }
 
 interface Repair {

@@ -26,15 +26,6 @@ export interface AntiEntropyOptions
   readonly isKnown: (partition: string) => Promise<boolean>;
 }
 
-/** How many records of a partition each of two nodes is missing compared with the other. */
-export interface MissingRecords {
-  readonly partition: string;
-  readonly node: string;
-  readonly peer: string;
-  readonly missingOnNode: number;
-  readonly missingOnPeer: number;
-}
-
 export interface ListedJob {
   readonly job: Job;
   readonly waitingFor: string | null;
@@ -178,30 +169,6 @@ export class AntiEntropy {
     // The replicas that are known to differ are visited first.
     const nodes = [...new Set([...differing, ...this.#options.placement.replicaSet(partition)])];
     await this.queueAtLeader(partition, 'divergence', { nodes });
-  }
-
-  /** Dry run: reports what sessions between this node and each live peer would transfer. */
-  async preview(partition: string | undefined): Promise<MissingRecords[]> {
-    const { peers, placement, store } = this.#options;
-    const partitions =
-      partition === undefined ? store.partitions().map((summary) => summary.partition) : [partition];
-    const pairs: MissingRecords[] = [];
-    for (const name of partitions) {
-      // The store also keeps watermarks of partitions that are not placed here.
-      if (!placement.replicaSet(name).includes(peers.self)) continue;
-      for (const peerId of this.#queue.othersOf(name)) {
-        if (!peers.isAlive(peerId)) continue;
-        const report = await this.#comparisons.session(name, peerId, { preview: true });
-        pairs.push({
-          partition: name,
-          node: peers.self,
-          peer: peerId,
-          missingOnNode: report.missingHere,
-          missingOnPeer: report.missingThere,
-        });
-      }
-    }
-    return pairs;
   }
 
   /** Runs a session now, outside the queue. Rejects like runSession(), with FENCED, or with OVERLOADED while paused. */

@@ -89,19 +89,19 @@ export class Comparisons {
   async session(
     partition: string,
     peerId: string,
-    { preview = false, isBrief = false, ignoresReplaced = false, onlyNeedsPull = false } = {},
+    { isBrief = false, ignoresReplaced = false, onlyNeedsPull = false } = {},
     replicas = this.with(peerId),
   ): Promise<SessionOutcome> {
     const { metrics, sessionBegins } = this.#options;
     metrics.compared(1);
     const ended = sessionBegins();
     const report = await runSession(replicas, partition, {
-      preview,
+      preview: false,
       isBrief,
       ignoresReplaced,
     }).catch((thrown: unknown) => {
       const mayPull = onlyNeedsPull && toMendlogError(thrown).details.isPeerFull === true;
-      if (preview || !(mayPull || needsListing(thrown))) throw thrown;
+      if (!(mayPull || needsListing(thrown))) throw thrown;
       return this.#copy(partition, replicas);
     });
     ended(partition, peerId, report);

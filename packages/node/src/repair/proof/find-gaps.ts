@@ -57,10 +57,12 @@ export async function* findGaps(
     for (const batch of chunksOf(undecided, SEGMENTS_MAX / shareMin)) {
       const share = Math.max(shareMin, Math.min(segmentsMax, Math.floor(SEGMENTS_MAX / batch.length)));
       await firstLook(readers, batch, share);
+      let dueMs = runtime.now();
       for (const pauseMs of pausesMs) {
         const open = batch.filter(({ gaps }) => gaps.length > 0);
         if (open.length === 0) break;
-        await runtime.pause(pauseMs);
+        dueMs += pauseMs;
+        await runtime.pause(Math.max(0, dueMs - runtime.now()));
         await lookAgain(readers, open);
       }
       left.push(...batch.filter(({ isUndecided }) => isUndecided));

@@ -101,11 +101,6 @@ export class ProofLedger {
     return this.#entries.get(partition)?.verifiedAtMs || undefined;
   }
 
-  /** Infinity if this node has no partitions. */
-  oldestVerifiedMs(): number {
-    return this.#oldest((entry) => entry.verifiedAtMs);
-  }
-
   /** The age of the oldest time. A partition without one counts from when it appeared. */
   oldestAgeMs(kind: 'verified' | 'scrubbed'): number {
     const timeOf = (entry: Entry) => (kind === 'verified' ? entry.verifiedAtMs : this.#scrubbedAtMs(entry));

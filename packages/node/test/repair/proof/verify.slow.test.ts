@@ -7,6 +7,7 @@ import { spoilFrame } from '../../../../storage/test/support/spoil-frame.js';
 import { steadyWrites } from '../../support/steady-writes.js';
 import { TestCluster } from '../../support/test-cluster.js';
 
+const earlier = await loadRelease('bd029b3');
 const QUICK = { writeTimeoutMs: 2000 };
 
 async function store(cluster: TestCluster, ids: readonly string[], name: string, held: number[]) {
@@ -94,7 +95,7 @@ test.concurrent('verify: tokens see only their partitions, also through a gatewa
   const owner = cluster.client('n1', { secret: closed.secret });
   for (const name of ['t-a1', 't-a2', 't-b', 'a3'])
     await owner.partition(name).append('x', { consistency: 'ALL' });
-  const { token } = await owner.tokens.create({ name: 'tenant', prefix: 't-', read: ['a*'] });
+  const { token } = await owner.createToken('tenant', { prefix: 't-', read: ['a*'] });
   const headers = { authorization: `Bearer ${token}` };
   for (const url of [...Object.values(cluster.urls), ...gateway.urls]) {
     const get = async (path: string) => (await fetch(`${url}/api/${path}`, { headers })).json();
@@ -113,7 +114,6 @@ test.concurrent('verify: tokens see only their partitions, also through a gatewa
 });
 
 test('verify: one upgraded node compares those of the previous release', async () => {
-  const earlier = await loadRelease('bd029b3');
   await using cluster = await TestCluster.start(3, QUICK, (options) =>
     options.id === 'n2' ? createNode(options) : earlier.createNode(options),
   );

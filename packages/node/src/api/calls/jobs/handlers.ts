@@ -6,7 +6,7 @@ import type { Nodes } from '../cluster-nodes.js';
 import { jobsPage } from './job-pages.js';
 import type { antiEntropy as declared, jobs } from './procedures.js';
 
-export function jobsOnNode({ antiEntropy, repairPause }: Replica): Handlers<typeof declared> {
+export function jobsOnNode({ antiEntropy, repairPause, verifier }: Replica): Handlers<typeof declared> {
   const setPaused = (paused: boolean): { paused: boolean } => {
     repairPause.setHere(paused);
     return { paused };
@@ -16,10 +16,7 @@ export function jobsOnNode({ antiEntropy, repairPause }: Replica): Handlers<type
     trigger: async ({ partitionId, ...options }) => ({
       jobIds: await antiEntropy.trigger(partitionId, options),
     }),
-    async preview({ partitionId }) {
-      const pairs = await antiEntropy.preview(partitionId);
-      return { pairs: pairs.map(({ partition, ...pair }) => ({ partitionId: partition, ...pair })) };
-    },
+    preview: async ({ partitionId }, caller) => ({ pairs: await verifier.pairs(partitionId, caller) }),
     async cancel({ jobId }) {
       await antiEntropy.control.cancel(jobId);
       return { cancelled: jobId };

@@ -68,7 +68,7 @@ test.each(runs)('verify: replicas are proven equal until one %s (seed=%i)', asyn
 
     await FAULTS[fault]?.(victim, cluster);
     const faultMs = replica.runtime.wallMs();
-    await scheduler.sleep(1000);
+    await scheduler.sleep(4000);
     expect(await service.verify()).toMatchObject({ isEqual: false });
     expect(await verifiedAfterPolls()).toBeLessThanOrEqual(faultMs);
   };

@@ -19,6 +19,8 @@ export function readUpgraded<Result>(
       } catch (thrown) {
         if (!toMendlogError(thrown).message.startsWith('unknown query ')) throw thrown;
       }
+      // A new client may not have connected to the other nodes yet.
+      await Promise.all(pool.nodesFor('').map(({ attempted }) => attempted));
     }
     throw new MendlogError('BAD_REQUEST', `${what} needs a node or gateway of this release: upgrade one`);
   };

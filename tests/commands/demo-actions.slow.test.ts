@@ -55,7 +55,13 @@ describe('demo actions', { timeout: TIMEOUT_MS }, () => {
     const args = ['demo', '--base-port', `${port}`, '--input', awkwardLog(folder.path, 'made.log')];
     demo = mendlog(args, { env: { TMPDIR: folder.path } });
     await untilServing(demo);
-  });
+    // A kill could still lose the last entries of the scenario, which the tests count from.
+    await eventually<HealingHistory>(
+      "the scenario's incident to end",
+      () => get('healing/history'),
+      ({ incidents }) => incidents.some(({ status }) => status === 'equal'),
+    );
+  }, TIMEOUT_MS);
 
   afterAll(async () => {
     using _folder = folder;

@@ -57,17 +57,20 @@ test(
     await page.getByText('confirmed by 2 of 3 replicas').waitFor();
 
     await page.getByRole('link', { name: 'Healing', exact: true }).first().click();
-    await page.getByText('500 writes').waitFor();
+    await page.getByText('→ node3: 500 hints waiting').first().waitFor();
     await page.getByRole('link', { name: 'Cluster' }).click();
     await page.getByRole('button', { name: 'Start node3' }).click();
     await page.getByText('All nodes are up').waitFor();
     await page.getByRole('link', { name: 'Healing', exact: true }).first().click();
     await page.getByText(/All replicas are equal/).waitFor();
-    await page.getByText('Hints are replayed as soon as').waitFor();
-    expect(await page.locator('.replica.equal').count()).toBe(3);
+    await page.getByText('No hints are waiting.').waitFor();
+    await page.getByRole('row', { name: 'events 3 equal' }).waitFor();
+    expect(await page.getByRole('button', { name: 'Corrupt a block' }).count()).toBe(0);
 
-    await page.getByRole('button', { name: 'Compare' }).click();
-    await page.getByText('are in sync').waitFor();
+    await page.getByRole('link', { name: 'events' }).click();
+    await page.getByText(/Last verified equal: \d/).waitFor();
+    await page.getByRole('link', { name: 'Merkle trees' }).click();
+    await page.getByText('hold the same records').waitFor();
   },
   TIMEOUT_MS,
 );
@@ -197,7 +200,13 @@ test(
     await page.getByText('pushed').waitFor();
     for (const name of ['Drop', 'Trim', 'Options'])
       expect(await page.getByRole('button', { name }).count()).toBe(0);
-    expect(await page.getByRole('link', { name: 'Healing' }).count()).toBe(0);
+    expect(await page.getByRole('link', { name: 'Cluster' }).count()).toBe(0);
+    await page.getByRole('link', { name: 'Healing' }).click();
+    await page.getByRole('heading', { name: 'Each partition has one replica' }).waitFor();
+    await page.getByRole('row', { name: 'orders' }).waitFor();
+    await page.getByText('No incidents are recorded.').waitFor();
+    expect(await page.getByText(/payroll|FORBIDDEN|Pause repair|Nodes and links/).count()).toBe(0);
+    await expectAccessible(page);
     expect(page.url()).not.toContain('mendlog_');
 
     await owner.revokeToken(id);

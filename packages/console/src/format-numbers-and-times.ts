@@ -35,3 +35,11 @@ export function duration(ms: number): string {
 export function listed(names: readonly string[]): string {
   return names.length < 2 ? names.join() : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }
+
+/** `a, b, c and 27 more`. */
+export function few(names: readonly string[]): string {
+  return listed(names.length > 4 ? [...names.slice(0, 3), `${number(names.length - 3)} more`] : names);
+}
+
+/** `0.4 ms`, `1,250 ms`. */
+export const latency = (ms: number) => `${ms < 10 ? ms.toFixed(1) : number(Math.round(ms))} ms`;

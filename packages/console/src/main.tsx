@@ -5,6 +5,7 @@ import { FirstLog } from './parts/first-log.tsx';
 import { forgetQueries } from './search/form/recent-queries.ts';
 import './style.css';
 import './search/search.css';
+import './healing/healing.css';
 import { api, token } from './api.ts';
 import { useLive } from './live.ts';
 import { AccessPage } from './pages/access.tsx';
@@ -15,8 +16,7 @@ import { PartitionsPage } from './pages/partitions.tsx';
 import { SearchPage } from './pages/search.tsx';
 import { FailureNote } from './parts/basics.tsx';
 import { fetchGrants, PermissionsProvider, permissionsOf } from './permissions.ts';
-
-const STATUS_WORDS = { UP: 'All up', DEGRADED: 'Degraded', DOWN: 'Down' } as const;
+import { badgeOf } from './problems.ts';
 
 /** `#/page/name?parameters`. */
 function useRoute(): { readonly path: readonly string[]; readonly parameters: string } {
@@ -102,8 +102,9 @@ function Signed({ signOut, isObserver }: { signOut: (() => void) | undefined; is
   const [page = '', name] = path;
   const health = useLive(() => api().cluster.health.query(), 2000);
   const { value, failure } = health;
-  const pages = [...(isObserver ? ['cluster', 'healing'] : []), 'partitions', 'search', 'access'];
-  const current = pages.includes(page) ? page : (pages[0] ?? '');
+  const pages = [...(isObserver ? ['cluster'] : []), 'healing', 'partitions', 'search', 'access'];
+  const current = pages.includes(page) ? page : isObserver ? 'cluster' : 'partitions';
+  const badge = value && badgeOf(failure ? undefined : value);
   const titleOf = (id: string) => id.charAt(0).toUpperCase() + id.slice(1);
   useEffect(() => {
     document.title = `${name ?? titleOf(current)} - Mendlog`;
@@ -121,7 +122,7 @@ function Signed({ signOut, isObserver }: { signOut: (() => void) | undefined; is
             </a>
           ))}
         </nav>
-        {value && <span class={`status ${value.status.toLowerCase()}`}>{STATUS_WORDS[value.status]}</span>}
+        {badge && <span class={`status ${badge.kind}`}>{badge.text}</span>}
         {signOut && (
           <button type="button" class="plain" onClick={signOut}>
             Sign out
@@ -133,7 +134,9 @@ function Signed({ signOut, isObserver }: { signOut: (() => void) | undefined; is
         <FailureNote failure={failure} />
         {['cluster', 'partitions'].includes(current) && name === undefined && <FirstLog />}
         {current === 'cluster' && value && <ClusterPage health={value} />}
-        {current === 'healing' && <HealingPage />}
+        {current === 'healing' && value && (
+          <HealingPage health={value} refreshHealth={health.refresh} parameters={parameters} />
+        )}
         {current === 'partitions' &&
           (name === undefined ? <PartitionsPage /> : <PartitionPage name={name} />)}
         {current === 'search' && <SearchPage parameters={parameters} />}

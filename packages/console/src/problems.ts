@@ -1,6 +1,6 @@
 /** Turns cluster health into a list of problems, each with a remedy. */
 import type { Responses } from './api.ts';
-import { counted, listed } from './format-numbers-and-times.ts';
+import { counted, few, listed } from './format-numbers-and-times.ts';
 
 type Health = Responses['cluster']['health'];
 type Replicas = Responses['cluster']['replicas'];
@@ -9,6 +9,7 @@ export interface Problem {
   readonly what: string;
   readonly todo: string;
   readonly isSevere?: boolean;
+  readonly delaysRepair?: boolean;
 }
 
 const DISK_WORDS: Readonly<Record<string, string>> = {
@@ -21,8 +22,22 @@ const DISK_WORDS: Readonly<Record<string, string>> = {
 const MISSING_MIN = 100;
 const MISSING_SHARE = 0.01;
 
-export function problemsOf({ status, nodes }: Health, replicas: Replicas | undefined): Problem[] {
-  const problems: Problem[] = [];
+const STATUS_WORDS = { UP: 'All up', DEGRADED: 'Degraded', DOWN: 'Down' } as const;
+
+/** The state in the header of every page. `health` is undefined if it could not be fetched. */
+export function badgeOf(health: Health | undefined): { kind: string; text: string } {
+  if (health === undefined) return { kind: 'down', text: 'Unknown' };
+  const { status, isRepairPaused } = health;
+  if (status === 'UP' && isRepairPaused) return { kind: 'degraded', text: 'Repair paused' };
+  return {
+    kind: status.toLowerCase(),
+    text: STATUS_WORDS[status] + (isRepairPaused ? ', repair paused' : ''),
+  };
+}
+
+export function problemsOf(health: Health, replicas: Replicas | undefined): Problem[] {
+  const { status, nodes, isRepairPaused } = health;
+  const problems = pausesOf(health);
   const down = nodes.filter((node) => node.status === 'DOWN').map(({ id }) => id);
   if (status === 'DOWN')
     problems.push({
@@ -34,13 +49,13 @@ export function problemsOf({ status, nodes }: Health, replicas: Replicas | undef
     const [are, it] = down.length === 1 ? ['is', 'it'] : ['are', 'them'];
     problems.push({
       what: `${listed(down)} ${are} down.`,
-      todo: `Restart ${it}. Missed writes are repaired automatically.`,
+      todo: `Restart ${it}. ${isRepairPaused ? 'Hints are still delivered, but other repairs may wait.' : 'Missed writes are repaired automatically.'}`,
     });
   }
   for (const [node, missing] of missingByNode(replicas))
     problems.push({
-      what: `${node} is catching up.`,
-      todo: `It is missing ${counted(missing, 'record')}, which will be repaired automatically.`,
+      what: `${node} is ${isRepairPaused ? 'behind' : 'catching up'}.`,
+      todo: `It is missing ${counted(missing, 'record')}, ${isRepairPaused ? 'and repair is paused' : 'which will be repaired automatically'}.`,
     });
   for (const node of nodes) {
     const { id, disk, clockAheadMs, withoutVote, isSilent, isOpen, lostRecords, isIndexCorrupt } = node;
@@ -90,6 +105,7 @@ export function problemsOf({ status, nodes }: Health, replicas: Replicas | undef
           withoutVote.waitsFor.length > 0
             ? `It is waiting for ${listed(withoutVote.waitsFor)}.`
             : 'It counts toward quorums again once it has recovered.',
+        delaysRepair: true,
       });
     problems.push(...partialFailuresOf(node));
     if (isSilent) problems.push({ what: `${id} is responding slowly.`, todo: 'Check its CPU and memory.' });
@@ -100,6 +116,23 @@ export function problemsOf({ status, nodes }: Health, replicas: Replicas | undef
       });
   }
   return problems;
+}
+
+function pausesOf({ nodes, isRepairPaused }: Health): Problem[] {
+  if (!isRepairPaused) return [];
+  const paused = nodes.filter((node) => node.isRepairPaused).map(({ id }) => id);
+  const held = new Set(
+    nodes.flatMap(({ pausedJobs }) => pausedJobs?.first ?? []).map((job) => job.partitionId),
+  );
+  const isPartial = paused.length > 0 && paused.length < nodes.filter(({ status }) => status === 'UP').length;
+  const subject = paused.length === 0 && held.size > 0 ? `Repair of ${few([...held])}` : 'Repair';
+  return [
+    {
+      what: `${subject} is paused${isPartial ? ` on ${few(paused)}` : ''}.`,
+      todo: 'Hints and read repair continue. Other differences remain until it is resumed on the Healing page.',
+      delaysRepair: true,
+    },
+  ];
 }
 
 function partialFailuresOf({ id, flushes, links = [] }: Health['nodes'][number]): Problem[] {

@@ -2,14 +2,15 @@
 import { api, type Responses } from '../api.ts';
 import { bytes, duration, number } from '../format-numbers-and-times.ts';
 import { useLive } from '../live.ts';
-import { Action, Card, FailureNote, Time } from '../parts/basics.tsx';
+import { Card, FailureNote, Time } from '../parts/basics.tsx';
 import { Move } from '../parts/move.tsx';
 import { Legend, Plot } from '../parts/plot.tsx';
+import { ProblemNotes } from '../parts/problem-notes.tsx';
+import { ProcessButton } from '../parts/process-button.tsx';
 import { usePermissions } from '../permissions.ts';
 import { problemsOf } from '../problems.ts';
 
 type Health = Responses['cluster']['health'];
-type Replicas = Responses['cluster']['replicas'];
 type History = Responses['cluster']['history'];
 type Point = History['nodes'][number]['points'][number];
 
@@ -30,7 +31,7 @@ export function ClusterPage({ health }: { health: Health }) {
   const running = new Map((processes.value?.processes ?? []).map(({ node, isRunning }) => [node, isRunning]));
   return (
     <>
-      <Problems health={health} replicas={replicas.value} />
+      <ProblemNotes problems={problemsOf(health, replicas.value)} />
       <Move />
       <Card title="Nodes">
         <Nodes health={health} history={history.value} running={running} changed={processes.refresh} />
@@ -54,23 +55,6 @@ export function ClusterPage({ health }: { health: Health }) {
         </div>
       </Card>
     </>
-  );
-}
-
-function Problems({ health, replicas }: { health: Health; replicas: Replicas | undefined }) {
-  const problems = problemsOf(health, replicas);
-  return (
-    <div role="status">
-      {problems.length === 0 ? (
-        <p class="note good">All nodes are up, and every partition has its replicas.</p>
-      ) : (
-        problems.map(({ what, todo, isSevere }) => (
-          <p key={what} class={isSevere ? 'note severe' : 'note'}>
-            <strong>{what}</strong> {todo}
-          </p>
-        ))
-      )}
-    </div>
   );
 }
 
@@ -123,7 +107,7 @@ function Nodes({ health, history, running, changed }: NodesProps) {
                 </td>
                 {isControlled && (
                   <td>
-                    <Process node={id} isRunning={running.get(id) ?? false} changed={changed} />
+                    <ProcessButton node={id} isRunning={running.get(id) ?? false} changed={changed} />
                   </td>
                 )}
                 <td class="number">{partitions === undefined ? '' : number(partitions)}</td>
@@ -149,21 +133,6 @@ function Nodes({ health, history, running, changed }: NodesProps) {
 function State({ isUp, isRunning }: { isUp: boolean; isRunning: boolean }) {
   if (isUp) return <span class="state up">up</span>;
   return isRunning ? <span class="state">starting</span> : <span class="state down">down</span>;
-}
-
-function Process({ node, isRunning, changed }: { node: string; isRunning: boolean; changed: () => void }) {
-  const change = async () => {
-    const { kill, start } = api().processes;
-    await (isRunning ? kill : start).mutate({ node });
-    changed();
-  };
-  return (
-    <Action
-      label={isRunning ? `Kill ${node}` : `Start ${node}`}
-      kind={isRunning ? 'danger' : 'plain'}
-      run={change}
-    />
-  );
 }
 
 function HistoryPlot({ title, unit, measure, history }: (typeof PLOTS)[number] & { history: History }) {

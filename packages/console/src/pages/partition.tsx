@@ -2,6 +2,7 @@
 import { useState } from 'preact/hooks';
 import { api, type Responses } from '../api.ts';
 import { bytes, counted, duration, number } from '../format-numbers-and-times.ts';
+import { PartitionProof } from '../healing/proof/proof-table.tsx';
 import { useLive } from '../live.ts';
 import { Action, Card, Dialog, FailureNote } from '../parts/basics.tsx';
 import { Consumers } from '../parts/consumers.tsx';
@@ -46,6 +47,7 @@ export function PartitionPage({ name }: { name: string }) {
       >
         <FailureNote failure={failure} />
         {value && <Properties details={value} />}
+        {value && <PartitionProof partitionId={name} />}
       </Card>
       <Consumers partition={name} />
       {may.partition('read', name) ? (

@@ -3,7 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { api, type Responses } from '../api.ts';
 import { type Failure, failureOf } from '../failure.ts';
 import { bytes, counted, number } from '../format-numbers-and-times.ts';
-import { Card, FailureNote } from '../parts/basics.tsx';
+import { Card, FailureNote, LastTime } from '../parts/basics.tsx';
 import { PartitionForm } from '../parts/partition-form.tsx';
 import { usePermissions } from '../permissions.ts';
 
@@ -43,23 +43,28 @@ function usePartitions(epoch: number): {
   return state;
 }
 
-/** The size of each partition on disk. Undefined while it is unknown. */
-function useStoredBytes(isAllowed: boolean): ReadonlyMap<string, number> | undefined {
-  const [sizes, setSizes] = useState<ReadonlyMap<string, number>>();
+type FetchPage<Row> = (page: {
+  limit: number;
+  cursor: string | undefined;
+}) => Promise<{ partitions: readonly Row[]; next?: string | undefined }>;
+
+/** Loads more columns for all partitions, by name. Undefined while they are unknown. */
+function useColumns<Row extends { partitionId: string }>(fetchPage: FetchPage<Row>, isAllowed = true) {
+  const [rows, setRows] = useState<ReadonlyMap<string, Row>>();
   useEffect(() => {
     const fetchAll = async () => {
-      const all = new Map<string, number>();
+      const all = new Map<string, Row>();
       let cursor: string | undefined;
       do {
-        const page = await api().cluster.disks.query({ limit: PAGE, cursor });
-        for (const { partitionId, storedBytes } of page.partitions) all.set(partitionId, storedBytes);
+        const page = await fetchPage({ limit: PAGE, cursor });
+        for (const row of page.partitions) all.set(row.partitionId, row);
         cursor = page.next;
       } while (cursor !== undefined);
       return all;
     };
-    if (isAllowed) fetchAll().then(setSizes, () => setSizes(undefined));
+    if (isAllowed) fetchAll().then(setRows, () => setRows(undefined));
   }, [isAllowed]);
-  return sizes;
+  return rows;
 }
 
 export function PartitionsPage() {
@@ -69,9 +74,10 @@ export function PartitionsPage() {
   const [column, setColumn] = useState<Column>('partitionId');
   const [isCreating, setIsCreating] = useState(false);
   const { partitions, isComplete, failure } = usePartitions(epoch);
-  const stored = useStoredBytes(may.cluster('observe'));
+  const stored = useColumns((page) => api().cluster.disks.query(page), may.cluster('observe'));
+  const proofs = useColumns((page) => api().proof.status.query({ ...page, order: 'name' }));
   const found = partitions
-    .map((totals) => ({ ...totals, storedBytes: stored?.get(totals.partitionId) ?? 0 }))
+    .map((totals) => ({ ...totals, storedBytes: stored?.get(totals.partitionId)?.storedBytes ?? 0 }))
     .filter(({ partitionId }) => partitionId.toLowerCase().includes(wanted.toLowerCase()));
   found.sort((a, b) =>
     column === 'partitionId' ? (a.partitionId < b.partitionId ? -1 : 1) : b[column] - a[column],
@@ -127,6 +133,8 @@ export function PartitionsPage() {
                 {heading('bytes', 'Size')}
                 {stored && heading('storedBytes', 'On disk')}
                 <th scope="col">Replicas</th>
+                <th scope="col">Last verified equal</th>
+                <th scope="col">Last scrubbed</th>
               </tr>
             </thead>
             <tbody>
@@ -140,7 +148,9 @@ export function PartitionsPage() {
                     <td class="number">{number(records)}</td>
                     <td class="number">{bytes(size)}</td>
                     {stored && <td class="number">{bytes(storedBytes)}</td>}
-                    <td>{primaries.join(', ')}</td>
+                    <td class="whole">{primaries.join(', ')}</td>
+                    <td>{proofs && <LastTime at={proofs.get(partitionId)?.verifiedAt ?? null} />}</td>
+                    <td>{proofs && <LastTime at={proofs.get(partitionId)?.scrubbedAt ?? null} />}</td>
                   </tr>
                 ))}
             </tbody>

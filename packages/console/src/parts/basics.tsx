@@ -14,6 +14,31 @@ export function Time({ at }: { at: number | string }) {
   );
 }
 
+/** When something last happened, if ever. */
+export function LastTime({ at }: { at: string | null }) {
+  return at === null ? <span class="hint whole">not yet</span> : <Time at={at} />;
+}
+
+interface ChoiceProps {
+  readonly label: string;
+  readonly value: string;
+  readonly options: readonly string[];
+  readonly change: (value: string) => void;
+}
+
+export function Choice({ label, value, options, change }: ChoiceProps) {
+  return (
+    <label>
+      {label}
+      <select value={value} onChange={({ currentTarget }) => change(currentTarget.value)}>
+        {options.map((option) => (
+          <option key={option}>{option}</option>
+        ))}
+      </select>
+    </label>
+  );
+}
+
 export function FailureNote({ failure }: { failure: Failure | undefined }) {
   if (failure === undefined) return null;
   return (
@@ -54,6 +79,7 @@ interface ActionProps {
 export function Action({ label, run, kind = 'plain', isOff = false }: ActionProps) {
   const [state, setState] = useState<{ isBusy: boolean; failure?: Failure }>({ isBusy: false });
   const press = async () => {
+    if (state.isBusy) return;
     setState({ isBusy: true });
     try {
       await run();
@@ -67,7 +93,9 @@ export function Action({ label, run, kind = 'plain', isOff = false }: ActionProp
       <button
         type="button"
         class={kind}
-        disabled={state.isBusy || isOff}
+        disabled={isOff}
+        // A disabled button would lose the keyboard focus.
+        aria-disabled={state.isBusy}
         aria-busy={state.isBusy}
         onClick={press}
       >

@@ -1,0 +1,112 @@
+/** The healing history: one sentence per incident, the mechanisms that did the work, and the steps. */
+import { useState } from 'preact/hooks';
+import { api } from '../../api.ts';
+import { bytes, counted, instant, number } from '../../format-numbers-and-times.ts';
+import { useLive } from '../../live.ts';
+import { Card, FailureNote, Time } from '../../parts/basics.tsx';
+import { type Incident, OUTCOMES, placed, workOf } from './incidents.ts';
+
+const INCIDENTS_FIRST = 10;
+const INCIDENTS_MAX = 1000;
+
+export function Timeline() {
+  const [limit, setLimit] = useState(INCIDENTS_FIRST);
+  const { value, failure, refresh } = useLive(
+    () => api().healing.history.query({ limit }),
+    limit === INCIDENTS_FIRST ? 2000 : 10_000,
+  );
+  const showOlder = () => {
+    setLimit(Math.min(5 * limit, INCIDENTS_MAX));
+    refresh();
+  };
+  return (
+    <Card title="History">
+      <FailureNote failure={failure} />
+      {value?.incidents.length === 0 && (
+        <p class="hint">
+          No incidents are recorded. When a node goes down, replicas differ or a block is corrupt, this
+          timeline shows what happened and what repaired it.
+        </p>
+      )}
+      <ol class="timeline">
+        {value?.incidents.map((incident) => (
+          <IncidentItem key={incident.id} incident={incident} />
+        ))}
+      </ol>
+      {value?.hasMore && limit < INCIDENTS_MAX && (
+        <button type="button" class="plain older" onClick={showOlder}>
+          Show older incidents
+        </button>
+      )}
+      {value && value.warnings.length > 0 && <p class="hint">{value.warnings.join(' ')}</p>}
+      {value?.isFiltered && value.incidents.length > 0 && (
+        <p class="hint">The counts cover only the partitions of your token.</p>
+      )}
+    </Card>
+  );
+}
+
+function IncidentItem({ incident }: { incident: Incident }) {
+  const [isOpen, setIsOpen] = useState(false);
+  const { tone, text } = OUTCOMES[incident.status];
+  const work = workOf(incident);
+  return (
+    <li class={tone}>
+      <div class="buttons hint">
+        <Time at={incident.startedAt} />
+        <span class={`badge ${tone}`}>{text}</span>
+        <button type="button" class="bare" aria-expanded={isOpen} onClick={() => setIsOpen(!isOpen)}>
+          {counted(incident.entries.length, 'step')}
+        </button>
+      </div>
+      <p>{incident.summary}</p>
+      {work.length > 0 && (
+        <>
+          <div class="shares">
+            {work.map(({ key, records }) => (
+              <span key={key} class={key} style={{ flexGrow: records }} />
+            ))}
+          </div>
+          <ul class="keys buttons" aria-label="Records repaired">
+            {work.map(({ key, name, records }) => (
+              <li key={key} class={key}>
+                {name} <strong>{number(records)}</strong>
+              </li>
+            ))}
+          </ul>
+        </>
+      )}
+      {isOpen && <Steps incident={incident} />}
+    </li>
+  );
+}
+
+function Steps({ incident }: { incident: Incident }) {
+  const { entries, partitions, hasMorePartitions } = incident;
+  return (
+    <div class="steps">
+      <ol>
+        {placed(entries).map(({ id, kind, summary, startMs, left, width }) => (
+          <li key={id}>
+            <time title={instant(startMs)}>{instant(startMs).slice(11, 19)}</time>
+            <span>{summary}</span>
+            <span class="track">
+              <span class={kind} style={{ marginLeft: `${left}%`, width: `${width}%` }} />
+            </span>
+          </li>
+        ))}
+      </ol>
+      {partitions.length > 0 && (
+        <p class="buttons">
+          {incident.bytes > 0 ? `${bytes(incident.bytes)} delivered to:` : 'Partitions:'}
+          {partitions.map((name) => (
+            <a key={name} href={`#/partitions/${name}`}>
+              {name}
+            </a>
+          ))}
+          {hasMorePartitions && 'and more'}
+        </p>
+      )}
+    </div>
+  );
+}

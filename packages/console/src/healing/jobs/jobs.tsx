@@ -1,0 +1,89 @@
+/** The Merkle repair jobs of all nodes, with their progress and controls. */
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+import { api } from '../../api.ts';
+import { few } from '../../format-numbers-and-times.ts';
+import { useLive } from '../../live.ts';
+import { Action, Card, FailureNote, Time } from '../../parts/basics.tsx';
+import { usePermissions } from '../../permissions.ts';
+import { describeProgress, isUnfinished, type Job, REASONS, rowsOf, stateOf } from './job-rows.ts';
+
+const JOBS_FIRST = 5;
+const JOBS_MAX = 200;
+
+async function fetchJobs(limit: number) {
+  const { list } = api().jobs;
+  const newest = await list.query({ limit });
+  const hasMore = newest.next !== undefined;
+  const statuses = hasMore ? (['RUNNING', 'PENDING'] as const) : [];
+  const unfinished = await Promise.all(statuses.map((status) => list.query({ status, limit })));
+  return { ...newest, hasMore, jobs: rowsOf([newest, ...unfinished].flatMap(({ jobs }) => jobs)) };
+}
+
+export function Jobs({ pause }: { pause: ComponentChildren }) {
+  const mayOperate = usePermissions().cluster('operate');
+  const [limit, setLimit] = useState(JOBS_FIRST);
+  const { value, failure, refresh } = useLive(() => fetchJobs(limit), limit === JOBS_FIRST ? 2000 : 5000);
+  return (
+    <Card
+      title="Repair jobs"
+      aside={
+        mayOperate && (
+          <span class="buttons">
+            <Action label="Repair now" run={() => api().antiEntropy.trigger.mutate({}).then(refresh)} />
+            {pause}
+          </span>
+        )
+      }
+    >
+      <FailureNote failure={failure} />
+      {value?.jobs.length === 0 && <p class="hint">No Merkle repair has run yet.</p>}
+      <ul class="jobs">
+        {value?.jobs.map((job) => (
+          <JobRow key={job.id} job={job} changed={mayOperate ? refresh : undefined} />
+        ))}
+      </ul>
+      {value?.unreachable && <p class="hint">The jobs of {few(value.unreachable)} are unknown.</p>}
+      {value?.hasMore && (
+        <button
+          type="button"
+          class="plain older"
+          onClick={() => setLimit(limit === JOBS_MAX ? JOBS_FIRST : JOBS_MAX)}
+        >
+          Show {limit === JOBS_MAX ? 'fewer' : 'more'} jobs
+        </button>
+      )}
+    </Card>
+  );
+}
+
+/** Without `changed`, the job has no controls. */
+function JobRow({ job, changed }: { job: Job; changed: (() => void) | undefined }) {
+  const { id: jobId, partitionId, progress, waitingFor, isPaused } = job;
+  const { tone, text } = stateOf(job);
+  const control = (call: 'pause' | 'resume' | 'cancel') => () =>
+    api().jobs[call].mutate({ jobId }).then(changed);
+  return (
+    <li>
+      <div>
+        <strong>{partitionId}</strong> <span class={`badge ${tone}`}>{text}</span>
+        <div class="hint">
+          {job.node}, {REASONS[job.reason]}, <Time at={job.createdAt} />
+        </div>
+      </div>
+      <div>
+        {describeProgress(job)}
+        {progress?.recordsTotal ? (
+          <progress aria-label="Records repaired" max={progress.recordsTotal} value={job.recordsRepaired} />
+        ) : null}
+        <div class="hint">{waitingFor ? `waiting for ${waitingFor}` : job.error}</div>
+      </div>
+      {changed && isUnfinished(job) && (
+        <span class="buttons">
+          <Action label={isPaused ? 'Resume' : 'Pause'} run={control(isPaused ? 'resume' : 'pause')} />
+          <Action label="Cancel" kind="danger" run={control('cancel')} />
+        </span>
+      )}
+    </li>
+  );
+}

@@ -1,0 +1,95 @@
+/** When the replicas of each partition were last verified equal, and when their bytes were last scrubbed. */
+import { api } from '../../api.ts';
+import { number } from '../../format-numbers-and-times.ts';
+import { useLive } from '../../live.ts';
+import { Card, FailureNote, LastTime } from '../../parts/basics.tsx';
+import { describeFindings, type ProofStatus, type Verification } from './verdict.ts';
+
+interface ProofTableProps {
+  readonly status: ProofStatus;
+  readonly findings: Verification['partitions'];
+  readonly compare: (partitionId: string) => void;
+}
+
+export function ProofTable({ status: { partitions, total }, findings, compare }: ProofTableProps) {
+  const rows = partitions.toSorted((a, b) => (a.partitionId < b.partitionId ? -1 : 1));
+  return (
+    <Card title="Proof">
+      <div class="wide">
+        <table>
+          <thead>
+            <tr>
+              <th scope="col">Partition</th>
+              <th scope="col">Replicas</th>
+              <th scope="col">Last verified equal</th>
+              <th scope="col">Last scrubbed</th>
+              <td />
+            </tr>
+          </thead>
+          <tbody>
+            {rows.map(({ partitionId, replicas, isCurrent, verifiedAt, scrubbedAt }) => {
+              const finding = findings.find((one) => one.partitionId === partitionId);
+              const equal = replicas.length === 1 ? 'one copy' : `${replicas.length} equal`;
+              return (
+                <tr key={partitionId}>
+                  <th scope="row" class="whole">
+                    <a href={`#/partitions/${partitionId}`}>{partitionId}</a>
+                  </th>
+                  <td>
+                    <span
+                      class={`badge ${finding ? 'warn' : isCurrent ? 'good' : 'neutral'}`}
+                      title={replicas.join(', ')}
+                    >
+                      {finding ? describeFindings([finding]) : isCurrent ? equal : 'not confirmed'}
+                    </span>
+                  </td>
+                  <td>
+                    <LastTime at={verifiedAt} />
+                  </td>
+                  <td>
+                    <LastTime at={scrubbedAt} />
+                  </td>
+                  <td class="number">
+                    {replicas.length > 1 && (
+                      <button
+                        type="button"
+                        class="plain"
+                        aria-label={`Show trees of ${partitionId}`}
+                        onClick={() => compare(partitionId)}
+                      >
+                        Show trees
+                      </button>
+                    )}
+                  </td>
+                </tr>
+              );
+            })}
+          </tbody>
+        </table>
+      </div>
+      <p class="hint">
+        Verifying compares the digests of all replicas. Scrubbing checks the bytes on disk against their
+        checksums. {total > rows.length && <a href="#/partitions">See all {number(total)} partitions.</a>}
+      </p>
+    </Card>
+  );
+}
+
+/** The same times on a partition's own page. */
+export function PartitionProof({ partitionId }: { partitionId: string }) {
+  const { value, failure } = useLive(() => api().proof.status.query({ partitionId }), 5000, partitionId);
+  const [proof] = value?.partitions ?? [];
+  if (proof === undefined)
+    return <FailureNote failure={failure?.code === 'NOT_FOUND' ? undefined : failure} />;
+  return (
+    <p class="hint buttons">
+      <span>
+        Last verified equal: <LastTime at={proof.verifiedAt} />.
+      </span>
+      <span>
+        Last scrubbed: <LastTime at={proof.scrubbedAt} />.
+      </span>
+      {proof.replicas.length > 1 && <a href={`#/healing?partition=${partitionId}`}>Merkle trees</a>}
+    </p>
+  );
+}

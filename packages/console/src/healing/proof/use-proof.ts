@@ -1,0 +1,56 @@
+/** Polls the times that the nodes keep, which is cheap, and compares the replicas only while those leave a doubt. */
+import { useRef, useState } from 'preact/hooks';
+import { api } from '../../api.ts';
+import { useLive } from '../../live.ts';
+import { type Evidence, isSuperseded, type Verification } from './verdict.ts';
+
+const ROWS_MAX = 10;
+/** 5,000 partitions are compared at most every 50 seconds. */
+const PAUSE_MS_PER_PARTITION = 10;
+
+export function useProof(down: readonly string[]) {
+  const order = useRef<'name' | 'oldest'>('name');
+  const [everyMs, setEveryMs] = useState(2000);
+  const { value: status, ...poll } = useLive(async () => {
+    const fetched = await api().proof.status.query({ order: order.current, limit: ROWS_MAX });
+    // While all are current, the oldest change with every poll.
+    order.current = fetched.stale > 0 ? 'oldest' : 'name';
+    setEveryMs(fetched.total > 500 ? 10_000 : 2000);
+    return fetched;
+  }, everyMs);
+
+  const outage = down.join();
+  const [last, setLast] = useState<{ outage: string; found?: Verification }>({ outage });
+  const dueMs = useRef(0);
+  const verify = async () => {
+    dueMs.current = performance.now() + PAUSE_MS_PER_PARTITION * (status?.total ?? 0);
+    const found = await api().proof.verify.query({});
+    setLast((before) =>
+      before.found && before.found.startedAt > found.startedAt ? before : { outage, found },
+    );
+    poll.refresh();
+    return found;
+  };
+  const isOutdated = last.outage !== outage;
+  const found =
+    isOutdated || (last.found && status && isSuperseded(last.found, status)) ? undefined : last.found;
+  const isInDoubt = isOutdated || (status?.stale ?? 0) > 0 || found?.isEqual === false;
+  const attempt = useRef<Promise<unknown> | undefined>(undefined);
+  const check = useLive(
+    async () => {
+      if (!isInDoubt) return;
+      if (performance.now() >= dueMs.current) attempt.current = verify();
+      await attempt.current;
+    },
+    2000,
+    `${isInDoubt} ${outage}`,
+  );
+  const verification: Evidence['verification'] = isOutdated ? 'pending' : found;
+  return {
+    status,
+    verification,
+    findings: found?.partitions ?? [],
+    verify,
+    failure: poll.failure ?? check.failure,
+  };
+}

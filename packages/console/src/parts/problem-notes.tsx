@@ -1,0 +1,17 @@
+/** The problems of the cluster, each with its remedy. */
+import type { Problem } from '../problems.ts';
+
+export function ProblemNotes({ problems }: { problems: readonly Problem[] }) {
+  return (
+    <div role="status">
+      {problems.length === 0 && (
+        <p class="note good">All nodes are up, and every partition has its replicas.</p>
+      )}
+      {problems.map(({ what, todo, isSevere }) => (
+        <p key={what} class={isSevere ? 'note severe' : 'note'}>
+          <strong>{what}</strong> {todo}
+        </p>
+      ))}
+    </div>
+  );
+}

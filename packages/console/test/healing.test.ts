@@ -1,0 +1,187 @@
+// What the Healing page says, without a browser. tests/system/console-healing.test.ts drives the page.
+import { expect, test } from 'vitest';
+import { placed } from '../src/healing/history/incidents.ts';
+import { conditionOf, linksOf, type NodeHealth, type Sample } from '../src/healing/network/links.ts';
+import { ringOf } from '../src/healing/network/ring.ts';
+import {
+  type Evidence,
+  isSuperseded,
+  type ProofStatus,
+  type Verification,
+  verdictOf,
+} from '../src/healing/proof/verdict.ts';
+import { describeCost, toneOf, worstOf } from '../src/healing/trees/comparison.ts';
+import { badgeOf, problemsOf } from '../src/problems.ts';
+
+const AT = '2026-01-05T12:00:00.000Z';
+const row = {
+  partitionId: 'orders',
+  replicas: ['a', 'b', 'c'],
+  verifiedAt: AT,
+  scrubbedAt: AT,
+  isCurrent: true,
+};
+const status: ProofStatus = {
+  total: 1,
+  stale: 0,
+  neverVerified: 0,
+  neverScrubbed: 0,
+  oldestVerifiedAt: AT,
+  oldestScrubbedAt: AT,
+  partitions: [row],
+};
+const equal: Verification = {
+  isEqual: true,
+  total: 1,
+  differing: 0,
+  uncompared: 0,
+  startedAt: AT,
+  durationMs: 2500,
+  nodes: [],
+  partitions: [],
+};
+const replicas = [0, 800, 0].map((missing, i) => ({
+  node: 'abc'.charAt(i),
+  records: 1000 - missing,
+  missing,
+}));
+const differing: Verification = {
+  ...equal,
+  isEqual: false,
+  differing: 1,
+  partitions: [{ partitionId: 'orders', isExact: true, replicas }],
+};
+const node = (id: string, rest: Partial<NodeHealth> = {}): NodeHealth => ({
+  id,
+  url: '',
+  status: 'UP',
+  ...rest,
+});
+
+test.each<[string, Partial<Evidence>]>([
+  ['good: All replicas are equal. 1 partition verified as of', {}],
+  ['good: All replicas are equal', { status: { ...status, stale: 1 }, verification: equal }],
+  ['neutral: Comparing', { status: { ...status, stale: 1 } }],
+  ['neutral: Comparing', { verification: 'pending' }],
+  ['neutral: Nothing to compare', { status: { ...status, total: 0, partitions: [] } }],
+  [
+    'neutral: Each partition has one replica',
+    { status: { ...status, partitions: [{ ...row, replicas: ['a'] }] } },
+  ],
+  ['warn: Not all replicas can be compared. c is unreachable', { down: ['c'], verification: equal }],
+  ['a, b, c and 3 more are unreachable', { status: { ...status, unreachable: [...'abcdef'] } }],
+  [
+    'compared. c has a hung disk',
+    { verification: { ...equal, isEqual: false, nodes: [{ node: 'c', problem: 'disk stalled' }] } },
+  ],
+  ['b lacks 800 records. Merkle repair waits', { verification: differing, isPaused: true }],
+  ['b lacks at least 800 records', { verification: { ...differing, differing: 5000 } }],
+])('verdict: %s', (expected, evidence) => {
+  const { tone, title, detail } = verdictOf({
+    status,
+    verification: undefined,
+    down: [],
+    isPaused: false,
+    ...evidence,
+  });
+  expect(`${tone}: ${title}. ${detail}`).toContain(expected);
+});
+
+test('verdict: only a later proof of every partition overrides a difference', () => {
+  const later = { ...status, oldestVerifiedAt: '2026-01-05T12:00:03.000Z' };
+  const proofs = [status, { ...status, oldestVerifiedAt: null }, { ...later, stale: 1 }, later];
+  expect(proofs.map((proof) => isSuperseded(differing, proof))).toEqual([false, false, false, true]);
+});
+
+test('health: while repair is paused, nothing is promised, and a recovery names the node that it waits for', () => {
+  const nodes = [
+    node('a', { isRepairPaused: true }),
+    node('b', { withoutVote: { partitions: 1, first: [], waitsFor: ['c'] } }),
+    node('c', { status: 'DOWN' }),
+  ];
+  const partitions = [
+    {
+      partitionId: 'orders',
+      records: 900,
+      replicas: [{ node: 'b', records: 100, state: 'behind' as const }],
+    },
+  ];
+  const said = JSON.stringify(
+    problemsOf({ status: 'DOWN', nodes, isRepairPaused: true }, { total: 1, differing: 1, partitions }),
+  );
+  expect(said).toMatch(/Repair is paused on a\..+800 records, and repair is paused.+waiting for c/);
+  expect(said).not.toContain('automatically');
+  expect(badgeOf({ status: 'UP', nodes: [], isRepairPaused: true }).text).toBe('Repair paused');
+  expect(badgeOf(undefined).text).toBe('Unknown');
+});
+
+test('diagram: a broken direction, traffic, a restarted counter, a stopped node and a hung disk', () => {
+  type Counters = Sample['links'][number];
+  const idle = {
+    state: 'up',
+    latencyMs: 1,
+    pendingHints: 0,
+    hintRecords: 0,
+    hintBytes: 0,
+    repairBytes: 0,
+  } as const;
+  const link = (from: string, to: string, rest: Partial<Counters> = {}): Counters => ({
+    from,
+    to,
+    ...idle,
+    ...rest,
+  });
+  const before = [link('a', 'b', { hintBytes: 9000 })];
+  const links = [
+    link('a', 'b', { repairBytes: 4096 }),
+    link('b', 'a', { state: 'silent', repairBytes: 4096 }),
+    link('a', 'c', { state: 'down', pendingHints: 4000 }),
+    link('b', 'c', { state: 'down' }),
+  ];
+  const nodes = [node('a'), node('b'), node('c', { status: 'DOWN' })];
+  expect(
+    linksOf({ atMs: 3000, links }, { atMs: 1000, links: before }, nodes).map((one) =>
+      Object.values(one).join(' '),
+    ),
+  ).toEqual([
+    'b a broken  broken',
+    'a b merkle 1 repair 2 KiB/s',
+    'a c waiting  4,000 hints waiting',
+    'b c offline  ',
+  ]);
+  expect(conditionOf(node('a', { flushes: 'stalled', steppedAside: 'disk' })).text).toBe('disk hung');
+});
+
+test.each([1, 2, 3, 4, 5, 6, 30, 100])('diagram: %i nodes fit and do not overlap', (count) => {
+  const { places, radius, viewBox } = ringOf(count);
+  for (const [i, { x, y }] of places.entries()) {
+    expect(Math.abs(x) + radius).toBeLessThan(-Number.parseFloat(viewBox));
+    for (const other of places.slice(0, i))
+      expect(Math.hypot(x - other.x, y - other.y)).toBeGreaterThan(2 * radius);
+  }
+});
+
+test('timeline: steps share one axis, even if they took no time', () => {
+  const spans = [
+    { startMs: 100, durationMs: 30 },
+    { startMs: 130, durationMs: 10 },
+  ];
+  expect(placed(spans)).toMatchObject([
+    { left: 0, width: 75 },
+    { left: 75, width: 25 },
+  ]);
+  expect(placed([{ startMs: 5, durationMs: 0 }])).toMatchObject([{ left: 0, width: 0 }]);
+});
+
+test('trees: the pair that differs is chosen, and writes in flight are neither equal nor a difference', () => {
+  expect(worstOf(differing.partitions)).toEqual({ partitionId: 'orders', pair: ['a', 'b'] });
+  expect(
+    toneOf({ from: 0, to: 249, digest1: 'aa', digest2: 'bb', records1: 2, records2: 1, differs: false }),
+  ).toBe('moving');
+  expect(describeCost({ bytesExchanged: 1024, partitionBytes: 2 ** 30 })).toContain(
+    "1 KiB, 0.000095% of the partition's 1 GiB",
+  );
+  expect(describeCost({ bytesExchanged: 90, partitionBytes: 0 })).toContain(
+    "90 B, against the partition's 0 B",
+  );
+});

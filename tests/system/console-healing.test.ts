@@ -1,0 +1,155 @@
+// The Healing page, in a real Chromium against real nodes.
+import { startCluster, type TestCluster } from '@mendlog/testing';
+import type { Browser, Locator, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { mendlog } from '../support/command.js';
+import { awkwardLog } from '../support/logs.js';
+import { freeBasePort } from '../support/ports.js';
+import { temporaryFolder } from '../support/temporary-folder.js';
+import { expectAccessible, launchChromium, openPage } from './support/console.js';
+import { button, heading } from './support/console-node.js';
+
+let browser: Browser;
+beforeAll(async () => {
+  browser = await launchChromium();
+});
+afterAll(() => browser.close());
+
+const write = (cluster: TestCluster, count: number) =>
+  cluster.client
+    .partition('orders')
+    .appendMany(Array.from({ length: count }, (_, i) => `${i}`.padEnd(200, '.')));
+const work = (page: Page, text: string | RegExp) =>
+  page.getByLabel('Records repaired').getByText(text).first().waitFor();
+
+/** Leaves node3 down, with repair paused and no hints for these records. */
+async function loseWrites(cluster: TestCluster, count: number): Promise<void> {
+  await cluster.client.cluster.pauseRepair();
+  await cluster.kill('node3');
+  await write(cluster, count);
+  let dropped = 0;
+  const drop = async () => {
+    for (const url of cluster.urls.slice(0, 2)) {
+      const response = await fetch(`${url}/api/hints/drop`, { method: 'POST', body: '{}' });
+      dropped += JSON.parse(await response.text()).dropped;
+    }
+    return dropped;
+  };
+  await expect.poll(drop, { timeout: 20_000 }).toBe(count);
+}
+
+async function pressByKeyboard(target: Locator, key = 'Tab'): Promise<void> {
+  const { keyboard } = target.page();
+  for (
+    let presses = 0;
+    !(await target.evaluate((element) => element === document.activeElement));
+    presses++
+  ) {
+    expect(presses).toBeLessThan(60);
+    await keyboard.press(key);
+  }
+  await keyboard.press('Enter');
+}
+
+async function expectAccessibleOnPhoneToo(page: Page): Promise<void> {
+  await page.setViewportSize({ width: 375, height: 800 });
+  await expectAccessible(page);
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await expectAccessible(page);
+}
+
+describe('healing page', { timeout: 120_000 }, () => {
+  test('by keyboard, a difference is followed down to its records, and then repaired', async () => {
+    await using cluster = await startCluster();
+    await write(cluster, 3000);
+    await using page = await openPage(browser, `${cluster.urls[0]}/#/healing`, { colorScheme: 'dark' });
+    await heading(page, 'All replicas are equal');
+    await loseWrites(cluster, 800);
+    await write(cluster, 3200);
+    await heading(page, 'Not all replicas can be compared');
+    await page.getByText('→ node3: 3,200 hints waiting').first().waitFor();
+    await expectAccessible(page);
+
+    await cluster.restart('node3');
+    await page.locator('.verdict', { hasText: 'node3 lacks 800 records' }).waitFor();
+    await page.getByRole('banner').getByText('Repair paused').waitFor();
+    expect(await page.getByText(/All up|automatically|Drop hints/).count()).toBe(0);
+    await page.getByText(/node3 lacks 800 records\. The comparison took .+% of the partition's/).waitFor();
+    await pressByKeyboard(page.getByRole('button', { name: /^Ids 3,000–3,999: differs/ }).first());
+    await page.getByText(/^Missing on node3:\s*3001\D/).waitFor();
+    await expectAccessibleOnPhoneToo(page);
+    await pressByKeyboard(button(page, 'Whole partition'));
+
+    await pressByKeyboard(button(page, 'Resume repair').first(), 'Shift+Tab');
+    await heading(page, 'All replicas are equal');
+    await page.getByText('and node3 hold the same records.').waitFor();
+    expect(await page.locator('.tree .bad').count()).toBe(0);
+    await work(page, 'Hints 3,200');
+    await work(page, 'Merkle repair 800');
+    await pressByKeyboard(button(page, 'Verify now'), 'Shift+Tab');
+    await page.getByText(/Compared 1 partition .+: no differences/).waitFor();
+  });
+
+  test('a job shows its progress, and can be paused, resumed and cancelled', async () => {
+    await using cluster = await startCluster({ healing: { bytesPerSecondMax: 50_000 } });
+    await write(cluster, 10);
+    await loseWrites(cluster, 30_000);
+    await cluster.restart('node3');
+    await cluster.client.cluster.resumeRepair();
+    await using page = await openPage(browser, `${cluster.urls[1]}/#/healing`);
+    const job = (state: string) =>
+      page.locator('.jobs li', { has: page.getByText(state, { exact: true }) }).first();
+    await job('running')
+      .getByText(/of about [\d,]+ records, [\d,]+\/s .+ left/)
+      .waitFor();
+    await expectAccessible(page);
+    await job('running').getByRole('button', { name: 'Pause' }).click();
+    await page.getByText('Repair of orders is paused.').waitFor();
+    await job('paused').getByRole('button', { name: 'Resume' }).click();
+    await page.getByText('Repair of orders is paused.').waitFor({ state: 'detached' });
+    await job('running').getByRole('button', { name: 'Cancel' }).click();
+    await job('cancelled').waitFor();
+  });
+
+  test('in the demo, a later visitor reads what the buttons broke and what repaired it', async () => {
+    using folder = temporaryFolder();
+    const port = await freeBasePort();
+    const args = ['demo', '--base-port', `${port}`, '--input', awkwardLog(folder.path, 'made.log')];
+    const demo = mendlog(args, { env: { TMPDIR: folder.path } });
+    try {
+      await expect.poll(() => demo.stdout, { timeout: 60_000 }).toContain('Ctrl-C');
+      await using page = await openPage(browser, `http://127.0.0.1:${port}/#/healing`);
+      const press = async (...names: string[]) => {
+        for (const name of names) {
+          await button(page, name).first().click();
+          await page.locator('button[aria-busy=true]').waitFor({ state: 'detached' });
+        }
+      };
+      await press('Pause repair', 'Keep writing', 'Kill node3');
+      await page
+        .getByText(/→ node3: .+ hints waiting/)
+        .first()
+        .waitFor();
+      await press('Drop hints', 'Start node3');
+      await heading(page, 'The replicas of 1 partition differ');
+      await expectAccessible(page);
+      await press('Read missed records', 'Resume repair', 'Corrupt a block');
+
+      await page.reload();
+      await heading(page, 'All replicas are equal');
+      await work(page, /Corruption repair \d/);
+      const outage = page.locator('.timeline > li', { hasText: 'node3 was down' }).first();
+      await outage
+        .getByLabel('Records repaired')
+        .getByText(/Read repair \d/)
+        .waitFor();
+      await outage.getByText('healed', { exact: true }).waitFor();
+      await outage.getByRole('button', { name: 'steps' }).click();
+      await outage.getByRole('link', { name: 'demo-traffic' }).waitFor();
+      await expectAccessibleOnPhoneToo(page);
+    } finally {
+      demo.kill('SIGINT');
+      await demo.ended;
+    }
+  });
+});

@@ -21,9 +21,9 @@ const request = async (method, route, body) => {
   if (!response.ok) throw new Error(await response.text());
   return await response.json();
 };
-const write = async (length) => {
+const write = async (length, randomSize = 48) => {
   const line = (_, order) =>
-    JSON.stringify({ order, status: 'paid', signature: randomBytes(128).toString('hex') });
+    JSON.stringify({ order, status: 'paid', signature: randomBytes(randomSize).toString('hex') });
   const response = await fetch(`${url}/api/write/orders`, {
     method: 'POST',
     body: Array.from({ length }, line).join('\n'),
@@ -38,7 +38,7 @@ const until = async (holds) => {
 const outage = async (node, { lost, hinted }) => {
   await request('POST', '/trpc/processes.kill', { node });
   await until(async () => (await request('GET', '/api/health')).status !== 'UP');
-  await write(lost);
+  await write(lost, 400);
   await until(async () => (await request('GET', '/api/hints/stats')).pending === lost);
   await request('POST', '/api/hints/drop', {});
   await write(hinted);
@@ -56,13 +56,14 @@ const dev = spawn(process.execPath, [main, 'dev', '--open', '--base-port', `${ba
 const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: ['--headless'] });
 try {
   await until(async () => (await request('GET', '/api/health')).status === 'UP');
-  const page = await browser.newPage({ viewport: { width: 1150, height: 985 }, deviceScaleFactor: 1.5 });
-  await write(6000);
+  const page = await browser.newPage({ viewport: { width: 1150, height: 1010 }, deviceScaleFactor: 1.5 });
+  await write(4000);
+  await write(3500);
   await page.goto(`${url}/#/healing`);
-  await page.getByText('All replicas are equal').waitFor();
+
   await outage('node3', { lost: 800, hinted: 3200 });
   await page.getByText('healed', { exact: true }).waitFor();
-  await outage('node2', { lost: 5500, hinted: 400 });
+  await outage('node2', { lost: 4000, hinted: 400 });
   await page
     .getByText(/→ node2: repair/)
     .first()

@@ -1,4 +1,5 @@
 // The Healing page, in a real Chromium against real nodes.
+import { createClient } from '@mendlog/client';
 import { startCluster, type TestCluster } from '@mendlog/testing';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -15,10 +16,12 @@ beforeAll(async () => {
 });
 afterAll(() => browser.close());
 
-const write = (cluster: TestCluster, count: number) =>
-  cluster.client
-    .partition('orders')
-    .appendMany(Array.from({ length: count }, (_, i) => `${i}`.padEnd(200, '.')));
+async function write({ urls }: TestCluster, length: number): Promise<void> {
+  // The cluster's own client retries after two seconds, which would store hints twice.
+  await using client = createClient({ nodes: urls, timeoutMs: 60_000 });
+  await client.partition('orders').appendMany(Array.from({ length }, (_, i) => `${i}`.padEnd(200, '.')));
+}
+
 const work = (page: Page, text: string | RegExp) =>
   page.getByLabel('Records repaired').getByText(text).first().waitFor();
 
@@ -76,7 +79,7 @@ describe('healing page', { timeout: 120_000 }, () => {
     expect(await page.getByText(/All up|automatically|Drop hints/).count()).toBe(0);
     await page.getByText(/node3 lacks 800 records\. The comparison took .+% of the partition's/).waitFor();
     await pressByKeyboard(page.getByRole('button', { name: /^Ids 3,000–3,999: differs/ }).first());
-    await page.getByText(/^Missing on node3:\s*3001\D/).waitFor();
+    await page.getByText(/^Missing on node3:\s*3001\s*3002/).waitFor();
     await expectAccessibleOnPhoneToo(page);
     await pressByKeyboard(button(page, 'Whole partition'));
 
@@ -91,9 +94,9 @@ describe('healing page', { timeout: 120_000 }, () => {
   });
 
   test('a job shows its progress, and can be paused, resumed and cancelled', async () => {
-    await using cluster = await startCluster({ healing: { bytesPerSecondMax: 50_000 } });
+    await using cluster = await startCluster({ healing: { bytesPerSecondMax: 20_000 } });
     await write(cluster, 10);
-    await loseWrites(cluster, 30_000);
+    await loseWrites(cluster, 10_000);
     await cluster.restart('node3');
     await cluster.client.cluster.resumeRepair();
     await using page = await openPage(browser, `${cluster.urls[1]}/#/healing`);

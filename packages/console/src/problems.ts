@@ -129,7 +129,7 @@ function pausesOf({ nodes, isRepairPaused }: Health): Problem[] {
   return [
     {
       what: `${subject} is paused${isPartial ? ` on ${few(paused)}` : ''}.`,
-      todo: 'Hints and read repair continue. Other differences remain until it is resumed on the Healing page.',
+      todo: 'Hints and read repair continue. Other differences remain until it is resumed.',
       delaysRepair: true,
     },
   ];

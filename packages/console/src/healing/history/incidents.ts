@@ -12,7 +12,7 @@ const MECHANISMS = [
 
 export const OUTCOMES: Readonly<Record<Incident['status'], { tone: string; text: string }>> = {
   ongoing: { tone: 'warn', text: 'ongoing' },
-  unverified: { tone: 'warn', text: 'not verified yet' },
+  unverified: { tone: 'warn', text: 'unverified' },
   equal: { tone: 'good', text: 'healed' },
   ended: { tone: 'neutral', text: 'ended' },
   lost: { tone: 'bad', text: 'no intact copy' },
@@ -23,6 +23,13 @@ export function workOf({ repairedBy }: Pick<Incident, 'repairedBy'>) {
   return MECHANISMS.map((one) => ({ ...one, records: repairedBy[one.key] })).filter(
     ({ records }) => records > 0,
   );
+}
+
+/** Missed records that have not arrived, so that the bar of an unfinished repair is not full. */
+export function outstandingOf({ status, entries, records }: Incident): number {
+  if (status !== 'ongoing' && status !== 'unverified') return 0;
+  const missed = entries.reduce((sum, entry) => sum + (entry.kind === 'hints-stored' ? entry.records : 0), 0);
+  return Math.max(0, missed - records);
 }
 
 /** Places spans on an axis that covers them all, in percent. */

@@ -4,7 +4,7 @@ import { api } from '../../api.ts';
 import { bytes, counted, instant, number } from '../../format-numbers-and-times.ts';
 import { useLive } from '../../live.ts';
 import { Card, FailureNote, Time } from '../../parts/basics.tsx';
-import { type Incident, OUTCOMES, placed, workOf } from './incidents.ts';
+import { type Incident, OUTCOMES, outstandingOf, placed, workOf } from './incidents.ts';
 
 const INCIDENTS_FIRST = 10;
 const INCIDENTS_MAX = 1000;
@@ -50,6 +50,7 @@ function IncidentItem({ incident }: { incident: Incident }) {
   const [isOpen, setIsOpen] = useState(false);
   const { tone, text } = OUTCOMES[incident.status];
   const work = workOf(incident);
+  const outstanding = outstandingOf(incident);
   return (
     <li class={tone}>
       <div class="buttons hint">
@@ -66,6 +67,7 @@ function IncidentItem({ incident }: { incident: Incident }) {
             {work.map(({ key, records }) => (
               <span key={key} class={key} style={{ flexGrow: records }} />
             ))}
+            {outstanding > 0 && <span class="outstanding" style={{ flexGrow: outstanding }} />}
           </div>
           <ul class="keys buttons" aria-label="Records repaired">
             {work.map(({ key, name, records }) => (
@@ -86,10 +88,13 @@ function Steps({ incident }: { incident: Incident }) {
   return (
     <div class="steps">
       <ol>
-        {placed(entries).map(({ id, kind, summary, startMs, left, width }) => (
+        {placed(entries).map(({ id, kind, summary, observer, startMs, left, width }) => (
           <li key={id}>
             <time title={instant(startMs)}>{instant(startMs).slice(11, 19)}</time>
-            <span>{summary}</span>
+            <span>
+              {summary}
+              {kind === 'node-down' && ` Seen by ${observer}.`}
+            </span>
             <span class="track">
               <span class={kind} style={{ marginLeft: `${left}%`, width: `${width}%` }} />
             </span>

@@ -33,7 +33,7 @@ export function describeProgress({ status, recordsRepaired, progress }: Job): st
   const done = progress?.recordsTotal
     ? `${number(recordsRepaired)} of about ${counted(progress.recordsTotal, 'record')}`
     : counted(recordsRepaired, 'record');
-  if (status !== 'RUNNING' || progress === undefined) return done;
+  if (status !== 'RUNNING' || progress === undefined) return `${done} repaired`;
   const { recordsPerSecond, bytesPerSecond, timeLeftMs } = progress;
   const left = timeLeftMs === null ? '' : `, ${duration(Math.max(timeLeftMs, 1000))} left`;
   return `${done}, ${number(Math.round(recordsPerSecond))}/s (${bytes(bytesPerSecond)}/s)${left}`;

@@ -13,6 +13,9 @@ export interface Sample {
 /** The most urgent first. `offline` means that one end is down, which is no fault of the link. */
 const KINDS = ['broken', 'slow', 'merkle', 'hints', 'waiting', 'offline', 'idle'] as const;
 
+/** Less than this is an exchange of digests, which equal replicas also have. */
+const REPAIR_BYTES_PER_SECOND_MIN = 1024;
+
 export interface Link {
   readonly from: string;
   readonly to: string;
@@ -39,7 +42,7 @@ export function linksOf(now: Sample, before: Sample | undefined, nodes: readonly
     const notes: Partial<Record<Link['kind'], string | false>> = {
       broken: isBroken && 'broken',
       slow: isOnline && state === 'slow' && 'slow',
-      merkle: repairRate > 0 && `repair ${bytes(repairRate)}/s`,
+      merkle: repairRate >= REPAIR_BYTES_PER_SECOND_MIN && `repair ${bytes(repairRate)}/s`,
       hints: hintRate > 0 && `hints ${bytes(hintRate)}/s`,
       waiting: pendingHints > 0 && `${counted(pendingHints, 'hint')} waiting`,
     };

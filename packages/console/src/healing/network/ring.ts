@@ -11,7 +11,7 @@ const WIDTH = 420;
 
 export function ringOf(count: number) {
   const isDetailed = count <= DETAILED_NODES_MAX;
-  const radius = isDetailed ? 44 : Math.min(12, 330 / count);
+  const radius = isDetailed ? 47 : Math.min(12, 330 / count);
   const [across, down] = count === 1 ? [0, 0] : isDetailed ? [160, count > 3 ? 150 : 125] : [130, 130];
   const places = Array.from({ length: count }, (_, i) => {
     const degrees = (360 * i) / count - (count === 2 ? 180 : 90);

@@ -4,7 +4,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { Action } from '../../parts/basics.tsx';
 import { describeVerification, type Verdict, type Verification } from './verdict.ts';
 
-const SIGNS = { good: '=', warn: '!', bad: '!', neutral: '…' } as const;
+const SIGNS = { good: '✓', warn: '!', bad: '!', neutral: '…' } as const;
 
 interface BannerProps {
   readonly verdict: Verdict;

@@ -81,13 +81,18 @@ function Records({ trees: { records, missingOnNode1, missingOnNode2 } }: { trees
     <>
       <h3>
         {isCut && 'The first '}
-        {counted(records.length, 'differing record')}, by version
+        {counted(records.length, 'differing record')}, by id
       </h3>
       {[...new Set(records.map(({ missingOn }) => missingOn))].map((node) => (
         <p key={node} class="versions buttons">
           {node === undefined ? 'With different contents:' : `Missing on ${node}:`}
           {records.map(
-            ({ version, missingOn }) => missingOn === node && <code key={version}>{version}</code>,
+            ({ version, missingOn }) =>
+              missingOn === node && (
+                <code key={version} title={`Version ${version}`}>
+                  {version.split('-')[0]}
+                </code>
+              ),
           )}
         </p>
       ))}

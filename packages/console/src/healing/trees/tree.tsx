@@ -36,20 +36,20 @@ export function Tree({ trees, side, open }: TreeProps) {
                 branch[`records${side}`],
                 toneOf(branch),
               ];
-              const label = `Ids ${describeRange(branch)}: ${BRANCH_WORDS[tone]}, ${counted(records, 'record')}`;
+              const label = `Ids ${describeRange(branch)}: ${BRANCH_WORDS[tone]}`;
               return (
                 <button
                   type="button"
                   class={records === 0 ? `${tone} hollow` : tone}
-                  title={`${label}, digest ${digest}`}
-                  aria-label={label}
+                  title={`${label}, ${counted(records, 'record')}, digest ${digest}`}
                   disabled={depth === 0 || tone === 'neutral'}
                   // Both trees open together, so the keyboard visits only one.
                   tabIndex={side === 1 ? 0 : -1}
                   onClick={() => open(branch)}
                 >
+                  <span class="unseen">{label}</span>
                   <code>{records === 0 ? '–' : digest.slice(0, depth < 2 ? 8 : 4)}</code>
-                  {depth < 2 ? number(records) : short(records)}
+                  {depth < 2 || records < 10_000 ? number(records) : short(records)}
                 </button>
               );
             })}

@@ -62,7 +62,7 @@ try {
   await page.goto(`${url}/#/healing`);
 
   await outage('node3', { lost: 800, hinted: 3200 });
-  await page.getByText('healed', { exact: true }).waitFor();
+  await page.locator('.timeline > .good', { hasText: 'node3 was down' }).first().waitFor();
   await outage('node2', { lost: 4000, hinted: 400 });
   await page
     .getByText(/→ node2: repair/)

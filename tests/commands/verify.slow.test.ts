@@ -4,7 +4,7 @@ import { TestCluster } from '../../packages/node/test/support/test-cluster.js';
 import { frame, groupOf } from '../../packages/storage/test/support/records.js';
 import { MAIN, startCommand } from '../support/command.js';
 
-test('verify: the samples of docs/verify.md run, and a difference or a stopped node fails the command', async () => {
+test('verify: the samples of docs/healing.md run, and a difference or a stopped node fails the command', async () => {
   await using cluster = await TestCluster.start(3, { writeTimeoutMs: 2000 });
   const run = async (script = '') => {
     const begin = `set -euo pipefail; mendlog() { '${process.execPath}' '${MAIN}' "$@"; }`;
@@ -13,8 +13,9 @@ test('verify: the samples of docs/verify.md run, and a difference or a stopped n
     });
     return await command.ended;
   };
-  const page = readFileSync(new URL('../../docs/verify.md', import.meta.url), 'utf8');
-  const [sample, output, times] = [...page.matchAll(/```\w+\n([^`]+)```/g)].map(([, text]) => text);
+  const page = readFileSync(new URL('../../docs/healing.md', import.meta.url), 'utf8');
+  const section = page.slice(page.indexOf('## Verifying the replicas'));
+  const [sample, output, times] = [...section.matchAll(/```\w+\n([^`]+)```/g)].map(([, text]) => text);
   expect(await run(sample)).toMatchObject({ status: 0, stdout: output });
   expect((await run(times)).stdout).toMatch(/^orders\t\S+Z\tnever\tn\d,n\d,n\d\n$/);
   expect(await run('mendlog verify unknown')).toMatchObject({ status: 2 });

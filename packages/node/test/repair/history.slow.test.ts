@@ -58,7 +58,7 @@ test(
     const run = async (...flags: string[]) =>
       (await runMendlog(['history', '--cluster', cluster.urlOf('n2'), ...flags])).stdout;
     const [, , summary] = (await run('--since', '12h')).trimEnd().split('\t');
-    expect(timeless(docBlocks('healing-history.md', 'text')[0])).toContain(`${timeless(summary)}\n`);
+    expect(timeless(docBlocks('healing.md', 'text')[0])).toContain(`${timeless(summary)}\n`);
     expect(JSON.parse(await run('audit', '--json'))).toMatchObject({ repairedBy: { hints: 0, merkle: 800 } });
     expect(await run('--entries')).toMatch(/\thints-replayed\tn3\tn3\t\d+\t3200\t\d+\tlogs\n/);
     expect((await client.cluster.history({ since: new Date() })).incidents).toEqual([]);

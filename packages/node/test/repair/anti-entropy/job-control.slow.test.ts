@@ -222,14 +222,15 @@ describe('job control', { timeout: 90_000 }, () => {
     await cluster.converged();
   });
 
-  test('the commands of docs/repair.md work in order', async () => {
+  test('the commands of docs/healing.md work in order', async () => {
     await using cluster = await TestCluster.start(2, SLOW);
     await store(cluster, ['n1']);
     const jobId = await queueOn(cluster, 'n2');
     await jobWhere(cluster.client('n1').cluster, isCopying);
-    const page = readFileSync(new URL('../../../../../docs/repair.md', import.meta.url), 'utf8');
+    const page = readFileSync(new URL('../../../../../docs/healing.md', import.meta.url), 'utf8');
+    const section = page.slice(page.indexOf('## Controlling repair'));
     const output: string[] = [];
-    for (const [, line = ''] of page.matchAll(/^mendlog (.*)$/gm)) {
+    for (const [, line = ''] of section.matchAll(/^mendlog (.*)$/gm)) {
       const ending = await runMendlog([
         ...line.replace('"$JOB"', jobId).split(' '),
         '--cluster',

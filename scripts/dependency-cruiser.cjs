@@ -52,7 +52,7 @@ const LAYERS = {
     'api',
     'process',
   ],
-  'node/src/repair': ['transfer', 'hints', 'anti-entropy', 'recovery', 'merkle-view'],
+  'node/src/repair': ['history', 'transfer', 'hints', 'anti-entropy', 'recovery', 'proof', 'merkle-view'],
   'node/src/api': ['access', 'overload', 'metrics', 'ingest', 'calls', 'http'],
   'storage/src': [
     'bytes',

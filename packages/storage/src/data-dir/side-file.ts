@@ -6,6 +6,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { codeOf, messageOf } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { z } from 'zod';
 import { checkedJson, parseCheckedJson } from './checked-json.js';
 
@@ -57,12 +58,12 @@ export class SideFile<Content extends object> {
     if (this.#isWriting || this.#isClosed) return Promise.resolve(false);
     this.#isWriting = true;
     this.#saving = new Promise((resolve) => {
-      const timer = setTimeout(() => {
+      const timer = systemRuntime.setTimeout(() => {
         this.#report('cannot be saved: the disk does not respond');
         resolve(false);
       }, STALL_MS);
       void this.#write(content).then((isSaved) => {
-        clearTimeout(timer);
+        systemRuntime.clearTimeout(timer);
         this.#isWriting = false;
         resolve(isSaved);
       });

@@ -1,6 +1,7 @@
+import { NO_TIME } from '@mendlog/query';
 import { expect, test } from 'vitest';
 import { findEventTimes } from '../../src/engine/encoding/compress-blocks.js';
-import { joinEventTimes, packEventTimes, unpackEventTimes } from '../../src/engine/encoding/event-times.js';
+import { joinEventTimes, packEventTimes } from '../../src/engine/encoding/event-times.js';
 import { lineFrame } from '../support/log-lines.js';
 import { groupOf } from '../support/records.js';
 
@@ -22,5 +23,10 @@ test('event times: those of merged blocks equal those of all their records', () 
 test('event times: a merged block inherits none if a part has none, or outdated ones', () => {
   const known = timesOf(...LINES);
   expect(joinEventTimes([known, undefined])).toBeUndefined();
-  expect(joinEventTimes([known, packEventTimes({ ...unpackEventTimes(known), rules: 0 })])).toBeUndefined();
+  expect(
+    joinEventTimes([
+      known,
+      packEventTimes({ rules: 0, times: NO_TIME, detectedTimes: { absolute: NO_TIME, local: NO_TIME } }),
+    ]),
+  ).toBeUndefined();
 });

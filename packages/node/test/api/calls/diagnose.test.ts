@@ -3,9 +3,16 @@ import { loadMatcher } from '@mendlog/merkle';
 import { ALL_TIME, readingOf } from '@mendlog/query';
 import { expect, test } from 'vitest';
 import { diagnose } from '../../../src/api/calls/search/diagnosis/diagnose.js';
+import { Findings } from '../../../src/api/calls/search/diagnosis/findings.js';
+import type { QueryScope } from '../../../src/api/calls/search/query-scope.js';
 
 test('a result says so when the replicas fail before its warnings are found', async () => {
-  const scope = {
+  const fail = () => Promise.reject(new MendlogError('UNAVAILABLE', 'no quorum'));
+  const scope: QueryScope = {
+    prefix: '',
+    findings: new Findings(performance),
+    confirmations: () => ({ confirmed: 2, total: 3 }),
+    neighbours: fail,
     matcher: loadMatcher(),
     window: ALL_TIME,
     nowMs: 0,
@@ -13,7 +20,7 @@ test('a result says so when the replicas fail before its warnings are found', as
     readingOf: () => readingOf(),
     pace: () => undefined,
     sample: async () => {},
-    search: () => Promise.reject(new MendlogError('UNAVAILABLE', 'no quorum')),
+    search: fail,
   };
   expect(
     await diagnose(scope, { q: 'staus:500' }, { rows: [], partitions: ['web'], records: { hits: [] } }),

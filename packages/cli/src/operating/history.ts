@@ -1,6 +1,7 @@
 /** `mendlog history`: lists what went wrong in the cluster, and what repaired it. */
 import type { HealingEntry, HealingIncident } from '@mendlog/node';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { rejectUnknownPartition } from '../connection/require-partition.js';
 import { type Columns, printRows, sizeCell } from '../terminal/table.js';
 import { safeText } from '../terminal/terminal-text.js';
 
@@ -42,8 +43,10 @@ export async function runHistory(
     signal,
   });
   const notes = [...warnings];
-  if (incidents.length === 0) notes.push('No incidents were found.');
-  else if (options.entries)
+  if (incidents.length === 0) {
+    await rejectUnknownPartition(running.client, partition, signal);
+    notes.push('No incidents were found.');
+  } else if (options.entries)
     printRows(
       incidents.flatMap(({ entries }) => entries),
       ENTRY_COLUMNS,

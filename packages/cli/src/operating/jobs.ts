@@ -22,6 +22,8 @@ export async function runJobs(options: JobsCommandOptions, signal: AbortSignal):
   const pages = await nodes.request<Jobs>(`/api/coordinator/jobs?${query}`);
   const jobs = pages.flatMap((page) => page.jobs).sort((a, b) => (a.createdAt < b.createdAt ? 1 : -1));
   printRows(jobs.slice(0, limit), COLUMNS, options);
+  if (jobs.length > limit || pages.some(({ next }) => next !== undefined))
+    process.stderr.write('There are older jobs: raise --limit, or filter with --status.\n');
   nodes.warnUnreachable('jobs');
   warnIfPaused(cluster.health);
   return 0;

@@ -1,9 +1,11 @@
 /** `mendlog verify` and `mendlog repair --preview`: compare the replicas without repairing them. */
 import type { Client } from '@mendlog/client';
-import type { ProofStatus, Verification } from '@mendlog/node';
+import type { Health, ProofStatus, Verification } from '@mendlog/node';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { rejectUnknownPartition } from '../connection/require-partition.js';
 import { counted } from '../terminal/format-numbers.js';
 import { type Columns, printRows } from '../terminal/table.js';
+import { warnIfPaused } from './paused-repair.js';
 
 export interface VerifyCommandOptions extends ClusterOptions {
   readonly status?: boolean;
@@ -30,7 +32,8 @@ export async function runVerify(
     if (rows.length > 0)
       printRows(rows, { ...MISSING, first: (row) => row.firstMissing, problem: (row) => row.problem }, {});
     warnIncomplete(result);
-    (result.isEqual ? process.stdout : process.stderr).write(`${conclusionOf(result)}\n`);
+    (result.isEqual ? process.stdout : process.stderr).write(`${conclusionOf(result, cluster.health)}\n`);
+    warnIfPaused(cluster.health);
   }
   return result.isEqual ? 0 : 1;
 }
@@ -49,7 +52,7 @@ export async function runPreview(
   printRows(rows, MISSING, options);
   warnIncomplete(result);
   if (result.isEqual) process.stderr.write('No replica is missing any records.\n');
-  else if (rows.length === 0) process.stderr.write(`${conclusionOf(result)}\n`);
+  else if (rows.length === 0) process.stderr.write(`${conclusionOf(result, cluster.health)}\n`);
   return 0;
 }
 
@@ -73,11 +76,15 @@ function warnIncomplete({ nodes, partitions }: Verification): void {
   for (const line of lines) process.stderr.write(`${line}\n`);
 }
 
-function conclusionOf({ isEqual, total, differing, uncompared }: Verification): string {
+function conclusionOf(
+  { isEqual, total, differing, uncompared }: Verification,
+  { isRepairPaused }: Health,
+): string {
   const checked = `${counted(total, 'partition')} checked`;
   if (isEqual)
     return total === 0 ? 'There are no partitions to verify.' : `${checked}: all replicas are equal.`;
-  const remedy = differing > 0 ? 'Run mendlog repair.' : 'See mendlog status.';
+  const repair = isRepairPaused ? 'Resume repair, and then run mendlog repair.' : 'Run mendlog repair.';
+  const remedy = differing > 0 ? repair : 'See mendlog status.';
   return `${checked}: ${differing} with differences, ${uncompared} not fully compared. ${remedy}`;
 }
 
@@ -92,6 +99,7 @@ async function printTimes(
     page = await client.cluster.proof({ ...selection, limit: PAGE_PARTITIONS, cursor: page?.next });
     rows.push(...page.partitions);
   } while (page.next !== undefined);
+  if (rows.length === 0) await rejectUnknownPartition(client, selection.partition, selection.signal);
   printRows(
     rows,
     {

@@ -1,6 +1,6 @@
 // What the Healing page says, without a browser. tests/system/console-healing.test.ts drives the page.
 import { expect, test } from 'vitest';
-import { placed } from '../src/healing/history/incidents.ts';
+import { type Incident, minorOf, placed } from '../src/healing/history/incidents.ts';
 import { conditionOf, linksOf, type NodeHealth, type Sample } from '../src/healing/network/links.ts';
 import { ringOf } from '../src/healing/network/ring.ts';
 import {
@@ -184,4 +184,22 @@ test('trees: the pair that differs is chosen, and writes in flight are neither e
   expect(describeCost({ bytesExchanged: 90, partitionBytes: 0 })).toContain(
     "90 B, against the partition's 0 B",
   );
+});
+
+test('timeline: brief restarts make way for repairs, long outages and open incidents', () => {
+  const incident = (
+    status: Incident['status'],
+    kind: Incident['entries'][number]['kind'],
+    durationMs = 3000,
+  ) => ({ status, entries: [{ kind, durationMs }] });
+  const brief = [incident('equal', 'node-down'), incident('ended', 'repair-paused')];
+  const repaired = incident('equal', 'corruption-repaired');
+  const others = [
+    incident('ongoing', 'node-down'),
+    incident('unverified', 'node-down'),
+    incident('equal', 'node-down', 60_000),
+  ];
+  expect(minorOf([...brief, repaired, ...others])).toEqual(brief);
+  expect(minorOf([...brief, repaired])).toEqual([]);
+  expect(minorOf([...brief, ...brief, ...brief])).toEqual([]);
 });

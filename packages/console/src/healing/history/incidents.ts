@@ -18,6 +18,24 @@ export const OUTCOMES: Readonly<Record<Incident['status'], { tone: string; text:
   lost: { tone: 'bad', text: 'no intact copy' },
 };
 
+type Entry = Incident['entries'][number];
+
+const INCIDENTS_IN_VIEW = 4;
+const BRIEF_MS = 60_000;
+const ROUTINE: readonly Entry['kind'][] = ['node-down', 'stepped-aside', 'repair-paused', 'replicas-equal'];
+
+/** Brief restarts and pauses that needed no repair, if they would push other incidents out of view. */
+export function minorOf<
+  One extends { status: Incident['status']; entries: readonly Pick<Entry, 'kind' | 'durationMs'>[] },
+>(incidents: readonly One[]): One[] {
+  const minor = incidents.filter(
+    ({ status, entries }) =>
+      (status === 'equal' || status === 'ended') &&
+      entries.every(({ kind, durationMs }) => ROUTINE.includes(kind) && durationMs < BRIEF_MS),
+  );
+  return incidents.length > INCIDENTS_IN_VIEW && minor.length < incidents.length ? minor : [];
+}
+
 /** The mechanisms that delivered records. */
 export function workOf({ repairedBy }: Pick<Incident, 'repairedBy'>) {
   return MECHANISMS.map((one) => ({ ...one, records: repairedBy[one.key] })).filter(

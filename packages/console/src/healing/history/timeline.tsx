@@ -4,9 +4,9 @@ import { api } from '../../api.ts';
 import { bytes, counted, instant, number } from '../../format-numbers-and-times.ts';
 import { useLive } from '../../live.ts';
 import { Card, FailureNote, Time } from '../../parts/basics.tsx';
-import { type Incident, OUTCOMES, outstandingOf, placed, workOf } from './incidents.ts';
+import { type Incident, minorOf, OUTCOMES, outstandingOf, placed, workOf } from './incidents.ts';
 
-const INCIDENTS_FIRST = 10;
+const INCIDENTS_FIRST = 20;
 const INCIDENTS_MAX = 1000;
 
 export function Timeline() {
@@ -19,8 +19,20 @@ export function Timeline() {
     setLimit(Math.min(5 * limit, INCIDENTS_MAX));
     refresh();
   };
+  const [showsMinor, setShowsMinor] = useState(false);
+  const minor = new Set(minorOf(value?.incidents ?? []));
+  const shown = value?.incidents.filter((incident) => showsMinor || !minor.has(incident));
   return (
-    <Card title="History">
+    <Card
+      title="History"
+      aside={
+        minor.size > 0 && (
+          <button type="button" class="plain" onClick={() => setShowsMinor(!showsMinor)}>
+            {showsMinor ? 'Hide' : 'Show'} {counted(minor.size, 'minor incident')}
+          </button>
+        )
+      }
+    >
       <FailureNote failure={failure} />
       {value?.incidents.length === 0 && (
         <p class="hint">
@@ -29,7 +41,7 @@ export function Timeline() {
         </p>
       )}
       <ol class="timeline">
-        {value?.incidents.map((incident) => (
+        {shown?.map((incident) => (
           <IncidentItem key={incident.id} incident={incident} />
         ))}
       </ol>

@@ -51,8 +51,8 @@ export function verdictOf({ status, verification, down, isPaused }: Evidence): V
   if (status.total === 0)
     return verdict('neutral', 'Nothing to compare yet', 'The first write creates a partition.');
   const scrubbed = status.oldestScrubbedAt
-    ? `All were scrubbed since ${time(status.oldestScrubbedAt)}.`
-    : `${counted(status.neverScrubbed, 'partition')} not scrubbed yet.`;
+    ? `All were checked for corruption since ${time(status.oldestScrubbedAt)}.`
+    : `${counted(status.neverScrubbed, 'partition')} not checked for corruption yet.`;
   if (status.partitions.every(({ replicas }) => replicas.length === 1))
     return verdict(
       'neutral',

@@ -38,7 +38,8 @@ const until = async (holds) => {
 const outage = async (node, { lost, hinted }) => {
   await request('POST', '/trpc/processes.kill', { node });
   await until(async () => (await request('GET', '/api/health')).status !== 'UP');
-  await write(lost, 400);
+  // A request holds at most 2 MiB.
+  for (let left = lost; left > 0; left -= 2000) await write(Math.min(left, 2000), 400);
   await until(async () => (await request('GET', '/api/hints/stats')).pending === lost);
   await request('POST', '/api/hints/drop', {});
   await write(hinted);

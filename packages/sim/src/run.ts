@@ -32,9 +32,11 @@ import { differenceOfStores } from './storage/compare-stores.js';
 import { runStorage } from './storage/run-storage.js';
 import { ConsumersWorkload } from './workloads/consumers.js';
 import { ControlsWorkload } from './workloads/controls.js';
+import { HealingHistoryWorkload } from './workloads/healing-history.js';
 import { idempotencyWorkloads } from './workloads/idempotency.js';
 import { MembersWorkload } from './workloads/members.js';
 import { PartitionsWorkload } from './workloads/partitions.js';
+import { ProofWorkload } from './workloads/proof.js';
 import { Recorder } from './workloads/recorder.js';
 import { RecordsWorkload } from './workloads/records.js';
 import { retentionWorkload } from './workloads/retention.js';
@@ -187,6 +189,7 @@ function workloadsOf(context: WorkloadContext): Workload[] {
       : Array.from({ length: clients }, (_, i) => new Kind(i + 1, context))),
     ...(simulation === 'retention' ? [retentionWorkload(context)] : []),
     ...(simulation === 'controls' ? [new ControlsWorkload(context)] : []),
+    ...(simulation === 'proof' ? [new ProofWorkload(context), new HealingHistoryWorkload(context)] : []),
     ...(simulation === 'rules' ? [rulesWorkload(context)] : []),
     ...(simulation === 'consumers' ? [new ConsumersWorkload(context)] : []),
     ...(simulation === 'search' ? [1, 2, 3].map((i) => new SearchWorkload(clients + i, context)) : []),

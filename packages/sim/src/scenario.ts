@@ -44,6 +44,7 @@ export const SIMULATIONS = [
   'idempotency',
   'rollbacks',
   'late-jobs',
+  'proof',
 ] as const;
 export type Simulation = (typeof SIMULATIONS)[number];
 
@@ -139,6 +140,21 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     const base = recordsScenario(random, 'anti-entropy alone');
     const node = { ...base.node, healing: { bytesPerSecondMax: 20_000 } };
     return { ...base, node, simulation: 'controls', blocked: [], epilogue: 'no epilogue' };
+  },
+
+  /** Long and quiet, because a verified time takes several polls to advance. */
+  proof(random) {
+    const base = recordsScenario(random, random.of([HEALINGS[0], HEALINGS[2]]));
+    return {
+      ...base,
+      simulation: 'proof',
+      node: { ...base.node, access: 'open', scrub: { pauseMs: 3000 } },
+      clients: 2,
+      durationMs: random.between(12_000, 24_000),
+      thinkMsMax: random.of([400, 1200]),
+      blocked: [],
+      epilogue: 'no epilogue',
+    };
   },
 
   partitions(random) {

@@ -78,6 +78,15 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     });
   });
 
+  test('simulator: verified times and the healing history are true, and settle (I26)', async () => {
+    await sweep('proof', 20, (perRun) => {
+      for (const name of ['history ok', 'proof ok', 'verified time advanced', 'incident'])
+        expect(perRun(name), name).toBeGreaterThan(1);
+      for (const name of ['verify ok', 'claim during a gap', 'deliveries checked', 'history overfilled'])
+        expect(perRun(name), name).toBeGreaterThan(0);
+    });
+  });
+
   test('simulator: a search misses no acknowledged match', async () => {
     await sweep('search', 20, (perRun) => {
       expect(perRun('search ok')).toBeGreaterThan(10);

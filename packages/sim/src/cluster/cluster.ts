@@ -61,6 +61,7 @@ export class Cluster {
         callsMax,
         hasBlockStore: scenario.hasBlockStore,
         hasLogs: scenario.hasLogs,
+        keepsHistory: scenario.simulation === 'proof',
         isRemoved: () => this.isRemoved(id),
       });
     });

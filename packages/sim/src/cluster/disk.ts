@@ -63,6 +63,10 @@ export class Disk {
   readonly flushed: MemoryStore;
   /** By `recordName`. */
   readonly corrupt = new Map<string, StoredRecord>();
+  /** The text of each file beside the store. */
+  readonly sideFiles: Map<string, string>;
+  /** How many records it has added, by their source. Hints arrive as writes. */
+  readonly gained = { write: 0, repair: 0, replica: 0 };
   /** It was rolled back, and its node has not noticed yet. */
   isStale = false;
   /** When another disk replaced it. */
@@ -87,6 +91,7 @@ export class Disk {
     this.#world = world;
     this.meta = meta;
     this.contents = source?.contents.copy() ?? new MemoryDisk();
+    this.sideFiles = new Map(source?.sideFiles);
     this.volume = source?.volume && new BlockVolume(world, source.volume);
     this.storeOptions = {
       get storeId() {

@@ -7,9 +7,11 @@ import type { Log, NodeOptions } from '@mendlog/node';
 import {
   NO_DISK,
   type NodeHandlers,
+  NodeHealingHistory,
   type ReplicationObserver,
   type RunningNode,
   startNode,
+  startProofTask,
 } from '@mendlog/node/internal';
 import type { BlockStore } from '@mendlog/storage/engine';
 import { BlockVolume } from '../storage/block-volume.js';
@@ -20,6 +22,7 @@ import { Disk, kernel } from './disk.js';
 import { notesOf, SimLineage } from './metadata.js';
 import { openMirrored } from './mirrored-store.js';
 import { createServer } from './server.js';
+import { sideFilesOn } from './side-files.js';
 import { SimStore, type StoreObserver } from './store.js';
 
 /** How checks watch a node. */
@@ -39,6 +42,8 @@ export interface MachineOptions {
   readonly callsMax: number;
   readonly hasBlockStore: boolean | undefined;
   readonly hasLogs: boolean | undefined;
+  /** It runs the healing history and polls for proof, as real nodes do. */
+  readonly keepsHistory: boolean;
   /** Whether the cluster has removed it, so that it must not start. */
   readonly isRemoved: () => boolean;
 }
@@ -107,6 +112,10 @@ export class Machine {
         openStorage: async ({ secrets }) => ({
           ...storage,
           secrets: { hashSecret: secrets.meant, accepted: [secrets.meant], sealed: [] },
+        }),
+        ...(this.#options.keepsHistory && {
+          openHistory: (context) => new NodeHealingHistory(sideFilesOn(disk, process), context),
+          startProofTask: (replica) => startProofTask(replica, sideFilesOn(disk, process)),
         }),
         createServer: (options) => {
           if ('peer' in options.answers) observer.serving(this, options.answers);

@@ -118,6 +118,7 @@ export class SimStore extends MemoryStore {
     }));
     return this.#write(async (store) => {
       const result = store.applyNow(copies, hints, source);
+      this.#disk.gained[typeof source === 'object' ? 'replica' : (source ?? 'write')] += result.added;
       for (const group of copies) {
         this.#changed.add(group.partition);
         this.#rewriteCorrupt(store, group);

@@ -71,6 +71,7 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
     loseData(context, () => {
       const { disk, takenMs } = copyOfSnapshot(context);
       disk.renew();
+      disk.sideFiles.clear();
       Object.assign(disk.meta, { isRenewed: false, backupMs: takenMs, trustedMs: undefined });
       return disk;
     }),

@@ -22,6 +22,7 @@ import {
   wrongClocks,
 } from './needs.js';
 import { PROGRESS_MUTATIONS } from './progress-mutations.js';
+import { PROOF_MUTATIONS } from './proof-mutations.js';
 import { STORAGE_MUTATIONS } from './storage-mutations.js';
 
 export const MUTATIONS: readonly Mutation[] = [
@@ -864,5 +865,6 @@ export const MUTATIONS: readonly Mutation[] = [
   },
   ...IDEMPOTENCY_MUTATIONS,
   ...PROGRESS_MUTATIONS,
+  ...PROOF_MUTATIONS,
   ...STORAGE_MUTATIONS,
 ];

@@ -16,7 +16,7 @@ export interface Workload {
   write?(): Promise<boolean>;
   /** The same for reads, once the replicas have converged. */
   read?(): Promise<boolean>;
-  /** Stages a fault of its own on the healed cluster, in runs that have no other epilogue. */
+  /** Stages a fault or a check of its own on the healed cluster, in runs that have no other epilogue. */
   epilogue?(): Promise<void>;
   close(): Promise<void>;
 }

@@ -14,7 +14,7 @@ const BYTES_MAX = 64 * 1024 * 1024;
 /** A save that takes longer is reported, and no longer delays a shutdown. */
 const STALL_MS = 3000;
 
-interface SideFileOptions<Content> {
+export interface SideFileOptions<Content> {
   readonly name: string;
   /** It should begin with a format number. */
   readonly shape: z.ZodType<Content>;

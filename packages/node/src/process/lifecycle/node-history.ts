@@ -1,6 +1,5 @@
 /** Runs the healing history of a node: loads it, watches the replica, and saves and copies it in the background. */
 import type { CompleteStore } from '@mendlog/core';
-import { SideFile } from '@mendlog/storage/data-dir';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { z } from 'zod';
 import type { Metrics } from '../../api/metrics/metrics.js';
@@ -13,6 +12,7 @@ import { HistoryCopies } from '../../repair/history/history-copies.js';
 import { recordEquality } from '../../repair/history/record-equality.js';
 import { StateWatcher } from '../../repair/history/state-watcher.js';
 import type { Replica } from '../../replica/replica-lifecycle.js';
+import type { OpenSideFile, SideFilePort } from './side-files.js';
 
 const WATCH_MS = 250;
 const SAVE_MS = 1000;
@@ -35,18 +35,15 @@ export class NodeHealingHistory {
     readonly recorder: HealingRecorder;
     readonly deliveries: DeliveryCounter;
   };
-  readonly #file: SideFile<Saved> | undefined;
+  readonly #file: SideFilePort<Saved> | undefined;
   #savedRevision: number;
   #tasks: PeriodicTask[] = [];
   #copies: HistoryCopies | undefined;
 
-  /** Without a data directory, the history is not saved. */
-  constructor(dataDir: string | undefined, { runtime, self, store, metrics, log }: HistoryContext) {
+  /** Without `openFile`, the history is not saved. */
+  constructor(openFile: OpenSideFile | undefined, { runtime, self, store, metrics, log }: HistoryContext) {
     const onProblem = (problem: string): void => log.warn('the healing history is incomplete', { problem });
-    this.#file =
-      dataDir === undefined
-        ? undefined
-        : new SideFile(dataDir, { name: 'history.json', shape: HistoryFile, onProblem });
+    this.#file = openFile?.({ name: 'history.json', shape: HistoryFile, onProblem });
     const saved = this.#file?.load()?.entries ?? [];
     const loadProblem = this.#file?.problem;
     const recorder = new HealingRecorder({

@@ -1,10 +1,10 @@
 /** Keeps a node's proof ledger current, and saves it. After a crash the saved times are older, and still true. */
 import { messageOf } from '@mendlog/core';
-import { SideFile } from '@mendlog/storage/data-dir';
 import { z } from 'zod';
 import { PeriodicTask } from '../../common/periodic-task.js';
 import type { SavedProofs } from '../../repair/proof/proof-ledger.js';
 import type { Replica } from '../../replica/replica-lifecycle.js';
+import type { OpenSideFile } from './side-files.js';
 
 const POLL_MS = 2000;
 const SAVE_MS_MIN = 10_000;
@@ -28,11 +28,13 @@ const shape: z.ZodType<Content> = z.object({
   scrubs: z.array(z.tuple([z.string(), z.number()])),
 });
 
-export function startProofTask(replica: Replica, dataDir: string | undefined): { close(): Promise<void> } {
+export function startProofTask(
+  replica: Replica,
+  openFile: OpenSideFile | undefined,
+): { close(): Promise<void> } {
   const { runtime, store, proofs, proofExchange, log } = replica;
   const onProblem = (problem: string) => log.warn('the times of verification are not kept', { problem });
-  const file =
-    dataDir === undefined ? undefined : new SideFile(dataDir, { name: 'proof.json', shape, onProblem });
+  const file = openFile?.({ name: 'proof.json', shape, onProblem });
   const loaded = file?.load();
   if (loaded?.storeId === store.storeId) proofs.restore(loaded);
 

@@ -9,6 +9,7 @@ import { NodeHealingHistory } from './node-history.js';
 import { type RunningNode, startNode } from './node-lifecycle.js';
 import { openNodeStore } from './node-store.js';
 import { startProofTask } from './proof-task.js';
+import { sideFilesIn } from './side-files.js';
 
 export function startSystemNode(options: NodeOptions): Promise<RunningNode<ApiServer>> {
   return startNode(options, {
@@ -18,8 +19,9 @@ export function startSystemNode(options: NodeOptions): Promise<RunningNode<ApiSe
     matcher: loadMatcher(),
     scanHelper: scanThread,
     openStorage: (context) => openNodeStore(options, context),
-    openHistory: (context) => new NodeHealingHistory(options.store ? undefined : options.dataDir, context),
-    startProofTask: (replica) => startProofTask(replica, options.dataDir),
+    openHistory: (context) =>
+      new NodeHealingHistory(options.store ? undefined : sideFilesIn(options.dataDir), context),
+    startProofTask: (replica) => startProofTask(replica, sideFilesIn(options.dataDir)),
     createServer: createApiServer,
   });
 }

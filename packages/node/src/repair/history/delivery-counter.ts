@@ -60,6 +60,7 @@ export class DeliveryCounter {
     try {
       const result = await apply();
       if (kind === 'merkle-repair' && expected.length > 0) this.merkleRecords += result.added;
+      // @mutation duplicates-count-as-delivered
       this.#record(kind, upTo(result.added, expected), startMs);
       const left = new Set(this.#corruptAmong(groups).map(({ name }) => name));
       this.#record(

@@ -1,0 +1,109 @@
+/**
+ * An operator who reads the healing history.
+ *
+ * I26: it counts no more deliveries than a node's stores have gained. After healing, every incident ends, and each
+ * node's entries are copied and within their bound.
+ */
+import type { Client } from '@mendlog/client';
+import { HISTORY_ENTRIES_MAX, type HistoryEntry, totalOf } from '@mendlog/core/repair';
+import type { Cluster } from '../cluster/cluster.js';
+import type { Machine } from '../cluster/machine.js';
+import { attempt } from './attempt.js';
+import type { Workload, WorkloadContext } from './workload.js';
+
+const SOURCES = [
+  ['hints-replayed', 'write'],
+  ['read-repair', 'repair'],
+  ['merkle-repair', 'replica'],
+] as const;
+const COPIES = 2;
+const HOUR_MS = 3_600_000;
+
+export class HealingHistoryWorkload implements Workload {
+  readonly #cluster: Cluster;
+  readonly #client: Client;
+  readonly #isOverfilled: boolean;
+
+  constructor({ cluster }: WorkloadContext) {
+    this.#cluster = cluster;
+    this.#client = cluster.connect('history operator');
+    this.#isOverfilled = cluster.world.random.chance(0.15);
+    if (this.#isOverfilled) this.#overfill();
+  }
+
+  async step(): Promise<void> {
+    const { scheduler, random } = this.#cluster.world;
+    await scheduler.sleep(random.below(6000));
+    await this.#read();
+  }
+
+  async epilogue(): Promise<void> {
+    const { world, machines } = this.#cluster;
+    await world.eventually('I26', async () => {
+      await world.scheduler.sleep(1000);
+      return machines.map((machine) => this.#problemOn(machine)).find(Boolean) ?? (await this.#read());
+    });
+  }
+
+  close(): Promise<void> {
+    return this.#client.close();
+  }
+
+  /** A run is too short to reach the bound, so one node gets a long past. */
+  #overfill(): void {
+    const { world, machines } = this.#cluster;
+    const { id, node } = world.random.of(machines);
+    const recorder = node?.replica.recorder;
+    for (let hours = HISTORY_ENTRIES_MAX; hours > 0; hours--)
+      recorder?.event({ kind: 'repair-paused', node: id }, recorder.nowMs - hours * HOUR_MS);
+    world.count('history overfilled');
+  }
+
+  /** Checks the counts, and returns what has not settled yet. */
+  async #read(): Promise<string | undefined> {
+    const { world } = this.#cluster;
+    const history = await attempt(world, 'history', this.#client.cluster.history({ limit: 100 }));
+    if (history === undefined) return 'the history cannot be read';
+    const { incidents, warnings } = history;
+    if (incidents.some(({ kind }) => kind !== 'pause')) world.count('incident');
+    this.#checkDeliveries(incidents.flatMap(({ entries }) => entries));
+    const open = incidents.find(({ status }) => status !== 'equal' && status !== 'ended');
+    return open === undefined
+      ? warnings[0]
+      : `an incident is ${open.status}: ${JSON.stringify(open.entries)}`;
+  }
+
+  #checkDeliveries(entries: readonly HistoryEntry[]): void {
+    const { world, machines } = this.#cluster;
+    for (const { id, disk, lostDisks } of machines)
+      for (const [kind, source] of SOURCES) {
+        const counted = totalOf(entries.filter((entry) => entry.node === id && entry.kind === kind));
+        const gained = [disk, ...lostDisks].reduce((sum, one) => sum + one.gained[source], 0);
+        if (counted > 0) world.count('deliveries checked');
+        if (counted > gained)
+          world.violated(
+            'I26',
+            `the history has ${counted} records of ${kind} on ${id}, which gained ${gained}`,
+          );
+      }
+  }
+
+  #problemOn(machine: Machine): string | undefined {
+    const entries = entriesOn(machine);
+    if (entries.length > HISTORY_ENTRIES_MAX) return `${machine.id} keeps ${entries.length} entries`;
+    // Each node evicts by itself.
+    if (this.#isOverfilled) return undefined;
+    const others = this.#cluster.othersThan(machine).map(entriesOn);
+    const copiesOf = ({ id, revision }: HistoryEntry): number =>
+      others.filter((held) => held.some((copy) => copy.id === id && copy.revision >= revision)).length;
+    const scarce = entries.find(
+      (entry) => entry.observer === machine.id && copiesOf(entry) < Math.min(COPIES, others.length),
+    );
+    return scarce && `${JSON.stringify(scarce)} has ${copiesOf(scarce)} copies`;
+  }
+}
+
+function entriesOn({ node }: Machine): HistoryEntry[] {
+  const recorder = node?.replica.recorder;
+  return recorder?.log.entries(recorder.nowMs) ?? [];
+}

@@ -27,7 +27,7 @@ export class HealingHistoryWorkload implements Workload {
   constructor({ cluster }: WorkloadContext) {
     this.#cluster = cluster;
     this.#client = cluster.connect('history operator');
-    this.#isOverfilled = cluster.world.random.chance(0.15);
+    this.#isOverfilled = cluster.world.random.chance(0.25);
     if (this.#isOverfilled) this.#overfill();
   }
 

@@ -44,12 +44,6 @@ export class HistoryLog {
     this.#self = self;
     this.#process = process;
     this.adopt(saved);
-    for (const entry of saved
-      .filter(({ observer }) => observer === self)
-      .sort((a, b) => a.revision - b.revision)) {
-      this.#revision = Math.max(this.#revision, entry.revision);
-      this.#trackProof(entry);
-    }
   }
 
   /** Rises with every change. */
@@ -111,11 +105,14 @@ export class HistoryLog {
 
   /** Takes the entries of another process. Only that process could say that one is still ongoing. */
   adopt(entries: readonly HistoryEntry[]): void {
+    const own: HistoryEntry[] = [];
     for (const entry of entries) {
       if (entry.revision <= (this.#entries.get(entry.id)?.revision ?? -1)) continue;
       this.#entries.set(entry.id, entry.isOngoing ? { ...entry, isOngoing: false, isPartial: true } : entry);
       this.#revision++;
+      if (entry.observer === this.#self) own.push(entry);
     }
+    if (own.length > 0) this.#resume(own);
   }
 
   /** Enforces the bound. It is a separate step, so that no write waits for it. */
@@ -137,6 +134,18 @@ export class HistoryLog {
     this.#entries.set(entry.id, entry);
     this.#open.set(key, entry);
     this.#trackProof(entry);
+  }
+
+  /** Takes over from this node's earlier processes, since no other node can end the trouble that they saw. */
+  #resume(own: readonly HistoryEntry[]): void {
+    const comparisons = [...this.#entries.values()].filter(
+      ({ kind, observer }) => kind === 'replicas-equal' && observer === this.#self,
+    );
+    for (const entry of own) {
+      this.#revision = Math.max(this.#revision, entry.revision);
+      const isProven = comparisons.some((equal) => equal.node === entry.node && endOf(equal) >= endOf(entry));
+      if (!isProven) this.#trackProof(entry);
+    }
   }
 
   #trackProof(entry: HistoryEntry): void {

@@ -1,46 +1,82 @@
-/** Sends this node's changed entries to the next two live nodes, so that they outlast its outage or its disk. */
-import { HISTORY_ENTRIES_MAX } from '@mendlog/core/repair';
+/**
+ * Sends this node's changed entries to the next two live nodes, so that they outlast its outage or its disk. A node
+ * that may have lost its own entries gets the copies back.
+ */
+import { HISTORY_ENTRIES_MAX, type HistoryEntry } from '@mendlog/core/repair';
 import type { Peers } from '../../peers/peers.js';
 import type { HealingRecorder } from './healing-recorder.js';
 
 const COPIES = 2;
 const TIMEOUT_MS = 1000;
 
+/** What one process of a peer has received. */
+interface Received {
+  readonly process: string | undefined;
+  hasOwnEntries: boolean;
+  /** Those of this node's entries, by id. */
+  revisions: ReadonlyMap<string, number>;
+}
+
 export class HistoryCopies {
   readonly #peers: Peers;
   readonly #recorder: HealingRecorder;
-  /** The revision up to which each peer has the entries. */
-  readonly #sent = new Map<string, number>();
+  readonly #received = new Map<string, Received>();
 
   constructor(peers: Peers, recorder: HealingRecorder) {
     this.#peers = peers;
     this.#recorder = recorder;
-    // It may have lost them.
-    peers.onAlive((nodeId) => this.#sent.delete(nodeId));
+    peers.onHeartbeat((nodeId, { process }) => {
+      const known = this.#received.get(nodeId);
+      if (known === undefined || known.process !== process)
+        this.#received.set(nodeId, { process, hasOwnEntries: false, revisions: new Map() });
+    });
   }
 
   /** Never rejects. What fails is sent by the next call. */
   async send(): Promise<void> {
     const { nodeIds, self, features } = this.#peers;
+    for (const nodeId of this.#received.keys()) if (!nodeIds.includes(nodeId)) this.#received.delete(nodeId);
     const at = nodeIds.indexOf(self);
-    const holders = [...nodeIds.slice(at + 1), ...nodeIds.slice(0, at)]
-      .filter((nodeId) => this.#peers.canStore(nodeId) && features.has(nodeId, 'hasHistory'))
-      .slice(0, COPIES);
-    await Promise.allSettled(holders.map((nodeId) => this.#sendTo(nodeId)));
+    const able = [...nodeIds.slice(at + 1), ...nodeIds.slice(0, at)].filter(
+      (nodeId) => this.#peers.canStore(nodeId) && features.has(nodeId, 'hasHistory'),
+    );
+    await Promise.allSettled([
+      ...able.slice(0, COPIES).map((nodeId) => this.#copyTo(nodeId)),
+      ...able.map((nodeId) => this.#handBackTo(nodeId)),
+    ]);
   }
 
-  async #sendTo(nodeId: string): Promise<void> {
+  async #copyTo(nodeId: string): Promise<void> {
+    const received = this.#received.get(nodeId);
+    if (received === undefined) return;
+    const own = this.#observedBy(this.#peers.self);
+    await this.#sendTo(
+      nodeId,
+      own.filter(({ id, revision }) => received.revisions.get(id) !== revision),
+    );
+    received.revisions = new Map(own.map(({ id, revision }) => [id, revision]));
+  }
+
+  async #handBackTo(nodeId: string): Promise<void> {
+    const received = this.#received.get(nodeId);
+    if (received === undefined || received.hasOwnEntries) return;
+    // @mutation history-not-handed-back
+    await this.#sendTo(nodeId, this.#observedBy(nodeId));
+    received.hasOwnEntries = true;
+  }
+
+  #observedBy(nodeId: string): HistoryEntry[] {
     const { log, nowMs } = this.#recorder;
-    const [sent, revision] = [this.#sent.get(nodeId) ?? 0, log.revision];
-    if (sent === revision) return;
-    const entries = log
+    return log
       .entries(nowMs)
-      .filter((entry) => entry.observer === this.#peers.self && entry.revision > sent)
+      .filter(({ observer }) => observer === nodeId)
       .slice(-HISTORY_ENTRIES_MAX);
-    if (entries.length > 0)
-      await this.#peers
-        .connectionTo(nodeId)
-        .call.peer.copyEntries.mutate({ entries }, { timeoutMs: TIMEOUT_MS, lane: 'bulk' });
-    this.#sent.set(nodeId, revision);
+  }
+
+  async #sendTo(nodeId: string, entries: HistoryEntry[]): Promise<void> {
+    if (entries.length === 0) return;
+    await this.#peers
+      .connectionTo(nodeId)
+      .call.peer.copyEntries.mutate({ entries }, { timeoutMs: TIMEOUT_MS, lane: 'bulk' });
   }
 }

@@ -154,7 +154,6 @@ export class ProofLedger {
       if (!report || report.problem) return Number.POSITIVE_INFINITY;
       if (replicas.length === 1 && !report.corrupt.includes(partition)) return 0;
       const { matched } = report;
-      // @mutation skipped-replica-verified
       const coversAll = matched !== undefined && replicas.every((other) => matched.nodes.includes(other));
       return coversAll && !excepted.get(node)?.has(partition) ? matched.ageMs : Number.POSITIVE_INFINITY;
     };

@@ -3,6 +3,8 @@ export class LruCache<Key, Value> {
   readonly #entries = new Map<Key, { readonly value: Value; readonly size: number }>();
   readonly #sizeMax: number;
   #size = 0;
+  /** Moving one key to the end again and again takes a large Map longer each time. */
+  #newest: Key | undefined;
 
   constructor(sizeMax: number) {
     this.#sizeMax = sizeMax;
@@ -10,7 +12,8 @@ export class LruCache<Key, Value> {
 
   get(key: Key): Value | undefined {
     const entry = this.#entries.get(key);
-    if (entry === undefined) return undefined;
+    if (entry === undefined || key === this.#newest) return entry?.value;
+    this.#newest = key;
     this.#entries.delete(key);
     this.#entries.set(key, entry);
     return entry.value;
@@ -19,6 +22,7 @@ export class LruCache<Key, Value> {
   set(key: Key, value: Value, size: number): void {
     this.delete(key);
     this.#entries.set(key, { value, size });
+    this.#newest = key;
     this.#size += size;
     for (const oldest of this.#entries.keys()) {
       if (this.#size <= this.#sizeMax) break;

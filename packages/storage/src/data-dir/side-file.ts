@@ -4,7 +4,7 @@
  */
 import { readFileSync, statSync } from 'node:fs';
 import { rename, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { codeOf, messageOf } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { z } from 'zod';
@@ -13,6 +13,12 @@ import { checkedJson, parseCheckedJson } from './checked-json.js';
 const BYTES_MAX = 64 * 1024 * 1024;
 /** A save that takes longer is reported, and no longer delays a shutdown. */
 const STALL_MS = 3000;
+
+/**
+ * The last write in each directory. A hung write occupies one of the four threads that also resolve host names and
+ * compress responses, so the side files of a disk take turns.
+ */
+const lastWrites = new Map<string, Promise<boolean>>();
 
 export interface SideFileOptions<Content> {
   readonly name: string;
@@ -62,7 +68,7 @@ export class SideFile<Content extends object> {
         this.#report('cannot be saved: the disk does not respond');
         resolve(false);
       }, STALL_MS);
-      void this.#write(content).then((isSaved) => {
+      void this.#writeInTurn(content).then((isSaved) => {
         systemRuntime.clearTimeout(timer);
         this.#isWriting = false;
         resolve(isSaved);
@@ -76,6 +82,17 @@ export class SideFile<Content extends object> {
     await this.#saving;
     if (last !== undefined) await this.save(last);
     this.#isClosed = true;
+  }
+
+  async #writeInTurn(content: Content): Promise<boolean> {
+    const directory = dirname(this.#path);
+    const write = Promise.resolve(lastWrites.get(directory)).then(
+      () => !this.#isClosed && this.#write(content),
+    );
+    lastWrites.set(directory, write);
+    const isSaved = await write;
+    if (lastWrites.get(directory) === write) lastWrites.delete(directory);
+    return isSaved;
   }
 
   async #write(content: Content): Promise<boolean> {

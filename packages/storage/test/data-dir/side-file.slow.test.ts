@@ -23,7 +23,10 @@ test('side file: a full disk, a stalled write and corruption are reported, and t
   expect(file.problem).toBeUndefined();
 
   execFileSync('mkfifo', [`${path}.new`]);
-  expect(await file.save({ word: 'stalled' })).toBe(false);
+  const other = new SideFile(folder.path, { name: 'other.json', shape: z.object({}), onProblem() {} });
+  // The second file waits, instead of occupying another thread.
+  expect(await Promise.all([file.save({ word: 'stalled' }), other.save({})])).toEqual([false, false]);
+  await other.close();
   await file.close({ word: 'last' });
   expect(file.load()).toEqual({ word: 'kept' });
 

@@ -118,13 +118,14 @@ export {
   incidentsOf,
   incidentWithin,
 } from './history/incidents.js';
-export { mergeEntries } from './history/merge-entries.js';
+export { mergeEntries, withDepartures } from './history/merge-entries.js';
 export { branchesAt, treeShape } from './proof/digest-tree.js';
 export {
   type CompleteListing,
   countersOfGaps,
   type Gap,
   gapsBetween,
+  partOfGap,
   recordsInGaps,
   remainingGaps,
   versionsInGap,

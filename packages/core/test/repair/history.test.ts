@@ -8,6 +8,7 @@ import {
   mergeEntries,
   NOTHING_SHARED,
   type Observation,
+  withDepartures,
 } from '../../src/repair/index.js';
 
 const counts = (records: number, partitionId = 'logs') => [{ partitionId, records, bytes: 100 * records }];
@@ -152,4 +153,45 @@ test('history: a burst counts all partitions and names a few, and a filter leave
   expect(own).toMatchObject([{ records: 1, partitions: ['own'] }]);
   expect(JSON.stringify(own)).not.toMatch(/p\d|5,?000/);
   expect(all.map((incident) => incidentWithin(incident, () => undefined))).toEqual([undefined]);
+});
+
+test('history: deliveries that a crash has erased do not lower the number of missed records', () => {
+  const logs = outage();
+  logs.n3 = new HistoryLog(
+    'n3',
+    'd',
+    logs.n3.entries(0).filter(({ kind }) => kind !== 'hints-replayed'),
+  );
+  proveAll(logs, 46_000);
+  expect(summaries(logs)).toEqual([
+    'n3 was down for 42 s and missed up to 4,000 records. Hints for 800 records were dropped. Merkle repair delivered 800 in 1 ms. 3,200 records had been overwritten or trimmed, or arrived without being counted. The replicas were then verified equal.',
+  ]);
+});
+
+test('history: an incident does not wait for an observer that has left, and claims no proof', () => {
+  const logs = outage();
+  const among = (...members: string[]) =>
+    incidentsOf(
+      withDepartures(
+        Object.values(logs).flatMap((log) => log.entries(0)),
+        members,
+      ),
+    );
+  expect(among('n1', 'n3')).toMatchObject([{ status: 'unverified' }]);
+  proveAll({ n1: logs.n1, n3: logs.n3 }, 46_000);
+  expect(among('n1', 'n2', 'n3')).toMatchObject([{ status: 'unverified' }]);
+  expect(among('n1', 'n3')).toMatchObject([{ status: 'ended', equalMs: null, summary: OUTAGE }]);
+  proveAll(logs, 47_000);
+  expect(among('n1', 'n3')).toMatchObject([{ status: 'equal' }]);
+});
+
+test('history: a comparison from before the clock was set back proves nothing about a later outage', () => {
+  const { n1 } = threeLogs();
+  during(n1, DOWN, [500_000, 501_000]);
+  proveAll({ n1 }, 502_000);
+  during(n1, DOWN, [0, 1000]);
+  expect(incidents({ n1 })).toMatchObject([{ status: 'equal' }, { status: 'unverified' }]);
+  expect(n1.unproven()).toEqual([['n3', 1000]]);
+  proveAll({ n1 }, 2000);
+  expect(incidents({ n1 })).toMatchObject([{ equalMs: 502_000 }, { equalMs: 2000 }]);
 });

@@ -231,3 +231,26 @@ test(
   },
   TIMEOUT_MS,
 );
+
+test(
+  'history: an observer that loses its disk still ends the incidents that it saw',
+  async () => {
+    await using cluster = await TestCluster.start(3);
+    const client = cluster.client('n1');
+    await client.partition('logs').append('x', { consistency: 'ALL' });
+    await cluster.stop('n3');
+    await untilIncident(client, ({ entries }) => entries.some(({ observer }) => observer === 'n2'));
+    await cluster.start('n3');
+    await cluster.allSeen();
+    await cluster.stop('n2');
+    cluster.wipe('n2');
+    await cluster.start('n2');
+    await cluster.allSeen();
+    await eventually(
+      { for: 'all incidents to end', deadlineMs: 15_000 },
+      () => client.cluster.verify().then(() => client.cluster.history()),
+      ({ incidents }) => incidents.length > 1 && incidents.every(({ status }) => status === 'equal'),
+    );
+  },
+  TIMEOUT_MS,
+);

@@ -58,8 +58,35 @@ export const needsProof = (entry: HistoryEntry): boolean =>
 /** The reason of a `replicas-equal` entry whose observer had nothing to compare. */
 export const NOTHING_SHARED = 'no shared partitions';
 
+/** The reason of one that stands for a comparison which will never come. */
+export const NODE_LEFT = 'a node has left';
+
 export const isProof = ({ kind, reason }: HistoryEntry): boolean =>
-  kind === 'replicas-equal' && reason !== NOTHING_SHARED;
+  kind === 'replicas-equal' && reason === undefined;
+
+/** Takes an incident's entries. */
+export const isProven = (entries: readonly HistoryEntry[]): boolean =>
+  entries.some(isProof) && !entries.some(({ reason }) => reason === NODE_LEFT);
+
+export const pairOf = ({ observer, node }: HistoryEntry): string => `${observer}\n${node}`;
+
+export const NO_COUNTS = { records: 0, bytes: 0, partitions: [], hasMorePartitions: false };
+
+/** Takes two entries of one observer. Times alone would mislead after its clock is set back. */
+export const follows = (comparison: HistoryEntry, trouble: HistoryEntry): boolean =>
+  !trouble.isOngoing && endOf(comparison) >= endOf(trouble) && comparison.revision > trouble.revision;
+
+/** For each observer and node, the last trouble that no comparison has followed. */
+export function awaitingProof(entries: readonly HistoryEntry[]): HistoryEntry[] {
+  return [...entriesBy(entries, pairOf).values()].flatMap((ofPair) => {
+    const newestFirst = ofPair.sort((a, b) => endOf(b) - endOf(a));
+    const comparisons = ofKind(newestFirst, 'replicas-equal');
+    return (
+      newestFirst.find((entry) => needsProof(entry) && !comparisons.some((equal) => follows(equal, entry))) ??
+      []
+    );
+  });
+}
 
 export function ofKind(entries: readonly HistoryEntry[], kind: EntryKind): HistoryEntry[] {
   return entries.filter((entry) => entry.kind === kind);

@@ -5,11 +5,13 @@
 import {
   endOf,
   entriesBy,
+  follows,
   type HistoryEntry,
   isCorruption,
   isDelivery,
   needsProof,
   ofKind,
+  pairOf,
   totalOf,
 } from './entries.js';
 
@@ -18,15 +20,13 @@ const NEAR_MS = 10_000;
 /** A node that keeps failing makes several incidents, so that each can be evicted as a whole. */
 const OBSERVER_ENTRIES_MAX = 30;
 
-const pairOf = ({ observer, node }: HistoryEntry): string => `${observer}\n${node}`;
-
 class Group {
   readonly entries: HistoryEntry[] = [];
   readonly first: HistoryEntry;
   endMs = 0;
   readonly #comparisons: ReadonlyMap<string, readonly HistoryEntry[]>;
-  /** By observer and node, the time after which a comparison counts. */
-  readonly #provableMs = new Map<string, number>();
+  /** By observer and node, the comparisons that follow all of their entries. */
+  readonly #proofs = new Map<string, readonly HistoryEntry[]>();
 
   constructor(first: HistoryEntry, comparisons: ReadonlyMap<string, readonly HistoryEntry[]>) {
     this.first = first;
@@ -38,16 +38,19 @@ class Group {
     const endMs = entry.isOngoing ? Number.POSITIVE_INFINITY : endOf(entry);
     this.entries.push(entry);
     this.endMs = Math.max(this.endMs, endMs);
-    if (needsProof(entry))
-      this.#provableMs.set(pairOf(entry), Math.max(endMs, this.#provableMs.get(pairOf(entry)) ?? 0));
+    if (!needsProof(entry)) return;
+    const pair = pairOf(entry);
+    const candidates = this.#proofs.get(pair) ?? this.#comparisons.get(pair) ?? [];
+    this.#proofs.set(
+      pair,
+      candidates.filter((equal) => follows(equal, entry)),
+    );
   }
 
   /** A comparison by each observer, since each vouches only for its own partitions. Empty unless all have one. */
   proof(): HistoryEntry[] {
-    const found = [...this.#provableMs].flatMap(
-      ([pair, afterMs]) => this.#comparisons.get(pair)?.find((equal) => endOf(equal) >= afterMs) ?? [],
-    );
-    return found.length === this.#provableMs.size ? found : [];
+    const found = [...this.#proofs.values()].flatMap(([first]) => first ?? []);
+    return found.length === this.#proofs.size ? found : [];
   }
 
   takes(entry: HistoryEntry): boolean {

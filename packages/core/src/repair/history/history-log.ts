@@ -1,8 +1,10 @@
 /** One node's healing history: what it has observed, and copies of what other nodes have. */
 import {
+  awaitingProof,
   type EntryKind,
   endOf,
   type HistoryEntry,
+  NO_COUNTS,
   needsProof,
   type PartitionCount,
   totalOf,
@@ -17,7 +19,6 @@ const KEPT_MAX = 500;
 const BURST_GAP_MS = 60_000;
 /** A crash loses at most this much of an ongoing state's duration. */
 const REFRESH_MS = 30_000;
-const NO_COUNTS = { records: 0, bytes: 0, partitions: [], hasMorePartitions: false };
 
 export interface Observation {
   readonly kind: EntryKind;
@@ -35,8 +36,6 @@ export class HistoryLog {
   readonly #entries = new Map<string, HistoryEntry>();
   /** The entries that can still grow, by kind, node and (for bursts) reason. */
   readonly #open = new Map<string, HistoryEntry>();
-  /** For each node that may differ, the time after which a comparison counts. */
-  readonly #unproven = new Map<string, number>();
   #revision = 0;
 
   /** `process` must differ for each start. */
@@ -58,7 +57,9 @@ export class HistoryLog {
   /** The nodes whose trouble is over, with the time after which a comparison would show that it has left no trace. */
   unproven(): [node: string, afterMs: number][] {
     const troubled = [...this.#open.values()].filter((entry) => entry.isOngoing && needsProof(entry));
-    return [...this.#unproven].filter(([node]) => !troubled.some((entry) => entry.node === node));
+    return awaitingProof([...this.#entries.values()].filter(({ observer }) => observer === this.#self))
+      .filter(({ node }) => !troubled.some((entry) => entry.node === node))
+      .map((entry) => [entry.node, endOf(entry)]);
   }
 
   /** Adds an event to its burst. */
@@ -105,14 +106,11 @@ export class HistoryLog {
 
   /** Takes the entries of another process. Only that process could say that one is still ongoing. */
   adopt(entries: readonly HistoryEntry[]): void {
-    const own: HistoryEntry[] = [];
     for (const entry of entries) {
       if (entry.revision <= (this.#entries.get(entry.id)?.revision ?? -1)) continue;
       this.#entries.set(entry.id, entry.isOngoing ? { ...entry, isOngoing: false, isPartial: true } : entry);
-      this.#revision++;
-      if (entry.observer === this.#self) own.push(entry);
+      this.#revision = Math.max(this.#revision + 1, entry.observer === this.#self ? entry.revision : 0);
     }
-    if (own.length > 0) this.#resume(own);
   }
 
   /** Enforces the bound. It is a separate step, so that no write waits for it. */
@@ -133,25 +131,6 @@ export class HistoryLog {
     const entry = { ...changed, revision: ++this.#revision };
     this.#entries.set(entry.id, entry);
     this.#open.set(key, entry);
-    this.#trackProof(entry);
-  }
-
-  /** Takes over from this node's earlier processes, since no other node can end the trouble that they saw. */
-  #resume(own: readonly HistoryEntry[]): void {
-    const comparisons = [...this.#entries.values()].filter(
-      ({ kind, observer }) => kind === 'replicas-equal' && observer === this.#self,
-    );
-    for (const entry of own) {
-      this.#revision = Math.max(this.#revision, entry.revision);
-      const isProven = comparisons.some((equal) => equal.node === entry.node && endOf(equal) >= endOf(entry));
-      if (!isProven) this.#trackProof(entry);
-    }
-  }
-
-  #trackProof(entry: HistoryEntry): void {
-    if (entry.kind === 'replicas-equal') this.#unproven.delete(entry.node);
-    else if (needsProof(entry))
-      this.#unproven.set(entry.node, Math.max(endOf(entry), this.#unproven.get(entry.node) ?? 0));
   }
 
   #hasOnlyReadRepairs(node: string): boolean {

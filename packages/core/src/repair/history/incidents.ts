@@ -6,6 +6,7 @@ import {
   type HistoryEntry,
   isDelivery,
   isProof,
+  isProven,
   needsProof,
   ofKind,
   totalOf,
@@ -108,7 +109,7 @@ function describe(entries: readonly HistoryEntry[]): Incident {
       partitions.length > ENTRY_PARTITIONS_MAX || events.some((entry) => entry.hasMorePartitions),
     startMs,
     durationMs: Math.max(...events.map(endOf)) - startMs,
-    equalMs: proof.length > 0 ? Math.max(...proof.map(endOf)) : null,
+    equalMs: isProven(entries) ? Math.max(...proof.map(endOf)) : null,
     records: totalOf(events.filter(isDelivery)),
     bytes: totalOf(events.filter(isDelivery), 'bytes'),
     repairedBy: {
@@ -125,7 +126,7 @@ function statusOf(entries: readonly HistoryEntry[]): Incident['status'] {
   const isReplaced = entries.some(isDelivery);
   if (entries.some(({ reason, isOngoing }) => reason === 'lost' && (isOngoing || !isReplaced))) return 'lost';
   if (entries.some(({ isOngoing }) => isOngoing)) return 'ongoing';
-  if (entries.some(isProof)) return 'equal';
+  if (isProven(entries)) return 'equal';
   const hasNoReplicas = entries.some(({ kind, reason }) => kind === 'replicas-equal' || reason === 'removed');
   return entries.some(needsProof) && !hasNoReplicas ? 'unverified' : 'ended';
 }

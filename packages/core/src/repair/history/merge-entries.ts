@@ -1,5 +1,13 @@
 /** Combines the entries of several nodes, which hold copies of one another's and may contradict one another. */
-import { endOf, entriesBy, type HistoryEntry, ofKind } from './entries.js';
+import {
+  awaitingProof,
+  endOf,
+  entriesBy,
+  type HistoryEntry,
+  NO_COUNTS,
+  NODE_LEFT,
+  ofKind,
+} from './entries.js';
 
 /** `responses` has the entries of each node that responded. */
 export function mergeEntries(responses: ReadonlyMap<string, readonly HistoryEntry[]>): HistoryEntry[] {
@@ -24,4 +32,25 @@ export function mergeEntries(responses: ReadonlyMap<string, readonly HistoryEntr
     (entry) =>
       entry.reason !== 'unreachable' || witnesses(entry.observer, entry) <= witnesses(entry.node, entry),
   );
+}
+
+/** Ends the wait for comparisons by or with nodes that are no longer members. */
+export function withDepartures(entries: readonly HistoryEntry[], members: readonly string[]): HistoryEntry[] {
+  const ends = awaitingProof(entries)
+    .filter(({ observer, node }) => !members.includes(observer) || !members.includes(node))
+    .map(
+      (last): HistoryEntry => ({
+        ...last,
+        ...NO_COUNTS,
+        id: `${last.id}-end`,
+        revision: Number.MAX_SAFE_INTEGER,
+        kind: 'replicas-equal',
+        reason: NODE_LEFT,
+        startMs: endOf(last),
+        durationMs: 0,
+        isOngoing: false,
+        events: 0,
+      }),
+    );
+  return [...entries, ...ends];
 }

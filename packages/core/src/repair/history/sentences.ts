@@ -7,6 +7,8 @@ import {
   isCorruption,
   isDelivery,
   isProof,
+  isProven,
+  NODE_LEFT,
   ofKind,
   periodsOf,
   totalOf,
@@ -32,6 +34,8 @@ const HINT_FATES: Readonly<Record<string, string>> = {
   failed: 'could not be delivered',
   'not stored': 'could not be stored',
 };
+
+const UNDELIVERED = 'had been overwritten or trimmed, or arrived without being counted';
 
 const isOngoing = (entries: Entries): boolean => entries.some((entry) => entry.isOngoing);
 const was = (entries: Entries): string => (isOngoing(entries) ? 'has been' : 'was');
@@ -86,10 +90,13 @@ const CLAUSES: Record<EntryKind, (entries: Entries) => string> = {
   'merkle-repair': (all) => `Merkle repair delivered ${records(all)} to ${nodes(all)}`,
   'difference-found': (all) =>
     `The replicas of ${partitions(all)} on ${listed(all.flatMap(({ node, observer }) => [node, observer]))} differed`,
-  'replicas-equal': (all) =>
-    !all.some(isProof)
+  'replicas-equal'(all) {
+    if (all.some(({ reason }) => reason === NODE_LEFT))
+      return `A node left the cluster before ${observers(all)} had compared the replicas on ${nodes(all)}`;
+    return !all.some(isProof)
       ? `${observers(all)} had no replica on ${nodes(all)} to compare`
-      : `${observers(all)} verified that the replicas on ${nodes(all)} were equal to the others`,
+      : `${observers(all)} verified that the replicas on ${nodes(all)} were equal to the others`;
+  },
 };
 
 export function entrySentence(entry: HistoryEntry): string {
@@ -98,7 +105,7 @@ export function entrySentence(entry: HistoryEntry): string {
 
 export function incidentSentences(entries: Entries): string {
   const clauses = entries.some(isCorruption) ? corruptionClauses(entries) : healingClauses(entries);
-  if (entries.some(isProof)) clauses.push('The replicas were then verified equal');
+  if (isProven(entries)) clauses.push('The replicas were then verified equal');
   return clauses.flatMap((text) => (text ? `${text}.` : [])).join(' ');
 }
 
@@ -117,17 +124,16 @@ function corruptionClauses(entries: Entries): string[] {
 
 function healingClauses(entries: Entries): string[] {
   const deliveries = entries.filter(isDelivery);
-  const isEqual = entries.some(isProof);
   const isRemoved = entries.some(({ reason }) => reason === 'removed');
   const [outage, recovery] = [clause(entries, 'node-down'), clause(entries, 'recovery')];
-  // A hinted record may have arrived after all, or been overwritten, so in the end only deliveries count.
-  const hinted = isEqual && deliveries.length > 0 ? 0 : totalOf(ofKind(entries, 'hints-stored'));
-  const missed = Math.max(hinted, totalOf(deliveries));
+  const hinted = [ofKind(entries, 'hints-stored'), ofKind(entries, 'hints-dropped')];
+  const missed = Math.max(...hinted.map((alike) => totalOf(alike)), totalOf(deliveries));
+  const undelivered = isProven(entries) ? missed - totalOf(deliveries) : 0;
   const namesMissed = !recovery && missed > 0 && (outage !== '' || deliveries.length > 0);
   const subject = outage ? `${outage} and` : nodes(deliveries);
   const causes = [
     namesMissed
-      ? `${subject} ${isOngoing(ofKind(entries, 'node-down')) ? 'has ' : ''}missed ${counted(missed)}`
+      ? `${subject} ${isOngoing(ofKind(entries, 'node-down')) ? 'has ' : ''}missed ${undelivered > 0 ? 'up to ' : ''}${counted(missed)}`
       : outage,
     outage ? '' : clause(entries, 'stepped-aside'),
     recovery,
@@ -138,6 +144,7 @@ function healingClauses(entries: Entries): string[] {
     ...causes,
     clause(entries, 'hints-dropped'),
     deliveries.length > 0 ? deliveryClause(deliveries, namesMissed) : clause(entries, 'difference-found'),
+    namesMissed && undelivered > 0 ? `${counted(undelivered)} ${UNDELIVERED}` : '',
     isRemoved ? 'The node was removed from the cluster' : '',
   ];
 }

@@ -58,6 +58,12 @@ export function versionsInGap({ entries }: Gap, limit = Number.POSITIVE_INFINITY
   return Array.from({ length }, (_, i) => readVersion(view, i * LISTING_ENTRY_BYTES));
 }
 
+/** Empty if no record is kept. */
+export function partOfGap(gap: Gap, keeps: (version: Version) => boolean): Gap[] {
+  const kept = versionsInGap(gap).flatMap((version, i) => (keeps(version) ? i * LISTING_ENTRY_BYTES : []));
+  return kept.length === 0 ? [] : [{ ...gap, entries: entriesAt(gap.entries, kept) }];
+}
+
 function above(entries: Uint8Array, counter: number): Uint8Array {
   const view = viewOf(entries);
   let at = 0;
@@ -82,8 +88,12 @@ function without(entries: Uint8Array, others: Uint8Array): Uint8Array {
     if (order <= 0) i += LISTING_ENTRY_BYTES;
     if (order >= 0) j += LISTING_ENTRY_BYTES;
   }
-  const result = new Uint8Array(kept.length * LISTING_ENTRY_BYTES);
-  for (const [i, at] of kept.entries())
+  return entriesAt(entries, kept);
+}
+
+function entriesAt(entries: Uint8Array, offsets: readonly number[]): Uint8Array {
+  const result = new Uint8Array(offsets.length * LISTING_ENTRY_BYTES);
+  for (const [i, at] of offsets.entries())
     result.set(entries.subarray(at, at + LISTING_ENTRY_BYTES), i * LISTING_ENTRY_BYTES);
   return result;
 }

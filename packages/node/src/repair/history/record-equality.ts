@@ -9,13 +9,16 @@ interface EqualityParts {
   readonly store: Store;
   readonly peers: Peers;
   readonly placement: Placement;
+  readonly recovery: { readonly isInSync: boolean };
   readonly proofs: { has(partition: string): boolean; verifiedAtMs(partition: string): number | undefined };
 }
 
 export function recordEquality(
   recorder: HealingRecorder,
-  { store, peers, placement, proofs }: EqualityParts,
+  { store, peers, placement, recovery, proofs }: EqualityParts,
 ): void {
+  // A recovering store does not yet know which partitions it shares.
+  if (!recovery.isInSync) return;
   const unproven = recorder.log.unproven().filter(([node]) => peers.isAlive(node));
   if (unproven.length === 0) return;
   const held = store.partitions().filter(({ partition, records }) => records > 0 || proofs.has(partition));
@@ -28,7 +31,7 @@ export function recordEquality(
       (oldest, { partition }) => Math.min(oldest, proofs.verifiedAtMs(partition) ?? 0),
       recorder.nowMs,
     );
-    if (equalMs > afterMs)
+    if (Math.floor(equalMs) > afterMs)
       recorder.event(
         { kind: 'replicas-equal', node, reason: shared.length === 0 ? NOTHING_SHARED : undefined },
         Math.floor(equalMs),

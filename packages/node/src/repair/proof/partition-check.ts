@@ -30,6 +30,8 @@ export class PartitionCheck {
   gaps: Gap[][] = [];
   /** Set if too many segments differ: the records from this counter on were not compared. */
   unlistedFrom: number | undefined;
+  /** Set if the keys of some records in the gaps were not looked up. */
+  mayCountOutdated = false;
   /** What each replica supplied to find the gaps. */
   readonly bytes = new Map<string, number>();
   #isIdle = true;

@@ -3,16 +3,22 @@
  * whose call fails is left out from then on, so it costs one timeout.
  */
 import {
+  decodeItems,
+  encodeItems,
   type IndexRange,
+  type KeyState,
   LIMITS,
   type Listing,
   MendlogError,
+  type RecordKey,
   rangeBehind,
   type Store,
   toMendlogError,
+  unpackKeyStates,
+  type Version,
   type VersionRange,
 } from '@mendlog/core';
-import { type Caller, requestAbandoned } from '@mendlog/core/quorum';
+import { type Caller, framesOf, requestAbandoned } from '@mendlog/core/quorum';
 import { type ReplicaSummary, replicaSummary } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
@@ -33,6 +39,7 @@ interface ListedRange {
 }
 
 const BULK = { lane: 'bulk' } as const;
+const FRAMES_BYTES_MAX = 64 * 1024;
 const LISTING_PAGES_MAX = 256;
 
 export function* chunksOf<Item>(items: readonly Item[], size: number): Generator<Item[]> {
@@ -103,6 +110,30 @@ export class ReplicaReaders {
   ): Promise<Uint8Array> {
     const response = await this.remote(node)?.rows.query(request, BULK);
     return response?.rows ?? this.#parts.store.rows(request.partition, request.level, request.ranges);
+  }
+
+  /** `reached` is the number of versions that the page covers. */
+  async frames(
+    node: string,
+    partition: string,
+    versions: Version[],
+  ): Promise<{ frames: readonly Uint8Array[]; reached: number }> {
+    const response = await this.remote(node)?.frames.query(
+      { partition, versions, bytesMax: FRAMES_BYTES_MAX },
+      BULK,
+    );
+    if (response === undefined) return framesOf(this.#parts.store, partition, versions, FRAMES_BYTES_MAX);
+    return { frames: decodeItems(response.packed), reached: response.reached };
+  }
+
+  async keyStates(node: string, partition: string, keys: RecordKey[]): Promise<KeyState[]> {
+    const response = await this.remote(node)?.keys.query(
+      { packed: encodeItems(partition, keys), withRecords: false },
+      BULK,
+    );
+    return response
+      ? unpackKeyStates(response.states, keys.length)
+      : this.#parts.store.keyStates(partition, keys);
   }
 
   async firstPages(node: string, ranges: ListedRange[]): Promise<Listing[]> {

@@ -3,10 +3,12 @@ import { compareVersions, formatVersion, MendlogError, rowCount } from '@mendlog
 import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
 import type { Caller } from '@mendlog/core/quorum';
 import { versionsInGap } from '@mendlog/core/repair';
+import { forEachConcurrently } from '../../common/for-each-concurrently.js';
 import type { Placement } from '../../peers/placement.js';
 import type { ReplicationMetrics } from '../../ports/metrics.js';
 import type { ReplicaProblem, Verification } from '../../protocol/proof-messages.js';
 import { type Effort, findGaps, summariesFor } from './find-gaps.js';
+import { OutdatedRecords } from './outdated-records.js';
 import { PartitionCheck } from './partition-check.js';
 import type { ProofExchange } from './proof-exchange.js';
 import type { ProofCatalog } from './proof-ledger.js';
@@ -37,6 +39,7 @@ export interface MissingRecords {
 type Finding = Verification['partitions'][number];
 
 const SEGMENTS_MAX = 4096;
+const LOOKUPS_MAX = 16;
 const RUNNING_MAX = 4;
 const LAST_PAUSE_MS_MAX = 4000;
 /** For views that are refreshed, where a slow write may show up as a difference for a moment. */
@@ -171,10 +174,12 @@ export class Verifier {
     metrics.compared(checks.length);
     yield* checks.filter(({ hasEqualRoots }) => hasEqualRoots);
     const others = checks.filter(({ hasEqualRoots }) => !hasEqualRoots);
+    const outdated = new OutdatedRecords(readers);
     for await (const batch of findGaps({ runtime, readers }, others, {
       pausesMs,
       segmentsMax: SEGMENTS_MAX,
     })) {
+      await forEachConcurrently(batch, LOOKUPS_MAX, (check) => outdated.reassign(check));
       yield* batch;
       for (const check of batch) check.gaps = [];
     }
@@ -196,7 +201,11 @@ function findingOf(check: PartitionCheck, problemOf: (node: string) => ReplicaPr
       ...(problem && { problem }),
     };
   });
-  return { partitionId: check.partition, isExact: check.unlistedFrom === undefined, replicas };
+  return {
+    partitionId: check.partition,
+    isExact: check.unlistedFrom === undefined && !check.mayCountOutdated,
+    replicas,
+  };
 }
 
 function missingIn({ replicas }: Finding): number {

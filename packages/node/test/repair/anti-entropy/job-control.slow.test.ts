@@ -10,7 +10,7 @@ import { runMendlog } from '../../../../../tests/support/command.js';
 import { loadRelease } from '../../../../../tests/support/releases.js';
 import { eventually } from '../../../../storage/test/support/eventually.js';
 import { counters, frame, groupOf } from '../../../../storage/test/support/records.js';
-import { TestCluster } from '../../support/test-cluster.js';
+import { type Create, TestCluster } from '../../support/test-cluster.js';
 
 type Job = Jobs['jobs'][number];
 
@@ -220,6 +220,28 @@ describe('job control', { timeout: 90_000 }, () => {
     await expect(service.setJobPaused(jobId, true)).rejects.toThrow('upgrade it');
     await cluster.ask('n1', ({ jobs }) => jobs.resume.mutate({}));
     await cluster.converged();
+  });
+
+  test('a paused job runs after a downgrade, and holds nothing back after the next upgrade', async () => {
+    let create: Create = createNode;
+    await using cluster = await TestCluster.start(2, {}, (options) => create(options));
+    const client = cluster.client('n1');
+    await store(cluster, ['n1'], [1]);
+    await client.cluster.pauseRepair();
+    const jobId = await queueOn(cluster, 'n2');
+    await client.cluster.pauseJob(jobId);
+    await client.cluster.resumeRepair();
+    await cluster.stop('n2');
+    expect(await runMendlog(['downgrade', '--data', cluster.dataDirOf('n2')])).toMatchObject({ status: 0 });
+    create = released.createNode;
+    await cluster.start('n2');
+    await completion(client.cluster, jobId);
+    await cluster.converged();
+    await cluster.stop('n2');
+    create = createNode;
+    await cluster.start('n2');
+    expect(await completion(client.cluster, jobId)).not.toHaveProperty('isPaused');
+    expect(await client.health()).not.toHaveProperty('isRepairPaused');
   });
 
   test('the commands of docs/healing.md work in order', async () => {

@@ -1,8 +1,11 @@
-import { createGateway, createNode, type Verification } from '@mendlog/node';
+import { randomUUID } from 'node:crypto';
+import { MemoryStore } from '@mendlog/core';
+import { loadKernel, partitionKey } from '@mendlog/merkle';
+import { clusterSecret, createGateway, createNode, type Verification } from '@mendlog/node';
 import { expect, test } from 'vitest';
 import { loadRelease } from '../../../../../tests/support/releases.js';
 import { eventually } from '../../../../storage/test/support/eventually.js';
-import { counters, frame, groupOf } from '../../../../storage/test/support/records.js';
+import { counters, frame, frameOf, groupOf } from '../../../../storage/test/support/records.js';
 import { spoilFrame } from '../../../../storage/test/support/spoil-frame.js';
 import { steadyWrites } from '../../support/steady-writes.js';
 import { TestCluster } from '../../support/test-cluster.js';
@@ -176,3 +179,87 @@ test('trees: the marked branch leads to the missing record, and is cleared by a 
   await cluster.stop('n2');
   await expect(service.merkleTrees(pair)).rejects.toThrow('n2 is down');
 });
+
+test.concurrent('verify: a missed overwrite or deletion counts once, against the replica that missed it', async () => {
+  await using cluster = await TestCluster.start(3, { writeTimeoutMs: 500 });
+  const put = async (ids: readonly string[], ...frames: Uint8Array[]) => {
+    for (const id of ids) await cluster.storeOnlyOn(id, [groupOf('keys', frames)]);
+  };
+  await put(cluster.ids, frameOf(1, 'old', { key: 'a' }), frameOf(2, 'old', { key: 'b' }));
+  await put(['n1', 'n2'], frameOf(3, 'new', { key: 'a' }), frameOf(4, '', { key: 'b', tombstone: true }));
+  for (const result of await Promise.all(cluster.services.map((service) => service.verify())))
+    expect(findings(result)).toEqual(['keys n3 2']);
+
+  await put(['n3'], frameOf(5, 'only here', { key: 'c' }));
+  let isRunning = true;
+  const result = cluster
+    .node('n1')
+    .service.verify()
+    .finally(() => {
+      isRunning = false;
+    });
+  for (let counter = 6; isRunning; counter++) await put(['n1', 'n2'], frameOf(counter, 'hot', { key: 'a' }));
+  expect(findings(await result)).toEqual(['keys n1 1', 'keys n2 1', 'keys n3 2']);
+});
+
+test.concurrent('verify: without a token lease, only a token with observe is served', async () => {
+  const closed = { secret: 'the secret of a cluster with tokens', access: 'tokens' } as const;
+  await using cluster = await TestCluster.start(2, { ...closed, replicationFactor: 2, tokenLeaseMs: 500 });
+  const owner = cluster.client('n1', { secret: closed.secret });
+  const reader = await owner.createToken('reader', { read: ['*'] });
+  const monitor = await owner.createToken('monitor', { observe: true });
+  await cluster.stop('n2');
+  const statusOf = async (path: string, { token }: { token: string }) =>
+    (await fetch(`${cluster.urlOf('n1')}/api/${path}`, { headers: { authorization: `Bearer ${token}` } }))
+      .status;
+  for (const path of ['verify', 'proof']) {
+    await eventually(
+      { for: 'the lease to lapse' },
+      () => statusOf(path, reader),
+      (status) => status === 503,
+    );
+    expect(await statusOf(path, monitor)).toBe(200);
+  }
+});
+
+test('verify: it counts more partitions than it lists, and estimates once it has looked up enough keys', async () => {
+  await using cluster = await TestCluster.start(2, { writeTimeoutMs: 500 });
+  const { service } = cluster.node('n1');
+  for (const [i, id] of cluster.ids.entries())
+    for (let at = 0; at < 10_200; at += 200)
+      await cluster.storeOnlyOn(
+        id,
+        counters(at, at + 199).map((n) => groupOf(`p${n}`, [frame(1 + i)])),
+      );
+  const { partitions, total, differing } = await service.verify({ limit: 10_000 });
+  expect([partitions.length, total, differing]).toEqual([10_000, 10_200, 10_200]);
+  expect(new Set(partitions.map(({ isExact }) => isExact))).toEqual(new Set([true, false]));
+  await expect(service.verify({ limit: 10_001 })).rejects.toMatchObject({ code: 'BAD_REQUEST' });
+  expect(await service.proof({ limit: 1 })).toMatchObject({ total: 10_200, neverVerified: 10_200 });
+}, 90_000);
+
+test('verify: a partition that changes in more segments than are listed is too busy, and not equal', async () => {
+  const kernel = loadKernel();
+  const tagKeyOf = (name: string) => partitionKey(kernel, clusterSecret(undefined, '127.0.0.1'), name);
+  const empty = new MemoryStore({ storeId: randomUUID(), kernel, tagKeyOf });
+  /** As if every record were replaced between the digests and the listings. */
+  class BusyStore extends MemoryStore {
+    override list(...call: Parameters<MemoryStore['list']>) {
+      return empty.list(...call);
+    }
+  }
+  await using cluster = await TestCluster.start(2, QUICK, ({ dataDir: _, ...options }) =>
+    createNode({
+      ...options,
+      store: new BusyStore({ storeId: randomUUID(), kernel, tagKeyOf }),
+    }),
+  );
+  await store(
+    cluster,
+    ['n1'],
+    'busy',
+    counters(1, 4100).map((i) => i * 250),
+  );
+  const result = await cluster.node('n1').service.verify();
+  expect([result.isEqual, ...findings(result)]).toEqual([false, 'busy n1 too busy', 'busy n2 too busy']);
+}, 90_000);

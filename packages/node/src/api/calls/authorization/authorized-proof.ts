@@ -13,6 +13,8 @@ export function authorizedProof(identity: Identity, handlers: ProofHandlers): Pr
   const visible = granted.length === 0 && allowsCluster(grants, 'observe') ? ['*'] : granted;
   if (prefix === '' && visible.includes('*') && allowsCluster(grants, 'observe')) return handlers;
 
+  // Only monitoring goes on without a token lease.
+  const expectLease = () => allowsCluster(grants, 'observe') || identity.expectServed?.();
   const allowed = (name: string): string => {
     if (!visible.some((pattern) => covers(pattern, name))) throw forbidden(identity, 'read', name);
     return name;
@@ -24,6 +26,7 @@ export function authorizedProof(identity: Identity, handlers: ProofHandlers): Pr
     partitionId?: string | undefined;
     within?: string | undefined;
   }) => {
+    expectLease();
     if (visible.length === 0) throw forbidden(identity, 'observe');
     return {
       ...(partitionId !== undefined && { partitionId: fullName(identity, allowed(partitionId)) }),
@@ -45,6 +48,7 @@ export function authorizedProof(identity: Identity, handlers: ProofHandlers): Pr
       };
     },
     async trees(input, caller) {
+      expectLease();
       const partitionId = fullName(identity, allowed(input.partitionId));
       return withoutPrefix(identity, await handlers.trees({ ...input, partitionId }, caller));
     },

@@ -1,7 +1,13 @@
 /** Collects the healing history and the link traffic from all nodes that respond in time. */
 
 import { MendlogError } from '@mendlog/core';
-import { type Incident, incidentsOf, incidentWithin, mergeEntries } from '@mendlog/core/repair';
+import {
+  type Incident,
+  incidentsOf,
+  incidentWithin,
+  mergeEntries,
+  withDepartures,
+} from '@mendlog/core/repair';
 import type { PeerCalls, Peers } from '../../../peers/peers.js';
 import type { LocalHandlers } from '../../../protocol/handler-types.js';
 import type { HistoryHandlers } from '../../../replica/peer-handlers/history-handlers.js';
@@ -67,7 +73,7 @@ async function gatherHistory(
   );
   const merged = mergeEntries(new Map([...responses].map(([node, { entries }]) => [node, entries])));
   return {
-    incidents: incidentsOf(merged)
+    incidents: incidentsOf(withDepartures(merged, peers.nodeIds))
       .filter(({ startMs, durationMs }) => startMs + durationMs >= sinceMs)
       .map(dated),
     hasMore: false,

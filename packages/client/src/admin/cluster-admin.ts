@@ -17,7 +17,7 @@ import type { NodePool } from '../connections/node-pool.js';
 import { checkNames, namesOf } from '../option-names.js';
 import { CHANGE_OPTION_NAMES, type ChangeOptions } from './partition-options.js';
 import { callProof, type ProofOptions, type VerifyOptions } from './proof-calls.js';
-import { readUpgraded } from './read-upgraded.js';
+import { onUpgraded, readUpgraded } from './read-upgraded.js';
 
 export interface WaitOptions extends ChangeOptions {
   /** Called several times a second until the change has ended. */
@@ -125,9 +125,10 @@ export class ClusterAdmin {
 
   /** Lists the repair jobs of all nodes with their progress, newest first. */
   jobs({ signal, ...query }: JobsOptions = {}): Promise<Jobs> {
-    return untilAborted(signal, () =>
-      this.#pool.read('', ({ call }) => call.jobs.list.query(query, { signal }), signal),
-    );
+    return readUpgraded(this.#pool, ({ jobs }) => jobs.list.query(query, { signal }), {
+      what: 'listing jobs',
+      signal,
+    });
   }
 
   /** Pauses the repair jobs of all nodes, including running ones, until `resumeRepair` or until all nodes are stopped at once. */
@@ -195,7 +196,10 @@ export class ClusterAdmin {
     checkNames(`${action}Repair`, options, CHANGE_OPTION_NAMES.change);
     const { signal } = options;
     return await untilAborted(signal, () =>
-      this.#pool.request('', ({ call }) => call.jobs[action].mutate({}, { signal })),
+      this.#pool.request(
+        '',
+        onUpgraded(this.#pool, 'repair control', ({ jobs }) => jobs[action].mutate({}, { signal })),
+      ),
     );
   }
 
@@ -208,7 +212,12 @@ export class ClusterAdmin {
     if (typeof jobId !== 'string')
       throw new MendlogError('BAD_REQUEST', `${action}Job needs the ID of a job`);
     await untilAborted(signal, () =>
-      this.#pool.request<unknown>('', ({ call }) => call.jobs[action].mutate({ jobId }, { signal })),
+      this.#pool.request(
+        '',
+        onUpgraded<unknown>(this.#pool, 'repair control', ({ jobs }) =>
+          jobs[action].mutate({ jobId }, { signal }),
+        ),
+      ),
     );
   }
 

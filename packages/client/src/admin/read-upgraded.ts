@@ -9,7 +9,16 @@ export function readUpgraded<Result>(
   send: (call: NodeCalls) => Promise<Result>,
   { what, signal }: { readonly what: string; readonly signal: AbortSignal | undefined },
 ): Promise<Result> {
-  const skippingEarlierReleases = async (first: NodeConnection): Promise<Result> => {
+  return untilAborted(signal, () => pool.read('', onUpgraded(pool, what, send), signal));
+}
+
+/** Passes a call on to the next node for as long as one does not know it. */
+export function onUpgraded<Result>(
+  pool: NodePool,
+  what: string,
+  send: (call: NodeCalls) => Promise<Result>,
+): (first: NodeConnection) => Promise<Result> {
+  return async (first) => {
     const tried: NodeConnection[] = [];
     let next: NodeConnection | undefined = first;
     for (; next !== undefined && !tried.includes(next); next = pool.pickOther('', tried)) {
@@ -17,12 +26,11 @@ export function readUpgraded<Result>(
       try {
         return await send(next.call);
       } catch (thrown) {
-        if (!toMendlogError(thrown).message.startsWith('unknown query ')) throw thrown;
+        if (!/^unknown (query|mutation) /.test(toMendlogError(thrown).message)) throw thrown;
       }
       // A new client may not have connected to the other nodes yet.
       await Promise.all(pool.nodesFor('').map(({ attempted }) => attempted));
     }
     throw new MendlogError('BAD_REQUEST', `${what} needs a node or gateway of this release: upgrade one`);
   };
-  return untilAborted(signal, () => pool.read('', skippingEarlierReleases, signal));
 }

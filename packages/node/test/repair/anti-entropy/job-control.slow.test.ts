@@ -236,6 +236,8 @@ describe('job control', { timeout: 90_000 }, () => {
     create = released.createNode;
     await cluster.start('n2');
     await completion(client.cluster, jobId);
+    // The client asks the earlier release first.
+    expect(await client.cluster.resumeRepair()).toMatchObject({ paused: false });
     await cluster.converged();
     await cluster.stop('n2');
     create = createNode;

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { MemoryStore } from '@mendlog/core';
+import { encodePacked, MemoryStore } from '@mendlog/core';
 import { loadKernel, partitionKey } from '@mendlog/merkle';
 import { clusterSecret, createGateway, createNode, type Verification } from '@mendlog/node';
 import { expect, test } from 'vitest';
@@ -226,11 +226,10 @@ test('verify: it counts more partitions than it lists, and estimates once it has
   await using cluster = await TestCluster.start(2, { writeTimeoutMs: 500 });
   const { service } = cluster.node('n1');
   for (const [i, id] of cluster.ids.entries())
-    for (let at = 0; at < 10_200; at += 200)
-      await cluster.storeOnlyOn(
-        id,
-        counters(at, at + 199).map((n) => groupOf(`p${n}`, [frame(1 + i)])),
-      );
+    for (let at = 0; at < 10_200; at += 200) {
+      const packed = encodePacked(counters(at, at + 199).map((n) => groupOf(`p${n}`, [frame(1 + i)])));
+      await cluster.ask(id, ({ peer }) => peer.store.mutate({ packed }));
+    }
   const { partitions, total, differing } = await service.verify({ limit: 10_000 });
   expect([partitions.length, total, differing]).toEqual([10_000, 10_200, 10_200]);
   expect(new Set(partitions.map(({ isExact }) => isExact))).toEqual(new Set([true, false]));

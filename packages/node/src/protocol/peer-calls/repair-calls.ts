@@ -147,8 +147,10 @@ export const repairCalls = {
     z.object({ from: z.string().max(LIMITS.partitionNameMax), limit: z.int().min(1).max(PROOFS_PER_PAGE) }),
     { inAnyEpoch: true },
   ).returns<{ readonly proofs: readonly PartitionProof[] }>(),
-  /** The result of a verification that began `ageMs` ago. */
-  verified: mutation(Partitions.extend({ isEqual: z.boolean(), ageMs: z.number().min(0) })).returns<void>(),
+  /** The result of a verification that began `ageMs` before it was sent. */
+  verified: mutation(
+    Partitions.extend({ isEqual: z.boolean(), ageMs: z.number().min(0), sentAtMs: z.number() }),
+  ).returns<void>(),
   /** For records of which no replica has an intact copy. */
   placeholders: query(Versions).returns<{ readonly placeholders: readonly Placeholder[] }>(),
   /** Queues a repair job here, for a node that found missing records or received a repair request. */

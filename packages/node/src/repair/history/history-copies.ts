@@ -8,11 +8,14 @@ import type { HealingRecorder } from './healing-recorder.js';
 
 const COPIES = 2;
 const TIMEOUT_MS = 1000;
+/** A slow link could never carry a whole history within the timeout. */
+const PAGE_ENTRIES = 64;
 
 /** What one process of a peer has received. */
 interface Received {
   readonly process: string | undefined;
-  hasOwnEntries: boolean;
+  /** Its own entries that it has yet to get back. */
+  owed?: HistoryEntry[];
   /** Those of this node's entries, by id. */
   revisions: ReadonlyMap<string, number>;
 }
@@ -28,11 +31,11 @@ export class HistoryCopies {
     peers.onHeartbeat((nodeId, { process }) => {
       const known = this.#received.get(nodeId);
       if (known === undefined || known.process !== process)
-        this.#received.set(nodeId, { process, hasOwnEntries: false, revisions: new Map() });
+        this.#received.set(nodeId, { process, revisions: new Map() });
     });
   }
 
-  /** Never rejects. What fails is sent by the next call. */
+  /** Never rejects. What fails or exceeds a page is sent by the next call. */
   async send(): Promise<void> {
     const { nodeIds, self, features } = this.#peers;
     for (const nodeId of this.#received.keys()) if (!nodeIds.includes(nodeId)) this.#received.delete(nodeId);
@@ -50,19 +53,18 @@ export class HistoryCopies {
     const received = this.#received.get(nodeId);
     if (received === undefined) return;
     const own = this.#observedBy(this.#peers.self);
-    await this.#sendTo(
-      nodeId,
-      own.filter(({ id, revision }) => received.revisions.get(id) !== revision),
+    const due = own.filter(({ id, revision }) => received.revisions.get(id) !== revision);
+    const left = new Set(await this.#sendPage(nodeId, due));
+    received.revisions = new Map(
+      own.filter((entry) => !left.has(entry)).map(({ id, revision }) => [id, revision]),
     );
-    received.revisions = new Map(own.map(({ id, revision }) => [id, revision]));
   }
 
   async #handBackTo(nodeId: string): Promise<void> {
     const received = this.#received.get(nodeId);
-    if (received === undefined || received.hasOwnEntries) return;
+    if (received === undefined) return;
     // @mutation history-not-handed-back
-    await this.#sendTo(nodeId, this.#observedBy(nodeId));
-    received.hasOwnEntries = true;
+    received.owed = await this.#sendPage(nodeId, received.owed ?? this.#observedBy(nodeId));
   }
 
   #observedBy(nodeId: string): HistoryEntry[] {
@@ -73,10 +75,13 @@ export class HistoryCopies {
       .slice(-HISTORY_ENTRIES_MAX);
   }
 
-  async #sendTo(nodeId: string, entries: HistoryEntry[]): Promise<void> {
-    if (entries.length === 0) return;
+  /** Sends the newest entries, and resolves to the others. */
+  async #sendPage(nodeId: string, due: readonly HistoryEntry[]): Promise<HistoryEntry[]> {
+    if (due.length === 0) return [];
+    const entries = due.slice(-PAGE_ENTRIES);
     await this.#peers
       .connectionTo(nodeId)
       .call.peer.copyEntries.mutate({ entries }, { timeoutMs: TIMEOUT_MS, lane: 'bulk' });
+    return due.slice(0, -PAGE_ENTRIES);
   }
 }

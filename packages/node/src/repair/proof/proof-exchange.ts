@@ -87,7 +87,12 @@ export class ProofExchange {
       for (const names of [equal, doubted]) {
         const held = names.filter((name) => placement.oldReplicas(name).includes(node));
         for (const partitions of chunksOf(held, LIMITS.batchGroupsMax)) {
-          const result = { partitions, isEqual: names === equal, ageMs: runtime.now() - startedMs };
+          const result = {
+            partitions,
+            isEqual: names === equal,
+            ageMs: runtime.now() - startedMs,
+            sentAtMs: runtime.wallMs(),
+          };
           if (node === peers.self) proofs.verified(result);
           else await readers.remote(node)?.verified.mutate(result);
         }

@@ -46,6 +46,14 @@ export interface SavedProofs {
   readonly scrubs: readonly (readonly [string, number])[];
 }
 
+interface VerificationResult {
+  readonly partitions: readonly string[];
+  readonly isEqual: boolean;
+  /** How long before it was sent the verification began. */
+  readonly ageMs: number;
+  readonly sentAtMs: number;
+}
+
 const CURRENT_MS = 20_000;
 
 export class ProofLedger {
@@ -130,12 +138,12 @@ export class ProofLedger {
       }));
   }
 
-  /** Takes the result of a verification that began `ageMs` ago. */
-  verified({ partitions, isEqual, ageMs }: { partitions: string[]; isEqual: boolean; ageMs: number }): void {
+  /** Neither a late arrival nor a sender's clock that is ahead makes the result look more recent. */
+  verified({ partitions, isEqual, ageMs, sentAtMs }: VerificationResult): void {
     this.refresh();
     const wallMs = this.#parts.runtime.wallMs();
     for (const entry of partitions.flatMap((partition) => this.#entries.get(partition) ?? [])) {
-      if (isEqual) confirm(entry, wallMs, ageMs);
+      if (isEqual) confirm(entry, wallMs, ageMs + Math.max(0, wallMs - sentAtMs));
       else doubt(entry);
     }
   }

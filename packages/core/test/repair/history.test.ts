@@ -67,6 +67,14 @@ test('history: two observers and their copies make one incident, which is equal 
   expect(logs.n1.unproven()).toEqual([]);
 });
 
+test('history: an outage whose observer stopped at once has no duration', () => {
+  const before = new HistoryLog('n1', 'a');
+  before.holds(DOWN, 0);
+  const restartedAt = (ms: number) => summaries({ n1: new HistoryLog('n1', 'b', before.entries(ms)) });
+  expect(restartedAt(9)).toEqual(['n3 was down for an unknown time.']);
+  expect(restartedAt(42_000)).toEqual(['n3 was down for at least 42 s.']);
+});
+
 test('history: having nothing to compare is no proof', () => {
   const { n1 } = threeLogs();
   during(n1, DOWN, [0, 500]);

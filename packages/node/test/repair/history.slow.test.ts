@@ -3,6 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@mendlog/client';
 import { preferenceList } from '@mendlog/core';
+import { HistoryLog } from '@mendlog/core/repair';
 import { createGateway, createNode, type HealingHistory, type HealingIncident } from '@mendlog/node';
 import { expect, test } from 'vitest';
 import { runMendlog } from '../../../../tests/support/command.js';
@@ -105,6 +106,40 @@ test('history: a first start, and reads and comparisons that race with writes, r
   expect(existsSync(join(cluster.dataDirOf('n1'), 'history.json'))).toBe(false);
 });
 
+test(
+  'history: a node that has no quorum is recorded as stepping aside, but not while it starts',
+  async () => {
+    const startedMs = Date.now();
+    await using cluster = await TestCluster.start(3);
+    await Promise.all([cluster.stop('n2'), cluster.stop('n3')]);
+    const { incidents } = await untilIncident(cluster.client('n1'), ({ kind }) => kind === 'stepped-aside');
+    const aside = incidents.flatMap(({ entries }) => entries).find(({ kind }) => kind === 'stepped-aside');
+    expect(timeless(aside?.summary)).toBe(
+      'n1 has stepped aside as coordinator for T because of a missing quorum.',
+    );
+    expect(aside?.startMs).toBeGreaterThanOrEqual(startedMs + 10_000);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'history: a node gets back more entries than one call carries, and copies them on',
+  async () => {
+    await using cluster = await TestCluster.start(3);
+    await cluster.stop('n3');
+    const log = new HistoryLog('n3', 'earlier');
+    for (const i of counters(1, 150)) log.event({ kind: 'read-repair', node: 'n3' }, i * 3_600_000);
+    await cluster.ask('n1', (call) => call.peer.copyEntries.mutate({ entries: log.entries(0) }));
+    await cluster.start('n3');
+    await eventually(
+      { for: 'all entries to reach n2', deadlineMs: 30_000 },
+      () => cluster.ask('n2', (call) => call.peer.healingEntries.query()),
+      ({ entries }) => entries.filter(({ id }) => id.startsWith('earlier')).length === 150,
+    );
+  },
+  TIMEOUT_MS,
+);
+
 test('history: concurrent read repairs count once, and a pause is an incident of its own', async () => {
   await using cluster = await TestCluster.start(3, { readRepair: 'blocking' });
   const client = cluster.client('n1');
@@ -137,7 +172,7 @@ test(
     await untilIncident(
       client,
       ({ summary }) =>
-        summary === 'n3 found corruption on its disk, and replaced 1 record of orders with intact copies.',
+        summary === 'n3 found corruption on its disk, and replaced 1 record of orders with an intact copy.',
     );
     await cluster.stop('n2');
     cluster.wipe('n2');

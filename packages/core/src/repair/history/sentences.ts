@@ -26,7 +26,7 @@ const MECHANISMS = [
 const ASIDE_CAUSES: Readonly<Record<string, string>> = {
   'no quorum': 'a missing quorum',
   disk: 'a slow or hung disk',
-  links: 'a slow or broken link',
+  links: 'slow or missing responses between it and its peers',
 };
 
 const HINT_FATES: Readonly<Record<string, string>> = {
@@ -34,6 +34,9 @@ const HINT_FATES: Readonly<Record<string, string>> = {
   failed: 'could not be delivered',
   'not stored': 'could not be stored',
 };
+
+/** When all nodes stop together, they see only this much of each other's outage. */
+const GLIMPSE_MS = 1000;
 
 const UNDELIVERED = 'had been overwritten or trimmed, or arrived without being counted';
 
@@ -48,8 +51,10 @@ const partitions = (entries: Entries): string =>
 /** Time that several observers have seen counts once. */
 function lasting(entries: Entries): string {
   const periods = periodsOf(entries);
-  const total = duration(periods.reduce((sum, { durationMs }) => sum + durationMs, 0));
-  if (entries.every(({ isPartial }) => isPartial)) return `for at least ${total}`;
+  const totalMs = periods.reduce((sum, { durationMs }) => sum + durationMs, 0);
+  const total = duration(totalMs);
+  if (entries.every(({ isPartial }) => isPartial))
+    return totalMs < GLIMPSE_MS ? 'for an unknown time' : `for at least ${total}`;
   return periods.length === 1 ? `for ${total}` : `${periods.length} times for ${total} in all`;
 }
 
@@ -78,7 +83,7 @@ const CLAUSES: Record<EntryKind, (entries: Entries) => string> = {
     return `${nodes(all)} ${isOngoing(all) ? 'has' : 'had'} ${records(all, 'corrupt record')} of ${partitions(all)}${lost}`;
   },
   'corruption-repaired': (all) =>
-    `${nodes(all)} found corruption on its disk, and replaced ${records(all)} of ${partitions(all)} with intact copies`,
+    `${nodes(all)} found corruption on its disk, and replaced ${records(all)} of ${partitions(all)} with ${totalOf(all) === 1 ? 'an intact copy' : 'intact copies'}`,
   'hints-stored': (all) =>
     `${observers(all)} stored hints for ${records(all)} that ${nodes(all)} had not acknowledged`,
   'hints-dropped': (all) =>

@@ -5,6 +5,8 @@ import { type OutageParts, OutageWatcher } from './outage-watcher.js';
 
 /** Trouble is taken to last until the next look, which comes sooner than this. */
 const TROUBLE_MS = 500;
+/** A node that is still connecting to its peers steps aside without any fault. */
+const CONNECTING_MS = 10_000;
 
 interface StateParts extends OutageParts {
   readonly deliveries: DeliveryCounter;
@@ -16,11 +18,13 @@ interface StateParts extends OutageParts {
 export class StateWatcher {
   readonly #parts: StateParts;
   readonly #outages: OutageWatcher;
+  readonly #startMs: number;
   #recovery: { readonly startMs: number; readonly merkleRecords: number } | undefined;
   #hasCoordinated = false;
 
   constructor(parts: StateParts) {
     this.#parts = parts;
+    this.#startMs = parts.recorder.nowMs;
     this.#outages = new OutageWatcher(parts);
   }
 
@@ -39,7 +43,8 @@ export class StateWatcher {
     const { aside } = conditions;
     // Distance is no fault, and catching up is part of an outage.
     const reason = aside === 'distance' || aside === 'catching up' ? undefined : aside;
-    recorder.state(this.#hasCoordinated && reason !== undefined, {
+    const isConnecting = reason !== 'disk' && Math.abs(recorder.nowMs - this.#startMs) < CONNECTING_MS;
+    recorder.state(this.#hasCoordinated && !isConnecting && reason !== undefined, {
       kind: 'stepped-aside',
       node: self,
       reason,

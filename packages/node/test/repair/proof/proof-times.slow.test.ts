@@ -94,3 +94,12 @@ test.concurrent(
   },
   TIMEOUT_MS,
 );
+
+test('proof: a result that arrives late keeps the time of its comparison', async () => {
+  await using cluster = await TestCluster.start(3);
+  await cluster.client('n1').partition('late').append('x', ALL);
+  const sentAtMs = Date.now() - 60_000;
+  const result = { partitions: ['late'], isEqual: true, ageMs: 500, sentAtMs };
+  for (const id of cluster.ids) await cluster.ask(id, (call) => call.peer.verified.mutate(result));
+  expect((await timesOf(cluster, 'late')).verified).toBe(sentAtMs - 500);
+});

@@ -107,6 +107,29 @@ test('pino buffer: backpressure ends when a slow cluster has not caught up for t
   expect(seen.warnings.at(-1)).toBe(`lines dropped so far: ${100_000 - seen.stored.length}`);
 });
 
+test.each([
+  ['has not responded', undefined, 4000],
+  ['has failed', new MendlogError('UNREACHABLE', 'no node'), 1000],
+])('pino buffer: backpressure lasts a limited time if the cluster %s', async (_, error, lastsMs) => {
+  let nowMs = 0;
+  const runtime: typeof systemRuntime = {
+    ...systemRuntime,
+    now: () => nowMs,
+    setTimeout(callback, ms) {
+      nowMs += ms;
+      return systemRuntime.setTimeout(callback, 0);
+    },
+  };
+  const shipper = new LineShipper(
+    { name: 'logs', appendMany: () => new Promise(() => {}) },
+    { runtime, bufferBytesMax: 10_000, flushTimeoutMs: 1, warn() {} },
+  );
+  for (const line of numbers(30)) shipper.add(line);
+  if (error) shipper.budgetAfter(error);
+  while (shipper.shouldPause) await shipper.waitForCapacity();
+  expect(nowMs).toBe(lastsMs);
+});
+
 test('pino buffer: the exit does not wait for a cluster that was stopped, and reports the lines', async () => {
   const warnings: string[] = [];
   const error = new MendlogError('UNREACHABLE', 'no node');

@@ -39,6 +39,8 @@ const BUDGET: AppendBudget = {
 /** Limits on backpressure: for one wait, and for all waits until the buffer is next empty. */
 const WAIT_MS_MAX = 1000;
 const BACKPRESSURE_MS_MAX = 10_000;
+/** Without a failure, a wait is repeated up to this total, so that connecting or one slow flush drops no lines. */
+const SLOW_MS_MAX = 4000;
 export const BACKOFF: Backoff = { firstMs: 100, maxMs: 1000 };
 /** Minimum time between two warnings of one kind. */
 const WARNING_INTERVAL_MS = 60_000;
@@ -97,7 +99,9 @@ export class LineShipper {
     const { runtime } = this.#options;
     const beganMs = runtime.now();
     await this.#until(() => !this.#isNearlyFull(), WAIT_MS_MAX);
-    this.#backpressureMs += this.#isNearlyFull() ? BACKPRESSURE_MS_MAX : runtime.now() - beganMs;
+    this.#backpressureMs += runtime.now() - beganMs;
+    const isStuck = this.#failure !== undefined || this.#backpressureMs >= SLOW_MS_MAX;
+    if (isStuck && this.#isNearlyFull()) this.#backpressureMs = BACKPRESSURE_MS_MAX;
   }
 
   /** Resolves once the lines added so far have left the buffer, the cluster has stopped, or after `flushTimeoutMs`. */

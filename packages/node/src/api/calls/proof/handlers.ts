@@ -85,10 +85,7 @@ export function proofOnGateway(nodes: Nodes): LocalHandlers<typeof proof> {
 function filterOf(within: string | undefined): (partition: string) => boolean {
   if (within === undefined) return () => true;
   const patterns = within.split(',');
-  if (patterns.length > PATTERNS_MAX || !patterns.every((pattern) => /^(?:[^*\s]+\*?|\*)$/.test(pattern)))
-    throw new MendlogError(
-      'BAD_REQUEST',
-      `within takes up to ${PATTERNS_MAX} names or prefixes, such as "orders,logs-*"`,
-    );
+  if (patterns.length > PATTERNS_MAX)
+    throw new MendlogError('BAD_REQUEST', `within takes up to ${PATTERNS_MAX} names or prefixes`);
   return (name) => !INTERNAL_PARTITIONS.includes(name) && patterns.some((pattern) => covers(pattern, name));
 }

@@ -17,11 +17,17 @@ function wholeNumber(min: number, max: number) {
   );
 }
 
+const PATTERN = '(?:[A-Za-z0-9._-]+[*]?|[*])';
+
 const SELECTION = {
   /** Defaults to all partitions. */
   partitionId: PartitionId.optional(),
   /** Only these partitions: names, or prefixes that end in `*`, separated by commas. */
-  within: z.string().min(1).max(262_144).optional(),
+  within: z
+    .string()
+    .max(262_144)
+    .regex(new RegExp(`^${PATTERN}(?:,${PATTERN})*$`), 'expected names or prefixes, such as "orders,logs-*"')
+    .optional(),
 };
 
 const VerifyShape = z.strictObject({ ...SELECTION, limit: wholeNumber(1, 10_000).default(100) });

@@ -7,7 +7,6 @@ import { PROOFS_PER_PAGE } from '../../protocol/peer-calls/repair-calls.js';
 import type { PartitionProof, ProofReport, ReplicaProblem } from '../../protocol/proof-messages.js';
 import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import type { DivergenceDetector } from '../anti-entropy/divergence-detector.js';
-import type { Scrubber } from '../scrubber.js';
 import type { ProofLedger } from './proof-ledger.js';
 import { chunksOf, type ReaderParts, ReplicaReaders } from './replica-readers.js';
 
@@ -15,7 +14,10 @@ export interface ProofExchangeParts extends ReaderParts {
   readonly placement: Placement;
   readonly proofs: ProofLedger;
   readonly detector: DivergenceDetector | undefined;
-  readonly scrubber: Scrubber;
+  readonly scrubber: {
+    readonly scrubbedAtMs: number | undefined;
+    readonly counts: { readonly found: { readonly index: number } };
+  };
   readonly store: CompleteStore;
   readonly diskMonitor: DiskMonitor;
   readonly recovery: { readonly isInSync: boolean };

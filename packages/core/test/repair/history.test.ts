@@ -67,12 +67,14 @@ test('history: two observers and their copies make one incident, which is equal 
   expect(logs.n1.unproven()).toEqual([]);
 });
 
-test('history: an outage whose observer stopped at once has no duration', () => {
+test('history: an outage whose observer stopped at once is left out, or has no duration', () => {
   const before = new HistoryLog('n1', 'a');
   before.holds(DOWN, 0);
   const restartedAt = (ms: number) => summaries({ n1: new HistoryLog('n1', 'b', before.entries(ms)) });
-  expect(restartedAt(9)).toEqual(['n3 was down for an unknown time.']);
+  expect(restartedAt(9)).toEqual([]);
   expect(restartedAt(42_000)).toEqual(['n3 was down for at least 42 s.']);
+  before.event({ kind: 'hints-stored', node: 'n3', counts: counts(1) }, 5);
+  expect(restartedAt(9)).toEqual(['n3 was down for an unknown time and missed 1 record.']);
 });
 
 test('history: having nothing to compare is no proof', () => {

@@ -80,17 +80,18 @@ function npmVolumes(folder: string): string[] {
   mkdirSync(cache, { recursive: true });
   const settings = [
     `registry=${setting('registry')}`,
+    'cache=/npm/cache',
     'prefer-offline=true',
     'audit=false',
     'update-notifier=false',
   ];
-  const volumes = [`${folder}/npmrc:/root/.npmrc:ro`, `${cache}:/root/.npm`];
+  const volumes = [`${folder}/npmrc:/usr/local/etc/npmrc:ro`, `${cache}:/npm/cache`];
   const certificates = [setting('cafile'), process.env.NODE_EXTRA_CA_CERTS].find(
     (file) => file && file !== 'null',
   );
   if (certificates !== undefined) {
-    settings.push('cafile=/root/ca.pem');
-    volumes.push(`${certificates}:/root/ca.pem:ro`);
+    settings.push('cafile=/npm/ca.pem');
+    volumes.push(`${certificates}:/npm/ca.pem:ro`);
   }
   writeFileSync(join(folder, 'npmrc'), settings.join('\n'));
   return volumes.map((volume) => `--volume=${volume}`);

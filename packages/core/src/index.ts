@@ -26,6 +26,7 @@ export {
   TAG_BYTES,
 } from './digest/kernel.js';
 export {
+  ALL_COUNTERS,
   allRows,
   checkDigestLayout,
   childRanges,

@@ -1,7 +1,6 @@
 /** `mendlog history`: lists what went wrong in the cluster, and what repaired it. */
 import type { HealingEntry, HealingIncident } from '@mendlog/node';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { rejectUnknownPartition } from '../connection/require-partition.js';
 import { type Columns, printRows, sizeCell } from '../terminal/table.js';
 import { safeText } from '../terminal/terminal-text.js';
 
@@ -44,7 +43,8 @@ export async function runHistory(
   });
   const notes = [...warnings];
   if (incidents.length === 0) {
-    await rejectUnknownPartition(running.client, partition, signal);
+    // This rejects a misspelt name, and needs no quorum and no permission to read.
+    if (partition !== undefined) await running.client.cluster.proof({ partition, signal });
     notes.push('No incidents were found.');
   } else if (options.entries)
     printRows(

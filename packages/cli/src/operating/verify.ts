@@ -2,7 +2,6 @@
 import type { Client } from '@mendlog/client';
 import type { Health, ProofStatus, Verification } from '@mendlog/node';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { rejectUnknownPartition } from '../connection/require-partition.js';
 import { counted } from '../terminal/format-numbers.js';
 import { type Columns, printRows } from '../terminal/table.js';
 import { warnIfPaused } from './paused-repair.js';
@@ -99,7 +98,6 @@ async function printTimes(
     page = await client.cluster.proof({ ...selection, limit: PAGE_PARTITIONS, cursor: page?.next });
     rows.push(...page.partitions);
   } while (page.next !== undefined);
-  if (rows.length === 0) await rejectUnknownPartition(client, selection.partition, selection.signal);
   printRows(
     rows,
     {

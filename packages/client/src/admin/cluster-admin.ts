@@ -8,6 +8,7 @@ import type {
   MembershipPlan,
   MembershipRequest,
   MembershipStatus,
+  NodeCalls,
   PauseResult,
   ProofStatus,
   Verification,
@@ -195,12 +196,7 @@ export class ClusterAdmin {
   async #controlRepair(action: 'pause' | 'resume', options: ChangeOptions): Promise<PauseResult> {
     checkNames(`${action}Repair`, options, CHANGE_OPTION_NAMES.change);
     const { signal } = options;
-    return await untilAborted(signal, () =>
-      this.#pool.request(
-        '',
-        onUpgraded(this.#pool, 'repair control', ({ jobs }) => jobs[action].mutate({}, { signal })),
-      ),
-    );
+    return await this.#control(({ jobs }) => jobs[action].mutate({}, { signal }), signal);
   }
 
   async #controlJob(
@@ -211,14 +207,14 @@ export class ClusterAdmin {
     // Without an ID, the call would apply to all jobs.
     if (typeof jobId !== 'string')
       throw new MendlogError('BAD_REQUEST', `${action}Job needs the ID of a job`);
-    await untilAborted(signal, () =>
-      this.#pool.request(
-        '',
-        onUpgraded<unknown>(this.#pool, 'repair control', ({ jobs }) =>
-          jobs[action].mutate({ jobId }, { signal }),
-        ),
-      ),
-    );
+    await this.#control<unknown>(({ jobs }) => jobs[action].mutate({ jobId }, { signal }), signal);
+  }
+
+  #control<Result>(
+    send: (call: NodeCalls) => Promise<Result>,
+    signal: AbortSignal | undefined,
+  ): Promise<Result> {
+    return untilAborted(signal, () => this.#pool.request('', onUpgraded(this.#pool, 'repair control', send)));
   }
 
   async #wait(id: number, { signal, onProgress }: WaitOptions): Promise<MembershipStatus> {

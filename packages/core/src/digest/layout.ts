@@ -50,6 +50,8 @@ export interface IndexRange {
   readonly to: number;
 }
 
+export const ALL_COUNTERS: IndexRange = { from: 0, to: Number.MAX_SAFE_INTEGER };
+
 /** How many counters one row of the level covers. */
 export function rowSpan(level: number, { segmentSize, fanout }: DigestLayout = DIGEST_LAYOUT): number {
   return segmentSize * fanout ** level;

@@ -1,5 +1,5 @@
 /** Describes where a replica's disk space goes, as slices of counters with their sizes and ages. */
-import type { IndexRange } from '../../digest/layout.js';
+import { ALL_COUNTERS, type IndexRange } from '../../digest/layout.js';
 import type { CompleteStore } from '../../ports/complete-store.js';
 import type { BlockExtent } from '../../ports/store-extensions.js';
 import { readFrame } from '../../record/record.js';
@@ -23,7 +23,6 @@ export interface SliceRequest extends IndexRange {
 
 /** A trim removes at most one slice more than necessary. */
 const SLICES_PER_LIMIT = 256;
-const ALL_COUNTERS: IndexRange = { from: 0, to: Number.MAX_SAFE_INTEGER };
 
 /** The disk space of the records with these counters. The records of a block count as equally large. */
 export function storedBytesIn(store: Reads, partition: string, counters: IndexRange = ALL_COUNTERS): number {

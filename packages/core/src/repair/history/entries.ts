@@ -24,7 +24,7 @@ export interface PartitionCount {
 
 export interface HistoryEntry {
   readonly id: string;
-  /** Of two copies, the one with the higher revision is newer. */
+  /** Increases whenever the entry changes. */
   readonly revision: number;
   readonly kind: EntryKind;
   /** The node that it is about. */

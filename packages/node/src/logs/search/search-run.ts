@@ -16,6 +16,7 @@
  */
 
 import {
+  ALL_COUNTERS,
   allRows,
   type CompressedRange,
   type IndexRange,
@@ -62,7 +63,6 @@ const OUTLINE_BATCHES_MAX = 32;
 /** The newest spans often fill a page and rule out the others, so its passes start small, and grow. */
 const FIRST_PASS_SEGMENTS_PER_PARTITION = 8;
 const PASS_GROWTH = 16;
-const ALL_COUNTERS: IndexRange = { from: 0, to: Number.MAX_SAFE_INTEGER };
 
 export class SearchRun {
   readonly #parts: SearchParts;

@@ -3,7 +3,7 @@
  * transfer as snapshots.
  */
 
-import { rowCount } from '@mendlog/core';
+import { ALL_COUNTERS, rowCount } from '@mendlog/core';
 import {
   bytesOfGroups,
   checkSnapshots,
@@ -24,8 +24,6 @@ import { packedBytes } from '../transfer/healing-link.js';
 import { adoptTrim } from './adopt-trim.js';
 import type { RepairPeers } from './session-peers.js';
 import { storeSnapshots } from './store-snapshots.js';
-
-const ALL_COUNTERS = { from: 0, to: Number.MAX_SAFE_INTEGER };
 
 export async function runExchange(
   replicas: RepairPeers,

@@ -6,6 +6,7 @@ import {
   type ApplyResult,
   type CompleteStore,
   formatVersion,
+  frameTimeAt,
   frameTimeMs,
   frameVersion,
   itemsOf,
@@ -62,6 +63,7 @@ export class DeliveryCounter {
       if (kind === 'merkle-repair' && expected.length > 0) this.merkleRecords += result.added;
       // @mutation duplicates-count-as-delivered
       this.#record(kind, upTo(result.added, expected), startMs);
+      if (corrupt.length === 0) return result;
       const left = new Set(this.#corruptAmong(groups).map(({ name }) => name));
       this.#record(
         'corruption-repaired',
@@ -97,7 +99,7 @@ export class DeliveryCounter {
           const mayBeInFlight =
             missedToMs < nowMs &&
             group.ends.length > 0 &&
-            frameTimeMs(group.bytes.subarray(group.ends.at(-2) ?? 0)) > missedToMs;
+            frameTimeAt(group.bytes, group.ends.at(-2) ?? 0) > missedToMs;
           if (!mayBeInFlight && !(isMixed && this.store.head(group.partition) > 0)) return whole(group);
           const missed = [...itemsOf(group)].filter(
             (frame) => !mayBeInFlight || frameTimeMs(frame) <= missedToMs,

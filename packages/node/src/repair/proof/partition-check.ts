@@ -1,5 +1,6 @@
 /** One partition's part in a comparison: descends its digest trees, and holds the gaps that are found. */
 import {
+  ALL_COUNTERS,
   childRanges,
   DIGEST_LAYOUT,
   type IndexRange,
@@ -14,7 +15,6 @@ import {
 import { type Gap, type ReplicaSummary, recordsInGaps, summariesAreEqual } from '@mendlog/core/repair';
 import { chunksOf, type ReplicaReaders } from './replica-readers.js';
 
-const ALL_COUNTERS = { from: 0, to: Number.MAX_SAFE_INTEGER };
 const EMPTY_ROW = new Uint8Array(ROW_BYTES);
 /** The segments of a partition with no more records are fetched at once, without the levels above. */
 const FLAT_RECORDS_MAX = 16_384;

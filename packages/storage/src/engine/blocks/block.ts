@@ -4,6 +4,7 @@
  */
 
 import {
+  ALL_COUNTERS,
   frameAppendKeyAt,
   frameHasKey,
   frameIsTombstone,
@@ -59,7 +60,6 @@ export interface Located extends Version {
 }
 
 export const NONE_DEAD = new Uint8Array(0);
-const ALL_COUNTERS: IndexRange = { from: 0, to: Number.MAX_SAFE_INTEGER };
 
 export function emptyBlock(id: number): Block {
   return {

@@ -35,6 +35,15 @@ async function queueJob(url: string): Promise<string> {
   return JSON.parse(await response.text()).jobIds[0];
 }
 
+test('help: a group lists the options of its default command, and its other commands do not', () => {
+  const program = new Command('mendlog');
+  addClusterCommands(program);
+  const jobs = program.commands.find((command) => command.name() === 'jobs');
+  expect(jobs?.helpInformation()).toContain('--status');
+  const listing = jobs?.commands.filter((command) => command.helpInformation().includes('--status'));
+  expect(listing?.map((command) => command.name())).toEqual(['list']);
+});
+
 test(
   'help: the examples work when run in order',
   async () => {

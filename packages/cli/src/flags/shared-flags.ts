@@ -1,13 +1,24 @@
 /** What the commands that operate on a running cluster have in common. */
 import { CONSISTENCY_LEVELS, WRITE_LEVELS } from '@mendlog/core/quorum';
-import { type Command, Option } from 'commander';
+import { type Command, Help, Option } from 'commander';
 import { exitStatusOf } from '../common/exit-status.js';
 import { type CommandRun, run } from '../common/run-command.js';
 import { namingTokenSource } from '../connection/token-variable.js';
 import { listed, regularExpression } from './value-parsers.js';
 
 export function clusterCommand(program: Command, name: string, how: { isDefault?: boolean } = {}): Command {
-  return withCluster(program.command(name, how)).option('--json', 'print one JSON object per line');
+  const command = how.isDefault ? defaultCommand(program, name) : program.command(name);
+  return withCluster(command).option('--json', 'print one JSON object per line');
+}
+
+/** Adds the command that a group runs if none is named. The group then accepts its options, so its help lists them. */
+export function defaultCommand(group: Command, name: string): Command {
+  const added = group.command(name, { isDefault: true });
+  // The group's other commands inherit this configuration.
+  group.configureHelp({
+    visibleOptions: (command) => new Help().visibleOptions(command === group ? added : command),
+  });
+  return added;
 }
 
 /** Adds the options that find a running cluster. */

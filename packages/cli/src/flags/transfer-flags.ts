@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Command, Option } from 'commander';
 import { run } from '../common/run-command.js';
-import { exec, withCluster } from './shared-flags.js';
+import { defaultCommand, exec, withCluster } from './shared-flags.js';
 import { durationMs, integerFrom, listed } from './value-parsers.js';
 
 const SECRET_FILE = [
@@ -52,8 +52,7 @@ export function addTransferCommands(program: Command): void {
     });
 
   const backups = program.command('backups').description('list and prune the backups of a cluster');
-  backups
-    .command('list', { isDefault: true })
+  defaultCommand(backups, 'list')
     .description('list the backups in a location, oldest first (default)')
     .requiredOption(...FROM)
     .option('--json', 'print one JSON object per line')

@@ -9,7 +9,7 @@ import { ALL_FORMATS, WRITTEN_MS } from './log-formats.js';
 import { frameOf, MATCHERS } from './matchers.js';
 import { runnerOf } from './run-plan.js';
 
-const GUIDE = readFileSync(new URL('../../../docs/query.md', import.meta.url), 'utf8');
+const GUIDE = readFileSync(new URL('../../../docs/incident.md', import.meta.url), 'utf8');
 const LINES = ALL_FORMATS.map(({ line }) => line);
 const REQUESTS = '* | stats by (_time:1s, _level, status, method) count(), sum(duration_ms)';
 
@@ -50,7 +50,7 @@ describe.for(MATCHERS)('formats in blocks ($kind)', ({ matcher }) => {
     const failed = ALL_FORMATS.filter(({ fields }) => Number(fields.status) >= 500);
     expect(failed.map(({ name }) => name)).toContain('pino-http');
     const [when = '', where = ''] = Array.from(
-      GUIDE.slice(GUIDE.indexOf('## Investigate an incident')).matchAll(/mendlog query '\*' '(.+?)'/g),
+      GUIDE.matchAll(/mendlog query '\*' '(.+?)'/g),
       ([, query]) => query,
     );
     for (const { name, line, fields } of failed) {

@@ -49,12 +49,13 @@ function rowsOfPage(text: string): Row[] {
   });
 }
 
-/** These exist only with a consumer, which needs a quorum. */
-async function consumerSamples(): Promise<string> {
+/** These exist only with a consumer or a partition, which need a quorum. */
+async function samplesWithQuorum(): Promise<string> {
   using folder = temporaryFolder();
   await using node = await createNode({ dataDir: folder.path, listen: '127.0.0.1:0' });
+  await fetch(`${node.url}/api/write`, { method: 'POST', body: '{"partitionId":"orders","message":"tea"}' });
   await fetch(`${node.url}/api/consumers/orders/billing`, { method: 'PUT', body: '{"to":"start"}' });
-  return (await node.service.metrics()).match(/^mendlog_consumer_.*\n/gm)?.join('') ?? '';
+  return (await node.service.metrics()).match(/^mendlog_(?:consumer|partition)_.*\n/gm)?.join('') ?? '';
 }
 
 test('metrics page: it has a row for each metric of a node', async () => {
@@ -65,7 +66,7 @@ test('metrics page: it has a row for each metric of a node', async () => {
     listen: '127.0.0.1:0',
     peers: { n2: 'http://127.0.0.1:1', n3: 'http://127.0.0.1:2' },
   });
-  const rows = rowsOfScrape((await node.service.metrics()) + (await consumerSamples())).sort((a, b) =>
+  const rows = rowsOfScrape((await node.service.metrics()) + (await samplesWithQuorum())).sort((a, b) =>
     a.name < b.name ? -1 : 1,
   );
   if (process.env.MENDLOG_UPDATE_DOCS !== undefined) {

@@ -1,4 +1,4 @@
-/** Planted bugs that make the healing history untrue. */
+/** Planted bugs that make the healing history or the verified times untrue. */
 import type { Mutation } from './mutation.js';
 
 export const PROOF_MUTATIONS: readonly Mutation[] = [
@@ -13,6 +13,13 @@ export const PROOF_MUTATIONS: readonly Mutation[] = [
     name: 'history-not-handed-back',
     breaks: 'the incidents that a node saw before it lost its disk are never verified',
     change: { statement: '' },
+    simulation: 'proof',
+    invariants: ['I26'],
+  },
+  {
+    name: 'verified-without-reports',
+    breaks: 'a partition counts as verified whatever its replicas report',
+    change: { value: 'askedMs' },
     simulation: 'proof',
     invariants: ['I26'],
   },

@@ -21,7 +21,7 @@ export function gapsBetween(listings: ReadonlyMap<string, CompleteListing>): Gap
   const gaps: Gap[] = [];
   for (const [heldBy, held] of listings)
     for (const [missingOn, other] of listings)
-      if (heldBy !== missingOn)
+      if (held !== other)
         gaps.push({ heldBy, missingOn, entries: without(above(held.entries, trimmedTo), other.entries) });
   return gaps.filter(({ entries }) => entries.length > 0);
 }

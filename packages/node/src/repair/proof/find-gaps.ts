@@ -117,20 +117,39 @@ async function changedAmong(readers: ReplicaReaders, checks: PartitionCheck[]): 
 async function list(readers: ReplicaReaders, suspects: readonly Suspect[]): Promise<void> {
   const calls = [...chunksOf(suspects, Math.min(RANGES_PER_CALL, LIMITS.rangesMax))];
   await forEachConcurrently(calls, LISTING_CALLS_MAX, async (chunk) => {
-    const heldBy = (node: string) => chunk.filter(({ check }) => check.replicas.includes(node));
-    const nodes = chunk.flatMap(({ check }) => check.replicas);
-    const byNode = await readers.fromEach(nodes, (node) => readers.listings(node, heldBy(node)));
-    for (const suspect of chunk) {
-      const listings = new Map<string, CompleteListing>();
-      for (const [node, ofNode] of byNode) {
-        const listing = ofNode.get(suspect);
-        if (listing === undefined) continue;
-        listings.set(node, listing);
-        if (suspect.gaps === undefined) suspect.check.countBytes(node, listing.entries.length);
-      }
+    for (const [suspect, listings] of await listingsOf(readers, chunk)) {
+      if (suspect.gaps === undefined)
+        for (const [node, { entries }] of listings) suspect.check.countBytes(node, entries.length);
       const now = gapsBetween(listings);
       suspect.gaps = suspect.gaps === undefined ? now : remainingGaps(suspect.gaps, now);
     }
   });
   for (const { check, gaps = [] } of suspects) if (gaps.length > 0) check.gaps.push(gaps);
+}
+
+/** By node. Replicas with the same contents share one listing, which is most of the cost of a comparison. */
+async function listingsOf(
+  readers: ReplicaReaders,
+  suspects: readonly Suspect[],
+): Promise<Map<Suspect, Map<string, CompleteListing>>> {
+  const planned = suspects.map((suspect) => ({
+    suspect,
+    groups: suspect.check.groupsOfEqual(readers.available(suspect.check.replicas)),
+  }));
+  const listedBy = (node: string) =>
+    planned.filter(({ groups }) => groups.has(node)).map(({ suspect }) => suspect);
+  const nodes = new Set(planned.flatMap(({ groups }) => [...groups.keys()]));
+  const byNode = await readers.fromEach(nodes, (node) => readers.listings(node, listedBy(node)));
+  // A node that has failed is no longer available, so another lists for its group.
+  if (byNode.size < nodes.size) return await listingsOf(readers, suspects);
+  return new Map(
+    planned.map(({ suspect, groups }) => {
+      const listings = new Map<string, CompleteListing>();
+      for (const [first, group] of groups) {
+        const listing = byNode.get(first)?.get(suspect);
+        if (listing !== undefined) for (const node of group) listings.set(node, listing);
+      }
+      return [suspect, listings];
+    }),
+  );
 }

@@ -62,6 +62,21 @@ export class PartitionCheck {
     return hasChanged;
   }
 
+  /** Groups nodes by their latest summaries. The key of a group is its first node. */
+  groupsOfEqual(nodes: readonly string[]): Map<string, string[]> {
+    const groups = new Map<string, string[]>();
+    for (const node of nodes) {
+      const first = [...groups.keys()].find((other) => this.#areEqual(node, other)) ?? node;
+      groups.set(first, [...(groups.get(first) ?? []), node]);
+    }
+    return groups;
+  }
+
+  #areEqual(node: string, other: string): boolean {
+    const [a, b] = [this.summaries.get(node), this.summaries.get(other)];
+    return a !== undefined && b !== undefined && summariesAreEqual(a, b);
+  }
+
   recordsOn(node: string): number | undefined {
     const summary = this.summaries.get(node);
     return summary && rowCount(summary.root);

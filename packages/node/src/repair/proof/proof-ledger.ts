@@ -166,6 +166,7 @@ export class ProofLedger {
       return coversAll && !excepted.get(node)?.has(partition) ? matched.ageMs : Number.POSITIVE_INFINITY;
     };
     for (const entry of this.#entries.values()) {
+      // @mutation verified-without-reports
       const asOfMs = askedMs - Math.max(...entry.replicas.map((node) => ageOn(node, entry)));
       if (!Number.isFinite(asOfMs)) doubt(entry);
       else if (entry.clearSinceMs === undefined) entry.clearSinceMs = nowMs;

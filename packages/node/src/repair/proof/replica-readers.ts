@@ -77,6 +77,14 @@ export class ReplicaReaders {
     return new Map(results.flat());
   }
 
+  /** The nodes that have not failed, beginning with this one, which is the cheapest to read. */
+  available(nodes: readonly string[]): string[] {
+    const { self } = this.#parts.peers;
+    return nodes
+      .filter((node) => !this.failed.has(node))
+      .sort((a, b) => Number(b === self) - Number(a === self));
+  }
+
   /** Undefined for this node. Throws UNREACHABLE. */
   remote(node: string): PeerCalls['peer'] | undefined {
     const { peers } = this.#parts;

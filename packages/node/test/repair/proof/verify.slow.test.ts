@@ -262,3 +262,29 @@ test('verify: a partition that changes in more segments than are listed is too b
   const result = await cluster.node('n1').service.verify();
   expect([result.isEqual, ...findings(result)]).toEqual([false, 'busy n1 too busy', 'busy n2 too busy']);
 }, 90_000);
+
+test('verify: one replica lists for those that equal it, and another takes over if it fails', async () => {
+  const kernel = loadKernel();
+  const tagKeyOf = (name: string) => partitionKey(kernel, clusterSecret(undefined, '127.0.0.1'), name);
+  const listers = new Set<string | undefined>();
+  let failing: string | undefined;
+  await using cluster = await TestCluster.start(3, QUICK, ({ dataDir: _, ...options }) => {
+    class WatchedStore extends MemoryStore {
+      override list(...call: Parameters<MemoryStore['list']>) {
+        if (call[0] === 'orders') listers.add(options.id);
+        if (options.id === failing) throw new Error('the disk cannot be read');
+        return super.list(...call);
+      }
+    }
+    return createNode({ ...options, store: new WatchedStore({ storeId: randomUUID(), kernel, tagKeyOf }) });
+  });
+  const { service } = cluster.node('n1');
+  await store(cluster, cluster.ids, 'orders', [1]);
+  await store(cluster, ['n1', 'n2'], 'orders', [2, 3]);
+  listers.clear();
+  expect(findings(await service.verify())).toEqual(['orders n3 2']);
+  expect(listers).toEqual(new Set(['n1', 'n3']));
+
+  failing = 'n1';
+  expect(findings(await service.verify())).toEqual(['orders n1 unresponsive', 'orders n3 2']);
+});

@@ -22,8 +22,10 @@ interface JobControlOptions {
 }
 
 const JOBS_SHOWN_MAX = 10;
+/** Shorter than the time for which another node waits for the response. */
+const STORE_MS_MAX = 1500;
 
-/** Its methods reject with NOT_FOUND, or with JOB_NOT_WAITING if the job has ended. */
+/** Its methods reject with NOT_FOUND, JOB_NOT_WAITING if the job has ended, or WRITE_TIMEOUT if the disk hangs. */
 export class JobControl {
   readonly #options: JobControlOptions;
 
@@ -42,7 +44,7 @@ export class JobControl {
   }
 
   async pause(jobId: string): Promise<void> {
-    await this.#options.queue.save(jobPaused(this.#stopped(this.#unfinished(jobId))));
+    await this.#save([jobPaused(this.#stopped(this.#unfinished(jobId)))], `job ${jobId} is paused`);
   }
 
   /** Also ends whatever holds back the other jobs of the partition. */
@@ -51,7 +53,7 @@ export class JobControl {
     const { partition } = this.#unfinished(jobId);
     queue.holds.lift(partition);
     const paused = queue.jobs.openOf(partition).filter(({ isPaused }) => isPaused);
-    await Promise.all(paused.map((job) => queue.save(jobResumed(job))));
+    await this.#save(paused.map(jobResumed), `job ${jobId} is resumed`);
   }
 
   async cancel(jobId: string): Promise<void> {
@@ -65,7 +67,18 @@ export class JobControl {
     }
     running.forget(job);
     queue.forget(job);
-    await queue.save(jobCancelled(job, runtime.wallMs()));
+    await this.#save([jobCancelled(job, runtime.wallMs())], `job ${jobId} is cancelled`);
+  }
+
+  async #save(jobs: readonly Job[], outcome: string): Promise<void> {
+    const { runtime, peers, queue } = this.#options;
+    const why = `${outcome}, but the disk of ${peers.self} has not stored that yet, so a restart may undo it`;
+    await new Promise((resolve, reject) => {
+      const timer = runtime.setTimeout(() => reject(new MendlogError('WRITE_TIMEOUT', why)), STORE_MS_MAX);
+      Promise.all(jobs.map((job) => queue.save(job)))
+        .finally(() => runtime.clearTimeout(timer))
+        .then(resolve, reject);
+    });
   }
 
   #unfinished(jobId: string): Job {

@@ -18,6 +18,8 @@ const released = await loadRelease('bd029b3');
 const SLOW = { healing: { bytesPerSecondMax: 2000 } };
 const PATIENT = { timeout: 20_000 };
 const ALL = counters(1, 5000);
+const kernel = loadKernel();
+const tagKeyOf = (name: string) => partitionKey(kernel, clusterSecret(undefined, '127.0.0.1'), name);
 
 async function store(
   cluster: TestCluster,
@@ -117,8 +119,6 @@ describe('job control', { timeout: 90_000 }, () => {
   });
 
   test('a job that waits for a hung peer is cancelled, and frees that peer for the next', async () => {
-    const kernel = loadKernel();
-    const tagKeyOf = (name: string) => partitionKey(kernel, clusterSecret(undefined, '127.0.0.1'), name);
     const waiting: (() => void)[] = [];
     class HangingStore extends MemoryStore {
       override async apply(...call: Parameters<MemoryStore['apply']>) {
@@ -138,6 +138,32 @@ describe('job control', { timeout: 90_000 }, () => {
     await repairAnother(cluster, admin, 'n1');
     for (const release of waiting) release();
     await cluster.converged();
+    expect(await jobOf(admin, jobId)).toMatchObject({ status: 'CANCELLED' });
+  });
+
+  test('a job on a hung disk obeys, and the call says that this is not stored', async () => {
+    let flushed = Promise.resolve();
+    class HangingStore extends MemoryStore {
+      override putJob(...call: Parameters<MemoryStore['putJob']>) {
+        return flushed.then(() => super.putJob(...call));
+      }
+    }
+    await using cluster = await TestCluster.start(2, SLOW, ({ dataDir: _, ...options }) =>
+      createNode({ ...options, store: new HangingStore({ storeId: randomUUID(), kernel, tagKeyOf }) }),
+    );
+    const admin = cluster.client('n1').cluster;
+    await store(cluster, ['n1']);
+    const jobId = await queueOn(cluster, 'n1');
+    await jobWhere(admin, isCopying);
+    let release = (): void => {};
+    flushed = new Promise((resolve) => {
+      release = resolve;
+    });
+    using _hang = { [Symbol.dispose]: release };
+    for (const action of ['pause', 'resume', 'cancel'] as const)
+      await expect(
+        cluster.ask('n1', ({ jobs }) => jobs[action].mutate({ jobId }).then(() => {})),
+      ).rejects.toThrow('the disk of n1 has not stored that yet');
     expect(await jobOf(admin, jobId)).toMatchObject({ status: 'CANCELLED' });
   });
 

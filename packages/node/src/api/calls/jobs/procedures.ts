@@ -85,7 +85,7 @@ const JOB_CONTROL = {
   route: 'local',
   scope: 'cluster',
   audit: true,
-  errors: ['NOT_FOUND', 'JOB_NOT_WAITING', 'DISK_FULL', 'DISK_FAILED'],
+  errors: ['NOT_FOUND', 'JOB_NOT_WAITING', 'WRITE_TIMEOUT', 'DISK_FULL', 'DISK_FAILED'],
 } as const;
 
 /** These cover the whole cluster, on a node as on a gateway. */

@@ -130,6 +130,17 @@ test.each<[Observation, string]>([
   expect(summaries({ n1 })).toEqual([sentence]);
 });
 
+test.each(['disk', 'links'])(
+  'history: an outage does not hide the trouble that follows it (%s)',
+  (reason) => {
+    const logs = outage();
+    logs.n3.holds({ kind: 'stepped-aside', node: 'n3', reason }, 43_000);
+    expect(incidents(logs, 63_000)).toMatchObject([
+      { status: 'ongoing', summary: expect.stringContaining('n3 has stepped aside as coordinator for 20 s') },
+    ]);
+  },
+);
+
 test.each([true, false])(
   'history: a night of noise is bounded, and evicts neither the real incident nor the newest (proofs=%s)',
   (hasProofs) => {

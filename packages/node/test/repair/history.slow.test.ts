@@ -186,6 +186,27 @@ test(
   TIMEOUT_MS,
 );
 
+test(
+  'history: a recovery that cannot copy anything yet is ongoing',
+  async () => {
+    await using cluster = await TestCluster.start(3);
+    const client = cluster.client('n1');
+    await client.partition('logs').append('x', { consistency: 'ALL' });
+    await client.cluster.pauseRepair();
+    await cluster.stop('n3');
+    cluster.wipe('n3');
+    await cluster.start('n3');
+    const { incidents } = await untilIncident(client, ({ kind }) => kind === 'recovery');
+    expect(incidents.find(({ kind }) => kind === 'recovery')).toMatchObject({
+      status: 'ongoing',
+      records: 0,
+    });
+    await client.cluster.resumeRepair();
+    await untilIncident(client, ({ kind, status }) => kind === 'recovery' && status !== 'ongoing');
+  },
+  TIMEOUT_MS,
+);
+
 test('history: a token sees only its partitions, on nodes and gateways', async () => {
   await using cluster = await TestCluster.start(3, CLOSED);
   await using gateway = await gatewayOf(cluster);

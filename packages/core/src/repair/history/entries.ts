@@ -1,6 +1,13 @@
 /** The entries of the healing history. Each is one node's observation of a state, or of a burst of like events. */
 
-const STATE_KINDS = ['node-down', 'stepped-aside', 'recovery', 'repair-paused', 'corruption-found'] as const;
+const STATE_KINDS = [
+  'node-down',
+  'stepped-aside',
+  'writes-refused',
+  'recovery',
+  'repair-paused',
+  'corruption-found',
+] as const;
 /** Only the node that stores the records counts these, so no record counts twice. */
 const DELIVERY_KINDS = ['hints-replayed', 'read-repair', 'merkle-repair', 'corruption-repaired'] as const;
 

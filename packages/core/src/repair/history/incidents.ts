@@ -45,6 +45,7 @@ export interface Incident {
 const CAUSES: readonly (readonly [EntryKind, Incident['kind']])[] = [
   ['recovery', 'recovery'],
   ['node-down', 'outage'],
+  ['writes-refused', 'outage'],
   ['stepped-aside', 'stepped-aside'],
   ['corruption-found', 'corruption'],
   ['corruption-repaired', 'corruption'],

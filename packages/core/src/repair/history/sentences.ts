@@ -29,6 +29,12 @@ const ASIDE_CAUSES: Readonly<Record<string, string>> = {
   links: 'slow or missing responses between it and its peers',
 };
 
+const DISK_CAUSES: Readonly<Record<string, string>> = {
+  full: 'a full disk',
+  quota: 'an exceeded disk quota',
+  failing: 'a failing disk',
+};
+
 const HINT_FATES: Readonly<Record<string, string>> = {
   expired: 'expired',
   failed: 'could not be delivered',
@@ -69,6 +75,10 @@ const CLAUSES: Record<EntryKind, (entries: Entries) => string> = {
   'stepped-aside'(all) {
     const causes = listed(all.map(({ reason = '' }) => ASIDE_CAUSES[reason] ?? reason));
     return `${nodes(all)} ${isOngoing(all) ? 'has ' : ''}stepped aside as coordinator ${lasting(all)} because of ${causes}`;
+  },
+  'writes-refused'(all) {
+    const causes = listed(all.map(({ reason = '' }) => DISK_CAUSES[reason] ?? reason));
+    return `${nodes(all)} ${isOngoing(all) ? 'has ' : ''}refused writes ${lasting(all)} because of ${causes}`;
   },
   recovery: (all) => `${nodes(all)} ${was(all)} recovering an empty or outdated store ${lasting(all)}`,
   'repair-paused'(all) {
@@ -127,6 +137,11 @@ function corruptionClauses(entries: Entries): string[] {
   return [replaced, replaced && !isOngoing(found) ? '' : clause(found, 'corruption-found')];
 }
 
+/** Otherwise, stepping aside is only a symptom of an outage. */
+function isOwnFault(aside: HistoryEntry): boolean {
+  return aside.reason === 'disk' || (aside.isOngoing && aside.reason === 'links');
+}
+
 function healingClauses(entries: Entries): string[] {
   const deliveries = entries.filter(isDelivery);
   const isRemoved = entries.some(({ reason }) => reason === 'removed');
@@ -137,10 +152,12 @@ function healingClauses(entries: Entries): string[] {
   const namesMissed = !recovery && missed > 0 && (outage !== '' || deliveries.length > 0);
   const subject = outage ? `${outage} and` : nodes(deliveries);
   const causes = [
+    clause(entries, 'writes-refused'),
+    outage ? '' : clause(entries, 'stepped-aside'),
     namesMissed
       ? `${subject} ${isOngoing(ofKind(entries, 'node-down')) ? 'has ' : ''}missed ${undelivered > 0 ? 'up to ' : ''}${counted(missed)}`
       : outage,
-    outage ? '' : clause(entries, 'stepped-aside'),
+    outage ? clause(entries.filter(isOwnFault), 'stepped-aside') : '',
     recovery,
     namesMissed || recovery ? '' : clause(entries, 'hints-stored'),
   ];

@@ -1,5 +1,5 @@
 /** Runs the healing history of a node: loads it, watches the replica, and saves and copies it in the background. */
-import type { CompleteStore } from '@mendlog/core';
+import type { CompleteStore, DiskTrouble } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { z } from 'zod';
 import type { Metrics } from '../../api/metrics/metrics.js';
@@ -58,10 +58,10 @@ export class NodeHealingHistory {
     this.#savedRevision = loadProblem === undefined ? recorder.log.revision : -1;
   }
 
-  watch(replica: Replica): void {
+  watch(replica: Replica, disk: { readonly diskTrouble: DiskTrouble | undefined }): void {
     const { runtime, self, peers, placement, log } = replica;
     const { recorder, deliveries } = this.parts;
-    const states = new StateWatcher({ ...replica, recorder, deliveries });
+    const states = new StateWatcher({ ...replica, disk, recorder, deliveries });
     const copies = new HistoryCopies(peers, recorder);
     const guarded = (step: () => void) => (): void => {
       try {

@@ -228,7 +228,7 @@ export async function startNode<Server extends NodeServer>(
   };
   try {
     forecast.start();
-    healing?.watch(replica);
+    healing?.watch(replica, storage.disk);
     await syncMetadata(replica);
     const url = await server.listen(listen);
     if (nodes.get(options.id) === '') nodes.set(options.id, url);

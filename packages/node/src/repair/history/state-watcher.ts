@@ -1,5 +1,5 @@
 /** Records the states of this node by looking at its parts, which therefore need not know about the history. */
-import type { StoreIntegrity } from '@mendlog/core';
+import type { DiskTrouble, StoreIntegrity } from '@mendlog/core';
 import type { DeliveryCounter } from './delivery-counter.js';
 import { type OutageParts, OutageWatcher } from './outage-watcher.js';
 
@@ -7,9 +7,13 @@ import { type OutageParts, OutageWatcher } from './outage-watcher.js';
 const TROUBLE_MS = 500;
 /** A node that is still connecting to its peers steps aside without any fault. */
 const CONNECTING_MS = 10_000;
+/** The nodes of a new cluster are in sync sooner than this. */
+const FOUNDING_MS = 3000;
 
 interface StateParts extends OutageParts {
   readonly deliveries: DeliveryCounter;
+  readonly recovery: OutageParts['recovery'] & { withoutVote(): { readonly partitions: number } | undefined };
+  readonly disk: { readonly diskTrouble: DiskTrouble | undefined };
   readonly integrity: StoreIntegrity;
   readonly antiEntropy: { readonly isPaused: boolean };
   readonly corruptRecords: { readonly lost: object | undefined };
@@ -19,7 +23,7 @@ export class StateWatcher {
   readonly #parts: StateParts;
   readonly #outages: OutageWatcher;
   readonly #startMs: number;
-  #recovery: { readonly startMs: number; readonly merkleRecords: number } | undefined;
+  #recovery: { readonly startMs: number; readonly merkleRecords: number; isIncident?: boolean } | undefined;
   #hasCoordinated = false;
 
   constructor(parts: StateParts) {
@@ -29,11 +33,13 @@ export class StateWatcher {
   }
 
   observe(): void {
-    const { peers, recorder, antiEntropy } = this.#parts;
+    const { peers, recorder, antiEntropy, disk } = this.#parts;
     this.#outages.observe();
     this.#observeCondition();
     this.#observeRecovery();
     this.#observeCorruption();
+    const reason = disk.diskTrouble;
+    recorder.state(reason !== undefined, { kind: 'writes-refused', node: peers.self, reason });
     recorder.state(antiEntropy.isPaused, { kind: 'repair-paused', node: peers.self });
   }
 
@@ -57,7 +63,7 @@ export class StateWatcher {
     this.#hasCoordinated ||= reason === undefined;
   }
 
-  /** Every new store begins out of sync. That is a recovery only if there is something to copy. */
+  /** Every new store begins out of sync. That is a recovery only if there is something to copy or wait for. */
   #observeRecovery(): void {
     const { peers, recorder, recovery, deliveries } = this.#parts;
     const { merkleRecords } = deliveries;
@@ -65,7 +71,10 @@ export class StateWatcher {
       this.#recovery ??= { startMs: recorder.nowMs, merkleRecords };
     if (this.#recovery === undefined) return;
     const seen = { kind: 'recovery', node: peers.self, startMs: this.#recovery.startMs } as const;
-    recorder.state(merkleRecords > this.#recovery.merkleRecords, seen);
+    this.#recovery.isIncident ||=
+      merkleRecords > this.#recovery.merkleRecords ||
+      (recorder.nowMs - seen.startMs > FOUNDING_MS && (recovery.withoutVote()?.partitions ?? 0) > 0);
+    recorder.state(this.#recovery.isIncident, seen);
     if (!recovery.isInSync) return;
     recorder.state(false, seen);
     this.#recovery = undefined;

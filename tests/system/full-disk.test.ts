@@ -35,6 +35,14 @@ describe('full disk', () => {
     // The demo waits like this, and a disk can fill up after its last write.
     const api = new GatewayApi(cluster.urlOf('n1'), new AbortController().signal);
     await expect(api.waitForHealth('UP')).rejects.toThrow('the disk is full on n3');
+    expect((await client.cluster.history()).incidents[0]).toMatchObject({
+      status: 'ongoing',
+      summary: expect.stringMatching(/^n3 has refused writes .* because of a full disk/),
+    });
+    expect(await runMendlog(['verify', '--cluster', cluster.urlOf('n1')])).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining('A disk does not accept writes'),
+    });
     await cluster.stop('n2');
     cluster.wipe('n2');
     await cluster.start('n2');

@@ -75,16 +75,18 @@ function warnIncomplete({ nodes, partitions }: Verification): void {
   for (const line of lines) process.stderr.write(`${line}\n`);
 }
 
-function conclusionOf(
-  { isEqual, total, differing, uncompared }: Verification,
-  { isRepairPaused }: Health,
-): string {
+function conclusionOf({ isEqual, total, differing, uncompared }: Verification, health: Health): string {
   const checked = `${counted(total, 'partition')} checked`;
   if (isEqual)
     return total === 0 ? 'There are no partitions to verify.' : `${checked}: all replicas are equal.`;
-  const repair = isRepairPaused ? 'Resume repair, and then run mendlog repair.' : 'Run mendlog repair.';
-  const remedy = differing > 0 ? repair : 'See mendlog status.';
+  const remedy = differing > 0 ? repairAdvice(health) : 'See mendlog status.';
   return `${checked}: ${differing} with differences, ${uncompared} not fully compared. ${remedy}`;
+}
+
+function repairAdvice({ isRepairPaused, nodes }: Health): string {
+  if (nodes.some(({ disk, flushes }) => disk !== undefined || flushes === 'stalled'))
+    return 'A disk does not accept writes, which repair needs: see mendlog status.';
+  return isRepairPaused ? 'Resume repair, and then run mendlog repair.' : 'Run mendlog repair.';
 }
 
 async function printTimes(

@@ -1,9 +1,15 @@
 /**
- * Makes one replica stale by writing a newer record of a key directly to the others. The coordinator of a
- * quorum read queries itself and the next replica, so these two are left stale alternately. The read then
- * detects and repairs the stale one before it responds.
+ * Makes replicas stale by writing newer records of a key directly to the others. The coordinator of a quorum read
+ * usually queries itself and the next replica, so these two are left behind alternately.
  */
-import { encodeFrame, originFromBits, packItems, preferenceList } from '@mendlog/core';
+import {
+  encodeFrame,
+  encodePacked,
+  originFromBits,
+  type PackedGroup,
+  packItems,
+  preferenceList,
+} from '@mendlog/core';
 import { PeerStores } from './peer-stores.js';
 
 /** Above the counters of everything that the benchmark has put before. */
@@ -19,7 +25,8 @@ export class StaleReplicas implements Disposable {
   readonly #stores: PeerStores;
   readonly #value: Uint8Array;
   readonly #origin = originFromBits(BigInt(process.hrtime.bigint()));
-  #written = 0;
+  #counter = COUNTER_FIRST;
+  #turn = 0;
 
   constructor({ urls, value }: StaleReplicasOptions) {
     this.#value = value;
@@ -33,18 +40,25 @@ export class StaleReplicas implements Disposable {
 
   /** Resolves when all replicas but one hold a newer record of the key. */
   async leaveOneBehind(partition: string, key: string): Promise<void> {
-    const counter = COUNTER_FIRST + this.#written;
-    const frame = encodeFrame({
-      version: { counter, origin: this.#origin },
-      timeMs: Date.now(),
-      key,
-      value: this.#value,
-    });
+    await this.#stores.storeWithout(this.#nextStale(partition), this.#newer(partition, key));
+  }
+
+  /** Resolves when no two replicas hold the same record of the key, so that any quorum finds a stale one. */
+  async makeAllDiffer(partition: string, key: string): Promise<void> {
+    const stale = this.#nextStale(partition);
+    const storeOn = (nodeId: string) =>
+      this.#stores.callsOf(nodeId).peer.store.mutate({ packed: encodePacked([this.#newer(partition, key)]) });
+    await Promise.all(this.#stores.nodeIds.filter((nodeId) => nodeId !== stale).map(storeOn));
+  }
+
+  #nextStale(partition: string): string | undefined {
     const { nodeIds } = this.#stores;
-    const { primaries: replicas } = preferenceList(partition, nodeIds, nodeIds.length);
-    const stale = replicas[this.#written % 2];
-    this.#written++;
-    await this.#stores.storeWithout(stale, packItems(partition, [frame]));
+    return preferenceList(partition, nodeIds, nodeIds.length).primaries[this.#turn++ % 2];
+  }
+
+  #newer(partition: string, key: string): PackedGroup {
+    const version = { counter: this.#counter++, origin: this.#origin };
+    return packItems(partition, [encodeFrame({ version, timeMs: Date.now(), key, value: this.#value })]);
   }
 
   [Symbol.dispose](): void {

@@ -22,6 +22,7 @@ export interface LoadedCluster {
 export class BusyPartitions {
   readonly names: readonly string[];
   failed = 0;
+  firstFailure: string | undefined;
   readonly #client: Client;
   readonly #workload: Workload;
   readonly #partitions: readonly Partition<Uint8Array>[];
@@ -40,6 +41,7 @@ export class BusyPartitions {
         await this.#client.createPartition(name, { retention: { maxRecords: RECORDS } });
     await this.saturate(() => this.#written >= RECORDS * this.names.length);
     this.failed = 0;
+    this.firstFailure = undefined;
   }
 
   /** Writes each partition three times a second. Returns how many writes it made. */
@@ -65,7 +67,8 @@ export class BusyPartitions {
       if (this.#workload === 'overwrites')
         await partition?.put(`key-${Math.floor(Math.random() * RECORDS)}`, VALUE);
       else await partition?.append(VALUE);
-    } catch {
+    } catch (error) {
+      this.firstFailure ??= String(error);
       this.failed++;
     }
   }

@@ -39,17 +39,15 @@ export async function timeReadRepair(run: Run, nodes: ClusterNodes, seconds: num
       {
         name: 'get with read repair',
         records: 1,
-        beforeEach: () => replicas.leaveOneBehind(stale.name, `key-${staleGets % KEYS}`),
+        beforeEach: () => replicas.makeAllDiffer(stale.name, `key-${staleGets % KEYS}`),
         call: async () => stale.get(`key-${staleGets++ % KEYS}`),
       },
     ],
     seconds,
   );
   const repairs = await metricSum(nodes.urls, 'read_repairs_triggered_total', run.signal);
-  // A slow get also queries the third replica, and may complete from the two that have the record.
-  const speculative = await metricSum(nodes.urls, 'mendlog_speculative_reads_total', run.signal);
-  if (repairs < staleGets - speculative)
+  if (repairs < staleGets)
     throw new Error(`${staleGets} gets should have repaired a replica, but only ${repairs} did`);
-  const note = `${formatCell(repairs)} of ${formatCell(staleGets)} gets repaired`;
+  const note = `${formatCell(repairs)} repairs in ${formatCell(staleGets)} gets`;
   return timings.map((timing, i) => (i === 0 ? timing : { ...timing, note }));
 }

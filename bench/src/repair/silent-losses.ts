@@ -52,6 +52,7 @@ export async function measureLosses(
     );
     const needless = jobs.filter((job) => !losses.some((loss) => isFor(loss, job))).length;
     const repaired = losses.map(({ repairMs }) => repairMs).filter(Number.isFinite);
+    if (busy.firstFailure !== undefined) run.progress(`The first failed write: ${busy.firstFailure}`);
     return {
       samples: repaired.length,
       figures: {

@@ -13,6 +13,8 @@ const REPORT_CHECKS = 3 * STALL_CHECKS;
 /** By now all callers have given up, and further records would only pile up in memory. */
 const REFUSE_CHECKS = 10 * STALL_CHECKS;
 const SETTLE_MS = 2000;
+/** A few large writes look like a slow disk, until a probe completes or the other nodes report theirs. */
+const CONFIRM_MS = 500;
 
 export class DiskMonitor {
   /** The store, with its frequent writes timed. */
@@ -28,6 +30,7 @@ export class DiskMonitor {
   /** The shortest write since the last check. */
   #shortestMs: number | undefined;
   #stalledChecks = 0;
+  #seemsSlowSinceMs: number | undefined;
   #isSlow = false;
 
   constructor({
@@ -61,16 +64,21 @@ export class DiskMonitor {
 
   /** See FlushTimes.isSlow(). */
   judge(othersMs: readonly number[], lagMs: number): DiskCondition | undefined {
-    this.#isSlow = this.#times.isSlow(othersMs, lagMs);
+    const nowMs = this.#runtime.now();
+    this.#seemsSlowSinceMs = this.#times.isSlow(othersMs, lagMs)
+      ? (this.#seemsSlowSinceMs ?? nowMs)
+      : undefined;
+    this.#isSlow = nowMs - (this.#seemsSlowSinceMs ?? nowMs) >= CONFIRM_MS;
     // @mutation hung-disk-unnoticed
     const isStalled = this.#stalledChecks >= STALL_CHECKS;
-    if (!this.#hold.observe(isStalled || this.#isSlow, this.#runtime.now())) return undefined;
+    if (!this.#hold.observe(isStalled || this.#isSlow, nowMs)) return undefined;
     return isStalled ? 'stalled' : this.#isSlow ? 'slow' : 'settling';
   }
 
-  /** Flushes an empty write on a slow disk that is idle, whose recovery nothing else would show. */
+  /** Flushes an empty write on an idle disk that seems slow, since nothing else would show its present speed. */
   probe(): void {
-    if (this.#isSlow && this.#timer === undefined) this.store.apply([], []).catch(() => {});
+    if (this.#seemsSlowSinceMs !== undefined && this.#timer === undefined)
+      this.store.apply([], []).catch(() => {});
   }
 
   #timed<Result>(write: Promise<Result>): Promise<Result> {

@@ -15,10 +15,12 @@ const JOB_BYTES_MIN = 16 * 1024;
 const BACKLOG_JOBS = 4;
 const THREADS_MAX = 2;
 
+type Thread = HelperThread<{ compressBlocks: typeof compressBlocks }>;
+
 export class CompressionThread {
   /** Jobs that the thread has finished. */
   finished = 0;
-  readonly #threads: HelperThread<{ compressBlocks: typeof compressBlocks }>[];
+  readonly #threads: Thread[];
   #hasWarned = false;
 
   constructor(main: URL) {
@@ -28,12 +30,8 @@ export class CompressionThread {
 
   /** Uses the calling thread if the other cannot run, as under Node.js's permission model. */
   async compress(blocks: readonly Frames[]): Promise<EncodedBlock[]> {
-    const size = blocks.reduce((sum, { bytes }) => sum + bytes.length, 0);
-    const thread = this.#threads.reduce((best, next) =>
-      best.jobs - next.jobs >= BACKLOG_JOBS ? next : best,
-    );
-    if (size < (thread.isReady ? JOB_BYTES_MIN : THREAD_BYTES_MIN) && blocks.length < THREAD_BLOCKS_MIN)
-      return compressBlocks(blocks);
+    const thread = this.#threadFor(blocks);
+    if (thread === undefined) return compressBlocks(blocks);
     // Sending a view would copy all of its buffer.
     const copies = blocks.map(({ bytes, ends }) => ({ bytes: new Uint8Array(bytes), ends }));
     try {
@@ -50,6 +48,21 @@ export class CompressionThread {
       this.#warnOnce(cause);
       return compressBlocks(blocks);
     }
+  }
+
+  /**
+   * Any thread's first job costs about half a second of CPU time, to load and compile the encoder. So while one is
+   * starting, it takes all jobs: neither a second thread nor the calling one would finish them sooner.
+   */
+  #threadFor(blocks: readonly Frames[]): Thread | undefined {
+    const thread = this.#threads.reduce((best, next) =>
+      best.isReady && best.jobs - next.jobs >= BACKLOG_JOBS ? next : best,
+    );
+    const size = blocks.reduce((sum, { bytes }) => sum + bytes.length, 0);
+    const isWorthIt =
+      blocks.length >= THREAD_BLOCKS_MIN ||
+      (thread.isReady ? size >= JOB_BYTES_MIN : thread.jobs > 0 || size >= THREAD_BYTES_MIN);
+    return isWorthIt ? thread : undefined;
   }
 
   #warnOnce(cause: unknown): void {

@@ -1,7 +1,8 @@
 // Blocks are the same whichever thread builds them.
 import { execFile } from 'node:child_process';
+import { availableParallelism } from 'node:os';
 import { promisify } from 'node:util';
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { CompressionThread, compressionThread } from '../../src/compression/compression-thread.js';
 import { lineFrame } from '../support/log-lines.js';
@@ -20,6 +21,19 @@ test('compression thread: accepts only large jobs', async () => {
   expect(await compressionThread.compress(blocksOf(6))).toHaveLength(6);
   await compressionThread.compress([groupOf('p', [lineFrame(1)])]);
   expect(compressionThread.finished - before).toBe(1);
+});
+
+test('compression thread: takes all jobs while it starts, and gets help only once it runs', async () => {
+  const threads = new CompressionThread(new URL('../../dist/compression/thread-main.js', import.meta.url));
+  const onStarted = vi.fn();
+  process.on('worker', onStarted);
+  onTestFinished(() => void process.off('worker', onStarted));
+  const jobs = [...Array(6).fill(blocksOf(6)), [groupOf('p', [lineFrame(1)])]];
+  await Promise.all(jobs.map((job) => threads.compress(job)));
+  expect(threads.finished).toBe(7);
+  expect(onStarted).toHaveBeenCalledTimes(1);
+  await Promise.all(jobs.map((job) => threads.compress(job)));
+  expect(onStarted).toHaveBeenCalledTimes(Math.min(2, availableParallelism()));
 });
 
 test.for([

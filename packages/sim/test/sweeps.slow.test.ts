@@ -192,6 +192,10 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     expect((await runSeed(7_500_098, { simulation: 'degraded' })).violations).toEqual([]);
   });
 
+  test('simulator: coordination does not flap while the links of a node reopen one by one', async () => {
+    expect((await runSeed(119_563_903, { simulation: 'degraded' })).violations).toEqual([]);
+  });
+
   test('simulator: a node may complete its own removal while it starts', async () => {
     expect((await runSeed(3662, { simulation: 'removals' })).violations).toEqual([]);
   });

@@ -50,7 +50,7 @@ export {
 export { FlushTimes } from './conditions/flush-times.js';
 export { HoldDown } from './conditions/hold-down.js';
 export { type Blame, blameForLinks } from './conditions/link-blame.js';
-export { LinkJudge } from './conditions/link-judge.js';
+export { LinkJudge, RECONNECT_MS } from './conditions/link-judge.js';
 export {
   type DiskCondition,
   isBroken,

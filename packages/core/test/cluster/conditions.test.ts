@@ -39,6 +39,12 @@ test.each<[string, Record<string, Partial<NodeCondition>>, string, string?]>([
   ['the first cannot dial out', { a: cut('bc') }, 'b', 'no quorum'],
   ['the last cannot dial out', { c: cut('ab') }, 'a'],
   ['the last is being cut off', { c: links('a', { state: 'silent', isAvoided: true }) }, 'a'],
+  [
+    'the first is reconnecting',
+    { a: { ...links('c', { state: 'down' }), isReconnecting: true } },
+    'b',
+    'links',
+  ],
   ['only the last sees both sides', { a: cut('b'), b: cut('a') }, 'c', 'links'],
   ['the first is behind a slow link', { a: slow('bc'), b: slow('a') }, 'b', 'links'],
   ['the last is behind a slow link', { a: slow('c') }, 'a'],

@@ -13,6 +13,7 @@ import {
   LinkJudge,
   linkTo,
   type NodeCondition,
+  RECONNECT_MS,
 } from '@mendlog/core/cluster';
 import type { ReplicaSet } from '@mendlog/core/quorum';
 import type { Connection } from '@mendlog/transport/connection';
@@ -210,13 +211,17 @@ export class Conditions implements ClusterConditions {
       flushMs: diskMonitor?.flushMs,
       ...(disk && { disk }),
       ...(this.#startingTicks > 0 && { isStarting: true }),
+      ...(this.#isReconnecting() && { isReconnecting: true }),
     };
     reports.set(self, this.#own);
     this.#blame = blameForLinks(reports, this.#blame);
     const links = [...reports.values()].flatMap((report) => report.links);
     this.#behind = new Set(links.filter(({ isBehind }) => isBehind).map(({ to }) => to));
     this.#isAllWell = [...reports.values()].every(
-      (report) => report.disk === undefined && !report.links.some(({ to }) => this.isAlive(to)),
+      (report) =>
+        report.disk === undefined &&
+        !report.isReconnecting &&
+        !report.links.some(({ to }) => this.isAlive(to)),
     );
     const voters = this.#options.voters();
     this.#setAside(voters.includes(self) ? asideReasonOf(self, voters, this) : undefined);
@@ -225,6 +230,13 @@ export class Conditions implements ClusterConditions {
     if (essence === this.#announced) return;
     this.#announced = essence;
     for (const listener of this.#listeners) listener();
+  }
+
+  #isReconnecting(): boolean {
+    const { runtime, voters } = this.#options;
+    const wasCutOff = this.#own.isReconnecting || (this.#hasCoordinated && this.#aside === 'no quorum');
+    const isRecent = runtime.now() - this.#livenessChangedMs <= RECONNECT_MS;
+    return wasCutOff && isRecent && !voters().every((nodeId) => this.isAlive(nodeId));
   }
 
   #judgeLinks(): LinkCondition[] {
@@ -237,7 +249,6 @@ export class Conditions implements ClusterConditions {
             isAlive: peer.alive,
             isSuspected: peer.connection.isSuspected,
             stableMs,
-
             lacksRecords: this.#stateOf(peer).isRecovering || this.hasHintsFor(peer.id),
           },
           nowMs,
@@ -275,5 +286,5 @@ export class Conditions implements ClusterConditions {
 
 /** The parts of a condition that decide who coordinates. */
 function essenceOf(condition: NodeCondition | undefined): string {
-  return JSON.stringify([condition?.disk, condition?.links]);
+  return JSON.stringify([condition?.disk, condition?.links, condition?.isReconnecting]);
 }

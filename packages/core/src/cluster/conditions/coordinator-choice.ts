@@ -87,7 +87,7 @@ function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterCondit
   if (blame === 'cause' || !hasMajority(condition, replicas, isUnreliable)) return 'links';
   if (condition?.disk !== undefined) return 'disk';
   if (condition?.isStarting && cluster.isBehind?.(nodeId)) return 'behind';
-  if (blame === 'reported') return 'hard to reach';
+  if (blame === 'reported' || condition?.isReconnecting) return 'hard to reach';
   // The word of a node that is itself cut off does not count.
   const isAvoidedBy = (report: NodeCondition | undefined): boolean => {
     const link = linkTo(report, nodeId);

@@ -14,7 +14,7 @@ const WAIT_MS_MIN = 60;
 /** It is reported for this long, to cover the gaps between transfers. */
 const SLOW_REPORT_MS = 3000;
 /** A link that has only just gone down says little: nodes connect to one another in no particular order. */
-const DOWN_MS = 1500;
+export const RECONNECT_MS = 1500;
 
 export interface LinkObservation {
   readonly isAlive: boolean;
@@ -80,7 +80,7 @@ export class LinkJudge {
     const state = !isAlive ? 'down' : isSuspected ? 'silent' : working;
     const wasSilent = this.#silence.observe(state === 'silent', nowMs);
     const wasSlow = this.#slowness.observe(state === 'slow', nowMs);
-    const isAvoided = wasSilent || wasSlow || (state === 'down' && stableMs > DOWN_MS);
+    const isAvoided = wasSilent || wasSlow || (state === 'down' && stableMs > RECONNECT_MS);
     if (isAlive && !lacksRecords) this.#presence = 'present';
     else if (!isAlive && this.#presence === 'present') this.#presence = 'returning';
     const isBehind = lacksRecords && this.#presence === 'returning';

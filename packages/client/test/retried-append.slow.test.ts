@@ -40,13 +40,17 @@ class ScriptedBatcher implements Pick<WriteBatcher, 'write'> {
   }
 }
 
-function append(batcher: ScriptedBatcher, budget = newRetryBudget()): Promise<WriteResult> {
-  const retrier = appendRetrier({
+function retrierOf(batcher: ScriptedBatcher, budget = newRetryBudget()) {
+  return appendRetrier({
     batcher,
     budget,
     pending: { track: (retry) => retry },
     runtime: systemRuntime,
   });
+}
+
+function append(batcher: ScriptedBatcher, budget = newRetryBudget()): Promise<WriteResult> {
+  const retrier = retrierOf(batcher, budget);
   return batcher.write('p', newAppendDraft(systemRuntime, 'p', Buffer.from('x')), { ...HOW, retrier });
 }
 
@@ -59,6 +63,18 @@ describe('retried append', () => {
     expect(batcher.drafts.map(({ keyPart }) => keyPart[0])).toEqual([0, 1, 2, 3]);
     // Each retry is sent as its own group, so its result can reflect earlier attempts.
     expect(batcher.hows.map(({ isRetry }) => isRetry === true)).toEqual([false, true, true, true]);
+  });
+
+  test('retried append: appends that failed together are resent in call order', async () => {
+    const values = Array.from({ length: 100 }, (_, i) => `${i}`);
+    const batcher = new ScriptedBatcher(...values.map((): Answer => 'CONNECTION_LOST'), 'done');
+    const retrier = retrierOf(batcher);
+    await Promise.all(
+      values.map((value) =>
+        batcher.write('p', newAppendDraft(systemRuntime, 'p', Buffer.from(value)), { ...HOW, retrier }),
+      ),
+    );
+    expect(batcher.drafts.map(({ value }) => Buffer.from(value).toString())).toEqual([...values, ...values]);
   });
 
   test.each<ErrorCode>(['UNAVAILABLE', 'OVERLOADED', 'UNREACHABLE', 'TOO_LARGE', 'CLOSED'])(

@@ -41,6 +41,21 @@ export async function pauseAfter(
   await new Promise<void>((resolve) => runtime.setTimeout(resolve, ms));
 }
 
+/**
+ * Appends that fail in one iteration of the event loop share their pause, so that they are resent together and in
+ * order. With a jitter each, they would alternate with new writes, with which they cannot share a request.
+ */
+function sharedPauses(runtime: Runtime): (pause: Pause) => Promise<void> {
+  const begun = new Map<string, Promise<void>>();
+  return (pause) => {
+    if (begun.size === 0) runtime.setImmediate(() => begun.clear());
+    const key = `${pause.failures} ${pause.requestedMs}`;
+    const ended = begun.get(key) ?? pauseAfter(runtime, pause);
+    begun.set(key, ended);
+    return ended;
+  };
+}
+
 /** What all appends of a client share. */
 interface AppendParts {
   readonly runtime: Runtime;
@@ -56,17 +71,19 @@ interface AppendParts {
  * written, and with WRITE_TIMEOUT, CONNECTION_LOST or INTERNAL if the outcome remains unknown.
  */
 export function appendRetrier(parts: AppendParts): Retrier {
+  const pause = sharedPauses(parts.runtime);
   return {
     acknowledged(writes) {
       for (let i = 0; i < writes; i++) parts.budget.earn();
     },
-    retry: (first) => parts.pending.track(retryAppend(parts, first)),
+    retry: (first) => parts.pending.track(retryAppend(parts, first, pause)),
   };
 }
 
 async function retryAppend(
-  { runtime, batcher, budget, retries = DEFAULT_RETRIES }: AppendParts,
+  { batcher, budget, retries = DEFAULT_RETRIES }: AppendParts,
   first: FailedWrite,
+  pause: (pause: Pause) => Promise<void>,
 ): Promise<WriteResult> {
   const { partition, frame } = first;
   const key = frameKeyAt(frame, 0);
@@ -82,7 +99,7 @@ async function retryAppend(
     const decision = decideRetry(error, send, { waitsOut, isExpired, ...retries.budgetAfter(error) });
     if (decision.action !== 'retry') throw decision.error;
     const requestedMs = requestedDelayMs(error);
-    await pauseAfter(runtime, { backoff: retries.backoff, failures: send.sends, requestedMs });
+    await pause({ backoff: retries.backoff, failures: send.sends, requestedMs });
     send = decision.next;
     const { attempt } = send;
     const draft = draftOf({ value, append: { id, attempt } });

@@ -6,6 +6,7 @@ import { KeyReadCoordinator } from './key-reads/key-read-coordinator.js';
 import type { KeyReadPorts } from './key-reads/key-read-ports.js';
 import type { KeyOutcome, KeyReadRequest } from './key-reads/key-read-request.js';
 import { AppendDeduplication, type RetriedGroup, retriedGroup } from './writes/append-deduplication.js';
+import { joinGroups } from './writes/join-groups.js';
 import { WriteCoordinator } from './writes/write-coordinator.js';
 import type { WritePorts } from './writes/write-ports.js';
 import type { WriteRequest } from './writes/write-queue.js';
@@ -57,7 +58,9 @@ export class Coordinator {
     const rewrite = (indexes: readonly number[]) => {
       if (indexes.length === 0) return;
       open++;
-      this.writes.submit({ ...request, groups: indexes.map((i) => groups[i] as PackedGroup) }, (written) => {
+      const joined = joinGroups(indexes.map((i) => groups[i] as PackedGroup));
+      this.writes.submit({ ...request, groups: joined.groups }, (ofJoined) => {
+        const written = joined.split(ofJoined);
         for (const [position, i] of indexes.entries()) outcomes[i] = written[position] as WriteOutcome;
         done();
       });

@@ -1,0 +1,60 @@
+/**
+ * Joins the groups of a request by partition. Each retried append arrives as a group of its own, and after a failover
+ * there are thousands. Every group would cost its own entry in messages, journals and hints.
+ */
+import { LIMITS } from '../../common/limits.js';
+import { BufferViews } from '../../protocol/buffer-views.js';
+import { itemsOf, type PackedGroup, packItems } from '../../protocol/packed.js';
+import { draftFloor } from '../../record/record.js';
+import type { WriteOutcome } from './write-request.js';
+
+export interface JoinedGroups {
+  readonly groups: readonly PackedGroup[];
+  /** Turns the outcomes of `groups` into those of the original groups. */
+  split(outcomes: readonly WriteOutcome[]): WriteOutcome[];
+}
+
+interface Joined {
+  readonly index: number;
+  readonly partition: string;
+  /** Only that of a group's first draft counts, so groups with different floors stay apart. */
+  readonly floor: number;
+  readonly drafts: Uint8Array[];
+  bytes: number;
+}
+
+/** Keeps the order within each partition, and never divides a group. */
+export function joinGroups(groups: readonly PackedGroup[]): JoinedGroups {
+  const views = new BufferViews();
+  const all: Joined[] = [];
+  const latest = new Map<string, Joined>();
+  const places = groups.map((group) => {
+    const { partition, bytes } = group;
+    const floor = draftFloor(views.of(group), bytes.byteOffset);
+    let joined = latest.get(partition);
+    if (joined?.floor !== floor || !fits(joined, group)) {
+      joined = { index: all.length, partition, floor, drafts: [], bytes: 0 };
+      all.push(joined);
+      latest.set(partition, joined);
+    }
+    const offset = joined.drafts.length;
+    joined.drafts.push(...itemsOf(group));
+    joined.bytes += bytes.length;
+    return { index: joined.index, offset };
+  });
+  return {
+    groups: all.map(({ partition, drafts }) => packItems(partition, drafts)),
+    split: (outcomes) =>
+      places.map(({ index, offset }) => {
+        const outcome = outcomes[index] as WriteOutcome;
+        return outcome.ok ? { ...outcome, firstCounter: outcome.firstCounter + offset } : outcome;
+      }),
+  };
+}
+
+function fits({ drafts, bytes }: Joined, group: PackedGroup): boolean {
+  return (
+    drafts.length + group.ends.length <= LIMITS.batchRecordsMax &&
+    bytes + group.bytes.length <= LIMITS.batchBytesTarget
+  );
+}

@@ -36,8 +36,14 @@ export class HintRows {
   }
 
   delete(name: HintName): void {
-    if (this.#hints.get(keyOf(name))?.payloadChecksum !== undefined) this.#payloads.delete(name.sequence);
-    this.#hints.delete(keyOf(name));
+    const key = keyOf(name);
+    // Few hints have a payload, and finding none is much faster than decoding the hint.
+    if (
+      this.#payloads.get(name.sequence) !== undefined &&
+      this.#hints.get(key)?.payloadChecksum !== undefined
+    )
+      this.#payloads.delete(name.sequence);
+    this.#hints.delete(key);
   }
 
   targets(): string[] {

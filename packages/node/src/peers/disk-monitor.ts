@@ -71,7 +71,9 @@ export class DiskMonitor {
     this.#isSlow = nowMs - (this.#seemsSlowSinceMs ?? nowMs) >= CONFIRM_MS;
     // @mutation hung-disk-unnoticed
     const isStalled = this.#stalledChecks >= STALL_CHECKS;
-    if (!this.#hold.observe(isStalled || this.#isSlow, nowMs)) return undefined;
+    // A node that has stepped aside does not return while it waits for that confirmation.
+    const isInDoubt = this.#seemsSlowSinceMs !== undefined && this.#hold.observe(false, nowMs);
+    if (!this.#hold.observe(isStalled || this.#isSlow || isInDoubt, nowMs)) return undefined;
     return isStalled ? 'stalled' : this.#isSlow ? 'slow' : 'settling';
   }
 

@@ -22,3 +22,20 @@ test.each([
     expect(nodes.map(({ abandon }) => abandon.mock.calls.length)).toEqual([1, moves, 0]);
   },
 );
+
+test('failover: a node that a peer reports is avoided until it responds, unless that peer is cut off', async () => {
+  let respond = () => {};
+  const response = new Promise<void>((resolve) => {
+    respond = resolve;
+  });
+  const query = vi.fn(() => response);
+  const node = { call: { cluster: { layout: { query } } } } as never;
+  const failover = new Failover({ now: () => 0 }, new Set() as never, () => [node]);
+  failover.reported(node, { aside: 'no quorum' } as never);
+  expect(failover.isBypassed(node)).toBe(false);
+  for (const reporter of [{}, {}]) failover.reported(node, reporter as never);
+  expect(failover.isBypassed(node)).toBe(true);
+  expect(query).toHaveBeenCalledTimes(1);
+  respond();
+  await expect.poll(() => failover.isBypassed(node)).toBe(false);
+});

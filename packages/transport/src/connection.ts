@@ -57,7 +57,7 @@ export interface ConnectionOptions extends ConnectionKey {
   /** Called when `isSuspected` changes on the open connection. */
   readonly onSuspicion?: () => void;
   /** Called when the node reports a change of its disk or its links. `aside` is up to date by then. */
-  readonly onCondition?: () => void;
+  readonly onCondition?: (silentPeers: readonly string[]) => void;
   /** Called up to ten times a second while a message travels in parts, in either direction. */
   readonly onProgress?: () => void;
   readonly onOpen?: () => void;
@@ -310,9 +310,9 @@ export class Connection<Calls extends object> {
     }
     if (response.id === NOTICE_ID) this.#options.onNotice?.();
     else if (response.id === CONDITION_ID && response.type === 'item') {
-      const { aside } = Object(response.data);
+      const { aside, silent } = Object(response.data);
       this.#aside = typeof aside === 'string' ? aside : undefined;
-      this.#options.onCondition?.();
+      this.#options.onCondition?.(Array.isArray(silent) ? silent : []);
     } else this.#pending.settle(response, bytes.length + ITEM_OVERHEAD_BYTES);
   }
 

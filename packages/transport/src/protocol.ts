@@ -47,6 +47,8 @@ export const CONDITION_ID = -1;
 export interface ConditionNotice {
   /** Why the node has stepped aside as coordinator, or null. Here, `no quorum` includes one behind slow links. */
   readonly aside: string | null;
+  /** The IDs of the peers that have just stopped responding to it. A client without calls to them would not notice. */
+  readonly silent?: readonly string[];
 }
 
 /** How long a ping may stay unanswered before calls move to another node. */

@@ -127,7 +127,10 @@ export class ServedConnections<Request> {
 
   /** See CONDITION_ID. Peers then fetch the details, whereas clients need only the notice. */
   announce(notice: ConditionNotice): void {
-    const connections = notice.aside === this.#condition.aside ? this.#peers.keys() : this.#all;
+    const { aside, silent = [] } = this.#condition;
+    const concernsClients =
+      notice.aside !== aside || notice.silent?.some((nodeId) => !silent.includes(nodeId));
+    const connections = concernsClients ? this.#all : this.#peers.keys();
     this.#condition = notice;
     for (const connection of connections) connection.announce(notice);
   }

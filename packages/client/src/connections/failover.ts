@@ -23,7 +23,7 @@ function whyUnfit({ isSuspected, aside }: NodeConnection): string | undefined {
 
 export class Failover {
   readonly #bypassed = new WeakSet<NodeConnection>();
-  /** They were bypassed, and have not answered a request since: a link may come back in one direction first. */
+  /** They were bypassed or reported, and have not answered a request since: a link may come back in one direction first. */
   readonly #unproven = new WeakSet<NodeConnection>();
   readonly #alternatives: () => readonly NodeConnection[];
   readonly #slowLinks: SlowLinks;
@@ -73,6 +73,12 @@ export class Failover {
     // @mutation client-waits-for-frozen-node
     connection.abandon(canFailOver, why);
     return true;
+  }
+
+  /** Avoids a node that another finds silent, until it responds. So a put is not the call that discovers the fault. */
+  reported(connection: NodeConnection, reporter: NodeConnection): void {
+    if (whyUnfit(reporter) !== undefined || this.isBypassed(connection)) return;
+    if (this.#alternatives().includes(connection)) void this.#prove(connection);
   }
 
   async #prove(connection: NodeConnection): Promise<void> {

@@ -263,7 +263,9 @@ export class NodePool {
   ): NodeConnection | undefined {
     if (tried.length >= READ_ATTEMPTS_MAX) return undefined;
     if (error.code === 'CONNECTION_LOST') return this.pickOther(partition, tried) ?? this.pick(partition);
-    return mayWorkElsewhere(error) ? this.pickOther(partition, tried) : undefined;
+    // A node that is cut off during a read takes that for a failure of the other replicas.
+    const wasCutOff = error.code === 'READ_TIMEOUT' && tried.at(-1)?.aside === 'no quorum';
+    return wasCutOff || mayWorkElsewhere(error) ? this.pickOther(partition, tried) : undefined;
   }
 
   /** Like `request()`, for a request without effects, which is repeated after other failures too. */
@@ -399,7 +401,11 @@ export class NodePool {
     return silent;
   }
 
-  async #conditionChanged(connection: NodeConnection): Promise<void> {
+  async #conditionChanged(connection: NodeConnection, silentPeers: readonly string[]): Promise<void> {
+    for (const { id, url } of membersIn(this.#layout)) {
+      const silent = silentPeers.includes(id) && this.#connections.get(addressOf(url));
+      if (silent) this.#failover.reported(silent, connection);
+    }
     if (!(await this.#failover.review(connection))) return;
     const error = new MendlogError('UNAVAILABLE', `${connection.url} cannot reach a quorum`);
     this.#breakers.get(connection)?.open(error, this.runtime.now());
@@ -434,7 +440,7 @@ export class NodePool {
         suspectAfterMs: this.#suspectAfterMs,
         onSuspicion: () => void this.#failover.review(connection),
         onProgress: () => void this.#failover.reviewLink(connection),
-        onCondition: () => void this.#conditionChanged(connection),
+        onCondition: (silentPeers: readonly string[]) => void this.#conditionChanged(connection, silentPeers),
         ...firstKey,
         otherKeys,
         connect,

@@ -192,8 +192,15 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     expect((await runSeed(7_500_098, { simulation: 'degraded' })).violations).toEqual([]);
   });
 
-  test('simulator: coordination does not flap while the links of a node reopen one by one', async () => {
-    expect((await runSeed(119_563_903, { simulation: 'degraded' })).violations).toEqual([]);
+  test.each([
+    ['coordination does not flap while the links of a node reopen one by one', 119_563_903],
+    ['a node that was cut off does not displace a coordinator that it has yet to reach', 31_000_800],
+    ['coordination does not flap while a bridged partition ends', 31_000_184],
+    ['a node does not return while its disk still seems slow', 31_002_949],
+    ['a client learns of a frozen node to which it has sent nothing', 31_000_616],
+    ['a read is repeated if its node is cut off meanwhile', 31_000_552],
+  ])('simulator: %s', async (_, seed) => {
+    expect((await runSeed(seed, { simulation: 'degraded' })).violations).toEqual([]);
   });
 
   test('simulator: a node may complete its own removal while it starts', async () => {

@@ -47,6 +47,7 @@ export {
   type ClusterConditions,
   chooseCoordinator,
 } from './conditions/coordinator-choice.js';
+export { CutLinks } from './conditions/cut-links.js';
 export { FlushTimes } from './conditions/flush-times.js';
 export { HoldDown } from './conditions/hold-down.js';
 export { type Blame, blameForLinks } from './conditions/link-blame.js';

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import {
   asideReasonOf,
   blameForLinks,
+  CutLinks,
   chooseCoordinator,
   FlushTimes,
   HoldDown,
@@ -20,11 +21,24 @@ const links = (targets: string, how: Partial<LinkCondition>) => ({
 const far = (targets: string, latencyMs = 80) => links(targets, { latencyMs });
 const cut = (targets: string) => links(targets, { state: 'down', isAvoided: true });
 const slow = (targets: string) => links(targets, { state: 'slow', isAvoided: true });
-const blameFor = (reports: Record<string, Partial<NodeCondition>>, previous = new Map()) =>
-  blameForLinks(
-    new Map(Object.entries(reports).map(([id, one]) => [id, { links: [], lagMs: 0, ...one }])),
-    previous,
-  );
+type Reports = Record<string, Partial<NodeCondition>>;
+const completed = (reports: Reports) =>
+  new Map(Object.entries(reports).map(([id, one]) => [id, { links: [], lagMs: 0, ...one }]));
+const blameFor = (reports: Reports, previous = new Map()) => blameForLinks(completed(reports), previous);
+
+test.each<[string, Reports, number, boolean]>([
+  ['another is still down', { a: cut('c') }, 1000, true],
+  ['all have reopened', { a: {} }, 1000, false],
+  ['the other stays down', { a: cut('c') }, 2000, false],
+  ['its node is cut off', { a: { ...cut('bc'), isReconnecting: true } }, 1000, false],
+  ['its node is gone', { b: cut('c') }, 1000, false],
+])('cut links: whether a reopened one counts when %s', (_, reports, nowMs, counts) => {
+  const cutLinks = new CutLinks();
+  cutLinks.update(completed({ a: cut('bc') }), 0);
+  cutLinks.update(completed({ a: cut('c') }), 100);
+  cutLinks.update(completed(reports), nowMs);
+  expect([cutLinks.has('a', 'b'), cutLinks.areReopening]).toEqual([counts, counts]);
+});
 
 test('blame: stays with the cause while its links recover one by one', () => {
   const recovering = blameFor({ a: slow('b') }, blameFor({ a: slow('bc') }));
@@ -32,7 +46,7 @@ test('blame: stays with the cause while its links recover one by one', () => {
   expect(blameFor({}, recovering).size).toBe(0);
 });
 
-test.each<[string, Record<string, Partial<NodeCondition>>, string, string?]>([
+test.each<[string, Reports, string, string?]>([
   ['all are well', {}, 'a'],
   ['a disk hangs', { a: { disk: 'stalled' } }, 'b', 'disk'],
   ['all disks hang', { a: { disk: 'stalled' }, b: { disk: 'stalled' }, c: { disk: 'stalled' } }, 'a'],
@@ -55,7 +69,10 @@ test.each<[string, Record<string, Partial<NodeCondition>>, string, string?]>([
   ['all are far apart', { a: far('bc', 90), b: far('ac', 60), c: far('ab', 60) }, 'a'],
 ])('coordinator: %s', (_, reports, coordinator, reason) => {
   const blame = blameFor(reports);
+  const cutLinks = new CutLinks();
+  cutLinks.update(completed(reports), 0);
   const cluster = {
+    isCut: (from: string, to: string) => cutLinks.has(from, to),
     blameOf: (id: string) => blame.get(id),
     isAlive: () => true,
     isSuspected: () => false,
@@ -71,6 +88,7 @@ test('coordinator: a suspected replica is chosen only if there is no other', () 
     isSuspected: (id: string) => id === 'a',
     conditionOf: () => undefined,
     blameOf: () => undefined,
+    isCut: () => false,
   };
   expect([chooseCoordinator(REPLICAS, cluster), chooseCoordinator(['a'], cluster)]).toEqual(['b', 'a']);
 });

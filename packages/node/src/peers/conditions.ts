@@ -8,6 +8,7 @@ import {
   type Blame,
   blameForLinks,
   type ClusterConditions,
+  CutLinks,
   chooseCoordinator,
   type LinkCondition,
   LinkJudge,
@@ -60,6 +61,7 @@ export class Conditions implements ClusterConditions {
   readonly #states = new WeakMap<WatchedPeer, PeerState>();
   readonly #lag: LoopLag;
   readonly #bypass: Bypass;
+  readonly #cutLinks = new CutLinks();
   readonly #listeners: (() => void)[] = [];
   #own: NodeCondition = { links: [], lagMs: 0 };
   #blame = new Map<string, Blame>();
@@ -121,6 +123,10 @@ export class Conditions implements ClusterConditions {
 
   blameOf(nodeId: string): Blame | undefined {
     return this.#blame.get(nodeId);
+  }
+
+  isCut(from: string, to: string): boolean {
+    return this.#cutLinks.has(from, to);
   }
 
   isBehind(nodeId: string): boolean {
@@ -194,7 +200,7 @@ export class Conditions implements ClusterConditions {
 
   /** Call when anything that the conditions depend on has changed. */
   update(): void {
-    const { self, peers, diskMonitor } = this.#options;
+    const { self, peers, diskMonitor, runtime } = this.#options;
     const lagMs = this.#lag.meanMs;
     const reports = new Map<string, NodeCondition>();
     for (const nodeId of peers.keys()) {
@@ -215,14 +221,17 @@ export class Conditions implements ClusterConditions {
     };
     reports.set(self, this.#own);
     this.#blame = blameForLinks(reports, this.#blame);
+    this.#cutLinks.update(reports, runtime.now());
     const links = [...reports.values()].flatMap((report) => report.links);
     this.#behind = new Set(links.filter(({ isBehind }) => isBehind).map(({ to }) => to));
-    this.#isAllWell = [...reports.values()].every(
-      (report) =>
-        report.disk === undefined &&
-        !report.isReconnecting &&
-        !report.links.some(({ to }) => this.isAlive(to)),
-    );
+    this.#isAllWell =
+      !this.#cutLinks.areReopening &&
+      [...reports.values()].every(
+        (report) =>
+          report.disk === undefined &&
+          !report.isReconnecting &&
+          !report.links.some(({ to }) => this.isAlive(to)),
+      );
     const voters = this.#options.voters();
     this.#setAside(voters.includes(self) ? asideReasonOf(self, voters, this) : undefined);
     for (const peer of peers.values()) this.#bypass.review(peer);
@@ -234,9 +243,9 @@ export class Conditions implements ClusterConditions {
 
   #isReconnecting(): boolean {
     const { runtime, voters } = this.#options;
-    const wasCutOff = this.#own.isReconnecting || (this.#hasCoordinated && this.#aside === 'no quorum');
-    const isRecent = runtime.now() - this.#livenessChangedMs <= RECONNECT_MS;
-    return wasCutOff && isRecent && !voters().every((nodeId) => this.isAlive(nodeId));
+    if (voters().every((nodeId) => this.isAlive(nodeId))) return false;
+    if (this.#aside === 'no quorum') return this.#hasCoordinated;
+    return this.#own.isReconnecting === true && runtime.now() - this.#livenessChangedMs <= RECONNECT_MS;
   }
 
   #judgeLinks(): LinkCondition[] {

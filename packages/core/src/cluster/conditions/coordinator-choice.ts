@@ -18,6 +18,8 @@ export interface ClusterConditions {
   /** Undefined for a node that is down, is suspected or runs an earlier release. */
   conditionOf(nodeId: string): NodeCondition | undefined;
   blameOf(nodeId: string): Blame | undefined;
+  /** See CutLinks. */
+  isCut(from: string, to: string): boolean;
   /** Whether any node reports that: see LinkCondition. */
   isBehind?(nodeId: string): boolean;
 }
@@ -88,12 +90,10 @@ function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterCondit
   if (condition?.disk !== undefined) return 'disk';
   if (condition?.isStarting && cluster.isBehind?.(nodeId)) return 'behind';
   if (blame === 'reported' || condition?.isReconnecting) return 'hard to reach';
-  // The word of a node that is itself cut off does not count.
-  const isAvoidedBy = (report: NodeCondition | undefined): boolean => {
-    const link = linkTo(report, nodeId);
-    return link?.isAvoided === true && link.state === 'down' && hasMajority(report, replicas, isUnreliable);
-  };
-  return replicas.some((other) => isAvoidedBy(cluster.conditionOf(other))) ? 'hard to reach' : 'none';
+  // The word of a node that is cut off from these replicas does not count.
+  const isAvoidedBy = (other: string): boolean =>
+    cluster.isCut(other, nodeId) && hasMajority(cluster.conditionOf(other), replicas, isUnreliable);
+  return replicas.some(isAvoidedBy) ? 'hard to reach' : 'none';
 }
 
 function isUnreliable(link: LinkCondition | undefined): boolean {

@@ -25,7 +25,7 @@ export interface NodeCondition {
   readonly disk?: DiskCondition | undefined;
   /** It has not caught up since its start. Only then does `isBehind` count: after a partition, each side reports the other. */
   readonly isStarting?: true;
-  /** It was cut off, and its links are reopening one by one. A node that it has yet to hear from may still avoid it. */
+  /** It is cut off, or its links are reopening one by one. A node that it has yet to hear from may still avoid it. */
   readonly isReconnecting?: true;
   /** The shortest of its recent writes to the store. */
   readonly flushMs?: number | undefined;

@@ -1,0 +1,42 @@
+/**
+ * The links that nodes report as down for some time. After a partition they reopen one by one, and each could make
+ * another replica the best. So they all count as cut until the last has reopened, or none has for a while.
+ */
+import { RECONNECT_MS } from './link-judge.js';
+import { linkTo, type NodeCondition } from './node-condition.js';
+
+interface CutLink {
+  readonly from: string;
+  readonly to: string;
+  isOpen: boolean;
+}
+
+export class CutLinks {
+  #links: CutLink[] = [];
+  #reopenedMs = Number.NEGATIVE_INFINITY;
+
+  get areReopening(): boolean {
+    return this.#links.some(({ isOpen }) => isOpen);
+  }
+
+  has(from: string, to: string): boolean {
+    return this.#links.some((link) => link.from === from && link.to === to);
+  }
+
+  /** Takes the reports of all nodes that respond. That of a node which is itself cut off does not count. */
+  update(reports: ReadonlyMap<string, NodeCondition>, nowMs: number): void {
+    const counted = new Map([...reports].filter(([, report]) => !report.isReconnecting));
+    this.#links = this.#links.filter(({ from }) => counted.has(from));
+    for (const link of this.#links) {
+      const isOpen = linkTo(counted.get(link.from), link.to)?.state !== 'down';
+      if (isOpen && !link.isOpen) this.#reopenedMs = nowMs;
+      link.isOpen = isOpen;
+    }
+    for (const [from, { links }] of counted)
+      for (const { to, state, isAvoided } of links)
+        if (state === 'down' && isAvoided && !this.has(from, to))
+          this.#links.push({ from, to, isOpen: false });
+    const down = this.#links.filter(({ isOpen }) => !isOpen);
+    if (down.length === 0 || nowMs - this.#reopenedMs > RECONNECT_MS) this.#links = down;
+  }
+}

@@ -1,17 +1,15 @@
 // Real nodes with a disk that hangs, a firewall and a slow link: what they do, and what health says.
-import { randomBytes, randomUUID } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { bytesCodec } from '@mendlog/client';
 import { MemoryStore, preferenceList } from '@mendlog/core';
-import { loadKernel, partitionKey } from '@mendlog/merkle';
-import { clusterSecret, createNode } from '@mendlog/node';
+import { createNode } from '@mendlog/node';
 import { expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../../../storage/test/support/eventually.js';
 import { Link, LinkGate } from '../../../testing/src/link.js';
 import type { Health } from '../../src/api/calls/cluster/procedures.js';
+import { memoryStoreOptions } from '../support/memory-store-options.js';
 import { TestCluster } from '../support/test-cluster.js';
 
-const kernel = loadKernel();
-const secret = clusterSecret(undefined, '127.0.0.1');
 const LED_BY_N1 =
   [...'abcdefghijklmnop'].find((name) => preferenceList(name, ['n1', 'n2', 'n3'], 3).primaries[0] === 'n1') ??
   '';
@@ -30,8 +28,7 @@ class HangingStore extends MemoryStore {
   }
 }
 
-const newStore = () =>
-  new HangingStore({ storeId: randomUUID(), kernel, tagKeyOf: (name) => partitionKey(kernel, secret, name) });
+const newStore = () => new HangingStore(memoryStoreOptions());
 
 function untilHealth(
   cluster: TestCluster,

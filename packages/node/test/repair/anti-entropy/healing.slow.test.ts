@@ -1,12 +1,11 @@
 // Hints and anti-entropy jobs when things go wrong: expiry, failed attempts, restarts, schedule, priorities.
-import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { encodePacked, LIMITS, MemoryStore, preferenceList } from '@mendlog/core';
-import { loadKernel, partitionKey } from '@mendlog/merkle';
-import { clusterSecret, createNode, type Jobs, type Service } from '@mendlog/node';
+import { createNode, type Jobs, type Service } from '@mendlog/node';
 import { describe, expect, test } from 'vitest';
 import { eventually } from '../../../../storage/test/support/eventually.js';
 import { counters, draftsOf, frame, groupOf } from '../../../../storage/test/support/records.js';
+import { memoryStoreOptions } from '../../support/memory-store-options.js';
 import { TestCluster } from '../../support/test-cluster.js';
 
 type Job = Jobs['jobs'][number];
@@ -171,13 +170,11 @@ describe('transfers', () => {
 describe('anti-entropy', () => {
   test('anti-entropy: scheduled runs find divergent partitions and skip identical ones', async () => {
     // A memory store has no divergence detector, which would race the schedule.
-    const kernel = loadKernel();
-    const tagKeyOf = (name: string) => partitionKey(kernel, clusterSecret(undefined, '127.0.0.1'), name);
     await using cluster = await TestCluster.start(
       3,
       { reconciliation: { intervalMs: 100 } },
       ({ dataDir: _, ...options }) =>
-        createNode({ ...options, store: new MemoryStore({ storeId: randomUUID(), kernel, tagKeyOf }) }),
+        createNode({ ...options, store: new MemoryStore(memoryStoreOptions()) }),
     );
     const [equal, different] = [partitionOf('n2'), partitionOf('n1')];
     // While the replicas are made, they are not yet what the schedule is to see.

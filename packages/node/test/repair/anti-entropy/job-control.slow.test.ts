@@ -1,15 +1,14 @@
 // Watching, pausing and cancelling jobs on real nodes. A rate limit keeps the jobs running.
-import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { ClusterAdmin } from '@mendlog/client';
 import { encodePacked, MemoryStore } from '@mendlog/core';
-import { loadKernel, partitionKey } from '@mendlog/merkle';
-import { clusterSecret, createGateway, createNode, type Jobs } from '@mendlog/node';
+import { createGateway, createNode, type Jobs } from '@mendlog/node';
 import { describe, expect, test } from 'vitest';
 import { runMendlog } from '../../../../../tests/support/command.js';
 import { loadRelease } from '../../../../../tests/support/releases.js';
 import { eventually } from '../../../../storage/test/support/eventually.js';
 import { counters, frame, groupOf } from '../../../../storage/test/support/records.js';
+import { memoryStoreOptions } from '../../support/memory-store-options.js';
 import { type Create, TestCluster } from '../../support/test-cluster.js';
 
 type Job = Jobs['jobs'][number];
@@ -18,8 +17,6 @@ const released = await loadRelease('bd029b3');
 const SLOW = { healing: { bytesPerSecondMax: 2000 } };
 const PATIENT = { timeout: 20_000 };
 const ALL = counters(1, 5000);
-const kernel = loadKernel();
-const tagKeyOf = (name: string) => partitionKey(kernel, clusterSecret(undefined, '127.0.0.1'), name);
 
 async function store(
   cluster: TestCluster,
@@ -128,7 +125,7 @@ describe('job control', { timeout: 90_000 }, () => {
     }
     await using cluster = await TestCluster.start(2, {}, ({ dataDir: _, ...options }) => {
       const Store = options.id === 'n2' ? HangingStore : MemoryStore;
-      return createNode({ ...options, store: new Store({ storeId: randomUUID(), kernel, tagKeyOf }) });
+      return createNode({ ...options, store: new Store(memoryStoreOptions()) });
     });
     const admin = cluster.client('n1').cluster;
     await store(cluster, ['n1'], [1]);
@@ -149,7 +146,7 @@ describe('job control', { timeout: 90_000 }, () => {
       }
     }
     await using cluster = await TestCluster.start(2, SLOW, ({ dataDir: _, ...options }) =>
-      createNode({ ...options, store: new HangingStore({ storeId: randomUUID(), kernel, tagKeyOf }) }),
+      createNode({ ...options, store: new HangingStore(memoryStoreOptions()) }),
     );
     const admin = cluster.client('n1').cluster;
     await store(cluster, ['n1']);

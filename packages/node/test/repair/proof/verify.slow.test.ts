@@ -1,12 +1,11 @@
-import { randomUUID } from 'node:crypto';
 import { encodePacked, MemoryStore } from '@mendlog/core';
-import { loadKernel, partitionKey } from '@mendlog/merkle';
-import { clusterSecret, createGateway, createNode, type Verification } from '@mendlog/node';
+import { createGateway, createNode, type Verification } from '@mendlog/node';
 import { expect, test } from 'vitest';
 import { loadRelease } from '../../../../../tests/support/releases.js';
 import { eventually } from '../../../../storage/test/support/eventually.js';
 import { counters, frame, frameOf, groupOf } from '../../../../storage/test/support/records.js';
 import { spoilFrame } from '../../../../storage/test/support/spoil-frame.js';
+import { memoryStoreOptions } from '../../support/memory-store-options.js';
 import { steadyWrites } from '../../support/steady-writes.js';
 import { TestCluster } from '../../support/test-cluster.js';
 
@@ -238,9 +237,7 @@ test('verify: it counts more partitions than it lists, and estimates once it has
 }, 90_000);
 
 test('verify: a partition that changes in more segments than are listed is too busy, and not equal', async () => {
-  const kernel = loadKernel();
-  const tagKeyOf = (name: string) => partitionKey(kernel, clusterSecret(undefined, '127.0.0.1'), name);
-  const empty = new MemoryStore({ storeId: randomUUID(), kernel, tagKeyOf });
+  const empty = new MemoryStore(memoryStoreOptions());
   /** As if every record were replaced between the digests and the listings. */
   class BusyStore extends MemoryStore {
     override list(...call: Parameters<MemoryStore['list']>) {
@@ -250,7 +247,7 @@ test('verify: a partition that changes in more segments than are listed is too b
   await using cluster = await TestCluster.start(2, QUICK, ({ dataDir: _, ...options }) =>
     createNode({
       ...options,
-      store: new BusyStore({ storeId: randomUUID(), kernel, tagKeyOf }),
+      store: new BusyStore(memoryStoreOptions()),
     }),
   );
   await store(
@@ -264,8 +261,6 @@ test('verify: a partition that changes in more segments than are listed is too b
 }, 90_000);
 
 test('verify: one replica lists for those that equal it, and another takes over if it fails', async () => {
-  const kernel = loadKernel();
-  const tagKeyOf = (name: string) => partitionKey(kernel, clusterSecret(undefined, '127.0.0.1'), name);
   const listers = new Set<string | undefined>();
   let failing: string | undefined;
   await using cluster = await TestCluster.start(3, QUICK, ({ dataDir: _, ...options }) => {
@@ -276,7 +271,7 @@ test('verify: one replica lists for those that equal it, and another takes over 
         return super.list(...call);
       }
     }
-    return createNode({ ...options, store: new WatchedStore({ storeId: randomUUID(), kernel, tagKeyOf }) });
+    return createNode({ ...options, store: new WatchedStore(memoryStoreOptions()) });
   });
   const { service } = cluster.node('n1');
   await store(cluster, cluster.ids, 'orders', [1]);

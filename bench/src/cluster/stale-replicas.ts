@@ -51,6 +51,16 @@ export class StaleReplicas implements Disposable {
     await Promise.all(this.#stores.nodeIds.filter((nodeId) => nodeId !== stale).map(storeOn));
   }
 
+  /** Whether the newest records of a partition still differ on all replicas. */
+  async allDiffer(partition: string): Promise<boolean> {
+    const responses = await Promise.all(
+      this.#stores.nodeIds.map((nodeId) =>
+        this.#stores.callsOf(nodeId).peer.heads.query({ partitions: [partition] }),
+      ),
+    );
+    return new Set(responses.map(({ heads }) => heads[0])).size === responses.length;
+  }
+
   #nextStale(partition: string): string | undefined {
     const { nodeIds } = this.#stores;
     return preferenceList(partition, nodeIds, nodeIds.length).primaries[this.#turn++ % 2];

@@ -11,7 +11,7 @@ import { writeInBatches } from '../load/bulk-writes.js';
 
 const KEYS = 1000;
 
-/** Rejects if the nodes report fewer repairs than there were stale keys. */
+/** Rejects if any get leaves all replicas different, or the nodes report fewer repairs than gets. */
 export async function timeReadRepair(run: Run, nodes: ClusterNodes, seconds: number): Promise<Timing[]> {
   await using client = createClient({ nodes: nodes.urls, consistency: 'QUORUM', timeoutMs: 60_000 });
   const value = randomBytes(256);
@@ -28,6 +28,9 @@ export async function timeReadRepair(run: Run, nodes: ClusterNodes, seconds: num
   await replicas.open();
 
   let [syncedGets, staleGets] = [0, 0];
+  const expectRepaired = async (): Promise<void> => {
+    if (await replicas.allDiffer(stale.name)) throw new Error(`get number ${staleGets} repaired no replica`);
+  };
   const timings = await timeCalls(
     run,
     [
@@ -39,12 +42,16 @@ export async function timeReadRepair(run: Run, nodes: ClusterNodes, seconds: num
       {
         name: 'get with read repair',
         records: 1,
-        beforeEach: () => replicas.makeAllDiffer(stale.name, `key-${staleGets % KEYS}`),
+        async beforeEach() {
+          await expectRepaired();
+          await replicas.makeAllDiffer(stale.name, `key-${staleGets % KEYS}`);
+        },
         call: async () => stale.get(`key-${staleGets++ % KEYS}`),
       },
     ],
     seconds,
   );
+  await expectRepaired();
   const repairs = await metricSum(nodes.urls, 'read_repairs_triggered_total', run.signal);
   if (repairs < staleGets)
     throw new Error(`${staleGets} gets should have repaired a replica, but only ${repairs} did`);

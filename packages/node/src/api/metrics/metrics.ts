@@ -46,7 +46,7 @@ export class Metrics implements ReplicationMetrics {
   ]);
   readonly #readRepairs = this.#counter(
     'read_repairs_triggered_total',
-    'Reads that repaired a record missing from a replica',
+    'Repairs that reads triggered on replicas that lacked a record',
   );
   readonly #comparisons = this.#counter(
     'merkle_tree_comparisons_total',

@@ -23,17 +23,20 @@ test.each([
   },
 );
 
-test('failover: a node that a peer reports is avoided until it responds, unless that peer is cut off', async () => {
+test('failover: a node that a peer reports is soon avoided until it responds, unless that peer is cut off', async () => {
   let respond = () => {};
   const response = new Promise<void>((resolve) => {
     respond = resolve;
   });
   const query = vi.fn(() => response);
   const node = { call: { cluster: { layout: { query } } } } as never;
-  const failover = new Failover({ now: () => 0 }, new Set() as never, () => [node]);
+  let nowMs = 0;
+  const failover = new Failover({ now: () => nowMs }, new Set() as never, () => [node]);
   failover.reported(node, { aside: 'no quorum' } as never);
-  expect(failover.isBypassed(node)).toBe(false);
+  expect(query).not.toHaveBeenCalled();
   for (const reporter of [{}, {}]) failover.reported(node, reporter as never);
+  expect(failover.isBypassed(node)).toBe(false);
+  nowMs += 200;
   expect(failover.isBypassed(node)).toBe(true);
   expect(query).toHaveBeenCalledTimes(1);
   respond();

@@ -198,6 +198,8 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     ['coordination does not flap while a bridged partition ends', 31_000_184],
     ['a node does not return while its disk still seems slow', 31_002_949],
     ['a client learns of a frozen node to which it has sent nothing', 31_000_616],
+    ['a client keeps using a reported node that responds to it', 32_005_604],
+    ['a client does not return to a node when an earlier request to it times out', 32_004_400],
     ['a read is repeated if its node is cut off meanwhile', 31_000_552],
   ])('simulator: %s', async (_, seed) => {
     expect((await runSeed(seed, { simulation: 'degraded' })).violations).toEqual([]);

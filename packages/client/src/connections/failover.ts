@@ -15,6 +15,8 @@ type NodeConnection = Connection<NodeCalls>;
 
 /** If a second node goes silent this soon, the moved calls probably keep it busy, and moving them again would fail them. */
 const BUSY_MS = 3000;
+/** A reported node that responds within this time keeps its calls: the fault is between it and the reporter. */
+const REPORTED_MS = 200;
 
 function whyUnfit({ isSuspected, aside }: NodeConnection): string | undefined {
   if (isSuspected) return 'has stopped responding';
@@ -24,7 +26,7 @@ function whyUnfit({ isSuspected, aside }: NodeConnection): string | undefined {
 export class Failover {
   readonly #bypassed = new WeakSet<NodeConnection>();
   /** They were bypassed or reported, and have not answered a request since: a link may come back in one direction first. */
-  readonly #unproven = new WeakSet<NodeConnection>();
+  readonly #unproven = new WeakMap<NodeConnection, { readonly avoidedFromMs: number }>();
   readonly #alternatives: () => readonly NodeConnection[];
   readonly #slowLinks: SlowLinks;
   readonly #clock: Clock;
@@ -37,9 +39,10 @@ export class Failover {
   }
 
   isBypassed(connection: NodeConnection): boolean {
+    const unproven = this.#unproven.get(connection);
     return (
       (whyUnfit(connection) !== undefined && this.#bypassed.has(connection)) ||
-      this.#unproven.has(connection) ||
+      (unproven !== undefined && this.#clock.now() >= unproven.avoidedFromMs) ||
       this.#slowLinks.has(connection)
     );
   }
@@ -75,15 +78,16 @@ export class Failover {
     return true;
   }
 
-  /** Avoids a node that another finds silent, until it responds. So a put is not the call that discovers the fault. */
+  /** Tests a node that another finds silent, so that a put is not the call that discovers the fault. */
   reported(connection: NodeConnection, reporter: NodeConnection): void {
-    if (whyUnfit(reporter) !== undefined || this.isBypassed(connection)) return;
-    if (this.#alternatives().includes(connection)) void this.#prove(connection);
+    if (whyUnfit(reporter) !== undefined || this.#unproven.has(connection)) return;
+    if (this.#alternatives().includes(connection)) void this.#prove(connection, REPORTED_MS);
   }
 
-  async #prove(connection: NodeConnection): Promise<void> {
-    this.#unproven.add(connection);
+  async #prove(connection: NodeConnection, graceMs = 0): Promise<void> {
+    const latest = { avoidedFromMs: this.#clock.now() + graceMs };
+    this.#unproven.set(connection, latest);
     await connection.call.cluster.layout.query(undefined).catch(() => {});
-    this.#unproven.delete(connection);
+    if (this.#unproven.get(connection) === latest) this.#unproven.delete(connection);
   }
 }

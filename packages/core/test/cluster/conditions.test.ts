@@ -60,6 +60,9 @@ test.each<[string, Reports, string, string?]>([
     'links',
   ],
   ['only the last sees both sides', { a: cut('b'), b: cut('a') }, 'c', 'links'],
+  ['the first cannot reach a replica that the last reaches', { a: cut('b'), c: {} }, 'c', 'links'],
+  ['no replica reaches the second', { a: cut('b'), c: cut('b') }, 'a'],
+  ['the last has only just lost the second too', { a: cut('b'), c: links('b', { state: 'silent' }) }, 'a'],
   ['the first is behind a slow link', { a: slow('bc'), b: slow('a') }, 'b', 'links'],
   ['the last is behind a slow link', { a: slow('c') }, 'a'],
   ['the last blames the first for its slow links', { b: slow('c'), c: slow('a') }, 'a'],
@@ -117,6 +120,16 @@ test('latency: follows a lasting change, but neither jitter nor busy event loops
   expect([after([60], 30), after([1, 300, 90]), after([80]), after([70, 95]), after([1])]).toEqual([
     0, 0, 80, 80, 0,
   ]);
+});
+
+test('flush times: a disk has recovered once three of its recent writes were fast', () => {
+  const times = new FlushTimes();
+  for (let i = 0; i < 3; i++) times.record(100, 0);
+  const afterFastWrite = () => {
+    times.record(1, 100);
+    return times.hasRecovered([1, 1], 0);
+  };
+  expect([afterFastWrite(), afterFastWrite(), afterFastWrite()]).toEqual([false, false, true]);
 });
 
 test('flush times: a disk is slow only if all its recent writes are, compared with the other disks', () => {

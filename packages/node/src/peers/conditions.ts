@@ -70,7 +70,7 @@ export class Conditions implements ClusterConditions {
   #aside: AsideReason | undefined;
   /** What the listeners were last called for. */
   #announced = '';
-  /** No live node has anything to report about itself or another live node. */
+  /** No live node has anything to report about itself or another live node, and all agree on who is down. */
   #isAllWell = true;
   #livenessChangedMs: number;
   /** A node that has not reached a quorum since its start has not stepped aside. */
@@ -224,13 +224,15 @@ export class Conditions implements ClusterConditions {
     this.#cutLinks.update(reports, runtime.now());
     const links = [...reports.values()].flatMap((report) => report.links);
     this.#behind = new Set(links.filter(({ isBehind }) => isBehind).map(({ to }) => to));
+    const down = [...peers.keys()].filter((nodeId) => !this.isAlive(nodeId));
     this.#isAllWell =
       !this.#cutLinks.areReopening &&
       [...reports.values()].every(
         (report) =>
           report.disk === undefined &&
           !report.isReconnecting &&
-          !report.links.some(({ to }) => this.isAlive(to)),
+          !report.links.some(({ to }) => this.isAlive(to)) &&
+          down.every((nodeId) => linkTo(report, nodeId) !== undefined),
       );
     const voters = this.#options.voters();
     this.#setAside(voters.includes(self) ? asideReasonOf(self, voters, this) : undefined);

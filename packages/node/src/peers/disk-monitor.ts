@@ -32,6 +32,8 @@ export class DiskMonitor {
   #stalledChecks = 0;
   #seemsSlowSinceMs: number | undefined;
   #isSlow = false;
+  /** The node has stepped aside, and its disk has yet to show that it is fast again. */
+  #isInDoubt = false;
 
   constructor({
     runtime,
@@ -71,15 +73,14 @@ export class DiskMonitor {
     this.#isSlow = nowMs - (this.#seemsSlowSinceMs ?? nowMs) >= CONFIRM_MS;
     // @mutation hung-disk-unnoticed
     const isStalled = this.#stalledChecks >= STALL_CHECKS;
-    // A node that has stepped aside does not return while it waits for that confirmation.
-    const isInDoubt = this.#seemsSlowSinceMs !== undefined && this.#hold.observe(false, nowMs);
-    if (!this.#hold.observe(isStalled || this.#isSlow || isInDoubt, nowMs)) return undefined;
+    this.#isInDoubt = this.#hold.observe(false, nowMs) && !this.#times.hasRecovered(othersMs, lagMs);
+    if (!this.#hold.observe(isStalled || this.#isSlow || this.#isInDoubt, nowMs)) return undefined;
     return isStalled ? 'stalled' : this.#isSlow ? 'slow' : 'settling';
   }
 
-  /** Flushes an empty write on an idle disk that seems slow, since nothing else would show its present speed. */
+  /** Flushes an empty write on an idle disk that may be slow, since nothing else would show its present speed. */
   probe(): void {
-    if (this.#seemsSlowSinceMs !== undefined && this.#timer === undefined)
+    if ((this.#seemsSlowSinceMs !== undefined || this.#isInDoubt) && this.#timer === undefined)
       this.store.apply([], []).catch(() => {});
   }
 

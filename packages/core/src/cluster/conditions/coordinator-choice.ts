@@ -93,7 +93,16 @@ function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterCondit
   // The word of a node that is cut off from these replicas does not count.
   const isAvoidedBy = (other: string): boolean =>
     cluster.isCut(other, nodeId) && hasMajority(cluster.conditionOf(other), replicas, isUnreliable);
-  return replicas.some(isAvoidedBy) ? 'hard to reach' : 'none';
+  // A node gets no reports from a replica that it cannot reach, but the others show whether that one is running.
+  const isMissed = (other: string): boolean =>
+    cluster.isCut(nodeId, other) &&
+    replicas.filter((from) => from === other || reaches(from, other, cluster)).length >= majorityOf(replicas);
+  return replicas.some((other) => isAvoidedBy(other) || isMissed(other)) ? 'hard to reach' : 'none';
+}
+
+function reaches(from: string, to: string, cluster: ClusterConditions): boolean {
+  const condition = cluster.conditionOf(from);
+  return condition !== undefined && !isBroken(linkTo(condition, to)) && !cluster.isCut(from, to);
 }
 
 function isUnreliable(link: LinkCondition | undefined): boolean {

@@ -14,9 +14,7 @@ export class FlushTimes {
 
   /** Undefined until there are enough samples. */
   get shortestMs(): number | undefined {
-    return this.#samples.length < SAMPLES_MIN
-      ? undefined
-      : Math.min(...this.#samples.map(({ tookMs }) => tookMs));
+    return this.#ascendingMs()[0];
   }
 
   /** Takes the shortest write of an interval. */
@@ -28,9 +26,22 @@ export class FlushTimes {
 
   /** `othersMs` are the shortest writes of the other nodes, and `lagMs` is how late this node's timers run. */
   isSlow(othersMs: readonly number[], lagMs: number): boolean {
-    const medianMs = [...othersMs].sort((a, b) => a - b)[othersMs.length >> 1];
-    return (
-      medianMs !== undefined && (this.shortestMs ?? 0) - 4 * lagMs > SLOW_FACTOR * medianMs + SLOW_MS_MIN
-    );
+    return (this.shortestMs ?? 0) > limitMs(othersMs, lagMs);
   }
+
+  /** Stricter than not being slow: even a slow disk completes a single write quickly now and then. */
+  hasRecovered(othersMs: readonly number[], lagMs: number): boolean {
+    return (this.#ascendingMs()[SAMPLES_MIN - 1] ?? 0) <= limitMs(othersMs, lagMs);
+  }
+
+  #ascendingMs(): number[] {
+    if (this.#samples.length < SAMPLES_MIN) return [];
+    return this.#samples.map(({ tookMs }) => tookMs).sort((a, b) => a - b);
+  }
+}
+
+/** The longest write that is not slow. Without other nodes to compare with, none is. */
+function limitMs(othersMs: readonly number[], lagMs: number): number {
+  const medianMs = [...othersMs].sort((a, b) => a - b)[othersMs.length >> 1] ?? Number.POSITIVE_INFINITY;
+  return SLOW_FACTOR * medianMs + SLOW_MS_MIN + 4 * lagMs;
 }

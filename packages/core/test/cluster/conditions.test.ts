@@ -26,6 +26,13 @@ const completed = (reports: Reports) =>
   new Map(Object.entries(reports).map(([id, one]) => [id, { links: [], lagMs: 0, ...one }]));
 const blameFor = (reports: Reports, previous = new Map()) => blameForLinks(completed(reports), previous);
 
+/** The reports have lasted for two seconds by time 0. */
+function cutLinksAfter(reports: Reports) {
+  const cutLinks = new CutLinks();
+  for (const nowMs of [-2000, 0]) cutLinks.update(completed(reports), nowMs);
+  return cutLinks;
+}
+
 test.each<[string, Reports, number, boolean]>([
   ['another is still down', { a: cut('c') }, 1000, true],
   ['all have reopened', { a: {} }, 1000, false],
@@ -33,11 +40,19 @@ test.each<[string, Reports, number, boolean]>([
   ['its node is cut off', { a: { ...cut('bc'), isReconnecting: true } }, 1000, false],
   ['its node is gone', { b: cut('c') }, 1000, false],
 ])('cut links: whether a reopened one counts when %s', (_, reports, nowMs, counts) => {
-  const cutLinks = new CutLinks();
-  cutLinks.update(completed({ a: cut('bc') }), 0);
+  const cutLinks = cutLinksAfter({ a: cut('bc') });
   cutLinks.update(completed({ a: cut('c') }), 100);
   cutLinks.update(completed(reports), nowMs);
   expect([cutLinks.has('a', 'b'), cutLinks.areReopening]).toEqual([counts, counts]);
+});
+
+test('cut links: a node that has just been reached has time to reopen its own', () => {
+  const cutLinks = new CutLinks();
+  const countsAt = (nowMs: number) => {
+    cutLinks.update(completed({ b: cut('a') }), nowMs);
+    return cutLinks.has('b', 'a');
+  };
+  expect([0, 1500, 1501].map(countsAt)).toEqual([false, false, true]);
 });
 
 test('blame: stays with the cause while its links recover one by one', () => {
@@ -72,8 +87,7 @@ test.each<[string, Reports, string, string?]>([
   ['all are far apart', { a: far('bc', 90), b: far('ac', 60), c: far('ab', 60) }, 'a'],
 ])('coordinator: %s', (_, reports, coordinator, reason) => {
   const blame = blameFor(reports);
-  const cutLinks = new CutLinks();
-  cutLinks.update(completed(reports), 0);
+  const cutLinks = cutLinksAfter(reports);
   const cluster = {
     isCut: (from: string, to: string) => cutLinks.has(from, to),
     blameOf: (id: string) => blame.get(id),

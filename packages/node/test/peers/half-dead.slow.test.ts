@@ -146,6 +146,21 @@ test('firewall: a node that cannot dial out does not coordinate, and health show
   await untilWell(cluster, 1);
 });
 
+test('firewall: a node that cannot dial one peer leaves its writes to the node that reaches both', async () => {
+  await using cluster = await TestCluster.start(3);
+  const gate = new LinkGate();
+  gate.set('refuse');
+  await dialThrough(cluster, gate, ['n2']);
+  const healthOfN3 = async () => (await (await fetch(`${cluster.urlOf('n3')}/api/health`)).json()) as Health;
+  await eventually({ for: 'both ends to step aside' }, healthOfN3, ({ nodes }) =>
+    nodes.every(({ id, steppedAside }) => steppedAside === (id === 'n3' ? undefined : 'links')),
+  );
+  for (const id of ['n1', 'n3']) {
+    const url = `${cluster.urlOf(id)}/api/write/${LED_BY_N1}?consistency=ALL`;
+    expect((await fetch(url, { method: 'POST', body: 'a line' })).status).toBe(201);
+  }
+});
+
 test('slow link: a record that takes longer than every timeout arrives, and nobody is declared down (1 Mbit/s)', async () => {
   await using cluster = await TestCluster.start(3);
   const gate = new LinkGate();

@@ -93,16 +93,23 @@ function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterCondit
   // The word of a node that is cut off from these replicas does not count.
   const isAvoidedBy = (other: string): boolean =>
     cluster.isCut(other, nodeId) && hasMajority(cluster.conditionOf(other), replicas, isUnreliable);
-  // A node gets no reports from a replica that it cannot reach, but the others show whether that one is running.
   const isMissed = (other: string): boolean =>
     cluster.isCut(nodeId, other) &&
-    replicas.filter((from) => from === other || reaches(from, other, cluster)).length >= majorityOf(replicas);
+    isReachedByTheRest(
+      other,
+      replicas.filter((id) => id !== nodeId),
+      cluster,
+    );
   return replicas.some((other) => isAvoidedBy(other) || isMissed(other)) ? 'hard to reach' : 'none';
 }
 
-function reaches(from: string, to: string, cluster: ClusterConditions): boolean {
-  const condition = cluster.conditionOf(from);
-  return condition !== undefined && !isBroken(linkTo(condition, to)) && !cluster.isCut(from, to);
+/** A node gets no reports from a replica that it cannot reach. Only the others can show that the link is at fault. */
+function isReachedByTheRest(nodeId: string, rest: ReplicaSet, cluster: ClusterConditions): boolean {
+  const witnesses = rest.filter((id) => id !== nodeId && cluster.conditionOf(id) !== undefined);
+  return (
+    witnesses.length > 0 &&
+    witnesses.every((id) => !isBroken(linkTo(cluster.conditionOf(id), nodeId)) && !cluster.isCut(id, nodeId))
+  );
 }
 
 function isUnreliable(link: LinkCondition | undefined): boolean {

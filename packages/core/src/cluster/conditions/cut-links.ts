@@ -1,6 +1,7 @@
 /**
  * The links that nodes report as down for some time. After a partition they reopen one by one, and each could make
  * another replica the best. So they all count as cut until the last has reopened, or none has for a while.
+ * For the same reason, a node that has only just been reached gets that time to reopen its own links.
  */
 import { RECONNECT_MS } from './link-judge.js';
 import { linkTo, type NodeCondition } from './node-condition.js';
@@ -14,6 +15,8 @@ interface CutLink {
 export class CutLinks {
   #links: CutLink[] = [];
   #reopenedMs = Number.NEGATIVE_INFINITY;
+  /** Since when the reports of each node have counted. */
+  #countedSinceMs = new Map<string, number>();
 
   get areReopening(): boolean {
     return this.#links.some(({ isOpen }) => isOpen);
@@ -26,16 +29,21 @@ export class CutLinks {
   /** Takes the reports of all nodes that respond. That of a node which is itself cut off does not count. */
   update(reports: ReadonlyMap<string, NodeCondition>, nowMs: number): void {
     const counted = new Map([...reports].filter(([, report]) => !report.isReconnecting));
+    this.#countedSinceMs = new Map(
+      [...counted.keys()].map((id) => [id, this.#countedSinceMs.get(id) ?? nowMs]),
+    );
     this.#links = this.#links.filter(({ from }) => counted.has(from));
     for (const link of this.#links) {
       const isOpen = linkTo(counted.get(link.from), link.to)?.state !== 'down';
       if (isOpen && !link.isOpen) this.#reopenedMs = nowMs;
       link.isOpen = isOpen;
     }
-    for (const [from, { links }] of counted)
+    for (const [from, { links }] of counted) {
+      if (nowMs - (this.#countedSinceMs.get(from) ?? nowMs) <= RECONNECT_MS) continue;
       for (const { to, state, isAvoided } of links)
         if (state === 'down' && isAvoided && !this.has(from, to))
           this.#links.push({ from, to, isOpen: false });
+    }
     const down = this.#links.filter(({ isOpen }) => !isOpen);
     if (down.length === 0 || nowMs - this.#reopenedMs > RECONNECT_MS) this.#links = down;
   }

@@ -234,7 +234,8 @@ export class Connection<Calls extends object> {
         onPong: () => this.#silence.heard(),
         onProgress: () => {
           this.#progressMs = this.#ports.runtime.now();
-          this.#arrived();
+          this.#arrivals++;
+          this.#silence.heard();
           this.#options.onProgress?.();
         },
         onMessage: (bytes) => this.#receiveFrame(bytes),
@@ -273,11 +274,6 @@ export class Connection<Calls extends object> {
     this.#connect();
   }
 
-  #arrived(): void {
-    this.#arrivals++;
-    this.#silence.heard();
-  }
-
   /** Bytes of any lane count only while they hold up the others: large calls on a fast link arrive in parts too. */
   #lastProgressMs(): number {
     const link = this.#link;
@@ -288,13 +284,14 @@ export class Connection<Calls extends object> {
   }
 
   #receiveFrame(bytes: Uint8Array): void {
-    this.#arrived();
+    this.#arrivals++;
     if (this.#link === undefined) {
       this.#receive(bytes);
       return;
     }
     try {
-      this.#link.receive(bytes);
+      const kind = this.#link.receive(bytes);
+      if (kind === 'chunk' || kind === 'receipt') this.#silence.heard();
     } catch {
       this.#socket?.close(1007, 'malformed frame');
     }
@@ -308,12 +305,16 @@ export class Connection<Calls extends object> {
       this.#socket?.close(1007, 'malformed response');
       return;
     }
+    // A node sends notices unasked, so they do not show that anything reaches it.
     if (response.id === NOTICE_ID) this.#options.onNotice?.();
     else if (response.id === CONDITION_ID && response.type === 'item') {
       const { aside, silent } = Object(response.data);
       this.#aside = typeof aside === 'string' ? aside : undefined;
       this.#options.onCondition?.(Array.isArray(silent) ? silent : []);
-    } else this.#pending.settle(response, bytes.length + ITEM_OVERHEAD_BYTES);
+    } else {
+      this.#silence.heard();
+      this.#pending.settle(response, bytes.length + ITEM_OVERHEAD_BYTES);
+    }
   }
 
   #sendMessage(message: RequestMessage, lane: Lane): void {

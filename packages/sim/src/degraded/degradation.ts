@@ -29,6 +29,8 @@ export interface Degradation {
   /** The victim is the first replica of `led`, and a later one of `followed`. */
   readonly partitions: { readonly led: string; readonly followed: string; readonly backlog: string };
   readonly comparesMedians: boolean;
+  /** A fault that drops packets affects one direction of all connections, instead of those that one side opens. */
+  readonly dropsOneWay: boolean;
 }
 
 const NAMES_MAX = 1000;
@@ -59,6 +61,7 @@ export function degradationOf(
     healthy,
     partitions,
     comparesMedians: kind === 'far replica' || (kind === 'no fault' && random.chance(0.3)),
+    dropsOneWay: Math.floor(random.seed / LASTING_FAULTS.length) % 2 === 1,
   };
 }
 

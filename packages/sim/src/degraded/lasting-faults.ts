@@ -44,9 +44,11 @@ export const lastingFaults: Record<
   },
 
   'cannot dial out (refused)': (target) => block(target, 'refuse', outgoing(target)),
-  'cannot dial out (dropped)': (target) => block(target, 'cut', outgoing(target)),
+  'cannot dial out (dropped)': (target) =>
+    drop(target, outgoing(target), (peer) => `${target.victim}>${peer}`),
   'cannot be dialled (refused)': (target) => block(target, 'refuse', incoming(target)),
-  'cannot be dialled (dropped)': (target) => block(target, 'cut', incoming(target)),
+  'cannot be dialled (dropped)': (target) =>
+    drop(target, incoming(target), (peer) => `${peer}>${target.victim}`),
   'cut off from peers': (target) => block(target, 'cut', linksBetween([target.victim], target.healthy)),
 
   /** With five replicas, the victim's side may have two nodes, so that each side has a quorum with the bridge. */
@@ -80,6 +82,11 @@ export const lastingFaults: Record<
 
 function block({ cluster, victim }: Target, how: 'cut' | 'refuse', links: readonly Link[]): LastingFault {
   return { details: links.join(' '), suspects: [victim], end: cluster.network[how](links) };
+}
+
+/** Drops the packets of these connections, or else all packets in that direction between the victim and its peers. */
+function drop(target: Target, connections: readonly Link[], linkWith: (peer: string) => Link): LastingFault {
+  return block(target, 'cut', target.dropsOneWay ? target.healthy.map(linkWith) : connections);
 }
 
 function outgoing({ victim, healthy }: Target): Link[] {

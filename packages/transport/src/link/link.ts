@@ -16,6 +16,7 @@ import {
   chunkFrame,
   controlFrame,
   decodeFrame,
+  type Frame,
   MARK_FRAME,
   RECEIPT_FRAME,
   type StreamLane,
@@ -98,8 +99,8 @@ export class Link implements MessageSocket {
     return this.#writers.call.withdraw(callId) || this.#writers.bulk.withdraw(callId);
   }
 
-  /** Takes a frame from the socket. Throws if it is malformed. */
-  receive(bytes: Uint8Array): void {
+  /** Takes a frame from the socket, and returns its kind. Throws if it is malformed. */
+  receive(bytes: Uint8Array): Frame['kind'] {
     const frame = decodeFrame(bytes);
     switch (frame.kind) {
       case 'message':
@@ -116,6 +117,7 @@ export class Link implements MessageSocket {
         this.#markIfDue(this.#clock.now());
         this.#pump();
     }
+    return frame.kind;
   }
 
   ping(): void {

@@ -86,6 +86,21 @@ describe('write batcher', () => {
     await Promise.all(next);
   });
 
+  test('write batcher: writes that alternate between levels are not paced, up to 16 requests', async () => {
+    const nodes = new Nodes();
+    const batcher = new WriteBatcher(nodes.pool, new SeenCounters(), 5000);
+    const writes = Array.from({ length: 20 }, (_, i) =>
+      batcher.write('a', draftOf({ value: new Uint8Array(1) }), { ...HOW, level: i % 2 ? 'ONE' : 'QUORUM' }),
+    );
+    await turn();
+    expect(nodes.requests).toHaveLength(16);
+    for (let i = 0; i < 16; i++) await nodes.answer();
+    // Later writes can join the last one, so it waits as usual.
+    expect(nodes.requests).toHaveLength(3);
+    while (nodes.requests.length > 0) await nodes.answer();
+    await Promise.all(writes);
+  });
+
   test('write batcher: an unresponsive node does not delay writes to the others', async () => {
     const nodes = new Nodes();
     const write = writerOf(nodes);

@@ -52,10 +52,14 @@ export class RequestPacer {
     this.#moreMayCome = moreMayCome;
   }
 
-  /** Whether a request may be sent now. If not, `mayProceed` will be called later. */
-  canSend(isFull: boolean): boolean {
+  /**
+   * Whether a request may be sent now. If not, `mayProceed` will be called later. `isMixed` means that calls with other
+   * settings follow it: a pause would not enlarge it, and would limit the rate of such calls to a few dozen a second.
+   */
+  canSend(isFull: boolean, isMixed = false): boolean {
     if (isFull && this.#inFlight < FULL_IN_FLIGHT_MAX) return true;
     if (this.#inFlight >= IN_FLIGHT_MAX) return false;
+    if (isMixed) return true;
     const leftMs = this.#nextSendMs() - this.#runtime.now();
     if (leftMs <= 0) return true;
     this.#timer ??= this.#runtime.setTimeout(() => {

@@ -22,6 +22,9 @@ export class RunQueue {
   #records = 0;
   #bytes = 0;
   #isStalled = false;
+  #newest: WriteRun | undefined;
+  /** The last queued run that is followed by one with other settings. */
+  #beforeChange: WriteRun | undefined;
 
   constructor(bounds: QueueBounds) {
     this.#bounds = bounds;
@@ -45,6 +48,11 @@ export class RunQueue {
     return this.#bytes >= BATCH_BYTES_TARGET / 2 || this.#records >= LIMITS.batchRecordsMax;
   }
 
+  /** Whether the runs have different settings, so that the next batch cannot grow. */
+  get isMixed(): boolean {
+    return this.#beforeChange !== undefined;
+  }
+
   /** Whether another record is admitted. The batcher bounds the bytes, across all of its queues. */
   get hasCapacity(): boolean {
     return !this.#isStalled && this.#records < this.#bounds.itemsMax;
@@ -55,6 +63,8 @@ export class RunQueue {
   }
 
   add(run: WriteRun, nowMs: number): void {
+    if (this.#newest !== undefined && !isAlike(run.how, this.#newest.how)) this.#beforeChange = this.#newest;
+    this.#newest = run;
     this.#runs.add(run, run.bytes, nowMs);
     this.#records += run.records;
     this.#bytes += run.bytes;
@@ -82,6 +92,8 @@ export class RunQueue {
       const first = batch[0];
       if (!isLate && first !== undefined && !(fits && isAlike(run.how, first.how))) break;
       this.#runs.takeOldest();
+      if (run === this.#beforeChange) this.#beforeChange = undefined;
+      if (run === this.#newest) this.#newest = undefined;
       this.#records -= run.records;
       this.#bytes -= run.bytes;
       if (isLate) run.fail(queueTimeout());
@@ -98,6 +110,8 @@ export class RunQueue {
     this.#records = 0;
     this.#bytes = 0;
     this.#isStalled = false;
+    this.#newest = undefined;
+    this.#beforeChange = undefined;
     return this.#runs.takeAll();
   }
 

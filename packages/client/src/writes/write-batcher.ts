@@ -219,7 +219,7 @@ export class WriteBatcher {
   }
 
   #pump({ connection, queue, pacer }: Lane): void {
-    while (!queue.isEmpty && pacer.canSend(queue.hasFullBatch)) {
+    while (!queue.isEmpty && pacer.canSend(queue.hasFullBatch, queue.isMixed)) {
       const queuedBytes = queue.bytes;
       const batch = queue.takeBatch(this.#pool.runtime.now());
       this.#waitingBytes -= queuedBytes - queue.bytes;

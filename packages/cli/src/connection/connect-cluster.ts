@@ -2,6 +2,7 @@
  * Connects to the cluster that a command targets. In order of precedence: `--cluster`, MENDLOG_CLUSTER,
  * `peers` in the configuration (as on a node's machine), and the ports of `npm start`.
  */
+import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, type ClientOptions, createClient } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import { type ErrorCode, MendlogError, toMendlogError } from '@mendlog/core';
@@ -32,6 +33,8 @@ const VARIABLE = 'MENDLOG_CLUSTER';
 /** The gateway of the demo, then its nodes. */
 const LOCAL_PORTS = 4;
 const HEALTH_TIMEOUT_MS = 5000;
+/** A node that is cut off reports the cluster as DOWN, so the others get this long to respond. */
+const SECOND_OPINION_MS = 500;
 const HINTS: Partial<Record<ErrorCode, string>> = {
   UNREACHABLE: 'start one with mendlog dev, or specify its address with --cluster',
   UNAUTHORIZED: 'with the cluster secret, you can create a new one using mendlog token create',
@@ -93,6 +96,8 @@ async function firstToRespond(
   const how = { signal: AbortSignal.any([signal, found.signal]), timeoutMs: HEALTH_TIMEOUT_MS };
   const requests = urls.map(async (url) => {
     const health = await restCall<Health>(`${url}/api/health`, how);
+    if (health.status === 'DOWN' && urls.length > 1)
+      await delay(SECOND_OPINION_MS, undefined, { signal: how.signal });
     return { url, health };
   });
   try {

@@ -66,7 +66,8 @@ export async function joinCluster(replica: Replica): Promise<void> {
   await awaitAdmission(replica);
   await recovery.untilInSync(majority, peers.nodeIds.length === 1 ? ALONE_TIMEOUT_MS : IN_SYNC_TIMEOUT_MS);
   const absent = peers.nodeIds.filter((nodeId) => !peers.isAlive(nodeId));
-  if (absent.length > 0) log.info('some peers are not up yet', { absent });
+  if (absent.length > 0)
+    log.info('some peers are not up yet', { absent, urls: absent.map((nodeId) => peers.urlOf(nodeId)) });
 }
 
 /** Rejects new writes, and waits for those in flight. */

@@ -1,0 +1,32 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { expect, onTestFinished, test } from 'vitest';
+import { connectCluster } from '../src/connection/connect-cluster.js';
+
+/** Responds once `turn` has settled. */
+async function serveHealth(status: string, turn?: Promise<unknown>) {
+  const server = createServer(async (_, response) => {
+    await turn;
+    response.end(JSON.stringify({ status, nodes: [{ id: 'node1' }] }));
+  });
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return {
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    asked: once(server, 'request'),
+  };
+}
+
+test.each(['DEGRADED', 'DOWN'])(
+  'commands: if the first node reports DOWN and the next %s, that is the status',
+  async (status) => {
+    const first = await serveHealth('DOWN');
+    const second = await serveHealth(status, first.asked);
+    await using cluster = await connectCluster(
+      { cluster: [first.url, second.url] },
+      new AbortController().signal,
+    );
+    expect(cluster.health.status).toBe(status);
+  },
+);

@@ -28,7 +28,7 @@ import { LoopLag } from './loop-lag.js';
 export interface WatchedPeer {
   readonly id: string;
   readonly alive: boolean;
-  readonly connection: Pick<Connection<object>, 'isSuspected' | 'backlogMs' | 'abandon'>;
+  readonly connection: Pick<Connection<object>, 'isSuspected' | 'aside' | 'backlogMs' | 'abandon'>;
   /** Traffic has arrived in the last heartbeat interval. */
   readonly hasTraffic: boolean;
 }
@@ -141,6 +141,11 @@ export class Conditions implements ClusterConditions {
   isBypassed(nodeId: string): boolean {
     const peer = this.#options.peers.get(nodeId);
     return peer !== undefined && this.#bypass.has(peer);
+  }
+
+  /** By the peer's notice, which arrives a round trip before its report. */
+  hasLostQuorum(nodeId: string): boolean {
+    return this.#options.peers.get(nodeId)?.connection.aside === 'no quorum';
   }
 
   latencyTo(nodeId: string): number {

@@ -1,5 +1,6 @@
 /** Forwards a call again when its node has gone, so that the restart of a node is not the caller's error. */
-import { isDraining, toMendlogError } from '@mendlog/core';
+import { type ErrorShape, isDraining, toMendlogError } from '@mendlog/core';
+import type { Peers } from '../peers/peers.js';
 
 /** Each node can reject a call twice: just before it closes the connection, and by closing it. */
 export const FORWARDS_MAX = 5;
@@ -18,6 +19,12 @@ export function reroutedRead<Result>(
     forward,
     (thrown) => isDraining(thrown) || (toMendlogError(thrown).code === 'CONNECTION_LOST' && hasNodeDied()),
   );
+}
+
+/** A node has refused a call for lack of replicas that this process can reach. */
+export function missesLiveReplicas({ code, details }: ErrorShape, peers: Pick<Peers, 'isAlive'>): boolean {
+  const missing = code === 'UNAVAILABLE' && details?.missing;
+  return Array.isArray(missing) && missing.some((nodeId) => peers.isAlive(nodeId));
 }
 
 async function repeated<Result>(

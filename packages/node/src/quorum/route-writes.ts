@@ -2,7 +2,7 @@ import { isDraining, MendlogError, type PackedGroup, reasonOf, toMendlogError } 
 import { refusedWrite, type WriteOutcome } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Peers } from '../peers/peers.js';
-import { FORWARDS_MAX } from './reroute.js';
+import { FORWARDS_MAX, missesLiveReplicas } from './reroute.js';
 import { splitByNode } from './split-by-node.js';
 
 export interface WriteRoutes {
@@ -24,11 +24,8 @@ export function routeWrites(
   forwards = 1,
 ): Promise<WriteOutcome[]> {
   const { runtime, peers } = routes;
-  const isCutOff = (outcome: WriteOutcome | undefined): boolean => {
-    const missing =
-      outcome?.ok === false && outcome.error.code === 'UNAVAILABLE' && outcome.error.details?.missing;
-    return Array.isArray(missing) && missing.some((nodeId) => peers.isAlive(nodeId));
-  };
+  const isCutOff = (outcome: WriteOutcome): boolean =>
+    !outcome.ok && missesLiveReplicas(outcome.error, peers);
   const sendAgain = async (part: PackedGroup[], outcomes: WriteOutcome[]): Promise<WriteOutcome[]> => {
     const isRefused = outcomes.map(isCutOff);
     await runtime.pause(REPORT_MS * forwards);

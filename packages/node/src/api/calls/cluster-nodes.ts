@@ -1,10 +1,10 @@
 /** A gateway's view of the nodes: calls one replica or all nodes. It makes no replication decisions. */
 
-import { MendlogError, unlessUnreachable } from '@mendlog/core';
+import { type ErrorShape, MendlogError, toMendlogError, unlessUnreachable } from '@mendlog/core';
 import { coordinatorAmong } from '../../peers/choose-coordinator.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
-import { rerouted, reroutedRead } from '../../quorum/reroute.js';
+import { missesLiveReplicas, rerouted, reroutedRead } from '../../quorum/reroute.js';
 import type { NodeCalls } from './all-calls.js';
 
 export interface AllResponses<Result> {
@@ -38,17 +38,37 @@ export class Nodes {
     return rerouted(() => send(this.callTo(this.coordinatorOf(partition))));
   }
 
-  /** Like forward(), for a call without effects, which also survives the death of the coordinator. */
-  forwardRead<Result>(partition: string, send: (call: NodeCalls) => Promise<Result>): Promise<Result> {
+  /**
+   * Like forward(), for a call without effects, which also survives that the coordinator dies or is cut off from the
+   * other replicas. `errorsIn` lists the errors of a call that can fail in part.
+   */
+  forwardRead<Result>(
+    partition: string,
+    send: (call: NodeCalls) => Promise<Result>,
+    errorsIn: (result: Result) => readonly ErrorShape[] = () => [],
+  ): Promise<Result> {
+    const { peers } = this;
     let nodeId = '';
     const forward = () => {
       nodeId = this.coordinatorOf(partition);
       return send(this.callTo(nodeId));
     };
-    return reroutedRead(
-      forward,
-      () => !this.peers.isAlive(nodeId) || this.peers.conditions.isBypassed(nodeId),
+    const repeatAfter = (errors: readonly ErrorShape[]): Promise<Result> | undefined => {
+      if (!errors.some((error) => this.#wasCutOff(nodeId, error))) return undefined;
+      const other = peers.firstAlive(this.#placement.replicaSet(partition).filter((id) => id !== nodeId));
+      return other === undefined ? undefined : send(this.callTo(other));
+    };
+    return reroutedRead(forward, () => !peers.isAlive(nodeId) || peers.conditions.isBypassed(nodeId)).then(
+      (result) => repeatAfter(errorsIn(result)) ?? result,
+      (thrown: unknown) => repeatAfter([toMendlogError(thrown)]) ?? Promise.reject(thrown),
     );
+  }
+
+  /** A node that is cut off during a read takes that for a failure of the other replicas. */
+  #wasCutOff(nodeId: string, error: ErrorShape): boolean {
+    return error.code === 'READ_TIMEOUT'
+      ? this.peers.conditions.hasLostQuorum(nodeId)
+      : missesLiveReplicas(error, this.peers);
   }
 
   callTo(nodeId: string): NodeCalls {

@@ -47,8 +47,10 @@ export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placem
         async ask(_nodeId, groups) {
           const input = { packed: encodePacked(groups), consistency };
           // The groups share a coordinator, and any other node can take its place.
-          const outcomes = await nodes.forwardRead(groups[0]?.partition ?? '', ({ batches }) =>
-            batches.get.query(input, forwardedFor(caller)),
+          const outcomes = await nodes.forwardRead(
+            groups[0]?.partition ?? '',
+            ({ batches }) => batches.get.query(input, forwardedFor(caller)),
+            ({ failed }) => failed.map(([, error]) => error),
           );
           return unpackKeyOutcomes(outcomes);
         },

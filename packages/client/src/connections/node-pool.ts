@@ -89,6 +89,7 @@ export class NodePool {
   #lastReplicaSet: readonly NodeConnection[] = [];
   readonly #timeoutMs: number;
   readonly #suspectAfterMs: number | undefined;
+  readonly #slowLinks: SlowLinks;
   readonly #failover: Failover;
   readonly #keys: readonly ConnectionKey[];
   /** Seed URLs, excluding in-process nodes. */
@@ -121,14 +122,12 @@ export class NodePool {
     this.#network = network;
     this.runtime = network.runtime;
     this.#onCircuit = onCircuit;
+    this.#slowLinks = new SlowLinks(this.runtime, suspectAfterMs ?? SUSPECT_AFTER_MS_DEFAULT);
     // With fewer than three replicas, no quorum is left without the node.
-    this.#failover = new Failover(
-      this.runtime,
-      new SlowLinks(this.runtime, suspectAfterMs ?? SUSPECT_AFTER_MS_DEFAULT),
-      () =>
-        Math.min(this.replicationFactor, membersIn(this.#layout).length) < 3
-          ? []
-          : this.#open.filter((other) => this.#belongs(other)),
+    this.#failover = new Failover(this.runtime, this.#slowLinks, () =>
+      Math.min(this.replicationFactor, membersIn(this.#layout).length) < 3
+        ? []
+        : this.#open.filter((other) => this.#belongs(other)),
     );
     for (const node of nodes) {
       const local = isLocal(node) ? node : undefined;
@@ -234,6 +233,15 @@ export class NodePool {
   /** The node is silent, cut off or behind a slow link, and another responds. */
   isBypassed(connection: NodeConnection): boolean {
     return this.#failover.isBypassed(connection);
+  }
+
+  /** The ID of a node that is behind a slow link, so that the others should not forward writes to it. */
+  get slowNode(): string | undefined {
+    const { latest } = this.#slowLinks;
+    return (
+      latest &&
+      membersIn(this.#layout).find(({ url }) => this.#connections.get(addressOf(url)) === latest)?.id
+    );
   }
 
   /** Throws UNREACHABLE for calls that were queued before their node was bypassed, so that they move too. */

@@ -23,6 +23,7 @@ export class SlowLinks {
   readonly #slow = new WeakMap<NodeConnection, HoldDown>();
   readonly #checking = new WeakSet<NodeConnection>();
   readonly #pause = new HoldDown(PAUSE_MS);
+  #latest: NodeConnection | undefined;
 
   /** `waitMs` is how long a request may queue. */
   constructor(clock: Clock, waitMs: number) {
@@ -32,6 +33,11 @@ export class SlowLinks {
 
   has(connection: NodeConnection): boolean {
     return this.#slow.get(connection)?.observe(false, this.#clock.now()) ?? false;
+  }
+
+  /** The link that was last found slow, while it is avoided. */
+  get latest(): NodeConnection | undefined {
+    return this.#latest !== undefined && this.has(this.#latest) ? this.#latest : undefined;
   }
 
   /** Resolves to true if it has found the link slow. */
@@ -50,6 +56,7 @@ export class SlowLinks {
         (await probe(other, bytes, this.#waitMs / 2)) === 'prompt' && connection.pendingBytes >= bytes;
       if (isSlow && !this.#slow.has(connection)) this.#slow.set(connection, new HoldDown(AVOIDED_MS));
       (isSlow ? this.#slow.get(connection) : this.#pause)?.observe(true, this.#clock.now());
+      if (isSlow) this.#latest = connection;
       return isSlow;
     } finally {
       this.#checking.delete(connection);

@@ -249,7 +249,13 @@ export class WriteBatcher {
         return { partition, runs, floor: this.#seen.of(partition) };
       });
       const buffer = acquireBuffer(packedRunsBytes(groups));
-      const input = { packed: packRuns(groups, buffer), consistency: level, order };
+      const { slowNode } = this.#pool;
+      const input = {
+        packed: packRuns(groups, buffer),
+        consistency: level,
+        order,
+        ...(slowNode && { slowNode }),
+      };
       const response = await connection.call.batches.write.mutate(input, {
         timeoutMs: timeLeftMs(this.#pool.runtime, batch),
         ...traceOf(batch),

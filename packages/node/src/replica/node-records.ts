@@ -8,6 +8,7 @@ import {
   type RecordId,
   type VersionRange,
 } from '@mendlog/core';
+import type { WriteOptions } from '@mendlog/core/quorum';
 import type { Catalog } from '../cluster/catalog/catalog.js';
 import { createTails, type TailsOptions } from '../logs/tails/tails.js';
 import { coordinatorAmong, coordinatorOf } from '../peers/choose-coordinator.js';
@@ -33,7 +34,7 @@ export interface NodeRecordsOptions extends TailsOptions {
 const SAME_COUNTER_MAX = 64;
 
 export function nodeRecords(options: NodeRecordsOptions): Omit<RecordService, 'appendOnce'> {
-  const { peers, placement, catalog, coordinator, ranges, survey } = options;
+  const { peers, catalog, coordinator, ranges, survey } = options;
   const send = sharingCalls(async (nodeId, part, how, caller) => {
     if (nodeId === peers.self) return await coordinator.write(part, how, caller);
     const input = {
@@ -53,12 +54,7 @@ export function nodeRecords(options: NodeRecordsOptions): Omit<RecordService, 'a
       routeWrites(groups, {
         runtime: options.runtime,
         peers,
-        coordinatorOf(partition) {
-          peers.view.expectMember();
-          if (how.level !== 'ANY') return coordinatorOf(options, partition);
-          // This node stores the write as a hint if no replica is alive.
-          return coordinatorAmong(peers, placement.replicaSet(partition)) ?? peers.self;
-        },
+        coordinatorOf: (partition) => coordinatorOfWrite(options, partition, how),
         send: (nodeId, part) => send(nodeId, part, how, caller),
       }),
 
@@ -91,4 +87,20 @@ function rangeOfId(id: RecordId): VersionRange {
     to: { counter, origin: origin ?? ORIGIN_HIGHEST },
     limit: SAME_COUNTER_MAX,
   };
+}
+
+function coordinatorOfWrite(
+  options: NodeRecordsOptions,
+  partition: string,
+  { level, slowNode }: WriteOptions,
+): string {
+  const { peers, placement } = options;
+  peers.view.expectMember();
+  // At ANY, this node stores the write as a hint if no replica is alive.
+  const chosen =
+    level === 'ANY'
+      ? (coordinatorAmong(peers, placement.replicaSet(partition)) ?? peers.self)
+      : coordinatorOf(options, partition);
+  if (chosen !== slowNode || peers.conditions.aside !== undefined) return chosen;
+  return placement.replicaSet(partition).includes(peers.self) ? peers.self : chosen;
 }

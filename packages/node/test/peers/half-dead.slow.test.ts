@@ -191,21 +191,24 @@ async function clientBehindSlowLink(cluster: TestCluster, ids: string[]) {
     nodes.push({ id, url: `http://127.0.0.1:${await link.listen()}`, connect: () => undefined });
   }
   const partition = cluster.client('n2', { nodes }).partition(LED_BY_N1, { codec: bytesCodec });
-  await partition.append(randomBytes(1), { consistency: 'ALL' });
+  const first = await partition.append(randomBytes(1), { consistency: 'ALL' });
   out.set('open', 0, 1_000_000);
-  return partition;
+  return { partition, first };
 }
 
 test('slow link: a client leaves a node to which its appends would not get within their timeout', async () => {
   await using cluster = await TestCluster.start(3);
-  const partition = await clientBehindSlowLink(cluster, ['n1']);
-  await Promise.all(Array.from({ length: 10 }, () => partition.append(randomBytes(400_000))));
+  const { partition, first } = await clientBehindSlowLink(cluster, ['n1']);
+  const moved = await Promise.all(Array.from({ length: 10 }, () => partition.append(randomBytes(400_000))));
+  // The next node does not forward them to n1, whose other links could be slow too.
+  const originOf = (written?: { version: string }) => written?.version.split('-')[1];
+  expect(originOf(moved.at(-1))).not.toBe(originOf(first));
   await untilWell(cluster, 11);
 });
 
 test('slow link: a client stays if the link is its own, so its puts keep their outcome', async () => {
   await using cluster = await TestCluster.start(3);
-  const partition = await clientBehindSlowLink(cluster, [...cluster.ids]);
+  const { partition } = await clientBehindSlowLink(cluster, [...cluster.ids]);
   await partition.put('key', randomBytes(200_000));
   await untilWell(cluster, 2);
 });

@@ -21,6 +21,8 @@ export interface WriteOptions {
   readonly order?: WriteOrder | undefined;
   /** The writer has a token, not the cluster secret, so its floors are limited (counter-advance-limit.ts). */
   readonly byToken?: boolean | undefined;
+  /** The writer has found this node behind a slow link, which the other nodes may have yet to notice. */
+  readonly slowNode?: string | undefined;
   /** This process has encoded the groups, so they cannot spoil a call that also carries those of other writers. */
   readonly mayShareCall?: boolean | undefined;
 }

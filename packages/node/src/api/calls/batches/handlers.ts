@@ -8,9 +8,9 @@ import type { batches } from './procedures.js';
 
 export function batchHandlers(service: RecordService): Handlers<typeof batches> {
   return {
-    async write({ packed, consistency, order, byToken }, caller) {
+    async write({ packed, consistency, order, byToken, slowNode }, caller) {
       return packOutcomes(
-        await service.write(decodePacked(packed), { level: consistency, order, byToken }, caller),
+        await service.write(decodePacked(packed), { level: consistency, order, byToken, slowNode }, caller),
       );
     },
 

@@ -200,6 +200,7 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     ['a node does not return because of one fast flush on its slow disk', 41_000_601],
     ['both ends of a cut link step aside while it is cut, and not when it reopens', 41_000_258],
     ['nodes do not step aside when a partition into two quorums ends', 43_000_368],
+    ['a late response does not hide that a node receives nothing', 45_000_670],
     ['a client learns of a frozen node to which it has sent nothing', 31_000_616],
     ['a client keeps using a reported node that responds to it', 32_005_604],
     ['a client does not return to a node when an earlier request to it times out', 32_004_400],

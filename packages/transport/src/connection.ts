@@ -285,6 +285,7 @@ export class Connection<Calls extends object> {
 
   #receiveFrame(bytes: Uint8Array): void {
     this.#arrivals++;
+    this.#silence.messageArrived();
     if (this.#link === undefined) {
       this.#receive(bytes);
       return;
@@ -305,16 +306,12 @@ export class Connection<Calls extends object> {
       this.#socket?.close(1007, 'malformed response');
       return;
     }
-    // A node sends notices unasked, so they do not show that anything reaches it.
     if (response.id === NOTICE_ID) this.#options.onNotice?.();
     else if (response.id === CONDITION_ID && response.type === 'item') {
       const { aside, silent } = Object(response.data);
       this.#aside = typeof aside === 'string' ? aside : undefined;
       this.#options.onCondition?.(Array.isArray(silent) ? silent : []);
-    } else {
-      this.#silence.heard();
-      this.#pending.settle(response, bytes.length + ITEM_OVERHEAD_BYTES);
-    }
+    } else this.#pending.settle(response, bytes.length + ITEM_OVERHEAD_BYTES);
   }
 
   #sendMessage(message: RequestMessage, lane: Lane): void {

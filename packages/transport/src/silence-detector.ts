@@ -2,7 +2,7 @@
  * Detects a node that stops responding while calls are pending. A frozen process or a network that drops
  * packets leaves the socket open but silent, whereas a node that is merely slow still responds to pings.
  *
- * It pings a node that has sent nothing between two checks. If no byte follows, the node is first suspected, so that
+ * It pings a node that has sent nothing between two checks. If no pong follows, the node is first suspected, so that
  * calls can move to another, and later silent. Silence is counted in checks, not time, so that if this process itself
  * stalls, pending input is read before the next check. A node that has recently been late is busy or far away, and gets
  * twice that time.
@@ -44,6 +44,15 @@ export class SilenceDetector {
     return this.#silentChecks >= SILENT_CHECKS;
   }
 
+  /**
+   * A node that receives nothing still sends notices, and fails its earlier calls. So a message only keeps the current
+   * check from counting, and an unanswered ping stays so.
+   */
+  messageArrived(): void {
+    this.#wasHeard = true;
+  }
+
+  /** Call for a pong, or for the progress of a transfer, behind which a pong may be waiting. */
   heard(): void {
     const { isSuspected } = this;
     const checks = 2 * Math.min(this.#silentChecks, SUSPECT_CHECKS);

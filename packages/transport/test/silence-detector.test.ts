@@ -38,7 +38,7 @@ describe('silence', () => {
     expect(side.pings).toBe(4);
   });
 
-  test('silence: a node is suspected once a ping is unanswered for 500 ms, until it sends anything', () => {
+  test('silence: a node is suspected once a ping is unanswered for 500 ms, until it responds', () => {
     const { side, silence } = watched();
     vi.advanceTimersByTime(100);
     expect(side.pings).toBe(1);
@@ -63,7 +63,19 @@ describe('silence', () => {
     expect(isSuspectedAfter(700)).toBe(true);
   });
 
-  test('silence: any message resets the count', () => {
+  test('silence: messages suspend the count, but do not answer a ping', () => {
+    const { silence } = watched();
+    vi.advanceTimersByTime(500);
+    for (let i = 0; i < 20; i++) {
+      silence.messageArrived();
+      vi.advanceTimersByTime(100);
+    }
+    expect(silence.isSuspected).toBe(false);
+    vi.advanceTimersByTime(100);
+    expect(silence.isSuspected).toBe(true);
+  });
+
+  test('silence: a pong resets the count', () => {
     const { silence } = watched();
     vi.advanceTimersByTime(5000);
     silence.heard();

@@ -201,6 +201,7 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     ['both ends of a cut link step aside while it is cut, and not when it reopens', 41_000_258],
     ['nodes do not step aside when a partition into two quorums ends', 43_000_368],
     ['a late response does not hide that a node receives nothing', 45_000_670],
+    ['a node that was cut off does not blame the first peer that it reaches again', 46_000_492],
     ['a client learns of a frozen node to which it has sent nothing', 31_000_616],
     ['a client keeps using a reported node that responds to it', 32_005_604],
     ['a client does not return to a node when an earlier request to it times out', 32_004_400],

@@ -55,6 +55,11 @@ test('cut links: a node that has just been reached has time to reopen its own', 
   expect([0, 1500, 1501].map(countsAt)).toEqual([false, false, true]);
 });
 
+test('blame: a node that was cut off does not count the first link to reopen against its far end', () => {
+  const reconnecting = { ...links('b', { isAvoided: true }), isReconnecting: true } as const;
+  expect([...blameFor({ a: reconnecting })]).toEqual([['a', 'cause']]);
+});
+
 test('blame: stays with the cause while its links recover one by one', () => {
   const recovering = blameFor({ a: slow('b') }, blameFor({ a: slow('bc') }));
   expect([...recovering]).toEqual([['a', 'cause']]);

@@ -210,6 +210,10 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     expect((await runSeed(seed, { simulation: 'degraded' })).violations).toEqual([]);
   });
 
+  test('simulator: cleaning up after one drop on a full disk leaves room in the journal for the next', async () => {
+    expect((await runSeed(911_495_624, { simulation: 'storage' })).violations).toEqual([]);
+  });
+
   test('simulator: a node may complete its own removal while it starts', async () => {
     expect((await runSeed(3662, { simulation: 'removals' })).violations).toEqual([]);
   });

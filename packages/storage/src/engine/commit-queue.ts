@@ -140,19 +140,20 @@ export class CommitQueue {
     throw error;
   }
 
-  async #waitForJournal(): Promise<void> {
+  async #waitForJournal(batch: readonly Waiting[]): Promise<void> {
     const { journal, checkpointer } = this.#options;
     try {
       while (!journal.hasRoom(false)) await checkpointer.run();
     } catch (cause) {
-      // It may take a trim to make room for the checkpoint.
-      if (codeOf(cause) !== 'DISK_FULL' || !journal.mayOverrun) throw cause;
+      // It may take a trim to make room for the checkpoint. The cleaner would use up that allowance, and can do without.
+      const mayOverrun = journal.mayOverrun && batch.some(({ command }) => command.kind !== 'clean');
+      if (codeOf(cause) !== 'DISK_FULL' || !mayOverrun) throw cause;
     }
   }
 
   async #commit(batch: Waiting[]): Promise<void> {
     const { state, journal, storeId, onExecuted, onBroken } = this.#options;
-    if (!journal.hasRoom(false)) await this.#waitForJournal();
+    if (!journal.hasRoom(false)) await this.#waitForJournal(batch);
     if (this.#failure !== undefined) throw this.#failure;
     if (state.row.storeId !== storeId()) {
       const renewal = encodeCommand({ kind: 'renew', storeId: storeId() });

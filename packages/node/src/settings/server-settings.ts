@@ -1,4 +1,5 @@
 /** The settings that nodes and gateways share. */
+import { MendlogError } from '@mendlog/core';
 import { SUSPECT_AFTER_MS_DEFAULT } from '@mendlog/transport/protocol';
 import { z } from 'zod';
 import { parseNetwork } from '../common/parse-network.js';
@@ -105,6 +106,18 @@ export const SERVER_SETTINGS = {
 };
 
 export const SERVER_DEFAULTS: ValuesOf<typeof SERVER_SETTINGS> = valuesOf(SERVER_SETTINGS);
+
+/** Throws BAD_CONFIG if `suspectAfterMs` could have no effect, because a node would count as down first. */
+export function checkTimeoutOrder({
+  suspectAfterMs = SERVER_DEFAULTS.suspectAfterMs,
+  deadAfterMs = SERVER_DEFAULTS.deadAfterMs,
+}: ServerOptions): void {
+  if (suspectAfterMs <= deadAfterMs) return;
+  throw new MendlogError(
+    'BAD_CONFIG',
+    `timeouts.suspectMs (suspectAfterMs) is ${suspectAfterMs}, but a node counts as down after ${deadAfterMs} ms: raise timeouts.deadMs (deadAfterMs) to about ${4 * suspectAfterMs}`,
+  );
+}
 
 export type ServerOptions = OptionsOf<typeof SERVER_SETTINGS>;
 export type HttpOptions = OptionsOf<typeof SERVER_SETTINGS.http>;

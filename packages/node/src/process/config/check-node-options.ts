@@ -5,6 +5,7 @@
 import { MendlogError, nearestName } from '@mendlog/core';
 import { checkNodeId, checkPeers } from '../../common/peer-list.js';
 import { NODE_SETTINGS } from '../../settings/node-settings.js';
+import { checkTimeoutOrder } from '../../settings/server-settings.js';
 import { checkedOption, isSetting, type Setting, type SettingTable } from '../../settings/setting.js';
 import type { LoneNodeOptions, NodeOptions } from './node-options.js';
 
@@ -31,6 +32,7 @@ const OPTIONS: Record<keyof NodeOptions, OptionRule> = {
 export function checkNodeOptions(options: NodeOptions | LoneNodeOptions): NodeOptions {
   const { dataDir, log, peers } = options;
   checkSection('', options, OPTIONS);
+  checkTimeoutOrder(options);
   for (const name of ['id', 'listen'] as const)
     if (options[name] === undefined && Object.keys(peers ?? {}).length > 0)
       throw new MendlogError('BAD_CONFIG', `${name} is required for a node with peers`);

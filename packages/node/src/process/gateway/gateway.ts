@@ -42,7 +42,12 @@ import { Clocks } from '../../peers/clocks.js';
 import { MembershipView } from '../../peers/membership-view.js';
 import { Peers } from '../../peers/peers.js';
 import { Placement } from '../../peers/placement.js';
-import { SERVER_DEFAULTS, SERVER_SETTINGS, type ServerOptions } from '../../settings/server-settings.js';
+import {
+  checkTimeoutOrder,
+  SERVER_DEFAULTS,
+  SERVER_SETTINGS,
+  type ServerOptions,
+} from '../../settings/server-settings.js';
 import { checkedOption } from '../../settings/setting.js';
 import { chooseGatewaySecrets } from '../startup/choose-secret.js';
 import { followReplacement } from './follow-replacement.js';
@@ -92,6 +97,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     SERVER_SETTINGS.suspectAfterMs,
   );
   const deadAfterMs = checkedOption('deadAfterMs', options.deadAfterMs, SERVER_SETTINGS.deadAfterMs);
+  checkTimeoutOrder(options);
   const kernel = loadKernel();
   const log = logOf(options.log);
   const nodes = new Map(Object.entries(options.nodes));

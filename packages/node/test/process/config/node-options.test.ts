@@ -1,7 +1,7 @@
 // Options of createNode that JavaScript lets through: refused before a data folder comes into being.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { createNode, type NodeOptions } from '@mendlog/node';
+import { createGateway, createNode, type NodeOptions } from '@mendlog/node';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 
@@ -22,6 +22,7 @@ test.each<[string, object]>([
   ['a probability above 1', { readRepairChance: 2 }],
   ['a time-out of 0', { writeTimeoutMs: 0 }],
   ['a time-out of NaN', { readTimeoutMs: Number.NaN }],
+  ['a node that is down before it is suspected', { suspectAfterMs: 2000 }],
   ['a fractional attempt count', { hints: { attemptsMax: 0.5 } }],
   ['hints that are not an object', { hints: 3 }],
   ['a data directory with an unexpanded ~', { dataDir: '~/mendlog-of-nobody' }],
@@ -67,4 +68,9 @@ test('node options: an error names the invalid option, with the expected value o
   expect(await message({ scrub: { pauseMS: 5 } })).toBe(
     'unknown option scrub.pauseMS: did you mean scrub.pauseMs?',
   );
+});
+
+test('gateway options: suspectAfterMs cannot exceed deadAfterMs', async () => {
+  const options = { listen: ['127.0.0.1:0'], nodes: { n1: 'http://127.0.0.1:1' }, suspectAfterMs: 2000 };
+  await expect(createGateway(options)).rejects.toThrow('raise timeouts.deadMs (deadAfterMs) to about 8000');
 });

@@ -30,3 +30,10 @@ test.each(['DEGRADED', 'DOWN'])(
     expect(cluster.health.status).toBe(status);
   },
 );
+
+test('commands: a node that accepts the connection but never responds is not reported as missing', async () => {
+  const frozen = await serveHealth('UP', new Promise(() => {}));
+  await expect(connectCluster({ cluster: [frozen.url] }, new AbortController().signal)).rejects.toThrow(
+    `cannot reach ${frozen.url}: no response within 5 s; it may be frozen`,
+  );
+}, 30_000);

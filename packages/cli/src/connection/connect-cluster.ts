@@ -39,6 +39,7 @@ const HINTS: Partial<Record<ErrorCode, string>> = {
   UNREACHABLE: 'start one with mendlog dev, or specify its address with --cluster',
   UNAUTHORIZED: 'with the cluster secret, you can create a new one using mendlog token create',
 };
+const SILENCE_HINT = 'it may be frozen or behind a firewall, so try another node with --cluster';
 
 /** Rejects with UNREACHABLE if no address responds. */
 export async function connectCluster(
@@ -105,8 +106,8 @@ async function firstToRespond(
   } catch (thrown) {
     signal.throwIfAborted();
     const [first] = thrown instanceof AggregateError ? thrown.errors : [thrown];
-    const { code, message } = toMendlogError(first);
-    const hint = HINTS[code];
+    const { code, message, details } = toMendlogError(first);
+    const hint = details.timedOut === true ? SILENCE_HINT : HINTS[code];
     throw new MendlogError(code, hint === undefined ? message : `${message}; ${hint}`, { cause: thrown });
   } finally {
     found.abort();

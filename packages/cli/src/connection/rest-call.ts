@@ -45,8 +45,10 @@ export async function restCall<Body extends object>(
         `this machine does not trust the certificate of ${origin}: set NODE_EXTRA_CA_CERTS to the file of its issuer`,
         { cause },
       );
-    throw new MendlogError('UNREACHABLE', `cannot reach ${origin}: ${reasonOf(timeout.reason ?? cause)}`, {
+    const reason = timeout.aborted ? `no response within ${timeoutMs / 1000} s` : reasonOf(cause);
+    throw new MendlogError('UNREACHABLE', `cannot reach ${origin}: ${reason}`, {
       cause,
+      details: { timedOut: timeout.aborted },
     });
   }
   const result = parsed(text);

@@ -77,6 +77,6 @@ export function byteCount(text: string): number {
   const [, count, unit = ''] = /^([0-9]{1,15})(?:([KMGT])(?:i?B)?)?$/.exec(text) ?? [];
   const bytes = Number(count) * SIZES[unit as keyof typeof SIZES];
   if (!Number.isSafeInteger(bytes))
-    throw new InvalidArgumentError('expected bytes, such as 1000000, 500M or 2G');
+    throw new InvalidArgumentError('expected a whole number of bytes, such as 1000000, 500M or 2G');
   return bytes;
 }

@@ -428,6 +428,21 @@ describe('export', () => {
     remove('crashed', 'of-crashed');
   });
 
+  test('check and backup: a damaged store leads to salvage, also after the node has set it aside', async () => {
+    await makeEmpty('damaged', 'node9');
+    writeFileSync(at('damaged/log/data.mdb'), Buffer.alloc(65_536));
+    expectRefusal(await run('check', '--data', 'damaged'), /run mendlog salvage --data \S*damaged --to DIR$/);
+
+    await makeEmpty('damaged', 'node9');
+    const stderr = expect.stringMatching(/set-aside.store-1 is left out; .* run mendlog salvage on it\n/);
+    expect(await run('check', '--data', 'damaged')).toMatchObject({ status: 0, stderr });
+    expect(await run('backup', '--data', 'damaged', '--to', 'of-damaged')).toMatchObject({
+      status: 0,
+      stderr,
+    });
+    remove('damaged', 'of-damaged');
+  });
+
   test('export: exits silently when its output pipe is closed', async () => {
     const exporting = `'${process.execPath}' '${MAIN}' export --data data --partition events`;
     await using command = startCommand('sh', ['-c', `${exporting} | head -n 1`], { cwd: folder.path });

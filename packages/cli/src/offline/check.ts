@@ -3,7 +3,7 @@ import { formatVersion } from '@mendlog/core';
 import type { IntegrityFinding } from '@mendlog/storage';
 import { bytesInWords, counted } from '../terminal/format-numbers.js';
 import { MessagePrinter } from '../terminal/message-printer.js';
-import { type FolderOptions, openStoppedNode } from './stopped-node.js';
+import { type FolderOptions, openStoppedNode, warnOfSetAsideStores } from './stopped-node.js';
 
 /** Maximum number of findings to print. */
 const SHOWN_MAX = 20;
@@ -15,6 +15,7 @@ export async function runCheck(
 ): Promise<number> {
   const atOpening: string[] = [];
   await using node = await openStoppedNode({ ...options, signal }, (what) => atOpening.push(what));
+  warnOfSetAsideStores(node);
   if (options.partitions === true) {
     for (const what of atOpening) process.stderr.write(`mendlog: ${what}\n`);
     for (const { partition, records } of node.store.partitions())

@@ -16,7 +16,7 @@ export async function runSalvage(
   signal: AbortSignal,
 ): Promise<number> {
   const { dataDir, nodeId, kernel, secret } = storeOptionsOf(options);
-  for (const place of new SetAsideStores(dataDir).lost(1, undefined) ?? [])
+  for (const place of new SetAsideStores(dataDir).damaged)
     warn(`this reads the current store; for the one that was set aside, give --data ${join(dataDir, place)}`);
   const { path: to } = new TargetDirectory(options.to);
   const scratch = join(to, 'unfinished');

@@ -1,6 +1,7 @@
 /** Opens the store of a stopped node, for offline commands. */
 
-import { MendlogError, messageOf } from '@mendlog/core';
+import { join } from 'node:path';
+import { codeOf, MendlogError, messageOf } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { dataDirOf } from '@mendlog/node/config';
 import {
@@ -8,6 +9,7 @@ import {
   type MigrationOptions,
   openMigrated,
   readMeta,
+  SetAsideStores,
   secretOfFolder,
 } from '@mendlog/storage';
 import { readConfig } from '../common/config.js';
@@ -24,6 +26,7 @@ export interface FolderOptions {
 
 export interface StoppedNode extends AsyncDisposable {
   readonly nodeId: string;
+  readonly dataDir: string;
   readonly store: LmdbStore;
 }
 
@@ -31,12 +34,23 @@ export interface StoppedNode extends AsyncDisposable {
 export async function openStoppedNode(options: FolderOptions, onDamage = warn): Promise<StoppedNode> {
   const storeOptions = storeOptionsOf(options, onDamage);
   const { format } = readMeta(storeOptions.dataDir);
-  const store = await openMigrated(storeOptions);
+  const store = await openMigrated(storeOptions).catch((thrown: unknown) => {
+    throw withSalvageHint(thrown, storeOptions.dataDir);
+  });
   if (readMeta(storeOptions.dataDir).format !== format)
     warn(
       `${storeOptions.dataDir} was converted from store format ${format}; run mendlog downgrade before an earlier release opens it`,
     );
-  return { nodeId: storeOptions.nodeId, store, [Symbol.asyncDispose]: () => store.close() };
+  const { nodeId, dataDir } = storeOptions;
+  return { nodeId, dataDir, store, [Symbol.asyncDispose]: () => store.close() };
+}
+
+/** For commands that read the store: without this, one that started empty would look complete. */
+export function warnOfSetAsideStores({ dataDir }: StoppedNode): void {
+  for (const place of new SetAsideStores(dataDir).damaged)
+    warn(
+      `the damaged store in ${join(dataDir, place)} is left out; unless other replicas have its records, run mendlog salvage on it`,
+    );
 }
 
 /** For a command that can use a running cluster instead. Throws like openStoppedNode(). */
@@ -69,6 +83,12 @@ export function storeOptionsOf(options: FolderOptions, onDamage = warn): Migrati
     onMigration: async () => ({ [Symbol.asyncDispose]: async () => printer.clear() }),
     onProgress: ({ step, share }) => printer.progress(`migrating: ${step}, ${Math.floor(100 * share)}%`),
   };
+}
+
+function withSalvageHint(thrown: unknown, dataDir: string): unknown {
+  if (codeOf(thrown) !== 'LOG_DAMAGED') return thrown;
+  const hint = `to export the intact records, run mendlog salvage --data ${dataDir} --to DIR`;
+  return new MendlogError('LOG_DAMAGED', `${messageOf(thrown)}; ${hint}`, { cause: thrown });
 }
 
 function warn(what: string): void {

@@ -1,6 +1,6 @@
 /** `mendlog backup`: backs up a stopped node. For a running node, use MendlogNode.backup(). */
 import type { BackupManifest } from '@mendlog/node/backup';
-import { type FolderOptions, openInsteadOfCluster } from '../offline/stopped-node.js';
+import { type FolderOptions, openInsteadOfCluster, warnOfSetAsideStores } from '../offline/stopped-node.js';
 import { bytesInWords, counted, percentOf } from '../terminal/format-numbers.js';
 import { MessagePrinter } from '../terminal/message-printer.js';
 
@@ -10,6 +10,7 @@ export interface BackupCommandOptions extends FolderOptions {
 
 export async function runBackup(options: BackupCommandOptions, signal: AbortSignal): Promise<number> {
   await using node = await openInsteadOfCluster({ ...options, signal });
+  warnOfSetAsideStores(node);
   const printer = new MessagePrinter(process.stderr);
   const manifest = await node.store.backup(options.to, {
     signal,

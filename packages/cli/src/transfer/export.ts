@@ -2,7 +2,7 @@
 import { exportPartition } from '@mendlog/node/backup';
 import { exportFromCluster } from '@mendlog/transfer';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { type FolderOptions, openInsteadOfCluster } from '../offline/stopped-node.js';
+import { type FolderOptions, openInsteadOfCluster, warnOfSetAsideStores } from '../offline/stopped-node.js';
 import { counted } from '../terminal/format-numbers.js';
 import { MessagePrinter } from '../terminal/message-printer.js';
 import { writingTo } from '../terminal/output.js';
@@ -32,6 +32,7 @@ export async function runExport(options: ExportCommandOptions, signal: AbortSign
     return await writing.catch(ifInterrupted(signal, `${to} is incomplete: delete it and export again`));
   }
   await using node = await openInsteadOfCluster({ ...options, signal });
+  warnOfSetAsideStores(node);
   return await writeAll(
     (onProgress) => exportPartition(node.store, partition, { onProgress }),
     options,

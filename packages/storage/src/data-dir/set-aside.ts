@@ -47,6 +47,11 @@ export class SetAsideStores {
       .map((place) => ({ place, founders: foundersOf(join(dataDir, place)) }));
   }
 
+  /** The paths of the damaged stores, relative to the data directory. */
+  get damaged(): string[] {
+    return this.#damaged.map(({ place }) => place);
+  }
+
   /**
    * Those whose records no replica brings back, because there is none or because the cluster was founded again.
    * The paths are relative to the data directory. Undefined if there are none.

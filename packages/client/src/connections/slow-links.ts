@@ -54,13 +54,19 @@ export class SlowLinks {
       const bytes = Math.min(PADDING_BYTES_MAX, Math.ceil(pendingBytes / 2));
       const isSlow =
         (await probe(other, bytes, this.#waitMs / 2)) === 'prompt' && connection.pendingBytes >= bytes;
-      if (isSlow && !this.#slow.has(connection)) this.#slow.set(connection, new HoldDown(AVOIDED_MS));
-      (isSlow ? this.#slow.get(connection) : this.#pause)?.observe(true, this.#clock.now());
-      if (isSlow) this.#latest = connection;
+      if (isSlow) this.#avoid(connection);
+      else this.#pause.observe(true, this.#clock.now());
       return isSlow;
     } finally {
       this.#checking.delete(connection);
     }
+  }
+
+  #avoid(connection: NodeConnection): void {
+    const hold = this.#slow.get(connection) ?? new HoldDown(AVOIDED_MS);
+    hold.observe(true, this.#clock.now());
+    this.#slow.set(connection, hold);
+    this.#latest = connection;
   }
 }
 

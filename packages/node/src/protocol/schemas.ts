@@ -78,7 +78,7 @@ export const BatchWriteInput = z.object({
   /** Set by a gateway or node that forwards a token's write. */
   byToken: z.boolean().optional(),
   /** See WriteOptions. Nodes of earlier releases ignore it. */
-  slowNode: z.string().max(256).optional(),
+  slowNode: NodeId.optional(),
 });
 
 export const IdempotencyKey = z.string().min(1).max(IDEMPOTENCY_KEY_LENGTH_MAX);

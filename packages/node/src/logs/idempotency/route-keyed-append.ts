@@ -8,6 +8,7 @@ import type { Placement } from '../../peers/placement.js';
 import type { KeyedAppend, WrittenGroup } from '../../protocol/record-service.js';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.js';
 import { isTransient, PAUSE, RETRY_WINDOW_MS, SENDS_MAX } from '../../quorum/group-writer.js';
+import { missesLiveReplicas } from '../../quorum/reroute.js';
 import type { KeyedAppends } from './keyed-appends.js';
 
 interface KeyedRoutes {
@@ -26,11 +27,10 @@ export async function routeKeyedAppend(
   const { runtime, peers } = routes;
   peers.view.expectMember();
   const endMs = runtime.now() + RETRY_WINDOW_MS;
-  const waitsOut = (refusal: MendlogError): boolean => {
-    const { missing } = refusal.details;
-    const isCutOff = Array.isArray(missing) && missing.some((nodeId) => peers.isAlive(nodeId));
-    return isCutOff || refusal.code === 'READ_TIMEOUT' || isTransient(refusal, { waitsForCapacity: true });
-  };
+  const waitsOut = (refusal: MendlogError): boolean =>
+    missesLiveReplicas(refusal, peers) ||
+    refusal.code === 'READ_TIMEOUT' ||
+    isTransient(refusal, { waitsForCapacity: true });
   for (let send = FIRST_SEND; ; ) {
     try {
       return await sendOnce(routes, append, caller);

@@ -71,6 +71,16 @@ export function joinFrames(slices: readonly FrameSlice<Frames>[]): Frames {
   return { bytes: chunks.length === 1 ? (chunks[0] as Uint8Array) : joinChunks(chunks), ends };
 }
 
+/** The result may be a view of the only frame. */
+export function asFrames(frames: readonly Uint8Array[]): Frames {
+  const ends = new Uint32Array(frames.length);
+  for (let i = 0, end = 0; i < frames.length; i++) {
+    end += (frames[i] as Uint8Array).length;
+    ends[i] = end;
+  }
+  return { bytes: frames.length === 1 ? (frames[0] as Uint8Array) : joinChunks(frames), ends };
+}
+
 function joinChunks(chunks: readonly Uint8Array[]): Uint8Array {
   const bytes = uninitialized(totalBytes(chunks));
   let at = 0;

@@ -152,8 +152,10 @@ export class Partition implements BlockOwner {
     return { from: this.row.trimmedTo + 1, to: this.row.head };
   }
 
-  readonly hash = ({ bytes, ends }: Frames): Uint8Array => {
-    const tags = new Uint8Array(ends.length * TAG_BYTES);
+  readonly hash = (
+    { bytes, ends }: Frames,
+    tags: Uint8Array = new Uint8Array(ends.length * TAG_BYTES),
+  ): Uint8Array => {
     this.#kernel.tags(this.tagKey, bytes, ends, tags);
     return tags;
   };

@@ -7,7 +7,6 @@ import {
   type IndexRange,
   itemsOf,
   type PackedGroup,
-  packItems,
   segmentCounters,
   TAG_BYTES,
   type Version,
@@ -15,6 +14,7 @@ import {
 } from '@mendlog/core';
 import { findInBlock, type Located, liveRecords, positionOf, versionOf } from '../blocks/block.js';
 import { type Access, POINT_READS_MAX } from '../blocks/block-reader.js';
+import { asFrames, uninitialized } from '../encoding/frames.js';
 import { type DigestSum, sumOfTags } from './digest-sum.js';
 import { overlapOf, segmentOf } from './digest-tree.js';
 import type { Partition } from './partition.js';
@@ -88,12 +88,13 @@ export function frameOf(partition: Partition, record: Located, access: Access): 
 }
 
 export function hashesOf(partition: Partition, records: readonly Located[]): RecordHashes {
-  const tags = new Uint8Array(records.length * TAG_BYTES);
+  // For a single record, a buffer of its own would cost more than its hash.
+  const tags = uninitialized(records.length * TAG_BYTES).fill(0);
   const unhashed: Uint8Array[] = [];
   let [frameBytes, hashedBytes, isPartial] = [0, 0, false];
   const hashUpTo = (end: number): void => {
     if (unhashed.length > 0)
-      tags.set(partition.hash(packItems('', unhashed)), (end - unhashed.length) * TAG_BYTES);
+      partition.hash(asFrames(unhashed), tags.subarray((end - unhashed.length) * TAG_BYTES, end * TAG_BYTES));
     unhashed.length = 0;
     hashedBytes = frameBytes;
   };

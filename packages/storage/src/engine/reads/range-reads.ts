@@ -14,7 +14,7 @@ import {
 import { viewOf } from '../../bytes/view-of.js';
 import { type Located, positionOf, versionOf } from '../blocks/block.js';
 import { arrivalAt } from '../blocks/positions.js';
-import { copyFrame } from '../encoding/frames.js';
+import { copyFrame, uninitialized } from '../encoding/frames.js';
 import type { Partition } from '../index/partition.js';
 import { findRecord, frameOf, hashesOf, recordsWithin } from '../index/records.js';
 
@@ -67,7 +67,7 @@ export function framesOfVersions(
 
 export function listRange(partition: Partition, range: VersionRange): Listing {
   const { records, next } = firstRecords(partition, range);
-  const entries = new Uint8Array(records.length * LISTING_ENTRY_BYTES);
+  const entries = uninitialized(records.length * LISTING_ENTRY_BYTES);
   const tagView = viewOf(hashesOf(partition, records).tags);
   const view = viewOf(entries);
   for (let i = 0, at = 0; i < records.length; i++, at += LISTING_ENTRY_BYTES) {

@@ -407,6 +407,7 @@ describe('export', () => {
       stdout:
         '3 records of node7, 141 bytes: 1 thing found\n' +
         `  the disk has changed record 2-${ORIGIN} of few: it comes back from another replica\n`,
+      stderr: expect.stringContaining('if there is no other replica, restore a backup'),
     });
     expectRefusal(await run('check', '--data', 'none'), /none is not a data directory/);
     remove('checked', 'few.json');

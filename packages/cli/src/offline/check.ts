@@ -38,6 +38,10 @@ export async function runCheck(
   const lines = [...atOpening, ...findings.map(inWords)].slice(0, SHOWN_MAX).map((text) => `  ${text}\n`);
   const more = found > lines.length ? `  and ${found - lines.length} more\n` : '';
   process.stdout.write(`${checked}: ${counted(found, 'thing')} found\n${lines.join('')}${more}`);
+  if (counts.record > 0)
+    process.stderr.write(
+      'mendlog: if there is no other replica, restore a backup, or export the intact records with mendlog salvage\n',
+    );
   return 1;
 }
 

@@ -52,6 +52,28 @@ describe('full disk', () => {
     expect(await cluster.recordsOn('n4')).toBe(300);
   });
 
+  test('full disk: a read whose repair no replica can store names the cause', async () => {
+    using disk = smallDisk(16 * MIB);
+    await using cluster = await TestCluster.start(3, {}, (options) =>
+      createNode(options.id === 'n1' ? options : { ...options, dataDir: join(disk.path, options.id) }),
+    );
+    const blobs = cluster.client('n1').partition('blobs', { codec: bytesCodec });
+    await blobs.append(randomBytes(VALUE_BYTES), { consistency: 'ALL' });
+    disk.fill();
+    const written = await eventually(
+      'a put to be stored only by n1',
+      () => blobs.put('key', randomBytes(VALUE_BYTES)).catch((error) => error),
+      (outcome) => outcome.code === 'WRITE_TIMEOUT',
+    );
+    expect(written.message).toContain('the disk is full');
+    const refusal = {
+      code: 'READ_TIMEOUT',
+      message: expect.stringMatching(/^3 replicas .* could not store a read repair: the disk is full$/),
+    };
+    await expect(blobs.get('key', { consistency: 'ALL' })).rejects.toMatchObject(refusal);
+    await expect(blobs.scan({ consistency: 'ALL' }).next()).rejects.toMatchObject(refusal);
+  });
+
   test('full disk: the demo reports the error and cleans up (disk=3 MiB, data=kept)', async () => {
     using folder = temporaryFolder();
     using disk = smallDisk(3 * MIB);

@@ -37,7 +37,7 @@ export {
   serveRangeRequest,
 } from './range-reads/serve-range-request.js';
 export { doubtfulKeys, withoutSuperseded } from './range-reads/superseded.js';
-export type { ReplicaPorts } from './replica-selection.js';
+export { exclusionFor, type ReplicaPorts } from './replica-selection.js';
 export { jointSet, type ReplicaSet } from './replica-set.js';
 export {
   type AppendBudget,

@@ -4,9 +4,16 @@
  */
 
 import { MendlogError } from '../errors/mendlog-error.js';
+import { codeOf } from '../errors/thrown.js';
 
-/** Why a replica is excluded: it failed or cannot read its records, or it is recovering. */
-export type Exclusion = 'failed' | 'no vote';
+/** Why a replica is excluded: it failed or cannot read its records, is recovering, or has no room for a repair. */
+export type Exclusion = 'failed' | 'no vote' | 'disk full';
+
+/** The exclusion of a replica whose request has failed with this. */
+export function exclusionFor(thrown: unknown): Exclusion {
+  const code = codeOf(thrown);
+  return code === 'NO_VOTE' ? 'no vote' : code === 'DISK_FULL' ? 'disk full' : 'failed';
+}
 
 export interface ReplicaPorts {
   readonly self: string;
@@ -107,15 +114,18 @@ export class ReplicaSelection<Ask extends { readonly node: string }, Response> {
     const withoutVote = missing.filter(
       (node) => excluded.get(node) === 'no vote' || (ports.isAlive(node) && !excluded.has(node)),
     );
-    const [code, why] = [...excluded.values()].includes('failed')
-      ? ([
-          'READ_TIMEOUT',
-          'did not respond or could not read the data (health lists corrupt records)',
-        ] as const)
-      : withoutVote.length > 0
-        ? (['UNAVAILABLE', 'cannot be reached or are still recovering'] as const)
-        : (['UNAVAILABLE', 'cannot be reached'] as const);
-    const message = `${needed} replicas are needed and ${missing.join(', ')} ${why}`;
+    const full = missing.filter((node) => excluded.get(node) === 'disk full');
+    const others = missing.filter((node) => !full.includes(node));
+    const hasFailure = others.some((node) => excluded.get(node) === 'failed');
+    const why = hasFailure
+      ? 'did not respond or could not read the data (health lists corrupt records)'
+      : `cannot be reached${withoutVote.length > 0 ? ' or are still recovering' : ''}`;
+    const causes = [
+      ...(others.length > 0 ? [`${others.join(', ')} ${why}`] : []),
+      ...(full.length > 0 ? [`${full.join(', ')} could not store a read repair: the disk is full`] : []),
+    ];
+    const code = hasFailure || full.length > 0 ? 'READ_TIMEOUT' : 'UNAVAILABLE';
+    const message = `${needed} replicas are needed and ${causes.join(', and ')}`;
     return new MendlogError(code, message, { details: { needed, missing, withoutVote } });
   }
 }

@@ -3,6 +3,7 @@
 import { encodePacked, type Store } from '@mendlog/core';
 import {
   type Coordinator,
+  exclusionFor,
   type KeyReadPorts,
   type KeyRequest,
   type KeyResponses,
@@ -69,7 +70,7 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
   };
   const failed = (ask: number, node: string, error: unknown) => {
     log.debug('a replica failed during a key read', { node, error });
-    reads().failed(ask);
+    reads().failed(ask, exclusionFor(error));
   };
 
   return {

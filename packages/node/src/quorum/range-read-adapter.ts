@@ -1,7 +1,13 @@
 /** The I/O ports of core's range reads: requests to replicas, read repair and timers. */
 
-import { type DigestKernel, decodeItems, LIMITS, type Store, toMendlogError } from '@mendlog/core';
-import type { RangeQuery, RangeReadCoordinator, RangeReadPorts, RangeResponse } from '@mendlog/core/quorum';
+import { type DigestKernel, decodeItems, LIMITS, type Store } from '@mendlog/core';
+import {
+  exclusionFor,
+  type RangeQuery,
+  type RangeReadCoordinator,
+  type RangeReadPorts,
+  type RangeResponse,
+} from '@mendlog/core/quorum';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { Log } from '../common/log.js';
 import type { Peers } from '../peers/peers.js';
@@ -85,7 +91,7 @@ export function rangeReadPorts(
       .finally(() => calls.delete(ask))
       .then(done, (error: unknown) => {
         log.debug('a replica failed during a range read', { node, error });
-        reads().failed(ask, toMendlogError(error).code === 'NO_VOTE' ? 'no vote' : 'failed');
+        reads().failed(ask, exclusionFor(error));
       });
   };
 

@@ -99,11 +99,11 @@ export class KeyReadCoordinator {
   }
 
   /** A node did not respond, or did not store a repair. */
-  failed(id: number): void {
+  failed(id: number, why: Exclusion = 'failed'): void {
     this.#unawaited.delete(id);
     const ask = this.#take(id);
     if (ask === undefined || ask.isExtra || this.#isGivenUp(ask.round)) return;
-    this.#leave(ask);
+    this.#leave(ask, why);
   }
 
   given(id: number): void {
@@ -273,14 +273,14 @@ export class KeyReadCoordinator {
   }
 
   /** Replaces a failed replica. After the query phase, the affected reads restart without it. */
-  #leave({ round, node, reads }: RoundRequest): void {
+  #leave({ round, node, reads }: RoundRequest, why: Exclusion = 'failed'): void {
     if (round.phase === 'asking') {
-      round.excluded.set(node, 'failed');
+      round.excluded.set(node, why);
       if (round.responses.size + round.waiting.size < round.needed) this.#queryMore(round, 1);
       else if (round.hasEnoughResponses) this.#merge(round);
       return;
     }
-    this.#again(round, reads, { node, why: 'failed' });
+    this.#again(round, reads, { node, why });
     this.#proceed(round);
   }
 

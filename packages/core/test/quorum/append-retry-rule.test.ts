@@ -86,7 +86,11 @@ test.each(CODES)('retry rule: %s without budget says whether anything may be sto
     expect(decide([error], budget)[0]?.action).toBe(isUnknown ? 'outcome unknown' : 'nothing written');
     const last = decide([TIMEOUT, error], budget)[1];
     expect(last?.action).toBe('outcome unknown');
-    expect(last?.error).toBe(isUnknown ? error : TIMEOUT);
+    expect(last?.error.toShape()).toEqual(
+      isUnknown
+        ? error.toShape()
+        : { ...TIMEOUT.toShape(), message: `${TIMEOUT.message}; a retry was refused: ${error.message}` },
+    );
   }
 });
 

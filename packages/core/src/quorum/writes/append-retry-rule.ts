@@ -14,7 +14,7 @@
  *
  * An append that ends with an unknown outcome must never be sent again under a new key.
  */
-import type { MendlogError } from '../../errors/mendlog-error.js';
+import { MendlogError, reasonOf } from '../../errors/mendlog-error.js';
 
 /** How long a writer keeps trying. */
 export interface AppendBudget {
@@ -82,9 +82,18 @@ export function decideRetry(error: MendlogError, send: AppendSend, budget: Appen
   if (isWorthRetrying && hasBudget) return { action: 'retry', error: reported, next };
   return {
     action: isOutcomeUnknown(reported) ? 'outcome unknown' : 'nothing written',
-    error: reported,
+    error: reported === error ? error : withRefusal(reported, error),
     next,
   };
+}
+
+/** The refusal that ended the retries says what to correct, such as a full disk. */
+function withRefusal(unknown: MendlogError, refusal: MendlogError): MendlogError {
+  const { code, message, details, cause } = unknown;
+  return new MendlogError(code, `${message}; a retry was refused: ${reasonOf(refusal)}`, {
+    details,
+    cause,
+  });
 }
 
 /** Whether a write that failed with this error may still have been applied. */

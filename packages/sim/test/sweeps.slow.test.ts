@@ -79,7 +79,7 @@ describe('simulator', { timeout: 1_200_000 }, () => {
   });
 
   test('simulator: verified times and the healing history are true, and settle (I26)', async () => {
-    await sweep('proof', 8, (perRun) => {
+    await sweep('proof', 24, (perRun) => {
       for (const name of ['history ok', 'proof ok', 'verified time advanced', 'incident'])
         expect(perRun(name), name).toBeGreaterThan(1);
       for (const name of ['verify ok', 'claim during a gap', 'deliveries checked'])

@@ -651,6 +651,9 @@ importers:
       typescript:
         specifier: 6.0.3
         version: 6.0.3
+      unbash:
+        specifier: 6.0.4
+        version: 6.0.4
 
   tests:
     devDependencies:

@@ -2,37 +2,20 @@
 //
 //   ```ts run         type-checked like application code, then run by Node.js in an empty directory
 //   ```js run         run by Node.js in an empty directory
-//   ```sh run         run by bash in an empty directory, with the mendlog command on the PATH
+//   ```sh run         run by bash and by an interactive zsh, in an empty directory and with mendlog on the PATH
 //   ```js hello.mjs   a file that later `sh` samples on the page can use, along with the packages
 //
 // A "```text output" block directly after a sample is its expected output, where "…" matches any text.
-// Pass pages as arguments, such as docs/quickstart.md, to run only those.
+// Pass pages as arguments, such as docs/quickstart.md, to run only those. check-commands.mjs reads the commands that
+// cannot be run here.
 import { execFile, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { blocksOf, root } from './docs/pages.mjs';
 
-const root = path.resolve(import.meta.dirname, '..');
 const timeoutMs = 60_000;
-
-/** The fenced blocks of a page: { language, mode, line, text }, where mode is "run", "output" or "". */
-function blocksOf(page) {
-  const blocks = [];
-  let block;
-  for (const [index, line] of fs.readFileSync(path.join(root, page), 'utf8').split('\n').entries()) {
-    const fence = /^```(\w*)\s*(.*)$/.exec(line);
-    if (fence === null) {
-      block?.lines.push(line);
-    } else if (block !== undefined) {
-      blocks.push({ ...block, text: block.lines.join('\n') });
-      block = undefined;
-    } else {
-      block = { language: fence[1], mode: fence[2].trim(), line: index + 1, lines: [] };
-    }
-  }
-  return blocks;
-}
 
 function samplesOf(page) {
   const blocks = blocksOf(page);
@@ -42,7 +25,9 @@ function samplesOf(page) {
     if (block.mode !== 'run') return [];
     const next = blocks[index + 1];
     const output = next?.mode === 'output' ? next.text : undefined;
-    return [{ ...block, name: `${page}:${block.line}`, output, files: new Map(files) }];
+    const sample = { ...block, name: `${page}:${block.line}`, output, files: new Map(files) };
+    if (block.language !== 'sh') return [sample];
+    return ['bash', 'zsh'].map((shell) => ({ ...sample, shell, name: `${sample.name} (${shell})` }));
   });
 }
 
@@ -102,13 +87,27 @@ function compile(folder) {
   return status === 0;
 }
 
+function commandOf({ shell, text, program }) {
+  if (shell === undefined) return { command: process.execPath, args: [program] };
+  // Wait for background jobs: a node that is shutting down still writes to the directory.
+  const script = `${text}\nwait`;
+  if (shell === 'bash') return { command: shell, args: ['-euo', 'pipefail', '-c', script] };
+  // Only what zsh reads from its input is treated as typed. The braces have it read all lines first, as in a paste.
+  const args = [
+    '--no-rcs',
+    '--interactive',
+    '--no-zle',
+    '--no-monitor',
+    '--no-prompt-sp',
+    '-euo',
+    'pipefail',
+  ];
+  return { command: shell, args, input: `PS1= PS2=\n{\n${script}\n}\n` };
+}
+
 async function run(sample, bin) {
   const cwd = fs.mkdtempSync(path.join(os.tmpdir(), 'mendlog-sample-'));
-  // Wait for background jobs: a node that is shutting down still writes to the directory.
-  const [command, args] =
-    sample.language === 'sh'
-      ? ['bash', ['-euo', 'pipefail', '-c', `${sample.text}\nwait`]]
-      : [process.execPath, [sample.program]];
+  const { command, args, input } = commandOf(sample);
   if (sample.language === 'sh' && sample.files.size > 0) {
     for (const [name, text] of sample.files) fs.writeFileSync(path.join(cwd, name), text);
     fs.symlinkSync(path.join(root, 'examples/node_modules'), path.join(cwd, 'node_modules'));
@@ -126,9 +125,9 @@ async function run(sample, bin) {
   delete env.NODE_EXTRA_CA_CERTS;
   const result = await new Promise((resolve) => {
     const options = { cwd, env, timeout: timeoutMs, killSignal: 'SIGKILL' };
-    execFile(command, args, options, (error, stdout, stderr) =>
-      resolve({ error, stdout, stderr }),
-    ).stdin.end();
+    execFile(command, args, options, (error, stdout, stderr) => resolve({ error, stdout, stderr })).stdin.end(
+      input,
+    );
   });
   fs.rmSync(cwd, { recursive: true, force: true });
   const printed = `${result.stdout}${result.stderr}`.trimEnd();

@@ -2,26 +2,11 @@
 // suffix, such as `api/server.ts`. External links are not checked.
 import fs from 'node:fs';
 import path from 'node:path';
-
-const root = path.resolve(import.meta.dirname, '..');
-const skipped = new Set(['node_modules', 'dist', 'target', '.git']);
-
-function* filesIn(folder) {
-  for (const entry of fs.readdirSync(path.join(root, folder), { withFileTypes: true })) {
-    const file = path.posix.join(folder, entry.name);
-    if (entry.isFile()) yield file;
-    else if (entry.isDirectory() && !skipped.has(entry.name)) yield* filesIn(file);
-  }
-}
-
-/** Returns a page's text without fenced code, which may look like links or headings. */
-function textOf(page) {
-  return fs.readFileSync(path.join(root, page), 'utf8').replace(/^ *```[\s\S]*?^ *```$/gm, '');
-}
+import { filesIn, proseOf, root } from './docs/pages.mjs';
 
 /** Returns the anchors that GitHub generates for a page's headings. */
 function anchorsOf(page) {
-  const titles = [...textOf(page).matchAll(/^#+ (.*)$/gm)].map(([, title]) => title.toLowerCase());
+  const titles = [...proseOf(page).matchAll(/^#+ (.*)$/gm)].map(([, title]) => title.toLowerCase());
   return new Set(titles.map((title) => title.replace(/[^\p{L}\p{N} _-]/gu, '').replaceAll(' ', '-')));
 }
 
@@ -36,7 +21,7 @@ const files = [...filesIn('.')];
 const sources = files.map((file) => `/${file}`).filter((file) => /\.(ts|rs)$/.test(file));
 let failures = 0;
 for (const page of files.filter((file) => file.endsWith('.md'))) {
-  const text = textOf(page);
+  const text = proseOf(page);
   const links = [...text.matchAll(/\]\(([^)\s]+)\)/g)].map(([, link]) => link);
   const named = [...text.matchAll(/`([\w./-]+\.(?:ts|rs))`/g)].map(([, name]) => name);
   const broken = [

@@ -54,6 +54,7 @@ install() {
   case $1 in
     cc) need cc build-essential ;;
     curl) need curl curl ;;
+    zsh) need zsh zsh ;;
     shellcheck) need shellcheck shellcheck ;;
     chromium) [[ -x /usr/bin/chromium ]] || debian chromium ;;
     # A service of the machine has no part in this: the tests start a Prometheus of their own.

@@ -35,7 +35,7 @@ export const SHARDS = {
   },
   cluster: { tools: ['cc'], steps: onlyTests },
   commands: {
-    tools: hasCommand('curl', '--version') ? [] : ['curl'],
+    tools: ['curl', 'zsh'].filter((name) => !hasCommand(name, '--version')),
     async steps(run, tests) {
       await run.tests(tests);
       await run.sideBySide([{ name: 'documentation samples', args: [script('check-docs.mjs')] }]);

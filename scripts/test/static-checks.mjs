@@ -8,6 +8,7 @@ export const STATIC_CHECKS = [
   },
   { name: 'rules about sources', args: [script('check-source.mjs')] },
   { name: 'links and files that pages name', args: [script('check-links.mjs')] },
+  { name: 'commands that readers paste', args: [script('check-commands.mjs')] },
   { name: 'generated reference pages', args: [script('write-reference.mjs'), '--check'] },
   {
     name: 'types of the tests',

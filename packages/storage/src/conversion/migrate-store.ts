@@ -161,7 +161,7 @@ function migrationFailure(cause: MendlogError, dataDir: string): MendlogError {
   if (cause.code === 'DISK_FULL')
     return new MendlogError(
       'DISK_FULL',
-      `${start}: there is no room for a compressed copy of its live records. Free some space, or write the copy to another disk with: mendlog migrate --data ${dataDir} --to <dir>`,
+      `${start}: there is no room for a compressed copy of its live records. Free some space, or write the copy to another disk with: mendlog migrate --data ${dataDir} --to DIRECTORY`,
       { cause },
     );
   // LOG_DAMAGED would have the intact old log set aside.

@@ -19,6 +19,9 @@ const NEEDS_OWN_PROCESS =
 /** Node.js loads built packages faster than Vite transforms them. vi.mock() does not reach into them. */
 const SERVER = { deps: { external: [/\/packages\/[^/]+\/dist\//] } };
 
+// An unexpected error in a node's background work fails the run. Workers and child processes inherit this.
+process.env.STRICT_MENDLOG_TASKS = '1';
+
 export const COMMON: TestUserConfig = {
   pool: 'forks',
   // Little test code runs long enough to repay the optimizer's most expensive step.

@@ -43,6 +43,13 @@ const rules = [
     instead: 'use the Runtime: the simulator runs this code, and a seed must replay exactly',
   },
   {
+    files: /^packages\/(node|storage|transport)\/src\//,
+    except: /^packages\/transport\/src\/(tasks\/|(system-)?runtime\.ts$)/,
+    forbidden: /\bsetInterval\b/,
+    instead:
+      'use tasksOf(runtime).every(): an error in a bare interval would go unnamed, or end the application',
+  },
+  {
     files: /\.test\.ts$/,
     forbidden: /\b(describe|it|test)\.(only|skip|todo|fails)\b/,
     instead: 'run the test or remove it',

@@ -81,6 +81,11 @@ export function problemsOf(health: Health, replicas: Replicas | undefined): Prob
         what: `Retention of ${partition} is held back by a live key.`,
         todo: 'Delete its oldest keys or write them again, or give the partition retention of its own. Until then, it grows.',
       });
+    for (const { task, error } of node.failingTasks ?? [])
+      problems.push({
+        what: `The task ${task} of ${id} keeps failing: ${error}`,
+        todo: "See the node's log. The task is retried, so no restart is needed once the cause is gone.",
+      });
     if (isIndexCorrupt)
       problems.push({
         what: `The index of ${id} is corrupt.`,

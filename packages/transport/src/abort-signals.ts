@@ -1,7 +1,9 @@
 /** Helpers for abort signals. */
+
 import { setMaxListeners } from 'node:events';
 import { MendlogError } from '@mendlog/core';
 import type { Runtime } from './runtime.js';
+import { tasksOf } from './tasks/index.js';
 
 /** Throws BAD_REQUEST. Avoids `instanceof`, which would reject a signal from another realm. */
 export function checkSignal(signal: AbortSignal | undefined): void {
@@ -68,10 +70,12 @@ export async function untilSilent<Result>(
   call: (signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
   const silent = new AbortController();
-  const check = runtime.setInterval(() => isResponsive() || silent.abort(), SILENCE_CHECK_MS);
+  const check = tasksOf(runtime)
+    .every('call-silence-check', SILENCE_CHECK_MS, () => isResponsive() || silent.abort())
+    .withoutBackoff();
   try {
     return await call(silent.signal);
   } finally {
-    runtime.clearInterval(check);
+    check.stop();
   }
 }

@@ -8,11 +8,13 @@ import { PROGRESS_PONG, watchArrivals } from './arrival-progress.js';
 import type { ConnectionFaults, Refusal } from './connection-faults.js';
 import { formatGrant, GRANT_HEADER } from './connection-limits.js';
 import { type ConditionNotice, latestCommon, PEER_PROTOCOLS, PROTOCOLS } from './protocol.js';
+import type { Runtime } from './runtime.js';
 import { ServedConnections, type ServedConnectionsOptions } from './served-connections.js';
 import { systemRuntime } from './system-runtime.js';
 import { messageSocketOf } from './websocket.js';
 
 export interface BinaryAdapterOptions extends ServedConnectionsOptions<IncomingMessage> {
+  readonly runtime?: Runtime;
   /** Protocol versions, the latest first. Defaults to all that this release supports. */
   readonly protocols?: readonly string[];
 }
@@ -34,7 +36,7 @@ export function createBinaryAdapter(options: BinaryAdapterOptions): BinaryAdapte
   const { faults } = options;
   const protocolsFor = (request: IncomingMessage): readonly string[] =>
     options.protocols ?? (options.isPeer?.(request) ? PEER_PROTOCOLS : PROTOCOLS);
-  const served = new ServedConnections(systemRuntime, options);
+  const served = new ServedConnections(options.runtime ?? systemRuntime, options);
   const server = new WebSocketServer({
     noServer: true,
     perMessageDeflate: false,

@@ -7,9 +7,10 @@ import { type ErrorShape, LIMITS } from '@mendlog/core';
 import type { ConnectionFaults, Refusal } from './connection-faults.js';
 import { GRANT_DEFAULT, type Grant } from './connection-limits.js';
 import { type ConditionNotice, LINK_PROTOCOL } from './protocol.js';
-import type { Runtime, Timer } from './runtime.js';
+import type { Runtime } from './runtime.js';
 import { type CallHandler, ServedConnection } from './served-connection.js';
 import type { MessageSocket } from './socket.js';
+import { type Task, tasksOf } from './tasks/index.js';
 
 /** `Request` is the handshake of a connection. */
 export interface ServedConnectionsOptions<Request> {
@@ -51,7 +52,7 @@ export class ServedConnections<Request> {
   readonly #options: ServedConnectionsOptions<Request>;
   readonly #clients = new Map<ServedConnection, Request>();
   readonly #peers = new Map<ServedConnection, Request>();
-  readonly #timers: readonly Timer[];
+  readonly #tasks: readonly Task[];
   #condition: ConditionNotice = { aside: null };
 
   constructor(runtime: Runtime, options: ServedConnectionsOptions<Request>) {
@@ -63,9 +64,15 @@ export class ServedConnections<Request> {
       runtime.setImmediate(() => {
         for (const connection of this.#all) connection.checkAlive();
       });
-    this.#timers = [
-      runtime.setInterval(ping, options.pingMs ?? PING_MS).unref(),
-      runtime.setInterval(() => this.#closeRevoked(), REVOCATION_MS).unref(),
+    this.#tasks = [
+      tasksOf(runtime)
+        .every('pings', options.pingMs ?? PING_MS, ping)
+        .withoutBackoff()
+        .unref(),
+      tasksOf(runtime)
+        .every('token-check', REVOCATION_MS, () => this.#closeRevoked())
+        .withoutBackoff()
+        .unref(),
     ];
   }
 
@@ -142,7 +149,7 @@ export class ServedConnections<Request> {
   }
 
   close(): void {
-    for (const timer of this.#timers) this.#runtime.clearInterval(timer);
+    for (const task of this.#tasks) task.stop();
     for (const connection of this.#all) connection.terminate();
   }
 

@@ -7,8 +7,10 @@
  * stalls, pending input is read before the next check. A node that has recently been late is busy or far away, and gets
  * twice that time.
  */
+
 import { SUSPECT_AFTER_MS_DEFAULT } from './protocol.js';
-import type { Runtime, Timer } from './runtime.js';
+import type { Runtime } from './runtime.js';
+import { type Task, tasksOf } from './tasks/index.js';
 
 const SUSPECT_CHECKS = 5;
 const SILENT_CHECKS = 20;
@@ -27,7 +29,7 @@ export interface SilenceDetectorOptions {
 
 export class SilenceDetector {
   readonly #options: SilenceDetectorOptions;
-  #timer: Timer | undefined;
+  #task: Task | undefined;
   #wasHeard = true;
   #silentChecks = 0;
   #patience = { checks: SUSPECT_CHECKS, checksLeft: 0 };
@@ -64,16 +66,18 @@ export class SilenceDetector {
 
   /** Starts checking. Call it whenever a request is sent. */
   watch(): void {
-    if (this.#timer !== undefined) return;
+    if (this.#task !== undefined) return;
     const { runtime, suspectAfterMs = SUSPECT_AFTER_MS_DEFAULT } = this.#options;
     this.#wasHeard = false;
-    this.#timer = runtime.setInterval(() => this.#check(), suspectAfterMs / SUSPECT_CHECKS);
+    this.#task = tasksOf(runtime)
+      .every('silence-check', suspectAfterMs / SUSPECT_CHECKS, () => this.#check())
+      .withoutBackoff();
   }
 
   /** Stops checking, such as when the socket closes. */
   stop(): void {
-    this.#options.runtime.clearInterval(this.#timer);
-    this.#timer = undefined;
+    this.#task?.stop();
+    this.#task = undefined;
     this.#silentChecks = 0;
   }
 

@@ -32,6 +32,8 @@ export async function runStatus(
       [...problems(node), ...repairProblems(node, nodes)].join('; ');
     printRows(nodes, { ...COLUMNS, problem }, options);
     warnIfPaused(health);
+    for (const { task, error } of health.failingGatewayTasks ?? [])
+      process.stderr.write(`the gateway's task ${task} keeps failing: ${error}\n`);
     // The proof of the secret is never sent in plaintext, so the node list may be missing.
     if (nodes.length === 0)
       process.stderr.write(`${health.status}; to list the nodes, use HTTPS or run this command on a node\n`);
@@ -73,6 +75,7 @@ function problems({
   lostStores = [],
   heldBack,
   heldByKeys,
+  failingTasks = [],
   isIndexCorrupt,
   unappliedZone,
 }: NodeHealth): string[] {
@@ -84,6 +87,7 @@ function problems({
     ...links.flatMap(({ to, state }) => (state === 'up' ? [] : `${LINK_PROBLEMS[state]} ${to}`)),
     ...(steppedAside === undefined ? [] : [`does not coordinate: ${steppedAside}`]),
     ...(clockAheadMs === 0 ? [] : [`its clock is ${clock}`]),
+    ...failingTasks.map(({ task, error }) => `its task ${task} keeps failing: ${error.replace(/\s+/g, ' ')}`),
     ...(isIndexCorrupt ? ['its index is corrupt: restart it'] : []),
     ...(lostRecords === undefined
       ? []

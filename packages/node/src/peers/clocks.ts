@@ -6,8 +6,8 @@
 import { toMendlogError } from '@mendlog/core';
 import { type ClockReading, type ClockReport, type ClocksApart, ClusterClock } from '@mendlog/core/cluster';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../common/log.js';
-import { PeriodicTask } from '../common/periodic-task.js';
 import type { MembershipView } from './membership-view.js';
 import type { Peers } from './peers.js';
 
@@ -33,7 +33,7 @@ export class Clocks {
   readonly #runtime: Runtime;
   readonly #options: ClocksOptions;
   readonly #clock: ClusterClock;
-  readonly #beats: PeriodicTask;
+  readonly #beats: Task;
   #persistedAtMs: number;
   #persisting: Promise<void> = Promise.resolve();
   /** The last skew that was logged, to avoid repeating it. */
@@ -54,7 +54,9 @@ export class Clocks {
       if (clock !== undefined && isKnown && peers.voters.includes(nodeId))
         this.#clock.observe(nodeId, clock, (sentMs + receivedMs) / 2);
     });
-    this.#beats = new PeriodicTask(this.#runtime, BEAT_MS, () => this.#beat());
+    this.#beats = tasksOf(this.#runtime)
+      .every('clocks', BEAT_MS, () => this.#beat())
+      .withoutBackoff();
   }
 
   /** The clock readings sent to peers. `sureMs` is the trusted time. */

@@ -2,9 +2,11 @@
  * Times the writes to this node's store, to notice a disk that hangs or crawls without reporting an error. It works for
  * any engine. A stall is counted in checks rather than time, so that a pause of the process is not taken for one.
  */
+
 import { type CompleteStore, MendlogError } from '@mendlog/core';
 import { type DiskCondition, FlushTimes, HoldDown } from '@mendlog/core/cluster';
-import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 
 /** The checks in `diskStallMs`. */
 const STALL_CHECKS = 6;
@@ -25,7 +27,7 @@ export class DiskMonitor {
   readonly #checkMs: number;
   readonly #times = new FlushTimes();
   readonly #hold = new HoldDown(SETTLE_MS);
-  #timer: Timer | undefined;
+  #task: Task | undefined;
   #pending = 0;
   /** The shortest write since the last check. */
   #shortestMs: number | undefined;
@@ -80,14 +82,17 @@ export class DiskMonitor {
 
   /** Flushes an empty write on an idle disk that may be slow, since nothing else would show its present speed. */
   probe(): void {
-    if ((this.#seemsSlowSinceMs !== undefined || this.#isInDoubt) && this.#timer === undefined)
+    if ((this.#seemsSlowSinceMs !== undefined || this.#isInDoubt) && this.#task === undefined)
       this.store.apply([], []).catch(() => {});
   }
 
   #timed<Result>(write: Promise<Result>): Promise<Result> {
     const startedMs = this.#runtime.now();
     this.#pending++;
-    this.#timer ??= this.#runtime.setInterval(() => this.#check(), this.#checkMs).unref();
+    this.#task ??= tasksOf(this.#runtime)
+      .every('disk-stall-check', this.#checkMs, () => this.#check())
+      .withoutBackoff()
+      .unref();
     write.then(
       () => {
         const tookMs = this.#runtime.now() - startedMs;
@@ -112,8 +117,8 @@ export class DiskMonitor {
   #check(): void {
     if (this.#shortestMs !== undefined) this.#times.record(this.#shortestMs, this.#runtime.now());
     else if (this.#pending === 0) {
-      this.#runtime.clearInterval(this.#timer);
-      this.#timer = undefined;
+      this.#task?.stop();
+      this.#task = undefined;
     } else if (++this.#stalledChecks === STALL_CHECKS) this.onStall();
     this.#shortestMs = undefined;
   }

@@ -15,8 +15,8 @@ import { PEER_PROTOCOLS } from '@mendlog/transport/protocol';
 import type { Timer } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import type { TailCalls } from '@mendlog/transport/tail';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../common/log.js';
-import { PeriodicTask } from '../common/periodic-task.js';
 import { PEER_LANES } from '../protocol/call-routing.js';
 import type { CallsOf } from '../protocol/handler-types.js';
 import type { Heartbeat, HeartbeatRequest } from '../protocol/heartbeat-messages.js';
@@ -107,7 +107,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   readonly #lingering = new Map<Connection<Calls>, Timer>();
   #isClosed = false;
   readonly #peers = new Map<string, Peer<Calls>>();
-  readonly #ticks: PeriodicTask;
+  readonly #ticks: Task;
   readonly #aliveListeners: ((nodeId: string) => void)[] = [];
   readonly #heartbeatListeners: HeartbeatListener[] = [];
   #announced = false;
@@ -134,7 +134,9 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     });
     this.view.onAddress(() => this.#follow());
     this.#follow();
-    this.#ticks = new PeriodicTask(options.runtime, this.#timeouts.heartbeatMs, () => this.#tick());
+    this.#ticks = tasksOf(options.runtime)
+      .every('heartbeats', this.#timeouts.heartbeatMs, () => this.#tick())
+      .withoutBackoff();
   }
 
   /** All members, including those that are joining. */

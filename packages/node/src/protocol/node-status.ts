@@ -1,6 +1,8 @@
 /** The status that a node reports in cluster status requests. */
+
 import type { DiskTrouble } from '@mendlog/core';
 import type { AsideReason } from '@mendlog/core/cluster';
+import type { FailingTask } from '@mendlog/transport/tasks';
 
 /** The progress of a recovering store, which counts towards a partition's quorums once it has caught up. */
 export interface RecoveryStatus {
@@ -51,6 +53,7 @@ export interface NodeTotals {
   readonly lostRecords?: LostRecords | undefined;
   /** Damaged stores in the data directory whose records no replica has, until an operator removes them. */
   readonly lostStores?: string[] | undefined;
+  readonly failingTasks?: FailingTask[] | undefined;
   readonly heldBack?: HeldBack | undefined;
   readonly heldByKeys?: HeldByKeys | undefined;
   /** Its configured zone, by which replicas are not placed until the next membership change. */

@@ -9,6 +9,7 @@ import {
   type RangeResponse,
 } from '@mendlog/core/quorum';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../common/log.js';
 import type { Peers } from '../peers/peers.js';
 import type { Placement } from '../peers/placement.js';
@@ -41,7 +42,7 @@ export function rangeReadPorts(
 ): RangeReadPorts {
   const { runtime, peers, placement, recovery, metrics, log, readTimeoutMs, readRepairChance, isBusy } =
     options;
-  const running = new Map<number, { readonly slow: Timer; readonly end: Timer }>();
+  const running = new Map<number, { readonly slow: Task; readonly end: Timer }>();
   const calls = new Map<number, AbortController>();
 
   const fetchRanges = async (
@@ -100,14 +101,16 @@ export function rangeReadPorts(
     replicaSet: (partition) => placement.replicaSet(partition),
     isInSyncOn: (partition, node) => recovery.isInSyncOn(partition, node),
     startTimers(read, deadlineMs) {
-      const slow = runtime.setInterval(() => reads().isSlow(read), LIMITS.rangeReadCheckMs);
+      const slow = tasksOf(runtime)
+        .every('slow-read-check', LIMITS.rangeReadCheckMs, () => reads().isSlow(read))
+        .withoutBackoff();
       const leftMs = Math.min(readTimeoutMs, deadlineMs - runtime.now());
       const end = runtime.setTimeout(() => reads().timeUp(read), leftMs);
       running.set(read, { slow, end });
     },
     stopTimers(read) {
       const { slow, end } = running.get(read) ?? {};
-      runtime.clearInterval(slow);
+      slow?.stop();
       runtime.clearTimeout(end);
       running.delete(read);
     },

@@ -6,8 +6,8 @@
 import type { IntegrityFinding, IntegrityStep } from '@mendlog/core';
 import { formatVersion, type StoreIntegrity, toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { type Task, tasksOf, UNFINISHED } from '@mendlog/transport/tasks';
 import type { Log } from '../common/log.js';
-import { PeriodicTask } from '../common/periodic-task.js';
 import type { NodeSettings } from '../settings/node-settings.js';
 
 type ScrubbedStore = Pick<StoreIntegrity, 'checkSteps' | 'damaged'>;
@@ -40,7 +40,7 @@ const ERROR_PAUSE_MS = 10_000;
 export class Scrubber {
   readonly #runtime: Runtime;
   readonly #options: ScrubberOptions;
-  readonly #ticks: PeriodicTask;
+  readonly #ticks: Task;
   #steps: Iterator<IntegrityStep> | undefined;
   #beginsAtMs: number;
   #walkBeganAtMs = 0;
@@ -54,7 +54,9 @@ export class Scrubber {
     this.#runtime = options.runtime;
     this.#beginsAtMs = this.#runtime.now() + options.pauseMs;
     const intervalMs = options.bytesPerSecondMax > 0 ? TICK_MS : 0;
-    this.#ticks = new PeriodicTask(this.#runtime, intervalMs, () => this.#tick()).unref();
+    this.#ticks = tasksOf(this.#runtime)
+      .every('scrub', intervalMs, () => this.#tick())
+      .unref();
   }
 
   get counts(): ScrubCounts {
@@ -71,14 +73,18 @@ export class Scrubber {
     this.#ticks.stop();
   }
 
-  #tick(): void {
+  /** Only a complete scan counts as a success of the task. */
+  #tick(): typeof UNFINISHED | undefined {
+    const walks = this.#walks;
     try {
       if (this.#runtime.now() >= this.#beginsAtMs) this.#work();
     } catch (thrown) {
       this.#steps = undefined;
       this.#beginsAtMs = this.#runtime.now() + Math.max(this.#options.pauseMs, ERROR_PAUSE_MS);
       this.#options.log.warn('scrub failed', { error: toMendlogError(thrown).message });
+      tasksOf(this.#runtime).report('scrub', thrown);
     }
+    return this.#walks > walks ? undefined : UNFINISHED;
   }
 
   #work(): void {

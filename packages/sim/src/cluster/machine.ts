@@ -105,6 +105,7 @@ export class Machine {
       { ...node, log: this.#log() },
       {
         ...network.portsOf(process),
+        isStrict: true,
         hostname: this.id,
         kernel,
         matcher: loadMatcher(),

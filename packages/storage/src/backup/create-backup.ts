@@ -24,6 +24,7 @@ import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { MendlogError, type PartitionSummary } from '@mendlog/core';
 import type { ClusterIdentity } from '@mendlog/core/repair';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { tasksOf } from '@mendlog/transport/tasks';
 import { flushToDisk } from '../data-dir/durable-file.js';
 import { dataDirError } from '../data-dir/make-data-dir.js';
 import { peekMeta, STORE_FORMAT, writeMeta } from '../data-dir/meta-file.js';
@@ -157,9 +158,8 @@ async function copyLog(
   // Synchronously, so that at most one commit is being written, as in a crash.
   for (const name of JOURNAL_FILES) writeFileSync(join(to, name), readFileSync(join(from, name)));
   let bytes = 0;
-  const timer = systemRuntime.setInterval(
-    () => onProgress?.({ bytes: bytes + bytesOf(join(to, 'data.mdb')), bytesInAll }),
-    PROGRESS_MS,
+  const task = tasksOf(systemRuntime).every('backup-progress', PROGRESS_MS, () =>
+    onProgress?.({ bytes: bytes + bytesOf(join(to, 'data.mdb')), bytesInAll }),
   );
   try {
     await source.copyDatabase(to);
@@ -172,7 +172,7 @@ async function copyLog(
       bytes += bytesOf(join(to, name));
     }
   } finally {
-    systemRuntime.clearInterval(timer);
+    task.stop();
   }
 }
 

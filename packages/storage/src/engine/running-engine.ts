@@ -1,7 +1,7 @@
 /** A loaded state with the tasks that change it. It runs until the store closes or the state proves unusable. */
 
 import { MendlogError, messageOf } from '@mendlog/core';
-import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { CommitQueue } from './commit-queue.js';
 import type { StoreState } from './index/store-state.js';
 import { NO_CHANGE } from './journal/commands.js';
@@ -31,12 +31,12 @@ export class RunningEngine {
   /** Set once the state is unusable. */
   failure: MendlogError | undefined;
   readonly #journal: Journal;
-  readonly #runtime: Runtime;
   readonly #events: EngineEvents;
-  readonly #timer: Timer | undefined;
+  readonly #task: Task | undefined;
 
   constructor(options: BlockStoreOptions, events: EngineEvents, previous: StoreState | undefined) {
     const { runtime, files, compress, storeId, watch, onFailure = () => {} } = options;
+    const tasks = tasksOf(runtime);
     const onBroken = (cause: unknown): void => this.#break(cause);
     const { state, journal } = loadState(options, onBroken, previous);
     const reserve = new DiskReserve(files, state);
@@ -53,7 +53,7 @@ export class RunningEngine {
     const onExecuted = (command: HashedCommand, outcome: Outcome, index: number): void => {
       options.onCommand?.(command, state.row.sequence, index);
       if (typeof outcome !== 'boolean') events.onApplied(outcome);
-      void this.cleaner.run();
+      tasks.run('storage-cleanup', () => this.cleaner.run());
     };
     this.state = state;
     this.checkpointer = checkpointer;
@@ -75,7 +75,6 @@ export class RunningEngine {
       onBroken,
     });
     this.#journal = journal;
-    this.#runtime = runtime;
     this.#events = events;
     const tick = (): void => {
       try {
@@ -87,18 +86,19 @@ export class RunningEngine {
         // Finds out whether the disk has recovered, even if nothing else is written.
         if (this.queue.isRefused && this.queue.isIdle) this.queue.submit(NO_CHANGE).catch(() => {});
         if (this.queue.isIdle && checkpointer.idleMs >= state.settings.checkpointMs / 4)
-          void journal.shrink();
+          tasks.run('journal-shrinking', () => journal.shrink());
       } catch (cause) {
+        tasks.report('storage-maintenance', cause);
         onFailure(cause);
       }
     };
-    this.#timer = runtime.setInterval(tick, TICK_MS).unref();
-    void this.cleaner.run();
+    this.#task = tasks.every('storage-maintenance', TICK_MS, tick).withoutBackoff().unref();
+    tasks.run('storage-cleanup', () => this.cleaner.run());
   }
 
   /** Resolves when it no longer writes. Never rejects. */
   async stop(): Promise<void> {
-    this.#runtime.clearInterval(this.#timer);
+    this.#task?.stop();
     await Promise.all([this.cleaner.stop(), this.queue.drained()]);
     await this.checkpointer.stop(this.failure === undefined);
     await this.#journal.shrink();
@@ -106,7 +106,7 @@ export class RunningEngine {
 
   #break(cause: unknown): void {
     // While the state loads, the error reaches the caller instead.
-    if (this.failure !== undefined || this.#timer === undefined) return;
+    if (this.failure !== undefined || this.#task === undefined) return;
     this.failure = new MendlogError('DISK_FAILED', `the store is reloading: ${messageOf(cause)}`, { cause });
     this.queue.fail(this.failure);
     void this.checkpointer.stop(false);

@@ -64,7 +64,7 @@ export class LmdbStore extends BlockStore {
       // What an interrupted downgrade has left.
       discardNextLog(dataDir);
       const options = { compresses: meta.current.isUncompressed !== true, ...given };
-      const watch = new DiskWatch(options.onDiskTrouble);
+      const watch = new DiskWatch(options.onDiskTrouble, options.runtime);
       return withSystemPorts(
         join(dataDir, 'log'),
         { ...options, watch },

@@ -1,6 +1,7 @@
 /** Options for LmdbStore. */
 
 import type { DigestKernel, DiskTrouble } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
 import type { EngineSettings } from '../engine/settings/checkpoint-and-block-sizes.js';
 
 export interface LmdbStoreOptions {
@@ -15,6 +16,8 @@ export interface LmdbStoreOptions {
   readonly address?: string | undefined;
   /** Whether new blocks are compressed. Defaults to what the directory was last opened with, or else true. */
   readonly compresses?: boolean;
+  /** The runtime of the node, whose supervisor then runs the store's background tasks. */
+  readonly runtime?: Runtime;
   readonly settings?: Partial<EngineSettings>;
   /** Called with a description of any corruption found while the store opens. */
   readonly onDamage?: (what: string) => void;

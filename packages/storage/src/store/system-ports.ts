@@ -19,7 +19,7 @@ export interface SystemPorts
 
 type PortOptions = Pick<
   LmdbStoreOptions,
-  'kernel' | 'secret' | 'compresses' | 'settings' | 'onDamage' | 'onFailure'
+  'runtime' | 'kernel' | 'secret' | 'compresses' | 'settings' | 'onDamage' | 'onFailure'
 > & {
   readonly watch?: DiskWatch;
 };
@@ -30,21 +30,21 @@ export function withSystemPorts<Result>(
   options: PortOptions,
   create: (ports: SystemPorts) => Result,
 ): Result {
-  const { kernel, secret, compresses = true, watch, onDamage, onFailure } = options;
+  const { runtime = systemRuntime, kernel, secret, compresses = true, watch, onDamage, onFailure } = options;
   mkdirSync(folder, { recursive: true });
   const disk = statfsSync(folder);
   const settings = { ...settingsForDisk(disk.blocks * disk.bsize), ...options.settings };
   const [files, database] = [
     new SystemFiles(folder),
     new ShrinkingDatabase(new LmdbDatabase(folder, { watch, onRepair: onDamage }), {
-      runtime: systemRuntime,
+      runtime,
       settings,
       onFailure,
     }),
   ];
   try {
     return create({
-      runtime: systemRuntime,
+      runtime,
       files,
       database,
       settings,

@@ -2,8 +2,9 @@
 
 import type { MendlogError } from '@mendlog/core';
 import { DISK_TROUBLES, type DiskTrouble } from '@mendlog/core';
-import type { Timer } from '@mendlog/transport/runtime';
+import type { Runtime } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 
 /** Interval between checks for recovery. */
 const POLL_MS = 1000;
@@ -14,13 +15,18 @@ interface Refusal {
 }
 
 export class DiskWatch {
+  readonly #runtime: Runtime;
   readonly #onChange: (trouble: DiskTrouble | undefined) => void;
   /** By the part of the store that was refused. */
   readonly #refusals = new Map<string, Refusal>();
   #reported: DiskTrouble | undefined;
-  #timer: Timer | undefined;
+  #task: Task | undefined;
 
-  constructor(onChange: (trouble: DiskTrouble | undefined) => void = () => {}) {
+  constructor(
+    onChange: (trouble: DiskTrouble | undefined) => void = () => {},
+    runtime: Runtime = systemRuntime,
+  ) {
+    this.#runtime = runtime;
     this.#onChange = onChange;
   }
 
@@ -33,12 +39,15 @@ export class DiskWatch {
   /** Records a rejected write of this part. `isOver` returns true once the disk has recovered. */
   refused(part: string, error: MendlogError, isOver: () => boolean): void {
     this.#refusals.set(part, { trouble: troubleOf(error), isOver });
-    this.#timer ??= systemRuntime.setInterval(() => this.#poll(), POLL_MS).unref();
+    this.#task ??= tasksOf(this.#runtime)
+      .every('disk-recovery-check', POLL_MS, () => this.#poll())
+      .withoutBackoff()
+      .unref();
     this.#change();
   }
 
   close(): void {
-    systemRuntime.clearInterval(this.#timer);
+    this.#task?.stop();
   }
 
   #poll(): void {
@@ -49,8 +58,8 @@ export class DiskWatch {
   #change(): void {
     const troubles = [...this.#refusals.values()].map(({ trouble }) => trouble);
     if (troubles.length === 0) {
-      systemRuntime.clearInterval(this.#timer);
-      this.#timer = undefined;
+      this.#task?.stop();
+      this.#task = undefined;
     }
     const gravest = DISK_TROUBLES.find((trouble) => troubles.includes(trouble));
     if (gravest === this.#reported) return;

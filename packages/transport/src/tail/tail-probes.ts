@@ -1,7 +1,9 @@
 /** Polls all replicas while one of them serves a tail, and acts on what their comparison finds. */
+
 import { type MendlogError, toMendlogError } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { Runtime, Timer } from '../runtime.js';
+import type { Runtime } from '../runtime.js';
+import { type Task, tasksOf } from '../tasks/index.js';
 import { hasCurrentMajority, ReplicaComparison } from './replica-comparison.js';
 import { lowWaterOf, type TailCursorTracker } from './tail-cursor.js';
 import type { TailNode } from './tail-nodes.js';
@@ -29,7 +31,7 @@ export class TailProbes implements Disposable {
   readonly #options: TailProbesOptions;
   readonly #comparison: ReplicaComparison;
   readonly #inFlight = new Set<string>();
-  readonly #timer: Timer;
+  readonly #task: Task;
   #onCaughtUp: TailProbesOptions['onCaughtUp'];
   #ticks = 0;
   #fastUntilMs = 0;
@@ -41,8 +43,10 @@ export class TailProbes implements Disposable {
     this.#options = options;
     this.#onCaughtUp = options.onCaughtUp;
     this.#comparison = new ReplicaComparison(options.serving.id);
-    this.#timer = options.runtime.setInterval(() => this.#tick(), ROUND_MS);
-    this.#timer.unref();
+    this.#task = tasksOf(options.runtime)
+      .every('tail-probes', ROUND_MS, () => this.#tick())
+      .withoutBackoff();
+    this.#task.unref();
   }
 
   /** Records have arrived. */
@@ -52,7 +56,7 @@ export class TailProbes implements Disposable {
 
   [Symbol.dispose](): void {
     this.#isStopped = true;
-    this.#options.runtime.clearInterval(this.#timer);
+    this.#task.stop();
   }
 
   #tick(): void {

@@ -2,14 +2,15 @@
  * WebSocket endpoint for standard tRPC clients. It shares the client connection limit with the binary
  * endpoint. Dead connections are detected with ping frames, to which every WebSocket replies automatically.
  */
+
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { LIMITS } from '@mendlog/core';
 import type { ConnectionFaults } from '@mendlog/transport/connection-faults';
-import { systemRuntime } from '@mendlog/transport/system-runtime';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { applyWSSHandler, type CreateWSSContextFnOptions } from '@trpc/server/adapters/ws';
 import { WebSocket, WebSocketServer } from 'ws';
-import { PeriodicTask } from '../../common/periodic-task.js';
 import { router } from '../calls/all-calls.js';
 import type { CallContext } from '../calls/call-pipeline.js';
 import type { CallOutput } from './call-context.js';
@@ -18,6 +19,7 @@ import { endWith } from './malformed-request.js';
 import { offHeap } from './off-heap.js';
 
 export interface JsonSocketsOptions {
+  readonly runtime: Runtime;
   readonly createContext: (options: CreateWSSContextFnOptions) => CallContext | Promise<CallContext>;
   readonly faults: ConnectionFaults;
   readonly outputOf: (socket: Duplex) => CallOutput;
@@ -49,7 +51,7 @@ export class JsonSockets {
   readonly #missedPings = new Map<WebSocket, number>();
   readonly #requests = new WeakMap<WebSocket, IncomingMessage>();
   readonly #calls = new Map<WebSocket, JsonSocketCalls>();
-  readonly #pings: PeriodicTask;
+  readonly #pings: Task;
 
   constructor(options: JsonSocketsOptions) {
     this.#options = options;
@@ -61,10 +63,13 @@ export class JsonSockets {
         return this.#calls.get(given.res)?.contextFor(context) ?? context;
       },
     });
-    this.#pings = new PeriodicTask(systemRuntime, options.pingMs ?? PING_MS, () => {
-      // Read pending input first, so that a stall in this process does not make clients look dead.
-      systemRuntime.setImmediate(() => this.#ping());
-    }).unref();
+    this.#pings = tasksOf(options.runtime)
+      .every('json-pings', options.pingMs ?? PING_MS, () => {
+        // Read pending input first, so that a stall in this process does not make clients look dead.
+        options.runtime.setImmediate(() => this.#ping());
+      })
+      .withoutBackoff()
+      .unref();
   }
 
   get connections(): number {

@@ -17,12 +17,12 @@ import { Abandonment } from '@mendlog/transport/abandonment';
 import { createBinaryAdapter } from '@mendlog/transport/adapter';
 import { ConnectionFaults } from '@mendlog/transport/connection-faults';
 import type { ConditionNotice } from '@mendlog/transport/protocol';
+import type { Runtime } from '@mendlog/transport/runtime';
 import type { ConnectionKind } from '@mendlog/transport/served-connections';
-import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { tasksOf } from '@mendlog/transport/tasks';
 import { traceContextOf } from '@mendlog/transport/tracing';
 import { createHTTPHandler } from '@trpc/server/adapters/standalone';
 import type { Log } from '../../common/log.js';
-import { PeriodicTask } from '../../common/periodic-task.js';
 import { NOBODY } from '../../protocol/identity.js';
 import { abandonmentOf, type CallerAbandonment } from '../../protocol/request-caller.js';
 import type { Login } from '../access/login.js';
@@ -57,6 +57,7 @@ import { serveRest } from './rest.js';
 import { refuse } from './rest-responses.js';
 
 export interface RouterOptions extends RequestGuardOptions {
+  readonly runtime: Runtime;
   readonly answers: NodeHandlers | GatewayHandlers;
   readonly gate: AdmissionControl;
   readonly sites: OriginGuard;
@@ -81,6 +82,7 @@ export interface RequestRouter extends Drainable {
 const TOKEN_CHECK_MS = 500;
 
 export function createRequestRouter({
+  runtime,
   gate,
   sites,
   log,
@@ -88,10 +90,10 @@ export function createRequestRouter({
   hasNotice,
   ...rest
 }: RouterOptions): RequestRouter {
-  const guard = new RequestGuard(rest, systemRuntime);
-  const server = { clock: systemRuntime, gate, log };
-  const budget = new ResponseBudget(systemRuntime);
-  const tails = new TailPacer(systemRuntime);
+  const guard = new RequestGuard(rest, runtime);
+  const server = { clock: runtime, gate, log };
+  const budget = new ResponseBudget(runtime);
+  const tails = new TailPacer(runtime);
   const openAccount = (socket: Duplex): ResponseAccount => {
     const disconnect = () => {
       faults.record('answers-unread', addressOf(socket));
@@ -114,9 +116,9 @@ export function createRequestRouter({
     return { responses: sink, paced: tails.pacingOf({ account, sink, format: 'json' }) };
   };
   const intake: Intake = {
-    budget: new BodyBudget(systemRuntime),
-    nextSlice: decodeScheduler(systemRuntime),
-    rejections: new RejectionLog(systemRuntime, log),
+    budget: new BodyBudget(runtime),
+    nextSlice: decodeScheduler(runtime),
+    rejections: new RejectionLog(runtime, log),
     charge: (caller, bytes) => guard.charge(caller, bytes),
   };
   const responses = new OpenResponses();
@@ -168,12 +170,14 @@ export function createRequestRouter({
   });
   const faults = new ConnectionFaults({ warn: (message, fields) => log.warn(message, fields) });
   const binary = createBinaryAdapter({
+    runtime,
     hasNotice,
     ...binaryEndpoint(guard, server, ({ socket }: IncomingMessage) => socketOutput(socket, 'binary').paced),
     faults,
     otherClients: () => json.connections,
   });
   const json: JsonSockets = new JsonSockets({
+    runtime,
     // tRPC does not signal the cancellation of a single call here, only the loss of the connection.
     async createContext({ req, info }) {
       const authorization = authorizationIn(info.connectionParams);
@@ -188,7 +192,9 @@ export function createRequestRouter({
     otherClients: () => binary.clients,
   });
   const isRevoked = (request: IncomingMessage) => guard.isRevoked(request);
-  const tokenCheck = new PeriodicTask(systemRuntime, TOKEN_CHECK_MS, () => json.closeWhere(isRevoked));
+  const tokenCheck = tasksOf(runtime)
+    .every('json-token-check', TOKEN_CHECK_MS, () => json.closeWhere(isRevoked))
+    .withoutBackoff();
   tokenCheck.unref();
 
   return {

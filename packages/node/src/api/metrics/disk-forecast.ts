@@ -1,7 +1,8 @@
 /** Samples the free space of the data disk, and estimates when it runs out. What other programs write counts too. */
+
 import { statfsSync } from 'node:fs';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { PeriodicTask } from '../../common/periodic-task.js';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { DiskSpace } from '../../protocol/node-status.js';
 
 const SAMPLE_MS = 10_000;
@@ -20,22 +21,20 @@ export function diskSpaceOf(dataDir: string | undefined): DiskSpace {
   }
 }
 
-type Timers = Pick<Runtime, 'now' | 'setInterval' | 'clearInterval'>;
-
 export class DiskForecast {
-  readonly #runtime: Timers;
+  readonly #runtime: Runtime;
   readonly #measure: () => DiskSpace;
   readonly #samples: { readonly atMs: number; readonly freeBytes: number }[] = [];
-  #sampling: PeriodicTask | undefined;
+  #sampling: Task | undefined;
 
-  constructor(runtime: Timers, measure: () => DiskSpace) {
+  constructor(runtime: Runtime, measure: () => DiskSpace) {
     this.#runtime = runtime;
     this.#measure = measure;
   }
 
   start(): void {
     if (this.#measure().diskFreeBytes !== undefined)
-      this.#sampling = new PeriodicTask(this.#runtime, SAMPLE_MS, () => this.#sample());
+      this.#sampling = tasksOf(this.#runtime).every('disk-forecast', SAMPLE_MS, () => this.#sample());
   }
 
   close(): void {

@@ -3,6 +3,7 @@
 import type { DiskTrouble } from '@mendlog/core';
 import { storedBytesIn } from '@mendlog/core/logs';
 import type { ConnectionFaults } from '@mendlog/transport/connection-faults';
+import { tasksOf } from '@mendlog/transport/tasks';
 import { heldPartitions } from '../../common/held-partitions.js';
 import type { NodeTotals } from '../../protocol/node-status.js';
 import type { Replica } from '../../replica/replica-lifecycle.js';
@@ -42,6 +43,7 @@ export function metricSourcesOf(
   } = replica;
   return {
     kernel: kernel.kind,
+    tasks: tasksOf(replica.runtime),
     hints: () => hints.stats(),
     hintAgesMs: () => hints.agesMs(),
     totals,

@@ -1,9 +1,11 @@
 /** Renders a node's metrics. This is loaded by the first scrape, because prom-client is slow to load. */
+
 import { AggregatorRegistry, collectDefaultMetrics, type PrometheusContentType, Registry } from 'prom-client';
 import { registerConsumerGauges } from './consumer-gauges.js';
 import { registerLinkCounters } from './link-counters.js';
 import { type MetricSources, registerStateGauges } from './state-gauges.js';
 import type { Tally } from './tallies.js';
+import { taskMetricsText } from './task-metrics.js';
 
 /** Each event-loop delay sample wakes the process, which is most of an idle node's CPU cost. */
 const LOOP_SAMPLE_MS = 50;
@@ -35,5 +37,14 @@ export async function metricsPage(
   }
   const all = Registry.merge([own, processRegistry()]);
   all.setDefaultLabels({ node });
-  return await all.metrics();
+  // A gauge that cannot be read is left out, so that the others still show what is wrong.
+  const texts = await Promise.all(
+    all.getMetricsAsArray().map(({ name }) =>
+      all.getSingleMetricAsString(name).catch((error: unknown) => {
+        sources?.tasks.report('metrics', error);
+        return [];
+      }),
+    ),
+  );
+  return [...texts.flat(), taskMetricsText(sources?.tasks.counts ?? [], node)].join('\n\n');
 }

@@ -5,6 +5,7 @@
 
 import { DISK_TROUBLES, type DiskTrouble } from '@mendlog/core';
 import { ASIDE_REASONS, type AsideReason, type LinkCondition } from '@mendlog/core/cluster';
+import type { TaskSupervisor } from '@mendlog/transport/tasks';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { ConsumerState } from '../../protocol/consumer-messages.js';
 import type { LinkTraffic } from '../../protocol/history-messages.js';
@@ -14,6 +15,7 @@ import type { ScrubCounts } from '../../repair/scrubber.js';
 
 export interface MetricSources {
   readonly kernel: string;
+  readonly tasks: TaskSupervisor;
   hints(): HintSummary;
   /** The age of the oldest hint for each target that has any. */
   hintAgesMs(): Readonly<Record<string, number>>;

@@ -9,8 +9,9 @@
 
 import { toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../../common/log.js';
-import { PeriodicTask } from '../../common/periodic-task.js';
+import { reportUnlessCoded } from '../../common/task-errors.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Catalog } from './catalog.js';
 
@@ -31,15 +32,16 @@ export interface CatalogCleanerOptions {
 
 export class CatalogCleaner {
   readonly #options: CatalogCleanerOptions;
-  readonly #task: PeriodicTask;
+  readonly #task: Task;
 
   constructor(options: CatalogCleanerOptions) {
     this.#options = options;
-    this.#task = new PeriodicTask(options.runtime, INTERVAL_MS, async () => {
+    this.#task = tasksOf(options.runtime).every('catalog-cleanup', INTERVAL_MS, async () => {
       try {
         await this.#runPass();
       } catch (thrown) {
         const { message } = toMendlogError(thrown);
+        reportUnlessCoded(options.runtime, 'catalog-cleanup', thrown);
         options.log.info('catalog cleanup of dropped partitions postponed', { error: message });
       }
     });

@@ -5,8 +5,8 @@
 
 import { toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../../common/log.js';
-import { PeriodicTask } from '../../common/periodic-task.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Catalog } from './catalog.js';
 import type { PartitionChanges } from './partition-changes.js';
@@ -25,7 +25,7 @@ export interface CatalogSettlerOptions {
 
 export class CatalogSettler {
   readonly #options: CatalogSettlerOptions;
-  readonly #task: PeriodicTask;
+  readonly #task: Task;
   /** Partitions reported as disputed since the last pass. */
   readonly #disputed = new Set<string>();
   /** The number of passes in which each partition was found in doubt. */
@@ -37,7 +37,7 @@ export class CatalogSettler {
     options.catalog.onLearned(({ disputed }) => {
       for (const partition of disputed) this.#disputed.add(partition);
     });
-    this.#task = new PeriodicTask(options.runtime, INTERVAL_MS, () => this.#runPass());
+    this.#task = tasksOf(options.runtime).every('catalog-settling', INTERVAL_MS, () => this.#runPass());
   }
 
   async close(): Promise<void> {

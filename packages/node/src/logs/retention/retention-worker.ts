@@ -14,10 +14,10 @@ import {
   type RetentionStep,
 } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Catalog } from '../../cluster/catalog/catalog.js';
 import type { PartitionChanges } from '../../cluster/catalog/partition-changes.js';
 import type { Log } from '../../common/log.js';
-import { PeriodicTask } from '../../common/periodic-task.js';
 import { runCooperatively } from '../../common/run-cooperatively.js';
 import { coordinatorAmong } from '../../peers/choose-coordinator.js';
 import type { Clocks } from '../../peers/clocks.js';
@@ -54,14 +54,14 @@ const HELD_NAMED_MAX = 5;
 
 export class RetentionWorker {
   readonly #options: RetentionWorkerOptions;
-  readonly #task: PeriodicTask;
+  readonly #task: Task;
   /** The partitions that kept expired records for their consumer in the last pass. */
   #held: HeldBack['first'] = [];
   #heldByKeys: string[] = [];
 
   constructor(options: RetentionWorkerOptions) {
     this.#options = options;
-    this.#task = new PeriodicTask(options.runtime, options.intervalMs, () => this.#trimAll());
+    this.#task = tasksOf(options.runtime).every('retention', options.intervalMs, () => this.#trimAll());
   }
 
   async close(): Promise<void> {

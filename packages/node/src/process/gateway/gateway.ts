@@ -3,6 +3,7 @@
 import { type ClusterLayout, layoutChange, layoutText } from '@mendlog/core/cluster';
 import { loadKernel } from '@mendlog/merkle';
 import { unsealSecret } from '@mendlog/storage/formats';
+import { isStrictByEnvironment, supervise, tasksOf } from '@mendlog/transport/tasks';
 import { systemNetwork } from '@mendlog/transport/websocket';
 import { Authenticator, accessMode } from '../../api/access/authentication.js';
 import { credentialsOf } from '../../api/access/credentials.js';
@@ -107,7 +108,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     nodes: [...nodes.keys()].sort(),
     replicationFactor: options.replicationFactor ?? SERVER_DEFAULTS.replicationFactor,
   };
-  const { runtime } = systemNetwork;
+  const runtime = supervise(systemNetwork.runtime, { log, isStrict: isStrictByEnvironment() });
   const view = new MembershipView({
     runtime,
     self: NO_NODE,
@@ -122,6 +123,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   const otherKeys = [...older, ...others.map((other) => connectionKey(kernel, other))];
   const peers = new Peers<NodeCalls>({
     ...systemNetwork,
+    runtime,
     self: NO_NODE,
     nodes,
     view,
@@ -160,6 +162,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   let closing: Promise<void> | undefined;
   const access = new Authenticator({ mode, tokens, tokenSync, tokenLeaseMs, ...credentials.access });
   const server = createApiServer({
+    runtime,
     readiness: () =>
       readinessOf({ phase: closing === undefined ? 'running' : 'shutting down' }, peers, access),
     answers: handlers,
@@ -184,6 +187,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     await server.close();
     await clocks.close();
     peers.close();
+    tasksOf(runtime).close();
   };
   const close = (): Promise<void> => {
     closing ??= drainServer(runtime, server, options.shutdown).then(stop);

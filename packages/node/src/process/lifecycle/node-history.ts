@@ -1,10 +1,12 @@
 /** Runs the healing history of a node: loads it, watches the replica, and saves and copies it in the background. */
+
 import type { CompleteStore, DiskTrouble } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { z } from 'zod';
 import type { Metrics } from '../../api/metrics/metrics.js';
 import type { Log } from '../../common/log.js';
-import { PeriodicTask } from '../../common/periodic-task.js';
+import { reportUnlessCoded } from '../../common/task-errors.js';
 import { EntryShape } from '../../protocol/history-messages.js';
 import { DeliveryCounter } from '../../repair/history/delivery-counter.js';
 import { HealingRecorder } from '../../repair/history/healing-recorder.js';
@@ -37,7 +39,7 @@ export class NodeHealingHistory {
   };
   readonly #file: SideFilePort<Saved> | undefined;
   #savedRevision: number;
-  #tasks: PeriodicTask[] = [];
+  #tasks: Task[] = [];
   #copies: HistoryCopies | undefined;
 
   /** Without `openFile`, the history is not saved. */
@@ -63,28 +65,29 @@ export class NodeHealingHistory {
     const { recorder, deliveries } = this.parts;
     const states = new StateWatcher({ ...replica, disk, recorder, deliveries });
     const copies = new HistoryCopies(peers, recorder);
-    const guarded = (step: () => void) => (): void => {
+    const guarded = (task: string, step: () => void) => (): void => {
       try {
         step();
       } catch (error) {
+        reportUnlessCoded(runtime, task, error);
         log.debug('the healing history cannot read the store now', { error });
       }
     };
     deliveries.isMovingIn = (partition) =>
       peers.view.current.move !== undefined && !placement.oldReplicas(partition).includes(self);
-    recorder.observeStates = guarded(() => states.observe());
+    recorder.observeStates = guarded('history-states', () => states.observe());
     recorder.observeStates();
     peers.conditions.onChange(() => recorder.observeStates());
-    const settle = guarded(() => {
+    const settle = guarded('history-equality', () => {
       recorder.log.evict(recorder.nowMs);
       recordEquality(recorder, replica);
     });
     this.#copies = copies;
     this.#tasks = [
-      new PeriodicTask(runtime, WATCH_MS, recorder.observeStates),
-      new PeriodicTask(runtime, SAVE_MS, settle),
-      new PeriodicTask(runtime, SAVE_MS, () => this.#save()),
-      new PeriodicTask(runtime, SAVE_MS, () => copies.send()),
+      tasksOf(runtime).every('history-states', WATCH_MS, recorder.observeStates),
+      tasksOf(runtime).every('history-equality', SAVE_MS, settle),
+      tasksOf(runtime).every('history-save', SAVE_MS, () => this.#save()),
+      tasksOf(runtime).every('history-copies', SAVE_MS, () => copies.send()),
     ];
   }
 

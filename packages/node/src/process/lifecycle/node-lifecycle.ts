@@ -5,10 +5,12 @@ import type { Matcher } from '@mendlog/query';
 import { secretCheckText } from '@mendlog/storage/formats';
 import { isLoopback } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
+import { supervise, tasksOf } from '@mendlog/transport/tasks';
 import { Authenticator, accessMode } from '../../api/access/authentication.js';
 import { credentialsOf } from '../../api/access/credentials.js';
 import type { NodeCalls } from '../../api/calls/all-calls.js';
 import { authorizedHandlers } from '../../api/calls/authorization/authorized-handlers.js';
+import { withFailingTasks } from '../../api/calls/cluster/failing-tasks.js';
 import { expectServed } from '../../api/calls/member-calls.js';
 import { nodeHandlers } from '../../api/calls/node-handlers.js';
 import { scheduleWarmUp } from '../../api/calls/search/warm-up.js';
@@ -30,7 +32,6 @@ import { DiskMonitor } from '../../peers/disk-monitor.js';
 import { unappliedZone } from '../../peers/unapplied-zone.js';
 import type { ReplicationObserver } from '../../ports/observer.js';
 import type { ScanHelper } from '../../ports/scan-helper.js';
-import type { NodeTotals } from '../../protocol/node-status.js';
 import {
   drainWrites,
   joinCluster,
@@ -47,6 +48,8 @@ import type { NodeStore, StorageContext } from './node-store.js';
 export type NodeServer = Pick<ApiServer, 'listen' | 'drain' | 'close' | 'faults' | 'notify' | 'announce'>;
 
 export interface NodePorts<Server extends NodeServer> extends NetworkPorts {
+  /** Whether an unexpected error in background work is thrown again, to fail a test or a simulation. */
+  readonly isStrict: boolean;
   readonly hostname: string;
   readonly kernel: DigestKernel;
   readonly matcher: Matcher;
@@ -74,12 +77,14 @@ export async function startNode<Server extends NodeServer>(
   options: NodeOptions,
   ports: NodePorts<Server>,
 ): Promise<RunningNode<Server>> {
-  const { runtime, kernel } = ports;
+  const { kernel, isStrict } = ports;
+  const log = logOf(options.log);
+  const runtime = supervise(ports.runtime, { log, isStrict });
+  const tasks = tasksOf(runtime);
   const listen = parseListen(options.listen);
   const secrets = clusterSecrets(options.secret, listen.host);
   const mode = accessMode(options.access, options.secret);
   const isOpen = mode === 'open' && !isLoopback(listen.host);
-  const log = logOf(options.log);
   const config = replicationConfigOf(options, ports.hostname);
   const nodes = new Map(config.nodes);
   const peerUrls = [...nodes].flatMap(([id, url]) => (id === options.id ? [] : url));
@@ -87,6 +92,7 @@ export async function startNode<Server extends NodeServer>(
 
   const previous = previousSecrets(options);
   const storage = await ports.openStorage({
+    runtime,
     kernel,
     secrets,
     previous,
@@ -109,6 +115,7 @@ export async function startNode<Server extends NodeServer>(
     ...config,
     ...ports,
     ...storage,
+    runtime,
     store: diskMonitor.store,
     ...healing?.parts,
     diskMonitor,
@@ -120,13 +127,14 @@ export async function startNode<Server extends NodeServer>(
     log,
     metrics,
   }).catch(async (cause: unknown) => {
+    tasks.close();
     await storage.close();
     throw cause;
   });
 
   const { records, tokens, tokenSync, appendKeys, view } = replica;
   const { conditions } = replica.peers;
-  const totals = (): NodeTotals => ({
+  const totals = withFailingTasks(tasks, () => ({
     ...replica.ledger.totals(),
     withoutVote: replica.recovery.withoutVote(),
     ...replica.repairPause.status,
@@ -140,7 +148,7 @@ export async function startNode<Server extends NodeServer>(
     isIndexCorrupt: disk.isIndexCorrupt || undefined,
     ...(options.zone !== undefined && { unappliedZone: unappliedZone(view.current, options) }),
     ...(isOpen ? { isOpen } : {}),
-  });
+  }));
   const startedAt = new Date(runtime.wallMs()).toISOString();
   const load = machineLoad();
   const forecast = new DiskForecast(runtime, () => diskSpaceOf(options.dataDir));
@@ -182,6 +190,7 @@ export async function startNode<Server extends NodeServer>(
       access,
     );
   const server = ports.createServer({
+    runtime,
     readiness,
     answers: handlers,
     answersFor: (identity) => authorizedHandlers(identity, { runtime, handlers, records, appendKeys }),
@@ -258,4 +267,5 @@ async function shutDown(
   await stopReplica(replica);
   if (healing !== undefined) await healing.close();
   await storage.close();
+  tasksOf(replica.runtime).close();
 }

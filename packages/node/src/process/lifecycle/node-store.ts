@@ -17,6 +17,7 @@ import {
 import { isUnused, openStore, SetAsideStores, setAsideUnused } from '@mendlog/storage';
 import type { BackupManifest, BackupOptions } from '@mendlog/storage/backup';
 import { loadTokens, loadTrustedTime, saveTokens, saveTrustedTime } from '@mendlog/storage/data-dir';
+import type { Runtime } from '@mendlog/transport/runtime';
 import { credentialsOf } from '../../api/access/credentials.js';
 import { connectionKey, longEnough } from '../../common/cluster-secret.js';
 import type { Log } from '../../common/log.js';
@@ -48,6 +49,7 @@ export interface NodeStore extends StoragePorts {
 }
 
 export interface StorageContext {
+  readonly runtime: Runtime;
   readonly kernel: DigestKernel;
   readonly secrets: DecodedSecret;
   readonly previous: DecodedSecret | undefined;
@@ -70,7 +72,7 @@ export async function openNodeStore(options: NodeOptions, context: StorageContex
 async function storeInFolder(
   dataDir: string,
   options: NodeOptions,
-  { kernel, secrets: given, previous, peerUrls, seeds, address, log }: StorageContext,
+  { runtime, kernel, secrets: given, previous, peerUrls, seeds, address, log }: StorageContext,
 ): Promise<NodeStore> {
   const { id, recover, compression } = options;
   const readings = { kernel, secrets: given, previous };
@@ -79,6 +81,7 @@ async function storeInFolder(
   const onDamage = (what: string): void => log.warn('detected corruption in the store', { what });
   const open = ({ hashSecret, sealed, accepted }: ChosenSecrets) =>
     openStore({
+      runtime,
       dataDir,
       nodeId: id,
       kernel,

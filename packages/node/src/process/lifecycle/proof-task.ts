@@ -1,7 +1,9 @@
 /** Keeps a node's proof ledger current, and saves it. After a crash the saved times are older, and still true. */
+
 import { messageOf } from '@mendlog/core';
+import { tasksOf } from '@mendlog/transport/tasks';
 import { z } from 'zod';
-import { PeriodicTask } from '../../common/periodic-task.js';
+import { reportUnlessCoded } from '../../common/task-errors.js';
 import type { SavedProofs } from '../../repair/proof/proof-ledger.js';
 import type { Replica } from '../../replica/replica-lifecycle.js';
 import type { OpenSideFile } from './side-files.js';
@@ -47,12 +49,15 @@ export function startProofTask(
     saveAtMs = runtime.now() + Math.max(SAVE_MS_MIN, SAVE_MS_PER_PARTITION * content.partitions.length);
     if (text !== savedText && (await file?.save(content))) savedText = text;
   };
-  const task = new PeriodicTask(runtime, POLL_MS, async () => {
-    if (runtime.now() >= saveAtMs) void save();
-    await proofExchange
-      .poll()
-      .catch((thrown: unknown) => log.debug('the proof could not be updated', { error: messageOf(thrown) }));
-  }).unref();
+  const task = tasksOf(runtime)
+    .every('verification', POLL_MS, async () => {
+      if (runtime.now() >= saveAtMs) tasksOf(runtime).run('verification-save', save);
+      await proofExchange.poll().catch((thrown: unknown) => {
+        reportUnlessCoded(runtime, 'verification', thrown);
+        log.debug('the proof could not be updated', { error: messageOf(thrown) });
+      });
+    })
+    .unref();
 
   return {
     async close() {

@@ -1,6 +1,8 @@
 /** Runs a node in this thread, on the production ports (LMDB, HTTP, WebSockets and the system clock). */
+
 import { hostname } from 'node:os';
 import { loadKernel, loadMatcher } from '@mendlog/merkle';
+import { isStrictByEnvironment } from '@mendlog/transport/tasks';
 import { systemNetwork } from '@mendlog/transport/websocket';
 import { type ApiServer, createApiServer } from '../../api/http/server.js';
 import { scanThread } from '../../logs/search/scan-thread.js';
@@ -14,6 +16,7 @@ import { sideFilesIn } from './side-files.js';
 export function startSystemNode(options: NodeOptions): Promise<RunningNode<ApiServer>> {
   return startNode(options, {
     ...systemNetwork,
+    isStrict: isStrictByEnvironment(),
     hostname: hostname(),
     kernel: loadKernel(),
     matcher: loadMatcher(),

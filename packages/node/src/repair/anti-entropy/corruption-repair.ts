@@ -12,8 +12,8 @@ import {
 } from '@mendlog/core';
 import { framesOf } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../../common/log.js';
-import { PeriodicTask } from '../../common/periodic-task.js';
 import type { PeerConnection, Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
 import type { LostRecords } from '../../protocol/node-status.js';
@@ -43,7 +43,7 @@ interface FailedRepair {
 
 export class CorruptionRepair {
   readonly #options: CorruptionRepairOptions;
-  readonly #passes: PeriodicTask;
+  readonly #passes: Task;
   /** The last failed repair of each record that the store lists as corrupt. */
   #failed = new Map<string, FailedRepair>();
   #peerReturnedMs = 0;
@@ -51,7 +51,7 @@ export class CorruptionRepair {
 
   constructor(options: CorruptionRepairOptions) {
     this.#options = options;
-    this.#passes = new PeriodicTask(options.runtime, PASS_MS, () => this.repair());
+    this.#passes = tasksOf(options.runtime).every('corruption-repair', PASS_MS, () => this.repair());
     options.peers.onAlive(() => {
       this.#peerReturnedMs = options.runtime.now();
     });
@@ -67,7 +67,7 @@ export class CorruptionRepair {
     return lost.length === 0 ? undefined : { count: lost.length, first: lost.slice(0, NAMED_MAX) };
   }
 
-  /** Tries to repair the records that are known to be corrupt. Never rejects. */
+  /** Tries to repair the records that are known to be corrupt. Rejects only if the store cannot be read. */
   repair(): Promise<void> {
     this.#repairing ??= this.#repairAll().finally(() => {
       this.#repairing = undefined;
@@ -152,7 +152,11 @@ export class CorruptionRepair {
 
   async close(): Promise<void> {
     await this.#passes.close();
-    await this.#repairing;
+    try {
+      await this.#repairing;
+    } catch {
+      // The caller of repair() has the error.
+    }
   }
 
   async #repairAll(): Promise<void> {

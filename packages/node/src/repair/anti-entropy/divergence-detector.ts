@@ -10,8 +10,9 @@
 import { type FingerprintSource, type Store, toMendlogError } from '@mendlog/core';
 import { MatchTimes, type ReplicaVerdict, UnverifiedPartitions } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../../common/log.js';
-import { PeriodicTask } from '../../common/periodic-task.js';
+import { reportUnlessCoded } from '../../common/task-errors.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
 import {
@@ -53,7 +54,7 @@ export class DivergenceDetector {
   readonly #unverified = new UnverifiedPartitions();
   readonly #matches = new MatchTimes();
   readonly #heartbeats = new Map<string, Heartbeat>();
-  readonly #rounds: PeriodicTask;
+  readonly #rounds: Task;
   #comparable: ReadonlySet<string> = new Set();
   /** The epoch, the comparable nodes and their processes. When they change, all partitions are compared. */
   #view = '';
@@ -67,7 +68,9 @@ export class DivergenceDetector {
     this.#options = options;
     this.#runtime = options.runtime;
     options.peers.onHeartbeat((nodeId, heartbeat) => this.#heartbeats.set(nodeId, heartbeat));
-    this.#rounds = new PeriodicTask(this.#runtime, ROUND_MS, () => this.#round().catch(this.#failed));
+    this.#rounds = tasksOf(this.#runtime).every('divergence-detection', ROUND_MS, () =>
+      this.#round().catch(this.#failed),
+    );
   }
 
   /** The age of the oldest change that has not been verified against all other replicas. */
@@ -93,8 +96,10 @@ export class DivergenceDetector {
     await this.#rounds.close();
   }
 
-  readonly #failed = (thrown: unknown): void =>
+  readonly #failed = (thrown: unknown): void => {
+    reportUnlessCoded(this.#runtime, 'divergence-detection', thrown);
     this.#options.log.debug('fingerprints could not be compared', { error: toMendlogError(thrown).message });
+  };
 
   async #round(): Promise<void> {
     const { ledger, peers, isPaused, repair } = this.#options;

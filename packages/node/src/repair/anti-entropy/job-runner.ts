@@ -9,7 +9,7 @@
 
 import { isJobDue, type Job } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { PeriodicTask } from '../../common/periodic-task.js';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { JobAttempts, type JobAttemptsOptions } from './job-attempts.js';
 import type { JobQueue } from './job-queue.js';
 
@@ -25,7 +25,7 @@ export class JobRunner {
   readonly #options: JobRunnerOptions;
   readonly #queue: JobQueue;
   readonly #attempts: JobAttempts;
-  readonly #ticks: PeriodicTask;
+  readonly #ticks: Task;
   #paused = false;
   #running: Promise<void> | undefined;
   readonly #background = new Set<Promise<void>>();
@@ -36,9 +36,9 @@ export class JobRunner {
     this.#runtime = options.runtime;
     this.#queue = queue;
     this.#attempts = new JobAttempts({ ...options, isClosed: () => this.isClosed });
-    this.#ticks = new PeriodicTask(options.runtime, TICK_MS, () => {
+    this.#ticks = tasksOf(options.runtime).every('repair-jobs', TICK_MS, () => {
       queue.reconsider();
-      this.runNext();
+      this.#startDue();
     });
   }
 
@@ -73,11 +73,15 @@ export class JobRunner {
 
   async close(): Promise<void> {
     this.#ticks.stop();
-    await Promise.all([this.#running, ...this.#background]);
+    await Promise.allSettled([this.#running, ...this.#background]);
   }
 
   /** Starts the next due jobs, unless others are running. */
   runNext(): void {
+    tasksOf(this.#runtime).run('repair-jobs', () => this.#startDue());
+  }
+
+  #startDue(): void {
     if (this.isClosed || this.#paused || this.#running !== undefined) return;
     const { jobs, isAlone } = this.#queue.take();
     const [first] = jobs;
@@ -102,6 +106,7 @@ export class JobRunner {
         if (!this.#background.delete(running)) this.#running = undefined;
         this.runNext();
       });
+    running.catch((error: unknown) => tasksOf(this.#runtime).onUnexpected('repair-jobs', error));
     // Sessions that were cut off resume one by one, or on a slow link none might get as far as its records.
     const isConcurrent = isAlone && first.reason === 'divergence' && first.error === undefined;
     if (isConcurrent && this.#background.size < DIVERGENCES_MAX) {

@@ -5,8 +5,9 @@
 
 import { toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { type Task, tasksOf, UNFINISHED } from '@mendlog/transport/tasks';
 import type { Log } from '../../common/log.js';
-import { PeriodicTask } from '../../common/periodic-task.js';
+import { reportUnlessCoded } from '../../common/task-errors.js';
 import type { Peers } from '../../peers/peers.js';
 import type { ReplicationMetrics } from '../../ports/metrics.js';
 import type { Comparisons } from './comparisons.js';
@@ -28,7 +29,7 @@ export class JobSchedule {
   readonly #options: JobScheduleOptions;
   readonly #queue: JobQueue;
   readonly #comparisons: Comparisons;
-  readonly #task: PeriodicTask;
+  readonly #task: Task;
 
   constructor(options: JobScheduleOptions, queue: JobQueue, comparisons: Comparisons) {
     const { runtime, intervalMs, isVerified } = options;
@@ -36,7 +37,10 @@ export class JobSchedule {
     this.#queue = queue;
     this.#comparisons = comparisons;
     // Not awaited, so that a slow peer delays neither the next comparison with the others nor shutdown.
-    this.#task = new PeriodicTask(runtime, intervalMs, () => void this.compareAll(isVerified));
+    this.#task = tasksOf(runtime).every('scheduled-comparison', intervalMs, () => {
+      tasksOf(runtime).run('scheduled-comparison', () => this.compareAll(isVerified));
+      return UNFINISHED;
+    });
   }
 
   /** Never rejects. */
@@ -56,6 +60,7 @@ export class JobSchedule {
           // Queued concurrently, so that one flush persists many jobs.
           await Promise.all(differing.map((partition) => this.#queue.add(partition, 'scheduled')));
         } catch (thrown) {
+          reportUnlessCoded(this.#options.runtime, 'scheduled-comparison', thrown);
           log.warn('a scheduled comparison failed', { peer: peerId, error: toMendlogError(thrown).message });
         }
       }),

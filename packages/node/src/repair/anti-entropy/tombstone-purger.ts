@@ -12,8 +12,8 @@ import {
   TombstonePurge,
 } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../../common/log.js';
-import { PeriodicTask } from '../../common/periodic-task.js';
 import { coordinatorAmong } from '../../peers/choose-coordinator.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
@@ -42,14 +42,14 @@ type PurgeLimit = (partition: string, counters: { from: number; to: number }) =>
 
 export class TombstonePurger {
   readonly #options: TombstonePurgerOptions;
-  readonly #task: PeriodicTask;
+  readonly #task: Task;
   readonly #heads: SettledHeads;
   #limit: PurgeLimit = async (_, { to }) => to;
 
   constructor(options: TombstonePurgerOptions) {
     this.#options = options;
     this.#heads = new SettledHeads(2 * options.writeTimeoutMs);
-    this.#task = new PeriodicTask(options.runtime, options.intervalMs, () => this.#runPass());
+    this.#task = tasksOf(options.runtime).every('tombstone-purge', options.intervalMs, () => this.#runPass());
   }
 
   async close(): Promise<void> {

@@ -7,8 +7,8 @@
 
 import type { HintBatch, StoredHintBatch } from '@mendlog/core';
 import { hintedPartitions, hintedRecords, hintWithout } from '@mendlog/core/repair';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
-import { PeriodicTask } from '../../common/periodic-task.js';
 import type { Peers } from '../../peers/peers.js';
 import type { HealingRecorder } from '../history/healing-recorder.js';
 import { HintCounts, type HintSummary } from './hint-counts.js';
@@ -29,7 +29,7 @@ export class HintedHandoff {
   /** Keyed by target. */
   readonly #work = new KeyedMutex();
   readonly #storing = new Set<Promise<void>>();
-  readonly #ticks: PeriodicTask;
+  readonly #ticks: Task;
 
   constructor(options: HintedHandoffOptions) {
     const { store, peers } = options;
@@ -38,7 +38,7 @@ export class HintedHandoff {
     this.#replay = new HintReplay(options, this.#counts);
     for (const target of store.hintTargets())
       for (const hint of hintsOf(store, target)) this.#counts.found(hint);
-    this.#ticks = new PeriodicTask(options.runtime, TICK_MS, () => this.#tick());
+    this.#ticks = tasksOf(options.runtime).every('hints', TICK_MS, () => this.#tick());
     peers.onAlive((target) => this.#replaySoon(target));
   }
 

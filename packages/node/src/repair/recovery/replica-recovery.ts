@@ -19,8 +19,8 @@ import {
   type VoteNote,
 } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../../common/log.js';
-import { PeriodicTask } from '../../common/periodic-task.js';
 import type { MembershipView } from '../../peers/membership-view.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
@@ -58,7 +58,7 @@ export class ReplicaRecovery {
   readonly #runtime: Runtime;
   readonly #options: ReplicaRecoveryOptions;
   #state: RecoveryState;
-  readonly #beats: PeriodicTask;
+  readonly #beats: Task;
   readonly #listeners = new Set<() => void>();
   readonly #onStoreReplaced: ((nodeId: string) => void)[] = [];
   readonly #inFlight = new Set<Promise<void>>();
@@ -78,7 +78,9 @@ export class ReplicaRecovery {
       if (sentMs >= this.#restartedMs) this.#state.onHandshakeResponse(nodeId, response);
       this.#notify();
     });
-    this.#beats = new PeriodicTask(this.#runtime, BEAT_MS, () => this.#beat());
+    this.#beats = tasksOf(this.#runtime)
+      .every('recovery', BEAT_MS, () => this.#beat())
+      .withoutBackoff();
     options.view.onChange(() => {
       // The replica sets have changed, so a recovery starts over.
       this.#restartedMs = this.#runtime.now();

@@ -8,8 +8,8 @@
 import type { Lineage } from '@mendlog/core';
 import type { StorePosition } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../../common/log.js';
-import { PeriodicTask } from '../../common/periodic-task.js';
 import type { HistoryFields, RunPosition } from '../../protocol/heartbeat-messages.js';
 
 export interface RollbackDetectorOptions {
@@ -26,7 +26,7 @@ const SAVE_MS = 1000;
 export class RollbackDetector {
   readonly #options: RollbackDetectorOptions;
   readonly #seen: Map<string, StorePosition>;
-  readonly #saves: PeriodicTask;
+  readonly #saves: Task;
   /** The store that had taken its generation before this process started. */
   readonly #establishedStore: string | undefined;
   #generation: number;
@@ -39,7 +39,7 @@ export class RollbackDetector {
     this.#seen = new Map(Object.entries(stored?.peers ?? {}));
     this.#generation = stored?.generation ?? 0;
     this.#establishedStore = stored?.storeId;
-    this.#saves = new PeriodicTask(options.runtime, SAVE_MS, () => this.#save());
+    this.#saves = tasksOf(options.runtime).every('rollback-detection', SAVE_MS, () => this.#save());
   }
 
   /** What a heartbeat to this peer carries, in either direction. */

@@ -2,13 +2,14 @@
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { layoutText, type NodeFacts } from '@mendlog/core/cluster';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { EpochProposer } from '../../cluster/moves/epoch-proposer.js';
 import { MembershipAdmin } from '../../cluster/moves/membership-admin.js';
 import { MoveDriver } from '../../cluster/moves/move-driver.js';
 import { transfersFrom } from '../../cluster/moves/move-sources.js';
 import { MoveWorker } from '../../cluster/moves/move-worker.js';
 import { Announcer, WaitingNodes } from '../../cluster/moves/waiting-nodes.js';
-import { PeriodicTask } from '../../common/periodic-task.js';
+import { reportUnlessCoded } from '../../common/task-errors.js';
 import type { MemberReport } from '../../protocol/membership-messages.js';
 import type { ClusterParts } from './cluster-parts.js';
 import type { ReplicationContext } from './config.js';
@@ -77,20 +78,21 @@ export function startMoveParts(
     reportsOf: (nodeIds) => membershipAdmin.reportsOf(nodeIds),
   });
 
-  let tasks: PeriodicTask[] = [];
+  let tasks: Task[] = [];
   const watchMoves = (): void => {
     if (tasks.length > 0 || isClosed) return;
     const drive = () =>
       driver.step().catch((thrown: unknown) => {
+        reportUnlessCoded(runtime, 'move-progress', thrown);
         log.debug('the next epoch was not chosen', { error: toMendlogError(thrown).message });
       });
     tasks = [
-      new PeriodicTask(runtime, STEP_MS, () => worker.step()),
-      new PeriodicTask(runtime, STEP_MS, drive),
+      tasksOf(runtime).every('move-copy', STEP_MS, () => worker.step()),
+      tasksOf(runtime).every('move-progress', STEP_MS, drive),
     ];
   };
   let announcer: Announcer | undefined;
-  let announcements: PeriodicTask | undefined;
+  let announcements: Task | undefined;
   const stopAnnouncing = async (): Promise<void> => {
     announcer?.close();
     await announcements?.close();
@@ -138,7 +140,9 @@ export function startMoveParts(
       if (view.standing !== 'waiting') return;
       const started = new Announcer(parts);
       announcer = started;
-      announcements = new PeriodicTask(runtime, ANNOUNCE_MS, () => started.announce(ownFacts()));
+      announcements = tasksOf(runtime).every('join-announcement', ANNOUNCE_MS, () =>
+        started.announce(ownFacts()),
+      );
       await started.announce(ownFacts());
     },
     async closeMoves() {

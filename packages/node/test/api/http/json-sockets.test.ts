@@ -1,6 +1,8 @@
 // The WebSocket of standard tRPC clients: bounded together with the binary one, and ended when nobody is there.
+
 import { createServer, type Server } from 'node:http';
 import { ConnectionFaults } from '@mendlog/transport/connection-faults';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { eventually } from '../../../../storage/test/support/eventually.js';
@@ -18,6 +20,7 @@ async function serve(options: Partial<JsonSocketsOptions>): Promise<Served> {
     throw new Error('no connection of these tests sends its parameters');
   };
   const sockets = new JsonSockets({
+    runtime: systemRuntime,
     createContext,
     outputOf: () => ({}),
     faults,

@@ -1,4 +1,5 @@
 import { tmpdir } from 'node:os';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { DiskForecast, diskSpaceOf } from '../../../src/api/metrics/disk-forecast.js';
 
@@ -8,9 +9,12 @@ test('disk forecast: tracks growth over the last hour despite fluctuations from 
     tick = callback;
     return undefined as never;
   };
-  const forecast = new DiskForecast({ now: () => nowMs, setInterval, clearInterval() {} }, () => ({
-    diskFreeBytes: free + noise,
-  }));
+  const forecast = new DiskForecast(
+    { ...systemRuntime, now: () => nowMs, setInterval, clearInterval() {} },
+    () => ({
+      diskFreeBytes: free + noise,
+    }),
+  );
   const after = (seconds: number, bytesPerSecond: number, noiseBytes = 0) => {
     for (let i = 0; i < seconds / 10; i++) {
       [nowMs, free, noise] = [nowMs + 10_000, free - 10 * bytesPerSecond, (i % 3) * noiseBytes];

@@ -7,7 +7,8 @@
  */
 
 import { MendlogError, messageOf, toMendlogError } from '@mendlog/core';
-import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type {
   Database,
   DatabaseFile,
@@ -37,7 +38,7 @@ export class ShrinkingDatabase<File extends DatabaseFile = DatabaseFile> impleme
   readonly mayHideRows: boolean | undefined;
   readonly #options: ShrinkingOptions;
   readonly #policy: ShrinkPolicy;
-  readonly #timer: Timer;
+  readonly #task: Task;
   /** The last commit or step. They take turns. */
   #lastTurn: Promise<void> | undefined;
   #shrinking: Promise<void> | undefined;
@@ -51,8 +52,10 @@ export class ShrinkingDatabase<File extends DatabaseFile = DatabaseFile> impleme
     this.mayHideRows = file.mayHideRows;
     this.#options = options;
     this.#policy = new ShrinkPolicy(settings, runtime.now());
-    this.#timer = runtime
-      .setInterval(() => void this.#shrinkIf((space) => this.#policy.isDue(space, runtime.now())), TICK_MS)
+    this.#task = tasksOf(runtime)
+      .every('index-shrinking', TICK_MS, () =>
+        this.#shrinkIf((space) => this.#policy.isDue(space, runtime.now())),
+      )
       .unref();
   }
 
@@ -120,7 +123,7 @@ export class ShrinkingDatabase<File extends DatabaseFile = DatabaseFile> impleme
   }
 
   async close(): Promise<void> {
-    this.#options.runtime.clearInterval(this.#timer);
+    this.#task.stop();
     // After a failed start, the files have to be closed on return.
     if (this.#lastTurn !== undefined || this.#shrinking !== undefined) {
       this.#abort.abort(CANCELLED);

@@ -48,7 +48,8 @@ export function authorizedHandlers<All extends GatewayHandlers>(
       // Load balancers call this without a token, so node and partition details require `observe`.
       async health(input, caller) {
         const health = await handlers.cluster.health(input, caller);
-        return allowsCluster(identity.grants, 'observe') ? health : { ...health, nodes: [] };
+        const { failingGatewayTasks: _, ...open } = health;
+        return allowsCluster(identity.grants, 'observe') ? health : { ...open, nodes: [] };
       },
     },
   };

@@ -1,6 +1,8 @@
 /** Ends a subscription when its token is revoked or expires, or the process loses its token lease. */
+
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { tasksOf } from '@mendlog/transport/tasks';
 
 export interface Subscriber {
   readonly runtime: Runtime;
@@ -26,7 +28,7 @@ export async function* whileServed<Item>(
       ended.abort();
     }
   };
-  const timer = runtime.setInterval(check, CHECK_MS).unref();
+  const task = tasksOf(runtime).every('subscription-token-check', CHECK_MS, check).withoutBackoff().unref();
   try {
     for await (const item of subscribe(ended.signal)) {
       check();
@@ -36,7 +38,7 @@ export async function* whileServed<Item>(
   } catch (thrown) {
     throw refusal ?? thrown;
   } finally {
-    runtime.clearInterval(timer);
+    task.stop();
   }
   if (refusal !== undefined) throw refusal;
 }

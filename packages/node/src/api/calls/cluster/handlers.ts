@@ -5,6 +5,7 @@ import { type Member, membersOf } from '@mendlog/core/cluster';
 import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
 import { partitionKey } from '@mendlog/merkle';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { tasksOf } from '@mendlog/transport/tasks';
 import { heldPartitions } from '../../../common/held-partitions.js';
 import type { UsageSurvey } from '../../../logs/retention/usage-survey.js';
 import type { Peers } from '../../../peers/peers.js';
@@ -13,6 +14,7 @@ import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js
 import type { NodeHistory } from '../../../protocol/node-status.js';
 import { mergeMetricsTexts } from '../../metrics/merge-text.js';
 import type { Metrics } from '../../metrics/metrics.js';
+import { taskMetricsText } from '../../metrics/task-metrics.js';
 import type { NodeCalls } from '../all-calls.js';
 import type { Nodes } from '../cluster-nodes.js';
 import { type HealthSources, healthOf } from './health.js';
@@ -52,7 +54,16 @@ export function clusterOnGateway(
   const { peers } = nodes;
   return {
     layout: () => layoutOf({ peers, placement }),
-    health: () => healthOf({ peers, placement, clocks }),
+    async health() {
+      const health = await healthOf({ peers, placement, clocks });
+      const { failing } = tasksOf(runtime);
+      if (failing === undefined) return health;
+      return {
+        ...health,
+        status: health.status === 'DOWN' ? 'DOWN' : 'DEGRADED',
+        failingGatewayTasks: failing,
+      };
+    },
     history: () => historyOf(peers),
     replicas: replicaComparison({ runtime, peers, placement }),
     summary: async () =>
@@ -61,7 +72,11 @@ export function clusterOnGateway(
         .sort((a, b) => (a.node < b.node ? -1 : 1)),
     async metrics() {
       const { responses, unreachable = [] } = await nodes.callAll((call) => call.cluster.metrics.query());
-      return mergeMetricsTexts([...responses, reachability(peers.nodeIds, unreachable)]);
+      return mergeMetricsTexts([
+        ...responses,
+        taskMetricsText(tasksOf(runtime).counts),
+        reachability(peers.nodeIds, unreachable),
+      ]);
     },
   };
 }

@@ -1,10 +1,12 @@
 /** The state of the cluster as one process sees it. */
+
 import { isBroken, type LinkCondition, linkTo } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Clocks } from '../../../peers/clocks.js';
 import type { Peers } from '../../../peers/peers.js';
 import type { Placement } from '../../../peers/placement.js';
 import type { NodeTotals } from '../../../protocol/node-status.js';
+import { failingTasksIn } from './failing-tasks.js';
 
 interface NodeHealth extends Partial<NodeTotals> {
   readonly id: string;
@@ -21,6 +23,8 @@ export interface ClusterHealth {
   readonly isRepairPaused?: true;
   readonly nodes: NodeHealth[];
 }
+
+type ReportedTotals = Pick<NodeHealth, keyof NodeTotals | 'isSilent'>;
 
 const TOTALS_TIMEOUT_MS = 1000;
 
@@ -39,7 +43,8 @@ export interface HealthSources {
 
 /**
  * The cluster is at worst DEGRADED while every partition has a quorum of live, in-sync replicas. It is UP
- * only if every node reports being in sync with a working disk and links, no clock is skewed and nothing is corrupt.
+ * only if every node reports being in sync with a working disk and links, no clock is skewed, no task keeps failing
+ * and nothing is corrupt.
  */
 export async function healthOf({
   peers,
@@ -54,7 +59,8 @@ export async function healthOf({
     nodeIds.map(async (id): Promise<NodeHealth> => {
       const url = peers.urlOf(id);
       if (!peers.isAlive(id)) return { id, url, status: 'DOWN' };
-      const totals = id === peers.self && ownTotals !== undefined ? ownTotals() : await totalsOf(peers, id);
+      const totals =
+        id === peers.self && ownTotals !== undefined ? ownTotalsOf(ownTotals) : await totalsOf(peers, id);
       const clockAheadMs = clocks.aheadMs(id);
       const links = linksOf(peers, id);
       return {
@@ -68,8 +74,12 @@ export async function healthOf({
     }),
   );
   const out = nodes.filter(
-    ({ status, withoutVote, flushes }) =>
-      status === 'DOWN' || withoutVote !== undefined || flushes === 'stalled',
+    ({ status, withoutVote, flushes, failingTasks, records }) =>
+      status === 'DOWN' ||
+      withoutVote !== undefined ||
+      flushes === 'stalled' ||
+      // The node cannot read its store.
+      (failingTasks !== undefined && records === undefined),
   );
   const isHealthy =
     nodes.every(({ lostStores }) => lostStores === undefined) &&
@@ -77,8 +87,10 @@ export async function healthOf({
     nodes.every(
       ({ flushes, links = [] }) => flushes === undefined && links.every(({ state }) => state === 'up'),
     ) &&
-    nodes.every(({ disk, isSilent, clockAheadMs, lostRecords, isIndexCorrupt }) =>
-      [disk, isSilent, clockAheadMs, lostRecords, isIndexCorrupt].every((problem) => problem === undefined),
+    nodes.every(({ disk, isSilent, clockAheadMs, lostRecords, isIndexCorrupt, failingTasks }) =>
+      [disk, isSilent, clockAheadMs, lostRecords, isIndexCorrupt, failingTasks].every(
+        (problem) => problem === undefined,
+      ),
     );
   // A pause is no fault, and must not fail a probe that expects UP.
   const isPaused = nodes.some(({ isRepairPaused, pausedJobs }) => isRepairPaused || pausedJobs !== undefined);
@@ -101,15 +113,25 @@ function linksOf({ conditions, nodeIds }: HealthPeers, nodeId: string): NonNulla
 }
 
 /** A live node that does not respond in time is reported as silent, without totals. */
-async function totalsOf(
-  peers: HealthPeers,
-  nodeId: string,
-): Promise<NodeTotals | { readonly isSilent: true }> {
+async function totalsOf(peers: HealthPeers, nodeId: string): Promise<ReportedTotals> {
   try {
     return await peers
       .connectionTo(nodeId)
       .call.peer.totals.query(undefined, { timeoutMs: TOTALS_TIMEOUT_MS });
-  } catch {
-    return { isSilent: true };
+  } catch (thrown) {
+    return withoutTotals(thrown);
   }
+}
+
+function ownTotalsOf(read: () => NodeTotals): ReportedTotals {
+  try {
+    return read();
+  } catch (thrown) {
+    return withoutTotals(thrown);
+  }
+}
+
+function withoutTotals(thrown: unknown): ReportedTotals {
+  const failingTasks = failingTasksIn(thrown);
+  return failingTasks === undefined ? { isSilent: true } : { failingTasks };
 }

@@ -5,6 +5,7 @@ import { ASIDE_REASONS, LINK_STATES } from '@mendlog/core/cluster';
 import { z } from 'zod';
 import { Counter, NodeId, NoInput, PageInput, PartitionId, Unreachable } from '../../../protocol/schemas.js';
 import { query, Text } from '../json-call.js';
+import { FailingTasks } from './failing-tasks.js';
 
 const HealthReport = z.object({
   status: z.enum(['UP', 'DEGRADED', 'DOWN']),
@@ -62,6 +63,8 @@ const HealthReport = z.object({
         .optional(),
       /** Partitions in which a retention rule has stopped at a live key, and the first few. */
       heldByKeys: z.object({ count: z.int(), first: z.array(PartitionId) }).optional(),
+      /** Background tasks that keep failing, each with its failures in a row and its last error. */
+      failingTasks: FailingTasks.optional(),
       /** Its configured zone, by which replicas are not placed until the next membership change. */
       unappliedZone: z.string().optional(),
       /** The index is corrupt. A restart rebuilds it. */
@@ -72,6 +75,8 @@ const HealthReport = z.object({
       isSilent: z.literal(true).optional(),
     }),
   ),
+  /** The background tasks that keep failing on the gateway that responds. */
+  failingGatewayTasks: FailingTasks.optional(),
 });
 export type Health = z.infer<typeof HealthReport>;
 

@@ -2,10 +2,11 @@
  * Runs a few queries once a node holds logs, so that V8 has compiled their code before a user asks. They read only this
  * node's partitions, count in no metric, and end as soon as a real search starts.
  */
+
 import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
 import { type QueryRow, quotedName } from '@mendlog/query';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { heldPartitions } from '../../../common/held-partitions.js';
-import { PeriodicTask } from '../../../common/periodic-task.js';
 import { RequestCaller } from '../../../protocol/request-caller.js';
 import { type SearchSources, searchOnNode } from './node-handlers.js';
 
@@ -18,9 +19,9 @@ const PARTITIONS_MAX = 8;
 const ROUNDS = 3;
 const COUNT = 'stats count()';
 
-export function scheduleWarmUp(parts: SearchSources, compressedBytes: () => number): PeriodicTask {
+export function scheduleWarmUp(parts: SearchSources, compressedBytes: () => number): Task {
   let bytes = compressedBytes();
-  const task = new PeriodicTask(parts.runtime, CHECK_MS, async () => {
+  const task = tasksOf(parts.runtime).every('search-warm-up', CHECK_MS, async () => {
     const isLoading = compressedBytes() > bytes;
     bytes = compressedBytes();
     if (isLoading || bytes < LOG_BYTES_MIN || parts.recovery.greeting.votes !== true) return;

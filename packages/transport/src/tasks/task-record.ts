@@ -1,0 +1,73 @@
+/** The outcomes of all background work of one name. It decides when to log, and when a task keeps failing. */
+
+export interface TaskCounts {
+  readonly task: string;
+  /** Failures since startup. */
+  readonly failures: number;
+  /** The time of the last success in milliseconds since 1970, or 0. */
+  readonly succeededAtMs: number;
+  readonly isFailing: boolean;
+}
+
+/** A periodic task that keeps failing. */
+export interface FailingTask {
+  readonly task: string;
+  /** Failures since the last success. */
+  readonly failures: number;
+  /** The message of the last error, if that has a code. Others are only logged. */
+  readonly error: string;
+}
+
+/** A task keeps failing once it has failed this many times in a row, over at least this long. */
+const FAILING_RUNS_MIN = 3;
+const FAILING_MS_MIN = 2000;
+const WARNING_INTERVAL_MS = 60_000;
+const MESSAGE_LENGTH_MAX = 200;
+
+export class TaskRecord {
+  readonly task: string;
+  failures = 0;
+  succeededAtMs = 0;
+  /** The number of intervals that run under this name. */
+  intervals = 0;
+  #streak: { failures: number; firstMs: number; lastMs: number; error: string } | undefined;
+  #warnedMs = Number.NEGATIVE_INFINITY;
+  #isStreakLogged = false;
+
+  constructor(task: string) {
+    this.task = task;
+  }
+
+  /** Set while the task keeps failing. Work that is not repeated is left out, since no success would clear it. */
+  get failing(): FailingTask | undefined {
+    if (this.#streak === undefined || this.intervals === 0) return undefined;
+    const { failures, firstMs, lastMs, error } = this.#streak;
+    const isFailing = failures >= FAILING_RUNS_MIN && lastMs - firstMs >= FAILING_MS_MIN;
+    return isFailing ? { task: this.task, failures, error } : undefined;
+  }
+
+  /** Records a success. Returns true if it ends failures that were logged. */
+  onSuccess(wallMs: number): boolean {
+    const hasRecovered = this.#isStreakLogged;
+    this.succeededAtMs = wallMs;
+    this.#streak = undefined;
+    this.#isStreakLogged = false;
+    return hasRecovered;
+  }
+
+  /** Records a failure. Returns true if it should be logged. */
+  onFailure(message: string, nowMs: number): boolean {
+    const { failures = 0, firstMs = nowMs } = this.#streak ?? {};
+    this.failures++;
+    this.#streak = {
+      failures: failures + 1,
+      firstMs,
+      lastMs: nowMs,
+      error: message.slice(0, MESSAGE_LENGTH_MAX),
+    };
+    if (nowMs - this.#warnedMs < WARNING_INTERVAL_MS) return false;
+    this.#warnedMs = nowMs;
+    this.#isStreakLogged = true;
+    return true;
+  }
+}

@@ -1,0 +1,181 @@
+/**
+ * Runs the background work of a node or gateway, so that no error in it ends the application. The supervisor catches,
+ * counts and logs the errors of periodic tasks, of work that nobody awaits, and of timer callbacks.
+ *
+ * `supervise` returns a runtime that has a supervisor, and each part that is given this runtime finds it with `tasksOf`.
+ */
+import { MendlogError, messageOf } from '@mendlog/core';
+import type { Runtime } from '../runtime.js';
+import { Task } from './repeating-task.js';
+import { type FailingTask, type TaskCounts, TaskRecord } from './task-record.js';
+
+/** The result of a run that is neither a success nor a failure, such as one step of a long scan. */
+export const UNFINISHED: unique symbol = Symbol('unfinished');
+
+type Level = 'info' | 'warn';
+
+interface SupervisorOptions {
+  readonly log?: Record<Level, (message: string, fields: Record<string, unknown>) => void>;
+  /** Throws each unexpected error again, so that it fails a test or a simulation. */
+  readonly isStrict: boolean;
+}
+
+export class TaskSupervisor {
+  readonly #runtime: Runtime;
+  readonly #options: SupervisorOptions;
+  /** One record for each name. Names are literals in the source, which bounds their number. */
+  readonly #records = new Map<string, TaskRecord>();
+  readonly #tasks = new Set<Task>();
+  #isClosed = false;
+
+  constructor(runtime: Runtime, options: SupervisorOptions) {
+    this.#runtime = runtime;
+    this.#options = options;
+  }
+
+  get counts(): TaskCounts[] {
+    return [...this.#records.values()].map(({ task, failures, succeededAtMs, failing }) => ({
+      task,
+      failures,
+      succeededAtMs,
+      isFailing: failing !== undefined,
+    }));
+  }
+
+  /** The periodic tasks that keep failing; undefined if there are none. */
+  get failing(): FailingTask[] | undefined {
+    const failing = [...this.#records.values()].flatMap((record) => record.failing ?? []);
+    return failing.length === 0 ? undefined : failing;
+  }
+
+  /** Starts a periodic task. An interval of 0 disables it. A run lasts until its promise, if any, settles. */
+  every(name: string, intervalMs: number, work: () => unknown): Task {
+    const record = this.#recordOf(name);
+    let failuresBefore = 0;
+    const task: Task = new Task(this.#runtime, {
+      intervalMs,
+      work: () => {
+        failuresBefore = record.failures;
+        return work();
+      },
+      onResult: (result) => this.#onResult(record, result, failuresBefore),
+      onError: (error) => this.onUnexpected(name, error),
+      onStop: () => {
+        this.#tasks.delete(task);
+        record.intervals--;
+      },
+    });
+    this.#tasks.add(task);
+    record.intervals++;
+    if (this.#isClosed) task.stop();
+    return task;
+  }
+
+  /** Runs work once, now, for a caller that neither awaits it nor can handle its errors. */
+  run(name: string, work: () => unknown): void {
+    const record = this.#recordOf(name);
+    const { failures } = record;
+    try {
+      const result = work();
+      if (result instanceof Promise)
+        result.then(
+          (value) => this.#onResult(record, value, failures),
+          (error: unknown) => this.onUnexpected(name, error),
+        );
+      else this.#onResult(record, result, failures);
+    } catch (error) {
+      this.onUnexpected(name, error);
+    }
+  }
+
+  /** Counts and logs an error that a task has caught itself. Its current run is then no success. */
+  report(name: string, error: unknown): void {
+    const record = this.#recordOf(name);
+    const message = messageOf(error);
+    // Callers see this in health, and the message of a custom store's error may hold anything.
+    const shown = error instanceof MendlogError ? message : 'internal error; see the log';
+    if (!record.onFailure(shown, this.#runtime.now())) return;
+    const stack = error instanceof Error ? error.stack : undefined;
+    this.#log('warn', 'a background task failed', {
+      task: name,
+      failures: record.failures,
+      error: message,
+      stack,
+    });
+  }
+
+  /** Counts and logs an error that nothing has handled. A strict supervisor throws it again. */
+  onUnexpected(name: string, error: unknown): void {
+    this.report(name, error);
+    if (this.#options.isStrict) throw error;
+  }
+
+  /** Stops the periodic tasks that their owners have not stopped, as after a failed startup. */
+  close(): void {
+    this.#isClosed = true;
+    for (const task of this.#tasks) task.stop();
+  }
+
+  #onResult(record: TaskRecord, result: unknown, failuresBefore: number): void {
+    if (result === UNFINISHED || record.failures > failuresBefore) return;
+    if (record.onSuccess(this.#runtime.wallMs()))
+      this.#log('info', 'a background task works again', { task: record.task });
+  }
+
+  #recordOf(name: string): TaskRecord {
+    let record = this.#records.get(name);
+    if (record === undefined) {
+      record = new TaskRecord(name);
+      this.#records.set(name, record);
+    }
+    return record;
+  }
+
+  #log(level: Level, message: string, fields: Record<string, unknown>): void {
+    try {
+      this.#options.log?.[level](message, fields);
+    } catch {
+      // The application's logger may be what made the task fail.
+    }
+  }
+}
+
+const supervisors = new WeakMap<Runtime, TaskSupervisor>();
+
+/** The supervisor of a runtime. A runtime that is not from `supervise` has no log, so it gets a strict one. */
+export function tasksOf(runtime: Runtime): TaskSupervisor {
+  let tasks = supervisors.get(runtime);
+  if (tasks === undefined) {
+    tasks = new TaskSupervisor(runtime, { isStrict: true });
+    supervisors.set(runtime, tasks);
+  }
+  return tasks;
+}
+
+/** Returns a runtime with a supervisor of its own, which also catches the errors of its timers, as the task `timer`. */
+export function supervise(base: Runtime, options: SupervisorOptions): Runtime {
+  const tasks = new TaskSupervisor(base, options);
+  const guarded = (callback: () => void) => (): void => tasks.run('timer', callback);
+  const runtime: Runtime = {
+    now: () => base.now(),
+    wallMs: () => base.wallMs(),
+    setTimeout: (callback, delayMs) => base.setTimeout(guarded(callback), delayMs),
+    clearTimeout: (timer) => base.clearTimeout(timer),
+    setInterval: (callback, delayMs) => base.setInterval(guarded(callback), delayMs),
+    clearInterval: (timer) => base.clearInterval(timer),
+    setImmediate: (callback) => base.setImmediate(guarded(callback)),
+    queueMicrotask: (callback) => base.queueMicrotask(guarded(callback)),
+    nextIteration: () => base.nextIteration(),
+    pause: (delayMs, signal) => base.pause(delayMs, signal),
+    random: () => base.random(),
+    randomBytes: (length) => base.randomBytes(length),
+    randomUUID: () => base.randomUUID(),
+  };
+  supervisors.set(runtime, tasks);
+  return runtime;
+}
+
+/** Whether tests have asked for strict supervisors. A variable reaches their worker threads and child processes too. */
+export function isStrictByEnvironment(): boolean {
+  return process.env.STRICT_MENDLOG_TASKS === '1';
+}

@@ -1,7 +1,7 @@
 // Error messages of commands that a cluster does not authorise.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { createNode, type MendlogNode } from '@mendlog/node';
+import { createGateway, createNode, type MendlogNode } from '@mendlog/node';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { expectOneSentence } from '../support/account.js';
 import { runMendlog } from '../support/command.js';
@@ -95,3 +95,26 @@ test('authentication: --keep reuses a saved token until it is revoked, and overw
   expect(await run(['token', 'revoke', 'kept', ...owner])).toMatchObject({ status: 0 });
   expect(await run(['status'], { MENDLOG_TOKEN: await kept() })).toMatchObject({ status: 0 });
 });
+
+test.each(['open', 'tokens'] as const)(
+  'authentication: creating a token warns exactly if callers without one are served (access=%s)',
+  async (access) => {
+    const options = { access, secret: SECRET };
+    await using own = await createNode({ ...options, id: 'n1', dataDir: join(folder.path, access) });
+    await using gateway = await createGateway({
+      ...options,
+      listen: ['127.0.0.1:0'],
+      nodes: { n1: own.url },
+    });
+    for (const [index, url] of [own.url, ...gateway.urls].entries()) {
+      for (const flags of [[], ['--json'], ['--keep', join(folder.path, `${access}-${index}.token`)]]) {
+        const args = ['token', 'create', '--read', '*', '--secret-file', secretFile, ...flags];
+        const { status, stdout, stderr } = await run(args, { MENDLOG_CLUSTER: url });
+        expect(status, stderr).toBe(0);
+        expect(stdout).not.toContain('warning');
+        expect(stderr.startsWith('warning: Callers without a token')).toBe(access === 'open');
+      }
+      expect((await fetch(`${url}/api/partitions`)).ok).toBe(access === 'open');
+    }
+  },
+);

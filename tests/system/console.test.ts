@@ -242,3 +242,19 @@ test(
   },
   TIMEOUT_MS,
 );
+
+test('console: creating a token warns only on an open cluster', async () => {
+  await using open = await createNode({ dataDir: `${folder.path}/open` });
+  for (const address of [open.url, url]) {
+    await using page = await openPage(browser, address);
+    if (address === url) await signIn(page);
+    await page.getByRole('link', { name: 'Access', exact: true }).click();
+    await page.getByRole('button', { name: 'Create' }).click();
+    const dialog = page.getByRole('dialog');
+    await dialog.getByLabel('Name', { exact: true }).fill('shop');
+    await dialog.getByRole('button', { name: 'Create' }).click();
+    await dialog.getByText('it is shown only once').waitFor();
+    expect(await dialog.getByText('still have full access').count()).toBe(address === url ? 0 : 1);
+    await expectAccessible(page);
+  }
+});

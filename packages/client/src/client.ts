@@ -23,6 +23,7 @@ import {
 } from './admin/partition-options.js';
 import { RetentionAdmin } from './admin/retention-admin.js';
 import {
+  type CreatedToken,
   type CreateTokenOptions,
   type RevokedToken,
   TOKEN_OPTION_NAMES,
@@ -136,7 +137,7 @@ export interface Client extends AsyncDisposable {
    * Creates an access token, which cannot exceed this client's permissions or outlive its token. The secret
    * value, `token`, is returned only this once. Rejects with FORBIDDEN.
    */
-  createToken(name: string, options: CreateTokenOptions): Promise<Token & { readonly token: string }>;
+  createToken(name: string, options: CreateTokenOptions): Promise<CreatedToken>;
   /** Lists the tokens that this client may revoke, oldest first. */
   tokens(options?: ChangeOptions): Promise<Token[]>;
   /**

@@ -27,7 +27,7 @@ export type {
 } from './admin/partition-options.js';
 export type { ProofOptions, VerifyOptions } from './admin/proof-calls.js';
 export type { RetentionAdmin, RuleOptions } from './admin/retention-admin.js';
-export type { CreateTokenOptions, RevokedToken, Token } from './admin/token-admin.js';
+export type { CreatedToken, CreateTokenOptions, RevokedToken, Token } from './admin/token-admin.js';
 export type {
   AppendOptions,
   CallOptions,

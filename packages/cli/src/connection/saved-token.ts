@@ -1,5 +1,5 @@
 /** Keeps a token in a file, for startup scripts. It is created once, and again when no longer valid. */
-import type { Client, CreateTokenOptions, Token } from '@mendlog/client';
+import type { Client, CreatedToken, CreateTokenOptions } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import { readPrivateFile, writePrivateFile } from '../common/private-file.js';
 import { retryDuringStartup } from './startup-retry.js';
@@ -9,7 +9,7 @@ export async function ensureSavedToken(
   client: Client,
   file: string,
   { name, ...options }: CreateTokenOptions & { readonly name: string; readonly signal: AbortSignal },
-): Promise<Token & { readonly token: string }> {
+): Promise<CreatedToken> {
   const { signal } = options;
   const token = readPrivateFile(file);
   const [, keptId] = /^mendlog_([0-9a-f]{12})_[0-9a-f]{40}$/.exec(token) ?? [];

@@ -38,12 +38,15 @@ export async function runCreate(options: CreateCommandOptions, signal: AbortSign
     expiresAt: options.expires === undefined ? undefined : new Date(Date.now() + options.expires),
     signal,
   };
+  const { token, warning, ...info } =
+    options.keep === undefined
+      ? await cluster.client.createToken(name, request)
+      : await ensureSavedToken(cluster.client, options.keep, { name, ...request });
+  if (warning !== undefined) process.stderr.write(`warning: ${warning}\n`);
   if (options.keep !== undefined) {
-    const { token: _, ...info } = await ensureSavedToken(cluster.client, options.keep, { name, ...request });
     printRows([info], COLUMNS, options);
     return 0;
   }
-  const { token, ...info } = await cluster.client.createToken(name, request);
   if (options.json) {
     process.stdout.write(`${safeJson(JSON.stringify({ ...info, token }))}\n`);
     return 0;

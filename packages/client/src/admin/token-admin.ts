@@ -19,6 +19,14 @@ export interface Token extends Omit<TokenFacts, 'createdAt' | 'expiresAt'> {
   readonly expiresAt: Date;
 }
 
+/** The result of `client.createToken()`. */
+export interface CreatedToken extends Token {
+  /** The secret value, which cannot be retrieved later. */
+  readonly token: string;
+  /** Present if the node or gateway that created the token also serves callers without one. */
+  readonly warning?: string | undefined;
+}
+
 /** The result of `client.revokeToken()`. */
 export interface RevokedToken extends Token {
   /** The nodes that have not confirmed the revocation, and may still accept the token. Absent if all have. */
@@ -45,10 +53,7 @@ export class TokenAdmin {
     this.#pool = pool;
   }
 
-  create(
-    name: string,
-    { signal, expiresAt, ...options }: CreateTokenOptions,
-  ): Promise<Token & { readonly token: string }> {
+  create(name: string, { signal, expiresAt, ...options }: CreateTokenOptions): Promise<CreatedToken> {
     const input = {
       name,
       ...options,

@@ -102,10 +102,10 @@ function grantsOf(token: Token): string {
 function CreateDialog({ onClose }: { onClose: () => void }) {
   const [name, setName] = useState('');
   const [partitions, setPartitions] = useState('*');
-  const [days, setDays] = useState('365');
+  const [days, setDays] = useState('');
   const [prefix, setPrefix] = useState('');
   const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set(['read']));
-  const [created, setCreated] = useState('');
+  const [created, setCreated] = useState<Responses['tokens']['create']>();
   const toggle = (what: string) => {
     const after = new Set(chosen);
     if (!after.delete(what)) after.add(what);
@@ -116,23 +116,28 @@ function CreateDialog({ onClose }: { onClose: () => void }) {
     const grants = Object.fromEntries(
       PARTITION_OPERATIONS.filter((one) => chosen.has(one)).map((one) => [one, patterns]),
     );
-    const { token } = await api().tokens.create.mutate({
+    const response = await api().tokens.create.mutate({
       name,
       ...grants,
       ...(chosen.has('observe') ? { observe: true } : {}),
       ...(chosen.has('operate') ? { operate: true } : {}),
       ...(prefix === '' ? {} : { prefix }),
-      expiresAt: Date.now() + Number(days) * DAY_MS,
+      ...(days === '' ? {} : { expiresAt: Date.now() + Number(days) * DAY_MS }),
     });
-    setCreated(token);
+    setCreated(response);
   };
-  if (created !== '')
+  if (created !== undefined)
     return (
       <Dialog title="Token created" onClose={onClose}>
         <p>Copy it now: it is shown only once.</p>
         <p>
-          <code class="token">{created}</code>
+          <code class="token">{created.token}</code>
         </p>
+        {created.warning !== undefined && (
+          <p class="note severe" role="alert">
+            {created.warning}
+          </p>
+        )}
       </Dialog>
     );
   return (
@@ -164,7 +169,7 @@ function CreateDialog({ onClose }: { onClose: () => void }) {
           <input type="text" value={prefix} onInput={({ currentTarget }) => setPrefix(currentTarget.value)} />
         </label>
         <label>
-          Expires after (days)
+          Expires after (days; by default a year, or with your own token if that is sooner)
           <input
             type="number"
             min="1"

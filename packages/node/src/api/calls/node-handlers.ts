@@ -4,6 +4,7 @@ import type { NodeHistory, NodeTotals } from '../../protocol/node-status.js';
 import { partitionUpdates } from '../../replica/partition-updates.js';
 import { peerHandlers } from '../../replica/peer-handlers/all-handlers.js';
 import type { Replica } from '../../replica/replica-lifecycle.js';
+import type { AccessMode } from '../access/authentication.js';
 import type { Metrics } from '../metrics/metrics.js';
 import type { NodeCalls } from './all-calls.js';
 import { batchHandlers } from './batches/handlers.js';
@@ -31,11 +32,12 @@ interface NodeState {
   readonly totals: () => NodeTotals;
   readonly history: () => NodeHistory;
   readonly hasSecret: boolean;
+  readonly access: AccessMode;
 }
 
 export function nodeHandlers(
   replica: Replica<NodeCalls>,
-  { metrics, totals, history, hasSecret }: NodeState,
+  { metrics, totals, history, hasSecret, access }: NodeState,
 ): NodeHandlers {
   const { runtime, records, peers } = replica;
   return routedOnNode(replica, {
@@ -59,7 +61,7 @@ export function nodeHandlers(
     jobs: clusterJobs(runtime, peers, replica),
     antiEntropy: jobsOnNode(replica),
     healing: healingOnNode(replica),
-    tokens: tokenHandlers(replica),
+    tokens: tokenHandlers(replica, access),
     transfer: transferOnNode(replica),
     processes: processHandlers(),
     peer: peerHandlers({ ...replica, totals, history }),

@@ -156,7 +156,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     hints: hintsOnGateway(clusterNodes),
     jobs,
     antiEntropy: jobsOnGateway(clusterNodes, jobs),
-    tokens: tokenHandlers({ runtime, peers, tokens, tokenSync }),
+    tokens: tokenHandlers({ runtime, peers, tokens, tokenSync }, mode),
     processes: processHandlers(options.supervisor),
   });
   let closing: Promise<void> | undefined;

@@ -165,6 +165,7 @@ export async function startNode<Server extends NodeServer>(
     totals,
     history,
     hasSecret: options.secret !== undefined,
+    access: mode,
   });
   const gate = new AdmissionControl({
     expectServed: ({ servedBy }) => expectServed(view, servedBy),

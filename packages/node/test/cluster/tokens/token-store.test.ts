@@ -40,12 +40,15 @@ test('tokens: prefixes that are too long together are refused, and the file stay
     nodes: new Map([['n1', '']]),
     replicationFactor: 1,
   });
-  const { create } = tokenHandlers({
-    runtime: systemRuntime,
-    peers: { self: 'n1', view, nodeIds: ['n1'], isAlive: () => true } as unknown as Peers,
-    tokens: tokenStore,
-    tokenSync: { refresh: async () => true },
-  });
+  const { create } = tokenHandlers(
+    {
+      runtime: systemRuntime,
+      peers: { self: 'n1', view, nodeIds: ['n1'], isAlive: () => true } as unknown as Peers,
+      tokens: tokenStore,
+      tokenSync: { refresh: async () => true },
+    },
+    'tokens',
+  );
   let identity = OWNER;
   const made = async (length: number) => {
     const caller = { identity } as unknown as RequestCaller;

@@ -8,14 +8,18 @@ import { newToken } from '../../../cluster/tokens/token-format.js';
 import type { TokenSync } from '../../../cluster/tokens/token-sync.js';
 import type { Handlers } from '../../../protocol/handler-types.js';
 import type { Identity } from '../../../protocol/identity.js';
+import type { AccessMode } from '../../access/authentication.js';
 import type { TokenFacts, tokens } from './procedures.js';
 
 const DAY_MS = 24 * 3600 * 1000;
 const LIFETIME_MS = 365 * DAY_MS;
 const LIFETIME_MS_MAX = 10 * LIFETIME_MS;
+const OPEN_WARNING =
+  'Callers without a token still have full access. To require tokens, set access to tokens on every node and gateway.';
 
 export function tokenHandlers(
   parts: TokenChangesOptions & { readonly tokenSync: Pick<TokenSync, 'refresh'> },
+  access: AccessMode,
 ): Handlers<typeof tokens> {
   const { runtime, tokens: store, tokenSync } = parts;
   /** A token sees itself and its descendants. A caller without a token sees all tokens. */
@@ -69,7 +73,12 @@ export function tokenHandlers(
         revoked: false,
       };
       await addToken(parts, token);
-      return { ...describe(token), state: 'valid', token: text };
+      return {
+        ...describe(token),
+        state: 'valid',
+        token: text,
+        ...(access === 'open' && { warning: OPEN_WARNING }),
+      };
     },
 
     async list(_, { identity }) {

@@ -45,8 +45,12 @@ export const tokens = {
     scope: 'cluster',
     audit: true,
     input: NewToken,
-    /** `token` is returned only here and cannot be retrieved later. */
-    output: TokenFacts.extend({ token: z.string() }),
+    output: TokenFacts.extend({
+      /** The secret value. It is returned only here and cannot be retrieved later. */
+      token: z.string(),
+      /** Present if the node or gateway that responds also serves callers without a token. */
+      warning: z.string().optional(),
+    }),
     status: 201,
     errors: ['WRITE_TIMEOUT', 'DISK_FULL', 'DISK_FAILED'],
   }),

@@ -16,16 +16,19 @@ if (checkout === undefined || file === undefined) {
   process.exit(2);
 }
 
-const merkle = fs.realpathSync(path.join(checkout, 'packages/merkle'));
-const modules = ['kernel_simd.wasm', 'search.wasm']
-  .filter((name) => fs.existsSync(path.join(merkle, 'wasm', name)))
-  .map((name) => [name, fs.readFileSync(path.join(merkle, 'wasm', name), 'base64')]);
+const packages = fs.realpathSync(path.join(checkout, 'packages'));
+const loaders = ['merkle', 'query'].map((name) => path.join(packages, name));
+const modules = loaders
+  .flatMap((loader) => ['kernel_simd.wasm', 'search.wasm'].map((name) => path.join(loader, 'wasm', name)))
+  .filter((module) => fs.existsSync(module))
+  .map((module) => [path.basename(module), fs.readFileSync(module, 'base64')]);
 const EMBEDDED_FS = '\0embedded-fs';
 
-/** Gives the kernel's loader a `node:fs` that has only its modules. */
+/** Gives the loaders of the WebAssembly a `node:fs` that has only their modules. */
 const embedWasm = {
   name: 'embed-wasm',
-  resolveId: (id, importer) => (id === 'node:fs' && importer.startsWith(merkle) ? EMBEDDED_FS : undefined),
+  resolveId: (id, importer) =>
+    id === 'node:fs' && loaders.some((loader) => importer.startsWith(loader)) ? EMBEDDED_FS : undefined,
   load: {
     filter: { id: /embedded-fs$/ },
     handler: () => `
@@ -36,20 +39,26 @@ const embedWasm = {
   },
 };
 
-const entry = path.join(path.resolve(checkout), 'packages', '.released.mjs');
-fs.writeFileSync(
-  entry,
-  "export { createClient } from './client/dist/index.js';\nexport { createNode } from './node/dist/index.js';\nexport { LmdbStore } from './node/dist/storage/index.js';\n",
-);
-try {
-  const bundle = await rolldown({
-    input: entry,
-    platform: 'node',
-    external: (id) => /^[a-z@][a-z0-9@/._-]*$/.test(id) && !id.startsWith('@mendlog/'),
-    plugins: [embedWasm],
-  });
-  const { output } = await bundle.generate({ format: 'esm', minify: true, codeSplitting: false });
-  fs.writeFileSync(file, gzipSync(output[0].code, { level: 9 }));
-} finally {
-  fs.rmSync(entry);
-}
+const ENTRY = path.join(packages, 'released.mjs');
+
+/** Supplies the entry from memory, so that the checkout is only read. */
+const entry = {
+  name: 'entry',
+  resolveId: (id) => (id === ENTRY ? id : undefined),
+  load: {
+    filter: { id: /released\.mjs$/ },
+    handler: () => `
+      export { createClient } from './client/dist/index.js';
+      export { createNode } from './node/dist/index.js';
+      export { LmdbStore } from './node/dist/storage/index.js';`,
+  },
+};
+
+const bundle = await rolldown({
+  input: ENTRY,
+  platform: 'node',
+  external: (id) => /^[a-z@][a-z0-9@/._-]*$/.test(id) && !id.startsWith('@mendlog/'),
+  plugins: [entry, embedWasm],
+});
+const { output } = await bundle.generate({ format: 'esm', minify: true, codeSplitting: false });
+fs.writeFileSync(file, gzipSync(output[0].code, { level: 9 }));

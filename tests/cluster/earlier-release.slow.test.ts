@@ -22,6 +22,7 @@ const earlier = await loadRelease('1efed09');
 const previous = await loadRelease('84d24d0');
 const latest = await loadRelease('4378b67');
 const format11 = await loadRelease('bd029b3');
+const format12 = await loadRelease('86f51dd');
 const today: Release = { createClient, createNode };
 
 async function everyCall(release: Release, url: string, name: string): Promise<void> {
@@ -132,6 +133,7 @@ test.each([
   ['84d24d0', previous],
   ['4378b67', latest],
   ['bd029b3', format11],
+  ['86f51dd', format12],
 ])('release %s: a rolling upgrade and downgrade under writes lose nothing', async (_, old) => {
   let release: Release = old;
   await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, (options) =>
@@ -158,7 +160,8 @@ test.each([
       release = next;
       for (const id of cluster.ids) {
         await cluster.stop(id);
-        if (next === old) downgrade(cluster.dataDirOf(id));
+        // 86f51dd has today's store format, and must open the directory as it is.
+        if (next === old && old !== format12) downgrade(cluster.dataDirOf(id));
         await cluster.start(id);
         await cluster.allSeen();
         const before = acknowledged.length;

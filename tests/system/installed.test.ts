@@ -71,6 +71,19 @@ test.each([
   await project.run('npx --no -- mendlog --version');
 });
 
+test.each(['11.0.0', '11.4.0', '11.8.0', '11'])(
+  "installed: AppRouter works with an application's own tRPC (trpc=%s)",
+  async (version) => {
+    using project = new Project();
+    const printed = await project.run(`
+      npm install --prefer-offline '${tarball}' ${COMPILER} zod@4 @types/ws @trpc/{client,server}@${version}
+      cp '${ROOT}'/examples/{test/trpc-types.test-d,src/trpc-clients,src/own-router}.ts .
+      node_modules/.bin/tsc --strict --skipLibCheck --declaration --module nodenext --target es2022 *.ts
+      node own-router.js`);
+    expect(printed).toContain('tea');
+  },
+);
+
 test('installed: records that an app writes can be read in a shell and followed in a browser (npm, tarball, node=24)', async () => {
   using project = new Project('24');
   await project.run(`npm install --prefer-offline '${tarball}'`);

@@ -88,7 +88,14 @@ type Router = typeof router;
 
 // An interface keeps its name in an application's declarations, where an alias would be expanded into private types.
 /** The router type for standard tRPC clients. Import it as a type only. */
-export interface AppRouter extends Router {}
+export interface AppRouter extends Router {
+  // An application checks this type against its own release of tRPC. Lazy routers and the options of a server-side
+  // caller differ between releases, and a client uses neither.
+  /** tRPC's description of the router, from which a client infers its calls. */
+  _def: Omit<Router['_def'], 'lazy'> & { lazy: Record<string, never> };
+  /** Required by tRPC's router type. To call a node in its own process, use `node.client()`. */
+  createCaller: (context: Parameters<Router['createCaller']>[0]) => ReturnType<Router['createCaller']>;
+}
 
 /** The type of a binary connection's calls. */
 export type NodeCalls = CallsOf<typeof binaryCalls>;

@@ -1,10 +1,12 @@
 // Root inspects the data directory of a service that runs as another user. Needs root.
-import { chmodSync, chownSync, lstatSync, readdirSync, rmSync } from 'node:fs';
+import { chmodSync, chownSync, lstatSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadKernel } from '@mendlog/merkle';
+import { restoreBackup } from '@mendlog/node/backup';
 import { LmdbStore } from '@mendlog/storage';
 import { expect, test } from 'vitest';
 import { frame, groupOf } from '../../packages/storage/test/support/records.js';
+import { DirectoryStore } from '../../packages/transfer/src/stores/directory-store.js';
 import { type TemporaryFolder, temporaryFolder } from '../support/temporary-folder.js';
 
 const SERVICE = 65_534;
@@ -61,4 +63,25 @@ test('data directory: a file owned by root is recreated if possible, and reporte
       message: expect.stringContaining(`${path} belongs to root, and this process runs as user ${SERVICE}`),
     }),
   );
+});
+
+test("data directory: lost+found stays root's, and a service that cannot read it backs up and restores", async () => {
+  using folder = await folderOfService();
+  using backup = temporaryFolder();
+  using restored = temporaryFolder();
+  for (const { path } of [folder, backup, restored]) {
+    chownSync(path, SERVICE, SERVICE);
+    mkdirSync(join(path, 'lost+found'), { mode: 0o700 });
+  }
+  await open(folder.path).close();
+  expect(lstatSync(join(folder.path, 'lost+found')).uid).toBe(0);
+  process.seteuid?.(SERVICE);
+  try {
+    const store = open(folder.path);
+    await store.backup(backup.path).finally(() => store.close());
+    await restoreBackup({ from: backup.path, to: restored.path });
+    expect([...(await new DirectoryStore(restored.path).list('')).keys()]).toContain('log/data.mdb');
+  } finally {
+    process.seteuid?.(0);
+  }
 });

@@ -6,6 +6,7 @@ import { gzipSync } from 'node:zlib';
 import { bytesCodec, textCodec } from '@mendlog/client';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
+import { addForeignFiles } from '../../../tests/support/foreign-files.js';
 import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { importArchive } from '../src/index.js';
 import { archiveLine } from '../src/mirror/archive-format.js';
@@ -33,8 +34,8 @@ test('archive: files that were decompressed, renamed or saved on Windows are all
     '4.txt': `\uFEFF${line(4)}\r\n\r\n${line(5)}\r\n`,
     '6.ndjson': Buffer.from(`\uFEFF${line(6)}\r\n`, 'utf16le'),
     '._1.ndjson.gz': 'resource fork',
-    'Thumbs.db': 'thumbnails',
   });
+  addForeignFiles(from);
   expect(await importArchive(client, { from })).toMatchObject({ partition: 'api', added: 6 });
   const stored = await all(client.partition('api', { codec: textCodec }).scan());
   expect(stored.map(({ value }) => value)).toEqual([1, 2, 3, 4, 5, 6].map((id) => `é\u2028${id}`));

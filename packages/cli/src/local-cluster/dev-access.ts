@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { appendFileSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
-import { MendlogError } from '@mendlog/core';
+import { isForeignFile, MendlogError } from '@mendlog/core';
 import { writePrivateFile } from '../common/private-file.js';
 import { readSecret } from '../common/secret.js';
 import { restCall, useCredentials } from '../connection/rest-call.js';
@@ -19,7 +19,9 @@ const EVERYTHING = { read: ALL, append: ALL, put: ALL, delete: ALL, administer: 
 export function keepOutOfGit(dataDir: string): void {
   const file = join(dataDir, '.gitignore');
   if (existsSync(file) && /^(\*|\/token)$/m.test(readFileSync(file, 'utf8'))) return;
-  appendFileSync(file, readdirSync(dataDir).length === 0 ? '*\n' : '\n/secret\n/token\n');
+  // A new repository has only Git's own files, and must not ignore all that is added later.
+  const isEmpty = readdirSync(dataDir).every((name) => isForeignFile(name) && !name.startsWith('.git'));
+  appendFileSync(file, isEmpty ? '*\n' : '\n/secret\n/token\n');
 }
 
 /**

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { appendKey, putKey } from '@mendlog/core';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
+import { addForeignFiles } from '../../../../tests/support/foreign-files.js';
 import { freeBasePort } from '../../../../tests/support/ports.js';
 import { loadRelease } from '../../../../tests/support/releases.js';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
@@ -201,6 +202,7 @@ test.for([migrateStore, downgradeStore])(
 test('migration: on a full disk the old release can still open the directory, and the copy can go to another directory', async () => {
   using options = oldDirectory();
   using other = temporaryFolder();
+  addForeignFiles(other.path);
   const full = vi.spyOn(SystemFiles.prototype, 'freeBytes').mockReturnValue(0);
   await expect(openMigrated(options)).rejects.toThrow(/no room .* mendlog migrate --data .* --to/);
   full.mockRestore();

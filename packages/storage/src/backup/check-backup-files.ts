@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { MendlogError } from '@mendlog/core';
+import { isForeignFile, MendlogError } from '@mendlog/core';
 import { type BackedUpFile, type BackupManifest, MANIFEST_FILE, readManifest } from './manifest.js';
 
 /** Read size. Other tasks can run between reads. */
@@ -21,10 +21,11 @@ export interface FileWork {
   readonly onProgress?: ((done: BytesDone) => void) | undefined;
 }
 
-/** Lists all files except the manifest, as sorted relative paths with forward slashes. */
+/** Lists all files except the manifest and foreign files, as sorted relative paths with forward slashes. */
 export function pathsBelow(folder: string): string[] {
   const within = (path: string): string[] =>
     readdirSync(join(folder, path), { withFileTypes: true }).flatMap((entry) => {
+      if (isForeignFile(entry.name)) return [];
       const inner = path === '' ? entry.name : `${path}/${entry.name}`;
       return entry.isDirectory() ? within(inner) : [inner];
     });

@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { MendlogError } from '@mendlog/core';
+import { isForeignFile, MendlogError } from '@mendlog/core';
 import { dataDirError, makeDataDir } from '../data-dir/make-data-dir.js';
 
 /** Everything that a backup or restore creates in the directory. */
@@ -21,7 +21,7 @@ export class TargetDirectory {
   constructor(path: string) {
     this.path = path;
     this.#existed = existsSync(path);
-    if (this.#existed && !isEmpty(path)) {
+    if (this.#existed && !namesIn(path).every(isForeignFile)) {
       throw new MendlogError(
         'BAD_CONFIG',
         `the directory ${path} is not empty; choose an empty or new directory`,
@@ -33,13 +33,13 @@ export class TargetDirectory {
   /** Removes the files that were created here, and no others. */
   undo(): void {
     for (const name of CREATED) rmSync(join(this.path, name), { recursive: true, force: true });
-    if (!this.#existed && isEmpty(this.path)) rmdirSync(this.path);
+    if (!this.#existed && namesIn(this.path).length === 0) rmdirSync(this.path);
   }
 }
 
-function isEmpty(path: string): boolean {
+function namesIn(path: string): string[] {
   try {
-    return readdirSync(path).length === 0;
+    return readdirSync(path);
   } catch (cause) {
     throw dataDirError(path, cause, 'directory');
   }

@@ -6,7 +6,7 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { MendlogError } from '@mendlog/core';
+import { isForeignFile, MendlogError } from '@mendlog/core';
 import { type DataDirLock, lockDataDir } from '../data-dir/data-dir-lock.js';
 import { chownToDirOwner } from '../data-dir/dir-owner.js';
 import { writeDurably } from '../data-dir/durable-file.js';
@@ -137,7 +137,9 @@ export function needsMigration(dataDir: string): boolean {
 /** The directory must be empty, or hold an interrupted migration. */
 function prepareTarget(folder: string, meta: StoreMeta, dataDir: string): DataDirLock {
   makeDataDir(folder);
-  const isEmpty = readdirSync(folder).every((name) => ['lost+found', 'LOCK', 'meta.json.new'].includes(name));
+  const isEmpty = readdirSync(folder).every(
+    (name) => isForeignFile(name) || ['LOCK', 'meta.json.new'].includes(name),
+  );
   if (!isEmpty && metaOf(folder)?.refusal !== INCOMPLETE)
     throw new MendlogError(
       'BAD_CONFIG',

@@ -1,6 +1,7 @@
 /** File ownership in a data directory. Users are numeric IDs: Node.js cannot look up their names. */
 import { chmodSync, lchownSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { isForeignFile } from '@mendlog/core';
 
 /**
  * Transfers files that root created in another user's directory to that user, so that a non-root service can
@@ -12,6 +13,7 @@ export function chownToDirOwner(dataDir: string): void {
   if (uid === 0) return;
   try {
     for (const name of readdirSync(dataDir, { recursive: true, encoding: 'utf8' })) {
+      if (isForeignFile(name)) continue;
       const path = join(dataDir, name);
       const stat = lstatSync(path);
       // A file with other hard links may belong to anyone.

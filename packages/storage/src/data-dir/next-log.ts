@@ -6,6 +6,7 @@
 
 import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { isForeignFile } from '@mendlog/core';
 import { chownToDirOwner } from './dir-owner.js';
 import { flushFolder, flushNames, renamePatiently } from './durable-file.js';
 import { BLOCK_FORMAT, peekMeta, STORE_FORMAT, type StoreMeta, writeMeta } from './meta-file.js';
@@ -38,7 +39,7 @@ export function finishSwitch(dataDir: string): void {
   const outdated = format >= BLOCK_FORMAT ? /^journal$/ : /^(journal-\d|reserve-\d+|\d+\.segment)$/;
   for (const name of readdirSync(log)) if (outdated.test(name)) rmSync(join(log, name));
   for (const name of existsSync(next) ? readdirSync(next) : [])
-    renamePatiently(join(next, name), join(log, name));
+    if (!isForeignFile(name)) renamePatiently(join(next, name), join(log, name));
   flushFolder(log);
   discardNextLog(dataDir);
   removeIndex(dataDir, meta.logId);

@@ -1,5 +1,5 @@
 /** Decides what a prune deletes. publish-backup.ts explains why a plan stays valid whatever happens afterwards. */
-import { MendlogError } from '@mendlog/core';
+import { isForeignFile, MendlogError } from '@mendlog/core';
 import { inParallel } from '../in-parallel.js';
 import type { ObjectStore } from '../stores/object-store.js';
 import { CHUNKS, readGeneration } from './chunks.js';
@@ -113,7 +113,7 @@ export async function planPrune(
 /** A manifest that was renamed, or that a later release wrote, needs its chunks too. */
 async function expectKnownNames(store: ObjectStore, signal: AbortSignal | undefined): Promise<void> {
   for (const name of (await store.list(BACKUPS, signal)).keys())
-    if (/^backups\/(?!\.).*\d{6}-/.test(name) && !isBackupId(name.slice(BACKUPS.length)))
+    if (!isForeignFile(name) && /\d{6}-/.test(name) && !isBackupId(name.slice(BACKUPS.length)))
       throw new MendlogError(
         'BACKUP_INVALID',
         `${name} in ${store.location} may be a manifest, but its name is not an ID: rename or remove it`,

@@ -10,8 +10,6 @@ import { checkFrame, encodeFrame, MendlogError, parseRecordId } from '@mendlog/c
 import type { SinkRecord } from './sink.js';
 
 export const ARCHIVE_SUFFIX = '.ndjson.gz';
-/** What file managers and query engines leave behind, such as .DS_Store and _SUCCESS. */
-const SYSTEM_FILE = /^([._]|(thumbs\.db|desktop\.ini)$)/i;
 
 export function archiveLine({ version, timeMs, key, value }: SinkRecord): string {
   const start = `{"version":"${version}","timeMs":${timeMs}${key === undefined ? '' : `,"key":${JSON.stringify(key)}`}`;
@@ -48,7 +46,7 @@ export function frameOfLine(line: string): Uint8Array {
 /** Any file in the folder of a day counts, so that none is left out for having been decompressed or renamed. */
 export function isArchiveFile(path: string): boolean {
   const name = path.slice(path.lastIndexOf('/') + 1);
-  return !SYSTEM_FILE.test(name) && (partitionOfPath(path) !== undefined || /\.(nd)?json/i.test(name));
+  return partitionOfPath(path) !== undefined || /\.(nd)?json/i.test(name);
 }
 
 /** The partition that a file belongs to, by its path. */

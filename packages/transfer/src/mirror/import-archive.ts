@@ -1,7 +1,7 @@
 /** Loads the files that a mirror has written to S3 back into a cluster. */
 
 import type { Client } from '@mendlog/client';
-import { checkPartitionName, MendlogError, messageOf, readFrame } from '@mendlog/core';
+import { checkPartitionName, isForeignFile, MendlogError, messageOf, readFrame } from '@mendlog/core';
 import { exportedText, type ImportOptions, type ImportResult } from '@mendlog/node/formats';
 import { ClusterTarget } from '../cluster/cluster-target.js';
 import { OBJECT_BYTES_MAX, type ObjectStore } from '../stores/object-store.js';
@@ -29,7 +29,7 @@ export async function importArchive(client: Client, options: ArchiveImportOption
   if (into !== undefined) checkPartitionName(into);
   using store = await openStore(from, s3);
   const names = [...(await store.list('', signal)).keys()]
-    .filter((name) => isArchiveFile(`${from}/${name}`))
+    .filter((name) => !isForeignFile(name) && isArchiveFile(`${from}/${name}`))
     .sort();
   if (names.length === 0)
     throw new MendlogError(

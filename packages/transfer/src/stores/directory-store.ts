@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir, open, readdir, readFile, rename, rm, stat, unlink } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { codeOf, MendlogError, messageOf } from '@mendlog/core';
+import { codeOf, isForeignFile, MendlogError, messageOf } from '@mendlog/core';
 import { flushToDisk } from '@mendlog/node/formats';
 import { OBJECT_BYTES_MAX, type ObjectStore } from './object-store.js';
 
@@ -64,14 +64,19 @@ export class DirectoryStore implements ObjectStore {
 
   async list(folder: string): Promise<Map<string, number>> {
     const found = new Map<string, number>();
-    const path = join(this.location, folder);
-    try {
-      for (const name of await readdir(path, { recursive: true })) {
-        const stats = name.endsWith(PARTIAL) ? undefined : await stat(join(path, name)).catch(ifMissing);
-        if (stats?.isFile()) found.set(folder + name.replaceAll('\\', '/'), stats.size);
+    const visit = async (inner: string): Promise<void> => {
+      for (const name of (await readdir(join(this.location, inner)).catch(ifMissing)) ?? []) {
+        // A foreign folder may be unreadable, as lost+found is to all but root.
+        if (isForeignFile(name) || name.endsWith(PARTIAL)) continue;
+        const stats = await stat(join(this.location, inner, name)).catch(ifMissing);
+        if (stats?.isFile()) found.set(inner + name, stats.size);
+        else if (stats?.isDirectory()) await visit(`${inner}${name}/`);
       }
+    };
+    try {
+      await visit(folder);
     } catch (cause) {
-      if (codeOf(cause) !== 'ENOENT' || found.size > 0) throw this.#failure('list the files', cause);
+      throw this.#failure('list the files', cause);
     }
     return found;
   }

@@ -5,4 +5,4 @@ if [ -z "${MENDLOG_TOKEN:-}" ] && [ -f "$token_file" ]; then
   MENDLOG_TOKEN=$(cat "$token_file")
   export MENDLOG_TOKEN
 fi
-exec npm --prefix "$(dirname "$0")" run load-test -- "$@"
+cd "$(dirname "$0")" && exec node scripts/bootstrap.cjs load-test "$@"

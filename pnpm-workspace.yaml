@@ -1,6 +1,4 @@
 packages:
-  # Changesets versions only what is listed here.
-  - .
   - packages/*
   - bench
   - examples

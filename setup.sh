@@ -1,4 +1,4 @@
 #!/bin/sh
 # Installs, builds and starts three local nodes with `mendlog dev`. Ctrl-C stops them. To clean up, remove
 # mendlog-data next to this file, which holds their data and token. For Docker, see ops/README.md.
-exec npm --prefix "$(dirname "$0")" run mendlog -- dev "$@"
+cd "$(dirname "$0")" && exec node scripts/bootstrap.cjs mendlog dev "$@"

@@ -17,7 +17,7 @@ COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts
 
 FROM tools AS build
-COPY LICENSE README.md tsconfig.base.json tsconfig.json ./
+COPY LICENSE THIRD-PARTY-NOTICES.txt README.md tsconfig.base.json tsconfig.json ./
 COPY scripts scripts
 COPY packages packages
 RUN npm run prepare && node scripts/pack.mjs && tar --extract --file mendlog-*.tgz && chmod +x package/dist/cli/main.js

@@ -9,7 +9,7 @@ import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { manifestOf, packPackage, publicParts } from './tarballs.mjs';
+import { manifestOf, NOTICES_FILE, packPackage, publicParts } from './tarballs.mjs';
 
 const root = path.resolve(import.meta.dirname, '..');
 const tool = (name) => path.join(root, 'node_modules', name);
@@ -33,7 +33,7 @@ function node(what, args, options) {
 function inspect(tarball) {
   const names = run('listing a tarball', 'tar', ['-tzf', tarball]).trim().split('\n');
   const unwanted = names.filter((name) => /\/test\/|\.tsbuildinfo$|\.log$|node_modules/.test(name));
-  const missing = ['LICENSE', 'README.md', 'package.json'].filter(
+  const missing = ['LICENSE', NOTICES_FILE, 'README.md', 'package.json'].filter(
     (name) => !names.includes(`package/${name}`),
   );
   const faults = [...unwanted.map((name) => `holds ${name}`), ...missing.map((name) => `lacks ${name}`)];

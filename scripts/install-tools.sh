@@ -54,6 +54,7 @@ install() {
   case $1 in
     cc) need cc build-essential ;;
     curl) need curl curl ;;
+    ps) need ps procps ;;
     zsh) need zsh zsh ;;
     shellcheck) need shellcheck shellcheck ;;
     chromium) [[ -x /usr/bin/chromium ]] || debian chromium ;;
@@ -94,7 +95,7 @@ install() {
       ;;
     python) cached "$cache/python" "$(python3 -VV; cat tests/system/requirements.txt)" python_environment ;;
     conda) conda_environment "$cache/conda" actionlint kubernetes-helm=4.2.0 seaweedfs=4.18 rclone=1.73.3 ;;
-    node-versions) for version in 20.19 22 24; do conda_environment "$cache/node/$version" "nodejs=$version"; done ;;
+    node-versions) for version in 20.19 22.11 22 24; do conda_environment "$cache/node/$version" "nodejs=$version"; done ;;
     *) die "there is no tool $1" ;;
   esac
 }

@@ -1,9 +1,9 @@
-// Runs the pinned version of pnpm. npx fetches it if it is missing, so only Node.js and npm are required.
+// Runs the version of pnpm that package.json names. npx fetches it, so only Node.js and npm are required.
 'use strict';
 
 const { spawnSync } = require('node:child_process');
 
-const pnpmVersion = '10.34.9';
+const pnpmVersion = require('../package.json').packageManager.split('@')[1];
 
 /** Like spawnSync: takes pnpm's arguments and spawnSync's options. */
 function pnpm(args, options) {

@@ -1,14 +1,14 @@
 // Makes a fresh checkout usable, then runs the requested command:
 //
-//   npm start, npm test ... -> bootstrap.cjs -> install (if the lock file changed)
+//   npm start, npm test ... -> bootstrap.cjs -> install (if the lock file or Node.js changed)
 //                                            -> build   (if a source changed): packages/*/dist, then dist/
 //                                            -> the command
 //
 // Each step is skipped if its digest is unchanged, so a second run costs a few milliseconds. All messages go
 // to stderr, because stdout belongs to the command.
 //
-// npm and pnpm run the "prepare" script when they package this repository. They have already installed the
-// build dependencies by then, and only the code that ships in the package is built.
+// Package managers run the "prepare" script after they have installed here, or when an application installs this
+// repository. A complete `pnpm install` counts as the install step. After any other, only what ships is built.
 'use strict';
 
 const { spawnSync } = require('node:child_process');
@@ -17,6 +17,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { pathToFileURL } = require('node:url');
 const { withLock } = require('./lock.cjs');
+const { stopIfOrphaned, stopWhenOrphaned } = require('./parent-watch.cjs');
 const { pnpm, pnpmVersion } = require('./pnpm.cjs');
 
 const root = path.resolve(__dirname, '..');
@@ -84,10 +85,10 @@ function digest(files) {
   return hash.digest('hex');
 }
 
-/** Includes the platform, because a checkout copied to another platform has the wrong native binaries. */
+/** Includes the platform and the Node.js version, by which pnpm chooses the native binaries. */
 function installDigest() {
   const manifests = ['.', ...packageFolders()].map((folder) => path.join(folder, 'package.json'));
-  return `${digest(['pnpm-lock.yaml', 'pnpm-workspace.yaml', ...manifests])} ${process.platform}-${process.arch}`;
+  return `${digest(['pnpm-lock.yaml', 'pnpm-workspace.yaml', ...manifests])} ${process.platform}-${process.arch} ${process.version}`;
 }
 
 function buildDigest() {
@@ -132,6 +133,8 @@ function compareOutputs(folders = compiledFolders()) {
 /** Runs a tool quietly; shows what it printed only when it fails. */
 function run(what, command) {
   const { status, signal, error, stdout, stderr } = command();
+  // No timer fires while a tool runs.
+  stopIfOrphaned();
   if (status === 0) return;
   // Without the tool's stack traces: they point into the tool and bury its message.
   const output = `${stdout ?? ''}${stderr ?? ''}`.replace(/^.*\s{4}at .*\n/gm, '').trimEnd();
@@ -228,6 +231,20 @@ function build() {
   say(`Built the packages in ${seconds(startMs)}.`);
 }
 
+/** Whether a `pnpm install` is running this script, and has installed all that the lock file lists. */
+function followsPnpmInstall() {
+  const { npm_config_user_agent: agent = '', npm_command: command } = process.env;
+  const [wanted, installed] = ['pnpm-lock.yaml', 'node_modules/.pnpm/lock.yaml'].map((file) =>
+    readOrEmpty(path.join(root, file)),
+  );
+  return agent.startsWith('pnpm/') && command === 'install' && installed === wanted;
+}
+
+/** An application that links a built checkout runs "prepare" too, perhaps with another Node.js. That needs no work. */
+function hasNothingToDo(name) {
+  return name === 'prepare' && isBuilt();
+}
+
 /** Whether an external package manager installed the dependencies. If so, only the package is built. */
 function isInstalledByOthers() {
   const compilerIsThere = fs.existsSync(path.join(root, 'node_modules/@typescript/native'));
@@ -277,6 +294,7 @@ const commands = {
   check: (args) => foreground([path.join(__dirname, 'test.mjs'), '--static', ...args]),
   build: () => {},
   docs: (args) => foreground([path.join(__dirname, 'write-reference.mjs'), ...args]),
+  notices: (args) => inProcess('scripts/write-notices.mjs', args),
   pack: (args) => inProcess('scripts/pack.mjs', args),
   'release:pack': (args) => inProcess('scripts/pack-release.mjs', args),
   prepare: () => {},
@@ -286,6 +304,7 @@ const commands = {
 async function main([name = 'build', ...args]) {
   // Installing the dependencies runs the script "prepare" too.
   if (name === 'prepare' && process.env.MENDLOG_INSTALLING !== undefined) return;
+  stopWhenOrphaned();
   const command = commands[name];
   try {
     if (command === undefined) {
@@ -293,6 +312,8 @@ async function main([name = 'build', ...args]) {
     }
     // Formatting must work on a tree that does not compile.
     const needsBuild = name !== 'format';
+    if (name === 'prepare' && followsPnpmInstall()) fs.writeFileSync(installRecord, installDigest());
+    if (hasNothingToDo(name)) return;
     if (name === 'prepare' && isInstalledByOthers()) {
       await withLock(lockFile, say, buildForOthers);
     } else if (!isInstalled() || !isBuilt()) {
@@ -310,4 +331,4 @@ async function main([name = 'build', ...args]) {
   await command(args);
 }
 
-module.exports = { main };
+module.exports = { hasNothingToDo, main, packageFolders };

@@ -37,7 +37,6 @@ const PROGRAMS = {
 const ASSETS = {
   page: 'node/page',
   'wasm/kernel_simd.wasm': 'merkle/wasm/kernel_simd.wasm',
-  'wasm/NOTICE': 'query/wasm/NOTICE',
   'wasm/search.wasm': 'query/wasm/search.wasm',
 };
 
@@ -76,11 +75,6 @@ const assets = {
   writeBundle() {
     for (const [to, from] of Object.entries(ASSETS))
       fs.cpSync(path.join(root, 'packages', from), path.join(root, 'dist', to), { recursive: true });
-    for (const name of INLINED_PACKAGES)
-      fs.cpSync(
-        path.join(root, 'node_modules', name, 'LICENSE'),
-        path.join(root, 'dist/vendor', name, 'LICENSE'),
-      );
     // npm does this on install, but some tools that link a checkout do not.
     fs.chmodSync(path.join(root, 'dist/cli/main.js'), 0o755);
   },

@@ -31,7 +31,7 @@ wasm() {
   scripts/wasm-toolchain.sh
   "$copy/scripts/build-wasm.sh" "$work/packages"
   diff {"$work",.}/packages/merkle/wasm/SOURCES.sha256
-  if diff -rq {"$work",.}/packages/merkle/wasm && diff -rq --exclude=NOTICE {"$work",.}/packages/query/wasm; then
+  if diff -rq {"$work",.}/packages/merkle/wasm && diff -rq {"$work",.}/packages/query/wasm; then
     echo 'The checked-in WebAssembly is byte for byte what its sources give.'
     return
   fi

@@ -1,6 +1,7 @@
-// Copies the version that changesets assigned to the packages into the files that changesets does not update.
+// Run by `npm version`: copies the root's new version to the other packages and the code, and dates the changelog.
 import fs from 'node:fs';
 import path from 'node:path';
+import { packageFolders } from './prepare.cjs';
 
 const root = path.resolve(import.meta.dirname, '..');
 const read = (file) => fs.readFileSync(path.join(root, file), 'utf8');
@@ -11,12 +12,7 @@ function replace(file, pattern, text) {
   fs.writeFileSync(path.join(root, file), read(file).replace(pattern, text));
 }
 
-if (JSON.parse(read('package-lock.json')).version === version) {
-  console.error(`The version is still ${version}: add a changeset with npm run changeset.`);
-  process.exitCode = 1;
-} else {
-  const today = new Date().toISOString().slice(0, 10);
-  replace('CHANGELOG.md', /^## Unreleased$/m, `## Unreleased\n\n## ${version} - ${today}`);
-  replace('packages/core/src/common/release-version.ts', /(?<=VERSION = ')[^']+/, version);
-  replace('package-lock.json', /(?<="name": "mendlog",\s+"version": ")[^"]+/g, version);
-}
+const today = new Date().toISOString().slice(0, 10);
+replace('CHANGELOG.md', /^## Unreleased$/m, `## Unreleased\n\n## ${version} - ${today}`);
+replace('packages/core/src/common/release-version.ts', /(?<=VERSION = ')[^']+/, version);
+for (const folder of packageFolders()) replace(`${folder}/package.json`, /(?<="version": ")[^"]+/, version);

@@ -6,6 +6,8 @@ import path from 'node:path';
 
 const root = path.resolve(import.meta.dirname, '..');
 
+export const NOTICES_FILE = 'THIRD-PARTY-NOTICES.txt';
+
 export function manifestOf(folder) {
   return JSON.parse(fs.readFileSync(path.join(root, folder, 'package.json'), 'utf8'));
 }
@@ -20,12 +22,12 @@ export function publicParts() {
     );
 }
 
-/** Packs these files and folders with the license; returns the tarball's path. */
+/** Packs these files and folders with the license and the third-party notices; returns the tarball's path. */
 export function packFiles(manifest, files, target) {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'mendlog-pack-'));
   try {
     fs.writeFileSync(path.join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
-    for (const file of ['LICENSE', ...files])
+    for (const file of new Set(['LICENSE', NOTICES_FILE, ...files]))
       fs.cpSync(path.resolve(root, file), path.join(folder, path.basename(file)), { recursive: true });
     // npm's output differs between its versions, so look for the file. A shell finds npm.cmd on Windows.
     execSync('npm pack --pack-destination=.', { cwd: folder, stdio: 'pipe' });
@@ -40,11 +42,11 @@ export function packFiles(manifest, files, target) {
 
 /** Packs a package of the workspace, with `more` in its manifest. All packages have one version. */
 export function packPackage(folder, target, more = {}) {
-  const { scripts, devDependencies, ...manifest } = manifestOf(folder);
+  const { scripts, devDependencies, packageManager, ...manifest } = manifestOf(folder);
   const pinned = JSON.parse(JSON.stringify(manifest).replaceAll('workspace:*', manifest.version));
   const names = ['README.md', ...manifest.files.filter((name) => !name.startsWith('!'))];
   return packFiles(
-    { ...pinned, ...more },
+    { ...pinned, files: [...new Set([...manifest.files, NOTICES_FILE])], ...more },
     names.map((name) => path.join(folder, name)),
     target,
   );

@@ -54,6 +54,7 @@ export const SHARDS: Record<string, string[]> = {
     ...system('combined-chaos'),
   ],
   commands: ['packages/cli/test/**', 'tests/{commands,embedding}/**'],
+  checkout: system('fresh-checkout'),
   packaging: [
     'bench/test/**',
     ...system('installed', 'release', 'helm-chart', 'helm-pods', 'compose', 'production-guide'),

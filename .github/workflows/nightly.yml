@@ -14,14 +14,14 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shard: [simulation, storage, cluster, commands, packaging, integrations]
+        shard: [simulation, storage, cluster, commands, checkout, packaging, integrations]
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     # The tests install Debian's packages, mount small disks and create namespaces.
     container: { image: "rust:1.95-bookworm", options: --privileged --init }
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v6
         with: { node-version: 20 }
       - uses: mamba-org/setup-micromamba@v2
         with: { micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none }

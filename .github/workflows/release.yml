@@ -35,7 +35,7 @@ jobs:
     steps:
       - run: git config --global core.autocrlf false
       - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v6
         with: { node-version: 24 }
       - name: Install Rust in the container
         if: ${{ matrix.container }}
@@ -60,7 +60,7 @@ jobs:
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v6
         with: { node-version: 24 }
       - name: The tag names the version
         if: github.event_name == 'push'
@@ -84,7 +84,7 @@ jobs:
     permissions:
       id-token: write
     steps:
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v6
         with: { node-version: 24 }
       - uses: actions/download-artifact@v7
         with: { name: release }

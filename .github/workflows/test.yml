@@ -14,7 +14,7 @@ jobs:
     container: { image: "rust:1.95-bookworm", options: --init }
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v6
         with: { node-version: 20 }
       - run: .ci/run
 
@@ -31,7 +31,7 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v6
         with: { node-version: "${{ matrix.node }}" }
       - run: npm test
 

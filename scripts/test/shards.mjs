@@ -35,12 +35,13 @@ export const SHARDS = {
   },
   cluster: { tools: ['cc'], steps: onlyTests },
   commands: {
-    tools: ['curl', 'zsh'].filter((name) => !hasCommand(name, '--version')),
+    tools: ['curl', 'ps', 'zsh'].filter((name) => !hasCommand('sh', '-c', `command -v ${name}`)),
     async steps(run, tests) {
       await run.tests(tests);
       await run.sideBySide([{ name: 'documentation samples', args: [script('check-docs.mjs')] }]);
     },
   },
+  checkout: { tools: ['zsh', 'node-versions'], steps: onlyTests },
   packaging: {
     tools: ['cc', 'rust', 'chromium', 'containers', 'prometheus', 'python', 'conda', 'node-versions'],
     async steps(run, tests) {

@@ -17,18 +17,33 @@ function runNode(program: string, args: readonly string[] = []) {
 }
 
 describe('bootstrap', () => {
-  test.each(['0.12.18', '18.20.8', '20.18.3'])(
+  test.each(['0.12.18', '18.20.8', '20.18.3', '21.7.3', '22.0.0', '22.11.0'])(
     'an unsupported Node.js version gives a one-line error and status 1 (node=%s)',
     (version) => {
       const { status, stdout, stderr } = runNode(`
-      Object.defineProperty(process, 'versions', { value: { node: '${version}' } });
+      Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '${version}' } });
       require(${JSON.stringify(join(scripts, 'bootstrap.cjs'))});
     `);
       expect(status).toBe(1);
       expect(stdout).toBe('');
-      expect(stderr).toMatch(/^Mendlog needs Node\.js 20\.19 or newer, and this is [\d.]+: .*\n$/);
+      expect(stderr).toMatch(
+        /^Building Mendlog needs Node\.js 20 \(from 20\.19\), or 22\.12 or newer, and this is [\d.]+: .*\n$/,
+      );
     },
   );
+
+  test('the versions that can build are those of the bundler', () => {
+    const { engines } = createRequire(import.meta.url)('../../node_modules/rolldown/package.json');
+    expect(engines.node, 'update bootstrap.cjs and the README').toBe('^20.19.0 || >=22.12.0');
+    for (const version of ['20.19.0', '22.12.0', '23.0.0']) {
+      const { stderr } = runNode(`
+        Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '${version}' } });
+        process.argv = ['node', 'bootstrap', 'fly'];
+        require(${JSON.stringify(join(scripts, 'bootstrap.cjs'))});
+      `);
+      expect(stderr, version).toContain('There is no command "fly"');
+    }
+  });
 
   test('an unknown command gives a one-line error and status 1', () => {
     const { status, stderr } = spawnSync(process.execPath, [`${scripts}/bootstrap.cjs`, 'fly'], {
@@ -36,7 +51,7 @@ describe('bootstrap', () => {
     });
     expect(status).toBe(1);
     expect(stderr).toBe(
-      'There is no command "fly": use one of start, mendlog, load-test, integration-test, audit-service, bench, chaos, test, check, build, docs, pack, release:pack, prepare, format.\n',
+      'There is no command "fly": use one of start, mendlog, load-test, integration-test, audit-service, bench, chaos, test, check, build, docs, notices, pack, release:pack, prepare, format.\n',
     );
   });
 });

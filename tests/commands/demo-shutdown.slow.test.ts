@@ -84,7 +84,8 @@ describe('shutdown', () => {
       await untilSaid(command, said);
       command.killGroup('SIGINT');
       const { status, signal, stderr } = await command.ended;
-      expect({ status, signal, stderr }).toEqual({ status: 130, signal: null, stderr: '' });
+      // npm ends as the script's shell does: with the demo's status, or by SIGINT, which a terminal also shows as 130.
+      expect({ status: signal === 'SIGINT' ? 130 : status, stderr }).toEqual({ status: 130, stderr: '' });
       await expectNothingRuns(basePort);
       expect(readdirSync(temporary.path)).toEqual([]);
     },

@@ -7,10 +7,9 @@ import { build } from 'vite';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { shownBy } from '../support/dev.js';
 import { freeBasePort } from '../support/ports.js';
-import { Project, ROOT } from './support/project.js';
+import { PNPM, Project, ROOT } from './support/project.js';
 
 const require = createRequire(import.meta.url);
-const PNPM = `npx --yes pnpm@${require('../../scripts/pnpm.cjs').pnpmVersion}`;
 const RANGES: Record<string, string> = require('../../package.json').dependencies;
 const OLDEST = Object.entries(RANGES).map(([name, range]) => `${name}@${range.replace('^', '')}`);
 const COMPILER = 'typescript@7.1.2';

@@ -6,13 +6,14 @@ const LOADED_ADDONS = `node --eval "
   require('mendlog').createNode({ dataDir: 'data' }).then((node) => node.close()).then(() =>
   console.log(Object.keys(require.cache).filter((file) => file.endsWith('.node')).join()))"`;
 
-test('release: a changeset gives one new version to everything', async () => {
+test('release: npm version gives one new version to everything', async () => {
   using project = new Project();
-  await project.run(`git -C '${ROOT}' ls-files | tar -C '${ROOT}' -cT - | tar -x`);
+  await project.copySources();
   const next = `${Number.parseInt(JSON.parse(project.read('package.json')).version, 10) + 1}.0.0`;
-  project.write('.changeset/test.md', '---\n"@mendlog/core": major\n---\n\nA change.\n');
-  await project.run('npm run release:version');
-  for (const file of (await project.run('ls package*.json packages/*/package.json')).split('\n'))
+  await project.run('npm version major');
+  for (const file of (await project.run('ls package*.json */package.json packages/*/package.json')).split(
+    '\n',
+  ))
     expect(JSON.parse(project.read(file)).version, file).toBe(next);
   expect(project.read('packages/core/src/common/release-version.ts')).toContain(`'${next}'`);
   expect(project.read('CHANGELOG.md')).toContain(`## Unreleased\n\n## ${next} - `);

@@ -6,6 +6,7 @@ import { type Command, startCommand } from '../../support/command.js';
 import { temporaryFolder } from '../../support/temporary-folder.js';
 
 export const ROOT = resolve(import.meta.dirname, '../../..');
+export const PNPM = `npx --yes ${JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')).packageManager}`;
 
 export class Project implements Disposable {
   readonly #folder = temporaryFolder();
@@ -36,6 +37,11 @@ export class Project implements Disposable {
     const { status, stdout, stderr } = await command.ended;
     expect(status, `${script}\n${stdout}${stderr}`).toBe(0);
     return stdout.trim();
+  }
+
+  /** Makes the project a fresh checkout of the working tree. */
+  async copySources(): Promise<void> {
+    await this.run(`git -C '${ROOT}' ls-files | tar -C '${ROOT}' -cT - | tar -x`);
   }
 
   read(file: string): string {

@@ -86,13 +86,23 @@ export const router = t.router(jsonCalls);
 
 type Router = typeof router;
 
+/** Procedures that accept the call options of any release of tRPC. An earlier client would not recognize them otherwise. */
+type ForAnyRelease<Subjects> = {
+  [Subject in keyof Subjects]: {
+    [Name in keyof Subjects[Subject]]: ((options: unknown) => Promise<never>) & Subjects[Subject][Name];
+  };
+};
+
 // An interface keeps its name in an application's declarations, where an alias would be expanded into private types.
 /** The router type for standard tRPC clients. Import it as a type only. */
 export interface AppRouter extends Router {
   // An application checks this type against its own release of tRPC. Lazy routers and the options of a server-side
   // caller differ between releases, and a client uses neither.
   /** tRPC's description of the router, from which a client infers its calls. */
-  _def: Omit<Router['_def'], 'lazy'> & { lazy: Record<string, never> };
+  _def: Omit<Router['_def'], 'lazy' | 'record'> & {
+    lazy: Record<string, never>;
+    record: ForAnyRelease<Router['_def']['record']>;
+  };
   /** Required by tRPC's router type. To call a node in its own process, use `node.client()`. */
   createCaller: (context: Parameters<Router['createCaller']>[0]) => ReturnType<Router['createCaller']>;
 }

@@ -39,6 +39,7 @@ export { LOG_FORMAT_LENGTHS_MAX, type LogFormat } from './catalog/log-format.js'
 export { mergePartitions } from './catalog/merge-partitions.js';
 export { placedGroups } from './catalog/placed-groups.js';
 export { CLOCKS_APART_MS, type ClockReport, type ClocksApart, ClusterClock } from './clock/cluster-clock.js';
+export { COMMON_TIME_TOLERANCE_MS, CommonTime } from './clock/common-time.js';
 export type { ClockReading } from './clock/trusted-time.js';
 export {
   ASIDE_REASONS,

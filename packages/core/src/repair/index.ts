@@ -101,6 +101,7 @@ export {
   hintWithout,
 } from './hints/hinted-records.js';
 export { planReplay } from './hints/replay-plan.js';
+export { DOWNTIME_REASONS, withSharedDowntimes } from './history/downtimes.js';
 export {
   ENTRY_KINDS,
   ENTRY_PARTITIONS_MAX,

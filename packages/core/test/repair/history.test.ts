@@ -9,6 +9,7 @@ import {
   NOTHING_SHARED,
   type Observation,
   withDepartures,
+  withSharedDowntimes,
 } from '../../src/repair/index.js';
 
 const counts = (records: number, partitionId = 'logs') => [{ partitionId, records, bytes: 100 * records }];
@@ -215,4 +216,76 @@ test('history: a comparison from before the clock was set back proves nothing ab
   expect(n1.unproven()).toEqual([['n3', 1000]]);
   proveAll({ n1 }, 2000);
   expect(incidents({ n1 })).toMatchObject([{ equalMs: 502_000 }, { equalMs: 2000 }]);
+});
+
+test.each([
+  [5000, 0],
+  [5000, 0, 0],
+  [5000, 300],
+  [0, 300, 0],
+  [70, 0, 5000, 0],
+])('history: records and expired hints stay with the outage that missed them (%i, %i)', (...missed) => {
+  for (const kind of ['hints-replayed', 'read-repair', 'merkle-repair'] as const)
+    for (const partitions of [1, 2, 2 * ENTRY_PARTITIONS_MAX]) {
+      const logs = threeLogs();
+      const about = (records: number) => ({
+        node: 'n3',
+        counts: Array.from({ length: partitions }, (_, i) => counts(records, `p${i}`)).flat(),
+      });
+      for (const [i, records] of missed.entries()) {
+        logs.n1.holds(DOWN, i * 30_000);
+        if (records > 0) logs.n1.event({ kind: 'hints-stored', ...about(records) }, i * 30_000 + 1);
+        logs.n1.ends(DOWN, i * 30_000 + 5000);
+      }
+      const all = about(missed.reduce((sum, records) => sum + records));
+      const lastMs = missed.length * 30_000 - 24_000;
+      if (kind !== 'hints-replayed')
+        logs.n1.event({ kind: 'hints-dropped', reason: 'expired', ...all }, lastMs);
+      logs.n3.event({ kind, ...all }, lastMs + 1);
+      proveAll(logs, lastMs + 2);
+      const found = incidents(logs).reverse();
+      expect(found).toMatchObject(
+        missed.map((records) => ({
+          status: 'equal',
+          records: records * partitions,
+          bytes: 100 * records * partitions,
+        })),
+      );
+      for (const { summary } of found) expect(summary).not.toContain('up to');
+    }
+});
+
+test('history: an outage that was verified takes no later records, although some of its own never came', () => {
+  const logs = threeLogs();
+  during(logs.n1, DOWN, [0, 1000]);
+  logs.n1.event({ kind: 'hints-stored', node: 'n3', counts: counts(9) }, 500);
+  proveAll(logs, 2000);
+  during(logs.n1, DOWN, [30_000, 31_000]);
+  logs.n3.event({ kind: 'merkle-repair', node: 'n3', counts: counts(5) }, 32_000);
+  expect(incidents(logs)).toMatchObject([{ records: 5 }, { records: 0 }]);
+});
+
+test('history: all nodes were down only while each was, and only if each says so', () => {
+  const logs = threeLogs();
+  const told = () =>
+    incidentsOf(
+      withSharedDowntimes(
+        Object.values(logs).flatMap((log) => log.entries(0)),
+        Object.keys(logs),
+      ),
+    ).map(({ summary }) => summary);
+  logs.n1.downtime('stopped', 59_000, 80_000);
+  logs.n2.downtime('stopped', 60_000, 81_000);
+  expect(told()).toEqual(['n1 and n2 were down for 20 s.']);
+  logs.n3.downtime('stopped', 0, 90_000);
+  expect(told()).toEqual(['All nodes were down for 20 s.', 'n3 was down for 90 s.']);
+});
+
+test('history: the times of an observer that does not correct its clock are corrected when they are read', () => {
+  const { n1, n2 } = threeLogs();
+  during(n1, DOWN, [0, 5000]);
+  during(n2, DOWN, [900_000, 905_000]);
+  n1.adopt(n2.entries(0));
+  const merged = mergeEntries(new Map([['n1', n1.entries(0)]]), (node) => (node === 'n2' ? 900_000 : 0));
+  expect(incidentsOf(merged)).toMatchObject([{ startMs: 0, durationMs: 5000 }]);
 });

@@ -1,10 +1,16 @@
 /**
- * Compares this node's clock with those that peers report in heartbeats. Core derives the trusted time; this
- * class reads the clocks, logs skew once, and persists the trusted time for the next start.
+ * Compares this node's clock with those that peers report in heartbeats. Core derives the trusted and common times;
+ * this class reads the clocks, logs skew once, and persists the trusted time for the next start.
  */
 
 import { toMendlogError } from '@mendlog/core';
-import { type ClockReading, type ClockReport, type ClocksApart, ClusterClock } from '@mendlog/core/cluster';
+import {
+  type ClockReading,
+  type ClockReport,
+  type ClocksApart,
+  ClusterClock,
+  CommonTime,
+} from '@mendlog/core/cluster';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../common/log.js';
@@ -33,6 +39,8 @@ export class Clocks {
   readonly #runtime: Runtime;
   readonly #options: ClocksOptions;
   readonly #clock: ClusterClock;
+  readonly #common: CommonTime;
+  readonly #awaitingCorrection: ((correctionMs: number) => void)[] = [];
   readonly #beats: Task;
   #persistedAtMs: number;
   #persisting: Promise<void> = Promise.resolve();
@@ -46,13 +54,18 @@ export class Clocks {
     this.#runtime = options.runtime;
     this.#persistedAtMs = this.#runtime.now();
     this.#clock = new ClusterClock({ self: peers.self, nodes: peers.voters, sureMs }, this.#reading());
-    options.view?.onChange(() => this.#clock.setNodes(peers.voters));
+    this.#common = new CommonTime(peers.self, peers.voters);
+    options.view?.onChange(() => {
+      this.#clock.setNodes(peers.voters);
+      this.#common.setNodes(peers.voters);
+    });
     peers.onHeartbeat((nodeId, { clock }, sentMs) => {
       const receivedMs = this.#runtime.now();
       // Assume the peer read its clock halfway. A long round trip, as in a process pause, is too imprecise.
       const isKnown = receivedMs - sentMs <= ROUND_TRIP_MAX_MS;
       if (clock !== undefined && isKnown && peers.voters.includes(nodeId))
         this.#clock.observe(nodeId, clock, (sentMs + receivedMs) / 2);
+      if (clock !== undefined) this.#common.observe(nodeId, { ...clock, sentMs }, this.#reading());
     });
     this.#beats = tasksOf(this.#runtime)
       .every('clocks', BEAT_MS, () => this.#beat())
@@ -62,7 +75,46 @@ export class Clocks {
   /** The clock readings sent to peers. `sureMs` is the trusted time. */
   get note(): ClockReport {
     const now = this.#reading();
-    return { timeMs: now.wallMs, sureMs: Math.floor(this.#clock.ownTrustedMs(now)) };
+    const correctionMs = this.#correctionAt(now);
+    return {
+      timeMs: now.wallMs,
+      sureMs: Math.floor(this.#clock.ownTrustedMs(now)),
+      ...(correctionMs !== undefined && { correctionMs }),
+    };
+  }
+
+  /** The time for the healing history, verifications and scrubs. It is the wall clock until the first correction. */
+  commonMs(): number {
+    const now = this.#reading();
+    return now.wallMs + (this.#correctionAt(now) ?? 0);
+  }
+
+  /** The runtime with the common time as its wall clock. */
+  get commonRuntime(): Runtime {
+    return new Proxy(this.#runtime, {
+      get: (runtime, name: keyof Runtime) =>
+        name === 'wallMs' ? () => this.commonMs() : runtime[name].bind(runtime),
+    });
+  }
+
+  /** The common time minus the wall clock; undefined until enough clocks have been compared. */
+  get correctionMs(): number | undefined {
+    return this.#correctionAt(this.#reading());
+  }
+
+  /** Calls back before the first corrected time is read, and never if that has happened. */
+  onFirstCorrection(listener: (correctionMs: number) => void): void {
+    if (this.correctionMs === undefined) this.#awaitingCorrection.push(listener);
+  }
+
+  /** How far the times in a peer's history and proofs are ahead, as with an earlier release whose clock is wrong. */
+  reportsAheadMs(nodeId: string): number {
+    return this.#common.aheadMs(nodeId);
+  }
+
+  /** The trusted time that this node saved before it started. */
+  get savedTrustedMs(): number | undefined {
+    return this.#options.sureMs;
   }
 
   /** The time for record timestamps. */
@@ -150,6 +202,13 @@ export class Clocks {
         log.debug('could not persist the trusted time', { error: toMendlogError(thrown).message });
       });
     return this.#persisting;
+  }
+
+  #correctionAt(reading: ClockReading): number | undefined {
+    const correctionMs = this.#common.correctionMs(reading);
+    if (correctionMs !== undefined)
+      for (const listener of this.#awaitingCorrection.splice(0)) listener(correctionMs);
+    return correctionMs;
   }
 
   #reading(): ClockReading {

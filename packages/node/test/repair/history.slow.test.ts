@@ -1,5 +1,5 @@
 // The healing history of real nodes.
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@mendlog/client';
 import { preferenceList } from '@mendlog/core';
@@ -310,3 +310,22 @@ test(
   },
   TIMEOUT_MS,
 );
+
+test('history: a single node has its downtime, but not the time in which an earlier release ran', async () => {
+  await using cluster = await TestCluster.start(1);
+  const file = join(cluster.dataDirOf('n1'), 'uptime.json');
+  const latest = async () => (await cluster.client('n1').cluster.history()).incidents[0];
+  await cluster.stop('n1');
+  const outdated = readFileSync(file);
+  await cluster.start('n1');
+  expect(timeless((await latest())?.summary)).toBe('n1 was down for T.');
+  const trustedMs = await eventually(
+    { for: 'the trusted time to catch up' },
+    async () => (await cluster.ask('n1', ({ peer }) => peer.heartbeat.query({}))).clock,
+    (clock) => clock?.sureMs === clock?.timeMs,
+  ).then((clock) => clock?.sureMs ?? expect.unreachable());
+  await cluster.stop('n1');
+  writeFileSync(file, outdated);
+  await cluster.start('n1');
+  expect(Date.parse((await latest())?.startedAt ?? '')).toBeGreaterThanOrEqual(trustedMs);
+});

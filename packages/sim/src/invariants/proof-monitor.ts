@@ -32,7 +32,7 @@ export class ProofMonitor {
       if (node === undefined || claim === undefined) continue;
       if (claim > (this.#claims.get(id) ?? 0)) world.count('verified time advanced');
       this.#claims.set(id, claim);
-      const claimedMs = nowMs - (node.replica.runtime.wallMs() - claim);
+      const claimedMs = nowMs - (node.replica.clocks.commonMs() - claim);
       const what = `${id} has ${partition} verified as of ${Math.round(claimedMs)} ms`;
       if (claimedMs > nowMs) world.violated('I26', `${what}, which is in the future`, partition);
       if (oldest === undefined) continue;

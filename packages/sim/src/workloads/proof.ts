@@ -53,8 +53,8 @@ export class ProofWorkload implements Workload {
       for (const { id, node, disk } of this.#cluster.replicasOf(partition)) {
         if (node === undefined) return `${id} is down`;
         if (!disk.contents.partitions.get(partition)?.records.size) continue;
-        const { runtime, proofs } = node.replica;
-        const ageMs = runtime.wallMs() - (proofs.verifiedAtMs(partition) ?? 0);
+        const { clocks, proofs } = node.replica;
+        const ageMs = clocks.commonMs() - (proofs.verifiedAtMs(partition) ?? 0);
         if (ageMs > world.scheduler.nowMs - sinceMs) return `${id} has not verified ${partition} again`;
       }
     return undefined;

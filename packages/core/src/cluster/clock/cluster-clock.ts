@@ -16,6 +16,8 @@ import { type ClockReading, type TrustedTime, trustedTimeAfter } from './trusted
 export interface ClockReport {
   readonly timeMs: number;
   readonly sureMs: number;
+  /** What the node adds to `timeMs` to get the common time (common-time.ts), once it knows. */
+  readonly correctionMs?: number;
 }
 
 /** The clocks that are skewed. */

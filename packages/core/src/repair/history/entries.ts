@@ -23,6 +23,9 @@ export type EntryKind = (typeof ENTRY_KINDS)[number];
 
 export const ENTRY_PARTITIONS_MAX = 32;
 
+/** Entries this close belong together, whatever their order. It covers failure detection and small clock skew. */
+export const NEAR_MS = 10_000;
+
 export interface PartitionCount {
   readonly partitionId: string;
   readonly records: number;
@@ -52,6 +55,11 @@ export interface HistoryEntry {
 
 export const endOf = ({ startMs, durationMs }: Pick<HistoryEntry, 'startMs' | 'durationMs'>): number =>
   startMs + durationMs;
+
+export const shifted = (entry: HistoryEntry, byMs: number): HistoryEntry => ({
+  ...entry,
+  startMs: Math.max(0, entry.startMs + byMs),
+});
 
 export const isDelivery = ({ kind }: HistoryEntry): boolean => DELIVERY_KINDS.some((one) => one === kind);
 

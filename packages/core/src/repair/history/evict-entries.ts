@@ -13,16 +13,17 @@ const GRAVE_KINDS: readonly EntryKind[] = [
   'hints-dropped',
 ];
 
+/** Returns ids, since incidents may share an entry. */
 export function entriesToKeep(
   entries: readonly HistoryEntry[],
   countMax: number,
   nowMs: number,
-): Set<HistoryEntry> {
+): Set<string> {
   const newestFirst = groupEntries(entries).reverse();
-  const kept = new Set(entries.filter(({ isOngoing }) => isOngoing));
+  const kept = new Set(entries.filter(({ isOngoing }) => isOngoing).map(({ id }) => id));
   const keep = (incidents: readonly HistoryEntry[][], sizeMax: number): void => {
     for (const incident of incidents)
-      if (kept.size + incident.length <= sizeMax) for (const entry of incident) kept.add(entry);
+      if (kept.size + incident.length <= sizeMax) for (const entry of incident) kept.add(entry.id);
   };
   keep(
     newestFirst.filter((incident) => incident.some(({ isOngoing }) => isOngoing)),

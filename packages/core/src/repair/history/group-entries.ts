@@ -1,7 +1,9 @@
 /**
  * Groups entries into incidents. An incident is about one node, and lasts until a comparison has shown the replicas
- * equal, or nothing more happens. Pauses and corruption are incidents of their own.
+ * equal, or nothing more happens. Pauses, corruption and an outage of all nodes are incidents of their own.
  */
+
+import { isSharedDowntime } from './downtimes.js';
 import {
   endOf,
   entriesBy,
@@ -9,16 +11,17 @@ import {
   type HistoryEntry,
   isCorruption,
   isDelivery,
+  NEAR_MS,
   needsProof,
   ofKind,
   pairOf,
-  totalOf,
 } from './entries.js';
+import { isConsequence, isOwed, missedIn, partOwedTo, remainderOf } from './owed-records.js';
 
-/** Entries this close belong together, whatever their order. It covers failure detection and small clock skew. */
-const NEAR_MS = 10_000;
 /** A node that keeps failing makes several incidents, so that each can be evicted as a whole. */
 const OBSERVER_ENTRIES_MAX = 30;
+/** How many earlier incidents of a node can wait for their records. */
+const OWED_INCIDENTS_MAX = 16;
 
 class Group {
   readonly entries: HistoryEntry[] = [];
@@ -53,6 +56,11 @@ class Group {
     return found.length === this.#proofs.size ? found : [];
   }
 
+  isProvenAt(atMs: number): boolean {
+    const proof = this.proof();
+    return proof.length > 0 && proof.every((equal) => endOf(equal) <= atMs);
+  }
+
   takes(entry: HistoryEntry): boolean {
     const { entries } = this;
     const gapMs = entry.startMs - this.endMs;
@@ -60,10 +68,8 @@ class Group {
       return false;
     if (gapMs <= 0) return true;
     if (!needsProof(entry)) return false;
-    const proof = this.proof();
-    if (proof.length > 0 && proof.every((equal) => endOf(equal) <= entry.startMs)) return false;
-    const isOwed = totalOf(ofKind(entries, 'hints-stored')) > totalOf(entries.filter(isDelivery));
-    if (isOwed) return gapMs <= NEAR_MS || isDelivery(entry) || entry.kind === 'hints-dropped';
+    if (this.isProvenAt(entry.startMs)) return false;
+    if (isOwed(entries)) return gapMs <= NEAR_MS || isConsequence(entry);
     const isNextOutage =
       entry.kind === 'node-down' && entries.some((one) => one.kind === 'node-down' || isDelivery(one));
     return gapMs <= NEAR_MS && !isNextOutage;
@@ -75,6 +81,7 @@ class Group {
     return (
       needsProof(first) &&
       !isCorruption(first) &&
+      !isSharedDowntime(first) &&
       (first.node === difference.node || first.node === difference.observer) &&
       first.startMs - NEAR_MS <= endOf(difference) &&
       this.takes(difference)
@@ -87,7 +94,8 @@ export function groupEntries(entries: readonly HistoryEntry[]): HistoryEntry[][]
   const sorted = entries.toSorted(byStart);
   const comparisons = entriesBy(ofKind(sorted, 'replicas-equal'), pairOf);
   const groups: Group[] = [];
-  const latest = new Map<string, Group>();
+  /** By subject, the latest incident and then the earlier ones that are owed records. */
+  const open = new Map<string, Group[]>();
   const addTo = (known: Group | undefined, entry: HistoryEntry): Group => {
     const group = known ?? new Group(entry, comparisons);
     if (known === undefined) groups.push(group);
@@ -96,9 +104,14 @@ export function groupEntries(entries: readonly HistoryEntry[]): HistoryEntry[][]
   };
   for (const entry of sorted) {
     if (entry.kind === 'replicas-equal' || entry.kind === 'difference-found') continue;
-    const subject = entry.kind === 'repair-paused' ? '' : `${isCorruption(entry)} ${entry.node}`;
-    const last = latest.get(subject);
-    latest.set(subject, addTo(last?.takes(entry) ? last : undefined, entry));
+    const known = open.get(subjectOf(entry)) ?? [];
+    const rest = known.length > 1 && isConsequence(entry) ? distribute(entry, known) : entry;
+    if (rest === undefined) continue;
+    const [last] = known;
+    const group = addTo(last?.takes(rest) ? last : undefined, rest);
+    if (group === last) continue;
+    const owed = known.filter((one) => isOwed(one.entries) && !one.isProvenAt(entry.startMs));
+    open.set(subjectOf(entry), [group, ...owed.slice(0, OWED_INCIDENTS_MAX)]);
   }
   for (const entry of ofKind(sorted, 'difference-found'))
     addTo(
@@ -109,6 +122,39 @@ export function groupEntries(entries: readonly HistoryEntry[]): HistoryEntry[][]
     .filter((group) => !group.entries.every(isShutdown))
     .sort((a, b) => byStart(a.first, b.first))
     .map((group) => [...group.entries.sort(byStart), ...group.proof()]);
+}
+
+function subjectOf(entry: HistoryEntry): string {
+  if (entry.kind === 'repair-paused') return 'pause';
+  return isSharedDowntime(entry) ? `downtime ${entry.startMs}` : `${isCorruption(entry)} ${entry.node}`;
+}
+
+/** Gives each incident its part of a consequence, and returns what is left for the latest. */
+function distribute(entry: HistoryEntry, newestFirst: readonly Group[]): HistoryEntry | undefined {
+  const takers = newestFirst.filter((group) => group.takes(entry));
+  const latest = takers[0]?.entries ?? [];
+  // A recovery copies records whenever they were missed.
+  if (isDelivery(entry) && ofKind(latest, 'recovery').length > 0) return entry;
+  // Hints expire and are replayed in order.
+  const isOfHints = entry.kind === 'hints-dropped' || entry.kind === 'hints-replayed';
+  const parts = new Map<Group, HistoryEntry>();
+  let rest = entry;
+  for (const group of isOfHints ? takers.toReversed() : takers) {
+    const owed = partOwedTo(group.entries, rest);
+    if (owed.records > 0) parts.set(group, owed);
+    rest = remainderOf(rest, owed);
+  }
+  // The records that no hint accounts for go to the latest incident that is known to have missed any.
+  const heir = takers.find((group) => missedIn(group.entries).length > 0);
+  if (heir === undefined || parts.size === 0) return entry;
+  rest = entry;
+  for (const [group, part] of parts)
+    if (group !== heir) {
+      rest = remainderOf(rest, part);
+      group.add(part);
+    }
+  if (rest.records > 0) heir.add(rest);
+  return undefined;
 }
 
 /** When a whole cluster stops, the last nodes see the first ones go. */

@@ -7,6 +7,7 @@ import {
   NO_COUNTS,
   needsProof,
   type PartitionCount,
+  shifted,
   totalOf,
   withCounts,
 } from './entries.js';
@@ -104,6 +105,24 @@ export class HistoryLog {
     this.#open.delete(keyOf(seen));
   }
 
+  /** Records the time before this process started. A second call corrects the first. Returns whether it is new. */
+  downtime(reason: string, startMs: number, endMs: number): boolean {
+    const id = `${this.#process}-down`;
+    const isNew = !this.#entries.has(id);
+    const entry = this.#create({ kind: 'node-down', node: this.#self, reason }, Math.min(startMs, endMs));
+    this.#entries.set(id, { ...until(entry, endMs), id, events: 1, revision: ++this.#revision });
+    return isNew;
+  }
+
+  /** Moves the entries of this process, whose clock has turned out to be wrong. */
+  shift(byMs: number): void {
+    const own = [...this.#entries.values()].filter(({ id }) => id.startsWith(`${this.#process}-`));
+    // Their revisions keep their order, which tells what a comparison has followed.
+    for (const entry of own.sort((a, b) => a.revision - b.revision))
+      this.#entries.set(entry.id, { ...shifted(entry, byMs), revision: ++this.#revision });
+    for (const [key, entry] of this.#open) this.#open.set(key, this.#entries.get(entry.id) ?? entry);
+  }
+
   /** Takes the entries of another process. Only that process could say that one is still ongoing. */
   adopt(entries: readonly HistoryEntry[]): void {
     for (const entry of entries) {
@@ -118,7 +137,7 @@ export class HistoryLog {
     if (this.#entries.size <= HISTORY_ENTRIES_MAX) return;
     const kept = entriesToKeep([...this.#entries.values()], KEPT_MAX, nowMs);
     for (const entries of [this.#entries, this.#open])
-      for (const [key, entry] of entries) if (!kept.has(entry)) entries.delete(key);
+      for (const [key, entry] of entries) if (!kept.has(entry.id)) entries.delete(key);
   }
 
   #create({ kind, node, reason, startMs, isPartial = false }: Observation, nowMs: number): HistoryEntry {

@@ -1,4 +1,6 @@
 /** Combines the entries of several nodes, which hold copies of one another's and may contradict one another. */
+
+import { isDowntime } from './downtimes.js';
 import {
   awaitingProof,
   endOf,
@@ -7,10 +9,14 @@ import {
   NO_COUNTS,
   NODE_LEFT,
   ofKind,
+  shifted,
 } from './entries.js';
 
-/** `responses` has the entries of each node that responded. */
-export function mergeEntries(responses: ReadonlyMap<string, readonly HistoryEntry[]>): HistoryEntry[] {
+/** `responses` has the entries of each node that responded. `aheadMs` is the error of an observer's times. */
+export function mergeEntries(
+  responses: ReadonlyMap<string, readonly HistoryEntry[]>,
+  aheadMs: (observer: string) => number = () => 0,
+): HistoryEntry[] {
   const newest = new Map<string, HistoryEntry>();
   for (const entry of [...responses.values()].flat()) {
     const { revision = -1 } = newest.get(entry.id) ?? {};
@@ -18,8 +24,11 @@ export function mergeEntries(responses: ReadonlyMap<string, readonly HistoryEntr
     const isRunning = entry.kind === 'node-down' && entry.isOngoing && responses.has(entry.node);
     newest.set(entry.id, isRunning ? { ...entry, reason: 'unreachable' } : entry);
   }
-  const entries = [...newest.values()];
-  const outages = entriesBy(ofKind(entries, 'node-down'), ({ node }) => node);
+  const entries = [...newest.values()].map((entry) => shifted(entry, -aheadMs(entry.observer)));
+  const outages = entriesBy(
+    ofKind(entries, 'node-down').filter((entry) => !isDowntime(entry)),
+    ({ node }) => node,
+  );
   const witnesses = (node: string, during: HistoryEntry): number =>
     new Set(
       outages

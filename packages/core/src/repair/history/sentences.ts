@@ -1,4 +1,6 @@
 /** Says what happened, in words that claim no more than the entries show. */
+
+import { isCrash, isOfAllNodes, isSharedDowntime } from './downtimes.js';
 import {
   type EntryKind,
   endOf,
@@ -58,7 +60,7 @@ const partitions = (entries: Entries): string =>
 function lasting(entries: Entries): string {
   const periods = periodsOf(entries);
   const totalMs = periods.reduce((sum, { durationMs }) => sum + durationMs, 0);
-  const total = duration(totalMs);
+  const total = `${entries.some(isCrash) ? 'up to ' : ''}${duration(totalMs)}`;
   if (entries.every(({ isPartial }) => isPartial))
     return totalMs < GLIMPSE_MS ? 'for an unknown time' : `for at least ${total}`;
   return periods.length === 1 ? `for ${total}` : `${periods.length} times for ${total} in all`;
@@ -67,6 +69,9 @@ function lasting(entries: Entries): string {
 /** A sentence about one or more entries of a kind, without its full stop. */
 const CLAUSES: Record<EntryKind, (entries: Entries) => string> = {
   'node-down'(all) {
+    const shared = all.filter(isSharedDowntime);
+    if (shared.length > 1)
+      return `${shared.some(isOfAllNodes) ? 'All nodes' : nodes(shared)} were down ${lasting(shared)}`;
     const state = all.every(({ reason }) => reason === 'unreachable')
       ? `unreachable from ${observers(all)}`
       : 'down';

@@ -149,7 +149,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     partitions: partitionsOnGateway(clusterNodes),
     cluster: clusterOnGateway(clusterNodes, { runtime, placement, clocks }),
     membership: membershipHandlers({ peers, hasSecret: options.secret !== undefined }),
-    healing: clusterHistory(peers),
+    healing: clusterHistory({ peers, clocks }),
     search: searchOnGateway(clusterNodes),
     proof: proofOnGateway(clusterNodes),
     merkle: merkleOnGateway(clusterNodes),

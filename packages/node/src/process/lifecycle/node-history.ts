@@ -15,6 +15,7 @@ import { recordEquality } from '../../repair/history/record-equality.js';
 import { StateWatcher } from '../../repair/history/state-watcher.js';
 import type { Replica } from '../../replica/replica-lifecycle.js';
 import type { OpenSideFile, SideFilePort } from './side-files.js';
+import { UptimeFile } from './uptime-file.js';
 
 const WATCH_MS = 250;
 const SAVE_MS = 1000;
@@ -38,6 +39,8 @@ export class NodeHealingHistory {
     readonly deliveries: DeliveryCounter;
   };
   readonly #file: SideFilePort<Saved> | undefined;
+  readonly #openFile: OpenSideFile | undefined;
+  #uptime: UptimeFile | undefined;
   #savedRevision: number;
   #tasks: Task[] = [];
   #copies: HistoryCopies | undefined;
@@ -45,6 +48,7 @@ export class NodeHealingHistory {
   /** Without `openFile`, the history is not saved. */
   constructor(openFile: OpenSideFile | undefined, { runtime, self, store, metrics, log }: HistoryContext) {
     const onProblem = (problem: string): void => log.warn('the healing history is incomplete', { problem });
+    this.#openFile = openFile;
     this.#file = openFile?.({ name: 'history.json', shape: HistoryFile, onProblem });
     const saved = this.#file?.load()?.entries ?? [];
     const loadProblem = this.#file?.problem;
@@ -63,6 +67,10 @@ export class NodeHealingHistory {
   watch(replica: Replica, disk: { readonly diskTrouble: DiskTrouble | undefined }): void {
     const { runtime, self, peers, placement, log } = replica;
     const { recorder, deliveries } = this.parts;
+    recorder.useClocks(replica.clocks);
+    this.#uptime = this.#openFile && new UptimeFile(this.#openFile, replica);
+    if (peers.view.standing === 'member') this.#uptime?.recordDowntime(recorder);
+    void this.#save();
     const states = new StateWatcher({ ...replica, disk, recorder, deliveries });
     const copies = new HistoryCopies(peers, recorder);
     const guarded = (task: string, step: () => void) => (): void => {
@@ -105,13 +113,15 @@ export class NodeHealingHistory {
     const isChanged =
       this.parts.recorder.log.revision !== this.#savedRevision ||
       content.entries.some(({ isOngoing }) => isOngoing);
-    await this.#file?.close(isChanged ? content : undefined);
+    await Promise.all([this.#file?.close(isChanged ? content : undefined), this.#uptime?.close()]);
   }
 
   async #save(): Promise<void> {
     const { revision } = this.parts.recorder.log;
     if (revision !== this.#savedRevision && (await this.#file?.save(this.#content())))
       this.#savedRevision = revision;
+    // This overwrites the start of the last downtime, so it comes second.
+    await this.#uptime?.saveIfDue();
   }
 
   #content(): Saved {

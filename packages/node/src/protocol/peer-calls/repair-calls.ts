@@ -147,7 +147,7 @@ export const repairCalls = {
     z.object({ from: z.string().max(LIMITS.partitionNameMax), limit: z.int().min(1).max(PROOFS_PER_PAGE) }),
     { inAnyEpoch: true },
   ).returns<{ readonly proofs: readonly PartitionProof[] }>(),
-  /** The result of a verification that began `ageMs` before it was sent. */
+  /** The result of a verification, as of `ageMs` before it was sent. */
   verified: mutation(
     Partitions.extend({ isEqual: z.boolean(), ageMs: z.number().min(0), sentAtMs: z.number() }),
   ).returns<void>(),

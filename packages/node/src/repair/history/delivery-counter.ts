@@ -54,12 +54,13 @@ export class DeliveryCounter {
     groups: readonly PackedGroup[],
     apply: () => Promise<ApplyResult>,
   ): Promise<ApplyResult> {
-    const startMs = this.#recorder.nowMs;
-    const expected = this.#expected(kind, groups, startMs);
+    const elapsedMs = this.#recorder.stopwatch();
+    const expected = this.#expected(kind, groups, this.#recorder.nowMs);
     const corrupt = this.#corruptAmong(groups).filter(({ name }) => !this.#replacing.has(name));
     for (const { name } of corrupt) this.#replacing.add(name);
     try {
       const result = await apply();
+      const startMs = this.#recorder.nowMs - elapsedMs();
       if (kind === 'merkle-repair' && expected.length > 0) this.merkleRecords += result.added;
       // @mutation duplicates-count-as-delivered
       this.#record(kind, upTo(result.added, expected), startMs);

@@ -9,6 +9,7 @@ import {
   totalOf,
 } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
+import type { Clocks } from '../../peers/clocks.js';
 import type { HeldHistory } from '../../protocol/history-messages.js';
 
 interface RecorderOptions {
@@ -24,14 +25,37 @@ export class HealingRecorder {
   /** Set by the state watcher, which starts later. */
   observeStates: () => void = () => {};
   readonly #options: RecorderOptions;
+  #clocks: Clocks | undefined;
 
   constructor(options: RecorderOptions) {
     this.#options = options;
     this.log = new HistoryLog(options.self, options.runtime.randomUUID().slice(-12), options.saved);
   }
 
+  /** The common time. */
   get nowMs(): number {
-    return this.#options.runtime.wallMs();
+    return this.#clocks?.commonMs() ?? this.#options.runtime.wallMs();
+  }
+
+  /** Call once the clocks exist, which is later than the recorder. */
+  useClocks(clocks: Clocks): void {
+    const correct = (byMs = 0): void => {
+      if (byMs !== 0) this.log.shift(byMs);
+    };
+    correct(clocks.correctionMs);
+    clocks.onFirstCorrection(correct);
+    this.#clocks = clocks;
+  }
+
+  /** Returns a function that tells how long ago this call was, whatever happens to the clock. */
+  stopwatch(): () => number {
+    const { runtime } = this.#options;
+    const startMs = runtime.now();
+    return () => Math.floor(runtime.now() - startMs);
+  }
+
+  downtime(reason: string, startMs: number, endMs: number): void {
+    if (this.log.downtime(reason, startMs, endMs)) this.#options.onEvent('node-down', 0);
   }
 
   held(): HeldHistory {

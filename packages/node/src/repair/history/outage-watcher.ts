@@ -14,7 +14,7 @@ export interface OutageParts {
 
 export class OutageWatcher {
   readonly #parts: OutageParts;
-  readonly #startMs: number;
+  readonly #uptimeMs: () => number;
   /** The peers that should be up from the start. A new cluster has none. */
   readonly #expected: readonly string[];
   /** The process of each peer that has been up. */
@@ -24,7 +24,7 @@ export class OutageWatcher {
   constructor(parts: OutageParts) {
     const { peers, recorder, recovery } = parts;
     this.#parts = parts;
-    this.#startMs = recorder.nowMs;
+    this.#uptimeMs = recorder.stopwatch();
     this.#expected = recovery.isInSync ? peers.nodeIds : [];
     peers.onHeartbeat((node, { process }) => {
       if (!peers.isAlive(node)) return;
@@ -44,7 +44,7 @@ export class OutageWatcher {
       this.#end(node, 'removed');
       this.#processes.delete(node);
     }
-    const isOverdue = recorder.nowMs - this.#startMs > START_GRACE_MS;
+    const isOverdue = this.#uptimeMs() > START_GRACE_MS;
     for (const node of isMember ? peers.nodeIds : []) {
       if (peers.isAlive(node)) continue;
       const wasUp = this.#processes.has(node);
@@ -53,7 +53,7 @@ export class OutageWatcher {
       recorder.state(true, {
         kind: 'node-down',
         node,
-        ...(!wasUp && { startMs: this.#startMs, isPartial: true }),
+        ...(!wasUp && { startMs: recorder.nowMs - this.#uptimeMs(), isPartial: true }),
       });
     }
   }

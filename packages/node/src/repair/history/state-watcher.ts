@@ -22,13 +22,15 @@ interface StateParts extends OutageParts {
 export class StateWatcher {
   readonly #parts: StateParts;
   readonly #outages: OutageWatcher;
-  readonly #startMs: number;
-  #recovery: { readonly startMs: number; readonly merkleRecords: number; isIncident?: boolean } | undefined;
+  readonly #uptimeMs: () => number;
+  #recovery:
+    | { readonly elapsedMs: () => number; readonly merkleRecords: number; isIncident?: boolean }
+    | undefined;
   #hasCoordinated = false;
 
   constructor(parts: StateParts) {
     this.#parts = parts;
-    this.#startMs = parts.recorder.nowMs;
+    this.#uptimeMs = parts.recorder.stopwatch();
     this.#outages = new OutageWatcher(parts);
   }
 
@@ -49,7 +51,7 @@ export class StateWatcher {
     const { aside } = conditions;
     // Distance is no fault, and catching up is part of an outage.
     const reason = aside === 'distance' || aside === 'catching up' ? undefined : aside;
-    const isConnecting = reason !== 'disk' && Math.abs(recorder.nowMs - this.#startMs) < CONNECTING_MS;
+    const isConnecting = reason !== 'disk' && this.#uptimeMs() < CONNECTING_MS;
     recorder.state(this.#hasCoordinated && !isConnecting && reason !== undefined, {
       kind: 'stepped-aside',
       node: self,
@@ -68,9 +70,13 @@ export class StateWatcher {
     const { peers, recorder, recovery, deliveries } = this.#parts;
     const { merkleRecords } = deliveries;
     if (!recovery.isInSync && peers.view.standing === 'member')
-      this.#recovery ??= { startMs: recorder.nowMs, merkleRecords };
+      this.#recovery ??= { elapsedMs: recorder.stopwatch(), merkleRecords };
     if (this.#recovery === undefined) return;
-    const seen = { kind: 'recovery', node: peers.self, startMs: this.#recovery.startMs } as const;
+    const seen = {
+      kind: 'recovery',
+      node: peers.self,
+      startMs: recorder.nowMs - this.#recovery.elapsedMs(),
+    } as const;
     this.#recovery.isIncident ||=
       merkleRecords > this.#recovery.merkleRecords ||
       (recorder.nowMs - seen.startMs > FOUNDING_MS && (recovery.withoutVote()?.partitions ?? 0) > 0);

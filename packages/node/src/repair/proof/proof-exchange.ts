@@ -1,16 +1,18 @@
 /** Carries reports and results between the proof ledgers of the nodes. Earlier releases have no ledger. */
 import { type CompleteStore, LIMITS, rowCount } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
+import type { Clocks } from '../../peers/clocks.js';
 import type { DiskMonitor } from '../../peers/disk-monitor.js';
 import type { Placement } from '../../peers/placement.js';
 import { PROOFS_PER_PAGE } from '../../protocol/peer-calls/repair-calls.js';
 import type { PartitionProof, ProofReport, ReplicaProblem } from '../../protocol/proof-messages.js';
 import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import type { DivergenceDetector } from '../anti-entropy/divergence-detector.js';
-import type { ProofLedger } from './proof-ledger.js';
+import { type ProofLedger, pastOrNever } from './proof-ledger.js';
 import { chunksOf, type ReaderParts, ReplicaReaders } from './replica-readers.js';
 
 export interface ProofExchangeParts extends ReaderParts {
+  readonly clocks: Clocks;
   readonly placement: Placement;
   readonly proofs: ProofLedger;
   readonly detector: DivergenceDetector | undefined;
@@ -24,7 +26,8 @@ export interface ProofExchangeParts extends ReaderParts {
 }
 
 interface Verified {
-  readonly startedMs: number;
+  /** The monotonic time as of which the replicas were equal. */
+  readonly equalMs: number;
   readonly equal: readonly string[];
   readonly doubted: readonly string[];
 }
@@ -82,8 +85,8 @@ export class ProofExchange {
   }
 
   /** Tells the replicas what a verification has found. */
-  async publish(readers: ReplicaReaders, { startedMs, equal, doubted }: Verified): Promise<void> {
-    const { runtime, peers, placement, proofs } = this.#parts;
+  async publish(readers: ReplicaReaders, { equalMs, equal, doubted }: Verified): Promise<void> {
+    const { runtime, clocks, peers, placement, proofs } = this.#parts;
     const nodes = peers.nodeIds.filter((node) => this.#hasLedger(node));
     await readers.fromEach(nodes, async (node) => {
       for (const names of [equal, doubted]) {
@@ -92,8 +95,8 @@ export class ProofExchange {
           const result = {
             partitions,
             isEqual: names === equal,
-            ageMs: runtime.now() - startedMs,
-            sentAtMs: runtime.wallMs(),
+            ageMs: runtime.now() - equalMs,
+            sentAtMs: clocks.commonMs() + clocks.reportsAheadMs(node),
           };
           if (node === peers.self) proofs.verified(result);
           else await readers.remote(node)?.verified.mutate(result);
@@ -107,12 +110,21 @@ export class ProofExchange {
     partition: string | undefined,
     caller: Caller,
   ): Promise<{ proofs: PartitionProof[]; unreachable: string[] }> {
-    const { peers, placement } = this.#parts;
+    const { clocks, peers, placement } = this.#parts;
     const readers = new ReplicaReaders(this.#parts, caller);
     const nodes = partition === undefined ? peers.nodeIds : placement.oldReplicas(partition);
     const byNode = await readers.fromEach(nodes, (node) => this.#entriesOn(readers, node, partition));
-    const proofs = [...byNode.values()]
-      .flat()
+    const nowMs = clocks.commonMs();
+    const corrected = (node: string, timeMs: number): number =>
+      timeMs && pastOrNever(timeMs - clocks.reportsAheadMs(node), nowMs);
+    const proofs = [...byNode]
+      .flatMap(([node, entries]) =>
+        entries.map((one) => ({
+          ...one,
+          verifiedAtMs: corrected(node, one.verifiedAtMs),
+          scrubbedAtMs: corrected(node, one.scrubbedAtMs),
+        })),
+      )
       .filter((one) => one.partition === (partition ?? one.partition));
     return { proofs, unreachable: [...readers.failed.keys()].sort() };
   }

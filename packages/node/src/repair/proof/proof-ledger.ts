@@ -1,10 +1,11 @@
 /**
- * When each partition of this node was last verified and scrubbed. Times are those of the wall clock, with 0 for
+ * When each partition of this node was last verified and scrubbed. Times are in common time, with 0 for
  * never. A partition starts over when it is dropped or its replicas change.
  */
 import type { Store } from '@mendlog/core';
-import type { CatalogEntry } from '@mendlog/core/cluster';
+import { type CatalogEntry, COMMON_TIME_TOLERANCE_MS } from '@mendlog/core/cluster';
 import type { Runtime } from '@mendlog/transport/runtime';
+import type { Clocks } from '../../peers/clocks.js';
 import type { Placement } from '../../peers/placement.js';
 import type { PartitionProof, ProofReport } from '../../protocol/proof-messages.js';
 import type { ChangedPartitions } from '../anti-entropy/changed-partitions.js';
@@ -18,6 +19,7 @@ export interface ProofCatalog {
 export interface ProofLedgerParts {
   readonly self: string;
   readonly runtime: Runtime;
+  readonly clocks: Clocks;
   readonly store: Store;
   readonly placement: Placement;
   readonly catalog: ProofCatalog;
@@ -30,7 +32,7 @@ interface SavedEntry {
   /** A drop raises it. */
   readonly floor: number;
   /** When this node first saw the partition with these replicas. */
-  readonly sinceMs: number;
+  sinceMs: number;
   verifiedAtMs: number;
 }
 
@@ -49,7 +51,7 @@ export interface SavedProofs {
 interface VerificationResult {
   readonly partitions: readonly string[];
   readonly isEqual: boolean;
-  /** How long before it was sent the verification began. */
+  /** How long before it was sent the replicas were compared. */
   readonly ageMs: number;
   readonly sentAtMs: number;
 }
@@ -60,9 +62,11 @@ export class ProofLedger {
   readonly #parts: ProofLedgerParts;
   #entries = new Map<string, Entry>();
   #scrubs = new Map<string, number>();
+  #restored: readonly SavedEntry[] = [];
 
   constructor(parts: ProofLedgerParts) {
     this.#parts = parts;
+    parts.clocks.onFirstCorrection((byMs) => this.#correct(byMs));
   }
 
   get saved(): SavedProofs {
@@ -76,14 +80,15 @@ export class ProofLedger {
   restore({ partitions, scrubs }: SavedProofs): void {
     this.#entries = new Map(partitions.map((entry) => [entry.partition, { ...entry }]));
     this.#scrubs = new Map(scrubs);
+    if (this.#parts.clocks.correctionMs === undefined) this.#restored = partitions;
   }
 
   /** Follows the partitions that have appeared, moved or been dropped. */
   refresh(): void {
-    const { self, runtime, store, placement, catalog, ledger } = this.#parts;
+    const { self, clocks, store, placement, catalog, ledger } = this.#parts;
     const held = ledger.changedSince(0).partitions.filter((name) => store.head(name) > store.trimmedTo(name));
     const entries = new Map<string, Entry>();
-    const sinceMs = runtime.wallMs();
+    const sinceMs = clocks.commonMs();
     for (const partition of held.concat(catalog.existing().map((entry) => entry.partition))) {
       const replicas = placement.oldReplicas(partition);
       if (!replicas.includes(self)) continue;
@@ -94,6 +99,7 @@ export class ProofLedger {
       else entries.set(partition, known.replicas === replicas ? known : { ...known, replicas });
     }
     this.#entries = entries;
+    if (clocks.correctionMs !== undefined) this.#forgetFuture(sinceMs);
   }
 
   /** The replicas of this node's partitions. */
@@ -114,7 +120,7 @@ export class ProofLedger {
     const timeOf = (entry: Entry) => (kind === 'verified' ? entry.verifiedAtMs : this.#scrubbedAtMs(entry));
     return Math.max(
       0,
-      this.#parts.runtime.wallMs() - this.#oldest((entry) => timeOf(entry) || entry.sinceMs),
+      this.#parts.clocks.commonMs() - this.#oldest((entry) => timeOf(entry) || entry.sinceMs),
     );
   }
 
@@ -125,7 +131,7 @@ export class ProofLedger {
   /** In name order. */
   page({ from, limit }: { readonly from: string; readonly limit: number }): PartitionProof[] {
     this.refresh();
-    const nowMs = this.#parts.runtime.wallMs();
+    const nowMs = this.#parts.clocks.commonMs();
     return [...this.#entries.values()]
       .filter(({ partition }) => partition >= from)
       .sort((a, b) => (a.partition < b.partition ? -1 : 1))
@@ -141,20 +147,23 @@ export class ProofLedger {
   /** Neither a late arrival nor a sender's clock that is ahead makes the result look more recent. */
   verified({ partitions, isEqual, ageMs, sentAtMs }: VerificationResult): void {
     this.refresh();
-    const wallMs = this.#parts.runtime.wallMs();
+    const commonMs = this.#parts.clocks.commonMs();
     for (const entry of partitions.flatMap((partition) => this.#entries.get(partition) ?? [])) {
-      if (isEqual) confirm(entry, wallMs, ageMs + Math.max(0, wallMs - sentAtMs));
+      if (isEqual) confirm(entry, commonMs, ageMs + Math.max(0, commonMs - sentAtMs));
       else doubt(entry);
     }
   }
 
   /** Takes the reports of the nodes that responded to a request at the monotonic time `askedMs`. */
   learn(reports: ReadonlyMap<string, ProofReport>, askedMs: number): void {
-    const { runtime } = this.#parts;
-    const [nowMs, wallMs] = [runtime.now(), runtime.wallMs()];
+    const { runtime, clocks } = this.#parts;
+    const [nowMs, commonMs] = [runtime.now(), clocks.commonMs()];
     const excepted = new Map<string, Set<string>>();
     for (const [node, { scrubbedAtMs, corrupt, matched }] of reports) {
-      this.#scrubs.set(node, scrubbedAtMs);
+      this.#scrubs.set(
+        node,
+        pastOrNever(scrubbedAtMs && scrubbedAtMs - clocks.reportsAheadMs(node), commonMs),
+      );
       excepted.set(node, new Set(corrupt.concat(matched?.behind ?? [])));
     }
     const ageOn = (node: string, { partition, replicas }: Entry): number => {
@@ -171,7 +180,25 @@ export class ProofLedger {
       if (!Number.isFinite(asOfMs)) doubt(entry);
       else if (entry.clearSinceMs === undefined) entry.clearSinceMs = nowMs;
       // An earlier time may be one at which the replicas still differed.
-      else if (asOfMs >= entry.clearSinceMs) confirm(entry, wallMs, nowMs - asOfMs);
+      else if (asOfMs >= entry.clearSinceMs) confirm(entry, commonMs, nowMs - asOfMs);
+    }
+  }
+
+  /** Moves the times that this process took from its own clock. */
+  #correct(byMs: number): void {
+    const restored = new Map(this.#restored.map((entry) => [entry.partition, entry]));
+    this.#restored = [];
+    for (const entry of this.#entries.values())
+      for (const time of ['sinceMs', 'verifiedAtMs'] as const)
+        if (entry[time] > 0 && entry[time] !== restored.get(entry.partition)?.[time]) entry[time] += byMs;
+  }
+
+  /** A time from before the clock was set back would look true once the clock has reached it again. */
+  #forgetFuture(nowMs: number): void {
+    for (const [node, timeMs] of this.#scrubs) this.#scrubs.set(node, pastOrNever(timeMs, nowMs));
+    for (const entry of this.#entries.values()) {
+      entry.sinceMs = Math.min(entry.sinceMs, nowMs);
+      entry.verifiedAtMs = pastOrNever(entry.verifiedAtMs, nowMs);
     }
   }
 
@@ -187,10 +214,13 @@ export class ProofLedger {
   }
 }
 
-function confirm(entry: Entry, wallMs: number, ageMs: number): void {
-  // A time in the future is from before the clock was set back.
-  const knownMs = entry.verifiedAtMs > wallMs ? 0 : entry.verifiedAtMs;
-  entry.verifiedAtMs = Math.max(knownMs, Math.floor(wallMs - ageMs));
+/** A time in the future is from a wrong clock, and proves nothing. Two nodes may each be off by the tolerance. */
+export function pastOrNever(timeMs: number, nowMs: number): number {
+  return timeMs > nowMs + 2 * COMMON_TIME_TOLERANCE_MS ? 0 : Math.min(timeMs, nowMs);
+}
+
+function confirm(entry: Entry, commonMs: number, ageMs: number): void {
+  entry.verifiedAtMs = Math.max(pastOrNever(entry.verifiedAtMs, commonMs), Math.floor(commonMs - ageMs));
   entry.isConfirmed = true;
 }
 

@@ -4,6 +4,7 @@ import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
 import type { Caller } from '@mendlog/core/quorum';
 import { versionsInGap } from '@mendlog/core/repair';
 import { forEachConcurrently } from '../../common/for-each-concurrently.js';
+import type { Clocks } from '../../peers/clocks.js';
 import type { Placement } from '../../peers/placement.js';
 import type { ReplicationMetrics } from '../../ports/metrics.js';
 import type { ReplicaProblem, Verification } from '../../protocol/proof-messages.js';
@@ -15,6 +16,7 @@ import type { ProofCatalog } from './proof-ledger.js';
 import { type ReaderParts, ReplicaReaders } from './replica-readers.js';
 
 export interface VerifierParts extends ReaderParts {
+  readonly clocks: Clocks;
   readonly placement: Placement;
   readonly catalog: ProofCatalog;
   readonly metrics: ReplicationMetrics;
@@ -38,6 +40,14 @@ export interface MissingRecords {
 
 type Finding = Verification['partitions'][number];
 
+interface Pass {
+  readonly findings: Finding[];
+  readonly equal: readonly string[];
+  readonly problemOf: (node: string) => ReplicaProblem | undefined;
+}
+
+/** What a replica has missed during a pass this short counts as a write in flight. */
+const BRIEF_PASS_MS = 500;
 const SEGMENTS_MAX = 4096;
 const LOOKUPS_MAX = 16;
 const RUNNING_MAX = 4;
@@ -92,13 +102,57 @@ export class Verifier {
     caller: Caller,
     epoch: number,
   ): Promise<Verification> {
-    const { runtime, peers, catalog, proofExchange, writeTimeoutMs } = this.#parts;
-    const [startedMs, startedAt] = [runtime.now(), new Date(runtime.wallMs()).toISOString()];
+    const { runtime, clocks, peers, proofExchange } = this.#parts;
+    const [startedMs, startedAt] = [runtime.now(), new Date(clocks.commonMs()).toISOString()];
     const readers = new ReplicaReaders(this.#parts, caller);
     const nodeIds = this.#nodesOf(selection);
+    const { findings, equal, problemOf, equalMs } = await this.#datedPass(readers, selection);
+    peers.view.expect(epoch);
+    if (selection.partitionId !== undefined && equal.length + findings.length === 0)
+      throw new MendlogError('NOT_FOUND', `there is no partition ${selection.partitionId}`);
+    const nodes = nodeIds.flatMap((node) => {
+      const problem = problemOf(node);
+      return problem === undefined ? [] : { node, problem };
+    });
+    await proofExchange.publish(readers, {
+      equalMs,
+      equal,
+      doubted: findings.map((one) => one.partitionId),
+    });
+    findings.sort((a, b) => missingIn(b) - missingIn(a) || (a.partitionId < b.partitionId ? -1 : 1));
+    return {
+      // A node that does not respond may hold partitions that no other node knows.
+      isEqual: findings.length + nodes.length === 0,
+      total: findings.length + equal.filter((name) => !INTERNAL_PARTITIONS.includes(name)).length,
+      differing: findings.filter((finding) => missingIn(finding) > 0).length,
+      uncompared: findings.filter(isUncompared).length,
+      startedAt,
+      durationMs: Math.round(runtime.now() - startedMs),
+      nodes,
+      partitions: findings.slice(0, selection.limit),
+    };
+  }
+
+  /**
+   * A repair may have ended during a pass, so equality dates from its end. A long pass does not cover what was
+   * written meanwhile, so a second one confirms it.
+   */
+  async #datedPass(readers: ReplicaReaders, selection: Selection): Promise<Pass & { equalMs: number }> {
+    const { runtime } = this.#parts;
+    const startedMs = runtime.now();
+    const first = await this.#pass(readers, selection);
+    const equalMs = runtime.now();
+    if (equalMs - startedMs <= BRIEF_PASS_MS || first.equal.length === 0) return { ...first, equalMs };
+    const equal = new Set(first.equal);
+    const second = await this.#pass(readers, { ...selection, includes: (name) => equal.has(name) });
+    return { ...second, findings: first.findings.concat(second.findings), equalMs };
+  }
+
+  async #pass(readers: ReplicaReaders, selection: Selection): Promise<Pass> {
+    const { catalog, proofExchange, writeTimeoutMs } = this.#parts;
     const [checks, reports] = await Promise.all([
       this.#checksOf(readers, selection),
-      proofExchange.reports(readers, nodeIds),
+      proofExchange.reports(readers, this.#nodesOf(selection)),
     ]);
     const corrupt = new Map([...reports].map(([node, report]) => [node, new Set(report.corrupt)]));
     const problemOf = (node: string) => readers.failed.get(node) ?? reports.get(node)?.problem;
@@ -115,30 +169,7 @@ export class Verifier {
       else if (catalog.exists(check.partition) || finding.replicas.some(({ records }) => records !== 0))
         equal.push(check.partition);
     }
-    peers.view.expect(epoch);
-    if (selection.partitionId !== undefined && equal.length + findings.length === 0)
-      throw new MendlogError('NOT_FOUND', `there is no partition ${selection.partitionId}`);
-    const nodes = nodeIds.flatMap((node) => {
-      const problem = problemOf(node);
-      return problem === undefined ? [] : { node, problem };
-    });
-    await proofExchange.publish(readers, {
-      startedMs,
-      equal,
-      doubted: findings.map((one) => one.partitionId),
-    });
-    findings.sort((a, b) => missingIn(b) - missingIn(a) || (a.partitionId < b.partitionId ? -1 : 1));
-    return {
-      // A node that does not respond may hold partitions that no other node knows.
-      isEqual: findings.length + nodes.length === 0,
-      total: findings.length + equal.filter((name) => !INTERNAL_PARTITIONS.includes(name)).length,
-      differing: findings.filter((finding) => missingIn(finding) > 0).length,
-      uncompared: findings.filter(isUncompared).length,
-      startedAt,
-      durationMs: Math.round(runtime.now() - startedMs),
-      nodes,
-      partitions: findings.slice(0, selection.limit),
-    };
+    return { findings, equal, problemOf };
   }
 
   /** During a move, the old replicas are those that must hold every record. */

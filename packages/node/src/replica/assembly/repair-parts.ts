@@ -110,7 +110,12 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     compare: async (partition, nodeId) => void (await antiEntropy.compareNow(partition, nodeId)),
     ended: (outcome) => metrics.purgeEnded(outcome),
   });
-  const scrubber = new Scrubber({ ...parts, ...settings.scrub, store: integrity });
+  const scrubber = new Scrubber({
+    ...parts,
+    ...settings.scrub,
+    runtime: clocks.commonRuntime,
+    store: integrity,
+  });
   const proofs = new ProofLedger({ ...parts, ledger });
   const proofExchange = new ProofExchange({ ...parts, proofs, detector, scrubber });
   const verifier = new Verifier({ ...parts, proofExchange });

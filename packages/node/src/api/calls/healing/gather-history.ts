@@ -7,7 +7,9 @@ import {
   incidentWithin,
   mergeEntries,
   withDepartures,
+  withSharedDowntimes,
 } from '@mendlog/core/repair';
+import type { Clocks } from '../../../peers/clocks.js';
 import type { PeerCalls, Peers } from '../../../peers/peers.js';
 import type { LocalHandlers } from '../../../protocol/handler-types.js';
 import type { HistoryHandlers } from '../../../replica/peer-handlers/history-handlers.js';
@@ -15,6 +17,11 @@ import type { HealingHistory, HealingIncident, HealingLinks } from './history-sh
 import type { healing } from './procedures.js';
 
 type Missing = HealingHistory['missing'];
+
+interface HistoryParts {
+  readonly peers: Peers;
+  readonly clocks: Clocks;
+}
 
 const DEADLINE = { timeoutMs: 2000 };
 
@@ -28,14 +35,14 @@ const ABSENCES: Record<Missing[number]['reason'], string> = {
 const UNNAMED = 'Some entries name only their first partitions, so these counts may be too low.';
 
 /** A gateway has no `own` history. */
-export function clusterHistory(peers: Peers, own?: HistoryHandlers): LocalHandlers<typeof healing> {
+export function clusterHistory(parts: HistoryParts, own?: HistoryHandlers): LocalHandlers<typeof healing> {
   return {
     async history({ since, partitionId, limit }) {
-      const all = await gatherHistory(peers, own, since);
+      const all = await gatherHistory(parts, own, since);
       const only = (name: string) => (name === partitionId ? name : undefined);
       return firstIncidents(partitionId === undefined ? all : historyWithin(all, only), limit);
     },
-    links: () => gatherLinks(peers, own),
+    links: () => gatherLinks(parts.peers, own),
   };
 }
 
@@ -64,16 +71,19 @@ async function gather<Response>(
 }
 
 async function gatherHistory(
-  peers: Peers,
+  { peers, clocks }: HistoryParts,
   own: HistoryHandlers | undefined,
   sinceMs = 0,
 ): Promise<HealingHistory> {
   const { responses, missing } = await gather(peers, own?.healingEntries(), (peer) =>
     peer.healingEntries.query(undefined, DEADLINE),
   );
-  const merged = mergeEntries(new Map([...responses].map(([node, { entries }]) => [node, entries])));
+  const merged = mergeEntries(
+    new Map([...responses].map(([node, { entries }]) => [node, entries])),
+    (observer) => clocks.reportsAheadMs(observer),
+  );
   return {
-    incidents: incidentsOf(withDepartures(merged, peers.nodeIds))
+    incidents: incidentsOf(withDepartures(withSharedDowntimes(merged, peers.voters), peers.nodeIds))
       .filter(({ startMs, durationMs }) => startMs + durationMs >= sinceMs)
       .map(dated),
     hasMore: false,

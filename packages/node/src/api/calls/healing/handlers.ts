@@ -13,7 +13,7 @@ export function healingOnNode(replica: Replica): Handlers<typeof healing> {
     source: typeof rate.override?.bytesPerSecondMax === 'number' ? 'override' : 'setting',
   });
   return {
-    ...clusterHistory(peers, historyHandlers(replica)),
+    ...clusterHistory(replica, historyHandlers(replica)),
     limit,
     setLimit({ bytesPerSecondMax }) {
       if (bytesPerSecondMax && peers.features.isLacking('hasOffers'))

@@ -1,0 +1,62 @@
+/**
+ * A downtime is a `node-down` entry that a node records about itself when it starts. It matters only where no peer
+ * saw the whole outage, above all when every node was down.
+ */
+import { endOf, entriesBy, type HistoryEntry, NEAR_MS, ofKind } from './entries.js';
+
+/** The reasons of a downtime. After a crash, it starts at the node's last sign of life. */
+export const DOWNTIME_REASONS = { stopped: 'stopped', crashed: 'crashed' } as const;
+
+/** The endings of the reason, for a period that nodes shared. */
+const WITH_ALL = ' with all nodes';
+const WITH_OTHERS = ' with other nodes';
+
+export const isDowntime = ({ kind, node, observer }: HistoryEntry): boolean =>
+  kind === 'node-down' && node === observer;
+
+export const isCrash = ({ reason = '' }: HistoryEntry): boolean =>
+  reason.startsWith(DOWNTIME_REASONS.crashed);
+
+export const isOfAllNodes = ({ reason = '' }: HistoryEntry): boolean => reason.endsWith(WITH_ALL);
+
+export const isSharedDowntime = (entry: HistoryEntry): boolean =>
+  isOfAllNodes(entry) || entry.reason?.endsWith(WITH_OTHERS) === true;
+
+/** Leaves out the downtimes that a peer saw, and cuts the periods in which no node was running out of the others. */
+export function withSharedDowntimes(
+  entries: readonly HistoryEntry[],
+  members: readonly string[],
+): HistoryEntry[] {
+  const others = entries.filter((entry) => !isDowntime(entry));
+  const sightings = entriesBy(ofKind(others, 'node-down'), ({ node }) => node);
+  const seenAt = ({ node }: HistoryEntry, atMs: number): HistoryEntry[] =>
+    (sightings.get(node) ?? []).filter((seen) => seen.startMs <= atMs && atMs <= endOf(seen));
+  const unseen = entries.filter(
+    (entry) => isDowntime(entry) && seenAt(entry, endOf(entry)).every(({ isPartial }) => isPartial),
+  );
+  const alone = new Set(unseen);
+  const shared: HistoryEntry[] = [];
+  const ends = [...new Set(unseen.map(endOf))].sort((a, b) => a - b);
+  for (const [i, endMs] of ends.entries()) {
+    const down = unseen.filter((entry) => entry.startMs < endMs && endMs <= endOf(entry));
+    const nodes = new Set(down.map(({ node }) => node));
+    const startMs = Math.max(...down.map((entry) => entry.startMs));
+    const hasAnotherStarted = startMs < (ends[i - 1] ?? 0);
+    if (nodes.size < 2 || hasAnotherStarted) continue;
+    if (down.some((entry) => seenAt(entry, endMs).some(({ observer }) => !nodes.has(observer)))) continue;
+    const scope = members.every((node) => nodes.has(node)) ? WITH_ALL : WITH_OTHERS;
+    const durationMs = endMs - startMs;
+    for (const entry of down) {
+      shared.push({
+        ...entry,
+        id: `${entry.id}-${startMs}`,
+        reason: `${entry.reason}${scope}`,
+        startMs,
+        durationMs,
+      });
+      // A node that was down for much longer also has an outage of its own.
+      if (entry.durationMs - durationMs <= NEAR_MS) alone.delete(entry);
+    }
+  }
+  return [...others, ...alone, ...shared];
+}

@@ -1,0 +1,68 @@
+/** Notes until when this node has run, so that its next start can put the downtime into the healing history. */
+import { DOWNTIME_REASONS } from '@mendlog/core/repair';
+import { z } from 'zod';
+import type { HealingRecorder } from '../../repair/history/healing-recorder.js';
+import type { Replica } from '../../replica/replica-lifecycle.js';
+import type { OpenSideFile, SideFilePort } from './side-files.js';
+
+const SAVE_MS = 5000;
+
+const Uptime = z.object({
+  format: z.literal(1),
+  wallMs: z.number(),
+  /** Missing if the node did not know the common time. */
+  correctionMs: z.number().optional(),
+  hasStopped: z.boolean(),
+});
+type Uptime = z.infer<typeof Uptime>;
+
+type UptimeParts = Pick<Replica, 'runtime' | 'clocks' | 'log'>;
+
+export class UptimeFile {
+  readonly #parts: UptimeParts;
+  readonly #file: SideFilePort<Uptime>;
+  #dueMs = Number.NEGATIVE_INFINITY;
+
+  constructor(openFile: OpenSideFile, parts: UptimeParts) {
+    const onProblem = (problem: string): void =>
+      parts.log.warn('the healing history is incomplete', { problem });
+    this.#parts = parts;
+    this.#file = openFile({ name: 'uptime.json', shape: Uptime, onProblem });
+  }
+
+  /** Call once, before the first save. */
+  recordDowntime(recorder: HealingRecorder): void {
+    const { runtime, clocks } = this.#parts;
+    const last = this.#file.load();
+    if (last === undefined) return;
+    // An earlier release may have run since. It saves its trusted time, but not this file.
+    const trustedMs = clocks.savedTrustedMs ?? 0;
+    const hasRunSince = trustedMs > last.wallMs + Math.max(0, last.correctionMs ?? 0);
+    const [stoppedMs, startedMs] = [hasRunSince ? trustedMs : last.wallMs, runtime.wallMs()];
+    const reason = DOWNTIME_REASONS[last.hasStopped && !hasRunSince ? 'stopped' : 'crashed'];
+    const record = (correctionMs: number): void =>
+      recorder.downtime(reason, stoppedMs + (last.correctionMs ?? correctionMs), startedMs + correctionMs);
+    record(clocks.correctionMs ?? last.correctionMs ?? 0);
+    clocks.onFirstCorrection(record);
+  }
+
+  async saveIfDue(): Promise<void> {
+    const nowMs = this.#parts.runtime.now();
+    if (nowMs >= this.#dueMs && (await this.#file.save(this.#content(false)))) this.#dueMs = nowMs + SAVE_MS;
+  }
+
+  close(): Promise<void> {
+    return this.#file.close(this.#content(true));
+  }
+
+  #content(hasStopped: boolean): Uptime {
+    const { runtime, clocks } = this.#parts;
+    const { correctionMs } = clocks;
+    return {
+      format: 1,
+      wallMs: runtime.wallMs(),
+      ...(correctionMs !== undefined && { correctionMs }),
+      hasStopped,
+    };
+  }
+}

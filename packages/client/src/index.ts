@@ -3,11 +3,15 @@ export type { LogFormat, PartitionSettings } from '@mendlog/core/cluster';
 export type { Retention, RetentionRule } from '@mendlog/core/logs';
 export type { ConsistencyLevel, Level, WriteLevel, WriteOrder } from '@mendlog/core/quorum';
 export type {
+  AcknowledgedLoss,
+  DeepProgress,
   HealingEntry,
   HealingHistory,
   HealingIncident,
   HealthCheck,
   Jobs,
+  Loss,
+  Losses,
   PauseResult,
   ProofStatus,
   Verification,

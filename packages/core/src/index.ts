@@ -67,6 +67,7 @@ export { MemoryDisk, MemoryStore, type MemoryStoreOptions } from './memory-store
 export { checkCursor } from './ports/arrival-cursor.js';
 export { ArrivalListeners } from './ports/arrival-listeners.js';
 export { type CompleteStore, completeStore } from './ports/complete-store.js';
+export { corruptVersionsAround, damagedBlocks } from './ports/damaged-blocks.js';
 export { DISK_TROUBLES, type DiskTrouble } from './ports/disk-trouble.js';
 export type { Lineage } from './ports/lineage.js';
 export { type MembershipNote, NO_NOTES, type NodeNotes } from './ports/node-metadata.js';
@@ -101,7 +102,9 @@ export type {
   BlockExtent,
   BlockShipping,
   ChangeTracking,
+  CheckScope,
   CorruptVersions,
+  DamagedBlock,
   FingerprintSource,
   IntegrityFinding,
   IntegrityStep,

@@ -4,10 +4,12 @@ export type { AppRouter, NodeCalls } from './api/calls/all-calls.js';
 export type { AppRouterError } from './api/calls/call-pipeline.js';
 export type { Disks, Health, HealthCheck, Layout, Summary } from './api/calls/cluster/procedures.js';
 export type {
+  AcknowledgedLoss,
   HealingEntry,
   HealingHistory,
   HealingIncident,
   HealingLinks,
+  Losses,
 } from './api/calls/healing/history-shapes.js';
 export type { HealingLimit } from './api/calls/healing/procedures.js';
 export type { HintStats } from './api/calls/hints/procedures.js';
@@ -44,6 +46,7 @@ export type { Gateway, GatewayOptions } from './process/gateway/gateway.js';
 export { letHeapGrow } from './process/lifecycle/heap-growth.js';
 export type { MendlogNode } from './process/lifecycle/mendlog-node.js';
 export type { ConsumerState } from './protocol/consumer-messages.js';
-export type { MerkleTreePair, ProofStatus, Verification } from './protocol/proof-messages.js';
+export type { Loss } from './protocol/loss-messages.js';
+export type { DeepProgress, MerkleTreePair, ProofStatus, Verification } from './protocol/proof-messages.js';
 export type { ReadOutcome } from './protocol/record-service.js';
 export type { LimitOptions } from './settings/server-settings.js';

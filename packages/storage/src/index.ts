@@ -5,7 +5,7 @@ export { downgradeStore } from './conversion/downgrade-store.js';
 export { type MigrationOptions, migrateStore, needsMigration } from './conversion/migrate-store.js';
 export { type DataDirLock, lockDataDir } from './data-dir/data-dir-lock.js';
 export { readMeta, type StoreMeta } from './data-dir/meta-file.js';
-export { SetAsideStores } from './data-dir/set-aside.js';
+export { damagedPlaces, isWholeStore } from './data-dir/set-aside.js';
 export { secretOfFolder } from './data-dir/stored-secret.js';
 export { isUnused, openMigrated, openStore, setAsideUnused } from './open-store.js';
 export { type SalvageReport, salvageStore } from './salvage/salvage-store.js';

@@ -8,6 +8,7 @@ import { type MigrationOptions, migrateStore } from './conversion/migrate-store.
 import { lockDataDir } from './data-dir/data-dir-lock.js';
 import { setAside } from './data-dir/set-aside.js';
 import { LmdbStore, type ReplaceStore } from './store/lmdb-store.js';
+import { setDamagedStoreAside } from './store/record-damage.js';
 
 /** Migrates an earlier store format first. Rejects like migrateStore() and LmdbStore.open(). */
 export async function openMigrated(options: MigrationOptions, replace?: ReplaceStore): Promise<LmdbStore> {
@@ -18,7 +19,7 @@ export async function openMigrated(options: MigrationOptions, replace?: ReplaceS
 /** Rejects like openMigrated(), and with LOG_DAMAGED only if too many stores are set aside. */
 export function openStore(options: MigrationOptions): Promise<LmdbStore> {
   return openMigrated(options, (damage) => {
-    const place = setAside(options.dataDir, damage);
+    const place = setDamagedStoreAside(options.dataDir, damage);
     options.onDamage?.(
       `${damage.message}; mendlog salvage can export its intact records; it is set aside in ${place}, and this node starts empty`,
     );

@@ -1,4 +1,4 @@
-/** Defines `mendlog status`, `jobs`, `verify`, `repair`, `healing`, `history` and `hints`. */
+/** Defines `mendlog status`, `jobs`, `verify`, `losses`, `repair`, `healing`, `history` and `hints`. */
 
 import { type Command, Option } from 'commander';
 import { addJobCommands } from './job-flags.js';
@@ -20,9 +20,47 @@ export function addStatusAndRepairCommands(program: Command): void {
     .argument('[partition]', 'name of a partition (default: all partitions)')
     .description('compare all replicas without repairing them, and fail unless they are equal')
     .option('--status', 'only show when each partition was last verified and scrubbed')
-    .addHelpText('after', examples('mendlog verify', 'mendlog verify logs --json', 'mendlog verify --status'))
+    .addOption(
+      new Option(
+        '--deep',
+        'first read the stored bytes on every replica, and replace corrupt records',
+      ).conflicts('status'),
+    )
+    .addOption(
+      new Option(
+        '--rate <bytes>',
+        'with --deep: bytes per second that each node reads; 0 is no limit (default: 64M)',
+      )
+        .argParser(byteCount)
+        .conflicts('status'),
+    )
+    .addHelpText(
+      'after',
+      examples(
+        'mendlog verify',
+        'mendlog verify --deep --rate 20M',
+        'mendlog verify logs --json',
+        'mendlog verify --status',
+      ),
+    )
     .action((name, options) =>
       exec(async (signal) => (await import('../operating/verify.js')).runVerify(name, options, signal)),
+    );
+
+  const losses = program.command('losses').description('list and acknowledge losses of data');
+  clusterCommand(losses, 'list', { isDefault: true })
+    .description('list what is lost, with its partitions, IDs and times (default)')
+    .option('--all', 'include the losses that were acknowledged, and the damage that was repaired')
+    .addHelpText('after', examples('mendlog losses', 'mendlog losses --all --json'))
+    .action((options) =>
+      exec(async (signal) => (await import('../operating/losses.js')).runLosses(options, signal)),
+    );
+  clusterCommand(losses, 'acknowledge')
+    .argument('<id>', 'ID of the loss')
+    .description('accept a loss, so that status and verify stop reporting it; this changes no data')
+    .addHelpText('after', examples('mendlog losses acknowledge 5c1e09a7'))
+    .action((id, options) =>
+      exec(async (signal) => (await import('../operating/losses.js')).runAcknowledge(id, options, signal)),
     );
 
   clusterCommand(program, 'repair')

@@ -1,5 +1,7 @@
 /** `mendlog check`: verifies the integrity of a stopped node's data. */
+
 import { formatVersion } from '@mendlog/core';
+import { isOpenLoss } from '@mendlog/core/repair';
 import type { IntegrityFinding } from '@mendlog/storage';
 import { bytesInWords, counted } from '../terminal/format-numbers.js';
 import { MessagePrinter } from '../terminal/message-printer.js';
@@ -8,7 +10,7 @@ import { type FolderOptions, openStoppedNode, warnOfSetAsideStores } from './sto
 /** Maximum number of findings to print. */
 const SHOWN_MAX = 20;
 
-/** Returns 1 if anything is corrupt. Opening the store rebuilds a corrupt index. */
+/** Returns 1 if anything is corrupt, or a loss is not acknowledged. Opening the store rebuilds a corrupt index. */
 export async function runCheck(
   options: FolderOptions & { readonly partitions?: boolean },
   signal: AbortSignal,
@@ -22,6 +24,16 @@ export async function runCheck(
       if (records > 0) process.stdout.write(`${partition}\n`);
     return 0;
   }
+  // Corrupt records are counted below, and damage that this opening has found is reported already.
+  const earlier = node.store.losses.entries.filter(
+    (loss) => isOpenLoss(loss) && loss.cause !== 'corrupt records',
+  );
+  if (atOpening.length === 0)
+    atOpening.push(
+      ...earlier.map(
+        ({ cause }) => `writes may be missing (${cause}): start the node, and see mendlog losses`,
+      ),
+    );
   const printer = new MessagePrinter(process.stderr);
   const { isSound, records, bytes, findings, counts } = await node.store.verify({
     signal,

@@ -3,7 +3,7 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import { exportPartition } from '@mendlog/node/backup';
-import { LmdbStore, type SalvageReport, SetAsideStores, salvageStore } from '@mendlog/storage';
+import { damagedPlaces, LmdbStore, type SalvageReport, salvageStore } from '@mendlog/storage';
 import { TargetDirectory } from '@mendlog/storage/backup';
 import { counted } from '../terminal/format-numbers.js';
 import { type FolderOptions, storeOptionsOf } from './stopped-node.js';
@@ -16,7 +16,7 @@ export async function runSalvage(
   signal: AbortSignal,
 ): Promise<number> {
   const { dataDir, nodeId, kernel, secret } = storeOptionsOf(options);
-  for (const place of new SetAsideStores(dataDir).damaged)
+  for (const place of damagedPlaces(dataDir))
     warn(`this reads the current store; for the one that was set aside, give --data ${join(dataDir, place)}`);
   const { path: to } = new TargetDirectory(options.to);
   const scratch = join(to, 'unfinished');

@@ -5,11 +5,12 @@ import { codeOf, MendlogError, messageOf } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { dataDirOf } from '@mendlog/node/config';
 import {
+  damagedPlaces,
+  isWholeStore,
   type LmdbStore,
   type MigrationOptions,
   openMigrated,
   readMeta,
-  SetAsideStores,
   secretOfFolder,
 } from '@mendlog/storage';
 import { readConfig } from '../common/config.js';
@@ -47,9 +48,9 @@ export async function openStoppedNode(options: FolderOptions, onDamage = warn): 
 
 /** For commands that read the store: without this, one that started empty would look complete. */
 export function warnOfSetAsideStores({ dataDir }: StoppedNode): void {
-  for (const place of new SetAsideStores(dataDir).damaged)
+  for (const place of damagedPlaces(dataDir))
     warn(
-      `the damaged store in ${join(dataDir, place)} is left out; unless other replicas have its records, run mendlog salvage on it`,
+      `the damaged ${isWholeStore(place) ? 'store' : 'part of the store'} in ${join(dataDir, place)} is left out; unless other replicas have its records, run mendlog salvage on it`,
     );
 }
 

@@ -7,6 +7,7 @@ import { type ClusterOptions, connectCluster } from '../connection/connect-clust
 import { counted, shownUrl } from '../terminal/format-numbers.js';
 import { printRows } from '../terminal/table.js';
 import { printDisks } from './disk-status.js';
+import { warnOfLosses } from './losses.js';
 import { warnIfPaused } from './paused-repair.js';
 
 type NodeHealth = Health['nodes'][number];
@@ -31,6 +32,7 @@ export async function runStatus(
     const problem = (node: NodeHealth): string =>
       [...problems(node), ...repairProblems(node, nodes)].join('; ');
     printRows(nodes, { ...COLUMNS, problem }, options);
+    warnOfLosses(health);
     warnIfPaused(health);
     for (const { task, error } of health.failingGatewayTasks ?? [])
       process.stderr.write(`the gateway's task ${task} keeps failing: ${error}\n`);
@@ -71,6 +73,7 @@ function problems({
   steppedAside,
   isSilent,
   isOpen,
+  corruptRecords,
   lostRecords,
   lostStores = [],
   heldBack,
@@ -89,6 +92,7 @@ function problems({
     ...(clockAheadMs === 0 ? [] : [`its clock is ${clock}`]),
     ...failingTasks.map(({ task, error }) => `its task ${task} keeps failing: ${error.replace(/\s+/g, ' ')}`),
     ...(isIndexCorrupt ? ['its index is corrupt: restart it'] : []),
+    ...(corruptRecords === undefined ? [] : [`${counted(corruptRecords, 'corrupt record')} to repair`]),
     ...(lostRecords === undefined
       ? []
       : [

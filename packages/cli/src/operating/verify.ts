@@ -1,13 +1,19 @@
 /** `mendlog verify` and `mendlog repair --preview`: compare the replicas without repairing them. */
+
 import type { Client } from '@mendlog/client';
-import type { Health, ProofStatus, Verification } from '@mendlog/node';
+import { MendlogError } from '@mendlog/core';
+import type { DeepProgress, Health, ProofStatus, Verification } from '@mendlog/node';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
-import { counted } from '../terminal/format-numbers.js';
+import { bytesInWords, counted } from '../terminal/format-numbers.js';
+import { MessagePrinter } from '../terminal/message-printer.js';
 import { type Columns, printRows } from '../terminal/table.js';
+import { warnOfLosses } from './losses.js';
 import { warnIfPaused } from './paused-repair.js';
 
 export interface VerifyCommandOptions extends ClusterOptions {
   readonly status?: boolean;
+  readonly deep?: boolean;
+  readonly rate?: number;
 }
 
 const LISTED_MAX = 10_000;
@@ -18,15 +24,28 @@ export async function runVerify(
   options: VerifyCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
+  const { deep, rate: bytesPerSecondMax } = options;
+  if (bytesPerSecondMax !== undefined && !deep) throw new MendlogError('BAD_CONFIG', '--rate needs --deep');
   await using cluster = await connectCluster(options, signal);
   if (options.status) return await printTimes(cluster.client, { partition, signal }, options);
-  const result = await cluster.client.cluster.verify({ partition, limit: LISTED_MAX, signal });
+  const printer = new MessagePrinter(process.stderr);
+  const onProgress = ({ records, totalRecords, bytes }: DeepProgress): void =>
+    printer.progress(
+      `reading: ${Math.floor((100 * records) / Math.max(1, totalRecords))}%, ${bytesInWords(bytes)}`,
+    );
+  const result = await cluster.client.cluster
+    .verify({ partition, limit: LISTED_MAX, deep, bytesPerSecondMax, onProgress, signal })
+    .finally(() => printer.clear());
   if (options.json) process.stdout.write(`${JSON.stringify(result)}\n`);
   else {
-    // A node's own problem is stated once, instead of for each of its partitions.
+    if (result.deep !== undefined) process.stdout.write(`${readingOf(result.deep)}\n`);
+    // A loss, and a node's own problem, is stated once instead of for each replica.
+    const lost = new Set(
+      result.losses?.flatMap(({ partitions }) => partitions.map(({ partitionId }) => partitionId)),
+    );
     const rows = rowsOf(result).filter(
-      ({ node, missing, problem }) =>
-        missing > 0 || (problem && !result.nodes.some((one) => one.node === node)),
+      ({ partition: name, node, missing, problem }) =>
+        missing > 0 || (problem && !lost.has(name) && !result.nodes.some((one) => one.node === node)),
     );
     if (rows.length > 0)
       printRows(rows, { ...MISSING, first: (row) => row.firstMissing, problem: (row) => row.problem }, {});
@@ -67,7 +86,14 @@ function rowsOf({ partitions }: Verification) {
   );
 }
 
-function warnIncomplete({ nodes, partitions }: Verification): void {
+function readingOf({ records, bytes, corruptRecords }: DeepProgress): string {
+  const found =
+    corruptRecords === 0 ? 'none was corrupt' : `at least ${counted(corruptRecords, 'corrupt record')} found`;
+  return `${counted(records, 'record')} read on all replicas together (${bytesInWords(bytes)}): ${found}.`;
+}
+
+function warnIncomplete({ nodes, partitions, losses }: Verification): void {
+  warnOfLosses({ losses });
   const lines = nodes.map(({ node, problem }) => `${node} could not be verified: ${problem}`);
   const estimated = partitions.filter(({ isExact }) => !isExact).length;
   if (estimated > 0) lines.push(`The counts of ${counted(estimated, 'partition')} are estimates.`);
@@ -75,10 +101,15 @@ function warnIncomplete({ nodes, partitions }: Verification): void {
   for (const line of lines) process.stderr.write(`${line}\n`);
 }
 
-function conclusionOf({ isEqual, total, differing, uncompared }: Verification, health: Health): string {
+function conclusionOf(
+  { isEqual, total, differing, uncompared, losses }: Verification,
+  health: Health,
+): string {
   const checked = `${counted(total, 'partition')} checked`;
   if (isEqual)
     return total === 0 ? 'There are no partitions to verify.' : `${checked}: all replicas are equal.`;
+  if (losses !== undefined && differing === 0)
+    return `${checked}: a loss of data has not been acknowledged. See mendlog losses.`;
   const remedy = differing > 0 ? repairAdvice(health) : 'See mendlog status.';
   return `${checked}: ${differing} with differences, ${uncompared} not fully compared. ${remedy}`;
 }

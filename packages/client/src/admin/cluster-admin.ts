@@ -1,10 +1,12 @@
 /** Shows and changes the members of the cluster. A change runs on the nodes, and continues if its caller stops. */
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type {
+  AcknowledgedLoss,
   HealingHistory,
   HealingLimit,
   Jobs,
   JobsQuery,
+  Losses,
   MembershipPlan,
   MembershipRequest,
   MembershipStatus,
@@ -17,7 +19,7 @@ import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/node-pool.js';
 import { checkNames, namesOf } from '../option-names.js';
 import { CHANGE_OPTION_NAMES, type ChangeOptions } from './partition-options.js';
-import { callProof, type ProofOptions, type VerifyOptions } from './proof-calls.js';
+import { callProof, type ProofOptions, type VerifyOptions, verifyReplicas } from './proof-calls.js';
 import { onUpgraded, readUpgraded } from './read-upgraded.js';
 
 export interface WaitOptions extends ChangeOptions {
@@ -51,7 +53,14 @@ const OPTION_NAMES = namesOf<MembershipOptions>({
   onProgress: true,
   signal: true,
 });
-const VERIFY_NAMES = namesOf<VerifyOptions>({ partition: true, limit: true, signal: true });
+const VERIFY_NAMES = namesOf<VerifyOptions>({
+  partition: true,
+  deep: true,
+  bytesPerSecondMax: true,
+  onProgress: true,
+  limit: true,
+  signal: true,
+});
 const PROOF_NAMES = namesOf<ProofOptions>({
   partition: true,
   limit: true,
@@ -105,12 +114,23 @@ export class ClusterAdmin {
   /** Compares all replicas now, without repairing them. It also resolves if they differ: check `isEqual`. */
   async verify(options: VerifyOptions = {}): Promise<Verification> {
     checkNames('verify', options, VERIFY_NAMES);
-    const { partition: partitionId, limit, signal } = options;
-    return await callProof(
-      this.#pool,
-      ({ verify }, how) => verify.query({ partitionId, limit }, how),
+    return await verifyReplicas(this.#pool, options);
+  }
+
+  /** Lists the losses of data, newest first. Those with the status `lost` await `acknowledgeLoss`. */
+  losses({ signal }: ChangeOptions = {}): Promise<Losses> {
+    return readUpgraded(this.#pool, ({ healing }) => healing.losses.query(undefined, { signal }), {
+      what: 'listing losses',
       signal,
+    });
+  }
+
+  /** Accepts a loss, so that health and `verify` stop reporting it. It changes no data. Rejects with NOT_FOUND. */
+  acknowledgeLoss(id: string, { signal }: ChangeOptions = {}): Promise<AcknowledgedLoss> {
+    const send = onUpgraded(this.#pool, 'acknowledging a loss', ({ healing }) =>
+      healing.acknowledgeLoss.mutate({ id }, { signal }),
     );
+    return untilAborted(signal, () => this.#pool.request('', send));
   }
 
   /** Returns when the replicas of each partition were last verified equal, and when they were last scrubbed. */

@@ -1,19 +1,29 @@
 /** Sends a proof call, which any node of this release can serve for the whole cluster. */
-import type { NodeCalls } from '@mendlog/node';
+import { MendlogError, messageOf } from '@mendlog/core';
+import type { DeepProgress, NodeCalls, Verification } from '@mendlog/node';
 import type { NodePool } from '../connections/node-pool.js';
 import type { ChangeOptions } from './partition-options.js';
 import { readUpgraded } from './read-upgraded.js';
 
-/** Selects what `client.cluster.verify()` compares. */
-export interface VerifyOptions extends ChangeOptions {
+interface ProofSelection extends ChangeOptions {
   /** Defaults to all partitions. */
   readonly partition?: string | undefined;
   /** The number of partitions to list. Defaults to 100. The counts cover all. */
   readonly limit?: number | undefined;
 }
 
+/** Selects what `client.cluster.verify()` compares. */
+export interface VerifyOptions extends ProofSelection {
+  /** First reads and checks the stored bytes on every replica, and replaces corrupt records. Needs the permission `operate`. */
+  readonly deep?: boolean | undefined;
+  /** With `deep`: the uncompressed bytes that each node reads per second. Defaults to 64 MiB, and 0 is no limit. */
+  readonly bytesPerSecondMax?: number | undefined;
+  /** With `deep`: called about twice a second. */
+  readonly onProgress?: ((progress: DeepProgress) => void) | undefined;
+}
+
 /** Selects a page of `client.cluster.proof()`. */
-export interface ProofOptions extends VerifyOptions {
+export interface ProofOptions extends ProofSelection {
   /** Defaults to `name`, which is the only order with further pages. */
   readonly order?: 'name' | 'oldest' | undefined;
   /** The `next` of the previous page. */
@@ -22,6 +32,33 @@ export interface ProofOptions extends VerifyOptions {
 
 /** The node waits for hung replicas and for writes in flight. */
 const TIMEOUT_MS = 120_000;
+
+/** A deep verification takes one call for each part of its work. */
+export async function verifyReplicas(pool: NodePool, options: VerifyOptions): Promise<Verification> {
+  const { partition: partitionId, limit, deep, bytesPerSecondMax, onProgress, signal } = options;
+  for (let cursor: string | undefined; ; ) {
+    // Earlier releases refuse fields that they do not know, even undefined ones.
+    const input = {
+      partitionId,
+      limit,
+      ...(deep && { deep, cursor, waitMs: 0 }),
+      ...(bytesPerSecondMax !== undefined && { bytesPerSecondMax }),
+    };
+    const result = await callProof(pool, ({ verify }, how) => verify.query(input, how), signal).catch(
+      (thrown: unknown) => {
+        if (!deep || !/unrecognized key/i.test(messageOf(thrown))) throw thrown;
+        throw new MendlogError(
+          'UNAVAILABLE',
+          'a deep verification needs this release on all nodes: upgrade them',
+          { cause: thrown },
+        );
+      },
+    );
+    if (result.deep !== undefined) onProgress?.(result.deep);
+    if (result.next === undefined) return result;
+    cursor = result.next;
+  }
+}
 
 export function callProof<Result>(
   pool: NodePool,

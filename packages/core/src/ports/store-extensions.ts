@@ -21,13 +21,35 @@ export type IntegrityFinding =
   | { readonly kind: 'record'; readonly partition: string; readonly version: Version }
   /** The table of a log entry is corrupt. */
   | { readonly kind: 'entry'; readonly arrival: number }
-  /** The index disagrees with the log. It is rebuilt the next time the store opens. */
+  /** The index disagrees with the log. The store rebuilds it. */
   | { readonly kind: 'index'; readonly what: string };
 
 export interface IntegrityStep {
   readonly records: number;
   readonly bytes: number;
   readonly findings: readonly IntegrityFinding[];
+  /** Lets a later check continue after this step, also after a restart. */
+  readonly cursor?: string;
+}
+
+/** Limits a check of the store. An engine may ignore it, and check everything. */
+export interface CheckScope {
+  /** The cursor of the last step of an earlier check. */
+  readonly after?: string | undefined;
+  readonly includes?: ((partition: string) => boolean) | undefined;
+}
+
+/** The corrupt records of one block, without those that are trimmed. */
+export interface DamagedBlock {
+  readonly partition: string;
+  /** Unique in the store. */
+  readonly id: string;
+  readonly records: number;
+  /** The lowest and the highest counter of the corrupt records. */
+  readonly counters: IndexRange;
+  /** Bounds on their write times, if known. */
+  readonly written: { readonly fromMs: number; readonly toMs: number } | undefined;
+  versions(): Version[];
 }
 
 export interface CorruptVersions {
@@ -37,9 +59,17 @@ export interface CorruptVersions {
 
 export interface StoreIntegrity {
   /** Verifies everything on disk in small steps, and marks what is corrupt. */
-  checkSteps(): Iterator<IntegrityStep>;
+  checkSteps(scope?: CheckScope): Iterator<IntegrityStep>;
   /** The records marked as corrupt. They are listed, but not returned, until they are stored again. */
   damaged(): CorruptVersions[];
+  /** All of those records, by block. An engine that has this may cut the lists of `damaged` short. */
+  damagedBlocks?(): DamagedBlock[];
+  /** The partitions with unchecked blocks in a file in which corruption was found. */
+  suspectPartitions?(): string[];
+  /** Checks those blocks, one per step. */
+  checkSuspects?(): Iterable<IntegrityStep>;
+  /** Whether the index is corrupt now. Without it, a finding counts until a later check is clean. */
+  isIndexCorrupt?(): boolean;
   /** How often a record was stored again since the store was opened. Needed by engines that set `TailPage.unreadable`. */
   rewrites?(partition: string): number;
   /** Persists the corruption marks. */

@@ -120,6 +120,22 @@ export {
   incidentWithin,
 } from './history/incidents.js';
 export { mergeEntries, withDepartures } from './history/merge-entries.js';
+export { counted, listed } from './history/phrases.js';
+export { rangesOfBlocks, recordsIn, unacknowledged, withCorruption } from './loss/corrupt-records.js';
+export { judgeMissingWrites, type RecoveredStore, withoutReturned } from './loss/judge-missing-writes.js';
+export {
+  type HeldPartition,
+  isOpenLoss,
+  LOSS_CAUSES,
+  LOSS_ENTRIES_MAX,
+  LOSS_STATUSES,
+  type LossEntry,
+  type LossStorage,
+  type LostRange,
+  lossEntry,
+  type NodeLoss,
+  withLossEntry,
+} from './loss/loss-entry.js';
 export { branchesAt, treeShape } from './proof/digest-tree.js';
 export {
   type CompleteListing,

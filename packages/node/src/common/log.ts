@@ -29,9 +29,9 @@ function withMessage(fields: Readonly<Record<string, unknown>>): object {
   );
 }
 
-/** Adapts an application's logger to the argument order of `Log`. Defaults to a silent logger. */
+/** Adapts an application's logger to the argument order of `Log`. Without one, only a loss of data is reported. */
 export function logOf(given: Log | undefined): Log {
-  if (!given || !isPino(given)) return given ?? silentLog;
+  if (!given || !isPino(given)) return given ?? lossWarnings;
   const pino: PinoLike = given;
   return {
     debug: (message, fields = {}) => pino.debug(withMessage(fields), message),
@@ -42,3 +42,13 @@ export function logOf(given: Log | undefined): Log {
 
 /** A logger that discards everything. */
 export const silentLog: Log = { debug() {}, info() {}, warn() {} };
+
+/** The `code` of the log line, and of the process warning, about a loss of data. */
+export const DATA_LOSS_WARNING = 'MENDLOG_DATA_LOSS';
+
+const lossWarnings: Log = {
+  ...silentLog,
+  warn(_, { code, what } = {}) {
+    if (code === DATA_LOSS_WARNING) process.emitWarning(`Mendlog: ${what}`, { code });
+  },
+};

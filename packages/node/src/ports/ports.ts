@@ -1,6 +1,7 @@
 /** Replication's interfaces to the outside world. `createNode` supplies real ports, the simulator fakes. */
 
 import type { DigestKernel, Lineage, NodeNotes, Store } from '@mendlog/core';
+import type { LossStorage } from '@mendlog/core/repair';
 import type { Matcher } from '@mendlog/query';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import type { Log } from '../common/log.js';
@@ -13,6 +14,8 @@ export interface StoragePorts {
   readonly notes: NodeNotes;
   /** Missing for a custom engine. */
   readonly lineage?: Lineage | undefined;
+  /** Missing for a custom engine, whose node remembers losses only while it runs. */
+  readonly lossStorage?: LossStorage | undefined;
   /** Where the records are, for error messages. */
   readonly place: string;
 }

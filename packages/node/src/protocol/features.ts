@@ -15,6 +15,7 @@ const FLAGS = [
   'hasRules', // stores and applies retention rules
   'hasSearchBatches', // `names`, `outlines` and `filterParts`
   'hasOffers', // `offer`, and the rate limit of healing
+  'hasLosses', // keeps a record of losses; `scanBytes` and `acknowledgeLoss`
 ] as const;
 
 export type FeatureFlags = { readonly [Flag in (typeof FLAGS)[number]]?: true };

@@ -1,6 +1,6 @@
 /** The healing history as it is stored and sent. */
 import type { LINK_STATES } from '@mendlog/core/cluster';
-import { ENTRY_KINDS, ENTRY_PARTITIONS_MAX, type HistoryEntry } from '@mendlog/core/repair';
+import { ENTRY_KINDS, ENTRY_PARTITIONS_MAX, type HistoryEntry, type NodeLoss } from '@mendlog/core/repair';
 import { z } from 'zod';
 import { Counter, NodeId } from './schemas.js';
 
@@ -38,6 +38,8 @@ export interface HeldHistory {
   readonly entries: readonly HistoryEntry[];
   /** What is wrong with the node's history file. */
   readonly problems: readonly string[];
+  /** The node's record of losses. Earlier releases keep none. */
+  readonly losses?: readonly NodeLoss[];
 }
 
 /** What the transfers that a node drives have moved between it and one peer. */

@@ -2,6 +2,7 @@
 
 import type { DiskTrouble } from '@mendlog/core';
 import type { AsideReason } from '@mendlog/core/cluster';
+import type { NodeLoss } from '@mendlog/core/repair';
 import type { FailingTask } from '@mendlog/transport/tasks';
 
 /** The progress of a recovering store, which counts towards a partition's quorums once it has caught up. */
@@ -50,15 +51,19 @@ export interface NodeTotals {
   /** Its disk reports no error, but hangs or is far slower than those of the other nodes. */
   readonly flushes?: 'stalled' | 'slow' | undefined;
   readonly steppedAside?: AsideReason | undefined;
+  /** The losses that await an operator. */
+  readonly losses?: readonly NodeLoss[] | undefined;
+  /** The corrupt records that await their repair. */
+  readonly corruptRecords?: number | undefined;
   readonly lostRecords?: LostRecords | undefined;
-  /** Damaged stores in the data directory whose records no replica has, until an operator removes them. */
+  /** Damaged stores in the data directory whose records no replica has, until the loss is acknowledged. */
   readonly lostStores?: string[] | undefined;
   readonly failingTasks?: FailingTask[] | undefined;
   readonly heldBack?: HeldBack | undefined;
   readonly heldByKeys?: HeldByKeys | undefined;
   /** Its configured zone, by which replicas are not placed until the next membership change. */
   readonly unappliedZone?: string | undefined;
-  /** A restart rebuilds the index. */
+  /** Set while the index is corrupt. The store rebuilds it. */
   readonly isIndexCorrupt?: true | undefined;
   /** The node is reachable from other machines, and requires no token from them. */
   readonly isOpen?: true | undefined;

@@ -1,6 +1,7 @@
 /** What nodes tell each other, and their callers, about whether replicas are equal. */
-import type { Matched } from '@mendlog/core/repair';
+import type { Matched, NodeLoss } from '@mendlog/core/repair';
 import { z } from 'zod';
+import { LossShape } from './loss-messages.js';
 import { Counter, NodeId, PartitionId, Unreachable, VersionText } from './schemas.js';
 
 /** Why a replica cannot be shown to equal the others. */
@@ -10,12 +11,40 @@ export type ReplicaProblem = z.infer<typeof Problem>;
 export interface ProofReport {
   /** Applies to all of the node's partitions. */
   readonly problem: ReplicaProblem | undefined;
-  /** The partitions with records that are known to be corrupt. */
+  /** The partitions with corrupt or lost records, or with blocks in a damaged file that are not checked yet. */
   readonly corrupt: readonly string[];
+  /** The losses that await an operator. */
+  readonly losses?: readonly NodeLoss[];
   /** `nodes` are those that its divergence detector compares. */
   readonly matched?: (Matched & { readonly nodes: readonly string[] }) | undefined;
   /** When its last complete scrub began; 0 for never. */
   readonly scrubbedAtMs: number;
+}
+
+/** Continues a node's part in a deep verification. */
+export interface ScanRequest {
+  readonly id: string;
+  readonly partitionId?: string | undefined;
+  readonly within?: string | undefined;
+  /** 0 is no limit. */
+  readonly bytesPerSecondMax: number;
+}
+
+const DeepProgressShape = z.object({
+  /** The records that have been read, and those to read. Each replica counts. */
+  records: z.int(),
+  totalRecords: z.int(),
+  /** Their uncompressed size, and that of the index. */
+  bytes: z.int(),
+  /** The records that were corrupt when they were read. Those of which a replica has an intact copy are replaced. */
+  corruptRecords: z.int(),
+});
+/** How far a deep verification has got. */
+export type DeepProgress = z.infer<typeof DeepProgressShape>;
+
+export interface ScanProgress extends DeepProgress {
+  /** The node has read everything, and repaired what it can. */
+  readonly isDone: boolean;
 }
 
 /** What one replica knows of a partition. A time of 0 means never. */
@@ -56,7 +85,7 @@ export const ProofStatusShape = z.object({
 export type ProofStatus = z.infer<typeof ProofStatusShape>;
 
 export const VerificationShape = z.object({
-  /** Every replica was compared, and none differs. */
+  /** Every replica was compared, none differs, and no loss awaits an operator. */
   isEqual: z.boolean(),
   total: z.int(),
   differing: z.int(),
@@ -65,6 +94,11 @@ export const VerificationShape = z.object({
   startedAt: z.string(),
   durationMs: z.number(),
   nodes: z.array(z.object({ node: NodeId, problem: Problem })),
+  /** The unacknowledged losses that may concern these partitions. Absent if there are none. */
+  losses: z.array(LossShape).optional(),
+  deep: DeepProgressShape.optional(),
+  /** Present while a deep verification is still reading, and has compared nothing. Repeat the call with it as `cursor`. */
+  next: z.string().optional(),
   /** Those that differ or are uncompared, with the most missing records first. */
   partitions: z.array(
     z.object({

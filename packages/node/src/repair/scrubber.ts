@@ -1,23 +1,22 @@
 /**
  * Repeatedly scans the store at low priority and verifies the data on disk, within a byte and time budget per
- * tick. The store marks corrupt records, and anti-entropy/corruption-repair.ts repairs them.
+ * tick. The store marks corrupt records, and anti-entropy/corruption-repair.ts repairs them. A scan and the pause
+ * after it both continue across restarts.
  */
 
-import type { IntegrityFinding, IntegrityStep } from '@mendlog/core';
+import type { CheckScope, IntegrityFinding, IntegrityStep } from '@mendlog/core';
 import { formatVersion, type StoreIntegrity, toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf, UNFINISHED } from '@mendlog/transport/tasks';
 import type { Log } from '../common/log.js';
 import type { NodeSettings } from '../settings/node-settings.js';
 
-type ScrubbedStore = Pick<StoreIntegrity, 'checkSteps' | 'damaged'>;
-
 type ScrubOptions = NodeSettings['scrub'];
 
 interface ScrubberOptions extends ScrubOptions {
   readonly runtime: Runtime;
-  readonly store: ScrubbedStore;
-
+  readonly clocks: { commonMs(): number };
+  readonly store: Pick<StoreIntegrity, 'checkSteps' | 'checkSuspects' | 'isIndexCorrupt'>;
   readonly log: Log;
 }
 
@@ -27,14 +26,19 @@ export interface ScrubCounts {
   readonly records: number;
   /** Findings by kind, counted once per scan. */
   readonly found: Readonly<Record<IntegrityFinding['kind'], number>>;
-  /** Corrupt records that are awaiting repair. */
-  readonly damaged: number;
+}
+
+/** What a restart must not forget. */
+export interface ScrubPosition {
+  /** When the current scan began, or else the current pause. */
+  readonly sinceMs: number;
+  /** Set during a scan, if the engine can continue one. */
+  readonly cursor?: string | undefined;
 }
 
 const TICK_MS = 100;
-/** The time budget of a tick, so that other work gets the thread. One step takes well under 1 ms. */
+/** The time budget of a tick, so that other work gets the thread. */
 const TICK_WORK_MS = 5;
-
 const ERROR_PAUSE_MS = 10_000;
 
 export class Scrubber {
@@ -42,9 +46,12 @@ export class Scrubber {
   readonly #options: ScrubberOptions;
   readonly #ticks: Task;
   #steps: Iterator<IntegrityStep> | undefined;
+  #position: ScrubPosition;
   #beginsAtMs: number;
-  #walkBeganAtMs = 0;
+  /** Negative after a step that was larger than the budget of its tick. */
+  #bytesLeft = 0;
   #scrubbedAtMs: number | undefined;
+  #hasIndexFinding = false;
   #walks = 0;
   #records = 0;
   readonly #found = { record: 0, entry: 0, index: 0 };
@@ -52,6 +59,7 @@ export class Scrubber {
   constructor(options: ScrubberOptions) {
     this.#options = options;
     this.#runtime = options.runtime;
+    this.#position = { sinceMs: options.clocks.commonMs() };
     this.#beginsAtMs = this.#runtime.now() + options.pauseMs;
     const intervalMs = options.bytesPerSecondMax > 0 ? TICK_MS : 0;
     this.#ticks = tasksOf(this.#runtime)
@@ -60,13 +68,45 @@ export class Scrubber {
   }
 
   get counts(): ScrubCounts {
-    const damaged = recordsOf(this.#options.store.damaged());
-    return { walks: this.#walks, records: this.#records, found: { ...this.#found }, damaged };
+    return { walks: this.#walks, records: this.#records, found: { ...this.#found } };
   }
 
-  /** The wall-clock time at which the last complete scan of this process began. */
+  /** When the last scan that this process has completed began. */
   get scrubbedAtMs(): number | undefined {
     return this.#scrubbedAtMs;
+  }
+
+  get isIndexCorrupt(): boolean {
+    return this.#options.store.isIndexCorrupt?.() ?? this.#hasIndexFinding;
+  }
+
+  get position(): ScrubPosition {
+    return this.#position;
+  }
+
+  /** Continues where an earlier process of the same store has stopped. Call before the first tick. */
+  resume({ sinceMs, cursor }: ScrubPosition): void {
+    const { clocks, pauseMs } = this.#options;
+    const nowMs = clocks.commonMs();
+    if (sinceMs > nowMs) return;
+    this.#position = { sinceMs, cursor };
+    this.#beginsAtMs = this.#runtime.now() + (cursor === undefined ? pauseMs - (nowMs - sinceMs) : 0);
+  }
+
+  /** The steps of a check, whose findings are counted and logged. One of the whole store counts as a scrub. */
+  *check(scope: CheckScope, beganAtMs = this.#options.clocks.commonMs()): Generator<IntegrityStep> {
+    const steps = this.#options.store.checkSteps(scope);
+    const indexFindings = this.#found.index;
+    yield* this.#noted({ [Symbol.iterator]: () => steps });
+    // A corrupt index ends a check early.
+    if (scope.includes !== undefined || this.#found.index > indexFindings) return;
+    this.#hasIndexFinding = false;
+    this.#scrubbedAtMs = beganAtMs;
+  }
+
+  /** The steps that check the rest of the files in which corruption was found. */
+  checkSuspects(): Iterable<IntegrityStep> {
+    return this.#noted(this.#options.store.checkSuspects?.() ?? []);
   }
 
   close(): void {
@@ -77,7 +117,8 @@ export class Scrubber {
   #tick(): typeof UNFINISHED | undefined {
     const walks = this.#walks;
     try {
-      if (this.#runtime.now() >= this.#beginsAtMs) this.#work();
+      if (this.#runtime.now() >= this.#beginsAtMs && this.#options.store.isIndexCorrupt?.() !== true)
+        this.#work();
     } catch (thrown) {
       this.#steps = undefined;
       this.#beginsAtMs = this.#runtime.now() + Math.max(this.#options.pauseMs, ERROR_PAUSE_MS);
@@ -88,39 +129,52 @@ export class Scrubber {
   }
 
   #work(): void {
-    const { store, bytesPerSecondMax, pauseMs } = this.#options;
+    const { clocks, bytesPerSecondMax, pauseMs } = this.#options;
     const endsAtMs = this.#runtime.now() + TICK_WORK_MS;
-    let bytes = (bytesPerSecondMax * TICK_MS) / 1000;
-    if (this.#steps === undefined) this.#walkBeganAtMs = this.#runtime.wallMs();
-    this.#steps ??= store.checkSteps();
-    while (bytes > 0 && this.#runtime.now() < endsAtMs) {
+    this.#bytesLeft = Math.min(0, this.#bytesLeft) + (bytesPerSecondMax * TICK_MS) / 1000;
+    if (this.#steps === undefined && this.#position.cursor === undefined)
+      this.#position = { sinceMs: clocks.commonMs() };
+    const { sinceMs, cursor } = this.#position;
+    this.#steps ??= this.check({ after: cursor }, sinceMs);
+    while (this.#bytesLeft > 0 && this.#runtime.now() < endsAtMs) {
       const step = this.#steps.next();
       if (step.done === true) {
         this.#steps = undefined;
         this.#walks++;
-        this.#scrubbedAtMs = this.#walkBeganAtMs;
+        this.#position = { sinceMs: clocks.commonMs() };
         this.#beginsAtMs = this.#runtime.now() + pauseMs;
         return;
       }
-      bytes -= step.value.bytes;
+      this.#position = { sinceMs, cursor: step.value.cursor };
+      this.#bytesLeft -= step.value.bytes;
       this.#records += step.value.records;
-      for (const finding of step.value.findings) this.#note(finding);
     }
   }
 
-  #note(finding: IntegrityFinding): void {
-    const { log } = this.#options;
-    this.#found[finding.kind]++;
-    if (finding.kind === 'record') {
-      const { partition, version } = finding;
-
-      log.warn('scrub found a corrupt record', { partition, version: formatVersion(version) });
-    } else if (finding.kind === 'entry') {
-      log.warn('scrub found a corrupt log entry', { arrival: finding.arrival });
-    } else log.warn('the index is corrupt and will be rebuilt at the next start', { what: finding.what });
+  *#noted(steps: Iterable<IntegrityStep>): Generator<IntegrityStep> {
+    for (const step of steps) {
+      this.#note(step.findings);
+      yield step;
+    }
   }
-}
 
-function recordsOf(damaged: ReturnType<ScrubbedStore['damaged']>): number {
-  return damaged.reduce((sum, { versions }) => sum + versions.length, 0);
+  /** Logs one line for the corrupt records of a step. */
+  #note(findings: readonly IntegrityFinding[]): void {
+    const { log } = this.#options;
+    for (const finding of findings) {
+      this.#found[finding.kind]++;
+      this.#hasIndexFinding ||= finding.kind === 'index';
+      if (finding.kind === 'entry') log.warn('scrub found a corrupt log entry', { arrival: finding.arrival });
+      if (finding.kind === 'index')
+        log.warn('the index is corrupt and will be rebuilt', { what: finding.what });
+    }
+    const corrupt = findings.filter((finding) => finding.kind === 'record');
+    if (corrupt[0] === undefined) return;
+    const { partition, version } = corrupt[0];
+    log.warn('scrub found a corrupt record', {
+      partition,
+      version: formatVersion(version),
+      records: corrupt.length,
+    });
+  }
 }

@@ -1,161 +1,255 @@
-// One node of a cluster that uses every feature starts with a damaged directory: nothing is lost, and nothing returns.
+// Each seed damages one kind of file on one, some or all nodes, after a clean stop or a kill. Afterwards:
+//
+//   1. If a deep verification passes, every acknowledged record is readable on every replica, and none that was removed.
+//   2. A partition of which one replica was intact and complete is complete on all of them. No loss names it unless a
+//      majority of its replicas was damaged.
+//   3. Whatever is missing or has returned lies within a reported loss, whose count is true.
+//   4. Kills and power cuts alone raise no alarm.
+//
+// Two kinds of damage leave no evidence, and are exempt where they hit a majority (docs/details/recovery.md):
+//
+//   - After a kill, a journal that ends early but is otherwise whole, because it is an older copy, its last commits
+//     were zeroed, or its last commit is corrupt like a torn one.
+//   - An older tokens.json. The sweep compares tokens and partition options only if a minority was damaged.
 
-import { writeFileSync } from 'node:fs';
-import { crc32 } from 'node:zlib';
-import { listingEntries, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
-import { catalogEntryText } from '@mendlog/core/cluster';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Client, createClient, type Loss } from '@mendlog/client';
 import { Seeded } from '@mendlog/core/conformance';
 import { expect, test, vi } from 'vitest';
 import { replay, SEED, scaled } from '../../../../tests/support/seed.js';
-import { copyAsCrashed } from '../../../storage/test/support/crash-image.js';
-import { eventually } from '../../../storage/test/support/eventually.js';
 import { filesOf } from '../../../storage/test/support/files-of.js';
-import { lineOf } from '../../../storage/test/support/log-lines.js';
-import { damageAtRandom } from '../../../storage/test/support/random-damage.js';
-import { counters, frame, frameOf, groupOf } from '../../../storage/test/support/records.js';
-import { storedBlocks } from '../../../storage/test/support/spoil-frame.js';
+import { chooseDamage, cutPower, inflict, journalOf } from '../../../storage/test/support/random-damage.js';
+import { silentLog } from '../../src/common/log.js';
 import { contentsOf, TestCluster } from '../support/test-cluster.js';
+import {
+  build,
+  EXPECTED,
+  LATE_PARTITIONS,
+  LOGS,
+  OLDER_IMAGES,
+  PARTITIONS,
+  readableOn,
+  settingsOn,
+} from './sweep-cluster.js';
 
-const ROUNDS = scaled(24);
-const ALL = { consistency: 'ALL' } as const;
-const PARTITIONS = ['events', 'keys', 'pair', 'dropped', 'retried', 'compressed', 'raw', 'columns'];
-const LINES = counters(1, 15).map((i) => `line ${i} `.repeat(160));
-const LOGS = counters(1, 600).map(lineOf);
-
-/** Leaves the directories of a crash in crashed-ID, and of a clean stop in stopped-ID. n3 has missed the last changes. */
-async function build(cluster: TestCluster) {
-  await cluster.withClient(async (client) => {
-    await client.partition('compressed').appendMany(LINES, ALL);
-    await client.partition('columns').appendMany(LOGS, ALL);
-    await client.partition('raw').putMany(
-      LINES.map((line, i) => [`k${i}`, line]),
-      ALL,
-    );
-  });
-  await cluster.stopAll();
-  const inFiles = storedBlocks(cluster.dataDirOf('n1')).filter((block) => block?.file);
-  expect(new Set(inFiles.map((block) => block?.encoding))).toEqual(new Set([1, 2, 4]));
-  await cluster.startAll();
-  const revoked = await cluster.withClient(async (client) => {
-    const [events, keys] = [client.partition('events'), client.partition('keys')];
-    await client.createPartition('pair', { replicationFactor: 2, retention: { maxRecords: 5000 } });
-    for (const name of ['events', 'dropped']) await client.partition(name).appendMany(counters(1, 120), ALL);
-    await events.trim(30);
-    await client.partition('dropped').drop();
-    const retried = frameOf(1, '1', { append: { id: new Uint8Array(16).fill(1), attempt: 1 } });
-    for (const id of cluster.ids)
-      await cluster.storeOnlyOn(id, [groupOf('retried', [retried, frame(2, '2')])]);
-    await client.partition('retried').trim(1);
-    await keys.putMany(
-      counters(1, 60).map((i) => [`k${i}`, i]),
-      ALL,
-    );
-    for (const i of counters(1, 10)) await keys.delete(`k${i}`, ALL);
-    await cluster.purge('keys');
-    await client.partition('pair').appendMany(counters(1, 40));
-    for (const id of cluster.ids)
-      await cluster.ask(id, ({ peer }) => peer.repair.mutate({ partition: 'keys', reason: 'manual' }));
-    await client.createToken('valid', { read: ['*'] });
-    return await client.createToken('revoked', { read: ['*'] });
-  });
-  await cluster.stop('n3');
-  await cluster.withClient(async (client) => {
-    await client.revokeToken(revoked.id);
-    await client.partition('events').configure({ retention: { maxRecords: 9000 } });
-    await client.partition('events').trim(40);
-    for (const i of counters(11, 15)) {
-      await client.partition('keys').delete(`k${i}`);
-      await client.partition('keys').put(`k${i + 10}`, 'new');
-      await client.partition('events').append(`late ${i}`);
-    }
-  });
-  for (const id of cluster.ids) copyAsCrashed(cluster.dataDirOf(id), cluster.dataDirOf(`crashed-${id}`));
-  await cluster.stopAll();
-  for (const id of cluster.ids) cluster.copy(id, `stopped-${id}`);
-}
-
-const texts = (values: unknown[]) => values.map(String).sort();
-const EXPECTED = [
-  texts([...counters(41, 120), ...counters(11, 15).map((i) => `late ${i}`)]),
-  texts(counters(16, 60).map((i) => `k${i}=${i > 20 && i <= 25 ? 'new' : i}`)),
-  texts(counters(1, 40)),
-  [],
-  ['2'],
-  texts(LINES),
-  texts(LINES.map((line, i) => `k${i}=${line}`)),
-  texts(LOGS),
+const SEEDS = Array.from({ length: scaled(40) }, (_, i) => SEED + i);
+/** `turns` are the remainders of their seeds, divided by 8. */
+const LAYOUTS = [
+  { nodes: 1, factor: 1, turns: [0, 1] },
+  { nodes: 3, factor: 1, turns: [2] },
+  { nodes: 3, factor: 2, turns: [3] },
+  { nodes: 3, factor: 3, turns: [4, 5, 6, 7] },
 ];
+const PATIENCE = { timeout: 30_000, interval: 100 };
 
-/** What one node has by itself. */
-function stateOf(cluster: TestCluster, id: string) {
-  return cluster.ask(id, async ({ peer }) => {
-    const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1000 };
-    const { listings } = await peer.list.query({
-      ranges: PARTITIONS.map((partition) => ({ partition, range })),
-    });
-    const frames = await Promise.all(
-      listings.map(async (listing, i) => {
-        const versions = listingEntries(listing, range).map(({ version }) => version);
-        const { packed, unread } = await peer.frames.query({ partition: PARTITIONS[i] ?? '', versions });
-        return `${versions.length} records, ${unread.length} unread, ${crc32(packed)}`;
-      }),
-    );
-    const { entries } = await peer.catalog.query({ after: '', limit: 100 });
-    const { tokens } = await peer.tokens.query(undefined);
-    return { frames, catalog: entries.map(catalogEntryText), tokens };
+type Sweep = Awaited<ReturnType<typeof prepare>>;
+type Round = ReturnType<typeof damage>;
+
+async function prepare(cluster: TestCluster, factor: number) {
+  const replicas = await build(cluster, factor);
+  await cluster.withClient(async (client) => {
+    await vi.waitFor(async () => expect((await client.cluster.verify()).isEqual).toBe(true), PATIENCE);
+    for (const name of PARTITIONS) expect(await contentsOf(client, name, 'ALL')).toEqual(EXPECTED[name]);
+  });
+  const healthy = await Promise.all(cluster.ids.map((id) => readableOn(cluster, id)));
+  return { cluster, factor, replicas, healthy, settings: await settingsOn(cluster, 'n1') };
+}
+
+function damage({ cluster }: Sweep, seed: number) {
+  const random = new Seeded(seed);
+  const isUndamaged = random.percent(8);
+  const image = isUndamaged ? 'crashed' : random.of(['crashed', 'stopped']);
+  for (const id of cluster.ids) cluster.copy(`${image}-${id}`, id);
+  const first = random.below(cluster.ids.length);
+  const chosen = [...cluster.ids, ...cluster.ids].slice(first, first + random.between(1, cluster.ids.length));
+  if (isUndamaged) {
+    for (const id of chosen)
+      if (!existsSync(join(cluster.dataDirOf(id), 'stopped.json'))) cutPower(cluster.dataDirOf(id), random);
+    return { story: `power cut on ${chosen}`, victims: [], unaware: [] };
+  }
+  const older = random.of(OLDER_IMAGES);
+  const [common, isMixed] = [chooseDamage(cluster.dataDirOf('n1'), random), random.percent(20)];
+  const faults = chosen.map((id) => {
+    const dirs = { dataDir: cluster.dataDirOf(id), olderDir: cluster.dataDirOf(`${older}-${id}`) };
+    return `${id} ${inflict(isMixed ? chooseDamage(dirs.dataDir, random) : common, dirs, random)}`;
+  });
+  const unaware = chosen.filter(
+    (id) =>
+      image === 'crashed' && journalEndsEarly(cluster.dataDirOf(`crashed-${id}`), cluster.dataDirOf(id)),
+  );
+  return { story: `${image} (older: ${older}), ${faults.join(', ')}`, victims: chosen, unaware };
+}
+
+function journalEndsEarly(intactDir: string, dataDir: string): boolean {
+  const before = journalOf(intactDir);
+  const after = journalOf(dataDir, before.layout.salt);
+  return after.isWhole && (after.commits.at(-1)?.sequence ?? 0) < (before.commits.at(-1)?.sequence ?? 0);
+}
+
+/** A node refuses a damaged meta.json, and changes nothing until it is told to recover. */
+async function start(cluster: TestCluster, id: string, { story }: Round): Promise<void> {
+  const before = filesOf(cluster.dataDirOf(id));
+  await cluster.start(id).catch(async (error) => {
+    if (!story.includes('meta.json')) throw error;
+    expect(error).toMatchObject({ code: 'FORMAT_UNKNOWN', message: expect.stringContaining('--recover') });
+    expect(filesOf(cluster.dataDirOf(id))).toEqual(before);
+    await cluster.start(id, { recover: true });
   });
 }
 
-test('corruption sweep: every write acknowledged by a majority survives on every node', {
-  timeout: 60_000 + ROUNDS * 10_000,
-}, async () => {
-  await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } });
-  await build(cluster);
-  await cluster.startAll();
-  await eventually(
-    { for: 'the hints to be replayed' },
-    () => stateOf(cluster, 'n3'),
-    ({ frames, tokens, catalog }) =>
-      /^85 .*\n50 /.test(frames.join('\n')) &&
-      tokens.some(({ revoked }) => revoked) &&
-      catalog.join().includes('9000'),
-  );
-  for (const name of PARTITIONS) await cluster.contents(name, 'ALL');
-  const states = () => Promise.all(cluster.ids.map((id) => stateOf(cluster, id)));
-  const healthy = await states();
-  for (let seed = SEED; seed < SEED + ROUNDS; seed++) {
-    await cluster.stopAll();
-    const random = new Seeded(seed);
-    const [image, victim] = [random.of(['crashed', 'stopped']), random.of(cluster.ids)];
-    for (const id of cluster.ids) cluster.copy(`${image}-${id}`, id);
-    const damage = damageAtRandom(cluster.dataDirOf(victim), random);
-    const story = `${image} ${victim}, ${damage}; ${replay('corruption-sweep', seed)}`;
-    // Unbuffered, in case LMDB ends the process.
-    if (process.env.MENDLOG_TEST_SCALE !== undefined) writeFileSync(1, `${story}\n`);
-    const before = damage.includes('meta.json') ? filesOf(cluster.dataDirOf(victim)) : undefined;
-    const check = async () => {
-      await cluster.startAll().catch(async (error) => {
-        if (before === undefined) throw error;
-        expect(error).toMatchObject({
-          code: 'FORMAT_UNKNOWN',
-          message: expect.stringContaining('--recover'),
-        });
-        expect(filesOf(cluster.dataDirOf(victim))).toEqual(before);
-        await cluster.start(victim, { recover: true });
-      });
-      await cluster.allSeen();
-      const { total } = await cluster.withClient((client) => client.count('columns', 'request:*7'));
-      expect(total).toBe(LOGS.filter((line) => JSON.parse(line).request.endsWith('7')).length);
-      expect(
-        await cluster.withClient((client) =>
-          Promise.all(PARTITIONS.map((name) => contentsOf(client, name, 'QUORUM'))),
-        ),
-      ).toEqual(EXPECTED);
-      await vi.waitFor(async () => expect(await states()).toEqual(healthy), {
-        timeout: 20_000,
-        interval: 150,
-      });
+/** What the replicas lack of the acknowledged records, and what they have beside them. */
+async function differences({ cluster, factor, replicas, healthy }: Sweep, { victims, unaware }: Round) {
+  const states = await Promise.all(cluster.ids.map((id) => readableOn(cluster, id)));
+  return [...replicas].map(([name, nodes]) => {
+    const [missing, returned] = [new Map<string, { id: number; timeMs: number }>(), new Set<string>()];
+    for (const i of nodes.map((id) => cluster.ids.indexOf(id))) {
+      const [expected, actual] = [healthy[i]?.get(name), states[i]?.get(name)];
+      for (const [key, record] of expected ?? []) if (!actual?.has(key)) missing.set(key, record);
+      for (const [key] of actual ?? []) if (!expected?.has(key)) returned.add(key);
+    }
+    const complete = nodes.filter((id) => !(factor === 3 && id === 'n3' && LATE_PARTITIONS.includes(name)));
+    const hasIntactCopy = complete.some((id) => !victims.includes(id));
+    return {
+      name,
+      missing: [...missing.values()],
+      isWhole: missing.size + returned.size === 0,
+      hasIntactCopy,
+      isMajorityDamaged: 2 * nodes.filter((id) => victims.includes(id)).length > nodes.length,
+      isExempt: !hasIntactCopy && nodes.some((id) => unaware.includes(id)),
     };
-    await expect(check(), story).resolves.toBeUndefined();
+  });
+}
+
+function covers(loss: Loss, name: string, record?: { id: number; timeMs: number }): boolean {
+  const range = loss.partitions.find(({ partitionId }) => partitionId === name);
+  if (range === undefined && !loss.hasMorePartitions) return false;
+  if (record === undefined) return true;
+  const { id, timeMs } = record;
+  const time = new Date(timeMs).toISOString();
+  // The records of `retried` have made-up times.
+  const isInTime =
+    name === 'retried' || (time >= (loss.writtenFrom ?? time) && time <= (loss.writtenTo ?? time));
+  return isInTime && id >= (range?.fromId ?? id) && id <= (range?.toId ?? id);
+}
+
+async function expectRules(sweep: Sweep, round: Round, client: Client): Promise<Loss[]> {
+  const verify = () => client.cluster.verify({ deep: true, bytesPerSecondMax: 0 });
+  // Rule 1 gets no second chance, so the first verification that passes ends the wait.
+  const passed = await vi.waitFor(async () => {
+    const { isEqual, differing, nodes, losses = [] } = await verify();
+    if (isEqual) return { losses, found: await differences(sweep, round) };
+    expect({ differing, nodes, hasLoss: losses.length > 0 }).toEqual({
+      differing: 0,
+      nodes: [],
+      hasLoss: true,
+    });
+    for (const { name, missing, isWhole, hasIntactCopy, isMajorityDamaged, isExempt } of await differences(
+      sweep,
+      round,
+    )) {
+      const report = `${name} in ${JSON.stringify(losses)}`;
+      const ranges = losses.flatMap(({ partitions }) =>
+        partitions.filter(({ partitionId }) => partitionId === name),
+      );
+      if (hasIntactCopy) expect(isWhole, `rule 2: ${report}`).toBe(true);
+      if (!isMajorityDamaged) expect(ranges, `rule 2: ${report}`).toEqual([]);
+      if (isExempt) continue;
+      if (!isWhole)
+        expect(
+          losses.some((loss) => covers(loss, name)),
+          `rule 3: ${report}`,
+        ).toBe(true);
+      expect(
+        missing.find((record) => !losses.some((loss) => covers(loss, name, record))),
+        `rule 3: ${report}`,
+      ).toBeUndefined();
+      const counted = Math.max(0, ...ranges.map(({ records }) => records));
+      if (losses.every(({ isExact }) => isExact)) expect(counted, `rule 3: ${report}`).toBe(missing.length);
+      else expect(counted, `rule 3: ${report}`).toBeLessThanOrEqual(missing.length);
+    }
+    return { losses, found: [] };
+  }, PATIENCE);
+  expect(
+    passed.found.filter(({ isWhole, isExempt }) => !isWhole && !isExempt).map(({ name }) => name),
+    'rule 1',
+  ).toEqual([]);
+  return passed.losses;
+}
+
+/** Health and the history report what the verification does, until it is acknowledged. */
+async function expectReports(client: Client): Promise<void> {
+  expect(await client.health()).toMatchObject({ status: 'DEGRADED', losses: expect.any(Array) });
+  expect((await client.cluster.history()).incidents[0]).toMatchObject({
+    status: 'lost',
+    loss: { status: 'lost' },
+  });
+  await vi.waitFor(async () => {
+    for (const { id } of (await client.health()).losses ?? []) await client.cluster.acknowledgeLoss(id);
+    expect(await client.health()).toMatchObject({ status: 'UP' });
+    expect(await client.cluster.verify()).toMatchObject({ isEqual: true });
+  }, PATIENCE);
+}
+
+/** While a majority is intact, quorum reads are right even before the repair. */
+async function expectReads({ replicas }: Sweep, { victims }: Round, client: Client): Promise<void> {
+  for (const [name, nodes] of replicas) {
+    if (2 * nodes.filter((id) => victims.includes(id)).length >= nodes.length) continue;
+    if (name === 'columns')
+      expect((await client.count(name, 'request:*7')).total).toBe(
+        LOGS.filter((line) => JSON.parse(line).request.endsWith('7')).length,
+      );
+    expect(await contentsOf(client, name, 'QUORUM')).toEqual(EXPECTED[name]);
   }
-});
+}
+
+/** Resolves to the causes of the reported losses. */
+async function check(sweep: Sweep, round: Round, readsFirst: boolean): Promise<string[]> {
+  const { cluster, settings } = sweep;
+  const isMinority = 2 * round.victims.length < cluster.ids.length;
+  for (const one of await Promise.allSettled(cluster.ids.map((id) => start(cluster, id, round))))
+    if (one.status === 'rejected') throw one.reason;
+  await cluster.allSeen();
+  await using client = createClient({ nodes: Object.values(cluster.urls) });
+  if (isMinority && readsFirst) await expectReads(sweep, round, client);
+  const losses = await expectRules(sweep, round, client);
+  if (losses.length > 0) await expectReports(client);
+  for (const id of isMinority ? cluster.ids : [])
+    await vi.waitFor(async () => expect(await settingsOn(cluster, id)).toEqual(settings), PATIENCE);
+  if (round.victims.length === 0) {
+    expect((await client.cluster.losses()).losses, 'rule 4').toEqual([]);
+    for (const id of cluster.ids)
+      expect(readdirSync(cluster.dataDirOf(id), { recursive: true }).join(), 'rule 4').not.toMatch(
+        /files-|store-/,
+      );
+  }
+  return losses.map(({ cause }) => cause);
+}
+
+test.each(LAYOUTS)(
+  'corruption sweep: what is missing is repaired or reported (nodes=$nodes, factor=$factor)',
+  { timeout: 120_000 + SEEDS.length * 10_000 },
+  async ({ nodes, factor, turns }) => {
+    const seeds = SEEDS.filter((seed) => turns.includes(seed % 8));
+    if (seeds.length === 0) return;
+    await using cluster = await TestCluster.start(nodes, {
+      replicationFactor: factor,
+      reconciliation: { intervalMs: 60_000 },
+      log: silentLog,
+    });
+    const sweep = await prepare(cluster, factor);
+    // Unbuffered, in case LMDB ends the process.
+    const print = (line: string) =>
+      process.env.MENDLOG_TEST_SCALE !== undefined && writeFileSync(1, `${line}\n`);
+    for (const seed of seeds) {
+      await cluster.stopAll();
+      const round = damage(sweep, seed);
+      print(`seed ${seed}: ${round.story}`);
+      const outcome = await check(sweep, round, seed % 3 === 0).catch((error: Error) => error);
+      print(
+        `seed ${seed} ${outcome instanceof Error ? `FAILED: ${outcome.message}` : `reports [${outcome}]`}`,
+      );
+      expect.soft(outcome, `${round.story}; ${replay('corruption-sweep', seed)}`).not.toBeInstanceOf(Error);
+    }
+  },
+);

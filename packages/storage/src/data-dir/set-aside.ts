@@ -1,83 +1,114 @@
-/** The stores in `set-aside/`. They stay until an operator removes them. */
+/**
+ * What is in `set-aside/` stays until an operator removes it, and `mendlog salvage` reads it:
+ *
+ *   store-N   a whole store that could not be opened
+ *   files-N   the journal and some segment files of a store that has opened without them
+ */
 
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, linkSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
-import type { ClusterIdentity } from '@mendlog/core/repair';
-import { renamePatiently } from './durable-file.js';
+import { flushFile, flushNames, renamePatiently } from './durable-file.js';
 import { peekMeta } from './meta-file.js';
 
-/** Repeated log loss points to a deeper fault. */
-const SET_ASIDE_MAX = 3;
+/** Repeated damage points to a deeper fault. */
+const STORES_MAX = 3;
+const FILE_SETS_MAX = 32;
 const FOLDER = 'set-aside';
 /** Marks a store that was neither damaged nor used. */
 const UNUSED_FILE = 'UNUSED';
 
-/** Returns where the store is now. Throws LOG_DAMAGED if too many are set aside. */
-export function setAside(dataDir: string, cause: MendlogError): string {
-  const before = placesIn(dataDir);
-  if (before.length >= SET_ASIDE_MAX) {
+/**
+ * Returns where the store is now. Calls `beforeMove` with that path relative to the data directory. Throws LOG_DAMAGED
+ * if too many are set aside.
+ */
+export function setAside(dataDir: string, cause: MendlogError, beforeMove?: (place: string) => void): string {
+  const before = placesIn(dataDir).filter(isWholeStore);
+  if (before.length >= STORES_MAX) {
     throw new MendlogError(
       'LOG_DAMAGED',
       `${cause.message}; ${before.length} stores are set aside in ${join(dataDir, FOLDER)} already; check the disk, then remove them`,
       { cause },
     );
   }
-  let number = before.length + 1;
-  while (before.includes(`${FOLDER}/store-${number}`)) number++;
-  const place = join(dataDir, FOLDER, `store-${number}`);
-  mkdirSync(place, { recursive: true });
-  if (cause.code !== 'LOG_DAMAGED') writeFileSync(join(place, UNUSED_FILE), '');
+  const place = nextPlace('store', before);
+  beforeMove?.(place);
+  const folder = join(dataDir, place);
+  mkdirSync(folder, { recursive: true });
+  if (cause.code !== 'LOG_DAMAGED') writeFileSync(join(folder, UNUSED_FILE), '');
   // Move the log first: without it, the directory counts as wiped even if this is interrupted.
   for (const name of ['log', 'index', 'meta.json']) {
-    if (existsSync(join(dataDir, name))) renamePatiently(join(dataDir, name), join(place, name));
+    if (existsSync(join(dataDir, name))) renamePatiently(join(dataDir, name), join(folder, name));
   }
-  return place;
+  return folder;
 }
 
-export class SetAsideStores {
-  readonly #dataDir: string;
-  readonly #damaged: readonly { readonly place: string; readonly founders: readonly string[] }[];
-
-  /** Call once the store is open. */
-  constructor(dataDir: string) {
-    this.#dataDir = dataDir;
-    this.#damaged = placesIn(dataDir)
-      .filter((place) => !existsSync(join(dataDir, place, UNUSED_FILE)))
-      .map((place) => ({ place, founders: foundersOf(join(dataDir, place)) }));
-  }
-
-  /** The paths of the damaged stores, relative to the data directory. */
-  get damaged(): string[] {
-    return this.#damaged.map(({ place }) => place);
-  }
-
-  /**
-   * Those whose records no replica brings back, because there is none or because the cluster was founded again.
-   * The paths are relative to the data directory. Undefined if there are none.
-   */
-  lost(replicationFactor: number, cluster: ClusterIdentity | undefined): string[] | undefined {
-    const isOfOtherCluster = (founders: readonly string[]): boolean =>
-      founders.length > 0 &&
-      cluster?.origin === 'founded' &&
-      !founders.some((one) => cluster.founders.includes(one));
-    const places = this.#damaged
-      .filter(({ founders }) => replicationFactor === 1 || isOfOtherCluster(founders))
-      .map(({ place }) => place)
-      .filter((place) => existsSync(join(this.#dataDir, place)));
-    return places.length === 0 ? undefined : places;
+/**
+ * Durably preserves files of the log, and returns their place relative to the data directory. Segment files never
+ * change, so a hard link preserves one without taking space. Throws if there are too many such places.
+ */
+export function setFilesAside(
+  dataDir: string,
+  files: Record<'journals' | 'segments', readonly string[]>,
+): string {
+  const before = placesIn(dataDir).filter((place) => !isWholeStore(place));
+  if (before.length >= FILE_SETS_MAX)
+    throw new MendlogError(
+      'DISK_FAILED',
+      `the store is damaged, and files were set aside in ${join(dataDir, FOLDER)} ${before.length} times already; check the disk, then remove them`,
+    );
+  const place = nextPlace('files', before);
+  const folder = join(dataDir, place);
+  const copy = (name: string): void => {
+    if (!existsSync(join(dataDir, name))) return;
+    copyFileSync(join(dataDir, name), join(folder, name));
+    flushFile(join(folder, name));
+  };
+  const link = (name: string): void => {
+    try {
+      linkSync(join(dataDir, name), join(folder, name));
+    } catch {
+      copy(name);
+    }
+  };
+  try {
+    mkdirSync(join(folder, 'log'), { recursive: true });
+    copy('meta.json');
+    for (const name of files.segments) link(join('log', name));
+    for (const name of files.journals) copy(join('log', name));
+    flushNames(join(folder, 'log'));
+    return place;
+  } catch (cause) {
+    rmSync(folder, { recursive: true, force: true });
+    throw cause;
   }
 }
 
-function placesIn(dataDir: string): string[] {
-  const names = existsSync(join(dataDir, FOLDER)) ? readdirSync(join(dataDir, FOLDER)) : [];
-  return names.filter((name) => name.startsWith('store-')).map((name) => `${FOLDER}/${name}`);
+/** The places that may hold records, relative to the data directory. */
+export function damagedPlaces(dataDir: string): string[] {
+  return placesIn(dataDir).filter((place) => !existsSync(join(dataDir, place, UNUSED_FILE)));
 }
 
-function foundersOf(folder: string): readonly string[] {
+export function isWholeStore(place: string): boolean {
+  return place.startsWith(`${FOLDER}/store-`);
+}
+
+/** The founders of the cluster that the store in a directory belongs to. Empty if they are unknown. */
+export function foundersOf(folder: string): readonly string[] {
   try {
     return peekMeta(folder).cluster?.founders ?? [];
   } catch {
     return [];
   }
+}
+
+function placesIn(dataDir: string): string[] {
+  const names = existsSync(join(dataDir, FOLDER)) ? readdirSync(join(dataDir, FOLDER)) : [];
+  return names.filter((name) => /^(store|files)-\d+$/.test(name)).map((name) => `${FOLDER}/${name}`);
+}
+
+function nextPlace(kind: 'store' | 'files', before: readonly string[]): string {
+  let number = before.length + 1;
+  while (before.includes(`${FOLDER}/${kind}-${number}`)) number++;
+  return `${FOLDER}/${kind}-${number}`;
 }

@@ -12,6 +12,7 @@ import {
   type Arrived,
   type BlockShipping,
   type ChangeTracking,
+  type CheckScope,
   checkCounterJump,
   type DiscardRecords,
   type HintBatch,
@@ -31,6 +32,7 @@ import {
 import type { CatalogSlot } from '@mendlog/core/cluster';
 import type { Job, VoteNote } from '@mendlog/core/repair';
 import { versionOf } from './blocks/block.js';
+import { segmentName } from './blocks/segment-files.js';
 import { checkFrames, type Frames } from './encoding/frames.js';
 import { higherKey } from './index/append-index.js';
 import type { Partition } from './index/partition.js';
@@ -38,7 +40,9 @@ import { corruptPositions } from './index/records.js';
 import type { StoreState } from './index/store-state.js';
 import type { ApplyCommand, Command, CommandGroup, DocumentKind } from './journal/commands.js';
 import { checkNames, NO_CHANGE } from './journal/commands.js';
-import { scrubSteps } from './maintenance/scrub.js';
+import { markCutOff } from './maintenance/check-files.js';
+import { scrubSteps, suspectSteps } from './maintenance/scrub.js';
+import { damagedBlocksOf, damageToRemember, firstCorruptVersions } from './reads/damage-reads.js';
 import { RootFingerprints } from './reads/fingerprints.js';
 import { recordKeyOf } from './reads/key-reads.js';
 import { placeholdersOf } from './reads/placeholders.js';
@@ -128,13 +132,15 @@ export class BlockStore extends StoreReads implements Store {
   }
 
   readonly integrity: Required<StoreIntegrity> = {
-    checkSteps: () => this.checkSteps(),
-    damaged: () =>
-      [...this.lastState.damaged]
-        .filter(({ corrupt, row }) => corrupt.size > 0 && !row.isDiscarded)
-        .map(({ corrupt, row }) => ({ partition: row.name, versions: corrupt.versions() })),
+    checkSteps: (scope) => this.checkSteps(scope),
+    damaged: () => firstCorruptVersions(this.lastState),
+    damagedBlocks: () => damagedBlocksOf(this.lastState),
+    suspectPartitions: () =>
+      Array.from(new Set(this.lastState.storage.suspects.values()), ({ row }) => row.name),
+    checkSuspects: () => this.#whileUsable(suspectSteps(this.state)),
+    isIndexCorrupt: () => this.isIndexCorrupt,
     rewrites: (name) => this.lastState.partitions.get(name)?.rewrites ?? 0,
-    rememberDamaged: () => this.putDocuments('corrupt', [['all', this.integrity.damaged()]]),
+    rememberDamaged: () => this.putDocuments('corrupt', [['all', damageToRemember(this.lastState)]]),
     placeholders: (name, versions) => {
       const partition = this.state.partitions.get(name);
       return partition === undefined ? [] : placeholdersOf(partition, versions);
@@ -303,9 +309,20 @@ export class BlockStore extends StoreReads implements Store {
   async #close(): Promise<void> {
     this.#closing.abort(new MendlogError('CLOSED', 'the store is closed'));
     await this.#reloading;
+    this.#keepDamage();
     await this.#engine.stop();
     this.#options.files.close();
     await this.#options.database.close();
+  }
+
+  /** Has the last checkpoint save which blocks are damaged. */
+  #keepDamage(): void {
+    const { damaged, documents } = this.lastState;
+    try {
+      if (damaged.size > 0) documents.corrupt.set('all', damageToRemember(this.lastState));
+    } catch (cause) {
+      this.#options.onFailure?.(cause);
+    }
   }
 
   async #apply(
@@ -339,12 +356,21 @@ export class BlockStore extends StoreReads implements Store {
   }
 
   /** See StoreIntegrity. */
-  *checkSteps(): Generator<IntegrityStep> {
+  *checkSteps(scope: CheckScope = {}): Generator<IntegrityStep> {
+    const sizes = this.#options.files.list();
+    markCutOff(this.state, ({ number }) => sizes.get(segmentName(number)) ?? 0);
+    yield* this.#whileUsable(scrubSteps(this.state, scope));
+  }
+
+  /** Ends the steps with a finding if the store has to reload, so that they do not count as a clean check. */
+  *#whileUsable(steps: Iterable<IntegrityStep>): Generator<IntegrityStep> {
     const engine = this.#engine;
-    for (const step of scrubSteps(this.state)) {
+    for (const step of steps) {
       yield step;
       this.#closing.signal.throwIfAborted();
-      if (engine.failure !== undefined) return;
+      if (step.findings[0]?.kind === 'index') return;
+      if (engine.failure !== undefined)
+        return yield { records: 0, bytes: 0, findings: [{ kind: 'index', what: engine.failure.message }] };
     }
   }
 

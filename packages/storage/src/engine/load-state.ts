@@ -3,14 +3,15 @@
 import { MendlogError } from '@mendlog/core';
 import { ORDINALS } from './blocks/positions.js';
 import { isSegmentName } from './blocks/segment-files.js';
-import { allValues, namedRows } from './index/metadata.js';
+import { namedRows } from './index/metadata.js';
 import { STORE_ROW_KEY, type StoreRow, StoreState } from './index/store-state.js';
 import { decodeCommands } from './journal/commands.js';
 import { Journal } from './journal/journal.js';
 import { createJournal, JOURNAL_FILES, recoverJournal } from './journal/recover-journal.js';
+import { markCutOff, markRemembered, reusedFiles, unreferencedFiles } from './maintenance/check-files.js';
 import { rebuildIndex } from './maintenance/rebuild-index.js';
+import { missingWrites } from './missing-writes.js';
 import type { Files } from './ports/files.js';
-import { framesOfVersions } from './reads/range-reads.js';
 import type { BlockStoreOptions } from './store-options.js';
 import { repairTables } from './tables/repair-tables.js';
 import { TABLES } from './tables/schema.js';
@@ -51,7 +52,20 @@ export function loadState(
   }
 
   const journalOptions = { ...options, ...settings, salt: state.row.salt, checkpointed: state.row.sequence };
-  const recovered = recoverJournal(files, journalOptions);
+  const unreferenced = unreferencedFiles(state);
+  const { lastStop, onDamagedFiles } = options;
+  const recovered = recoverJournal(files, {
+    ...journalOptions,
+    closedSequence: lastStop?.salt === state.row.salt ? lastStop.sequence : undefined,
+    onLoss(what, gap) {
+      if (gap !== undefined)
+        onDamagedFiles?.(
+          [...unreferenced.splice(0), ...reusedFiles(state, files)],
+          missingWrites(state, gap, options.hasPeers),
+        );
+      options.onLoss(what);
+    },
+  });
   for (const { commands, sequence } of recovered.commits)
     for (const [index, command] of decodeCommands(commands).entries()) {
       execute(state, hashCommand(state, command));
@@ -60,11 +74,10 @@ export function loadState(
   state.row.sequence = recovered.sequence;
   // Peers take what a store lacks below its purge watermark to be deleted.
   if (recovered.hasGap) for (const name of state.partitions.keys()) state.change(name).row.purgedTo = 0;
-  // Reading marks those that are still corrupt.
-  for (const { partition: name, versions } of allValues(state.documents.corrupt).flat()) {
-    const partition = state.partitions.get(name);
-    if (partition !== undefined) for (const version of versions) framesOfVersions(partition, [version], 1);
-  }
+  markRemembered(state);
+  // Compaction is not journaled, so the blocks of a missing file may be in one that the database does not know.
+  if (markCutOff(state, ({ bytes }) => bytes) && unreferenced.length > 0)
+    onDamagedFiles?.(unreferenced, undefined);
   return { state, journal: new Journal(recovered, journalOptions) };
 }
 

@@ -80,7 +80,7 @@ export class RunningEngine {
       try {
         for (const partition of state.damaged) {
           recountStale(state, partition);
-          if (partition.corrupt.size === 0) state.damaged.delete(partition);
+          if (partition.corrupt.isEmpty) state.damaged.delete(partition);
         }
         checkpointer.runIfDue();
         // Finds out whether the disk has recovered, even if nothing else is written.

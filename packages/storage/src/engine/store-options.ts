@@ -6,6 +6,7 @@ import type { DiskWatch } from '../system/disk-watch.js';
 import type { StoreIdentity } from './index/store-state.js';
 import type { DecodedCommand } from './journal/commands.js';
 import type { Compress } from './maintenance/encode-blocks.js';
+import type { MissingWrites } from './missing-writes.js';
 import type { Database } from './ports/database.js';
 import type { Files } from './ports/files.js';
 import type { EngineSettings } from './settings/checkpoint-and-block-sizes.js';
@@ -34,6 +35,13 @@ export interface BlockStoreOptions {
   readonly hasPeers: boolean;
   /** Acknowledged writes may be lost. It must durably change the store ID before it returns. */
   readonly onLoss: (what: string) => void;
+  /** The journal's salt and last commit at the store's last clean stop, if they are known. */
+  readonly lastStop?: { readonly salt: number; readonly sequence: number } | undefined;
+  /**
+   * Reports damage that no crash explains, before `onLoss`. The segment files may hold the only copy of records, and
+   * the store will delete them, so it must durably preserve them or throw.
+   */
+  readonly onDamagedFiles?: (segments: readonly string[], missing: MissingWrites | undefined) => void;
   /** Corruption was repaired without a loss. */
   readonly onRepair?: (what: string) => void;
   /** Background work has failed, and will be retried. */

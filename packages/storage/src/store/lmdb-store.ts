@@ -8,14 +8,17 @@ import { type BackupOptions, type BackupSource, backUpStore } from '../backup/cr
 import type { BackupManifest } from '../backup/manifest.js';
 import { type DataDirLock, lockDataDir } from '../data-dir/data-dir-lock.js';
 import { chownToDirOwner } from '../data-dir/dir-owner.js';
+import { LossFile } from '../data-dir/loss-file.js';
 import { dataDirError, makeDataDir } from '../data-dir/make-data-dir.js';
 import { BLOCK_FORMAT, STORE_FORMAT } from '../data-dir/meta-file.js';
 import { discardNextLog } from '../data-dir/next-log.js';
 import type { OpenMeta } from '../data-dir/open-meta.js';
+import { forgetCleanStop, readCleanStop, writeCleanStop } from '../data-dir/stop-file.js';
 import { BlockStore } from '../engine/block-store.js';
 import { JOURNAL_FILES } from '../engine/journal/recover-journal.js';
 import { DiskWatch } from '../system/disk-watch.js';
 import { type IntegrityReport, reportOf } from './integrity-report.js';
+import { setDamagedFilesAside } from './record-damage.js';
 import { confirmIdentity, hasPeersIn, openMeta, recordIdentity, setJournalAside } from './store-identity.js';
 import { StoreLineage } from './store-lineage.js';
 import type { LmdbStoreOptions } from './store-options.js';
@@ -29,10 +32,12 @@ interface StoreParts {
   readonly meta: OpenMeta;
   readonly watch: DiskWatch;
   readonly ports: SystemPorts;
+  readonly repairs: { count: number; note(what: string): void };
 }
 
 export class LmdbStore extends BlockStore {
   readonly lineage: StoreLineage;
+  readonly losses: LossFile;
   readonly #options: LmdbStoreOptions;
   readonly #parts: StoreParts;
   readonly #backups: Set<Promise<unknown>>;
@@ -65,10 +70,17 @@ export class LmdbStore extends BlockStore {
       discardNextLog(dataDir);
       const options = { compresses: meta.current.isUncompressed !== true, ...given };
       const watch = new DiskWatch(options.onDiskTrouble, options.runtime);
+      const repairs = {
+        count: 0,
+        note(what: string): void {
+          repairs.count++;
+          options.onDamage?.(what);
+        },
+      };
       return withSystemPorts(
         join(dataDir, 'log'),
-        { ...options, watch },
-        (ports) => new LmdbStore(options, { lock, meta, watch, ports }),
+        { ...options, watch, onDamage: repairs.note },
+        (ports) => new LmdbStore(options, { lock, meta, watch, ports, repairs }),
       );
     } catch (cause) {
       if (replace === undefined || !(cause instanceof MendlogError) || cause.code !== 'LOG_DAMAGED')
@@ -82,6 +94,7 @@ export class LmdbStore extends BlockStore {
     const { dataDir, onDamage = () => {}, onFailure = () => {} } = options;
     const { meta, watch, ports } = parts;
     const backups = new Set<Promise<unknown>>();
+    const losses = new LossFile(dataDir);
     super({
       ...ports,
       watch,
@@ -90,17 +103,28 @@ export class LmdbStore extends BlockStore {
       onIdentified: (identity) => recordIdentity(meta, identity, options),
       areFilesHeld: () => backups.size > 0,
       hasPeers: meta.current.hasPeers === true,
+      lastStop: readCleanStop(dataDir),
+      onDamagedFiles(segments, missing) {
+        if (options.isBackup === true) return;
+        const place = setDamagedFilesAside({ dataDir, losses }, segments, missing);
+        if (segments.length > 0)
+          onDamage(
+            `data.mdb does not describe some segment files; mendlog salvage can export their records from ${place}`,
+          );
+      },
       onLoss(what) {
         meta.renewStoreId();
         setJournalAside(dataDir, JOURNAL_FILES);
         onDamage(what);
       },
-      onRepair: onDamage,
+      onRepair: parts.repairs.note,
       onFailure,
     });
     this.#options = options;
     this.#parts = parts;
     this.#backups = backups;
+    this.losses = losses;
+    forgetCleanStop(dataDir);
     this.lineage = new StoreLineage(this, meta);
     this.#notePeers();
     chownToDirOwner(dataDir);
@@ -115,6 +139,11 @@ export class LmdbStore extends BlockStore {
     if (this.#closed === undefined) this.lineage.markHasData();
     const [applied, { noting }] = [super.apply(...given), this.#parts.meta];
     return noting === undefined ? applied : applied.finally(() => noting);
+  }
+
+  /** How often corrupt rows or pages of data.mdb were repaired since the store opened. */
+  get indexRepairs(): number {
+    return this.#parts.repairs.count;
   }
 
   /** Why the disk rejects writes, or undefined if it accepts them. */
@@ -173,7 +202,7 @@ export class LmdbStore extends BlockStore {
       changes: this.counters.changes,
       copyDatabase: (to) => ports.database.file.copyTo(to, signal),
       openCopy: (onDamage) =>
-        LmdbStore.open({ dataDir: folder, nodeId, kernel, secret, compresses, onDamage }),
+        LmdbStore.open({ dataDir: folder, nodeId, kernel, secret, compresses, onDamage, isBackup: true }),
     };
     const backup = this.checkpoint()
       .catch(() => {})
@@ -192,10 +221,25 @@ export class LmdbStore extends BlockStore {
     if (this.#backups.size > 0) await Promise.allSettled(this.#backups);
     await super.close();
     this.lineage.close();
-    await this.#parts.meta.noting;
+    await Promise.all([this.#parts.meta.noting, this.losses.settled(), this.#recordStop()]);
     chownToDirOwner(this.#options.dataDir);
     this.#parts.watch.close();
     this.#parts.lock.release();
+  }
+
+  async #recordStop(): Promise<void> {
+    const { dataDir, isBackup } = this.#options;
+    if (isBackup === true || this.isIndexCorrupt) return;
+    const { salt, sequence, identity } = this.lastState.row;
+    const held = this.partitions().map(({ partition, head, trimmedTo, cleanedTo, records, root }) => ({
+      partition,
+      head,
+      trimmedTo,
+      // The totals include trimmed records until they are removed.
+      records: cleanedTo < trimmedTo ? 0 : records,
+      root: Buffer.from(root).toString('hex'),
+    }));
+    await writeCleanStop(dataDir, { logId: identity?.logId, salt, sequence, atMs: Date.now(), held });
   }
 
   #notePeers(): void {

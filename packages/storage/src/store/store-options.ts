@@ -25,6 +25,8 @@ export interface LmdbStoreOptions {
   readonly onDiskTrouble?: (trouble: DiskTrouble | undefined) => void;
   /** Called when background work fails. Nothing is lost, and it is retried. */
   readonly onFailure?: (cause: unknown) => void;
+  /** The directory is a backup in the making, so nothing is written beside the store. */
+  readonly isBackup?: boolean;
   /** Takes a new store id. migrateStore() also replaces a meta.json that is missing or corrupt. */
   readonly recover?: boolean | undefined;
 }

@@ -1,29 +1,97 @@
-// One random fault in a stopped node's data directory, aimed at bytes that are in use.
+// Random faults in a stopped node's data directory, aimed at bytes that are in use.
 
-import { readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import {
+  copyFileSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { Seeded } from '@mendlog/core/conformance';
+import { encodeCommit, saltInTitle, scanJournal } from '../../src/engine/journal/journal-format.js';
+import { JOURNAL_FILES } from '../../src/engine/journal/recover-journal.js';
+import { JOURNAL_PAGE_BYTES } from '../../src/engine/settings/checkpoint-and-block-sizes.js';
 import { TABLE_NAMES } from '../../src/engine/tables/schema.js';
 import { makeLmdbFileSafe } from '../../src/lmdb/validate-file.js';
-import { filesOf } from './files-of.js';
 
-/** Returns what it has done; the part before the colon is the kind of fault. */
-export function damageAtRandom(dataDir: string, random: Seeded): string {
-  const files = filesOf(dataDir)
-    .map(([path]) => path)
-    .filter((path) => statSync(path).size > 0);
-  const databases = files.filter((path) => path.endsWith('data.mdb'));
-  const fault = random.weighted([
-    ['row', 6],
-    ['page', 2],
-    ['bit', 2],
-    ['truncate', 1],
-    ['remove', 1],
-  ] as const);
-  const segments = files.filter((path) => path.endsWith('.segment'));
-  const others = segments.length > 0 && random.percent(30) ? segments : files;
-  const path = random.of(fault === 'row' || fault === 'page' ? databases : others);
-  const kind = `${fault} ${path.slice(dataDir.length + 1).replace(/\d{10}/, 'N')}`;
+const FAULTS = ['bit', 'truncate', 'zero', 'remove', 'older'] as const;
+const RECORD_FILES = ['log/data.mdb', 'log/journal-N', 'log/N.segment'];
+
+export interface Damage {
+  readonly fault: (typeof FAULTS)[number] | 'row' | 'page';
+  /** A file name in which N stands for any number. */
+  readonly file: string;
+}
+
+const kindOf = (name: string) => name.replace(/\d+/, 'N');
+
+function namesIn(dataDir: string): string[] {
+  return readdirSync(dataDir, { recursive: true, encoding: 'utf8' })
+    .filter((name) => statSync(join(dataDir, name)).isFile() && statSync(join(dataDir, name)).size > 0)
+    .sort();
+}
+
+/** Any kind of file in the directory, but mostly one that holds records. */
+export function chooseDamage(dataDir: string, random: Seeded): Damage {
+  const file = random.of(random.percent(75) ? RECORD_FILES : [...new Set(namesIn(dataDir).map(kindOf))]);
+  const isInTable = file === 'log/data.mdb' && random.percent(45);
+  return { file, fault: isInTable ? random.of(['row', 'row', 'row', 'page']) : random.of(FAULTS) };
+}
+
+/** The intact commits of a journal, and whether its files are complete. */
+export function journalOf(
+  dataDir: string,
+  salt = saltInTitle(readFileSync(join(dataDir, 'log/journal-0'))) ?? 0,
+) {
+  const layout = { salt, pageBytes: JOURNAL_PAGE_BYTES };
+  const scans = JOURNAL_FILES.map((name) => join(dataDir, 'log', name)).map((path) => ({
+    path,
+    ...scanJournal(existsSync(path) ? readFileSync(path) : Buffer.alloc(0), 0, layout),
+  }));
+  const commits = scans.flatMap(({ path, commits: own }) => own.map((commit) => ({ path, ...commit })));
+  return {
+    layout,
+    commits: commits.sort((a, b) => a.sequence - b.sequence),
+    isWhole: scans.every((scan) => scan.isWhole),
+  };
+}
+
+/** Adds what a power cut leaves of the writes in flight: a torn commit, and a part of a segment file. */
+export function cutPower(dataDir: string, random: Seeded): void {
+  const { commits, layout } = journalOf(dataDir);
+  const { path, sequence, end } = commits.at(-1) as (typeof commits)[number];
+  const bytes = readFileSync(path);
+  const torn = Buffer.concat(encodeCommit(sequence + 1, [Buffer.alloc(3000, 7)], layout)).subarray(0, 512);
+  // The journal grows before it is written.
+  const grown = Buffer.concat([bytes], Math.max(bytes.length, end + 2 * layout.pageBytes));
+  torn.copy(grown, end);
+  writeFileSync(path, grown);
+  writeFileSync(join(dataDir, 'log/0000000099.segment'), Buffer.alloc(random.below(5000), 7));
+}
+
+/** Returns what it has done. `olderDir` is an earlier copy of the directory. */
+export function inflict(
+  { fault, file }: Damage,
+  { dataDir, olderDir }: Record<'dataDir' | 'olderDir', string>,
+  random: Seeded,
+): string {
+  const names = namesIn(dataDir).filter((name) => kindOf(name) === file);
+  if (names.length === 0) return `no ${file}`;
+  const name = random.weighted(names.map((one) => [one, statSync(join(dataDir, one)).size] as const));
+  const [path, kind] = [join(dataDir, name), `${fault} ${name}`];
+  if (fault === 'older') {
+    // A segment file never changes, so another one takes its place.
+    const older = namesIn(olderDir).find((one) =>
+      file.endsWith('.segment') ? kindOf(one) === file : one === name,
+    );
+    if (older === undefined) rmSync(path);
+    else copyFileSync(join(olderDir, older), path);
+    return kind;
+  }
   const bytes = readFileSync(path);
   const mask = 1 << random.below(8);
   const flip = (places: number[], what = '') => {
@@ -33,7 +101,7 @@ export function damageAtRandom(dataDir: string, random: Seeded): string {
   };
   if (fault === 'remove') {
     rmSync(path);
-    return `${kind}:`;
+    return kind;
   }
   if (fault === 'row') {
     const [table, rows] = random.of([...liveRows(path)]);
@@ -54,6 +122,17 @@ export function damageAtRandom(dataDir: string, random: Seeded): string {
     return flip([
       random.percent(40) ? 4096 * random.below(2) + random.below(176) : at - (at % 4096) + random.below(40),
     ]);
+  if (fault === 'zero') {
+    const sector = at - (at % 512);
+    const [from, to] = random.of([
+      [0, bytes.length],
+      [sector, bytes.length],
+      [sector, sector + 512],
+      [sector, sector + 8192],
+    ] as const);
+    writeFileSync(path, bytes.fill(0, from, Math.min(to, bytes.length)));
+    return `${kind}: from ${from} to ${to}`;
+  }
   const length = random.percent(20) ? 0 : at;
   truncateSync(path, length);
   return `${kind}: to ${length}`;

@@ -4,6 +4,7 @@
  */
 import { LIMITS } from '../../common/limits.js';
 import type { CompleteStore } from '../../ports/complete-store.js';
+import { damagedBlocks } from '../../ports/damaged-blocks.js';
 import type { ArrivalCursor } from '../../ports/store.js';
 import { rangeOfCounters } from '../../protocol/listing.js';
 import { frameCounter } from '../../record/record.js';
@@ -24,7 +25,10 @@ export interface Handled {
   readonly mayContinue: boolean;
 }
 
-type Reads = Pick<CompleteStore, 'storeId' | 'readRange' | 'arrivalsOf' | 'tail' | 'integrity' | 'rewrites'>;
+type Reads = Pick<
+  CompleteStore,
+  'storeId' | 'readRange' | 'arrivalsOf' | 'tail' | 'integrity' | 'trimmedTo' | 'rewrites'
+>;
 
 const PAGE = { recordsMax: 1000, bytesMax: 4 * 1024 * 1024 };
 const TAIL_PAGES_MAX = 1024;
@@ -78,7 +82,8 @@ function* lowestUnhandled(store: Reads, request: HandledRequest): Generator<void
   return from;
 }
 
-function lowestCorrupt({ integrity }: Reads, partition: string): number {
-  const { versions = [] } = integrity.damaged().find((found) => found.partition === partition) ?? {};
-  return Math.min(...versions.map(({ counter }) => counter));
+function lowestCorrupt(store: Reads, partition: string): number {
+  return damagedBlocks(store)
+    .filter((block) => block.partition === partition)
+    .reduce((lowest, { counters }) => Math.min(lowest, counters.from), Number.POSITIVE_INFINITY);
 }

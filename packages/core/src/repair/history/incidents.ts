@@ -20,6 +20,7 @@ export const INCIDENT_KINDS = [
   'stepped-aside',
   'divergence',
   'corruption',
+  'damage',
   'pause',
 ] as const;
 export const INCIDENT_STATUSES = ['ongoing', 'unverified', 'equal', 'ended', 'lost'] as const;

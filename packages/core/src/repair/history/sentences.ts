@@ -97,8 +97,14 @@ const CLAUSES: Record<EntryKind, (entries: Entries) => string> = {
       : '';
     return `${nodes(all)} ${isOngoing(all) ? 'has' : 'had'} ${records(all, 'corrupt record')} of ${partitions(all)}${lost}`;
   },
-  'corruption-repaired': (all) =>
-    `${nodes(all)} found corruption on its disk, and replaced ${records(all)} of ${partitions(all)} with ${totalOf(all) === 1 ? 'an intact copy' : 'intact copies'}`,
+  'corruption-repaired'(all) {
+    const copies = totalOf(all) === 1 ? 'an intact copy' : 'intact copies';
+    const repairs = [
+      ...(all.some(({ reason }) => reason === 'index') ? ['repaired its index'] : []),
+      ...(totalOf(all) > 0 ? [`replaced ${records(all)} of ${partitions(all)} with ${copies}`] : []),
+    ];
+    return `${nodes(all)} found corruption on its disk, and ${repairs.join(' and ')}`;
+  },
   'hints-stored': (all) =>
     `${observers(all)} stored hints for ${records(all)} that ${nodes(all)} had not acknowledged`,
   'hints-dropped': (all) =>
@@ -139,7 +145,8 @@ function corruptionClauses(entries: Entries): string[] {
   const replaced = clause(entries, 'corruption-repaired');
   // After a restart the same records are found again, so only the last finding counts.
   const found = ofKind(entries, 'corruption-found').slice(-1);
-  return [replaced, replaced && !isOngoing(found) ? '' : clause(found, 'corruption-found')];
+  const hasReplaced = totalOf(ofKind(entries, 'corruption-repaired')) > 0;
+  return [replaced, hasReplaced && !isOngoing(found) ? '' : clause(found, 'corruption-found')];
 }
 
 /** Otherwise, stepping aside is only a symptom of an outage. */

@@ -26,6 +26,8 @@ export interface ClusterClaim {
   readonly isBlank?: true | undefined;
   /** The time of the state that the store started, or began to recover, with; 0 if it was empty. */
   readonly stateMs?: number | undefined;
+  /** The store was restored from a backup, and has not recovered yet. */
+  readonly isRestored?: true | undefined;
 }
 
 export type ClusterRelation =

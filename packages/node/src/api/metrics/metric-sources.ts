@@ -2,6 +2,7 @@
 
 import type { DiskTrouble } from '@mendlog/core';
 import { storedBytesIn } from '@mendlog/core/logs';
+import { recordsIn } from '@mendlog/core/repair';
 import type { ConnectionFaults } from '@mendlog/transport/connection-faults';
 import { tasksOf } from '@mendlog/transport/tasks';
 import { heldPartitions } from '../../common/held-partitions.js';
@@ -72,6 +73,8 @@ export function metricSourcesOf(
     heldPartitions: () => replica.retention.heldBack?.count ?? 0,
     keyHeldPartitions: () => replica.retention.heldByKeys?.count ?? 0,
     consumers: () => coordinatedConsumers(replica),
+    damagedRecords: () => recordsIn(replica.losses.damaged()),
+    losses: () => replica.losses.open(),
     scrub: () => scrubber.counts,
     connectionFaults: () => faults.counts,
     clock: () => ({ aheadMs: clocks.aheadMs(self), behindMs: clocks.behindMs }),

@@ -5,6 +5,7 @@
 
 import { DISK_TROUBLES, type DiskTrouble } from '@mendlog/core';
 import { ASIDE_REASONS, type AsideReason, type LinkCondition } from '@mendlog/core/cluster';
+import { type NodeLoss, recordsIn } from '@mendlog/core/repair';
 import type { TaskSupervisor } from '@mendlog/transport/tasks';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { ConsumerState } from '../../protocol/consumer-messages.js';
@@ -42,6 +43,9 @@ export interface MetricSources {
   oldestPendingJobMs(): number;
   unverifiedMs(): number;
   oldestProofMs(kind: 'verified' | 'scrubbed'): number;
+  damagedRecords(): number;
+  /** The losses that await an operator. */
+  losses(): readonly NodeLoss[];
   cachedTrees(): number;
   /** Partitions in which retention is waiting for a consumer. */
   heldPartitions(): number;
@@ -189,10 +193,14 @@ export function registerStateGauges(registry: Registry, sources: MetricSources):
     'Longest time since a replica of a partition was scrubbed',
     () => sources.oldestProofMs('scrubbed') / 1000,
   );
+  gauge('mendlog_damaged_records', 'Corrupt records not yet repaired from another replica', () =>
+    sources.damagedRecords(),
+  );
+  gauge('mendlog_losses', 'Losses of data that no operator has acknowledged', () => sources.losses().length);
   gauge(
-    'mendlog_damaged_records',
-    'Corrupt records not yet repaired from another replica',
-    () => sources.scrub().damaged,
+    'mendlog_lost_records',
+    'Records that are known to be in unacknowledged losses; each replica counts them',
+    () => recordsIn(sources.losses().flatMap(({ partitions }) => partitions)),
   );
   const counter = (name: string, help: string, value: () => number): Counter =>
     new Counter({

@@ -3,6 +3,7 @@
 import {
   type ArrivalCursor,
   type CompleteStore,
+  damagedBlocks,
   type FingerprintSource,
   MendlogError,
   ROW_BYTES,
@@ -77,7 +78,7 @@ export function createTails(options: TailsOptions): Pick<RecordService, 'tail' |
           fingerprint,
           passed: fingerprints.filter((one) => unknown?.has(one) === false),
           isCurrent: recovery.isInSyncHere(partition) && isMajorityAlive(peers, primaries),
-          isIntact: !integrity.damaged().some((found) => found.partition === partition),
+          isIntact: !damagedBlocks(store).some((found) => found.partition === partition),
           rewrites: integrity.rewrites?.(partition),
           timeMs,
           settledMs: lagMs === undefined ? undefined : timeMs - lagMs - writeTimeoutMs,

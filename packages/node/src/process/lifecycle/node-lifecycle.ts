@@ -32,6 +32,7 @@ import { DiskMonitor } from '../../peers/disk-monitor.js';
 import { unappliedZone } from '../../peers/unapplied-zone.js';
 import type { ReplicationObserver } from '../../ports/observer.js';
 import type { ScanHelper } from '../../ports/scan-helper.js';
+import { lossTotals } from '../../repair/loss/loss-totals.js';
 import {
   drainWrites,
   joinCluster,
@@ -141,8 +142,7 @@ export async function startNode<Server extends NodeServer>(
     disk: disk.diskTrouble,
     flushes: diskMonitor.problem,
     steppedAside: conditions.aside,
-    lostRecords: replica.corruptRecords.lost,
-    lostStores: storage.setAside?.lost(replica.placement.replicationFactor, storage.lineage?.cluster),
+    ...lossTotals(replica),
     heldBack: replica.retention.heldBack,
     heldByKeys: replica.retention.heldByKeys,
     isIndexCorrupt: disk.isIndexCorrupt || undefined,

@@ -14,7 +14,7 @@ import {
   type NodeNotes,
   type Store,
 } from '@mendlog/core';
-import { isUnused, openStore, SetAsideStores, setAsideUnused } from '@mendlog/storage';
+import { isUnused, openStore, setAsideUnused } from '@mendlog/storage';
 import type { BackupManifest, BackupOptions } from '@mendlog/storage/backup';
 import { loadTokens, loadTrustedTime, saveTokens, saveTrustedTime } from '@mendlog/storage/data-dir';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -30,6 +30,8 @@ import { migrationNotices } from './migration-notices.js';
 
 interface StoreDisk {
   readonly isIndexCorrupt: boolean;
+  /** How often the store has repaired its index since it opened. */
+  readonly indexRepairs?: number;
   /** Why the disk rejects writes, or undefined while it is writable. */
   readonly diskTrouble: DiskTrouble | undefined;
   /** Bytes that are in the journal, and not in blocks yet. */
@@ -42,7 +44,6 @@ interface StoreDisk {
 
 export interface NodeStore extends StoragePorts {
   readonly disk: StoreDisk;
-  readonly setAside?: SetAsideStores;
   readonly secrets: ChosenSecrets;
   /** Call only after the rest of the node has stopped using the store. */
   close(): Promise<void>;
@@ -128,7 +129,7 @@ async function storeInFolder(
   return {
     store,
     disk: store,
-    setAside: new SetAsideStores(dataDir),
+    lossStorage: store.losses,
     lineage: store.lineage,
     notes,
     place: dataDir,

@@ -1,10 +1,11 @@
-/** Keeps a node's proof ledger current, and saves it. After a crash the saved times are older, and still true. */
+/** Keeps a node's proof ledger current, and saves it with the position of the scrub. After a crash the saved times are older, and still true. */
 
 import { messageOf } from '@mendlog/core';
 import { tasksOf } from '@mendlog/transport/tasks';
 import { z } from 'zod';
 import { reportUnlessCoded } from '../../common/task-errors.js';
 import type { SavedProofs } from '../../repair/proof/proof-ledger.js';
+import type { ScrubPosition } from '../../repair/scrubber.js';
 import type { Replica } from '../../replica/replica-lifecycle.js';
 import type { OpenSideFile } from './side-files.js';
 
@@ -13,7 +14,11 @@ const SAVE_MS_MIN = 10_000;
 /** Keeps the file's writes at a few kilobytes per second. */
 const SAVE_MS_PER_PARTITION = 50;
 
-type Content = SavedProofs & { readonly format: 1; readonly storeId: string };
+type Content = SavedProofs & {
+  readonly format: 1;
+  readonly storeId: string;
+  readonly scrub?: ScrubPosition | undefined;
+};
 
 const shape: z.ZodType<Content> = z.object({
   format: z.literal(1),
@@ -27,6 +32,7 @@ const shape: z.ZodType<Content> = z.object({
       verifiedAtMs: z.number(),
     }),
   ),
+  scrub: z.object({ sinceMs: z.number(), cursor: z.string().optional() }).optional(),
   scrubs: z.array(z.tuple([z.string(), z.number()])),
 });
 
@@ -34,14 +40,28 @@ export function startProofTask(
   replica: Replica,
   openFile: OpenSideFile | undefined,
 ): { close(): Promise<void> } {
-  const { runtime, store, proofs, proofExchange, log } = replica;
+  const { runtime, store, proofs, proofExchange, scrubber, log } = replica;
   const onProblem = (problem: string) => log.warn('the times of verification are not kept', { problem });
   const file = openFile?.({ name: 'proof.json', shape, onProblem });
   const loaded = file?.load();
-  if (loaded?.storeId === store.storeId) proofs.restore(loaded);
+  if (loaded?.storeId === store.storeId) {
+    proofs.restore(loaded);
+    if (loaded.scrub !== undefined) scrubber.resume(loaded.scrub);
+  }
 
-  const current = (): Content => ({ format: 1, storeId: store.storeId, ...proofs.saved });
-  let savedText = JSON.stringify(current());
+  const current = (): Content => {
+    const { partitions, scrubs } = proofs.saved;
+    // The ledger learns of this node's last scrub only with the next poll.
+    const own = scrubber.scrubbedAtMs === undefined ? [] : [[replica.self, scrubber.scrubbedAtMs] as const];
+    return {
+      format: 1,
+      storeId: store.storeId,
+      partitions,
+      scrubs: [...new Map([...scrubs, ...own])],
+      scrub: scrubber.position,
+    };
+  };
+  let savedText = loaded?.scrub === undefined ? '' : JSON.stringify(current());
   let saveAtMs = runtime.now() + SAVE_MS_MIN;
   const save = async (): Promise<void> => {
     const content = current();

@@ -1,10 +1,12 @@
 /** The entry point of a node's worker thread. It serves the calls of worker-node.ts. */
+
 import { type MessagePort, parentPort } from 'node:worker_threads';
 import type { BackupProgress } from '@mendlog/storage/backup';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { ThreadCalls } from '@mendlog/transport/threads';
 import { flushSpans } from '@mendlog/transport/tracing';
 import type { CallerSocket } from '../../api/http/local-connections.js';
+import { silentLog } from '../../common/log.js';
 import type { NodeOptions } from '../config/node-options.js';
 import { startSystemNode } from '../lifecycle/system-node.js';
 import { forwardedLog, type LogLine } from './forwarded-log.js';
@@ -33,9 +35,9 @@ function signalOf(id: number): AbortSignal {
 
 const methods = {
   async start({ options, hasLog }: { options: NodeOptions; hasLog: boolean }) {
-    running = await startSystemNode(
-      hasLog ? { ...options, log: forwardedLog((line) => host.call('log', line)) } : options,
-    );
+    const log = forwardedLog((line) => host.call('log', line));
+    // An application without a logger still gets a process warning of a loss.
+    running = await startSystemNode({ ...options, log: hasLog ? log : { ...silentLog, warn: log.warn } });
     const { url, service } = running;
     const calls = Object.entries(service).flatMap(([name, value]) =>
       typeof value === 'function' ? name : [],

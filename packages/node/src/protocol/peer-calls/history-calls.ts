@@ -2,6 +2,7 @@
 import { HISTORY_ENTRIES_MAX } from '@mendlog/core/repair';
 import { z } from 'zod';
 import { EntryShape, type HeldHistory, type LinkReport } from '../history-messages.js';
+import { LossId } from '../loss-messages.js';
 import { mutation, query } from '../peer-call.js';
 import { NoInput } from '../schemas.js';
 
@@ -11,6 +12,10 @@ export const historyCalls = {
   copyEntries: mutation(z.object({ entries: z.array(EntryShape).max(HISTORY_ENTRIES_MAX) }), {
     inAnyEpoch: true,
     priority: 'replay',
+  }).returns<void>(),
+  /** Takes the ID of one of the losses in `healingEntries`. */
+  acknowledgeLoss: mutation(z.object({ id: LossId, atMs: z.number().min(0).max(4e15) }), {
+    inAnyEpoch: true,
   }).returns<void>(),
   healingLinks: query(NoInput, { inAnyEpoch: true }).returns<{ readonly links: readonly LinkReport[] }>(),
 };

@@ -14,7 +14,7 @@ import { FINGERPRINT_BYTES, type FingerprintResponse } from '../fingerprint-chec
 import type { MerkleComparison, TreeView } from '../merkle-messages.js';
 import type { PackedRange, PackedSnapshots } from '../packed-snapshots.js';
 import { mutation, query } from '../peer-call.js';
-import type { PartitionProof, ProofReport } from '../proof-messages.js';
+import type { PartitionProof, ProofReport, ScanProgress } from '../proof-messages.js';
 import { Bytes, Counter, NodeId, PartitionId } from '../schemas.js';
 import {
   type Packed,
@@ -142,6 +142,16 @@ export const repairCalls = {
     }),
   ).returns<FingerprintResponse>(),
   proofReport: query(z.object({})).returns<ProofReport>(),
+  /** Continues a deep verification for a moment. It needs the feature `hasLosses`. */
+  scanBytes: query(
+    z.object({
+      id: z.string().max(100),
+      partitionId: z.string().max(LIMITS.partitionNameMax).optional(),
+      within: z.string().optional(),
+      bytesPerSecondMax: Counter,
+    }),
+    { inAnyEpoch: true },
+  ).returns<ScanProgress>(),
   /** This node's proof ledger in name order, starting at the given name. */
   proofs: query(
     z.object({ from: z.string().max(LIMITS.partitionNameMax), limit: z.int().min(1).max(PROOFS_PER_PAGE) }),

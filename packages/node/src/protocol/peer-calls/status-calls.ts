@@ -28,6 +28,7 @@ const HandshakeRequest = z.object({
       identity: ClusterIdentityShape.optional(),
       store: z.string().max(100),
       isBlank: z.literal(true).optional(),
+      isRestored: z.literal(true).optional(),
       stateMs: z.number().optional(),
     })
     .optional(),

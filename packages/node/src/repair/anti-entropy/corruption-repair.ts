@@ -1,6 +1,9 @@
-/** Replaces corrupt records with intact copies from other replicas, and tracks those that have none. */
+/** Replaces corrupt records with intact copies from other replicas, and tracks the blocks whose records have none. */
 
 import {
+  corruptVersionsAround,
+  type DamagedBlock,
+  damagedBlocks,
   formatVersion,
   frameVersion,
   MendlogError,
@@ -11,12 +14,12 @@ import {
   type Version,
 } from '@mendlog/core';
 import { framesOf } from '@mendlog/core/quorum';
+import { counterSpan, type HealingRate } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../../common/log.js';
 import type { PeerConnection, Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
-import type { LostRecords } from '../../protocol/node-status.js';
 import { framePages } from './frame-pages.js';
 
 interface CorruptionRepairOptions {
@@ -25,6 +28,11 @@ interface CorruptionRepairOptions {
   readonly integrity: StoreIntegrity;
   readonly peers: Peers;
   readonly placement: Pick<Placement, 'replicaSet'>;
+  readonly rate: Pick<HealingRate, 'received' | 'waitMs'>;
+  /** Checks the rest of the files in which corruption was found, a block per step. */
+  readonly checkSuspects: () => Iterable<unknown>;
+  /** Called after each pass. */
+  readonly onPass: () => void;
   readonly log: Log;
 }
 
@@ -33,10 +41,14 @@ const PASS_MS = 500;
 const RETRY_MS = 10_000;
 /** Peers may have removed a record that this node is about to remove too, so a loss must be seen twice. */
 const CONFIRM_MS = 1000;
-const NAMED_MAX = 10;
+/** The time that a pass spends on checking, and again on repairing. A starting node waits for one pass. */
+const WORK_MS = 450;
+const BATCH_RECORDS = 4096;
 
 interface FailedRepair {
   readonly atMs: number;
+  /** The corrupt records that the block had afterwards. If it has more now, those have not been tried. */
+  readonly records: number;
   /** `missing`: every peer responded without a copy. `lost`: that has happened twice. */
   readonly state: 'peer unreached' | 'missing' | 'lost';
 }
@@ -44,7 +56,7 @@ interface FailedRepair {
 export class CorruptionRepair {
   readonly #options: CorruptionRepairOptions;
   readonly #passes: Task;
-  /** The last failed repair of each record that the store lists as corrupt. */
+  /** The last failed repair of each damaged block, by its ID. */
   #failed = new Map<string, FailedRepair>();
   #peerReturnedMs = 0;
   #repairing: Promise<void> | undefined;
@@ -57,14 +69,19 @@ export class CorruptionRepair {
     });
   }
 
-  /** The records of which no replica has an intact copy; undefined if there are none. */
-  get lost(): LostRecords | undefined {
-    const lost = this.#corrupt().flatMap(({ partition, versions }) =>
-      versions
-        .filter((version) => this.#failed.get(nameOf(partition, version))?.state === 'lost')
-        .map((version) => ({ partitionId: partition, version: formatVersion(version) })),
+  /** Whether no replica has an intact copy of the block's corrupt records. */
+  isLost(block: DamagedBlock): boolean {
+    return this.#failureOf(block)?.state === 'lost';
+  }
+
+  /** Whether all damage is known, and what is left of it is lost or waits for a peer. */
+  get isSettled(): boolean {
+    return (
+      !this.#hasSuspects &&
+      damagedBlocks(this.#options.store).every(
+        (block) => (this.#failureOf(block)?.state ?? 'missing') !== 'missing',
+      )
     );
-    return lost.length === 0 ? undefined : { count: lost.length, first: lost.slice(0, NAMED_MAX) };
   }
 
   /** Tries to repair the records that are known to be corrupt. Rejects only if the store cannot be read. */
@@ -85,7 +102,6 @@ export class CorruptionRepair {
     signal: AbortSignal | undefined,
   ): Promise<Version[]> {
     const { runtime, store, placement } = this.#options;
-    const isLost = (version: Version) => this.#failed.get(nameOf(partition, version))?.state === 'lost';
     // A cache may still have what the disk has lost.
     const cached = store.readVersions(partition, versions, Number.POSITIVE_INFINITY);
     if (cached.length > 0)
@@ -95,7 +111,7 @@ export class CorruptionRepair {
     let corrupt = [...versions];
     for (
       let isConfirmed = placement.replicaSet(partition).length === 1;
-      !corrupt.every(isLost);
+      !this.#areLost(partition, corrupt);
       isConfirmed = true
     ) {
       const { left, unreached } = await this.#fetchIntact(partition, corrupt, 'repair');
@@ -109,6 +125,12 @@ export class CorruptionRepair {
       await runtime.pause(CONFIRM_MS, signal);
     }
     return corrupt;
+  }
+
+  #areLost(partition: string, versions: readonly Version[]): boolean {
+    const blocks = damagedBlocks(this.#options.store).filter((block) => this.isLost(block));
+    const lost = corruptVersionsAround(blocks, partition, counterSpan(versions));
+    return versions.every((version) => lost.has(formatVersion(version)));
   }
 
   #unrepaired(partition: string, failed: readonly string[]): MendlogError {
@@ -160,53 +182,86 @@ export class CorruptionRepair {
   }
 
   async #repairAll(): Promise<void> {
-    const { integrity, log } = this.#options;
-    const damaged = this.#corrupt();
-    const names = new Set(
-      damaged.flatMap(({ partition, versions }) => versions.map((version) => nameOf(partition, version))),
-    );
-    this.#failed = new Map([...this.#failed].filter(([name]) => names.has(name)));
-    const lostBefore = this.lost?.count ?? 0;
-    for (const { partition, versions } of damaged) {
-      const atMs = this.#options.runtime.now();
-      const due = versions.filter((version) => this.#isDue(nameOf(partition, version), atMs));
+    const { runtime, store, integrity, rate, log, onPass } = this.#options;
+    if (this.#hasSuspects) await this.#checkSuspects();
+    const damaged = damagedBlocks(store);
+    const ids = new Set(damaged.map(({ id }) => id));
+    this.#failed = new Map([...this.#failed].filter(([id]) => ids.has(id)));
+    const [failedBefore, startMs] = [this.#failed.size, runtime.now()];
+    const triedMs = (block: DamagedBlock): number =>
+      this.isLost(block) ? (this.#failureOf(block)?.atMs ?? 0) : 0;
+    const due = damaged
+      .filter((block) => this.#isDue(block, startMs))
+      .sort((a, b) => triedMs(a) - triedMs(b));
+    let retriedRecords = 0;
+    for (const [partition, blocks] of batchesOf(due)) {
+      const isOver =
+        runtime.now() - startMs > WORK_MS ||
+        retriedRecords >= BATCH_RECORDS ||
+        rate.waitMs(runtime.now()) > 0;
       // @mutation corruption-not-repaired
-      if (due.length === 0 || this.#passes.isClosed) continue;
-      const { left, unreached } = await this.#fetchIntact(partition, due, 'repair');
-      this.#logReplaced(partition, due.length - left.length);
-      let newlyLost = 0;
-      for (const version of this.#untrimmed(partition, left)) {
-        const before = this.#failed.get(nameOf(partition, version))?.state;
-        const state = stateAfter(before, unreached.length === 0);
-        if (state === 'lost' && before !== 'lost') newlyLost++;
-        this.#failed.set(nameOf(partition, version), { atMs, state });
-      }
-      if (newlyLost > 0)
-        log.warn('corrupt records have no intact copy on any replica', { partition, records: newlyLost });
+      if (isOver || this.#passes.isClosed) break;
+      const wereLost = blocks.every((block) => this.isLost(block));
+      const left = await this.#repairBlocks(partition, blocks);
+      // Asking again for a large loss must not keep the cluster busy.
+      if (wereLost) retriedRecords += left;
     }
-    if ((this.lost?.count ?? 0) > lostBefore)
+    if (this.#failed.size > failedBefore)
       await integrity
         .rememberDamaged()
-        .catch((error: unknown) => log.debug('could not persist the list of lost records', { error }));
+        .catch((error: unknown) => log.debug('could not persist the list of damaged blocks', { error }));
+    onPass();
   }
 
-  #isDue(name: string, nowMs: number): boolean {
-    const failed = this.#failed.get(name);
+  get #hasSuspects(): boolean {
+    return (this.#options.integrity.suspectPartitions?.().length ?? 0) > 0;
+  }
+
+  async #checkSuspects(): Promise<void> {
+    const { runtime, checkSuspects } = this.#options;
+    const endMs = runtime.now() + WORK_MS;
+    for (const _ of checkSuspects()) {
+      await runtime.nextIteration();
+      if (runtime.now() > endMs || this.#passes.isClosed) return;
+    }
+  }
+
+  /** Resolves to the number of records that are still corrupt. */
+  async #repairBlocks(partition: string, blocks: readonly DamagedBlock[]): Promise<number> {
+    const { runtime, store, placement, peers, log } = this.#options;
+    const atMs = runtime.now();
+    const hasPeers = placement.replicaSet(partition).some((nodeId) => nodeId !== peers.self);
+    const wanted = blocks.map((block) => (hasPeers ? block.versions() : []));
+    const { left, unreached } = await this.#fetchIntact(partition, wanted.flat(), 'repair');
+    this.#logReplaced(partition, wanted.flat().length - left.length);
+    const isLeft = new Set(left.filter(({ counter }) => counter > store.trimmedTo(partition)));
+    let [leftRecords, newlyLost] = [0, 0];
+    for (const [i, block] of blocks.entries()) {
+      const records = hasPeers
+        ? (wanted[i] ?? []).filter((version) => isLeft.has(version)).length
+        : block.records;
+      if (records === 0) continue;
+      const before = this.#failureOf(block)?.state;
+      const state = stateAfter(before, unreached.length === 0);
+      leftRecords += records;
+      if (state === 'lost' && before !== 'lost') newlyLost += records;
+      this.#failed.set(block.id, { atMs, records, state });
+    }
+    if (newlyLost > 0)
+      log.warn('corrupt records have no intact copy on any replica', { partition, records: newlyLost });
+    return leftRecords;
+  }
+
+  #failureOf({ id, records }: DamagedBlock): FailedRepair | undefined {
+    const failed = this.#failed.get(id);
+    return failed !== undefined && records <= failed.records ? failed : undefined;
+  }
+
+  #isDue(block: DamagedBlock, nowMs: number): boolean {
+    const failed = this.#failureOf(block);
     if (failed === undefined) return true;
     if (failed.state === 'missing') return nowMs - failed.atMs >= CONFIRM_MS;
     return failed.atMs <= Math.max(nowMs - RETRY_MS, this.#peerReturnedMs);
-  }
-
-  #corrupt(): { partition: string; versions: Version[] }[] {
-    return this.#options.integrity
-      .damaged()
-      .map(({ partition, versions }) => ({ partition, versions: this.#untrimmed(partition, versions) }));
-  }
-
-  /** The store lists a trimmed record as corrupt until it has reclaimed its space. */
-  #untrimmed(partition: string, versions: readonly Version[]): Version[] {
-    const trimmedTo = this.#options.store.trimmedTo(partition);
-    return versions.filter(({ counter }) => counter > trimmedTo);
   }
 
   async #fetchIntact(
@@ -214,7 +269,7 @@ export class CorruptionRepair {
     versions: readonly Version[],
     source: RecordSource,
   ): Promise<{ left: Version[]; unreached: string[] }> {
-    const { store, peers, placement } = this.#options;
+    const { runtime, store, peers, placement, rate } = this.#options;
     const left = new Map(versions.map((version) => [formatVersion(version), version]));
     const unreached: string[] = [];
     for (const nodeId of placement.replicaSet(partition)) {
@@ -223,7 +278,9 @@ export class CorruptionRepair {
         for await (const { frames } of framePages(peers.connectionTo(nodeId), partition, [
           ...left.values(),
         ])) {
-          await store.apply([packItems(partition, frames)], [], source);
+          const group = packItems(partition, frames);
+          rate.received(group.bytes.length, runtime.now());
+          await store.apply([group], [], source);
           for (const frame of frames) left.delete(formatVersion(frameVersion(frame)));
         }
       } catch {
@@ -240,6 +297,14 @@ function stateAfter(before: FailedRepair['state'] | undefined, allResponded: boo
   return before === 'missing' ? 'lost' : 'missing';
 }
 
-function nameOf(partition: string, version: Version): string {
-  return `${partition} ${formatVersion(version)}`;
+/** Joins neighbouring small blocks of a partition, so that they share their requests. */
+function* batchesOf(blocks: readonly DamagedBlock[]): Generator<[partition: string, blocks: DamagedBlock[]]> {
+  let [batch, records]: [DamagedBlock[], number] = [[], 0];
+  for (const [i, block] of blocks.entries()) {
+    batch.push(block);
+    records += block.records;
+    if (records < BATCH_RECORDS && blocks[i + 1]?.partition === block.partition) continue;
+    yield [block.partition, batch];
+    [batch, records] = [[], 0];
+  }
 }

@@ -47,6 +47,8 @@ export interface HintReplayOptions {
   readonly onLost: (target: string, partitions: readonly string[]) => void;
   /** Like `onLost`, for a hint so corrupt that its partitions are unknown. */
   readonly onUnreadable: (target: string) => void;
+  /** Called before a hint with corrupt records is deleted. */
+  readonly onCorruptRecords?: (hint: StoredHintBatch) => Promise<void>;
 }
 
 interface Round {
@@ -174,6 +176,7 @@ export class HintReplay {
   async #endDamaged(hint: StoredHintBatch): Promise<void> {
     const { log, onLost, onUnreadable } = this.#options;
     const { target, groups } = hint;
+    if (hint.payload !== undefined) await this.#options.onCorruptRecords?.(hint);
     await this.#end([hint], 'failed');
     if (groups.length === 0) {
       log.warn(

@@ -5,6 +5,8 @@
 import {
   type ApplyResult,
   type CompleteStore,
+  corruptVersionsAround,
+  damagedBlocks,
   formatVersion,
   frameTimeAt,
   frameTimeMs,
@@ -12,7 +14,7 @@ import {
   itemsOf,
   type PackedGroup,
 } from '@mendlog/core';
-import { type EntryKind, missingVersions, type PartitionCount } from '@mendlog/core/repair';
+import { counterSpan, type EntryKind, missingVersions, type PartitionCount } from '@mendlog/core/repair';
 import type { HealingRecorder } from './healing-recorder.js';
 
 /** A repair that brings a younger record to a healthy replica has only overtaken its write. */
@@ -117,9 +119,11 @@ export class DeliveryCounter {
   }
 
   #corruptAmong(groups: readonly PackedGroup[]): CorruptFrame[] {
-    return this.store.integrity.damaged().flatMap(({ partition, versions }) => {
+    const damaged = damagedBlocks(this.store);
+    return [...new Set(damaged.map(({ partition }) => partition))].flatMap((partition) => {
       const frames = groups.flatMap((group) => (group.partition === partition ? [...itemsOf(group)] : []));
-      const corrupt = new Set(frames.length > 0 ? versions.map(formatVersion) : []);
+      const counters = counterSpan(frames.map(frameVersion));
+      const corrupt = corruptVersionsAround(damaged, partition, counters);
       return frames.flatMap((frame) => {
         const version = formatVersion(frameVersion(frame));
         return corrupt.delete(version)

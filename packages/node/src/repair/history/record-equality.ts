@@ -10,17 +10,19 @@ interface EqualityParts {
   readonly peers: Peers;
   readonly placement: Placement;
   readonly recovery: { readonly isInSync: boolean };
+  readonly losses: { open(): readonly unknown[] };
   readonly proofs: { has(partition: string): boolean; verifiedAtMs(partition: string): number | undefined };
 }
 
 export function recordEquality(
   recorder: HealingRecorder,
-  { store, peers, placement, recovery, proofs }: EqualityParts,
+  { store, peers, placement, recovery, losses, proofs }: EqualityParts,
 ): void {
   // A recovering store does not yet know which partitions it shares.
   if (!recovery.isInSync) return;
   const unproven = recorder.log.unproven().filter(([node]) => peers.isAlive(node));
-  if (unproven.length === 0) return;
+  // Replicas that have lost the same records are equal, which is no good news.
+  if (unproven.length === 0 || losses.open().length > 0) return;
   const held = store.partitions().filter(({ partition, records }) => records > 0 || proofs.has(partition));
   for (const [node, afterMs] of unproven) {
     const shared = held.filter(({ partition }) => {

@@ -1,5 +1,8 @@
 /** Records the states of this node by looking at its parts, which therefore need not know about the history. */
-import type { DiskTrouble, StoreIntegrity } from '@mendlog/core';
+
+import type { DiskTrouble } from '@mendlog/core';
+import { rangesOfBlocks } from '@mendlog/core/repair';
+import type { LossRecorder } from '../loss/loss-recorder.js';
 import type { DeliveryCounter } from './delivery-counter.js';
 import { type OutageParts, OutageWatcher } from './outage-watcher.js';
 
@@ -13,10 +16,9 @@ const FOUNDING_MS = 3000;
 interface StateParts extends OutageParts {
   readonly deliveries: DeliveryCounter;
   readonly recovery: OutageParts['recovery'] & { withoutVote(): { readonly partitions: number } | undefined };
-  readonly disk: { readonly diskTrouble: DiskTrouble | undefined };
-  readonly integrity: StoreIntegrity;
+  readonly disk: { readonly diskTrouble: DiskTrouble | undefined; readonly indexRepairs?: number };
   readonly antiEntropy: { readonly isPaused: boolean };
-  readonly corruptRecords: { readonly lost: object | undefined };
+  readonly losses: LossRecorder;
 }
 
 export class StateWatcher {
@@ -27,6 +29,7 @@ export class StateWatcher {
     | { readonly elapsedMs: () => number; readonly merkleRecords: number; isIncident?: boolean }
     | undefined;
   #hasCoordinated = false;
+  #indexRepairs = 0;
 
   constructor(parts: StateParts) {
     this.#parts = parts;
@@ -87,15 +90,22 @@ export class StateWatcher {
   }
 
   #observeCorruption(): void {
-    const { peers, recorder, integrity, corruptRecords } = this.#parts;
-    const counts = integrity
-      .damaged()
-      .map(({ partition, versions }) => ({ partitionId: partition, records: versions.length, bytes: 0 }));
+    const { peers, recorder, disk, losses } = this.#parts;
+    const { indexRepairs = 0 } = disk;
+    if (indexRepairs > this.#indexRepairs)
+      recorder.event({ kind: 'corruption-repaired', node: peers.self, reason: 'index' });
+    this.#indexRepairs = indexRepairs;
+    const counts = Array.from(rangesOfBlocks(losses.damaged()).values(), ({ partitionId, records }) => ({
+      partitionId,
+      records,
+      bytes: 0,
+    }));
+    const isLost = counts.length > 0 && losses.open().some(({ cause }) => cause === 'corrupt records');
     recorder.state(counts.length > 0, {
       kind: 'corruption-found',
       node: peers.self,
       counts,
-      reason: corruptRecords.lost && 'lost',
+      reason: isLost ? 'lost' : undefined,
     });
   }
 }

@@ -1,4 +1,5 @@
 /** Carries reports and results between the proof ledgers of the nodes. Earlier releases have no ledger. */
+
 import { type CompleteStore, LIMITS, rowCount } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
 import type { Clocks } from '../../peers/clocks.js';
@@ -8,6 +9,7 @@ import { PROOFS_PER_PAGE } from '../../protocol/peer-calls/repair-calls.js';
 import type { PartitionProof, ProofReport, ReplicaProblem } from '../../protocol/proof-messages.js';
 import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import type { DivergenceDetector } from '../anti-entropy/divergence-detector.js';
+import type { LossRecorder } from '../loss/loss-recorder.js';
 import { type ProofLedger, pastOrNever } from './proof-ledger.js';
 import { chunksOf, type ReaderParts, ReplicaReaders } from './replica-readers.js';
 
@@ -18,8 +20,9 @@ export interface ProofExchangeParts extends ReaderParts {
   readonly detector: DivergenceDetector | undefined;
   readonly scrubber: {
     readonly scrubbedAtMs: number | undefined;
-    readonly counts: { readonly found: { readonly index: number } };
+    readonly isIndexCorrupt: boolean;
   };
+  readonly losses: LossRecorder;
   readonly store: CompleteStore;
   readonly diskMonitor: DiskMonitor;
   readonly recovery: { readonly isInSync: boolean };
@@ -32,7 +35,7 @@ interface Verified {
   readonly doubted: readonly string[];
 }
 
-/** With more corrupt partitions, the whole node counts as corrupt. */
+/** With this many corrupt partitions, the whole node counts as corrupt. */
 const CORRUPT_MAX = 1000;
 
 export class ProofExchange {
@@ -44,16 +47,22 @@ export class ProofExchange {
 
   ownReport(): ProofReport {
     const { peers, proofs, detector, scrubber, store, diskMonitor, recovery } = this.#parts;
-    const corrupt = store.integrity
-      .damaged()
-      .flatMap(({ partition, versions }) => (versions.length > 0 ? partition : []));
+    const losses = this.#parts.losses.open();
+    const corrupt = [
+      ...new Set([
+        ...this.#parts.losses.damaged().map(({ partition }) => partition),
+        ...(store.integrity.suspectPartitions?.() ?? []),
+        ...losses.flatMap(({ partitions }) => partitions.map(({ partitionId }) => partitionId)),
+      ]),
+    ];
     return {
       problem: problemOf({
         isStalled: diskMonitor.problem === 'stalled',
         isRecovering: !recovery.isInSync,
-        isCorrupt: corrupt.length > CORRUPT_MAX || scrubber.counts.found.index > 0,
+        isCorrupt: corrupt.length >= CORRUPT_MAX || scrubber.isIndexCorrupt,
       }),
       corrupt: corrupt.slice(0, CORRUPT_MAX),
+      ...(losses.length > 0 && { losses }),
       matched: detector?.matched,
       scrubbedAtMs: store.supports.integrity ? (scrubber.scrubbedAtMs ?? proofs.lastScrubOn(peers.self)) : 0,
     };

@@ -7,7 +7,9 @@ import { forEachConcurrently } from '../../common/for-each-concurrently.js';
 import type { Clocks } from '../../peers/clocks.js';
 import type { Placement } from '../../peers/placement.js';
 import type { ReplicationMetrics } from '../../ports/metrics.js';
+import type { Loss } from '../../protocol/loss-messages.js';
 import type { ReplicaProblem, Verification } from '../../protocol/proof-messages.js';
+import { lossWithin, mergeLosses } from '../loss/merge-losses.js';
 import { type Effort, findGaps, summariesFor } from './find-gaps.js';
 import { OutdatedRecords } from './outdated-records.js';
 import { PartitionCheck } from './partition-check.js';
@@ -28,6 +30,8 @@ export interface Selection {
   /** Defaults to all that `includes` accepts. */
   readonly partitionId?: string | undefined;
   readonly includes: (partition: string) => boolean;
+  /** The nodes that have failed to read their bytes for a deep verification. */
+  readonly unread?: readonly string[];
 }
 
 export interface MissingRecords {
@@ -41,6 +45,7 @@ export interface MissingRecords {
 type Finding = Verification['partitions'][number];
 
 interface Pass {
+  readonly losses: Loss[];
   readonly findings: Finding[];
   readonly equal: readonly string[];
   readonly problemOf: (node: string) => ReplicaProblem | undefined;
@@ -105,10 +110,10 @@ export class Verifier {
     const { runtime, clocks, peers, proofExchange } = this.#parts;
     const [startedMs, startedAt] = [runtime.now(), new Date(clocks.commonMs()).toISOString()];
     const readers = new ReplicaReaders(this.#parts, caller);
-    const nodeIds = this.#nodesOf(selection);
-    const { findings, equal, problemOf, equalMs } = await this.#datedPass(readers, selection);
+    const nodeIds = this.nodesOf(selection);
+    const { findings, equal, problemOf, losses, equalMs } = await this.#datedPass(readers, selection);
     peers.view.expect(epoch);
-    if (selection.partitionId !== undefined && equal.length + findings.length === 0)
+    if (selection.partitionId !== undefined && equal.length + findings.length + losses.length === 0)
       throw new MendlogError('NOT_FOUND', `there is no partition ${selection.partitionId}`);
     const nodes = nodeIds.flatMap((node) => {
       const problem = problemOf(node);
@@ -122,13 +127,14 @@ export class Verifier {
     findings.sort((a, b) => missingIn(b) - missingIn(a) || (a.partitionId < b.partitionId ? -1 : 1));
     return {
       // A node that does not respond may hold partitions that no other node knows.
-      isEqual: findings.length + nodes.length === 0,
+      isEqual: findings.length + nodes.length + losses.length === 0,
       total: findings.length + equal.filter((name) => !INTERNAL_PARTITIONS.includes(name)).length,
       differing: findings.filter((finding) => missingIn(finding) > 0).length,
       uncompared: findings.filter(isUncompared).length,
       startedAt,
       durationMs: Math.round(runtime.now() - startedMs),
       nodes,
+      ...(losses.length > 0 && { losses }),
       partitions: findings.slice(0, selection.limit),
     };
   }
@@ -145,17 +151,23 @@ export class Verifier {
     if (equalMs - startedMs <= BRIEF_PASS_MS || first.equal.length === 0) return { ...first, equalMs };
     const equal = new Set(first.equal);
     const second = await this.#pass(readers, { ...selection, includes: (name) => equal.has(name) });
-    return { ...second, findings: first.findings.concat(second.findings), equalMs };
+    return { ...second, losses: first.losses, findings: first.findings.concat(second.findings), equalMs };
   }
 
   async #pass(readers: ReplicaReaders, selection: Selection): Promise<Pass> {
     const { catalog, proofExchange, writeTimeoutMs } = this.#parts;
     const [checks, reports] = await Promise.all([
       this.#checksOf(readers, selection),
-      proofExchange.reports(readers, this.#nodesOf(selection)),
+      proofExchange.reports(readers, this.nodesOf(selection)),
     ]);
     const corrupt = new Map([...reports].map(([node, report]) => [node, new Set(report.corrupt)]));
-    const problemOf = (node: string) => readers.failed.get(node) ?? reports.get(node)?.problem;
+    const problemOf = (node: string) =>
+      readers.failed.get(node) ??
+      reports.get(node)?.problem ??
+      (selection.unread?.includes(node) ? 'unresponsive' : undefined);
+    const losses = mergeLosses([...reports].map(([node, report]) => [node, report.losses])).flatMap(
+      (loss) => lossWithin(loss, (name) => (selection.includes(name) ? name : undefined)) ?? [],
+    );
 
     const findings: Finding[] = [];
     const equal: string[] = [];
@@ -169,11 +181,11 @@ export class Verifier {
       else if (catalog.exists(check.partition) || finding.replicas.some(({ records }) => records !== 0))
         equal.push(check.partition);
     }
-    return { findings, equal, problemOf };
+    return { findings, equal, problemOf, losses };
   }
 
   /** During a move, the old replicas are those that must hold every record. */
-  #nodesOf({ partitionId }: Selection): readonly string[] {
+  nodesOf({ partitionId }: Selection): readonly string[] {
     const { peers, placement } = this.#parts;
     if (partitionId !== undefined) return placement.oldReplicas(partitionId);
     return peers.view.current.roster.members.map(({ id }) => id);
@@ -182,7 +194,7 @@ export class Verifier {
   async #checksOf(readers: ReplicaReaders, selection: Selection): Promise<PartitionCheck[]> {
     const { catalog, placement } = this.#parts;
     const { partitionId, includes } = selection;
-    const byNode = await readers.fromEach(this.#nodesOf(selection), (node) =>
+    const byNode = await readers.fromEach(this.nodesOf(selection), (node) =>
       partitionId === undefined ? readers.allSummaries(node) : readers.summaries(node, [partitionId]),
     );
     const names = new Set(catalog.existing().map(({ partition }) => partition));

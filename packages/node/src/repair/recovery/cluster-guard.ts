@@ -85,6 +85,7 @@ export class ClusterGuard {
       identity: lineage.cluster,
       store: this.#hashed.hash,
       ...(isBlank && { isBlank }),
+      ...(lineage.backupMs !== undefined && { isRestored: true }),
       ...(this.#stateMs !== undefined && { stateMs: this.#stateMs }),
     };
   }

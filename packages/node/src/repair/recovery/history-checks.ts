@@ -8,14 +8,21 @@ import type {
   RunPosition,
 } from '../../protocol/heartbeat-messages.js';
 import { ClusterGuard, type ClusterGuardOptions } from './cluster-guard.js';
-import { RollbackDetector } from './rollback-detector.js';
+import { RollbackDetector, type RollbackDetectorOptions } from './rollback-detector.js';
 
 interface HistoryChecksOptions extends Omit<ClusterGuardOptions, 'recover'> {
   /** The store has taken a new id. */
   readonly onRenewed: () => void;
 }
 
+/** Is told what heartbeats reveal about missing writes. */
+export interface LossWitness extends Pick<RollbackDetectorOptions, 'onMissingWrites'> {
+  onPeerState(peer: Pick<HeartbeatRequest, 'node' | 'votes' | 'cluster'>): void;
+}
+
 export class HistoryChecks {
+  /** Set by the loss recorder, which starts later. */
+  witness: LossWitness | undefined;
   readonly cluster: ClusterGuard;
   readonly rollback: RollbackDetector;
   readonly #lineage: Lineage;
@@ -34,7 +41,11 @@ export class HistoryChecks {
     };
     this.#lineage = lineage;
     this.cluster = new ClusterGuard({ ...options, recover });
-    this.rollback = new RollbackDetector({ ...options, recover });
+    this.rollback = new RollbackDetector({
+      ...options,
+      recover,
+      onMissingWrites: (cause) => this.witness?.onMissingWrites(cause),
+    });
   }
 
   /** For acknowledgements. */
@@ -50,11 +61,13 @@ export class HistoryChecks {
   onRequest(request: HeartbeatRequest): void {
     this.cluster.admit(request, 'request');
     this.rollback.onRequest(request.node, request);
+    this.witness?.onPeerState(request);
   }
 
   /** Throws BAD_CONFIG. */
   onResponse(heartbeat: Heartbeat): void {
     this.cluster.admit(heartbeat, 'response');
     this.rollback.onResponse(heartbeat.node, heartbeat);
+    this.witness?.onPeerState(heartbeat);
   }
 }

@@ -19,6 +19,8 @@ export interface RollbackDetectorOptions {
   readonly isInSync: () => boolean;
   /** Makes the store recover like a lost disk. */
   readonly recover: () => void;
+  /** A peer remembers writes of this node that the store lacks, and no operator has said so. */
+  readonly onMissingWrites: (cause: 'outdated files' | 'replaced store') => void;
 }
 
 const SAVE_MS = 1000;
@@ -87,7 +89,7 @@ export class RollbackDetector {
   }
 
   #check(peer: string, seen: StorePosition | undefined): void {
-    const { lineage, log, isInSync, recover } = this.#options;
+    const { lineage, log, isInSync, recover, onMissingWrites } = this.#options;
     if (seen === undefined) return;
     const isOwn = seen.storeId === lineage.storeId;
     // @mutation rollback-not-detected
@@ -102,7 +104,9 @@ export class RollbackDetector {
     if (isOwn || isInSync() || this.#establishedStore === lineage.storeId) {
       log.warn('the data directory was rolled back or copied; recovering from the other replicas', { peer });
       recover();
-    }
+      onMissingWrites('outdated files');
+    } else if (lineage.backupMs === undefined && !(lineage.isRenewed && lineage.isReopened !== false))
+      onMissingWrites('replaced store');
     this.#raiseGeneration(seen.generation + 1);
   }
 

@@ -13,8 +13,11 @@ import { WatermarkSync } from '../../repair/anti-entropy/watermark-sync.js';
 import { hintDelivery } from '../../repair/hints/hint-delivery.js';
 import { HintRedirect } from '../../repair/hints/hint-redirect.js';
 import { HintedHandoff } from '../../repair/hints/hinted-handoff.js';
+import { recordCorruptHint } from '../../repair/loss/corrupt-hint.js';
+import { LossRecorder } from '../../repair/loss/loss-recorder.js';
 import { createMerkleService, type MerkleService } from '../../repair/merkle-view/merkle-service.js';
 import { MerkleTrees } from '../../repair/merkle-view/merkle-trees.js';
+import { DeepScans } from '../../repair/proof/deep-scans.js';
 import { ProofExchange } from '../../repair/proof/proof-exchange.js';
 import { ProofLedger } from '../../repair/proof/proof-ledger.js';
 import { Verifier } from '../../repair/proof/verifier.js';
@@ -32,6 +35,8 @@ export interface RepairParts {
   readonly ledger: ChangedPartitions;
   readonly watermarkSync: WatermarkSync;
   readonly corruptRecords: CorruptionRepair;
+  readonly losses: LossRecorder;
+  readonly deepScans: DeepScans;
   readonly purges: PurgeAdoption;
   readonly purger: TombstonePurger;
   readonly antiEntropy: AntiEntropy;
@@ -54,7 +59,15 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
   peers.onHeartbeat((_, { healingRate }) => healingRate && transfers.intake.rate.adopt(healingRate));
   const watermarkSync = new WatermarkSync(parts);
   const ledger = new ChangedPartitions(store, () => changeTracking.takeChanged());
-  const corruptRecords = new CorruptionRepair({ ...parts, integrity });
+  const corruptRecords: CorruptionRepair = new CorruptionRepair({
+    ...parts,
+    integrity,
+    rate: transfers.intake.rate,
+    checkSuspects: () => scrubber.checkSuspects(),
+    onPass: () => losses.update(),
+  });
+  const losses = new LossRecorder({ ...parts, corruptRecords });
+  if (parts.historyChecks !== undefined) parts.historyChecks.witness = losses;
   const purges = new PurgeAdoption({
     ...parts,
     transfers,
@@ -82,6 +95,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     give: hintDelivery(peers, transfers),
     nowMs: () => clocks.ownTrustedMs(),
     onLost: (target, partitions) => antiEntropy.repairSoon(partitions, 'hint-lost', { target }),
+    onCorruptRecords: (hint) => recordCorruptHint({ ...parts, losses }, hint),
     onUnreadable: () => void antiEntropy.compareAll(),
   });
   parts.peers.conditions.hasHintsFor = (nodeId) => hints.hasPendingFor(nodeId);
@@ -117,13 +131,14 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     store: integrity,
   });
   const proofs = new ProofLedger({ ...parts, ledger });
-  const proofExchange = new ProofExchange({ ...parts, proofs, detector, scrubber });
+  const proofExchange = new ProofExchange({ ...parts, proofs, detector, scrubber, losses });
   const verifier = new Verifier({ ...parts, proofExchange });
   const trees = new MerkleTrees({ ...parts, options: settings.merkle });
   const merkle = createMerkleService({ ...parts, trees, exists: (partition) => catalog.exists(partition) });
   const closeRepair = async (): Promise<void> => {
     isClosed = true;
     scrubber.close();
+    losses.close();
     if (fingerprints instanceof SummaryFingerprints) fingerprints.close();
     await Promise.all([purger.close(), purges.settled(), detector?.close()]);
     await Promise.all([hints.close(), antiEntropy.close(), corruptRecords.close()]);
@@ -136,6 +151,8 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     ledger,
     watermarkSync,
     corruptRecords,
+    losses,
+    deepScans: new DeepScans({ ...parts, scrubber, corruptRecords }),
     purges,
     purger,
     antiEntropy,

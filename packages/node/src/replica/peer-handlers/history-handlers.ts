@@ -7,13 +7,15 @@ import type { Replica } from '../replica-lifecycle.js';
 export interface HistoryHandlers {
   healingEntries(): HeldHistory;
   copyEntries(input: { readonly entries: readonly HistoryEntry[] }): void;
+  acknowledgeLoss(input: { readonly id: string; readonly atMs: number }): Promise<void>;
   healingLinks(): { readonly links: readonly LinkReport[] };
 }
 
-export function historyHandlers({ recorder, peers, hints, transfers }: Replica): HistoryHandlers {
+export function historyHandlers({ recorder, losses, peers, hints, transfers }: Replica): HistoryHandlers {
   const { conditions } = peers;
   return {
-    healingEntries: () => recorder?.held() ?? { entries: [], problems: [] },
+    healingEntries: () => ({ entries: [], problems: [], ...recorder?.held(), losses: losses.list() }),
+    acknowledgeLoss: ({ id, atMs }) => losses.acknowledge(id, atMs),
     copyEntries: ({ entries }) => recorder?.log.adopt(entries),
     healingLinks: () => ({
       links: peers.nodeIds

@@ -72,6 +72,7 @@ export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
       return fingerprintResponse(store, fingerprints, request);
     },
     proofReport: () => replica.proofExchange.ownReport(),
+    scanBytes: (request) => replica.deepScans.advance(request),
     proofs: (page) => ({ proofs: replica.proofs.page(page) }),
     verified: (result) => replica.proofs.verified(result),
     placeholders: ({ partition, versions }) => ({

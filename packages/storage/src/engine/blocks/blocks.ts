@@ -24,6 +24,8 @@ export class Blocks<Owner extends BlockOwner> {
   readonly toRewrite = new Map<number, Owner>();
   /** The first of several compressed blocks that would fill one. They are merged when there is time. */
   readonly toMerge = new Map<number, Owner>();
+  /** The blocks to check at once, by ID, because another block of their file is damaged. */
+  readonly suspects = new Map<number, Owner>();
   /** The size of the stored blocks that have live records. */
   readonly storedBytes = { compressed: 0, uncompressed: 0 };
   readonly compresses: boolean;
@@ -90,6 +92,13 @@ export class Blocks<Owner extends BlockOwner> {
       owner.contents.delete(id);
       this.#databaseBytes -= storedBytesOf(stored);
     }
+  }
+
+  /** Has all blocks checked that are stored with a damaged one, unless that is already happening. */
+  suspectFileOf({ id, stored }: Readonly<Block>): void {
+    if (stored === undefined || this.suspects.has(id)) return;
+    const neighbours = stored.file === IN_DATABASE ? this.#inDatabase : this.segments.blocksIn(stored.file);
+    for (const [other, owner] of neighbours) this.suspects.set(other, owner);
   }
 
   /** Blocks in the database are not compressed, so they move to a file once they would fill one. */

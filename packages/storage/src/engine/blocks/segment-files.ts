@@ -1,6 +1,6 @@
 /**
  * Accounts for the segment files, which hold encoded blocks and nothing else. The block rows are the only record of
- * them: a file that no row refers to is unfinished or dead.
+ * them: a file that no row refers to is unfinished or dead, unless the database is outdated (check-files.ts).
  */
 
 import { storedBytesOf } from '../encoding/block-encoding.js';
@@ -10,6 +10,8 @@ export interface SegmentFile<Owner> {
   readonly number: number;
   readonly bytes: number;
   liveBytes: number;
+  /** The size that its blocks require it to have. */
+  bytesMin: number;
   /** Its live blocks, by ID. */
   readonly blocks: Map<number, Owner>;
   /** A block of it could not be read, so compaction leaves it alone until a block dies. */
@@ -58,7 +60,7 @@ export class SegmentFiles<Owner> {
 
   /** It counts as dead until blocks are added. */
   create(bytes: number, number = this.#lastNumber + 1): SegmentFile<Owner> {
-    const file = { number, bytes, liveBytes: 0, blocks: new Map(), isUnreadable: false };
+    const file = { number, bytes, liveBytes: 0, bytesMin: 0, blocks: new Map(), isUnreadable: false };
     this.#lastNumber = Math.max(this.#lastNumber, number);
     this.#files.set(number, file);
     this.#withDeadBytes.add(file);
@@ -69,6 +71,7 @@ export class SegmentFiles<Owner> {
   add(owner: Owner, id: number, stored: StoredBlock): void {
     const file = this.#files.get(stored.file) ?? this.create(0, stored.file);
     file.blocks.set(id, owner);
+    file.bytesMin = Math.max(file.bytesMin, stored.offset + storedBytesOf(stored));
     this.#count(file, storedBytesOf(stored));
   }
 
@@ -80,6 +83,14 @@ export class SegmentFiles<Owner> {
     this.#releases.push(release);
     this.#count(file, -storedBytesOf(stored));
     return true;
+  }
+
+  all(): SegmentFile<Owner>[] {
+    return [...this.#files.values()];
+  }
+
+  blocksIn(number: number): ReadonlyMap<number, Owner> {
+    return this.#files.get(number)?.blocks ?? new Map();
   }
 
   /** The files to delete: those without a live block. */

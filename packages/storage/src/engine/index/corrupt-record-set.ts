@@ -1,43 +1,79 @@
 /**
- * Records that a read found to be corrupt. They stay in listings, because this replica did accept them, but
- * their bytes are never returned, so readers fall back to another replica. A record that is received again is
- * rewritten. After a restart, the next read detects the corruption again.
+ * The records of a partition that were found to be corrupt, with a bit for each place in a damaged block. They stay in
+ * listings, because this replica did accept them, but their bytes are never returned, so readers fall back to another
+ * replica. A record that is received again is rewritten.
  */
-import { formatVersion, type Version } from '@mendlog/core';
+import type { DamagedBlock } from '@mendlog/core';
+import type { Block, Located } from '../blocks/block.js';
 
-/** Limit per partition. Beyond it the oldest are forgotten, and detected again when read. */
-const DAMAGED_MAX = 4096;
+type Place = Pick<Located, 'block' | 'place'>;
+
+export interface BlockMarks {
+  bits: Uint8Array;
+  count: number;
+  /** A cache for reads/damage-reads.ts, which every change clears. */
+  described: { readonly trimmedTo: number; readonly damage: DamagedBlock | undefined } | undefined;
+}
 
 export class CorruptRecordSet {
-  readonly #versions = new Map<string, Version>();
-  readonly #onFirst: () => void;
+  /** By block ID. */
+  readonly blocks = new Map<number, BlockMarks>();
+  readonly #onDamagedBlock: (block: Readonly<Block>) => void;
 
-  /** Calls `onFirst` whenever the set becomes non-empty. */
-  constructor(onFirst: () => void) {
-    this.#onFirst = onFirst;
+  /** Calls `onDamagedBlock` for the first corrupt record of each block. */
+  constructor(onDamagedBlock: (block: Readonly<Block>) => void) {
+    this.#onDamagedBlock = onDamagedBlock;
   }
 
-  get size(): number {
-    return this.#versions.size;
+  get isEmpty(): boolean {
+    return this.blocks.size === 0;
   }
 
-  versions(): Version[] {
-    return [...this.#versions.values()];
+  add({ block, place }: Place): void {
+    this.addPlaces(block, [place, place + 1]);
   }
 
-  add(version: Version): void {
-    if (this.#versions.size === 0) this.#onFirst();
-    this.#versions.set(formatVersion(version), version);
-    if (this.#versions.size <= DAMAGED_MAX) return;
-    const [oldest] = this.#versions.keys();
-    if (oldest !== undefined) this.#versions.delete(oldest);
+  /** `places` are the starts and ends of live records. */
+  addPlaces(block: Readonly<Block>, places: readonly number[]): void {
+    if (places.length === 0) return;
+    const marks = this.blocks.get(block.id) ?? this.#addBlock(block);
+    // A block in memory still grows.
+    if (8 * marks.bits.length < block.records) {
+      const known = marks.bits;
+      marks.bits = new Uint8Array(Math.ceil(block.records / 8));
+      marks.bits.set(known);
+    }
+    for (let i = 0; i < places.length; i += 2)
+      for (let place = places[i] as number; place < (places[i + 1] as number); place++)
+        if (!isMarked(marks, place)) toggle(marks, place, 1);
   }
 
-  has(version: Version): boolean {
-    return this.#versions.size > 0 && this.#versions.has(formatVersion(version));
+  has({ block, place }: Place): boolean {
+    const marks = this.isEmpty ? undefined : this.blocks.get(block.id);
+    return marks !== undefined && isMarked(marks, place);
   }
 
-  delete(version: Version): void {
-    if (this.#versions.size > 0) this.#versions.delete(formatVersion(version));
+  delete({ block, place }: Place): void {
+    const marks = this.isEmpty ? undefined : this.blocks.get(block.id);
+    if (marks === undefined || !isMarked(marks, place)) return;
+    toggle(marks, place, -1);
+    if (marks.count === 0) this.blocks.delete(block.id);
   }
+
+  #addBlock(block: Readonly<Block>): BlockMarks {
+    const marks = { bits: new Uint8Array(0), count: 0, described: undefined };
+    this.blocks.set(block.id, marks);
+    this.#onDamagedBlock(block);
+    return marks;
+  }
+}
+
+export function isMarked({ bits }: BlockMarks, place: number): boolean {
+  return ((bits[place >> 3] ?? 0) & (1 << (place & 7))) !== 0;
+}
+
+function toggle(marks: BlockMarks, place: number, change: 1 | -1): void {
+  marks.bits[place >> 3] = (marks.bits[place >> 3] as number) ^ (1 << (place & 7));
+  marks.count += change;
+  marks.described = undefined;
 }

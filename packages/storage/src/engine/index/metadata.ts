@@ -35,7 +35,7 @@ export interface Documents {
   readonly jobs: Rows<string, Job>;
   readonly catalog: Rows<string, CatalogSlot>;
   readonly votes: Rows<string, VoteNote>;
-  /** Records to check when the store opens. */
+  /** Records whose blocks are checked when the store opens. */
   readonly corrupt: Rows<string, readonly CorruptVersions[]>;
   /** The node's layout and membership. */
   readonly notes: Rows<string, unknown>;

@@ -143,7 +143,10 @@ export class Partition implements BlockOwner {
       runsMax: settings.bucketRunsMax,
     });
     this.puts = new Rows(tables, PUT_ROWS, id);
-    this.corrupt = new CorruptRecordSet(() => damaged.add(this));
+    this.corrupt = new CorruptRecordSet((block) => {
+      damaged.add(this);
+      storage.suspectFileOf(block);
+    });
     this.#kernel = kernel;
   }
 

@@ -12,7 +12,7 @@ import {
   type Version,
   type VersionRange,
 } from '@mendlog/core';
-import { findInBlock, type Located, liveRecords, positionOf, versionOf } from '../blocks/block.js';
+import { findInBlock, type Located, liveRecords, positionOf } from '../blocks/block.js';
 import { type Access, POINT_READS_MAX } from '../blocks/block-reader.js';
 import { asFrames, uninitialized } from '../encoding/frames.js';
 import { type DigestSum, sumOfTags } from './digest-sum.js';
@@ -81,10 +81,20 @@ export function frameOf(partition: Partition, record: Located, access: Access): 
     ? undefined
     : storage.contents(partition, record.block, access).frame(record.place);
   if ((frame === undefined) === corrupt.has(record)) return frame;
-  if (frame === undefined) corrupt.add(versionOf(record));
+  if (frame === undefined) corrupt.add(record);
   else corrupt.delete(record);
   if (staleSegments.size < STALE_SEGMENTS_MAX) staleSegments.add(segmentOf(record.counter));
   return frame;
+}
+
+export function markCorrupt(partition: Partition, version: Version): void {
+  const record = findRecord(partition, version);
+  if (record !== undefined) partition.corrupt.add(record);
+}
+
+export function isMarkedCorrupt(partition: Partition, version: Version): boolean {
+  const record = partition.corrupt.isEmpty ? undefined : findRecord(partition, version);
+  return record !== undefined && partition.corrupt.has(record);
 }
 
 export function hashesOf(partition: Partition, records: readonly Located[]): RecordHashes {
@@ -135,9 +145,9 @@ export function putKeysOf({ puts }: Partition, versions: readonly Version[]): Ma
 
 /** The positions of the records that are marked as corrupt and have the version of one of these frames. */
 export function corruptPositions(partition: Partition | undefined, group: PackedGroup): number[] {
-  if (partition === undefined || partition.corrupt.size === 0) return [];
+  if (partition === undefined || partition.corrupt.isEmpty) return [];
   return Array.from(itemsOf(group), frameVersion)
-    .filter((version) => partition.corrupt.has(version))
     .flatMap((version) => findRecord(partition, version) ?? [])
+    .filter((record) => partition.corrupt.has(record))
     .map(positionOf);
 }

@@ -30,13 +30,25 @@ export interface RecoveredJournal {
   readonly hasGap: boolean;
 }
 
+/** Commits that are missing from the journal, although no crash can explain it. */
+export interface JournalGap {
+  /** The journal is intact, but the database or the journal itself is from an earlier time. */
+  readonly isOutdated: boolean;
+  /** The intact commits before the first missing one. */
+  readonly before: readonly JournalCommit[];
+  /** The intact commits after the last missing one. Empty if the end of the journal may be missing. */
+  readonly after: readonly JournalCommit[];
+}
+
 interface RecoveryOptions extends JournalLayout {
   /** The last commit that the database includes. */
   readonly checkpointed: number;
   /** A broken last commit is either torn, or acknowledged and corrupt. With peers to recover from, assume the worse. */
   readonly hasPeers: boolean;
-  /** Called while a crash would still leave the evidence. */
-  readonly onLoss: (what: string) => void;
+  /** The last commit before a clean stop, if that is known. */
+  readonly closedSequence?: number | undefined;
+  /** Called while a crash would still leave the evidence. There is no `gap` if a torn write explains the damage. */
+  readonly onLoss: (what: string, gap: JournalGap | undefined) => void;
 }
 
 export function createJournal(files: Files, layout: JournalLayout): void {
@@ -79,9 +91,22 @@ export function recoverJournal(files: Files, options: RecoveryOptions): Recovere
     .reduce((a, b) => Math.max(a, b), last);
   // @mutation journal-gap-unnoticed
   const hasGap = isAnyMissing(commits, checkpointed);
-  const hasLoss =
-    hasGap || begun - last > (options.hasPeers ? 0 : 1) || scans.some(({ isWhole }) => !isWhole);
-  if (hasLoss) options.onLoss('the journal is damaged or missing: some of the last records may be lost');
+  const isWhole = scans.every((scan) => scan.isWhole);
+  const isCutShort = !isWhole || begun - last > 1 || (options.closedSequence ?? 0) > last;
+  const hasLoss = hasGap || isCutShort || (begun > last && options.hasPeers);
+  if (hasLoss) {
+    const intact = commits.filter(({ commands }) => commands.length > 0);
+    const before = intact.filter(({ sequence }, i) => sequence === checkpointed + 1 + i);
+    const isEndIntact = !isCutShort && begun === last;
+    const after = intact.filter(
+      ({ sequence }, i) => isEndIntact && sequence === last - (intact.length - 1 - i),
+    );
+    const isOutdated = isWhole && before.length === 0 && scans.every(({ broken }) => broken.length === 0);
+    options.onLoss(
+      'the journal is damaged or missing: some of the last records may be lost',
+      hasGap || isCutShort ? { isOutdated, before, after } : undefined,
+    );
+  }
 
   const found = scans.map(({ name, bytes, bytesMin, isWhole, commits: own }): JournalFile => {
     if (bytes < bytesMin) files.writeSync(name, bytes, new Uint8Array(bytesMin - bytes));

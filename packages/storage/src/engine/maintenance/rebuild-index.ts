@@ -104,5 +104,5 @@ function indexCorrupt(partition: Partition, record: Located): void {
   row.isPartial ||= hashes.isPartial;
   row.hasHadTombstones ||= record.run.kind === 'tombstone';
   linkBlock(row, record.block.id);
-  partition.corrupt.add(versionOf(record));
+  partition.corrupt.add(record);
 }

@@ -63,6 +63,7 @@ export function rewriteBlock({ storage, settings }: StoreState, partition: Parti
     // @mutation rewrite-shifts-positions
     const moved = partOfRun(run, counter - run.counter, 1);
     storage.memtable.add(block, moved, { frames, from: i, to: i + 1 });
+    if (run.placeholder !== undefined) partition.corrupt.add({ block, place: i });
     linkBlock(partition.digests.segments.edit(segmentOf(counter)), id);
   }
 }

@@ -1,6 +1,6 @@
 /** Verifies everything on disk in small steps: every row, then every block and the digests of its records. */
 
-import type { IntegrityFinding, IntegrityStep } from '@mendlog/core';
+import type { CheckScope, IntegrityFinding, IntegrityStep } from '@mendlog/core';
 import { type Block, hasPutKey, type Located, liveRecords, versionOf } from '../blocks/block.js';
 import { addSum, type DigestSum } from '../index/digest-sum.js';
 import { segmentOf } from '../index/digest-tree.js';
@@ -13,9 +13,15 @@ import { isIntactRow, TABLES, type TableSchema } from '../tables/schema.js';
 import { recount } from '../writes/recount.js';
 
 const STEP_ROWS = 1024;
+/** The cursor before the first block. */
+const START = '0 0';
 
-export function* scrubSteps(state: StoreState): Generator<IntegrityStep> {
-  for (const table of Object.values(TABLES))
+/** A cursor is the IDs of a partition and a block. A resumed scrub skips the rows, which every start verifies. */
+export function* scrubSteps(
+  state: StoreState,
+  { after, includes = () => true }: CheckScope,
+): Generator<IntegrityStep> {
+  for (const table of after === undefined ? Object.values(TABLES) : [])
     for (const name of table.copies) {
       if (yield* scrubTable(state.tables.database, table, name)) continue;
       yield {
@@ -25,18 +31,38 @@ export function* scrubSteps(state: StoreState): Generator<IntegrityStep> {
       };
       return;
     }
-  for (const partition of [...state.partitions.values()]) {
+  const [lastPartition = 0, lastBlock = 0] = (after ?? START).split(' ').map(Number);
+  const partitions = [...state.partitions.values()].filter(
+    ({ id, row }) => id >= lastPartition && includes(row.name),
+  );
+  for (const partition of partitions.sort((a, b) => a.id - b.id)) {
     const { lastPosition } = partition.row;
-    for (const [id, block] of partition.blocks.entries(0)) {
+    for (const [id, block] of partition.blocks.entries(partition.id === lastPartition ? lastBlock + 1 : 0)) {
       if (id > lastPosition) break;
-      const records = liveRecords(block, partition.visible);
-      const step = scrubBlock(partition, block, records);
-      if (!hasRightDigests(state, partition, records) || !isIndexed(partition, records))
-        return yield wrongIndex(state, partition);
-      yield step;
+      yield { ...checkBlock(state, partition, block), cursor: `${partition.id} ${id}` };
+      if (state.needsRebuild) return;
     }
     if (!hasRightRoot(partition)) return yield wrongIndex(state, partition);
   }
+}
+
+/** Checks the blocks that share a file with a damaged one. */
+export function* suspectSteps(state: StoreState): Generator<IntegrityStep> {
+  const { suspects } = state.storage;
+  for (const [id, partition] of suspects) {
+    const block = partition.blocks.get(id);
+    if (block === undefined) suspects.delete(id);
+    else yield checkBlock(state, partition, block);
+  }
+}
+
+function checkBlock(state: StoreState, partition: Partition, block: Readonly<Block>): IntegrityStep {
+  const records = liveRecords(block, partition.visible);
+  const step = scrubBlock(partition, block, records);
+  state.storage.suspects.delete(block.id);
+  return hasRightDigests(state, partition, records) && isIndexed(partition, records)
+    ? step
+    : wrongIndex(state, partition);
 }
 
 /** No checksum reveals a row that is missing. */
@@ -81,7 +107,7 @@ function* scrubTable(
       bytes += value.length;
       if (++rows === STEP_ROWS) break;
     }
-    yield { records: 0, bytes, findings: [] };
+    yield { records: 0, bytes, findings: [], cursor: START };
   }
   return true;
 }
@@ -107,9 +133,13 @@ function scrubBlock(
   return { records: records.length, bytes: block.frameBytes, findings };
 }
 
-/** Checks each segment once, with the records of its last block. */
+/** Checks each segment with the records of its last block, and of a damaged one, whose hashes may now be unknown. */
 function hasRightDigests(state: StoreState, partition: Partition, records: readonly Located[]): boolean {
+  const { id = 0 } = records[0]?.block ?? {};
   return [...new Set(records.map(({ counter }) => segmentOf(counter)))]
-    .filter((segment) => recordsOfSegment(partition, segment).at(-1)?.block.id === records[0]?.block.id)
+    .filter(
+      (segment) =>
+        partition.corrupt.blocks.has(id) || recordsOfSegment(partition, segment).at(-1)?.block.id === id,
+    )
     .every((segment) => recount(state, partition, segment));
 }

@@ -1,5 +1,5 @@
 export interface Files {
-  /** The size of each file. */
+  /** The size of each file. Later reads see the files that it has listed, and none that was deleted before. */
   list(): Map<string, number>;
   /** Returns fewer bytes if the file is missing, truncated or on a bad sector. */
   read(name: string, offset: number, length: number): Buffer;

@@ -5,7 +5,7 @@ import { textOfKey } from '../../bytes/key-text.js';
 import { versionOf } from '../blocks/block.js';
 import { higherKey } from '../index/append-index.js';
 import type { Partition } from '../index/partition.js';
-import { findRecord, frameOf, hashesOf } from '../index/records.js';
+import { findRecord, frameOf, hashesOf, isMarkedCorrupt } from '../index/records.js';
 
 export interface KeyRead {
   readonly state: KeyState;
@@ -27,7 +27,7 @@ function readPut(partition: Partition, name: string, wantsFrame: boolean): KeyRe
   if (put === undefined || put.counter <= partition.row.trimmedTo) return ABSENT_KEY;
   const state = { attempt: 0, version: versionOf(put), tag: put.tag };
   // Only a placeholder has no bytes.
-  if (!wantsFrame && put.bytes > 0 && !partition.corrupt.has(put)) return { state };
+  if (!wantsFrame && put.bytes > 0 && !isMarkedCorrupt(partition, put)) return { state };
   const record = findRecord(partition, put);
   const frame = record && frameOf(partition, record, 'point');
   return frame === undefined ? UNKNOWN : { state, frame };

@@ -86,7 +86,7 @@ export function arrivalsWithin(partition: Partition, range: VersionRange): Recor
 
 export function countTombstones(partition: Partition, range: VersionRange): TombstoneTotals {
   // Each tombstone has a key, so a partition of appends needs no count.
-  if (partition.corrupt.size === 0 && partition.puts.keys('', 1).length === 0)
+  if (partition.corrupt.isEmpty && partition.puts.keys('', 1).length === 0)
     return { records: 0, bytes: 0, next: undefined };
   const { records, next } = firstRecords(partition, range);
   const tombstones = records.filter(({ run }) => run.kind === 'tombstone');

@@ -105,9 +105,9 @@ export function rangesWithin(
 function listDamaged(partition: Partition, segment: number, listing: Listing): void {
   const { digests, corrupt, blocks, storage, visible } = partition;
   const row = digests.segments.get(segment);
-  if (row === undefined || (!row.isPartial && corrupt.size === 0)) return;
+  if (row === undefined || (!row.isPartial && corrupt.isEmpty)) return;
   const [counters, records] = [segmentCounters(segment), recordsOfSegment(partition, segment, visible)];
-  // The set of corrupt records forgets some if there are many.
+  // Reading them finds the corrupt records that are not marked yet.
   const isDamaged =
     row.isPartial || records.some((record) => frameOf(partition, record, 'scan') === undefined);
   if (!isDamaged || records.length !== row.sum[SUM_RECORDS]) return;

@@ -15,7 +15,7 @@ import { cursorAt, ORDINALS, positionOfCursor } from '../blocks/positions.js';
 import { copyFrames } from '../encoding/frames.js';
 import { overlapOf } from '../index/digest-tree.js';
 import type { Partition } from '../index/partition.js';
-import { findRecord, frameOf } from '../index/records.js';
+import { findRecord, frameOf, markCorrupt } from '../index/records.js';
 import type { StoreState } from '../index/store-state.js';
 
 interface Arrival {
@@ -138,7 +138,7 @@ function* stillHeld(corrupt: readonly Arrival[]): Generator<CorruptVersions> {
         const held = findRecord(partition, record);
         return held !== undefined && positionOf(held) === position ? [versionOf(held)] : [];
       });
-      for (const version of versions) partition.corrupt.add(version);
+      for (const version of versions) markCorrupt(partition, version);
       if (versions.length > 0) yield { partition: partition.row.name, versions };
     }
   }

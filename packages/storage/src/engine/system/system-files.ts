@@ -51,6 +51,7 @@ export class SystemFiles implements Files {
   }
 
   list(): Map<string, number> {
+    this.#readersUntilMs = 0;
     return new Map(
       readdirSync(this.#folder).map((name) => [
         name,

@@ -12,7 +12,7 @@ import {
   type RecordSource,
   rangeOfCounters,
 } from '@mendlog/core';
-import { type Located, positionOf, type Run, versionOf } from '../blocks/block.js';
+import { type Located, positionOf, type Run } from '../blocks/block.js';
 import { takePositions } from '../blocks/positions.js';
 import { type HashedFrames, tagAt } from '../encoding/frames.js';
 import { segmentOf } from '../index/digest-tree.js';
@@ -22,6 +22,7 @@ import {
   findRecord,
   frameOf,
   hashesOf,
+  markCorrupt,
   type RecordHashes,
   recordsOfSegment,
   recordsWithin,
@@ -196,7 +197,7 @@ class PartitionWrite {
     this.#store(record);
     if (other !== undefined) markRemoved(partition, [other]);
     if (holder !== undefined) markRemoved(partition, [holder], hashes);
-    if (record.run.placeholder !== undefined) partition.corrupt.add(versionOf(record.run));
+    if (record.run.placeholder !== undefined) markCorrupt(partition, record.run);
     this.#hasReplacedHighest ||= holder?.counter === this.#highest;
   }
 

@@ -70,7 +70,7 @@ export function markRemoved(partition: Partition, records: readonly Located[], k
 export function removeSegment(partition: Partition, segment: number): boolean {
   const { digests, blocks, corrupt } = partition;
   const { sum, blocks: ids } = digests.segments.expect(segment);
-  if (corrupt.size > 0 || ids.some((id) => blocks.expect(id).runs.some(hasPutKey))) return false;
+  if (!corrupt.isEmpty || ids.some((id) => blocks.expect(id).runs.some(hasPutKey))) return false;
   const live = ids.map((id) => ({ id, places: livePlaces(blocks.expect(id), segmentCounters(segment)) }));
   const meanBytes = Math.max(0, Math.floor(sum[SUM_BYTES] / sum[SUM_RECORDS]));
   digests.subtract(segment, sum);
@@ -98,6 +98,8 @@ export function removeBlock(partition: Partition, block: Readonly<Block>): void 
   }
   outdateListings(partition, block);
   partition.blocks.delete(block.id);
+  partition.corrupt.blocks.delete(block.id);
+  partition.storage.suspects.delete(block.id);
   partition.storage.toRewrite.delete(block.id);
   partition.storage.toMerge.delete(block.id);
   partition.storage.release(partition, block);

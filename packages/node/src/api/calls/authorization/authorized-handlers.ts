@@ -48,7 +48,7 @@ export function authorizedHandlers<All extends GatewayHandlers>(
       // Load balancers call this without a token, so node and partition details require `observe`.
       async health(input, caller) {
         const health = await handlers.cluster.health(input, caller);
-        const { failingGatewayTasks: _, ...open } = health;
+        const { failingGatewayTasks: _, losses: __, ...open } = health;
         return allowsCluster(identity.grants, 'observe') ? health : { ...open, nodes: [] };
       },
     },

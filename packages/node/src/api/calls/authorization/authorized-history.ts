@@ -33,7 +33,10 @@ export function authorizedHistory(identity: Identity, history: HistoryHandler): 
       limit: INCIDENTS_MAX,
     };
     const own = historyWithin(await history(input, caller), nameOf);
-    const incidents = own.incidents.filter(({ partitions }) => observes || partitions.length > 0);
+    const incidents = own.incidents.filter(
+      ({ partitions, loss }) =>
+        observes || partitions.length > 0 || (loss?.status === 'lost' && loss.hasMorePartitions),
+    );
     return firstIncidents({ ...own, incidents }, limit);
   };
 }

@@ -1,14 +1,24 @@
 /** Restricts the proof calls to a token's partitions. A token that only observes or operates sees all of them. */
+
 import { allowsCluster, covers, PARTITION_OPERATIONS } from '@mendlog/core/cluster';
 import type { TokenHandlers } from '../../../protocol/handler-types.js';
-import { forbidden, type Identity } from '../../../protocol/identity.js';
+import { expectAllowed, forbidden, type Identity } from '../../../protocol/identity.js';
+import { lossWithin } from '../../../repair/loss/merge-losses.js';
 import type { proof } from '../proof/procedures.js';
 import { fullName, withoutPrefix } from './tenant-names.js';
 
 type ProofHandlers = TokenHandlers<typeof proof>;
 
-export function authorizedProof(identity: Identity, handlers: ProofHandlers): ProofHandlers {
+export function authorizedProof(identity: Identity, given: ProofHandlers): ProofHandlers {
   const { grants, prefix } = identity;
+  const handlers: ProofHandlers = {
+    ...given,
+    verify(input, caller) {
+      // Reading every byte is a load on the whole cluster.
+      if (input.deep === true) expectAllowed(identity, 'operate');
+      return given.verify(input, caller);
+    },
+  };
   const granted = [...new Set(PARTITION_OPERATIONS.flatMap((operation) => grants[operation] ?? []))];
   const visible = granted.length === 0 && allowsCluster(grants, 'observe') ? ['*'] : granted;
   if (prefix === '' && visible.includes('*') && allowsCluster(grants, 'observe')) return handlers;
@@ -36,7 +46,14 @@ export function authorizedProof(identity: Identity, handlers: ProofHandlers): Pr
   return {
     async verify(input, caller) {
       const result = await handlers.verify({ ...input, ...selection(input) }, caller);
-      return { ...result, partitions: result.partitions.map((one) => withoutPrefix(identity, one)) };
+      const losses = result.losses?.flatMap(
+        (loss) => lossWithin(loss, (name) => name.slice(prefix.length)) ?? [],
+      );
+      return {
+        ...result,
+        ...(losses && { losses }),
+        partitions: result.partitions.map((one) => withoutPrefix(identity, one)),
+      };
     },
     async status({ cursor, ...input }, caller) {
       const after = cursor !== undefined && { cursor: prefix + cursor };

@@ -5,7 +5,9 @@ import { majorityOf } from '@mendlog/core/quorum';
 import type { Clocks } from '../../../peers/clocks.js';
 import type { Peers } from '../../../peers/peers.js';
 import type { Placement } from '../../../peers/placement.js';
+import type { Loss } from '../../../protocol/loss-messages.js';
 import type { NodeTotals } from '../../../protocol/node-status.js';
+import { mergeLosses } from '../../../repair/loss/merge-losses.js';
 import { failingTasksIn } from './failing-tasks.js';
 
 interface NodeHealth extends Partial<NodeTotals> {
@@ -21,7 +23,8 @@ interface NodeHealth extends Partial<NodeTotals> {
 export interface ClusterHealth {
   readonly status: 'UP' | 'DEGRADED' | 'DOWN';
   readonly isRepairPaused?: true;
-  readonly nodes: NodeHealth[];
+  readonly losses?: Loss[];
+  readonly nodes: Omit<NodeHealth, 'losses'>[];
 }
 
 type ReportedTotals = Pick<NodeHealth, keyof NodeTotals | 'isSilent'>;
@@ -44,7 +47,7 @@ export interface HealthSources {
 /**
  * The cluster is at worst DEGRADED while every partition has a quorum of live, in-sync replicas. It is UP
  * only if every node reports being in sync with a working disk and links, no clock is skewed, no task keeps failing
- * and nothing is corrupt.
+ * and nothing is corrupt or lost.
  */
 export async function healthOf({
   peers,
@@ -81,8 +84,10 @@ export async function healthOf({
       // The node cannot read its store.
       (failingTasks !== undefined && records === undefined),
   );
+  const losses = mergeLosses(nodes.map((node) => [node.id, node.losses]));
   const isHealthy =
-    nodes.every(({ lostStores }) => lostStores === undefined) &&
+    losses.length === 0 &&
+    nodes.every(({ lostStores, corruptRecords }) => (lostStores ?? corruptRecords) === undefined) &&
     out.length === 0 &&
     nodes.every(
       ({ flushes, links = [] }) => flushes === undefined && links.every(({ state }) => state === 'up'),
@@ -94,7 +99,11 @@ export async function healthOf({
     );
   // A pause is no fault, and must not fail a probe that expects UP.
   const isPaused = nodes.some(({ isRepairPaused, pausedJobs }) => isRepairPaused || pausedJobs !== undefined);
-  const report = { ...(isPaused && { isRepairPaused: isPaused }), nodes };
+  const report = {
+    ...(isPaused && { isRepairPaused: isPaused }),
+    ...(losses.length > 0 && { losses }),
+    nodes: nodes.map(({ losses: _, ...node }) => node),
+  };
   if (!view.isServing) return { status: 'DOWN', ...report };
   // A joining node counts in no quorum before the joint phase.
   const counted = out.filter(({ id }) => view.isJoint || voters.includes(id)).length;

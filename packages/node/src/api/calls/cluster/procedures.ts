@@ -3,6 +3,7 @@
 import { DISK_TROUBLES } from '@mendlog/core';
 import { ASIDE_REASONS, LINK_STATES } from '@mendlog/core/cluster';
 import { z } from 'zod';
+import { type Loss, LossShape } from '../../../protocol/loss-messages.js';
 import { Counter, NodeId, NoInput, PageInput, PartitionId, Unreachable } from '../../../protocol/schemas.js';
 import { query, Text } from '../json-call.js';
 import { FailingTasks } from './failing-tasks.js';
@@ -11,6 +12,8 @@ const HealthReport = z.object({
   status: z.enum(['UP', 'DEGRADED', 'DOWN']),
   /** Present while repair is paused on any node or for any job. It does not affect `status`. */
   isRepairPaused: z.literal(true).optional(),
+  /** Present until an operator has acknowledged every loss of data. */
+  losses: z.array(LossShape).optional(),
   nodes: z.array(
     z.object({
       id: NodeId,
@@ -45,6 +48,8 @@ const HealthReport = z.object({
       steppedAside: z.enum(ASIDE_REASONS).optional(),
       /** The connections that it opens to other nodes, if they are not up or take more than a few milliseconds. */
       links: z.array(z.object({ to: NodeId, state: z.enum(LINK_STATES), latencyMs: z.int() })).optional(),
+      /** The corrupt records that await their repair. Absent if there are none. */
+      corruptRecords: z.int().optional(),
       /** Corrupt records with no intact copy on any replica, and the first few. Absent if there are none. */
       lostRecords: z
         .object({
@@ -52,7 +57,7 @@ const HealthReport = z.object({
           first: z.array(z.object({ partitionId: PartitionId, version: z.string() })),
         })
         .optional(),
-      /** Damaged stores in the data directory whose records no replica has, until an operator removes them. */
+      /** Damaged stores in the data directory whose records no replica has, until the loss is acknowledged. */
       lostStores: z.array(z.string()).optional(),
       /** Partitions that keep expired records because their consumer has not handled them, and the first few. */
       heldBack: z
@@ -67,7 +72,7 @@ const HealthReport = z.object({
       failingTasks: FailingTasks.optional(),
       /** Its configured zone, by which replicas are not placed until the next membership change. */
       unappliedZone: z.string().optional(),
-      /** The index is corrupt. A restart rebuilds it. */
+      /** Present while the index is corrupt. The node rebuilds it. */
       isIndexCorrupt: z.literal(true).optional(),
       /** Present if other machines have full access to the node without a token. */
       isOpen: z.literal(true).optional(),
@@ -90,6 +95,8 @@ export interface HealthCheck {
   readonly status: 'UP' | 'DEGRADED' | 'DOWN';
   /** Present while repair is paused on any node or for any job. It affects neither `isReady` nor `status`. */
   readonly isRepairPaused?: true | undefined;
+  /** The losses of data that no operator has acknowledged, if there are any and the token has the permission `observe`. */
+  readonly losses?: Loss[] | undefined;
   /** Each node's state, as in `GET /api/health`. Empty for a token without the permission `observe`. */
   readonly nodes: Health['nodes'];
 }

@@ -1,6 +1,5 @@
 /** Collects the healing history and the link traffic from all nodes that respond in time. */
 
-import { MendlogError } from '@mendlog/core';
 import {
   type Incident,
   incidentsOf,
@@ -10,20 +9,20 @@ import {
   withSharedDowntimes,
 } from '@mendlog/core/repair';
 import type { Clocks } from '../../../peers/clocks.js';
-import type { PeerCalls, Peers } from '../../../peers/peers.js';
+import type { Peers } from '../../../peers/peers.js';
 import type { LocalHandlers } from '../../../protocol/handler-types.js';
+import { mergeLosses } from '../../../repair/loss/merge-losses.js';
 import type { HistoryHandlers } from '../../../replica/peer-handlers/history-handlers.js';
+import { askNodes, DEADLINE, type Missing } from './ask-nodes.js';
+import { clusterLosses } from './cluster-losses.js';
 import type { HealingHistory, HealingIncident, HealingLinks } from './history-shapes.js';
+import { lossIncidentWithin, withLosses } from './loss-incidents.js';
 import type { healing } from './procedures.js';
-
-type Missing = HealingHistory['missing'];
 
 interface HistoryParts {
   readonly peers: Peers;
   readonly clocks: Clocks;
 }
-
-const DEADLINE = { timeoutMs: 2000 };
 
 const ABSENCES: Record<Missing[number]['reason'], string> = {
   down: 'is down, so its latest entries may be missing',
@@ -42,32 +41,9 @@ export function clusterHistory(parts: HistoryParts, own?: HistoryHandlers): Loca
       const only = (name: string) => (name === partitionId ? name : undefined);
       return firstIncidents(partitionId === undefined ? all : historyWithin(all, only), limit);
     },
+    ...clusterLosses(parts, own),
     links: () => gatherLinks(parts.peers, own),
   };
-}
-
-/** Rejects with UNAVAILABLE if no node responds. */
-async function gather<Response>(
-  peers: Peers,
-  own: Response | undefined,
-  request: (peer: PeerCalls['peer']) => Promise<Response>,
-): Promise<{ responses: Map<string, Response>; missing: Missing }> {
-  const responses = new Map<string, Response>(own === undefined ? [] : [[peers.self, own]]);
-  const ask = async (node: string): Promise<Missing> => {
-    if (!peers.isAlive(node)) return [{ node, reason: 'down' }];
-    if (!peers.features.has(node, 'hasHistory')) return [{ node, reason: 'earlier release' }];
-    try {
-      responses.set(node, await request(peers.connectionTo(node).call.peer));
-      return [];
-    } catch {
-      return [{ node, reason: 'no response' }];
-    }
-  };
-  const missing = (await Promise.all(peers.nodeIds.filter((node) => !responses.has(node)).map(ask))).flat();
-  if (responses.size > 0) return { responses, missing };
-  throw new MendlogError('UNAVAILABLE', 'no node that keeps a healing history can be reached', {
-    details: { missing: peers.nodeIds },
-  });
 }
 
 async function gatherHistory(
@@ -75,17 +51,22 @@ async function gatherHistory(
   own: HistoryHandlers | undefined,
   sinceMs = 0,
 ): Promise<HealingHistory> {
-  const { responses, missing } = await gather(peers, own?.healingEntries(), (peer) =>
+  const { responses, missing } = await askNodes(peers, own?.healingEntries(), (peer) =>
     peer.healingEntries.query(undefined, DEADLINE),
   );
   const merged = mergeEntries(
     new Map([...responses].map(([node, { entries }]) => [node, entries])),
     (observer) => clocks.reportsAheadMs(observer),
   );
+  const losses = mergeLosses([...responses].map(([node, held]) => [node, held.losses]));
+  // A loss states once what each of its nodes has recorded as corrupt.
+  const stated = new Set(losses.flatMap(({ cause, nodes }) => (cause === 'corrupt records' ? nodes : [])));
+  const entries = merged.filter(({ reason, node }) => reason !== 'lost' || !stated.has(node));
+  const incidents = incidentsOf(withDepartures(withSharedDowntimes(entries, peers.voters), peers.nodeIds));
   return {
-    incidents: incidentsOf(withDepartures(withSharedDowntimes(merged, peers.voters), peers.nodeIds))
-      .filter(({ startMs, durationMs }) => startMs + durationMs >= sinceMs)
-      .map(dated),
+    incidents: withLosses(incidents.map(dated), losses, clocks.commonMs()).filter(
+      ({ startedAt, durationMs }) => Date.parse(startedAt) + durationMs >= sinceMs,
+    ),
     hasMore: false,
     isFiltered: false,
     missing,
@@ -113,7 +94,11 @@ export function historyWithin(
   );
   return {
     ...history,
-    incidents: history.incidents.flatMap((incident) => incidentWithin(incident, nameOf) ?? []).map(dated),
+    incidents: history.incidents.flatMap((incident) => {
+      if (incident.loss !== undefined) return lossIncidentWithin(incident, nameOf) ?? [];
+      const own = incidentWithin(incident, nameOf);
+      return own === undefined ? [] : dated(own);
+    }),
     isFiltered: true,
     warnings: isCut ? [...new Set([...history.warnings, UNNAMED])] : history.warnings,
   };
@@ -127,7 +112,7 @@ export function firstIncidents(
 }
 
 async function gatherLinks(peers: Peers, own: HistoryHandlers | undefined): Promise<HealingLinks> {
-  const { responses, missing } = await gather(peers, own?.healingLinks(), (peer) =>
+  const { responses, missing } = await askNodes(peers, own?.healingLinks(), (peer) =>
     peer.healingLinks.query(undefined, DEADLINE),
   );
   const reportOf = (from: string, to: string) => responses.get(from)?.links.find((link) => link.to === to);

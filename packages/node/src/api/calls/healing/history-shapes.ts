@@ -1,8 +1,10 @@
 /** The responses of the calls for the healing history. */
+
 import { LINK_STATES } from '@mendlog/core/cluster';
 import { INCIDENT_KINDS, INCIDENT_STATUSES } from '@mendlog/core/repair';
 import { z } from 'zod';
 import { EntryShape } from '../../../protocol/history-messages.js';
+import { LossShape } from '../../../protocol/loss-messages.js';
 import { NodeId } from '../../../protocol/schemas.js';
 
 export const INCIDENTS_MAX = 1000;
@@ -29,6 +31,8 @@ const Incident = z.object({
   bytes: z.int(),
   /** The records by mechanism. `replacement` counts corrupt records. */
   repairedBy: z.object({ hints: z.int(), readRepair: z.int(), merkle: z.int(), replacement: z.int() }),
+  /** Present if data was lost, or a store was damaged. */
+  loss: LossShape.optional(),
   entries: z.array(Entry),
 });
 /** A fault and its repair, as all nodes together have seen it. */
@@ -51,6 +55,23 @@ export const HistoryShape = z.object({
 });
 /** What went wrong in the cluster, and what repaired it. */
 export type HealingHistory = z.infer<typeof HistoryShape>;
+
+export const LossesShape = z.object({
+  /** Newest first. */
+  losses: z.array(LossShape),
+  /** The nodes that could not be asked, and may know of more. */
+  missing: Missing,
+});
+/** The losses of data that the nodes have recorded. */
+export type Losses = z.infer<typeof LossesShape>;
+
+export const AcknowledgedShape = z.object({
+  loss: LossShape,
+  /** The nodes that could not be asked. If one has the same loss, it reports that when it returns. */
+  missing: Missing,
+});
+/** A loss that an operator has just acknowledged. */
+export type AcknowledgedLoss = z.infer<typeof AcknowledgedShape>;
 
 export const LinksShape = z.object({
   links: z.array(

@@ -1,9 +1,10 @@
-/** The history, traffic and rate limit of hint replay, anti-entropy and recovery. */
+/** The history, traffic and rate limit of hint replay, anti-entropy and recovery, and what they could not repair. */
 import { z } from 'zod';
+import { LossId } from '../../../protocol/loss-messages.js';
 import { NoInput, PageLimit, PartitionId } from '../../../protocol/schemas.js';
 import { mutation, query } from '../json-call.js';
 import { Time } from '../time-input.js';
-import { HistoryShape, LinksShape } from './history-shapes.js';
+import { AcknowledgedShape, HistoryShape, LinksShape, LossesShape } from './history-shapes.js';
 
 const Limit = z.object({
   /** The record bytes that a node receives per second. 0 is no limit. */
@@ -30,6 +31,28 @@ export const healing = {
       limit: PageLimit.default(50),
     }),
     output: HistoryShape,
+  }),
+
+  losses: query({
+    at: 'GET /api/losses',
+    summary: 'List the losses of data, including the acknowledged ones',
+    needs: 'observe',
+    route: 'local',
+    scope: 'cluster',
+    input: NoInput,
+    output: LossesShape,
+  }),
+
+  acknowledgeLoss: mutation({
+    at: 'POST /api/losses/:id/acknowledge',
+    summary: 'Accept a loss, so that health and verification stop reporting it',
+    needs: 'operate',
+    route: 'local',
+    scope: 'cluster',
+    audit: true,
+    input: z.strictObject({ id: LossId }),
+    output: AcknowledgedShape,
+    errors: ['NOT_FOUND', 'UNAVAILABLE'],
   }),
 
   links: query({

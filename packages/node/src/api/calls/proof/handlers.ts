@@ -1,11 +1,12 @@
 /** Handlers for the proof calls. A gateway forwards them to a node of this release. */
 import { LIMITS, MendlogError } from '@mendlog/core';
-import { covers } from '@mendlog/core/cluster';
 import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
 import { coordinatorAmong } from '../../../peers/choose-coordinator.js';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
 import { forwardedFor, type RequestCaller } from '../../../protocol/request-caller.js';
 import { treePair } from '../../../repair/merkle-view/tree-pair.js';
+import { partitionFilter } from '../../../repair/proof/partition-filter.js';
+import { verifyDeeply } from '../../../repair/proof/verify-deeply.js';
 import type { Replica } from '../../../replica/replica-lifecycle.js';
 import type { NodeCalls } from '../all-calls.js';
 import type { Nodes } from '../cluster-nodes.js';
@@ -14,7 +15,6 @@ import type { proof } from './procedures.js';
 import { statusPage } from './status-page.js';
 
 const FORWARD_TIMEOUT_MS = 120_000;
-const PATTERNS_MAX = 1000;
 
 export function proofOnNode(replica: Replica<NodeCalls>): Handlers<typeof proof> {
   const { store, peers, placement, catalog, verifier, proofExchange } = replica;
@@ -33,13 +33,17 @@ export function proofOnNode(replica: Replica<NodeCalls>): Handlers<typeof proof>
     return found?.partitionId === partition ? found.bytes : 0;
   };
   return {
-    verify: ({ within, ...input }, caller) =>
-      verifier.verify({ ...input, includes: filterOf(within) }, caller),
+    verify({ deep, ...input }, caller) {
+      if (deep === true) return verifyDeeply(replica, input, caller);
+      if ((input.cursor ?? input.bytesPerSecondMax ?? input.waitMs) !== undefined)
+        throw new MendlogError('BAD_REQUEST', 'cursor, bytesPerSecondMax and waitMs need deep');
+      return verifier.verify({ ...input, includes: partitionFilter(input) }, caller);
+    },
 
     async status({ partitionId, within, ...page }, caller) {
       if (page.order !== 'name' && page.cursor !== undefined)
         throw new MendlogError('BAD_REQUEST', 'a cursor needs the order "name"');
-      const includes = filterOf(within);
+      const includes = partitionFilter({ within });
       const { proofs: all, unreachable } = await proofExchange.collect(partitionId, caller);
       const proofs = all.filter(
         ({ partition }) => includes(partition) && !INTERNAL_PARTITIONS.includes(partition),
@@ -69,7 +73,9 @@ export function proofOnGateway(nodes: Nodes): LocalHandlers<typeof proof> {
   const { peers } = nodes;
   const calls = (): NodeCalls['proof'] => {
     const able = peers.nodeIds.filter((node) => peers.isAlive(node) && peers.features.has(node, 'hasProofs'));
-    const node = coordinatorAmong(peers, able);
+    // An earlier release would leave the losses out.
+    const latest = able.filter((node) => peers.features.has(node, 'hasLosses'));
+    const node = coordinatorAmong(peers, latest) ?? coordinatorAmong(peers, able);
     if (node === undefined) throw new MendlogError('UNAVAILABLE', 'no node of this release can be reached');
     return nodes.callTo(node).proof;
   };
@@ -79,13 +85,4 @@ export function proofOnGateway(nodes: Nodes): LocalHandlers<typeof proof> {
     status: (input, caller) => calls().status.query(input, optionsOf(caller)),
     trees: (input, caller) => calls().trees.query(input, optionsOf(caller)),
   };
-}
-
-/** Throws BAD_REQUEST. Patterns never match an internal partition. */
-function filterOf(within: string | undefined): (partition: string) => boolean {
-  if (within === undefined) return () => true;
-  const patterns = within.split(',');
-  if (patterns.length > PATTERNS_MAX)
-    throw new MendlogError('BAD_REQUEST', `within takes up to ${PATTERNS_MAX} names or prefixes`);
-  return (name) => !INTERNAL_PARTITIONS.includes(name) && patterns.some((pattern) => covers(pattern, name));
 }

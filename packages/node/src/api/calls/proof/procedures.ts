@@ -30,7 +30,23 @@ const SELECTION = {
     .optional(),
 };
 
-const VerifyShape = z.strictObject({ ...SELECTION, limit: wholeNumber(1, 10_000).default(100) });
+const VerifyShape = z.strictObject({
+  ...SELECTION,
+  limit: wholeNumber(1, 10_000).default(100),
+  /** First reads and checks the stored bytes on every replica. It needs the permission `operate`. */
+  deep: z
+    .union(
+      [z.boolean(), z.enum(['true', 'false']).transform((text) => text === 'true')],
+      'expected true or false',
+    )
+    .optional(),
+  /** With `deep`: the uncompressed bytes that each node reads per second. Defaults to 64 MiB, and 0 is no limit. */
+  bytesPerSecondMax: wholeNumber(0, Number.MAX_SAFE_INTEGER).optional(),
+  /** With `deep`: how long the call reads before it responds with its progress and `next`. Defaults to 20 seconds. */
+  waitMs: wholeNumber(0, 60_000).optional(),
+  /** With `deep`: the `next` of the previous response. */
+  cursor: z.string().min(1).max(100).optional(),
+});
 export type VerifyQuery = z.input<typeof VerifyShape>;
 
 const StatusShape = PageInput.extend({ ...SELECTION, order: z.enum(['name', 'oldest']).default('name') });

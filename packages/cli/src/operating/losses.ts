@@ -1,0 +1,61 @@
+/** `mendlog losses`: lists and acknowledges losses of data. */
+import type { Loss, Losses } from '@mendlog/node';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { counted } from '../terminal/format-numbers.js';
+import { printRows } from '../terminal/table.js';
+import { safeText } from '../terminal/terminal-text.js';
+
+export async function runLosses(
+  options: ClusterOptions & { readonly all?: boolean },
+  signal: AbortSignal,
+): Promise<number> {
+  await using running = await connectCluster(options, signal);
+  const { losses: all, missing } = await running.client.cluster.losses({ signal });
+  const losses = all.filter(({ status }) => options.all || status === 'lost' || status === 'recovering');
+  if (losses.length === 0)
+    process.stderr.write(`No ${options.all ? '' : 'unacknowledged '}losses were found.\n`);
+  else if (options.json) printRows(losses, {}, options);
+  else process.stdout.write(losses.map(detailsOf).join('\n'));
+  for (const { node, reason } of missing)
+    process.stderr.write(`${node} could not be asked (${reason}), and may know of more.\n`);
+  return 0;
+}
+
+export async function runAcknowledge(
+  id: string,
+  options: ClusterOptions,
+  signal: AbortSignal,
+): Promise<number> {
+  await using running = await connectCluster(options, signal);
+  const result = await running.client.cluster.acknowledgeLoss(id, { signal });
+  process.stdout.write(`${options.json ? JSON.stringify(result) : safeText(result.loss.summary)}\n`);
+  for (const { node, reason } of result.missing)
+    process.stderr.write(
+      `${node} could not be asked (${reason}). If it has the same loss, it will report it.\n`,
+    );
+  return 0;
+}
+
+/** For the commands that report on the cluster. */
+export function warnOfLosses({ losses = [] }: { readonly losses?: Losses['losses'] | undefined }): void {
+  for (const { summary, advice } of losses)
+    process.stderr.write(`${safeText(summary)}\n${safeText(advice)}\n`);
+}
+
+function detailsOf({ id, status, foundAt, summary, advice, partitions, isExact, setAside }: Loss): string {
+  const lines = [
+    `${id}: ${status}, found ${foundAt.replace(/\.\d+Z$/, 'Z')}`,
+    summary,
+    ...partitions.map(({ partitionId, records, fromId, toId }) => {
+      const count =
+        records === 0
+          ? 'an unknown number of records'
+          : `${isExact ? '' : 'at least '}${counted(records, 'record')}`;
+      const ids = fromId === null ? '' : `, with IDs from ${fromId}${toId === null ? ' on' : ` to ${toId}`}`;
+      return `  ${partitionId}: ${count}${ids}`;
+    }),
+    ...setAside.map(({ node, path }) => `  set aside on ${node}: ${path}`),
+    advice,
+  ];
+  return lines.flatMap((line) => (line ? `${safeText(line)}\n` : [])).join('');
+}

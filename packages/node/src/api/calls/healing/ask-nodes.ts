@@ -1,0 +1,32 @@
+/** Asks all nodes for what they keep of the healing history, and names those that do not respond in time. */
+import { MendlogError } from '@mendlog/core';
+import type { PeerCalls, Peers } from '../../../peers/peers.js';
+import type { HealingHistory } from './history-shapes.js';
+
+export type Missing = HealingHistory['missing'];
+
+export const DEADLINE = { timeoutMs: 2000 };
+
+/** Rejects with UNAVAILABLE if no node responds. */
+export async function askNodes<Response>(
+  peers: Peers,
+  own: Response | undefined,
+  request: (peer: PeerCalls['peer']) => Promise<Response>,
+): Promise<{ responses: Map<string, Response>; missing: Missing }> {
+  const responses = new Map<string, Response>(own === undefined ? [] : [[peers.self, own]]);
+  const ask = async (node: string): Promise<Missing> => {
+    if (!peers.isAlive(node)) return [{ node, reason: 'down' }];
+    if (!peers.features.has(node, 'hasHistory')) return [{ node, reason: 'earlier release' }];
+    try {
+      responses.set(node, await request(peers.connectionTo(node).call.peer));
+      return [];
+    } catch {
+      return [{ node, reason: 'no response' }];
+    }
+  };
+  const missing = (await Promise.all(peers.nodeIds.filter((node) => !responses.has(node)).map(ask))).flat();
+  if (responses.size > 0) return { responses, missing };
+  throw new MendlogError('UNAVAILABLE', 'no node that keeps a healing history can be reached', {
+    details: { missing: peers.nodeIds },
+  });
+}

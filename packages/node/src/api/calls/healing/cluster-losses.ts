@@ -1,0 +1,63 @@
+/** Lists and acknowledges the losses of all nodes, on a node or a gateway. */
+import { MendlogError, messageOf } from '@mendlog/core';
+import type { Clocks } from '../../../peers/clocks.js';
+import type { Peers } from '../../../peers/peers.js';
+import type { LocalHandlers } from '../../../protocol/handler-types.js';
+import { groupLosses, lossOfGroup } from '../../../repair/loss/merge-losses.js';
+import type { HistoryHandlers } from '../../../replica/peer-handlers/history-handlers.js';
+import { askNodes, DEADLINE } from './ask-nodes.js';
+import type { healing } from './procedures.js';
+
+export function clusterLosses(
+  { peers, clocks }: { readonly peers: Peers; readonly clocks: Clocks },
+  own: HistoryHandlers | undefined,
+): Pick<LocalHandlers<typeof healing>, 'losses' | 'acknowledgeLoss'> {
+  const gather = async () => {
+    const { responses, missing } = await askNodes(peers, own?.healingEntries(), (peer) =>
+      peer.healingEntries.query(undefined, DEADLINE),
+    );
+    for (const [node, { losses }] of responses)
+      if (losses === undefined) missing.push({ node, reason: 'earlier release' });
+    return { groups: groupLosses([...responses].map(([node, { losses }]) => [node, losses])), missing };
+  };
+  const groupWith = async (id: string) => {
+    const { groups, missing } = await gather();
+    const group = groups.find((reports) => reports.some((report) => report.id === id));
+    if (group !== undefined) return { group, missing };
+    const absent =
+      missing.length === 0 ? '' : `, but ${missing.map(({ node }) => node).join(', ')} could not be asked`;
+    throw new MendlogError('NOT_FOUND', `there is no loss ${id}${absent}: see mendlog losses`);
+  };
+  const acknowledgeOn = async (node: string, input: { id: string; atMs: number }): Promise<void> => {
+    try {
+      await (own !== undefined && node === peers.self
+        ? own.acknowledgeLoss(input)
+        : peers.connectionTo(node).call.peer.acknowledgeLoss.mutate(input));
+    } catch (cause) {
+      throw new MendlogError(
+        'UNAVAILABLE',
+        `${node} could not save the acknowledgement: ${messageOf(cause)}`,
+        { cause },
+      );
+    }
+  };
+  return {
+    async losses() {
+      const { groups, missing } = await gather();
+      return { losses: groups.map(lossOfGroup).reverse(), missing };
+    },
+    async acknowledgeLoss({ id }) {
+      const { group, missing } = await groupWith(id);
+      if (group[0].status === 'recovering')
+        throw new MendlogError(
+          'UNAVAILABLE',
+          `whether anything is lost will be known once ${group[0].node} has recovered`,
+        );
+      // The report with the given ID comes last, so that repeating a call that has failed finds the others.
+      const atMs = clocks.commonMs();
+      for (const report of group.toSorted((a, b) => Number(a.id === id) - Number(b.id === id)))
+        await acknowledgeOn(report.node, { id: report.id, atMs });
+      return { loss: lossOfGroup((await groupWith(id)).group), missing };
+    },
+  };
+}

@@ -1,0 +1,63 @@
+/** Puts the nodes' records of losses into the history. */
+import { ENTRY_PARTITIONS_MAX } from '@mendlog/core/repair';
+import type { Loss } from '../../../protocol/loss-messages.js';
+import { lossWithin } from '../../../repair/loss/merge-losses.js';
+import type { HealingIncident } from './history-shapes.js';
+
+const STATUSES: Record<Loss['status'], HealingIncident['status']> = {
+  recovering: 'ongoing',
+  lost: 'lost',
+  repaired: 'ended',
+  acknowledged: 'ended',
+  ended: 'ended',
+};
+
+/** Open losses come first, then ongoing incidents, and then the newest. */
+export function withLosses(
+  incidents: readonly HealingIncident[],
+  losses: readonly Loss[],
+  nowMs: number,
+): HealingIncident[] {
+  const rank = ({ status, loss, entries }: HealingIncident): number => {
+    if (loss?.status === 'lost') return 0;
+    return status === 'ongoing' || entries.some(({ isOngoing }) => isOngoing) ? 1 : 2;
+  };
+  const durationOf = ({ foundAt, closedAt }: Loss): number =>
+    Math.max(0, (closedAt === null ? nowMs : Date.parse(closedAt)) - Date.parse(foundAt));
+  return [...incidents, ...losses.map((loss) => incidentOf(loss, durationOf(loss)))].sort(
+    (a, b) => rank(a) - rank(b) || Date.parse(b.startedAt) - Date.parse(a.startedAt),
+  );
+}
+
+/** Like core's incidentWithin(), for the incident of a loss. */
+export function lossIncidentWithin(
+  { loss, durationMs }: HealingIncident,
+  nameOf: (partition: string) => string | undefined,
+): HealingIncident | undefined {
+  const own = loss && lossWithin(loss, nameOf);
+  return own && incidentOf(own, durationMs);
+}
+
+function incidentOf(loss: Loss, durationMs: number): HealingIncident {
+  const { id, cause, status, summary, nodes, partitions, foundAt } = loss;
+  return {
+    id,
+    kind: cause === 'corrupt records' ? 'corruption' : 'damage',
+    status: STATUSES[status],
+    summary,
+    nodes,
+    partitions: partitions
+      .slice(0, ENTRY_PARTITIONS_MAX)
+      .map(({ partitionId }) => partitionId)
+      .sort(),
+    hasMorePartitions: loss.hasMorePartitions || partitions.length > ENTRY_PARTITIONS_MAX,
+    startedAt: foundAt,
+    durationMs,
+    equalAt: null,
+    records: 0,
+    bytes: 0,
+    repairedBy: { hints: 0, readRepair: 0, merkle: 0, replacement: 0 },
+    loss,
+    entries: [],
+  };
+}

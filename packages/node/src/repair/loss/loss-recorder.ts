@@ -1,0 +1,234 @@
+/**
+ * Keeps this node's record of losses (core's loss-entry.ts) current, saves it, and warns of each loss once per process.
+ * Every report updates the record first, so none can fall between the end of a recovery and its verdict.
+ */
+import { type DamagedBlock, damagedBlocks, messageOf } from '@mendlog/core';
+import {
+  isOpenLoss,
+  judgeMissingWrites,
+  type LossEntry,
+  type LossStorage,
+  lossEntry,
+  type NodeLoss,
+  unacknowledged,
+  withCorruption,
+  withLossEntry,
+  withoutReturned,
+} from '@mendlog/core/repair';
+import { DATA_LOSS_WARNING, type Log } from '../../common/log.js';
+import type { Peers } from '../../peers/peers.js';
+import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.js';
+import type { LossWitness } from '../recovery/history-checks.js';
+import { lossOfGroup, withFirstPartitions } from './merge-losses.js';
+import { type RecoveredParts, recoveredStore } from './recovered-store.js';
+
+interface LossParts extends RecoveredParts {
+  readonly incarnation: string;
+  readonly peers: Peers;
+  readonly recovery: { readonly isInSync: boolean };
+  readonly corruptRecords: { isLost(block: DamagedBlock): boolean };
+  readonly lossStorage?: LossStorage | undefined;
+  readonly log: Log;
+}
+
+export class LossRecorder implements LossWitness {
+  readonly #parts: LossParts;
+  readonly #storage: LossStorage;
+  /** The peers that this process has seen recovering, and whether each was restored from a backup. */
+  readonly #recovering = new Map<string, boolean>();
+  #warned = new Set<string>();
+  #added = 0;
+  /** The store whose recovery the entries have been judged by. */
+  #judgedStore: string | undefined;
+  #isUnsaved: boolean;
+  #isSaving = false;
+  #isClosed = false;
+
+  constructor(parts: LossParts) {
+    this.#parts = parts;
+    this.#storage = parts.lossStorage ?? inMemory();
+    this.#isUnsaved = this.#storage.entries.some(isOpenLoss);
+  }
+
+  /** All entries, oldest first. */
+  list(): NodeLoss[] {
+    this.update();
+    return this.#storage.entries.map(reported);
+  }
+
+  /** The losses that await an operator. */
+  open(): NodeLoss[] {
+    this.update();
+    return this.#storage.entries.filter(({ status }) => status === 'lost').map(reported);
+  }
+
+  /** The damaged blocks, without those whose loss an operator has acknowledged. */
+  damaged(): DamagedBlock[] {
+    return unacknowledged(this.#storage.entries, damagedBlocks(this.#parts.store));
+  }
+
+  /** Resolves when the acknowledgement is flushed. */
+  async acknowledge(id: string, closedMs: number): Promise<void> {
+    const before = this.#storage.entries.find((entry) => entry.id === id && entry.status === 'lost');
+    if (before === undefined) return;
+    const replaced = (by: LossEntry) => this.#storage.entries.map((entry) => (entry.id === id ? by : entry));
+    try {
+      await this.#storage.save(replaced(acknowledged(before, closedMs)));
+    } catch (cause) {
+      this.#change(replaced(before));
+      throw cause;
+    }
+  }
+
+  add(found: Pick<LossEntry, 'cause'> & Partial<LossEntry>): void {
+    const entry = lossEntry({ id: this.#nextId(), foundMs: this.#parts.clocks.commonMs(), ...found });
+    this.#change(withLossEntry(this.#storage.entries, entry));
+  }
+
+  onMissingWrites(cause: 'outdated files' | 'replaced store'): void {
+    const { peers, store } = this.#parts;
+    const isJoining =
+      peers.view.standing !== 'member' || peers.view.current.move?.stores.includes(store.storeId);
+    const isKnown = this.#storage.entries.some(
+      (entry) =>
+        entry.status === 'recovering' ||
+        (cause === 'replaced store' && entry.cause === 'damaged store' && entry.status === 'lost'),
+    );
+    if (!isJoining && !isKnown) this.add({ cause });
+  }
+
+  onPeerState({ node, votes, cluster }: Pick<HeartbeatRequest, 'node' | 'votes' | 'cluster'>): void {
+    if (votes || !this.#parts.peers.voters.includes(node)) return;
+    this.#recovering.set(node, this.#recovering.get(node) === true || cluster?.isRestored === true);
+  }
+
+  /** The record stays as it is while the store cannot be read. */
+  update(): void {
+    if (this.#isClosed) return;
+    try {
+      this.#change(this.#withCorruption(this.#judged(this.#storage.entries)));
+    } catch (error) {
+      this.#parts.log.debug('the record of losses cannot be updated now', { error });
+    }
+  }
+
+  /** Call while the store is open. Closing the store waits for the last save. */
+  close(): void {
+    this.update();
+    this.#isClosed = true;
+  }
+
+  #judged(entries: readonly LossEntry[]): readonly LossEntry[] {
+    if (!entries.some(isOpenLoss)) return entries;
+    const { clocks, store, recovery } = this.#parts;
+    const places = this.#storage.places();
+    const hasRecovered = recovery.isInSync && this.#judgedStore !== store.storeId;
+    const judged = entries.flatMap((entry): LossEntry | [] => {
+      if (entry.status === 'recovering') {
+        const current = this.#withPeers(entry);
+        const verdict = recovery.isInSync
+          ? judgeMissingWrites(current, recoveredStore(this.#parts))
+          : current;
+        // Replacing a disk is routine, and the history has its recovery.
+        return verdict.status === 'repaired' && verdict.cause === 'replaced store' ? [] : verdict;
+      }
+      if (entry.status !== 'lost') return entry;
+      const current = { ...entry, places: entry.places.filter((place) => places.includes(place)) };
+      // Removing a store that was set aside is another way to acknowledge its loss.
+      if (entry.cause === 'damaged store' && current.places.length < entry.places.length)
+        return acknowledged(current, clocks.commonMs());
+      return hasRecovered ? withoutReturned(current, recoveredStore(this.#parts)) : current;
+    });
+    if (hasRecovered) this.#judgedStore = store.storeId;
+    return judged;
+  }
+
+  /** If the cluster was founded again, no node has the old records, whether it was seen recovering or not. */
+  #withPeers(entry: LossEntry): LossEntry {
+    const { self, peers, lineage } = this.#parts;
+    const { founders = [], recovering = [], restored = [] } = entry.evidence ?? {};
+    const cluster = lineage?.cluster;
+    const isFoundedAgain =
+      founders.length > 0 &&
+      cluster?.origin === 'founded' &&
+      !founders.some((one) => cluster.founders.includes(one));
+    const seen = isFoundedAgain ? peers.voters.filter((node) => node !== self) : [...this.#recovering.keys()];
+    const evidence = {
+      ...entry.evidence,
+      recovering: [...new Set([...recovering, ...seen])],
+      restored: [...new Set([...restored, ...seen.filter((node) => this.#recovering.get(node))])],
+    };
+    return { ...entry, evidence };
+  }
+
+  #withCorruption(entries: readonly LossEntry[]): readonly LossEntry[] {
+    const { self, clocks, store, peers, recovery, corruptRecords } = this.#parts;
+    const damaged = damagedBlocks(store);
+    if (
+      damaged.length === 0 &&
+      !entries.some(({ status, accepted }) => status === 'lost' || accepted?.length)
+    )
+      return entries;
+    // A node that is catching up may still hold records that its peers have replaced.
+    const isCurrent = recovery.isInSync && !peers.conditions.isBehind(self);
+    const isUnexplained = (place: string) => entries.every(({ places }) => !places.includes(place));
+    return withCorruption(entries, {
+      nowMs: clocks.commonMs(),
+      damaged,
+      lost: isCurrent ? damaged.filter((block) => corruptRecords.isLost(block)) : [],
+      isChecking: (store.integrity?.suspectPartitions?.().length ?? 0) > 0,
+      identify: () => ({ id: this.#nextId(), places: this.#storage.places().filter(isUnexplained) }),
+    });
+  }
+
+  #change(entries: readonly LossEntry[]): void {
+    const known = this.#storage.entries;
+    const isChanged = entries !== known && JSON.stringify(entries) !== JSON.stringify(known);
+    if (isChanged || (this.#isUnsaved && !this.#isSaving)) void this.#save(entries);
+    const lost = entries.filter(({ status }) => status === 'lost');
+    const news = lost.filter(({ id }) => !this.#warned.has(id));
+    this.#warned = new Set(lost.map(({ id }) => id));
+    for (const entry of news) {
+      const { summary, advice } = lossOfGroup([{ ...entry, node: this.#parts.self }]);
+      this.#parts.log.warn('data is lost', { code: DATA_LOSS_WARNING, what: `${summary} ${advice}` });
+    }
+  }
+
+  /** Never rejects. The next update repeats a save that has failed. */
+  async #save(entries: readonly LossEntry[]): Promise<void> {
+    this.#isSaving = true;
+    try {
+      await this.#storage.save(entries);
+      this.#isUnsaved = false;
+    } catch (thrown) {
+      if (!this.#isUnsaved)
+        this.#parts.log.warn('the record of losses cannot be saved', { error: messageOf(thrown) });
+      this.#isUnsaved = true;
+    }
+    this.#isSaving = false;
+  }
+
+  #nextId(): string {
+    return `${this.#parts.incarnation.slice(-7)}${this.#added++}`;
+  }
+}
+
+function reported({ evidence: _, accepted: __, ...loss }: LossEntry): NodeLoss {
+  return withFirstPartitions(loss);
+}
+
+function acknowledged(entry: LossEntry, closedMs: number): LossEntry {
+  const accepted = entry.cause === 'corrupt records' ? entry.partitions : undefined;
+  return { ...entry, status: 'acknowledged', closedMs, accepted, evidence: undefined };
+}
+
+function inMemory(): LossStorage {
+  const storage = {
+    entries: [] as readonly LossEntry[],
+    async save(entries: readonly LossEntry[]): Promise<void> {
+      storage.entries = entries;
+    },
+    places: () => [],
+  };
+  return storage;
+}

@@ -1,0 +1,113 @@
+/** Combines the reports of all nodes, so that a loss which several replicas have seen is stated and counted once. */
+import { isOpenLoss, type LostRange, type NodeLoss, recordsIn } from '@mendlog/core/repair';
+import type { Loss } from '../../protocol/loss-messages.js';
+import { lossAdvice, lossSummary } from './loss-sentences.js';
+
+type ReportedLoss = NodeLoss & { readonly node: string };
+type Group = [ReportedLoss, ...ReportedLoss[]];
+
+export const LOSS_PARTITIONS_MAX = 1000;
+/** Losses of one cause that were closed within this time of each other count as one. */
+const NEAR_MS = 10_000;
+
+/** The reports that belong to each loss, oldest first. A loss has the ID of its last report. */
+export function groupLosses(byNode: Iterable<readonly [string, readonly NodeLoss[] | undefined]>): Group[] {
+  const reports = [...byNode].flatMap(([node, losses = []]) => losses.map((loss) => ({ ...loss, node })));
+  const groups: Group[] = [];
+  for (const report of reports.sort((a, b) => a.foundMs - b.foundMs || (a.id < b.id ? -1 : 1))) {
+    const group = groups.find(
+      (one) => one.every((other) => other.node !== report.node) && isAlike(one[0], report),
+    );
+    if (group === undefined) groups.push([report]);
+    else group.push(report);
+  }
+  return groups;
+}
+
+export function mergeLosses(byNode: Parameters<typeof groupLosses>[0]): Loss[] {
+  return groupLosses(byNode).map(lossOfGroup);
+}
+
+export function lossOfGroup(group: Group): Loss {
+  const [{ id, cause, status, foundMs, closedMs = null }] = group;
+  const ranges = new Map<string, LostRange>();
+  for (const range of group.flatMap(({ partitions }) => partitions)) {
+    const known = ranges.get(range.partitionId) ?? range;
+    ranges.set(range.partitionId, {
+      partitionId: range.partitionId,
+      records: Math.max(known.records, range.records),
+      fromId: boundOf(Math.min, [known.fromId, range.fromId]),
+      toId: boundOf(Math.max, [known.toId, range.toId]),
+    });
+  }
+  return described(
+    withFirstPartitions({
+      id: group.at(-1)?.id ?? id,
+      cause,
+      status,
+      nodes: group.map(({ node }) => node).sort(),
+      partitions: [...ranges.values()],
+      hasMorePartitions: group.some(({ hasMorePartitions }) => hasMorePartitions),
+      isExact: group.every(({ isExact }) => isExact),
+      writtenFrom: timeOf(
+        boundOf(
+          Math.min,
+          group.map(({ fromMs }) => fromMs),
+        ),
+      ),
+      writtenTo: timeOf(
+        boundOf(
+          Math.max,
+          group.map(({ toMs }) => toMs),
+        ),
+      ),
+      foundAt: new Date(foundMs).toISOString(),
+      closedAt: timeOf(closedMs),
+      setAside: group.flatMap(({ node, places }) => places.map((path) => ({ node, path }))),
+    }),
+  );
+}
+
+/** Lists the partitions with the most lost records first, and no more than a response may have. */
+export function withFirstPartitions<
+  Report extends Pick<NodeLoss, 'partitions' | 'hasMorePartitions' | 'isExact'>,
+>(loss: Report): Report {
+  const sorted = loss.partitions.toSorted(
+    (a, b) => b.records - a.records || (a.partitionId < b.partitionId ? -1 : 1),
+  );
+  const isCut = sorted.length > LOSS_PARTITIONS_MAX;
+  return {
+    ...loss,
+    partitions: sorted.slice(0, LOSS_PARTITIONS_MAX),
+    ...(isCut && { hasMorePartitions: true, isExact: false }),
+  };
+}
+
+/** The loss with only the partitions to which `nameOf` gives a name. Undefined if it cannot concern any such partition. */
+export function lossWithin(loss: Loss, nameOf: (partition: string) => string | undefined): Loss | undefined {
+  const partitions = loss.partitions.flatMap((range) => {
+    const partitionId = nameOf(range.partitionId);
+    return partitionId === undefined ? [] : { ...range, partitionId };
+  });
+  const isElsewhere = partitions.length === 0 && loss.partitions.length > 0 && !loss.hasMorePartitions;
+  return isElsewhere ? undefined : described({ ...loss, partitions });
+}
+
+function described(loss: Omit<Loss, 'records' | 'summary' | 'advice'>): Loss {
+  const facts = { ...loss, records: recordsIn(loss.partitions) };
+  return { ...facts, summary: lossSummary(facts), advice: lossAdvice(facts) };
+}
+
+function isAlike(a: NodeLoss, b: NodeLoss): boolean {
+  if (a.cause !== b.cause || a.status !== b.status) return false;
+  return isOpenLoss(a) || Math.abs((a.closedMs ?? 0) - (b.closedMs ?? 0)) <= NEAR_MS;
+}
+
+/** Null if any of the bounds is unknown. */
+function boundOf(widest: typeof Math.min, bounds: readonly (number | null)[]): number | null {
+  return bounds.every((bound) => bound !== null) ? widest(...bounds) : null;
+}
+
+function timeOf(ms: number | null): string | null {
+  return ms === null ? null : new Date(ms).toJSON();
+}

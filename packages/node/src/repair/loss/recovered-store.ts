@@ -1,0 +1,32 @@
+/** Shows core's judgeMissingWrites() a store that has recovered. */
+import { type DigestKernel, type Lineage, prefixDigest, rowCount, type Store } from '@mendlog/core';
+import type { RecoveredStore } from '@mendlog/core/repair';
+import type { Placement } from '../../peers/placement.js';
+
+export interface RecoveredParts {
+  readonly self: string;
+  readonly clocks: { commonMs(): number };
+  readonly store: Store;
+  readonly kernel: DigestKernel;
+  readonly placement: Placement;
+  readonly catalog: { existing(): readonly { readonly partition: string }[] };
+  readonly lineage?: Lineage | undefined;
+}
+
+export function recoveredStore(parts: RecoveredParts): RecoveredStore {
+  const { self, clocks, store, kernel, placement, catalog, lineage } = parts;
+  return {
+    self,
+    nowMs: clocks.commonMs(),
+    partitions: [...store.partitions(), ...catalog.existing()].map(({ partition }) => partition),
+    replicationFactor: placement.replicationFactor,
+    hasData: lineage?.hasData === true,
+    replicasOf: (partition) => placement.oldReplicas(partition),
+    heldUpTo(partition, upTo) {
+      const { head = 0, trimmedTo = 0, root: whole } = store.summary(partition) ?? {};
+      const root = head <= upTo ? whole : prefixDigest(store, kernel, { partition, upTo });
+      const records = root === undefined ? 0 : rowCount(root);
+      return { partition, head, trimmedTo, records, root: Buffer.from(root ?? []).toString('hex') };
+    },
+  };
+}

@@ -1,0 +1,88 @@
+/** Has all replicas read their bytes (deep-scans.ts), and then compares them. One call does a part of the work. */
+import { MendlogError, toMendlogError } from '@mendlog/core';
+import type { Caller } from '@mendlog/core/quorum';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Peers } from '../../peers/peers.js';
+import type { ScanProgress, ScanRequest, Verification } from '../../protocol/proof-messages.js';
+import type { DeepScans } from './deep-scans.js';
+import { partitionFilter } from './partition-filter.js';
+import type { Verifier } from './verifier.js';
+
+interface DeepParts {
+  readonly runtime: Runtime;
+  readonly peers: Peers;
+  readonly deepScans: DeepScans;
+  readonly verifier: Verifier;
+}
+
+interface DeepRequest extends Pick<ScanRequest, 'partitionId' | 'within'> {
+  readonly limit: number;
+  readonly cursor?: string | undefined;
+  readonly bytesPerSecondMax?: number | undefined;
+  readonly waitMs?: number | undefined;
+}
+
+const BYTES_PER_SECOND = 64 * 1024 * 1024;
+const WAIT_MS = 20_000;
+
+/** Rejects like Verifier.verify() and DeepScans.advance(), and with UNAVAILABLE during a rolling upgrade. */
+export async function verifyDeeply(
+  parts: DeepParts,
+  request: DeepRequest,
+  caller: Caller,
+): Promise<Verification> {
+  const { runtime, peers, verifier } = parts;
+  const { partitionId, within, limit, cursor: id = runtime.randomUUID() } = request;
+  const { bytesPerSecondMax = BYTES_PER_SECOND, waitMs = WAIT_MS } = request;
+  const selection = { partitionId, limit, includes: partitionFilter(request) };
+  const nodes = verifier.nodesOf(selection);
+  const older = nodes.filter(
+    (node) => node !== peers.self && peers.isAlive(node) && !peers.features.has(node, 'hasLosses'),
+  );
+  if (older.length > 0)
+    throw new MendlogError(
+      'UNAVAILABLE',
+      `a deep verification needs this release on all nodes: upgrade ${older.join(', ')}`,
+    );
+
+  const [startedMs, startedAt] = [runtime.now(), new Date(runtime.wallMs()).toISOString()];
+  let scans: (ScanProgress | undefined)[];
+  const isUnfinished = (): boolean => scans.some((scan) => scan?.isDone === false);
+  do
+    scans = await Promise.all(
+      nodes.map((node) => advanceOn(parts, node, { id, partitionId, within, bytesPerSecondMax })),
+    );
+  while (isUnfinished() && runtime.now() < startedMs + waitMs && !caller.isCancelled);
+
+  const sum = (field: Exclude<keyof ScanProgress, 'isDone'>): number =>
+    scans.reduce((total, scan) => total + (scan?.[field] ?? 0), 0);
+  const deep = {
+    records: sum('records'),
+    totalRecords: Math.max(sum('totalRecords'), sum('records')),
+    bytes: sum('bytes'),
+    corruptRecords: sum('corruptRecords'),
+  };
+  if (isUnfinished()) {
+    const uncompared = { isEqual: false, total: 0, differing: 0, uncompared: 0, nodes: [], partitions: [] };
+    return { ...uncompared, startedAt, durationMs: Math.round(runtime.now() - startedMs), deep, next: id };
+  }
+  const unread = nodes.filter((_, i) => scans[i] === undefined);
+  return { ...(await verifier.verify({ ...selection, unread }, caller)), deep };
+}
+
+/** Resolves to undefined if the node cannot read its bytes now. */
+async function advanceOn(
+  { peers, deepScans }: DeepParts,
+  node: string,
+  request: ScanRequest,
+): Promise<ScanProgress | undefined> {
+  try {
+    return await (node === peers.self
+      ? deepScans.advance(request)
+      : peers.connectionTo(node).call.peer.scanBytes.query(request));
+  } catch (thrown) {
+    const { code } = toMendlogError(thrown);
+    if (code === 'OVERLOADED' || code === 'BAD_REQUEST') throw thrown;
+    return undefined;
+  }
+}

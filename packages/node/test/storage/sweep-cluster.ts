@@ -1,0 +1,155 @@
+// The cluster of the corruption sweep, which uses every feature of the store, and what it has acknowledged.
+
+import { crc32 } from 'node:zlib';
+import {
+  decodeFrame,
+  decodePacked,
+  formatVersion,
+  itemsOf,
+  listingEntries,
+  VERSION_HIGHEST,
+  VERSION_LOWEST,
+} from '@mendlog/core';
+import { catalogEntryText } from '@mendlog/core/cluster';
+import { expect } from 'vitest';
+import { copyAsCrashed } from '../../../storage/test/support/crash-image.js';
+import { lineOf } from '../../../storage/test/support/log-lines.js';
+import { counters, frame, frameOf, groupOf } from '../../../storage/test/support/records.js';
+import { storedBlocks } from '../../../storage/test/support/spoil-frame.js';
+import type { TestCluster } from '../support/test-cluster.js';
+
+const ALL = { consistency: 'ALL' } as const;
+const LINES = counters(1, 15).map((i) => `line ${i} `.repeat(160));
+export const LOGS = counters(1, 600).map(lineOf);
+
+const texts = (values: unknown[]) => values.map(String).sort();
+export const EXPECTED: Record<string, string[]> = {
+  events: texts([...counters(41, 120), ...counters(11, 15).map((i) => `late ${i}`)]),
+  keys: texts(counters(16, 60).map((i) => `k${i}=${i > 20 && i <= 25 ? 'new' : i}`)),
+  pair: texts(counters(1, 40)),
+  solo: texts([...LOGS, 'last']),
+  dropped: [],
+  retried: ['2'],
+  compressed: texts(LINES),
+  raw: texts(LINES.map((line, i) => `k${i}=${line}`)),
+  columns: texts(LOGS),
+};
+export const PARTITIONS = Object.keys(EXPECTED);
+/** With three replicas, n3 has missed the last changes to these. */
+export const LATE_PARTITIONS = ['events', 'keys'];
+export const OLDER_IMAGES = ['first', 'second', 'running'];
+
+export function replicasOf(cluster: TestCluster, partition: string): Promise<string[]> {
+  return cluster.withClient(
+    async (client) => (await client.cluster.proof({ partition })).partitions[0]?.replicas ?? [],
+  );
+}
+
+/**
+ * Leaves the directories of a crash in crashed-ID, of a clean stop in stopped-ID, and of earlier moments under the
+ * names of OLDER_IMAGES. Returns the replicas of each partition.
+ */
+export async function build(cluster: TestCluster, factor: number): Promise<Map<string, string[]>> {
+  const stopAs = async (image: string) => {
+    await cluster.stopAll();
+    for (const id of cluster.ids) cluster.copy(id, `${image}-${id}`);
+    await cluster.startAll();
+    await cluster.allSeen();
+  };
+  const crashAs = (image: string) => {
+    for (const id of cluster.ids) copyAsCrashed(cluster.dataDirOf(id), cluster.dataDirOf(`${image}-${id}`));
+  };
+  const isEverywhere = factor === cluster.ids.length;
+  await cluster.withClient(async (client) => {
+    await client.partition('compressed').appendMany(LINES, ALL);
+    await client.partition('columns').appendMany(LOGS.slice(0, 300), ALL);
+    await client.partition('raw').putMany(
+      LINES.map((line, i) => [`k${i}`, line]),
+      ALL,
+    );
+  });
+  await stopAs('first');
+  const inFiles = storedBlocks(cluster.dataDirOf('first-n1')).filter((block) => block?.file);
+  if (isEverywhere) expect(new Set(inFiles.map((block) => block?.encoding))).toEqual(new Set([1, 2, 4]));
+  await cluster.withClient(async (client) => {
+    await client.partition('columns').appendMany(LOGS.slice(300), ALL);
+    for (const name of ['events', 'dropped']) await client.partition(name).appendMany(counters(1, 120), ALL);
+    await client.partition('keys').putMany(
+      counters(1, 60).map((i) => [`k${i}`, i]),
+      ALL,
+    );
+    for (const i of counters(1, 10)) await client.partition('keys').delete(`k${i}`, ALL);
+    if (isEverywhere) await cluster.purge('keys');
+    await client.createPartition('solo', { replicationFactor: 1 });
+    await client.partition('solo').appendMany(LOGS, ALL);
+  });
+  await stopAs('second');
+  const replicas = new Map<string, string[]>();
+  const revoked = await cluster.withClient(async (client) => {
+    await client.createPartition('pair', {
+      replicationFactor: Math.min(2, cluster.ids.length),
+      retention: { maxRecords: 5000 },
+    });
+    await client.createPartition('retried');
+    for (const name of PARTITIONS) replicas.set(name, await replicasOf(cluster, name));
+    await client.partition('events').trim(30);
+    await client.partition('dropped').drop();
+    const retried = frameOf(1, '1', { append: { id: new Uint8Array(16).fill(1), attempt: 1 } });
+    for (const id of replicas.get('retried') ?? [])
+      await cluster.storeOnlyOn(id, [groupOf('retried', [retried, frame(2, '2')])]);
+    await client.partition('retried').trim(1);
+    await client.createToken('valid', { read: ['*'] });
+    const token = await client.createToken('revoked', { read: ['*'] });
+    crashAs('running');
+    await client.partition('pair').appendMany(counters(1, 40));
+    await client.partition('solo').append('last');
+    for (const id of replicas.get('keys') ?? [])
+      await cluster.ask(id, ({ peer }) => peer.repair.mutate({ partition: 'keys', reason: 'manual' }));
+    return token;
+  });
+  if (factor === 3) await cluster.stop('n3');
+  await cluster.withClient(async (client) => {
+    await client.revokeToken(revoked.id);
+    await client.partition('events').configure({ retention: { maxRecords: 9000 } });
+    await client.partition('events').trim(40);
+    for (const i of counters(11, 15)) {
+      await client.partition('keys').delete(`k${i}`);
+      await client.partition('keys').put(`k${i + 10}`, 'new');
+      await client.partition('events').append(`late ${i}`);
+    }
+  });
+  crashAs('crashed');
+  await stopAs('stopped');
+  return replicas;
+}
+
+/** The records of a partition that one node can read by itself, by their version and checksum. */
+export function readableOn(cluster: TestCluster, id: string) {
+  return cluster.ask(id, async ({ peer }) => {
+    const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1000 };
+    const found = new Map<string, Map<string, { id: number; timeMs: number }>>();
+    for (const partition of PARTITIONS) {
+      const { listings } = await peer.list.query({ ranges: [{ partition, range }] });
+      const versions = listings.flatMap((listing) =>
+        listingEntries(listing, range).map(({ version }) => version),
+      );
+      const { packed } = await peer.frames.query({ partition, versions });
+      const records = decodePacked(packed)
+        .flatMap((group) => [...itemsOf(group)])
+        .map((bytes) => {
+          const { version, timeMs } = decodeFrame(bytes);
+          return [`${formatVersion(version)} ${crc32(bytes)}`, { id: version.counter, timeMs }] as const;
+        });
+      found.set(partition, new Map(records));
+    }
+    return found;
+  });
+}
+
+export function settingsOn(cluster: TestCluster, id: string) {
+  return cluster.ask(id, async ({ peer }) => {
+    const { entries } = await peer.catalog.query({ after: '', limit: 100 });
+    const { tokens } = await peer.tokens.query(undefined);
+    return { catalog: entries.map(catalogEntryText), tokens };
+  });
+}

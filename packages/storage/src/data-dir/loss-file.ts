@@ -1,0 +1,96 @@
+/** losses.json, the node's record of losses. It is outside the store, so it outlasts one that is set aside. */
+
+import { randomBytes } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type LossEntry, type LossStorage, lossEntry, withLossEntry } from '@mendlog/core/repair';
+import { z } from 'zod';
+import { LossEntryShape } from '../formats/loss-schemas.js';
+import { checkedJson, parseCheckedJson } from './checked-json.js';
+import { writeDurably, writeInBackground } from './durable-file.js';
+import { damagedPlaces, foundersOf, isWholeStore } from './set-aside.js';
+
+export const LOSS_FILE = 'losses.json';
+
+const Content = z.object({ format: z.literal(1), entries: z.array(LossEntryShape) });
+
+type Finding = Pick<LossEntry, 'cause'> & Partial<LossEntry>;
+
+export class LossFile implements LossStorage {
+  readonly #dataDir: string;
+  #entries: readonly LossEntry[];
+  #syncWrites = 0;
+  #saving: Promise<void> = Promise.resolve();
+
+  /** The caller has locked the directory. */
+  constructor(dataDir: string) {
+    this.#dataDir = dataDir;
+    this.#entries = read(dataDir);
+    // An earlier release has set these aside, or the file was deleted.
+    for (const place of this.places().filter(isWholeStore)) {
+      if (this.#entries.some(({ places }) => places.includes(place))) continue;
+      const evidence = { founders: foundersOf(join(dataDir, place)) };
+      this.#entries = withLossEntry(
+        this.#entries,
+        entryOf({ cause: 'damaged store', places: [place], evidence }),
+      );
+    }
+  }
+
+  get entries(): readonly LossEntry[] {
+    return this.#entries;
+  }
+
+  places(): string[] {
+    return damagedPlaces(this.#dataDir);
+  }
+
+  /** Records what a store finds while it opens. Flushed on return. */
+  add(finding: Finding): void {
+    // An operator has removed the earlier directory of that name.
+    const others = this.#entries.map((entry) => ({
+      ...entry,
+      places: entry.places.filter((place) => !finding.places?.includes(place)),
+    }));
+    this.#entries = withLossEntry(others, entryOf(finding));
+    writeDurably(join(this.#dataDir, LOSS_FILE), this.#text());
+    this.#syncWrites++;
+  }
+
+  save(entries: readonly LossEntry[]): Promise<void> {
+    this.#entries = entries;
+    const saved = this.#saving.then(() => {
+      const syncWrites = this.#syncWrites;
+      return writeInBackground(
+        join(this.#dataDir, LOSS_FILE),
+        this.#text(),
+        () => this.#syncWrites > syncWrites,
+      );
+    });
+    this.#saving = saved.catch(() => {});
+    return saved;
+  }
+
+  /** Resolves when no write is in progress. */
+  settled(): Promise<void> {
+    return this.#saving;
+  }
+
+  #text(): string {
+    return checkedJson(LOSS_FILE, { format: 1, entries: this.#entries });
+  }
+}
+
+function entryOf(finding: Finding): LossEntry {
+  return lossEntry({ id: randomBytes(4).toString('hex'), foundMs: Date.now(), ...finding });
+}
+
+function read(dataDir: string): readonly LossEntry[] {
+  const path = join(dataDir, LOSS_FILE);
+  if (!existsSync(path)) return [];
+  try {
+    return Content.parse(parseCheckedJson(LOSS_FILE, readFileSync(path, 'utf8'), z.never())).entries;
+  } catch {
+    return [entryOf({ cause: 'unreadable loss file', status: 'lost' })];
+  }
+}

@@ -1,0 +1,46 @@
+/**
+ * stopped.json says what a store held when it was closed, and exists only until it opens again. If the store is
+ * damaged meanwhile, it tells whether anything is missing, and what. A store can do without it.
+ */
+
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { HeldPartitionsShape } from '../formats/loss-schemas.js';
+import { checkedJson, parseCheckedJson } from './checked-json.js';
+import { flushFolder } from './durable-file.js';
+
+const FILE = 'stopped.json';
+
+const Content = z.object({
+  format: z.literal(1),
+  logId: z.string().optional(),
+  /** The salt and the last commit of the journal. */
+  salt: z.number(),
+  sequence: z.number(),
+  atMs: z.number(),
+  held: HeldPartitionsShape,
+});
+export type CleanStop = Omit<z.infer<typeof Content>, 'format'>;
+
+/** Undefined if the file is missing or corrupt. */
+export function readCleanStop(dataDir: string): CleanStop | undefined {
+  try {
+    return Content.parse(parseCheckedJson(FILE, readFileSync(join(dataDir, FILE), 'utf8'), z.never()));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Never rejects. It needs no flush, since a torn file counts as missing. */
+export async function writeCleanStop(dataDir: string, stop: CleanStop): Promise<void> {
+  await writeFile(join(dataDir, FILE), checkedJson(FILE, { format: 1, ...stop })).catch(() => {});
+}
+
+/** Call before the store accepts a write. Flushed on return. */
+export function forgetCleanStop(dataDir: string): void {
+  if (!existsSync(join(dataDir, FILE))) return;
+  rmSync(join(dataDir, FILE));
+  flushFolder(dataDir);
+}

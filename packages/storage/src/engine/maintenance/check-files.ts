@@ -1,0 +1,74 @@
+/** Compares the segment files with the block rows. It reads nothing if they agree and no damage is remembered. */
+
+import { crc32 } from 'node:zlib';
+import { type Block, livePlaces, liveRecords } from '../blocks/block.js';
+import { type SegmentFile, segmentName } from '../blocks/segment-files.js';
+import { storedBytesOf, UNREADABLE } from '../encoding/block-encoding.js';
+import { allValues } from '../index/metadata.js';
+import type { Partition } from '../index/partition.js';
+import { findRecord, frameOf } from '../index/records.js';
+import type { StoreState } from '../index/store-state.js';
+import type { Files } from '../ports/files.js';
+
+/** Marks the records that are still corrupt in the blocks that were damaged before a restart. */
+export function markRemembered({ documents, partitions }: StoreState): void {
+  const checked = new Set<number>();
+  for (const { partition: name, versions } of allValues(documents.corrupt).flat()) {
+    const partition = partitions.get(name);
+    for (const version of versions) {
+      const { block } = (partition && findRecord(partition, version)) ?? {};
+      if (partition === undefined || block === undefined || checked.has(block.id)) continue;
+      checked.add(block.id);
+      markBlock(partition, block);
+    }
+  }
+}
+
+/** Marks the records beyond the end of files that are missing or truncated. Returns whether that is new damage. */
+export function markCutOff(
+  { storage }: StoreState,
+  sizeOf: (file: SegmentFile<Partition>) => number,
+): boolean {
+  let isNew = false;
+  for (const file of storage.segments.all().filter((one) => sizeOf(one) < one.bytesMin))
+    for (const [id, partition] of file.blocks) {
+      const block = partition.blocks.get(id);
+      const { blocks: damaged } = partition.corrupt;
+      if (block?.stored === undefined || damaged.has(id)) continue;
+      if (block.stored.offset + storedBytesOf(block.stored) > sizeOf(file)) markBlock(partition, block);
+      isNew ||= damaged.has(id);
+    }
+  return isNew;
+}
+
+/** The files that no block row refers to. They are leftovers of a crash, unless the database is outdated. */
+export function unreferencedFiles({ storage }: StoreState): string[] {
+  return storage.segments
+    .all()
+    .filter(({ blocks, bytes }) => blocks.size === 0 && bytes > 0)
+    .map(({ number }) => segmentName(number));
+}
+
+/**
+ * The files that an outdated database knows by name, but that have other contents now. Only the highest numbers are
+ * ever used again, so the search ends at the first file that is as the rows describe it.
+ */
+export function reusedFiles({ storage }: StoreState, files: Files): string[] {
+  const reused: string[] = [];
+  for (const { number, bytes, blocks } of storage.segments.all().sort((a, b) => b.number - a.number)) {
+    const [[id = 0, partition] = []] = blocks;
+    const stored = partition?.blocks.get(id)?.stored;
+    if (stored === undefined || bytes === 0) continue;
+    if (crc32(files.read(segmentName(number), stored.offset, stored.bytes)) === stored.checksum) break;
+    reused.push(segmentName(number));
+  }
+  return reused;
+}
+
+function markBlock(partition: Partition, block: Readonly<Block>): void {
+  const { storage, corrupt, visible } = partition;
+  storage.reader.evict(block.id);
+  if (storage.contents(partition, block, 'scan') === UNREADABLE)
+    corrupt.addPlaces(block, livePlaces(block, visible));
+  else for (const record of liveRecords(block, visible)) frameOf(partition, record, 'scan');
+}

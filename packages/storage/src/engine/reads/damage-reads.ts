@@ -1,0 +1,67 @@
+/** Describes the corrupt records of a store from its block rows alone. */
+
+import type { CorruptVersions, DamagedBlock, Version } from '@mendlog/core';
+import { liveRecords, versionOf } from '../blocks/block.js';
+import { type BlockMarks, isMarked } from '../index/corrupt-record-set.js';
+import type { Partition } from '../index/partition.js';
+import type { StoreState } from '../index/store-state.js';
+
+const LISTED_MAX = 4096;
+
+export function damagedBlocksOf({ damaged }: StoreState): DamagedBlock[] {
+  return [...damaged].flatMap(blocksOf);
+}
+
+/** The first corrupt records of each partition. */
+export function firstCorruptVersions({ damaged }: StoreState): CorruptVersions[] {
+  return [...damaged].flatMap((partition) => {
+    const versions: Version[] = [];
+    for (const block of blocksOf(partition))
+      if (versions.length < LISTED_MAX)
+        versions.push(...block.versions().slice(0, LISTED_MAX - versions.length));
+    return versions.length === 0 ? [] : { partition: partition.row.name, versions };
+  });
+}
+
+/** One record of each damaged block, which is what a store remembers across a restart. */
+export function damageToRemember({ damaged }: StoreState): CorruptVersions[] {
+  return [...damaged].flatMap((partition) => {
+    // The record with the highest counter is the last that a trim removes.
+    const versions = blocksOf(partition).flatMap(({ id, counters: { to } }) =>
+      liveRecords(partition.blocks.expect(Number(id)), { from: to, to }).map(versionOf),
+    );
+    return versions.length === 0 ? [] : { partition: partition.row.name, versions };
+  });
+}
+
+function blocksOf(partition: Partition): DamagedBlock[] {
+  const { trimmedTo } = partition.row;
+  return [...partition.corrupt.blocks].flatMap(([id, marks]) => {
+    const { described } = marks;
+    const isCurrent =
+      described?.trimmedTo === trimmedTo || trimmedTo < (described?.damage?.counters.from ?? 0);
+    if (!isCurrent) marks.described = { trimmedTo, damage: describe(partition, id, marks) };
+    return marks.described?.damage ?? [];
+  });
+}
+
+function describe(partition: Partition, id: number, marks: BlockMarks): DamagedBlock | undefined {
+  const { blocks, corrupt, row } = partition;
+  const { runs, written } = blocks.expect(id);
+  let [place, records, from, to] = [0, 0, Number.POSITIVE_INFINITY, 0];
+  for (const run of runs)
+    for (let { counter } = run; counter < run.counter + run.records; counter++, place++) {
+      if (counter <= row.trimmedTo || !isMarked(marks, place)) continue;
+      records++;
+      from = Math.min(from, counter);
+      to = Math.max(to, counter);
+    }
+  const versions = (): Version[] => {
+    const block = blocks.get(id);
+    const live = block === undefined ? [] : liveRecords(block, partition.visible);
+    return live.filter((record) => corrupt.has(record)).map(versionOf);
+  };
+  return records === 0
+    ? undefined
+    : { partition: row.name, id: String(id), records, counters: { from, to }, written, versions };
+}

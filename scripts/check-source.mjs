@@ -50,6 +50,12 @@ const rules = [
       'use tasksOf(runtime).every(): an error in a bare interval would go unnamed, or end the application',
   },
   {
+    files: /^packages\/(node|storage|transport)\/src\//,
+    except: /\/(lazy-modules|metrics\/metrics)\.ts$/,
+    forbidden: /(?<!lazyModule\(\(\) => )\bimport\('/,
+    instead: 'import it statically, or use lazyModule(): Node.js never repeats an import that has failed',
+  },
+  {
     files: /\.test\.ts$/,
     forbidden: /\b(describe|it|test)\.(only|skip|todo|fails)\b/,
     instead: 'run the test or remove it',

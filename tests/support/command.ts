@@ -35,7 +35,7 @@ export interface CommandOptions {
 export function mendlog(args: readonly string[], options: CommandOptions = {}): Command {
   return startCommand(process.execPath, [MAIN, ...args], {
     ...options,
-    env: { NODE_EXTRA_CA_CERTS: '', ...options.env },
+    env: { NODE_EXTRA_CA_CERTS: '', STRICT_MENDLOG_TASKS: '1', ...options.env },
   });
 }
 

@@ -26,7 +26,12 @@ export class NodeChild {
       detached: true,
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       execArgv: [...process.execArgv, '--import', CLOCK_SHIFT],
-      env: { ...process.env, ...environment, MENDLOG_CHAOS_CLOCK_MS: String(clockShiftMs) },
+      env: {
+        ...process.env,
+        ...environment,
+        STRICT_MENDLOG_TASKS: '1',
+        MENDLOG_CHAOS_CLOCK_MS: String(clockShiftMs),
+      },
     });
     this.#child.stderr?.on('data', (chunk: Buffer) => {
       this.#errors = (this.#errors + chunk.toString('utf8')).slice(-ERROR_TAIL_CHARS);

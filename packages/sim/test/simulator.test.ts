@@ -1,7 +1,32 @@
 // A few seeds of every simulation. sweeps.slow.test.ts runs more.
-import { expect, test } from 'vitest';
+
+import { expect, test, vi } from 'vitest';
 import { runSeed } from '../src/run.js';
 import { SIMULATIONS } from '../src/scenario.js';
+import { SimProcess } from '../src/world/process.js';
+
+test('simulator: an unexpected error in a periodic task fails the run', async () => {
+  const { setInterval } = SimProcess.prototype;
+  let isInTask = false;
+  using _intervals = vi.spyOn(SimProcess.prototype, 'setInterval').mockImplementation(function (
+    this: SimProcess,
+    tick,
+    delayMs,
+  ) {
+    const marked = () => {
+      isInTask = true;
+      tick();
+      isInTask = false;
+    };
+    return setInterval.call(this, marked, delayMs);
+  });
+  const { wallMs } = SimProcess.prototype;
+  using _clock = vi.spyOn(SimProcess.prototype, 'wallMs').mockImplementation(function (this: SimProcess) {
+    if (isInTask && this.host === 'a') throw new Error('a planted bug');
+    return wallMs.call(this);
+  });
+  expect(JSON.stringify((await runSeed(1)).violations)).toContain('uncaught: Error: a planted bug');
+});
 
 test.each(SIMULATIONS)(
   'simulator: all invariants hold (simulation=%s, seeds=3)',

@@ -3,9 +3,11 @@
  * Trace Context `traceparent`, to which a space and the `tracestate` are appended if there is one. Without a registered SDK,
  * no spans are created.
  */
+
 import { createRequire } from 'node:module';
 import type { MendlogError } from '@mendlog/core';
 import type * as OpenTelemetry from '@opentelemetry/api';
+import { hasSpareDescriptors } from './file-descriptors.js';
 
 type Api = typeof OpenTelemetry;
 
@@ -125,7 +127,7 @@ function contextOf(otel: Api, traceparent: string): OpenTelemetry.Context {
 /** Checked on every call: an SDK can be registered at any time, and until then the provider is a no-op. */
 function listeningApi(): Api | undefined {
   if (!(REGISTRY in globalThis)) return undefined;
-  if (!isLoadAttempted) {
+  if (!isLoadAttempted && hasSpareDescriptors()) {
     isLoadAttempted = true;
     try {
       api = createRequire(import.meta.url)('@opentelemetry/api');

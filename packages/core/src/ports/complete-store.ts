@@ -61,16 +61,17 @@ export function completeStore(store: Store): CompleteStore {
     compressedRanges: (...args) => store.compressedRanges?.(...args) ?? [],
     compressedWithin: (...args) => store.compressedWithin?.(...args) ?? [],
     oldestSegments: (...args) => store.oldestSegments?.(...args) ?? [],
-    deleteCatalogEntries: (...args) => store.deleteCatalogEntries?.(...args) ?? Promise.resolve(),
+    deleteCatalogEntries: (...args) =>
+      rejecting(() => store.deleteCatalogEntries?.(...args) ?? Promise.resolve()),
     ...(store.adoptPurge && { adoptPurge: store.adoptPurge.bind(store) }),
     ...(store.arrivalsOf && { arrivalsOf: store.arrivalsOf.bind(store) }),
 
-    apply: (...args) => store.apply(...args),
-    trim: (...args) => store.trim(...args),
+    apply: (...args) => rejecting(() => store.apply(...args)),
+    trim: (...args) => rejecting(() => store.trim(...args)),
     retriedAppends: (...args) => store.retriedAppends(...args),
-    cleaned: () => store.cleaned(),
-    fence: (...args) => store.fence(...args),
-    purge: (...args) => store.purge(...args),
+    cleaned: () => rejecting(() => store.cleaned()),
+    fence: (...args) => rejecting(() => store.fence(...args)),
+    purge: (...args) => rejecting(() => store.purge(...args)),
     head: (...args) => store.head(...args),
     trimmedTo: (...args) => store.trimmedTo(...args),
     purgedTo: (...args) => store.purgedTo(...args),
@@ -91,17 +92,26 @@ export function completeStore(store: Store): CompleteStore {
     rows: (...args) => store.rows(...args),
     hintTargets: () => store.hintTargets(),
     hints: (...args) => store.hints(...args),
-    putHint: (...args) => store.putHint(...args),
-    deleteHints: (...args) => store.deleteHints(...args),
+    putHint: (...args) => rejecting(() => store.putHint(...args)),
+    deleteHints: (...args) => rejecting(() => store.deleteHints(...args)),
     jobs: () => store.jobs(),
-    putJob: (...args) => store.putJob(...args),
-    deleteJobs: (...args) => store.deleteJobs(...args),
+    putJob: (...args) => rejecting(() => store.putJob(...args)),
+    deleteJobs: (...args) => rejecting(() => store.deleteJobs(...args)),
     voteNote: () => store.voteNote(),
-    putVoteNote: (...args) => store.putVoteNote(...args),
+    putVoteNote: (...args) => rejecting(() => store.putVoteNote(...args)),
     catalog: () => store.catalog(),
-    putCatalogEntries: (...args) => store.putCatalogEntries(...args),
+    putCatalogEntries: (...args) => rejecting(() => store.putCatalogEntries(...args)),
     close: () => store.close(),
   };
+}
+
+/** Turns the exception of an asynchronous method into a rejection, which is all that its callers handle. */
+function rejecting<Result>(call: () => Promise<Result>): Promise<Result> {
+  try {
+    return call();
+  } catch (thrown) {
+    return Promise.reject(thrown);
+  }
 }
 
 /** An engine that reports no usage is taken to store frames as they are, and no record is skipped unread. */

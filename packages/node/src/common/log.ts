@@ -40,6 +40,20 @@ export function logOf(given: Log | undefined): Log {
   };
 }
 
+/** Drops the lines for which a logger throws, as a synchronous one does on a full disk. Error handlers log too. */
+export function neverThrowing(log: Log): Log {
+  const at =
+    (level: keyof Log): Log['warn'] =>
+    (...line) => {
+      try {
+        log[level](...line);
+      } catch {
+        // There is nowhere else to report it.
+      }
+    };
+  return { debug: at('debug'), info: at('info'), warn: at('warn') };
+}
+
 /** A logger that discards everything. */
 export const silentLog: Log = { debug() {}, info() {}, warn() {} };
 

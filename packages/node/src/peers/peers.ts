@@ -232,7 +232,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
 
   /** Sends a heartbeat to all connected peers immediately. */
   beatAll(): void {
-    for (const peer of this.#peers.values()) if (peer.connection.isOpen) void this.#beat(peer);
+    for (const peer of this.#peers.values()) if (peer.connection.isOpen) this.#startBeat(peer);
   }
 
   /** Reconnects immediately to a peer that has announced that it is listening. */
@@ -333,9 +333,9 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
           onSuspicion: () => this.conditions.update(),
           onCondition: () => {
             peer.isDue = peer.beating;
-            void this.#beat(peer);
+            this.#startBeat(peer);
           },
-          onOpen: () => void this.#beat(peer),
+          onOpen: () => this.#startBeat(peer),
           onNotice: () => this.#beatSoon(),
           onClose: () => {
             endFirstAttempt();
@@ -376,10 +376,14 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
         this.#setAlive(peer, false);
         peer.connection.reset();
       } else {
-        void this.#beat(peer);
+        this.#startBeat(peer);
       }
     }
     this.conditions.tick();
+  }
+
+  #startBeat(peer: Peer): void {
+    tasksOf(this.#options.runtime).watch('heartbeat-calls', this.#beat(peer));
   }
 
   async #beat(peer: Peer): Promise<void> {
@@ -423,7 +427,8 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       else this.#options.log.debug('a heartbeat failed', { peer: peer.id, code, message });
     } finally {
       peer.beating = false;
-      if (peer.isDue && peer.connection.isOpen) void this.#beat(peer).then(peer.endFirstAttempt);
+      if (peer.isDue && peer.connection.isOpen)
+        tasksOf(this.#options.runtime).watch('heartbeat-calls', this.#beat(peer).then(peer.endFirstAttempt));
       else peer.endFirstAttempt();
     }
   }

@@ -1,5 +1,8 @@
 /** `createGateway`: loads the gateway's code on first use. */
+import { lazyModule } from '@mendlog/transport/file-descriptors';
 import type { Gateway, GatewayOptions } from './gateway/gateway.js';
+
+const loadGateway = /* @__PURE__ */ lazyModule(() => import('./gateway/gateway.js'));
 
 /**
  * Starts a gateway, which serves the cluster's API but stores no data. Resolves once the gateway is
@@ -7,6 +10,6 @@ import type { Gateway, GatewayOptions } from './gateway/gateway.js';
  */
 export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   const given = { ...options };
-  const { startGateway } = await import('./gateway/gateway.js');
+  const { startGateway } = await loadGateway();
   return await startGateway(given);
 }

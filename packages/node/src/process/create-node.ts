@@ -1,11 +1,16 @@
 /** `createNode`: runs a node in this thread or in a worker thread. */
+
 import { MendlogError } from '@mendlog/core';
+import { lazyModule } from '@mendlog/transport/file-descriptors';
 import { handlerFactory } from '../api/http/mounted-handler.js';
 import { checkNodeOptions } from './config/check-node-options.js';
 import type { LoneNodeOptions, NodeOptions } from './config/node-options.js';
 import type { HostedNode, MendlogNode } from './lifecycle/mendlog-node.js';
 import { nodeHealth, nodeReady } from './lifecycle/node-health.js';
 import { startWorkerNode } from './worker/worker-node.js';
+
+/** Storage, replication and metrics are loaded only by a thread that runs a node. */
+const loadSystemNode = /* @__PURE__ */ lazyModule(() => import('./lifecycle/system-node.js'));
 
 /**
  * Starts a node. Resolves once it is listening and a majority of nodes is up and in sync, or after waiting a
@@ -36,8 +41,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
 }
 
 async function startInThisThread(options: NodeOptions): Promise<HostedNode> {
-  // Storage, replication and metrics are loaded only by a thread that runs a node.
-  const { startSystemNode } = await import('./lifecycle/system-node.js');
+  const { startSystemNode } = await loadSystemNode();
   const { url, service, server, storage, readiness, close } = await startSystemNode(options);
   return {
     id: options.id,

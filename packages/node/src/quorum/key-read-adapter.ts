@@ -10,6 +10,7 @@ import {
   packKeyQueries,
 } from '@mendlog/core/quorum';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import { tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../common/log.js';
 import type { Peers } from '../peers/peers.js';
 import type { Placement } from '../peers/placement.js';
@@ -47,6 +48,7 @@ async function afterMessages(runtime: Runtime): Promise<void> {
 /** `reads` is a getter, because the state machine is created after its ports. */
 export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads): KeyReadPorts {
   const { store, peers, runtime, placement, recovery, metrics, log, readTimeoutMs, traced } = options;
+  const tasks = tasksOf(runtime);
   const running = new Map<number, Timer>();
   const opts = { timeoutMs: readTimeoutMs };
 
@@ -99,27 +101,33 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
     },
     ask(ask, node, what) {
       const work = { node, parts: () => what.questions };
-      traced
-        .run('read', work, (traceparent) => fetchKeys(node, what, traceparent))
-        .then(
-          (responses) => reads().answered(ask, responses),
-          (error: unknown) => failed(ask, node, error),
-        );
+      tasks.watch(
+        'key-reads',
+        traced
+          .run('read', work, (traceparent) => fetchKeys(node, what, traceparent))
+          .then(
+            (responses) => reads().answered(ask, responses),
+            (error: unknown) => failed(ask, node, error),
+          ),
+      );
     },
     give(ask, node, groups, found) {
       metrics.readRepair();
       const work = { node, parts: () => found.map(({ question }) => question) };
-      traced
-        .run('repair', work, async () => {
-          // A response that need not wait for the repair goes first. It is queued in this iteration.
-          await runtime.nextIteration();
-          await afterMessages(runtime);
-          await sendReadRepair(options, { node, groups }, opts);
-        })
-        .then(
-          () => reads().given(ask),
-          (error: unknown) => failed(ask, node, error),
-        );
+      tasks.watch(
+        'key-reads',
+        traced
+          .run('repair', work, async () => {
+            // A response that need not wait for the repair goes first. It is queued in this iteration.
+            await runtime.nextIteration();
+            await afterMessages(runtime);
+            await sendReadRepair(options, { node, groups }, opts);
+          })
+          .then(
+            () => reads().given(ask),
+            (error: unknown) => failed(ask, node, error),
+          ),
+      );
     },
   };
 }

@@ -88,12 +88,15 @@ export function rangeReadPorts(
   ): void => {
     const controller = new AbortController();
     calls.set(ask, controller);
-    start(controller.signal)
-      .finally(() => calls.delete(ask))
-      .then(done, (error: unknown) => {
-        log.debug('a replica failed during a range read', { node, error });
-        reads().failed(ask, exclusionFor(error));
-      });
+    tasksOf(runtime).watch(
+      'range-reads',
+      start(controller.signal)
+        .finally(() => calls.delete(ask))
+        .then(done, (error: unknown) => {
+          log.debug('a replica failed during a range read', { node, error });
+          reads().failed(ask, exclusionFor(error));
+        }),
+    );
   };
 
   return {

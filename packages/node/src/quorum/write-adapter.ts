@@ -10,6 +10,7 @@ import {
 } from '@mendlog/core';
 import type { Coordinator, WritePorts } from '@mendlog/core/quorum';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import { tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../common/log.js';
 import type { Peers } from '../peers/peers.js';
 import type { Placement } from '../peers/placement.js';
@@ -71,6 +72,7 @@ export function writePorts(
     mayDiffer,
     traced,
   } = options;
+  const tasks = tasksOf(runtime);
   const running = new Map<number, Timer[]>();
 
   /**
@@ -169,23 +171,32 @@ export function writePorts(
         return (await heads.query(input, { timeoutMs })).heads;
       };
       // A round without a majority ends its commit, which may leave the coordinator idle.
-      fetchHeads()
-        .then(
-          (heads) => writes().headsReceived(commit, request, heads),
-          () => writes().headsFailed(commit, request),
-        )
-        .then(afterEvent);
+      tasks.watch(
+        'writes',
+        fetchHeads()
+          .then(
+            (heads) => writes().headsReceived(commit, request, heads),
+            () => writes().headsFailed(commit, request),
+          )
+          .then(afterEvent),
+      );
     },
-    storeHere: (commit, groups, kept) => void storeHere(commit, groups, kept),
+    storeHere: (commit, groups, kept) => tasks.watch('writes', storeHere(commit, groups, kept)),
     storeAt: (commit, node, groups) =>
-      void sendTo(node, commit, groups, ({ store }, opts) => store.mutate(packedOnce(groups), opts)),
+      tasks.watch(
+        'writes',
+        sendTo(node, commit, groups, ({ store }, opts) => store.mutate(packedOnce(groups), opts)),
+      ),
     sendFastPath: (commit, node, groups) =>
-      void sendTo(node, commit, groups, async ({ propose }, opts) => {
-        const { stored } = await propose.mutate(packedOnce(groups), opts);
-        return stored;
-      }),
+      tasks.watch(
+        'writes',
+        sendTo(node, commit, groups, async ({ propose }, opts) => {
+          const { stored } = await propose.mutate(packedOnce(groups), opts);
+          return stored;
+        }),
+      ),
     mayDiffer,
-    keepHint: (hint) => void hints.keep(hint),
+    keepHint: (hint) => tasks.watch('writes', hints.keep(hint)),
     takeOverTrim({ partition, trimmedTo }) {
       adoptTrim(store, { partition, counter: trimmedTo }).catch((error: unknown) => {
         log.warn('could not adopt a trim watermark', { partition, error });

@@ -158,9 +158,15 @@ async function copyLog(
   // Synchronously, so that at most one commit is being written, as in a crash.
   for (const name of JOURNAL_FILES) writeFileSync(join(to, name), readFileSync(join(from, name)));
   let bytes = 0;
-  const task = tasksOf(systemRuntime).every('backup-progress', PROGRESS_MS, () =>
-    onProgress?.({ bytes: bytes + bytesOf(join(to, 'data.mdb')), bytesInAll }),
-  );
+  // An error of the caller's onProgress fails the backup.
+  const progress = new AbortController();
+  const task = tasksOf(systemRuntime).every('backup-progress', PROGRESS_MS, () => {
+    try {
+      onProgress?.({ bytes: bytes + bytesOf(join(to, 'data.mdb')), bytesInAll });
+    } catch (thrown) {
+      progress.abort(thrown);
+    }
+  });
   try {
     await source.copyDatabase(to);
     for (const name of segments()) {
@@ -171,6 +177,7 @@ async function copyLog(
       });
       bytes += bytesOf(join(to, name));
     }
+    progress.signal.throwIfAborted();
   } finally {
     task.stop();
   }

@@ -88,6 +88,11 @@ export class TaskSupervisor {
     }
   }
 
+  /** Takes over the rejection of a promise that nobody awaits. */
+  watch(name: string, work: Promise<unknown>): void {
+    this.run(name, () => work);
+  }
+
   /** Counts and logs an error that a task has caught itself. Its current run is then no success. */
   report(name: string, error: unknown): void {
     const record = this.#recordOf(name);

@@ -6,11 +6,14 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { type Methods, ThreadCalls } from './thread-calls.js';
 
 const IDLE_MS = 60_000;
+/** A thread that has failed is started again after this long, rather than for every job. */
+const RESTART_MS = 10_000;
 
 interface Started<Remote extends Methods> {
   readonly worker: Worker;
   readonly calls: ThreadCalls<Remote>;
   hasResponded: boolean;
+  failedAtMs?: number;
 }
 
 export class HelperThread<Remote extends Methods> {
@@ -33,6 +36,8 @@ export class HelperThread<Remote extends Methods> {
 
   /** Rejects if the thread cannot run, as under Node.js's permission model. */
   async send<Result>(call: (calls: ThreadCalls<Remote>) => Promise<Result>): Promise<Result> {
+    const failedAtMs = this.#thread?.failedAtMs;
+    if (failedAtMs !== undefined && systemRuntime.now() - failedAtMs >= RESTART_MS) this.#stop();
     this.#thread ??= this.#start();
     const thread = this.#thread;
     if (this.#idleTimer !== undefined) systemRuntime.clearTimeout(this.#idleTimer);
@@ -53,16 +58,20 @@ export class HelperThread<Remote extends Methods> {
   #start(): Started<Remote> {
     // The application's flags would load its hooks and instrumentation again.
     const worker = new Worker(this.#main, { name: this.#name, execArgv: [] });
-    const thread = { worker, calls: new ThreadCalls<Remote>(worker, {}), hasResponded: false };
+    const thread: Started<Remote> = {
+      worker,
+      calls: new ThreadCalls<Remote>(worker, {}),
+      hasResponded: false,
+    };
     const fail = (cause: unknown): void => {
       thread.hasResponded = false;
+      thread.failedAtMs ??= systemRuntime.now();
       thread.calls.fail(new MendlogError('CLOSED', `it ended with ${messageOf(cause)}`, { cause }));
     };
     worker.on('error', fail).on('exit', fail);
     return thread;
   }
 
-  /** A thread that has failed is forgotten only here, so it is not started again for every job. */
   #stop(): void {
     void this.#thread?.worker.terminate();
     this.#thread = undefined;

@@ -95,7 +95,13 @@ export function giveVersions(commit: Commit, heads: AssignedHeads, ports: WriteP
       refuseStamped(commit, write);
       continue;
     }
-    write.firstCounter = heads.take(partition, ends.length);
+    try {
+      write.firstCounter = heads.take(partition, ends.length);
+    } catch (cause) {
+      const why = `the store of ${ports.self} cannot be read: nothing was written`;
+      refuseSome(commit, new Set([write]), new MendlogError('UNAVAILABLE', why, { cause }));
+      continue;
+    }
     for (let i = 0; i < ends.length; i++) {
       stampDraft(view, at, { counter: write.firstCounter + i, origin }, timeMs);
       at = base + (ends[i] as number);

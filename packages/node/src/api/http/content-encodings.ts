@@ -1,6 +1,8 @@
 /** Decompresses a body of logs, up to a limit. */
+
 import { createGunzip, createInflate, createInflateRaw } from 'node:zlib';
 import { compressionOf, MendlogError, messageOf } from '@mendlog/core';
+import { loadZstd } from '../ingest/lazy-modules.js';
 import type { BodyAccount } from '../overload/body-budget.js';
 import { collect, unsupported } from './request-body.js';
 
@@ -29,13 +31,13 @@ export function detectedEncoding(sent: Buffer): Encoding | undefined {
   return compressionOf(sent) === 'zstd' ? 'zstd' : undefined;
 }
 
-/** Throws BAD_REQUEST, TOO_LARGE and OVERLOADED. */
+/** Throws BAD_REQUEST, TOO_LARGE, OVERLOADED and UNAVAILABLE. */
 export async function decompress(
   sent: Buffer,
   encoding: Encoding,
   options: DecompressOptions,
 ): Promise<Buffer> {
-  const zstd = encoding === 'zstd' ? await import('../ingest/zstd.js') : undefined;
+  const zstd = encoding === 'zstd' ? await loadZstd() : undefined;
   try {
     return await (zstd?.unzstd(sent, options) ?? inflate(sent, encoding, options));
   } catch (cause) {

@@ -1,10 +1,14 @@
-/** The HTTP side of each log protocol: its path, media types and responses. Decoders load on first use. */
+/** The HTTP side of each log protocol: its path, media types and responses. */
+
 import type { ServerResponse } from 'node:http';
 import { ERROR_CODES, type ErrorShape } from '@mendlog/core';
 import type { WriteLevel as Level } from '@mendlog/core/quorum';
 import { z } from 'zod';
 import { PartitionId, WriteLevel } from '../../protocol/schemas.js';
 import { DEFAULT_PARTITION, type EventSource } from '../ingest/events.js';
+import { loadProtobuf } from '../ingest/lazy-modules.js';
+import { lokiJsonEvents } from '../ingest/loki-json.js';
+import { otlpJsonEvents } from '../ingest/otlp-json.js';
 import { plainEvents } from '../ingest/plain-events.js';
 import { IngestReport } from '../ingest/store-events.js';
 import type { BodyAccount } from '../overload/body-budget.js';
@@ -68,10 +72,8 @@ const otlp: IngestProtocol = {
   content: ENVELOPE_CONTENT,
   isBodyRequired: true,
   async decode(body, { type, partition }) {
-    if (type === PROTOBUF_TYPE)
-      return (await import('../ingest/otlp-protobuf.js')).otlpProtobufEvents(body, partition);
-    if (type === JSON_TYPE)
-      return (await import('../ingest/otlp-json.js')).otlpJsonEvents(asText(body), partition);
+    if (type === PROTOBUF_TYPE) return (await loadProtobuf()).otlpProtobufEvents(body, partition);
+    if (type === JSON_TYPE) return otlpJsonEvents(asText(body), partition);
     throw unsupported(`the content type must be ${PROTOBUF_TYPE} or ${JSON_TYPE}`);
   },
   async sendReport(response, { rejected, errors = [], warnings = [] }, type) {
@@ -81,13 +83,12 @@ const otlp: IngestProtocol = {
     };
     const result = rejected + warnings.length === 0 ? {} : { partialSuccess };
     if (type === JSON_TYPE) sendJson(response, 200, result);
-    else
-      sendProtobuf(response, 200, (await import('../ingest/protobuf.js')).encode('ExportResponse', result));
+    else sendProtobuf(response, 200, (await loadProtobuf()).encode('ExportResponse', result));
   },
   async sendError(type) {
     if (type === JSON_TYPE)
       return (response, error) => sendJson(response, otlpStatusOf(error), rpcStatusOf(error));
-    const { encode } = await import('../ingest/protobuf.js');
+    const { encode } = await loadProtobuf();
     return (response, error) =>
       sendProtobuf(response, otlpStatusOf(error), encode('Status', rpcStatusOf(error)));
   },
@@ -103,11 +104,10 @@ const loki: IngestProtocol = {
   hasEmptyResponse: true,
   ownEncoding: 'snappy',
   async decode(body, { type, partition, account }) {
-    if (type === JSON_TYPE)
-      return (await import('../ingest/loki-json.js')).lokiJsonEvents(asText(body), partition);
+    if (type === JSON_TYPE) return lokiJsonEvents(asText(body), partition);
     if (type !== PROTOBUF_TYPE && type !== '')
       throw unsupported(`the content type must be ${PROTOBUF_TYPE} or ${JSON_TYPE}`);
-    const { lokiProtobufEvents, uncompress } = await import('../ingest/loki-protobuf.js');
+    const { lokiProtobufEvents, uncompress } = await loadProtobuf();
     return lokiProtobufEvents(await uncompress(body, account), partition);
   },
   sendReport(response, report) {

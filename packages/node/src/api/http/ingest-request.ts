@@ -39,7 +39,8 @@ export async function serveIngest(
     intake.rejections.note(report, { route: protocol.path, address: context.address });
     await protocol.sendReport(response, report, type);
   } catch (thrown) {
-    refuse(request, response, thrown, await protocol.sendError?.(type));
+    // If the protocol's encoder cannot be loaded, the error is sent as JSON.
+    refuse(request, response, thrown, await protocol.sendError?.(type).catch(() => undefined));
   }
 }
 

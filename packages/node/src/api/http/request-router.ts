@@ -227,14 +227,17 @@ export function createRequestRouter({
         if (request.socket.destroyed) return;
         if (request.url?.startsWith('/trpc/')) trpcHttp(request, response);
         else
-          void serveRest({
-            request,
-            response,
-            intake,
-            context: httpContextOf(request, disconnection(response), {
-              responses: accounts.sinkOf(response, 1),
+          tasksOf(runtime).watch(
+            'rest-requests',
+            serveRest({
+              request,
+              response,
+              intake,
+              context: httpContextOf(request, disconnection(response), {
+                responses: accounts.sinkOf(response, 1),
+              }),
             }),
-          });
+          );
       });
     },
     upgrade(request, socket, head, login) {

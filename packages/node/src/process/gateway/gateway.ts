@@ -36,7 +36,7 @@ import { AppendKeyBinding } from '../../cluster/tokens/append-key-binding.js';
 import { TokenStore } from '../../cluster/tokens/token-store.js';
 import { TokenSync } from '../../cluster/tokens/token-sync.js';
 import { clusterSecrets, connectionKey, previousSecrets } from '../../common/cluster-secret.js';
-import { type Log, logOf } from '../../common/log.js';
+import { type Log, logOf, neverThrowing } from '../../common/log.js';
 import { parseListen } from '../../common/parse-listen.js';
 import { checkPeers } from '../../common/peer-list.js';
 import { Clocks } from '../../peers/clocks.js';
@@ -100,7 +100,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   const deadAfterMs = checkedOption('deadAfterMs', options.deadAfterMs, SERVER_SETTINGS.deadAfterMs);
   checkTimeoutOrder(options);
   const kernel = loadKernel();
-  const log = logOf(options.log);
+  const log = neverThrowing(logOf(options.log));
   const nodes = new Map(Object.entries(options.nodes));
   const sites = new OriginGuard(options.http ?? {}, nodes.values());
   const proxies = new TrustedProxies(options.http?.trustedProxies);

@@ -2,6 +2,7 @@
  * Checks that a custom store keys its record hashes with the cluster secret. With any other key, its records
  * would differ from those of every other replica and be repaired forever.
  */
+
 import {
   type DigestKernel,
   listingEntries,
@@ -12,6 +13,8 @@ import {
 } from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
 import { isIntactFrame } from '@mendlog/storage/formats';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../../common/log.js';
 
 interface HashKeys {
@@ -23,7 +26,10 @@ const FIRST = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1 };
 const WRONG_TAGS = 'the store does not hash its records with the cluster secret';
 
 /** Throws BAD_CONFIG. An empty store is checked on its first write; the returned function cancels that. */
-export function checkStoreTags(store: Store, { log, ...keys }: HashKeys & { readonly log: Log }): () => void {
+export function checkStoreTags(
+  store: Store,
+  { runtime, log, ...keys }: HashKeys & { readonly runtime: Runtime; readonly log: Log },
+): () => void {
   const held = store.partitions().find(({ records }) => records > 0);
   if (held !== undefined) {
     if (!isTaggedWith(keys, store, held.partition))
@@ -32,7 +38,10 @@ export function checkStoreTags(store: Store, { log, ...keys }: HashKeys & { read
   }
   const unwatch = store.onArrival(({ partitions: [partition] }) => {
     unwatch();
-    if (partition !== undefined && !isTaggedWith(keys, store, partition)) log.warn(WRONG_TAGS, { partition });
+    tasksOf(runtime).run('store-hash-check', () => {
+      if (partition !== undefined && !isTaggedWith(keys, store, partition))
+        log.warn(WRONG_TAGS, { partition });
+    });
   });
   return unwatch;
 }

@@ -26,7 +26,7 @@ import { metricSourcesOf } from '../../api/metrics/metric-sources.js';
 import { Metrics } from '../../api/metrics/metrics.js';
 import { AdmissionControl } from '../../api/overload/admission-control.js';
 import { clusterSecrets, previousSecrets } from '../../common/cluster-secret.js';
-import { logOf } from '../../common/log.js';
+import { logOf, neverThrowing } from '../../common/log.js';
 import { parseListen } from '../../common/parse-listen.js';
 import { DiskMonitor } from '../../peers/disk-monitor.js';
 import { unappliedZone } from '../../peers/unapplied-zone.js';
@@ -79,7 +79,7 @@ export async function startNode<Server extends NodeServer>(
   ports: NodePorts<Server>,
 ): Promise<RunningNode<Server>> {
   const { kernel, isStrict } = ports;
-  const log = logOf(options.log);
+  const log = neverThrowing(logOf(options.log));
   const runtime = supervise(ports.runtime, { log, isStrict });
   const tasks = tasksOf(runtime);
   const listen = parseListen(options.listen);

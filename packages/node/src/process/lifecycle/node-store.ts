@@ -154,7 +154,7 @@ export const NO_DISK: StoreDisk = {
 function customStore(
   store: Store,
   { id, notes = NO_NOTES }: NodeOptions,
-  { kernel, secrets, log }: StorageContext,
+  { runtime, kernel, secrets, log }: StorageContext,
 ): NodeStore {
   const owner = owners.get(store);
   if (owner !== undefined)
@@ -163,7 +163,7 @@ function customStore(
       `store is already in use by node ${owner}; each node needs its own store`,
     );
   const secret = longEnough(secrets.meant);
-  const unwatch = checkStoreTags(store, { kernel, secret, log });
+  const unwatch = checkStoreTags(store, { runtime, kernel, secret, log });
   owners.set(store, id);
   const close = async () => {
     unwatch();

@@ -7,7 +7,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 
 export interface Tour {
   readonly nodes: readonly string[];
-  /** Resolves to whether all nodes need another visit. Must not reject. */
+  /** Resolves to whether all nodes need another visit. A rejection ends the tour. */
   readonly visit: (nodeId: string) => Promise<boolean>;
   /** Called, repeatedly, while only occupied nodes remain. */
   readonly onWaiting: (nodeIds: readonly string[]) => void;
@@ -37,7 +37,9 @@ export class PeerVisits {
     const due = new Set(nodes);
     const counts = new Map<string, number>();
     const running = new Map<string, Promise<void>>();
+    const failures: unknown[] = [];
     for (;;) {
+      if (failures.length > 0) throw failures[0];
       const next = [...due].find((nodeId) => !this.isOccupied(nodeId));
       if (next === undefined) {
         if (running.size === 0) return [...due];
@@ -47,12 +49,19 @@ export class PeerVisits {
       }
       due.delete(next);
       counts.set(next, (counts.get(next) ?? 0) + 1);
-      const visiting: Promise<void> = visit(next).then((needsVisits) => {
-        running.delete(next);
-        this.#overdue.delete(visiting);
-        if (needsVisits)
-          for (const nodeId of nodes) if ((counts.get(nodeId) ?? 0) < VISITS_MAX) due.add(nodeId);
-      });
+      const visiting: Promise<void> = visit(next).then(
+        (needsVisits) => {
+          running.delete(next);
+          this.#overdue.delete(visiting);
+          if (needsVisits)
+            for (const nodeId of nodes) if ((counts.get(nodeId) ?? 0) < VISITS_MAX) due.add(nodeId);
+        },
+        (thrown: unknown) => {
+          running.delete(next);
+          this.#overdue.delete(visiting);
+          failures.push(thrown);
+        },
+      );
       running.set(next, visiting);
       await this.#untilOverdue(visiting);
       if (running.has(next)) this.#overdue.set(visiting, next);

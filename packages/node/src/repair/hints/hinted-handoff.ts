@@ -9,6 +9,7 @@ import type { HintBatch, StoredHintBatch } from '@mendlog/core';
 import { hintedPartitions, hintedRecords, hintWithout } from '@mendlog/core/repair';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
+import { reportUnlessCoded } from '../../common/task-errors.js';
 import type { Peers } from '../../peers/peers.js';
 import type { HealingRecorder } from '../history/healing-recorder.js';
 import { HintCounts, type HintSummary } from './hint-counts.js';
@@ -189,6 +190,7 @@ export class HintedHandoff {
     try {
       for (const target of store.hintTargets()) this.#replaySoon(target);
     } catch (error) {
+      reportUnlessCoded(this.#options.runtime, 'hints', error);
       log.debug('the hints cannot be read now', { error });
     }
   }

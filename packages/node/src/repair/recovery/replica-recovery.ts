@@ -59,6 +59,7 @@ export class ReplicaRecovery {
   readonly #options: ReplicaRecoveryOptions;
   #state: RecoveryState;
   readonly #beats: Task;
+  #marker: VoteNote | undefined;
   readonly #listeners = new Set<() => void>();
   readonly #onStoreReplaced: ((nodeId: string) => void)[] = [];
   readonly #inFlight = new Set<Promise<void>>();
@@ -72,6 +73,7 @@ export class ReplicaRecovery {
   constructor(options: ReplicaRecoveryOptions) {
     this.#options = options;
     this.#runtime = options.runtime;
+    this.#marker = options.store.voteNote();
     this.#state = this.#newState();
     options.peers.onHeartbeat((nodeId, response, sentMs) => {
       // An earlier heartbeat announced the previous store id.
@@ -112,8 +114,19 @@ export class ReplicaRecovery {
     return (view.isJoint ? peers.nodeIds : peers.voters).filter((nodeId) => nodeId !== peers.self);
   }
 
+  /** The recovery marker in the store. A new epoch cannot wait for a failing store, so it gets the last known one. */
+  #storedMarker(): VoteNote | undefined {
+    try {
+      this.#marker = this.#options.store.voteNote();
+    } catch (thrown) {
+      tasksOf(this.#runtime).report('recovery', thrown);
+    }
+    return this.#marker;
+  }
+
   #newState(): RecoveryState {
     const { store, peers, view, placement, cluster, log } = this.#options;
+    const stored = this.#storedMarker();
     // @mutation joiners-found-a-cluster
     const state: RecoveryState = new RecoveryState(
       {
@@ -125,7 +138,7 @@ export class ReplicaRecovery {
         // Any recovery marker means that a cluster existed, which may have records that are not here.
         wasEmpty:
           view.epoch === 0 &&
-          store.voteNote() === undefined &&
+          stored === undefined &&
           cluster?.hasJoined !== true &&
           store.partitions().every(({ records }) => records === 0),
         replicaSet: (partition) => placement.replicaSet(partition),
@@ -141,7 +154,7 @@ export class ReplicaRecovery {
           for (const listener of this.#onStoreReplaced) listener(nodeId);
         },
       },
-      store.voteNote(),
+      stored,
     );
     return state;
   }
@@ -299,6 +312,7 @@ export class ReplicaRecovery {
       if (marker.storeId !== store.storeId || state !== this.#state) return;
       if (occasion !== 'peer changed') cluster?.inSync(marker);
       await store.putVoteNote(marker);
+      this.#marker = marker;
     } catch (thrown) {
       state.notKept();
       throw thrown;

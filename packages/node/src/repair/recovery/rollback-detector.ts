@@ -117,7 +117,7 @@ export class RollbackDetector {
 
   #saveNow(): void {
     this.#isDirty = true;
-    void this.#save();
+    tasksOf(this.#options.runtime).watch('rollback-detection', this.#save());
   }
 
   /** Never rejects. */

@@ -1,6 +1,7 @@
 /** The second stage of a replica: everything that finds and repairs differences in the background. */
 
 import type { FingerprintSource, StoreIntegrity } from '@mendlog/core';
+import { tasksOf } from '@mendlog/transport/tasks';
 import { AntiEntropy } from '../../repair/anti-entropy/anti-entropy.js';
 import { ChangedPartitions } from '../../repair/anti-entropy/changed-partitions.js';
 import { CorruptionRepair } from '../../repair/anti-entropy/corruption-repair.js';
@@ -96,7 +97,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     nowMs: () => clocks.ownTrustedMs(),
     onLost: (target, partitions) => antiEntropy.repairSoon(partitions, 'hint-lost', { target }),
     onCorruptRecords: (hint) => recordCorruptHint({ ...parts, losses }, hint),
-    onUnreadable: () => void antiEntropy.compareAll(),
+    onUnreadable: () => tasksOf(parts.runtime).watch('scheduled-comparison', antiEntropy.compareAll()),
   });
   parts.peers.conditions.hasHintsFor = (nodeId) => hints.hasPendingFor(nodeId);
   const fingerprints =

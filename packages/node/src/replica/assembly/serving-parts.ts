@@ -1,6 +1,7 @@
 /** The third stage of a replica: it coordinates reads, writes and changes of partitions. */
 
 import { NO_VOTE } from '@mendlog/core/quorum';
+import { tasksOf } from '@mendlog/transport/tasks';
 import { CatalogCleaner } from '../../cluster/catalog/catalog-cleaner.js';
 import { CatalogProposer } from '../../cluster/catalog/catalog-proposer.js';
 import { CatalogSettler } from '../../cluster/catalog/catalog-settler.js';
@@ -65,7 +66,12 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   parts.view.onChange(() => {
     coordinator.epochChanged();
     ranges.epochChanged();
-    ledger.touch(store.partitions().map(({ partition }) => partition));
+    try {
+      ledger.touch(store.partitions().map(({ partition }) => partition));
+    } catch (thrown) {
+      // The remaining listeners still have to switch to the epoch, and save it.
+      tasksOf(parts.runtime).report('epoch-change', thrown);
+    }
   });
   catalog.onLearned(({ moved }) => {
     ledger.touch(moved);

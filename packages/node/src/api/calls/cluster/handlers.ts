@@ -12,6 +12,7 @@ import type { Peers } from '../../../peers/peers.js';
 import type { Placement } from '../../../peers/placement.js';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
 import type { NodeHistory } from '../../../protocol/node-status.js';
+import { loadMetricsPage } from '../../metrics/lazy-modules.js';
 import { mergeMetricsTexts } from '../../metrics/merge-text.js';
 import type { Metrics } from '../../metrics/metrics.js';
 import { taskMetricsText } from '../../metrics/task-metrics.js';
@@ -43,7 +44,10 @@ export function clusterOnNode(parts: ClusterSources): Handlers<typeof cluster> {
     disks: ({ cursor = '', limit }) => disksOf(parts, cursor, limit),
     replicas: replicaComparison(parts),
     summary: () => [summaryOf(parts)],
-    metrics: () => parts.metrics.text(),
+    async metrics() {
+      await loadMetricsPage();
+      return await parts.metrics.text();
+    },
   };
 }
 

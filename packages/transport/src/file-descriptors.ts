@@ -1,0 +1,33 @@
+/**
+ * Keeps code from being loaded while the process is short of file descriptors. Node.js remembers a failed `import()`
+ * and an unreadable package.json until the process ends, so such an attempt could never be repeated.
+ */
+import { closeSync, openSync } from 'node:fs';
+import { devNull } from 'node:os';
+import { codeOf, MendlogError } from '@mendlog/core';
+
+/** A margin for the files that are read at once, and for those that other threads open meanwhile. */
+const SPARE_MIN = 16;
+
+export function hasSpareDescriptors(): boolean {
+  const opened: number[] = [];
+  try {
+    while (opened.length < SPARE_MIN) opened.push(openSync(devNull, 'r'));
+    return true;
+  } catch (thrown) {
+    return codeOf(thrown) !== 'EMFILE' && codeOf(thrown) !== 'ENFILE';
+  } finally {
+    for (const descriptor of opened) closeSync(descriptor);
+  }
+}
+
+/** Returns a function that loads a module on first use. During a shortage it rejects with UNAVAILABLE instead. */
+export function lazyModule<Module>(load: () => Promise<Module>): () => Promise<Module> {
+  let loaded: Module | undefined;
+  return async () => {
+    if (loaded === undefined && !hasSpareDescriptors())
+      throw new MendlogError('UNAVAILABLE', 'the process has too many open files; retry, or raise ulimit -n');
+    loaded ??= await load();
+    return loaded;
+  };
+}

@@ -1,0 +1,26 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { HelperThread } from '@mendlog/transport/threads';
+import { expect, test, vi } from 'vitest';
+import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
+
+test('helper thread: one that could not load is started again after 10 s, although jobs keep coming', async () => {
+  using folder = temporaryFolder();
+  using now = vi.spyOn(systemRuntime, 'now').mockReturnValue(0);
+  const main = pathToFileURL(join(folder.path, 'main.mjs'));
+  const thread = new HelperThread<{ double(value: number): number }>(main, 'test');
+  const double = () => thread.send((calls) => calls.call('double', 2));
+  await expect(double()).rejects.toMatchObject({ code: 'CLOSED' });
+  writeFileSync(
+    main,
+    `import { parentPort } from 'node:worker_threads';
+    import { ThreadCalls } from '${new URL('../dist/threads/index.js', import.meta.url)}';
+    new ThreadCalls(parentPort, { double: (value) => 2 * value });`,
+  );
+  now.mockReturnValue(9999);
+  await expect(double()).rejects.toMatchObject({ code: 'CLOSED' });
+  now.mockReturnValue(10_000);
+  expect(await double()).toBe(4);
+});

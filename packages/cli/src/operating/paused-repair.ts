@@ -12,6 +12,7 @@ export function warnIfPaused({ isRepairPaused, nodes }: Health): void {
       : []),
     ...nodes
       .flatMap(({ pausedJobs }) => pausedJobs?.first ?? [])
+      .filter((job, _, all) => job === all.find(({ partitionId }) => partitionId === job.partitionId))
       .map(
         ({ jobId, partitionId }) =>
           `Repair of ${partitionId} is paused. To continue: mendlog jobs resume ${jobId}`,

@@ -162,7 +162,10 @@ export class ClusterAdmin {
     return this.#controlRepair('resume', options);
   }
 
-  /** Pauses a job, which keeps its progress. Rejects with NOT_FOUND, or with JOB_NOT_WAITING if it has ended. */
+  /**
+   * Pauses a job, which keeps its progress, and the repair of its partition on all nodes. Rejects with NOT_FOUND, or
+   * with JOB_NOT_WAITING if it has ended.
+   */
   pauseJob(jobId: string, options: ChangeOptions = {}): Promise<void> {
     return this.#controlJob('pause', jobId, options);
   }

@@ -6,7 +6,16 @@ export {
   type ExchangeStep,
   type MovedPartition,
 } from './anti-entropy/exchange.js';
-export { JobHolds } from './anti-entropy/job-holds.js';
+export {
+  CANCEL_HOLD_MS,
+  HOLD_STATES,
+  holdEnded,
+  isHolding,
+  JobHolds,
+  PAUSED_PARTITIONS_MAX,
+  type PartitionHold,
+  wasDropped,
+} from './anti-entropy/job-holds.js';
 export { JobList } from './anti-entropy/job-list.js';
 export {
   JobMeter,
@@ -37,6 +46,7 @@ export {
   jobResumed,
   jobStarted,
   jobStopped,
+  type PartitionLife,
 } from './anti-entropy/job-states.js';
 export {
   firstGap,

@@ -16,6 +16,7 @@ const FLAGS = [
   'hasSearchBatches', // `names`, `outlines` and `filterParts`
   'hasOffers', // `offer`, and the rate limit of healing
   'hasLosses', // keeps a record of losses; `scanBytes` and `acknowledgeLoss`
+  'hasHolds', // `holdPartition`, and the holds in heartbeats
 ] as const;
 
 export type FeatureFlags = { readonly [Flag in (typeof FLAGS)[number]]?: true };

@@ -6,6 +6,7 @@ import type {
   ClusterClaim,
   HandshakeRequest,
   HandshakeResponse,
+  PartitionHold,
   RateOverride,
   StorePosition,
 } from '@mendlog/core/repair';
@@ -75,6 +76,8 @@ export interface Heartbeat extends HandshakeResponse, HistoryFields, FeatureFlag
   readonly healingRate?: RateOverride;
   /** Missing until repair is first paused. */
   readonly repairPause?: ClusterPause;
+  /** The partitions whose repair is held, or that a peer still takes to be. Missing if there are none. */
+  readonly holds?: readonly PartitionHold[];
   /** Missing in epoch 0, except from a node that waits to be added. */
   readonly membership?: EpochResponse | undefined;
   /** The hash secret, encrypted under each accepted secret. Missing while the two are the same. */

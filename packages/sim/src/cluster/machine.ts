@@ -114,6 +114,7 @@ export class Machine {
           ...storage,
           secrets: { hashSecret: secrets.meant, accepted: [secrets.meant], sealed: [] },
         }),
+        openSideFile: sideFilesOn(disk, process),
         ...(this.#options.keepsHistory && {
           openHistory: (context) => new NodeHealingHistory(sideFilesOn(disk, process), context),
           startProofTask: (replica) => startProofTask(replica, sideFilesOn(disk, process)),

@@ -1,49 +1,120 @@
 /**
  * Decides which pending jobs an operator holds back. Detection would replace a paused or cancelled job within seconds,
- * so the automatic jobs of its partition wait too: until it is resumed, or for CANCEL_HOLD_MS. Times are monotonic.
+ * on any replica, so the whole partition waits: until it is resumed, or for CANCEL_HOLD_MS. Nodes exchange their holds,
+ * and keep the latest of each partition. Times are monotonic.
  */
 import type { JobList } from './job-list.js';
-import type { Job } from './job-states.js';
+import type { Job, PartitionLife } from './job-states.js';
 
-const CANCEL_HOLD_MS = 300_000;
+export const CANCEL_HOLD_MS = 300_000;
+export const PAUSED_PARTITIONS_MAX = 100;
+export const HOLDS_MAX = 1000;
+/** What a heartbeat carries besides pauses. */
+export const ANNOUNCED_OTHERS_MAX = 16;
+
+/** At equal revisions, the later state of this list wins. */
+export const HOLD_STATES = ['ended', 'cancelled', 'paused'] as const;
+
+export interface PartitionHold {
+  readonly partition: string;
+  readonly state: (typeof HOLD_STATES)[number];
+  readonly revision: number;
+  /** The job that the operator stopped, and its node. */
+  readonly jobId: string;
+  readonly node: string;
+  /** How much longer a cancellation holds. */
+  readonly leftMs: number;
+  readonly life: PartitionLife;
+}
+
+export const isHolding = ({ state, leftMs }: PartitionHold): boolean =>
+  state === 'paused' || (state === 'cancelled' && leftMs > 0);
+
+/** Nodes that end a hold independently get the same result, which overrides no later pause. */
+export const holdEnded = (hold: PartitionHold): PartitionHold => ({
+  ...hold,
+  state: 'ended',
+  revision: hold.revision + 1,
+  leftMs: 0,
+});
+
+export function wasDropped(before: PartitionLife, now: PartitionLife): boolean {
+  return now.counter > before.counter && (now.floor > before.floor || (before.exists && !now.exists));
+}
 
 export class JobHolds {
   readonly #jobs: JobList;
-  /** By partition, in the order in which they end. */
-  readonly #untilMs = new Map<string, number>();
+  /** By partition, in the order of their adoption. */
+  readonly #holds = new Map<string, { readonly hold: PartitionHold; readonly adoptedMs: number }>();
 
   constructor(jobs: JobList) {
     this.#jobs = jobs;
   }
 
-  cancelled(partition: string, nowMs: number): void {
-    for (const [name, untilMs] of this.#untilMs) {
-      if (untilMs > nowMs) break;
-      this.#untilMs.delete(name);
-    }
-    this.#untilMs.delete(partition);
-    this.#untilMs.set(partition, nowMs + CANCEL_HOLD_MS);
+  of(partition: string, nowMs: number): PartitionHold | undefined {
+    const known = this.#holds.get(partition);
+    if (known === undefined || known.hold.leftMs === 0) return known?.hold;
+    return { ...known.hold, leftMs: Math.max(0, known.hold.leftMs - (nowMs - known.adoptedMs)) };
   }
 
-  /** Ends the wait after a cancellation, by default for all partitions. */
-  lift(partition?: string): void {
-    if (partition === undefined) this.#untilMs.clear();
-    else this.#untilMs.delete(partition);
+  /** Includes those that have ended. The oldest is first. */
+  all(nowMs: number): PartitionHold[] {
+    return [...this.#holds.keys()].flatMap((partition) => this.of(partition, nowMs) ?? []);
+  }
+
+  /** Returns whether it is later than the known one. */
+  adopt(hold: PartitionHold, nowMs: number): boolean {
+    const known = this.of(hold.partition, nowMs);
+    if (known !== undefined && !isLater(hold, known)) return false;
+    this.#holds.delete(hold.partition);
+    if (this.#holds.size >= HOLDS_MAX) {
+      const all = this.all(nowMs);
+      const evicted =
+        all.find((one) => !isHolding(one)) ?? all.find(({ state }) => state !== 'paused') ?? all[0];
+      if (evicted !== undefined) this.#holds.delete(evicted.partition);
+    }
+    this.#holds.set(hold.partition, { hold, adoptedMs: nowMs });
+    return true;
+  }
+
+  /** What peers need to hear: the current holds, and whatever has replaced the ones that they announce. */
+  announced(ofPeers: readonly PartitionHold[], nowMs: number): PartitionHold[] {
+    const all = this.all(nowMs);
+    const replacements = ofPeers.filter(isHolding).flatMap((theirs) => {
+      const own = this.of(theirs.partition, nowMs);
+      return own !== undefined && isLater(own, theirs) ? own : [];
+    });
+    const others = [...all.filter(isHolding), ...replacements].filter(({ state }) => state !== 'paused');
+    return [...all.filter(({ state }) => state === 'paused'), ...others.slice(-ANNOUNCED_OTHERS_MAX)];
   }
 
   /** What the job waits for; undefined if it is not held. */
   reasonFor(job: Job, nowMs: number): string | undefined {
     if (job.status !== 'PENDING') return undefined;
     if (job.isPaused) return 'resume: the job is paused';
-    return job.reason === 'manual' ? undefined : this.onPartition(job.partition, nowMs);
+    return job.reason === 'manual'
+      ? this.#pauseOf(job.partition, nowMs)
+      : this.onPartition(job.partition, nowMs);
   }
 
   /** What the automatic repair of a partition waits for; undefined if it is not held. */
   onPartition(partition: string, nowMs: number): string | undefined {
-    const paused = this.#jobs.openOf(partition).find(({ isPaused }) => isPaused);
-    if (paused !== undefined) return `resume: job ${paused.id} of this partition is paused`;
-    const leftMs = (this.#untilMs.get(partition) ?? nowMs) - nowMs;
-    if (leftMs <= 0) return undefined;
+    const leftMs = this.of(partition, nowMs)?.leftMs ?? 0;
+    if (leftMs === 0) return this.#pauseOf(partition, nowMs);
     return `resume, or ${Math.ceil(leftMs / 1000)} s: a job of this partition was cancelled`;
   }
+
+  #pauseOf(partition: string, nowMs: number): string | undefined {
+    const hold = this.of(partition, nowMs);
+    const jobId =
+      hold?.state === 'paused'
+        ? hold.jobId
+        : this.#jobs.openOf(partition).find(({ isPaused }) => isPaused)?.id;
+    return jobId && `resume: job ${jobId} of this partition is paused`;
+  }
+}
+
+function isLater(a: PartitionHold, b: PartitionHold): boolean {
+  const order = a.revision - b.revision || HOLD_STATES.indexOf(a.state) - HOLD_STATES.indexOf(b.state);
+  return order === 0 ? a.jobId > b.jobId : order > 0;
 }

@@ -20,6 +20,13 @@ export type JobStatus = (typeof JOB_STATUSES)[number];
 export const JOB_REASONS = ['new-store', 'manual', 'hint-lost', 'divergence', 'scheduled'] as const;
 export type JobReason = (typeof JOB_REASONS)[number];
 
+/** What the catalog says about a partition, as of its version `counter`. */
+export interface PartitionLife {
+  readonly counter: number;
+  readonly floor: number;
+  readonly exists: boolean;
+}
+
 export interface Job {
   readonly id: string;
   readonly partition: string;
@@ -44,6 +51,8 @@ export interface Job {
   readonly error?: string;
   /** Applies to a pending job. It is no status, so that earlier releases can read the job; they run it. */
   readonly isPaused?: true;
+  /** When it was paused (job-holds.ts), which tells whether a resume elsewhere or a drop came later. */
+  readonly hold?: { readonly revision: number; readonly life: PartitionLife };
 }
 
 export interface JobProgress {
@@ -118,11 +127,11 @@ export function jobStopped({ error: _earlier, ...job }: Job): Job {
   return { ...job, status: 'PENDING', attempts: job.attempts - 1 };
 }
 
-export function jobPaused(job: Job): Job {
-  return { ...job, isPaused: true };
+export function jobPaused(job: Job, { revision, life }: NonNullable<Job['hold']>): Job {
+  return { ...job, isPaused: true, hold: { revision, life } };
 }
 
-export function jobResumed({ isPaused: _ended, ...job }: Job): Job {
+export function jobResumed({ isPaused: _ended, hold: _hold, ...job }: Job): Job {
   return job;
 }
 

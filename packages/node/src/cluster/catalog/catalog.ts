@@ -56,6 +56,7 @@ export class Catalog {
   /** All writes from coordinators go through this. */
   readonly writes: PlacedWrites;
   readonly #listeners: ((learned: Pick<Learned, 'disputed' | 'moved'>) => void)[] = [];
+  readonly #commitListeners: ((partition: string) => void)[] = [];
   #last: Promise<unknown> = Promise.resolve();
 
   constructor({ self, store, kernel, secret, placement, view, isInSync }: CatalogOptions) {
@@ -152,6 +153,11 @@ export class Catalog {
     this.#listeners.push(listener);
   }
 
+  /** Calls back for each partition whose committed entry may have changed. */
+  onCommitted(listener: (partition: string) => void): void {
+    this.#commitListeners.push(listener);
+  }
+
   /** Trims dropped partitions to their floors, in case the node stopped between a commit and its trim. */
   async applyFloors(): Promise<void> {
     await this.#trimTo(this.#state.entries);
@@ -238,6 +244,7 @@ export class Catalog {
       if (slots.length > 0) await this.#store.putCatalogEntries(slots);
       await this.#trimTo(slots);
       this.#state.keep(slots);
+      for (const { partition } of slots) for (const listener of this.#commitListeners) listener(partition);
       if (disputed.length + moved.length > 0)
         for (const listener of this.#listeners) listener({ disputed, moved });
       const names = new Set(entries.map(({ partition }) => partition));

@@ -43,8 +43,10 @@ import {
 } from '../../replica/replica-lifecycle.js';
 import type { NodeOptions } from '../config/node-options.js';
 import { replicationConfigOf } from '../config/replication-config.js';
+import { openHoldsFile } from './holds-file.js';
 import type { HistoryContext, NodeHealingHistory } from './node-history.js';
 import type { NodeStore, StorageContext } from './node-store.js';
+import type { OpenSideFile } from './side-files.js';
 
 export type NodeServer = Pick<ApiServer, 'listen' | 'drain' | 'close' | 'faults' | 'notify' | 'announce'>;
 
@@ -57,6 +59,7 @@ export interface NodePorts<Server extends NodeServer> extends NetworkPorts {
   readonly scanHelper?: ScanHelper | undefined;
   readonly observer?: ReplicationObserver;
   openStorage(context: StorageContext): Promise<NodeStore>;
+  readonly openSideFile?: OpenSideFile | undefined;
   startProofTask?(replica: Replica): { close(): Promise<void> };
   /** Without it, the node keeps no healing history. */
   openHistory?(context: HistoryContext): NodeHealingHistory;
@@ -119,6 +122,7 @@ export async function startNode<Server extends NodeServer>(
     runtime,
     store: diskMonitor.store,
     ...healing?.parts,
+    holdsFile: openHoldsFile(ports.openSideFile, log),
     diskMonitor,
     secret: hashSecret,
     secretCheck: secretCheckText(kernel, hashSecret),

@@ -22,6 +22,7 @@ export function startSystemNode(options: NodeOptions): Promise<RunningNode<ApiSe
     matcher: loadMatcher(),
     scanHelper: scanThread,
     openStorage: (context) => openNodeStore(options, context),
+    openSideFile: options.store ? undefined : sideFilesIn(options.dataDir),
     openHistory: (context) =>
       new NodeHealingHistory(options.store ? undefined : sideFilesIn(options.dataDir), context),
     startProofTask: (replica) => startProofTask(replica, sideFilesIn(options.dataDir)),

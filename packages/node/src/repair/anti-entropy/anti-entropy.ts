@@ -6,7 +6,7 @@
  */
 
 import { MendlogError } from '@mendlog/core';
-import type { Job, JobPace, JobReason, JobStatus } from '@mendlog/core/repair';
+import type { Job, JobPace, JobReason, JobStatus, PartitionHold } from '@mendlog/core/repair';
 import { coordinatorAmong } from '../../peers/choose-coordinator.js';
 import { stoppedByOperator } from '../transfer/interruption.js';
 import { Comparisons, type ComparisonsOptions } from './comparisons.js';
@@ -15,11 +15,13 @@ import type { JobOptions } from './job-options.js';
 import { JobQueue, type JobQueueOptions } from './job-queue.js';
 import { JobRunner } from './job-runner.js';
 import { JobSchedule, type JobScheduleOptions } from './job-schedule.js';
+import { PartitionHolds, type PartitionHoldsOptions } from './partition-holds.js';
 import { PeerVisits } from './peer-visits.js';
 import { RunningJobs } from './running-jobs.js';
 
 export interface AntiEntropyOptions
   extends Omit<ComparisonsOptions, 'leads' | 'peers'>,
+    PartitionHoldsOptions,
     Omit<JobQueueOptions, 'visits'>,
     Omit<JobScheduleOptions, 'isPaused'> {
   /** Whether the partition exists anywhere in the cluster. */
@@ -36,9 +38,10 @@ export interface ListedJob {
 
 export class AntiEntropy {
   readonly control: JobControl;
+  readonly holds: PartitionHolds;
   readonly #running: RunningJobs;
-  /** The sessions that run outside the queue. */
-  readonly #sessions = new Set<AbortController>();
+  /** The sessions that run outside the queue, with their partitions. */
+  readonly #sessions = new Map<AbortController, string>();
   readonly #options: AntiEntropyOptions;
   readonly #comparisons: Comparisons;
   readonly #queue: JobQueue;
@@ -52,7 +55,8 @@ export class AntiEntropy {
     this.#comparisons = new Comparisons({ ...options, leads: (partition) => this.#leads(partition) });
     this.#running = new RunningJobs(options.runtime, this.#queue);
     const parts = { ...options, queue: this.#queue, running: this.#running };
-    this.control = new JobControl(parts);
+    this.holds = new PartitionHolds(options, this.#queue, (hold) => this.stopTransfers(hold));
+    this.control = new JobControl({ ...parts, holds: this.holds });
     this.#runner = new JobRunner({ ...parts, visits, comparisons: this.#comparisons });
     this.#schedule = new JobSchedule(
       { ...options, isPaused: () => this.isPaused },
@@ -67,18 +71,24 @@ export class AntiEntropy {
 
   /** Whether jobs may start. An operator's pause (repair-pause.ts) also stops the transfers in flight. */
   setPaused(paused: boolean): void {
-    if (!paused) this.#queue.holds.lift();
+    if (!paused) this.holds.liftCancellations();
     this.#runner.setPaused(paused);
   }
 
-  stopTransfers(): void {
-    this.#running.stop(() => true);
-    this.#options.purges.stop();
-    for (const session of this.#sessions) session.abort(stoppedByOperator());
+  /** Stops what the hold covers, or everything. */
+  stopTransfers(hold?: PartitionHold): void {
+    const covers = (partition: string): boolean => hold === undefined || hold.partition === partition;
+    this.#running.stop(
+      ({ partition, reason }) => covers(partition) && (reason !== 'manual' || hold?.state !== 'cancelled'),
+    );
+    this.#options.purges.stop(hold?.partition);
+    for (const [session, partition] of this.#sessions)
+      if (covers(partition)) session.abort(stoppedByOperator());
   }
 
   /** Queues a job at this node, and returns the job's id. */
   queue(partition: string, reason: JobReason, options: JobOptions = {}): Promise<string> {
+    if (reason === 'manual') this.holds.liftCancellations(partition);
     return this.#queue.add(partition, reason, options);
   }
 
@@ -185,7 +195,7 @@ export class AntiEntropy {
       onProgress: (_, { recordsRepaired = 0, bytesSent = 0, bytesReceived = 0 }) =>
         this.#options.metrics.repaired(recordsRepaired, { sent: bytesSent, received: bytesReceived }),
     });
-    this.#sessions.add(stop);
+    this.#sessions.set(stop, partition);
     try {
       return (await this.#comparisons.session(partition, peerId, {}, counted)).isWhole;
     } finally {

@@ -1,13 +1,20 @@
-/** Pauses, resumes and cancels single jobs of this node. Each takes effect at once, and resolves when it is stored. */
+/** Pauses, resumes and cancels single jobs, and with them their partitions. Each takes effect at once, and resolves when it is stored. */
 import { MendlogError, type Store } from '@mendlog/core';
-import { type Job, jobCancelled, jobPaused, jobResumed } from '@mendlog/core/repair';
+import {
+  holdEnded,
+  type Job,
+  jobCancelled,
+  jobPaused,
+  jobResumed,
+  PAUSED_PARTITIONS_MAX,
+  type PartitionHold,
+} from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Log } from '../../common/log.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
 import type { PausedJobs } from '../../protocol/node-status.js';
 import type { JobQueue } from './job-queue.js';
-import type { PurgeAdoption } from './purge-adoption.js';
+import type { PartitionHolds } from './partition-holds.js';
 import type { RunningJobs } from './running-jobs.js';
 
 interface JobControlOptions {
@@ -15,10 +22,9 @@ interface JobControlOptions {
   readonly store: Store;
   readonly peers: Peers;
   readonly placement: Placement;
-  readonly log: Log;
   readonly queue: JobQueue;
   readonly running: RunningJobs;
-  readonly purges: PurgeAdoption;
+  readonly holds: PartitionHolds;
 }
 
 const JOBS_SHOWN_MAX = 10;
@@ -36,38 +42,78 @@ export class JobControl {
   /** Undefined if no job is held back. */
   get paused(): PausedJobs | undefined {
     const { queue } = this.#options;
-    const held = [...queue.jobs.all()].filter((job) => queue.holdOn(job) !== undefined);
-    const first = held
-      .slice(0, JOBS_SHOWN_MAX)
+    const held = [...queue.jobs.all()]
+      .filter((job) => queue.holdOn(job) !== undefined)
       .map(({ id, partition }) => ({ jobId: id, partitionId: partition }));
-    return held.length === 0 ? undefined : { count: held.length, first };
+    for (const { jobId, partition } of this.#orphans())
+      if (!held.some(({ partitionId }) => partitionId === partition))
+        held.push({ jobId, partitionId: partition });
+    return held.length === 0 ? undefined : { count: held.length, first: held.slice(0, JOBS_SHOWN_MAX) };
   }
 
+  /** Also rejects with OVERLOADED. */
   async pause(jobId: string): Promise<void> {
-    await this.#save([jobPaused(this.#stopped(this.#unfinished(jobId)))], `job ${jobId} is paused`);
+    const { queue, running, holds } = this.#options;
+    const job = this.#unfinished(jobId);
+    if (holds.paused.filter(({ partition }) => partition !== job.partition).length >= PAUSED_PARTITIONS_MAX)
+      throw new MendlogError(
+        'OVERLOADED',
+        `the repair of ${PAUSED_PARTITIONS_MAX} partitions is paused: resume one, or pause all jobs`,
+      );
+    running.stop(({ id }) => id === jobId);
+    const hold = holds.next(job, 'paused');
+    await Promise.all([
+      this.#save([jobPaused(queue.current(job), hold)], `job ${jobId} is paused`),
+      holds.spread(hold),
+    ]);
   }
 
   /** Also ends whatever holds back the other jobs of the partition. */
   async resume(jobId: string): Promise<void> {
-    const { queue } = this.#options;
-    const { partition } = this.#unfinished(jobId);
-    queue.holds.lift(partition);
+    const { queue, holds } = this.#options;
+    const { partition } = this.#orphans().find((hold) => hold.jobId === jobId) ?? this.#unfinished(jobId);
+    const hold = holds.of(partition);
     const paused = queue.jobs.openOf(partition).filter(({ isPaused }) => isPaused);
-    await this.#save(paused.map(jobResumed), `job ${jobId} is resumed`);
+    await Promise.all([
+      this.#save(paused.map(jobResumed), `job ${jobId} is resumed`),
+      hold && holds.spread(holdEnded(hold)),
+    ]);
   }
 
   async cancel(jobId: string): Promise<void> {
-    const { runtime, queue, running } = this.#options;
-    let job = this.#unfinished(jobId);
+    const { runtime, queue, running, holds } = this.#options;
+    const job = this.#unfinished(jobId);
     this.#expectDispensable(job);
-    // Withdrawing a request that never ran says nothing about automatic repair.
-    if (job.reason !== 'manual' || job.startedAtMs !== undefined) {
-      job = this.#stopped(job);
-      queue.holds.cancelled(job.partition, runtime.now());
-    }
+    const hold = this.#holdAfterCancelling(job);
+    running.stop(({ id }) => id === jobId);
     running.forget(job);
     queue.forget(job);
-    await this.#save([jobCancelled(job, runtime.wallMs())], `job ${jobId} is cancelled`);
+    await Promise.all([
+      this.#save([jobCancelled(queue.current(job), runtime.wallMs())], `job ${jobId} is cancelled`),
+      hold && holds.spread(hold),
+    ]);
+  }
+
+  /** Undefined if the partition stays as it is. */
+  #holdAfterCancelling(job: Job): PartitionHold | undefined {
+    const { queue, holds } = this.#options;
+    const known = holds.of(job.partition);
+    if (known?.state === 'paused' && known.jobId !== job.id) return undefined;
+    const paused = queue.jobs.openOf(job.partition).find(({ id, isPaused }) => isPaused && id !== job.id);
+    if (paused !== undefined) return holds.next(paused, 'paused');
+    if (job.reason !== 'manual' || job.startedAtMs !== undefined) return holds.next(job, 'cancelled');
+    // Withdrawing a request that never ran says nothing about automatic repair.
+    return known?.state === 'paused' ? holdEnded(known) : undefined;
+  }
+
+  /** The pauses whose job is lost or out of reach. This node reports and resumes them in its place. */
+  #orphans(): PartitionHold[] {
+    const { peers, queue, holds } = this.#options;
+    return holds.paused.filter(({ node, jobId }) =>
+      node === peers.self
+        ? queue.jobs.get(jobId)?.status !== 'PENDING'
+        : !peers.isAlive(node) || !peers.features.has(node, 'hasHolds'),
+    );
   }
 
   async #save(jobs: readonly Job[], outcome: string): Promise<void> {
@@ -98,23 +144,5 @@ export class JobControl {
       'JOB_NOT_WAITING',
       `job ${id} delivers records of ${partition} that only ${peers.self} may have, and nothing would replace it: pause it instead`,
     );
-  }
-
-  /** Stops the job and the automatic jobs of its partition, and returns its pending state. */
-  #stopped(job: Job): Job {
-    const { peers, queue, running, purges, log } = this.#options;
-    const { id, partition } = job;
-    running.stop((other) => other.id === id || (other.partition === partition && other.reason !== 'manual'));
-    queue.reconsider();
-    // A replica that the job has asked to raise its purge watermark copies by itself.
-    purges.stop(partition);
-    for (const peer of job.left) {
-      if (!peers.isAlive(peer) || !peers.features.has(peer, 'hasJobControl')) continue;
-      peers
-        .connectionTo(peer)
-        .call.peer.stopAdoption.mutate({ partition })
-        .catch((error: unknown) => log.debug('a peer was not notified of a stopped job', { peer, error }));
-    }
-    return queue.current(job);
   }
 }

@@ -73,7 +73,6 @@ export class JobQueue {
         `${options.nodes.join(', ')}: name a replica of ${partition} other than ${self}, which runs the comparison`,
       );
     }
-    if (reason === 'manual') this.holds.lift(partition);
     const open = this.#jobs.openOf(partition).filter((job) => job.reason === reason);
     // A recovering store repeats its request until it has everything.
     const running = open.find(({ status }) => status === 'RUNNING');
@@ -120,9 +119,13 @@ export class JobQueue {
     if (running?.status !== 'RUNNING') return;
     const job = jobStopped(running);
     this.waitFor(job, []);
+    this.updateAndStore(job);
+  }
+
+  /** Unlike `save`, it holds even if the flush fails: a pause and its end must work on a full disk too. */
+  updateAndStore(job: Job): void {
     this.#jobs.put(job);
     this.#scheduler.changed();
-    // This only keeps its counts across a restart. A pause must work on a full disk too.
     this.#options.store.putJob(job).catch(() => {});
   }
 

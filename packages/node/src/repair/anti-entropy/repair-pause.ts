@@ -1,15 +1,17 @@
 /**
- * The pause of all jobs, on this node or in the whole cluster. The cluster's pause spreads with heartbeats. A node that
- * restarts therefore learns of it from the response that makes a peer alive, before it can repair with that peer.
+ * The pause of all jobs, on this node or in the whole cluster. The cluster's pause and the holds on single partitions
+ * spread with heartbeats. A node that restarts therefore learns of them from the response that makes a peer alive,
+ * before it can repair with that peer.
  */
+import type { PartitionHold } from '@mendlog/core/repair';
 import type { Log } from '../../common/log.js';
 import type { Peers } from '../../peers/peers.js';
-import type { ClusterPause } from '../../protocol/heartbeat-messages.js';
+import type { ClusterPause, Heartbeat } from '../../protocol/heartbeat-messages.js';
 import type { NodeTotals } from '../../protocol/node-status.js';
 import type { AntiEntropy } from './anti-entropy.js';
 
 interface RepairPauseOptions {
-  readonly peers: Pick<Peers, 'onHeartbeat'>;
+  readonly peers: Pick<Peers, 'onHeartbeat' | 'isAlive'>;
   readonly log: Log;
   readonly antiEntropy: AntiEntropy;
 }
@@ -17,14 +19,25 @@ interface RepairPauseOptions {
 export class RepairPause {
   readonly #options: RepairPauseOptions;
   #ofCluster: ClusterPause | undefined;
+  /** The holds in each peer's last heartbeat. */
+  readonly #heard = new Map<string, readonly PartitionHold[]>();
 
   constructor(options: RepairPauseOptions) {
     this.#options = options;
-    options.peers.onHeartbeat((_, { repairPause }) => repairPause && this.adopt(repairPause));
+    options.peers.onHeartbeat((nodeId, { repairPause, holds = [] }) => {
+      // A resume of all jobs lifts cancellations, but not those that its sender has seen since.
+      if (repairPause) this.adopt(repairPause);
+      for (const hold of holds) options.antiEntropy.holds.adopt(hold);
+      this.#heard.set(nodeId, holds);
+    });
   }
 
-  get ofCluster(): ClusterPause | undefined {
-    return this.#ofCluster;
+  /** This node's part of a heartbeat. */
+  get announcement(): Pick<Heartbeat, 'repairPause' | 'holds'> {
+    const { peers, antiEntropy } = this.#options;
+    for (const nodeId of this.#heard.keys()) if (!peers.isAlive(nodeId)) this.#heard.delete(nodeId);
+    const holds = antiEntropy.holds.announced([...this.#heard.values()].flat());
+    return { ...(this.#ofCluster && { repairPause: this.#ofCluster }), ...(holds.length > 0 && { holds }) };
   }
 
   /** This node's part of a health report. */

@@ -5,6 +5,7 @@ import type { ClusterLayout } from '@mendlog/core/cluster';
 import type { PeerKey } from '../../common/cluster-secret.js';
 import type { DiskMonitor } from '../../peers/disk-monitor.js';
 import type { ReplicationPorts } from '../../ports/ports.js';
+import type { HoldsFile } from '../../repair/anti-entropy/partition-holds.js';
 import type { DeliveryCounter } from '../../repair/history/delivery-counter.js';
 import type { HealingRecorder } from '../../repair/history/healing-recorder.js';
 import type { NodeSettings, RequestSettings } from '../../settings/node-settings.js';
@@ -29,6 +30,7 @@ export interface ReplicationContext extends ReplicationConfig, ReplicationPorts 
   /** These two are missing if the node keeps no healing history. */
   readonly recorder?: HealingRecorder;
   readonly deliveries?: DeliveryCounter;
+  readonly holdsFile?: HoldsFile | undefined;
   /** Keys the record hashes. */
   readonly secret: Uint8Array;
   /** The credentials for other nodes, in the order in which they are tried. */

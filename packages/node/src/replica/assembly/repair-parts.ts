@@ -142,7 +142,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     losses.close();
     if (fingerprints instanceof SummaryFingerprints) fingerprints.close();
     await Promise.all([purger.close(), purges.settled(), detector?.close()]);
-    await Promise.all([hints.close(), antiEntropy.close(), corruptRecords.close()]);
+    await Promise.all([hints.close(), antiEntropy.close(), corruptRecords.close(), parts.holdsFile?.close()]);
   };
   return {
     transfers,

@@ -4,13 +4,14 @@ import type { jobCalls } from '../../protocol/peer-calls/job-calls.js';
 import type { Replica } from '../replica-lifecycle.js';
 
 export function jobHandlers({
-  antiEntropy: { control },
+  antiEntropy: { control, holds },
   repairPause,
   purges,
 }: Replica): Handlers<typeof jobCalls> {
   return {
     pauseRepair: (pause) => repairPause.adopt(pause),
     pauseJob: ({ jobId, isPaused }) => (isPaused ? control.pause(jobId) : control.resume(jobId)),
+    holdPartition: (hold) => holds.adopt(hold),
     stopAdoption: ({ partition }) => purges.stop(partition),
   };
 }

@@ -74,7 +74,7 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
         hasFingerprints: fingerprints !== undefined,
         hintsFor: hints.targets,
         ...(rate.override && { healingRate: rate.override }),
-        ...(repairPause.ofCluster && { repairPause: repairPause.ofCluster }),
+        ...repairPause.announcement,
         ...(hints.hasPayloads && { hasPayloads: true }),
         ...((view.epoch > 0 || view.standing !== 'member') && {
           membership: epochResponseTo(peers, membership),

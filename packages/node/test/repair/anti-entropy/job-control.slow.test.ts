@@ -245,6 +245,24 @@ describe('job control', { timeout: 90_000 }, () => {
     await cluster.converged();
   });
 
+  test('a job is paused and resumed beside a node of an earlier release', async () => {
+    await using cluster = await TestCluster.start(2, {}, (options) =>
+      (options.id === 'n2' ? released.createNode : createNode)(options),
+    );
+    const { service } = cluster.node('n1');
+    await store(cluster, ['n1'], [1]);
+    await service.setPaused(true);
+    const jobId = await queueOn(cluster, 'n1');
+    await service.setJobPaused(jobId, true);
+    await service.setPaused(false);
+    await cluster.stop('n2');
+    await cluster.start('n2');
+    await cluster.allSeen();
+    expect(await cluster.recordsOn('n2')).toBe(0);
+    await service.setJobPaused(jobId, false);
+    await cluster.converged();
+  });
+
   test('a paused job runs after a downgrade, and holds nothing back after the next upgrade', async () => {
     let create: Create = createNode;
     await using cluster = await TestCluster.start(2, {}, (options) => create(options));

@@ -1,0 +1,161 @@
+/**
+ * Makes this node's jobs obey the holds on partitions (job-holds.ts), wherever those began. It saves them, ends them
+ * when their partition is dropped, and tells the live peers of a change. Heartbeats reach the rest (repair-pause.ts).
+ */
+import type { CatalogEntry } from '@mendlog/core/cluster';
+import {
+  CANCEL_HOLD_MS,
+  holdEnded,
+  isHolding,
+  type Job,
+  jobResumed,
+  type PartitionHold,
+  type PartitionLife,
+  wasDropped,
+} from '@mendlog/core/repair';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import type { Clocks } from '../../peers/clocks.js';
+import type { Peers } from '../../peers/peers.js';
+import type { JobQueue } from './job-queue.js';
+
+/** Keeps holds across a restart. It reports its own failures. */
+export interface HoldsFile {
+  load(): readonly PartitionHold[];
+  save(holds: readonly PartitionHold[]): void;
+  close(): Promise<void>;
+}
+
+export interface PartitionHoldsOptions {
+  readonly runtime: Runtime;
+  readonly peers: Peers;
+  readonly clocks: Clocks;
+  readonly log: Log;
+  readonly holdsFile?: HoldsFile | undefined;
+  readonly catalog: {
+    readonly forgottenTo: number;
+    entry(partition: string): CatalogEntry | undefined;
+    onCommitted(listener: (partition: string) => void): void;
+  };
+}
+
+/** Shorter than the time for which an operator's call waits for the disk. */
+const SPREAD = { timeoutMs: 1000 };
+
+export class PartitionHolds {
+  readonly #options: PartitionHoldsOptions;
+  readonly #queue: JobQueue;
+  readonly #stopTransfers: (hold: PartitionHold) => void;
+
+  constructor(options: PartitionHoldsOptions, queue: JobQueue, stopTransfers: (hold: PartitionHold) => void) {
+    this.#options = options;
+    this.#queue = queue;
+    this.#stopTransfers = stopTransfers;
+    this.#restore();
+    options.catalog.onCommitted((partition) => this.#endIfDropped(partition));
+  }
+
+  of(partition: string): PartitionHold | undefined {
+    return this.#queue.holds.of(partition, this.#options.runtime.now());
+  }
+
+  get paused(): PartitionHold[] {
+    return this.#all().filter(({ state }) => state === 'paused');
+  }
+
+  announced(ofPeers: readonly PartitionHold[]): PartitionHold[] {
+    return this.#queue.holds.announced(ofPeers, this.#options.runtime.now());
+  }
+
+  /** A hold for a job of this node, later than any other. */
+  next({ id, partition }: Job, state: PartitionHold['state']): PartitionHold {
+    const { peers, clocks } = this.#options;
+    return {
+      partition,
+      state,
+      revision: Math.max(Math.floor(clocks.commonMs()), (this.of(partition)?.revision ?? 0) + 1),
+      jobId: id,
+      node: peers.self,
+      leftMs: state === 'cancelled' ? CANCEL_HOLD_MS : 0,
+      life: this.#lifeOf(partition),
+    };
+  }
+
+  /** Takes effect here at once, and resolves when the live peers have responded or timed out. */
+  async spread(hold: PartitionHold): Promise<void> {
+    const { peers, log } = this.#options;
+    const { partition, state } = hold;
+    this.adopt(hold);
+    const tell = async (peer: string): Promise<void> => {
+      const calls = peers.connectionTo(peer).call.peer;
+      if (peers.features.has(peer, 'hasHolds')) return await calls.holdPartition.mutate(hold, SPREAD);
+      if (state === 'ended') return;
+      log.warn('a node of an earlier release may still repair this partition; pause all jobs to stop it', {
+        peer,
+        partition,
+      });
+      // A replica that a job has asked to raise its purge watermark copies by itself.
+      if (peers.features.has(peer, 'hasJobControl')) await calls.stopAdoption.mutate({ partition }, SPREAD);
+    };
+    await Promise.allSettled(peers.nodeIds.filter((peer) => peer !== peers.self).map(tell));
+  }
+
+  adopt(hold: PartitionHold): void {
+    const { runtime, holdsFile } = this.#options;
+    if (!this.#queue.holds.adopt(hold, runtime.now())) return;
+    this.#obey(hold);
+    holdsFile?.save(this.#all());
+  }
+
+  /** Ends the wait after a cancellation, by default for all partitions. */
+  liftCancellations(partition?: string): void {
+    for (const hold of partition === undefined ? this.#all() : [this.of(partition)])
+      if (hold?.state === 'cancelled' && isHolding(hold)) this.adopt(holdEnded(hold));
+  }
+
+  #obey(hold: PartitionHold): void {
+    const { partition, state } = hold;
+    if (isHolding(hold)) this.#stopTransfers(hold);
+    if (state !== 'paused')
+      for (const job of this.#queue.jobs.openOf(partition).filter(({ isPaused }) => isPaused))
+        this.#queue.updateAndStore(jobResumed(job));
+    this.#queue.reconsider();
+    this.#endIfDropped(partition);
+  }
+
+  #endIfDropped(partition: string): void {
+    const hold = this.of(partition);
+    if (hold && isHolding(hold) && wasDropped(hold.life, this.#lifeOf(partition)))
+      this.adopt(holdEnded(hold));
+  }
+
+  #restore(): void {
+    const { runtime, holdsFile } = this.#options;
+    const { holds, jobs } = this.#queue;
+    for (const hold of holdsFile?.load() ?? []) {
+      // Only a peer knows what is left of a cancellation.
+      if (hold.state !== 'paused') holds.adopt({ ...hold, state: 'ended', leftMs: 0 }, runtime.now());
+      // An earlier release may have run the job since.
+      else
+        holds.adopt(jobs.get(hold.jobId)?.finishedAtMs === undefined ? hold : holdEnded(hold), runtime.now());
+    }
+    for (const job of jobs.all())
+      if (job.isPaused && job.status === 'PENDING')
+        // An earlier release did not record when it paused a job.
+        holds.adopt(
+          { ...this.next(job, 'paused'), revision: Math.floor(job.createdAtMs), ...job.hold },
+          runtime.now(),
+        );
+    for (const hold of this.#all()) this.#obey(hold);
+  }
+
+  #all(): PartitionHold[] {
+    return this.#queue.holds.all(this.#options.runtime.now());
+  }
+
+  #lifeOf(partition: string): PartitionLife {
+    const { catalog } = this.#options;
+    const { version, floor = 0, exists = false } = catalog.entry(partition) ?? {};
+    return { counter: version?.counter ?? catalog.forgottenTo, floor, exists };
+  }
+}

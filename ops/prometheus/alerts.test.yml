@@ -173,7 +173,7 @@ tests:
           - exp_labels: { node: node1, kind: record, severity: warning }
             exp_annotations:
               summary: The disk of node1 has corrupt data (record)
-              description: Corrupt records are repaired from other replicas, and a corrupt index is rebuilt at the next start. Check the disk.
+              description: Corrupt records are repaired from other replicas, and a corrupt index is rebuilt without a restart. Check the disk.
       - eval_time: 10m
         alertname: MendlogRecordsDamaged
       - eval_time: 25m
@@ -183,6 +183,31 @@ tests:
             exp_annotations:
               summary: "2 records of node1 are corrupt and have not been repaired"
               description: Check that the other replicas of their partitions are up.
+
+  - name: a loss on two nodes is one alert, which outlasts their restart and ends with the acknowledgement
+    interval: 1m
+    input_series:
+      - series: mendlog_losses{node="node1"}
+        values: 0x4 1x4 stale _x9 1x4 0x4
+      - series: mendlog_losses{node="node2"}
+        values: 0x4 1x4 stale _x9 1x4 0x4
+      - series: mendlog_losses{node="node3"}
+        values: 0x29
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: MendlogDataLost
+      - eval_time: 5m
+        alertname: MendlogDataLost
+        exp_alerts: &lost
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: Data is or may be lost on all replicas
+              description: mendlog losses and the console's Healing page say what is lost, from which period, and what to do. Afterwards, run mendlog losses acknowledge.
+      - eval_time: 18m
+        alertname: MendlogDataLost
+        exp_alerts: *lost
+      - eval_time: 25m
+        alertname: MendlogDataLost
 
   - name: a disk fills up, because a key holds retention back
     interval: 1m

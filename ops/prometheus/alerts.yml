@@ -198,7 +198,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The disk of {{ $labels.node }} has corrupt data ({{ $labels.kind }})
-          description: Corrupt records are repaired from other replicas, and a corrupt index is rebuilt at the next start. Check the disk.
+          description: Corrupt records are repaired from other replicas, and a corrupt index is rebuilt without a restart. Check the disk.
+      # Every replica reports the same loss, so this is one alert. It outlasts a node that is down for under an hour.
+      - alert: MendlogDataLost
+        expr: max(last_over_time(mendlog_losses[1h])) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: Data is or may be lost on all replicas
+          description: mendlog losses and the console's Healing page say what is lost, from which period, and what to do. Afterwards, run mendlog losses acknowledge.
       - alert: MendlogRecordsDamaged
         expr: mendlog_damaged_records > 0
         for: 15m

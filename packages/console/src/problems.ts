@@ -1,6 +1,7 @@
 /** Turns cluster health into a list of problems, each with a remedy. */
 import type { Responses } from './api.ts';
 import { counted, few, listed } from './format-numbers-and-times.ts';
+import { lossesOf } from './losses.ts';
 
 type Health = Responses['cluster']['health'];
 type Replicas = Responses['cluster']['replicas'];
@@ -10,6 +11,8 @@ export interface Problem {
   readonly todo: string;
   readonly isSevere?: boolean;
   readonly delaysRepair?: boolean;
+  readonly isOutage?: boolean;
+  readonly isLoss?: boolean;
 }
 
 const DISK_WORDS: Readonly<Record<string, string>> = {
@@ -28,16 +31,24 @@ const STATUS_WORDS = { UP: 'All up', DEGRADED: 'Degraded', DOWN: 'Down' } as con
 export function badgeOf(health: Health | undefined): { kind: string; text: string } {
   if (health === undefined) return { kind: 'down', text: 'Unknown' };
   const { status, isRepairPaused } = health;
+  const paused = isRepairPaused ? ', repair paused' : '';
+  if (lossesOf(health).length > 0)
+    return { kind: 'down', text: (status === 'DOWN' ? 'Down, data loss' : 'Data loss') + paused };
   if (status === 'UP' && isRepairPaused) return { kind: 'degraded', text: 'Repair paused' };
-  return {
-    kind: status.toLowerCase(),
-    text: STATUS_WORDS[status] + (isRepairPaused ? ', repair paused' : ''),
-  };
+  return { kind: status.toLowerCase(), text: STATUS_WORDS[status] + paused };
 }
 
 export function problemsOf(health: Health, replicas: Replicas | undefined): Problem[] {
   const { status, nodes, isRepairPaused } = health;
-  const problems = pausesOf(health);
+  const problems: Problem[] = [
+    ...lossesOf(health).map(({ summary, advice }) => ({
+      what: summary,
+      todo: advice,
+      isSevere: true,
+      isLoss: true,
+    })),
+    ...pausesOf(health),
+  ];
   const down = nodes.filter((node) => node.status === 'DOWN').map(({ id }) => id);
   if (status === 'DOWN')
     problems.push({
@@ -50,6 +61,7 @@ export function problemsOf(health: Health, replicas: Replicas | undefined): Prob
     problems.push({
       what: `${listed(down)} ${are} down.`,
       todo: `Restart ${it}. ${isRepairPaused ? 'Hints are still delivered, but other repairs may wait.' : 'Missed writes are repaired automatically.'}`,
+      isOutage: true,
     });
   }
   for (const [node, missing] of missingByNode(replicas))
@@ -58,18 +70,11 @@ export function problemsOf(health: Health, replicas: Replicas | undefined): Prob
       todo: `It is missing ${counted(missing, 'record')}, ${isRepairPaused ? 'and repair is paused' : 'which will be repaired automatically'}.`,
     });
   for (const node of nodes) {
-    const { id, disk, clockAheadMs, withoutVote, isSilent, isOpen, lostRecords, isIndexCorrupt } = node;
-    if (lostRecords !== undefined)
+    const { id, disk, clockAheadMs, withoutVote, isSilent, isOpen, corruptRecords, isIndexCorrupt } = node;
+    if (corruptRecords !== undefined)
       problems.push({
-        what: `${id} has ${counted(lostRecords.count, 'corrupt record')} with no intact copy: ${lostRecords.first.map(({ partitionId, version }) => `${partitionId} ${version}`).join(', ')}.`,
-        todo: 'Restore one replica from a backup, write the key again, or trim the partition.',
-        isSevere: true,
-      });
-    for (const place of node.lostStores ?? [])
-      problems.push({
-        what: `${id} has moved a damaged store to ${place}, and no replica has its records.`,
-        todo: 'Get them out with mendlog salvage, or restore a backup. Then remove that directory.',
-        isSevere: true,
+        what: `${id} has ${counted(corruptRecords, 'corrupt record')} awaiting repair.`,
+        todo: 'Check the disk, and that the other replicas are up to supply intact copies.',
       });
     for (const { partitionId, consumer } of node.heldBack?.first ?? [])
       problems.push({
@@ -89,7 +94,7 @@ export function problemsOf(health: Health, replicas: Replicas | undefined): Prob
     if (isIndexCorrupt)
       problems.push({
         what: `The index of ${id} is corrupt.`,
-        todo: 'Restart the node to rebuild it.',
+        todo: 'The node rebuilds it without a restart. Check the disk.',
         isSevere: true,
       });
     if (disk !== undefined)

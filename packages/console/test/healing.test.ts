@@ -1,6 +1,6 @@
 // What the Healing page says, without a browser. tests/system/console-healing.test.ts drives the page.
 import { expect, test } from 'vitest';
-import { type Incident, minorOf, placed } from '../src/healing/history/incidents.ts';
+import { type Incident, minorOf, outcomeOf, placed } from '../src/healing/history/incidents.ts';
 import { conditionOf, linksOf, type NodeHealth, type Sample } from '../src/healing/network/links.ts';
 import { ringOf } from '../src/healing/network/ring.ts';
 import {
@@ -11,6 +11,7 @@ import {
   verdictOf,
 } from '../src/healing/proof/verdict.ts';
 import { describeCost, toneOf, worstOf } from '../src/healing/trees/comparison.ts';
+import { type Loss, lossesOf, lossIn } from '../src/losses.ts';
 import { badgeOf, problemsOf } from '../src/problems.ts';
 
 const AT = '2026-01-05T12:00:00.000Z';
@@ -195,6 +196,7 @@ test('timeline: brief restarts make way for repairs, long outages and open incid
   const brief = [incident('equal', 'node-down'), incident('ended', 'repair-paused')];
   const repaired = incident('equal', 'corruption-repaired');
   const others = [
+    { status: 'ended' as const, entries: [] },
     incident('ongoing', 'node-down'),
     incident('unverified', 'node-down'),
     incident('equal', 'node-down', 60_000),
@@ -202,4 +204,50 @@ test('timeline: brief restarts make way for repairs, long outages and open incid
   expect(minorOf([...brief, repaired, ...others])).toEqual(brief);
   expect(minorOf([...brief, repaired])).toEqual([]);
   expect(minorOf([...brief, ...brief, ...brief])).toEqual([]);
+});
+
+const loss: Loss = {
+  id: 'l1',
+  cause: 'corrupt records',
+  status: 'lost',
+  summary: '900 records of orders are lost.',
+  advice: 'Restore a backup.',
+  nodes: ['a', 'b'],
+  records: 900,
+  isExact: true,
+  partitions: [{ partitionId: 'orders', records: 900, fromId: 1, toId: 900 }],
+  hasMorePartitions: false,
+  writtenFrom: AT,
+  writtenTo: AT,
+  foundAt: AT,
+  closedAt: null,
+  setAside: [],
+};
+
+test('losses: the records are counted once, whichever nodes run an earlier release', () => {
+  const lostRecords = { count: 900, first: [{ partitionId: 'orders', version: '1-a' }] };
+  const nodes = [...'abc'].map((id) => node(id, { lostRecords }));
+  for (const upgraded of ['', 'a', 'ab', 'abc']) {
+    const losses = upgraded === '' ? [] : [{ ...loss, nodes: [...upgraded] }];
+    const health = { status: 'DEGRADED' as const, nodes, losses };
+    expect(JSON.stringify(problemsOf(health, undefined)).match(/900/g), upgraded).toHaveLength(1);
+    expect(badgeOf(health)).toEqual({ kind: 'down', text: 'Data loss' });
+    expect(lossIn(lossesOf(health), 'orders')).toContain('lost data');
+  }
+  const withStores = [...'ab'].map((id) => node(id, { lostStores: ['damaged-1'] }));
+  expect(problemsOf({ status: 'DEGRADED', nodes: withStores }, undefined)).toMatchObject([
+    { what: expect.stringContaining('damaged-1 on a and damaged-1 on b'), isSevere: true },
+  ]);
+});
+
+test('losses: no proof overrides one, and only the incidents of other partitions look healed', () => {
+  const later = { ...status, oldestVerifiedAt: '2026-01-05T12:00:03.000Z' };
+  expect(isSuperseded({ ...differing, losses: [loss] }, later)).toBe(false);
+  const outcomes = ['orders', 'intact'].map((name) =>
+    outcomeOf({ status: 'equal', summary: '', nodes: ['a'], partitions: [name] }, [loss]),
+  );
+  expect(outcomes).toMatchObject([
+    { tone: 'neutral', hasBar: false },
+    { tone: 'good', hasBar: true },
+  ]);
 });

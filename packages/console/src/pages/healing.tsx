@@ -9,9 +9,10 @@ import { Network } from '../healing/network/network.tsx';
 import { Banner } from '../healing/proof/banner.tsx';
 import { ProofTable } from '../healing/proof/proof-table.tsx';
 import { useProof } from '../healing/proof/use-proof.ts';
-import { type Verdict, verdictOf } from '../healing/proof/verdict.ts';
+import { lossVerdictOf, type Verdict, verdictOf } from '../healing/proof/verdict.ts';
 import type { Subject } from '../healing/trees/comparison.ts';
 import { Trees } from '../healing/trees/trees.tsx';
+import { lossesOf } from '../losses.ts';
 import { ProblemNotes } from '../parts/problem-notes.tsx';
 import { usePermissions } from '../permissions.ts';
 import { problemsOf } from '../problems.ts';
@@ -26,7 +27,11 @@ export function HealingPage({ health, refreshHealth, parameters }: HealingProps)
   const may = usePermissions();
   const down = health.nodes.filter((node) => node.status === 'DOWN').map(({ id }) => id);
   const isPaused = health.nodes.some((node) => node.isRepairPaused);
-  const { status, verification, findings, verify, failure } = useProof(down);
+  const { status, verification, findings, foundLosses, verify, failure } = useProof(health);
+  const reported = lossesOf(health);
+  const losses = reported.length > 0 ? reported : foundLosses;
+  // Only a verification names the partitions without the prefix of the token.
+  const allLosses = [...reported, ...foundLosses];
   const [requested, setRequested] = useState<Subject>();
   useEffect(() => {
     const partitionId = new URLSearchParams(parameters).get('partition');
@@ -39,25 +44,33 @@ export function HealingPage({ health, refreshHealth, parameters }: HealingProps)
   const verdict = status && !failure ? verdictOf({ status, verification, down, isPaused }) : unknown;
   const pause = may.cluster('operate') && <PauseRepair isPaused={isPaused} changed={refreshHealth} />;
   const obstacles = problemsOf(health, undefined).filter(
-    (problem) => problem.isSevere || problem.delaysRepair,
+    // A loss takes the headline, which otherwise names the nodes that are down.
+    ({ isLoss, isSevere, delaysRepair, isOutage }) =>
+      !isLoss && (isSevere || delaysRepair || (isOutage && losses.length > 0)),
   );
   return (
     <>
-      <Banner verdict={verdict} verify={verify}>
+      <Banner
+        verdict={lossVerdictOf(losses) ?? verdict}
+        verify={verify}
+        losses={losses}
+        refreshHealth={refreshHealth}
+      >
         {isPaused && pause}
       </Banner>
       {may.cluster('operate') && <Demo pause={pause} />}
       {obstacles.length > 0 && <ProblemNotes problems={obstacles} />}
       <div class="overview">
         {may.cluster('observe') && <Network nodes={health.nodes} />}
-        <Timeline />
+        <Timeline losses={allLosses} />
       </div>
       {status?.partitions.some(({ replicas }) => replicas.length > 1) && (
-        <Trees requested={requested} findings={findings} down={down} />
+        <Trees losses={allLosses} requested={requested} findings={findings} down={down} />
       )}
-      {may.cluster('observe') && <Jobs pause={pause} />}
+      {may.cluster('observe') && <Jobs losses={allLosses} pause={pause} />}
       {status && status.total > 0 && !failure && (
         <ProofTable
+          losses={allLosses}
           status={status}
           findings={findings}
           compare={(partitionId) => setRequested({ partitionId })}

@@ -12,7 +12,7 @@ import { Records } from './records.tsx';
 
 type Details = Responses['partitions']['get'];
 
-export function PartitionPage({ name }: { name: string }) {
+export function PartitionPage({ name, loss }: { name: string; loss: string | undefined }) {
   const may = usePermissions();
   const details = useLive(() => api().partitions.get.query({ partitionId: name }), 5000, name);
   const [open, setOpen] = useState<'options' | 'trim' | 'drop'>();
@@ -47,7 +47,7 @@ export function PartitionPage({ name }: { name: string }) {
       >
         <FailureNote failure={failure} />
         {value && <Properties details={value} />}
-        {value && <PartitionProof partitionId={name} />}
+        {value && <PartitionProof partitionId={name} loss={loss} />}
       </Card>
       <Consumers partition={name} />
       {may.partition('read', name) ? (

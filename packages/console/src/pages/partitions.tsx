@@ -3,6 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { api, type Responses } from '../api.ts';
 import { type Failure, failureOf } from '../failure.ts';
 import { bytes, counted, number } from '../format-numbers-and-times.ts';
+import { type LossReport, lossIn } from '../losses.ts';
 import { Card, FailureNote, LastTime } from '../parts/basics.tsx';
 import { PartitionForm } from '../parts/partition-form.tsx';
 import { usePermissions } from '../permissions.ts';
@@ -67,7 +68,7 @@ function useColumns<Row extends { partitionId: string }>(fetchPage: FetchPage<Ro
   return rows;
 }
 
-export function PartitionsPage() {
+export function PartitionsPage({ losses }: { losses: readonly LossReport[] }) {
   const may = usePermissions();
   const [epoch, setEpoch] = useState(0);
   const [wanted, setWanted] = useState('');
@@ -82,6 +83,11 @@ export function PartitionsPage() {
   found.sort((a, b) =>
     column === 'partitionId' ? (a.partitionId < b.partitionId ? -1 : 1) : b[column] - a[column],
   );
+  const verified = (name: string) => {
+    const loss = lossIn(losses, name);
+    if (loss !== undefined) return <span class="badge bad">{loss}</span>;
+    return proofs && <LastTime at={proofs.get(name)?.verifiedAt ?? null} />;
+  };
   const heading = (name: Column, text: string) => (
     <th
       scope="col"
@@ -149,7 +155,7 @@ export function PartitionsPage() {
                     <td class="number">{bytes(size)}</td>
                     {stored && <td class="number">{bytes(storedBytes)}</td>}
                     <td class="whole">{primaries.join(', ')}</td>
-                    <td>{proofs && <LastTime at={proofs.get(partitionId)?.verifiedAt ?? null} />}</td>
+                    <td>{verified(partitionId)}</td>
                     <td>{proofs && <LastTime at={proofs.get(partitionId)?.scrubbedAt ?? null} />}</td>
                   </tr>
                 ))}

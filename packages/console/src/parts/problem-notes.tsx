@@ -7,9 +7,9 @@ export function ProblemNotes({ problems }: { problems: readonly Problem[] }) {
       {problems.length === 0 && (
         <p class="note good">All nodes are up, and every partition has its replicas.</p>
       )}
-      {problems.map(({ what, todo, isSevere }) => (
+      {problems.map(({ what, todo, isSevere, isLoss }) => (
         <p key={what} class={isSevere ? 'note severe' : 'note'}>
-          <strong>{what}</strong> {todo}
+          <strong>{what}</strong> {todo} {isLoss && <a href="#/healing">See the details.</a>}
         </p>
       ))}
     </div>

@@ -1,5 +1,7 @@
 /** How the timeline labels and places incidents. */
 import type { Responses } from '../../api.ts';
+import { few } from '../../format-numbers-and-times.ts';
+import { type LossReport, lossIn } from '../../losses.ts';
 
 export type Incident = Responses['healing']['history']['incidents'][number];
 
@@ -10,13 +12,35 @@ const MECHANISMS = [
   { key: 'replacement', name: 'Corruption repair' },
 ] as const;
 
-export const OUTCOMES: Readonly<Record<Incident['status'], { tone: string; text: string }>> = {
+const OUTCOMES: Readonly<Record<Incident['status'], { tone: string; text: string }>> = {
   ongoing: { tone: 'warn', text: 'ongoing' },
   unverified: { tone: 'warn', text: 'unverified' },
   equal: { tone: 'good', text: 'healed' },
   ended: { tone: 'neutral', text: 'ended' },
   lost: { tone: 'bad', text: 'no intact copy' },
 };
+
+/** An open loss is stated only in the verdict, and no incident of its partitions looks healed. */
+export function outcomeOf(
+  {
+    status,
+    summary,
+    loss,
+    nodes,
+    partitions,
+  }: Pick<Incident, 'status' | 'summary' | 'loss' | 'nodes' | 'partitions'>,
+  losses: readonly LossReport[],
+) {
+  const isAffected = partitions.some((name) => lossIn(losses, name));
+  const outcome = {
+    ...OUTCOMES[isAffected && status === 'equal' ? 'ended' : status],
+    summary,
+    hasBar: !isAffected && status !== 'lost',
+  };
+  if (status === 'lost' && (loss ? losses.length > 0 : isAffected))
+    return { ...outcome, summary: `${few(nodes)} found the loss that is described above.` };
+  return loss?.status === 'acknowledged' ? { ...outcome, text: 'loss acknowledged' } : outcome;
+}
 
 type Entry = Incident['entries'][number];
 
@@ -31,6 +55,8 @@ export function minorOf<
   const minor = incidents.filter(
     ({ status, entries }) =>
       (status === 'equal' || status === 'ended') &&
+      // Damage and losses have no entries.
+      entries.length > 0 &&
       entries.every(({ kind, durationMs }) => ROUTINE.includes(kind) && durationMs < BRIEF_MS),
   );
   return incidents.length > INCIDENTS_IN_VIEW && minor.length < incidents.length ? minor : [];

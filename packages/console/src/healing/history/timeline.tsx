@@ -3,13 +3,15 @@ import { useState } from 'preact/hooks';
 import { api } from '../../api.ts';
 import { bytes, counted, instant, number } from '../../format-numbers-and-times.ts';
 import { useLive } from '../../live.ts';
+import type { LossReport } from '../../losses.ts';
 import { Card, FailureNote, Time } from '../../parts/basics.tsx';
-import { type Incident, minorOf, OUTCOMES, outstandingOf, placed, workOf } from './incidents.ts';
+import { LossExtent } from '../loss/loss-notice.tsx';
+import { type Incident, minorOf, outcomeOf, outstandingOf, placed, workOf } from './incidents.ts';
 
 const INCIDENTS_FIRST = 20;
 const INCIDENTS_MAX = 1000;
 
-export function Timeline() {
+export function Timeline({ losses }: { losses: readonly LossReport[] }) {
   const [limit, setLimit] = useState(INCIDENTS_FIRST);
   const { value, failure, refresh } = useLive(
     () => api().healing.history.query({ limit }),
@@ -42,7 +44,7 @@ export function Timeline() {
       )}
       <ol class="timeline">
         {shown?.map((incident) => (
-          <IncidentItem key={incident.id} incident={incident} />
+          <IncidentItem key={incident.id} incident={incident} losses={losses} />
         ))}
       </ol>
       {value?.hasMore && limit < INCIDENTS_MAX && (
@@ -58,9 +60,9 @@ export function Timeline() {
   );
 }
 
-function IncidentItem({ incident }: { incident: Incident }) {
+function IncidentItem({ incident, losses }: { incident: Incident; losses: readonly LossReport[] }) {
   const [isOpen, setIsOpen] = useState(false);
-  const { tone, text } = OUTCOMES[incident.status];
+  const { tone, text, summary, hasBar } = outcomeOf(incident, losses);
   const work = workOf(incident);
   const outstanding = outstandingOf(incident);
   return (
@@ -68,19 +70,24 @@ function IncidentItem({ incident }: { incident: Incident }) {
       <div class="buttons hint">
         <Time at={incident.startedAt} />
         <span class={`badge ${tone}`}>{text}</span>
-        <button type="button" class="bare" aria-expanded={isOpen} onClick={() => setIsOpen(!isOpen)}>
-          {counted(incident.entries.length, 'step')}
-        </button>
+        {incident.entries.length > 0 && (
+          <button type="button" class="bare" aria-expanded={isOpen} onClick={() => setIsOpen(!isOpen)}>
+            {counted(incident.entries.length, 'step')}
+          </button>
+        )}
       </div>
-      <p>{incident.summary}</p>
+      <p>{summary}</p>
+      {incident.loss?.status === 'acknowledged' && <LossExtent loss={incident.loss} />}
       {work.length > 0 && (
         <>
-          <div class="shares">
-            {work.map(({ key, records }) => (
-              <span key={key} class={key} style={{ flexGrow: records }} />
-            ))}
-            {outstanding > 0 && <span class="outstanding" style={{ flexGrow: outstanding }} />}
-          </div>
+          {hasBar && (
+            <div class="shares">
+              {work.map(({ key, records }) => (
+                <span key={key} class={key} style={{ flexGrow: records }} />
+              ))}
+              {outstanding > 0 && <span class="outstanding" style={{ flexGrow: outstanding }} />}
+            </div>
+          )}
           <ul class="keys buttons" aria-label="Records repaired">
             {work.map(({ key, name, records }) => (
               <li key={key} class={key}>

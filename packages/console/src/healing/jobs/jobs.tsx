@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 import { api } from '../../api.ts';
 import { few } from '../../format-numbers-and-times.ts';
 import { useLive } from '../../live.ts';
+import { type LossReport, lossIn } from '../../losses.ts';
 import { Action, Card, FailureNote, Time } from '../../parts/basics.tsx';
 import { usePermissions } from '../../permissions.ts';
 import { describeProgress, isUnfinished, type Job, REASONS, rowsOf, stateOf } from './job-rows.ts';
@@ -20,7 +21,7 @@ async function fetchJobs(limit: number) {
   return { ...newest, hasMore, jobs: rowsOf([newest, ...unfinished].flatMap(({ jobs }) => jobs)) };
 }
 
-export function Jobs({ pause }: { pause: ComponentChildren }) {
+export function Jobs({ pause, losses }: { pause: ComponentChildren; losses: readonly LossReport[] }) {
   const mayOperate = usePermissions().cluster('operate');
   const [limit, setLimit] = useState(JOBS_FIRST);
   const { value, failure, refresh } = useLive(() => fetchJobs(limit), limit === JOBS_FIRST ? 2000 : 5000);
@@ -40,7 +41,12 @@ export function Jobs({ pause }: { pause: ComponentChildren }) {
       {value?.jobs.length === 0 && <p class="hint">No Merkle repair has run yet.</p>}
       <ul class="jobs">
         {value?.jobs.map((job) => (
-          <JobRow key={job.id} job={job} changed={mayOperate ? refresh : undefined} />
+          <JobRow
+            key={job.id}
+            job={job}
+            loss={lossIn(losses, job.partitionId)}
+            changed={mayOperate ? refresh : undefined}
+          />
         ))}
       </ul>
       {value?.unreachable && <p class="hint">The jobs of {few(value.unreachable)} are unknown.</p>}
@@ -57,8 +63,14 @@ export function Jobs({ pause }: { pause: ComponentChildren }) {
   );
 }
 
-/** Without `changed`, the job has no controls. */
-function JobRow({ job, changed }: { job: Job; changed: (() => void) | undefined }) {
+interface JobRowProps {
+  readonly job: Job;
+  readonly loss: string | undefined;
+  /** Without it, the job has no controls. */
+  readonly changed: (() => void) | undefined;
+}
+
+function JobRow({ job, loss, changed }: JobRowProps) {
   const { id: jobId, partitionId, progress, waitingFor, isPaused } = job;
   const { tone, text } = stateOf(job);
   const control = (call: 'pause' | 'resume' | 'cancel') => () =>
@@ -66,14 +78,15 @@ function JobRow({ job, changed }: { job: Job; changed: (() => void) | undefined 
   return (
     <li>
       <div>
-        <strong>{partitionId}</strong> <span class={`badge ${tone}`}>{text}</span>
+        <strong>{partitionId}</strong>{' '}
+        <span class={`badge ${loss && tone === 'good' ? 'neutral' : tone}`}>{text}</span>
         <div class="hint">
           {job.node}, {REASONS[job.reason]}, <Time at={job.createdAt} />
         </div>
       </div>
       <div>
         {describeProgress(job)}
-        {progress?.recordsTotal ? (
+        {progress?.recordsTotal && (!loss || isUnfinished(job)) ? (
           <progress aria-label="Records repaired" max={progress.recordsTotal} value={job.recordsRepaired} />
         ) : null}
         <div class="hint">{waitingFor ? `waiting for ${waitingFor}` : job.error}</div>

@@ -63,6 +63,7 @@ export function conditionOf(node: NodeHealth): { tone: 'good' | 'warn' | 'bad'; 
   if (node.disk) return { tone: 'bad', text: node.disk === 'failing' ? 'disk failing' : 'disk full' };
   if (node.lostRecords || node.lostStores || node.isIndexCorrupt)
     return { tone: 'bad', text: 'corrupt data' };
+  if (node.corruptRecords) return { tone: 'warn', text: 'corrupt data' };
   if (node.isSilent) return { tone: 'warn', text: 'no response' };
   if (node.flushes === 'slow') return { tone: 'warn', text: 'disk slow' };
   if (node.withoutVote) return { tone: 'warn', text: 'recovering' };

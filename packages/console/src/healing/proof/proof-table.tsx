@@ -2,16 +2,18 @@
 import { api } from '../../api.ts';
 import { number } from '../../format-numbers-and-times.ts';
 import { useLive } from '../../live.ts';
+import { type LossReport, lossIn } from '../../losses.ts';
 import { Card, FailureNote, LastTime } from '../../parts/basics.tsx';
 import { describeFindings, type ProofStatus, type Verification } from './verdict.ts';
 
 interface ProofTableProps {
   readonly status: ProofStatus;
   readonly findings: Verification['partitions'];
+  readonly losses: readonly LossReport[];
   readonly compare: (partitionId: string) => void;
 }
 
-export function ProofTable({ status: { partitions, total }, findings, compare }: ProofTableProps) {
+export function ProofTable({ status: { partitions, total }, findings, losses, compare }: ProofTableProps) {
   const rows = partitions.toSorted((a, b) => (a.partitionId < b.partitionId ? -1 : 1));
   return (
     <Card title="Proof">
@@ -29,6 +31,7 @@ export function ProofTable({ status: { partitions, total }, findings, compare }:
           <tbody>
             {rows.map(({ partitionId, replicas, isCurrent, verifiedAt, scrubbedAt }) => {
               const finding = findings.find((one) => one.partitionId === partitionId);
+              const loss = lossIn(losses, partitionId);
               const equal = replicas.length === 1 ? 'one copy' : `${replicas.length} equal`;
               return (
                 <tr key={partitionId}>
@@ -37,20 +40,18 @@ export function ProofTable({ status: { partitions, total }, findings, compare }:
                   </th>
                   <td>
                     <span
-                      class={`badge ${finding ? 'warn' : isCurrent ? 'good' : 'neutral'}`}
+                      class={`badge ${loss ? 'bad' : finding ? 'warn' : isCurrent ? 'good' : 'neutral'}`}
                       title={replicas.join(', ')}
                     >
-                      {finding ? describeFindings([finding]) : isCurrent ? equal : 'not confirmed'}
+                      {loss ?? (finding ? describeFindings([finding]) : isCurrent ? equal : 'not confirmed')}
                     </span>
                   </td>
-                  <td>
-                    <LastTime at={verifiedAt} />
-                  </td>
+                  <td>{loss ? '–' : <LastTime at={verifiedAt} />}</td>
                   <td>
                     <LastTime at={scrubbedAt} />
                   </td>
                   <td class="number">
-                    {replicas.length > 1 && (
+                    {replicas.length > 1 && !loss && (
                       <button
                         type="button"
                         class="plain"
@@ -76,9 +77,15 @@ export function ProofTable({ status: { partitions, total }, findings, compare }:
 }
 
 /** The same times on a partition's own page. */
-export function PartitionProof({ partitionId }: { partitionId: string }) {
+export function PartitionProof({ partitionId, loss }: { partitionId: string; loss: string | undefined }) {
   const { value, failure } = useLive(() => api().proof.status.query({ partitionId }), 5000, partitionId);
   const [proof] = value?.partitions ?? [];
+  if (loss !== undefined)
+    return (
+      <p class="note severe">
+        <strong>This partition {loss}.</strong> <a href="#/healing">See the details.</a>
+      </p>
+    );
   if (proof === undefined)
     return <FailureNote failure={failure?.code === 'NOT_FOUND' ? undefined : failure} />;
   return (

@@ -1,6 +1,6 @@
 /** Polls the times that the nodes keep, which is cheap, and compares the replicas only while those leave a doubt. */
 import { useRef, useState } from 'preact/hooks';
-import { api } from '../../api.ts';
+import { api, type Responses } from '../../api.ts';
 import { useLive } from '../../live.ts';
 import { type Evidence, isSuperseded, type Verification } from './verdict.ts';
 
@@ -8,7 +8,15 @@ const ROWS_MAX = 10;
 /** 5,000 partitions are compared at most every 50 seconds. */
 const PAUSE_MS_PER_PARTITION = 10;
 
-export function useProof(down: readonly string[]) {
+type Health = Responses['cluster']['health'];
+
+/** A key that changes with whatever outdates a verification. Empty while the cluster is healthy. */
+function troubleOf({ status, nodes, losses = [] }: Health): string {
+  const unfit = nodes.filter((node) => node.status === 'DOWN' || node.corruptRecords);
+  return status === 'UP' ? '' : JSON.stringify([...unfit, ...losses].map(({ id }) => id));
+}
+
+export function useProof(health: Health) {
   const order = useRef<'name' | 'oldest'>('name');
   const [everyMs, setEveryMs] = useState(2000);
   const { value: status, ...poll } = useLive(async () => {
@@ -19,22 +27,24 @@ export function useProof(down: readonly string[]) {
     return fetched;
   }, everyMs);
 
-  const outage = down.join();
-  const [last, setLast] = useState<{ outage: string; found?: Verification }>({ outage });
+  const trouble = troubleOf(health);
+  const [last, setLast] = useState<{ trouble: string; found?: Verification }>({ trouble: '' });
   const dueMs = useRef(0);
   const verify = async () => {
     dueMs.current = performance.now() + PAUSE_MS_PER_PARTITION * (status?.total ?? 0);
     const found = await api().proof.verify.query({});
     setLast((before) =>
-      before.found && before.found.startedAt > found.startedAt ? before : { outage, found },
+      before.found && before.found.startedAt > found.startedAt ? before : { trouble, found },
     );
     poll.refresh();
     return found;
   };
-  const isOutdated = last.outage !== outage;
+  const isOutdated = last.trouble !== trouble;
   const found =
     isOutdated || (last.found && status && isSuperseded(last.found, status)) ? undefined : last.found;
-  const isInDoubt = isOutdated || (status?.stale ?? 0) > 0 || found?.isEqual === false;
+  // Without the permission `observe`, only a verification reveals a loss.
+  const isUnexplained = health.status !== 'UP' && health.nodes.length === 0;
+  const isInDoubt = isOutdated || isUnexplained || (status?.stale ?? 0) > 0 || found?.isEqual === false;
   const attempt = useRef<Promise<unknown> | undefined>(undefined);
   const check = useLive(
     async () => {
@@ -43,13 +53,14 @@ export function useProof(down: readonly string[]) {
       await attempt.current;
     },
     2000,
-    `${isInDoubt} ${outage}`,
+    `${isInDoubt} ${trouble}`,
   );
   const verification: Evidence['verification'] = isOutdated ? 'pending' : found;
   return {
     status,
     verification,
     findings: found?.partitions ?? [],
+    foundLosses: found?.losses ?? [],
     verify,
     failure: poll.failure ?? check.failure,
   };

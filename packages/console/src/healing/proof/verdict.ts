@@ -1,6 +1,7 @@
 /** Decides the first sentence of the page. It says "equal" only with a time at which that was verified. */
 import type { Responses } from '../../api.ts';
-import { counted, few, number, time } from '../../format-numbers-and-times.ts';
+import { bytes, counted, few, number, time } from '../../format-numbers-and-times.ts';
+import type { LossReport } from '../../losses.ts';
 
 export type ProofStatus = Responses['proof']['status'];
 export type Verification = Responses['proof']['verify'];
@@ -8,7 +9,7 @@ type Finding = Verification['partitions'][number];
 
 export interface Evidence {
   readonly status: ProofStatus;
-  /** `pending` if the last one is outdated, because a node has gone down or returned. */
+  /** `pending` if the last one is outdated, because the cluster's health has changed. */
   readonly verification: Verification | 'pending' | undefined;
   readonly down: readonly string[];
   readonly isPaused: boolean;
@@ -20,9 +21,20 @@ export interface Verdict {
   readonly detail: string;
 }
 
-/** Whether the nodes have since found every partition equal. */
-export function isSuperseded({ startedAt, durationMs }: Verification, status: ProofStatus): boolean {
+/** Whether the nodes have since found every partition equal. That says nothing about a loss. */
+export function isSuperseded({ startedAt, durationMs, losses }: Verification, status: ProofStatus): boolean {
+  if (losses !== undefined) return false;
   return status.stale === 0 && Date.parse(status.oldestVerifiedAt ?? '') > Date.parse(startedAt) + durationMs;
+}
+
+/** The verdict that overrides all others while there are losses. */
+export function lossVerdictOf(losses: readonly LossReport[]): Verdict | undefined {
+  if (losses.length === 0) return undefined;
+  // Earlier releases report only certain losses, and give them no ID.
+  const isCertain = losses.some(
+    ({ id, partitions }) => id === undefined || partitions.some(({ records }) => records > 0),
+  );
+  return { tone: 'bad', title: isCertain ? 'Data is lost' : 'Data may be lost', detail: '' };
 }
 
 export function verdictOf({ status, verification, down, isPaused }: Evidence): Verdict {
@@ -99,8 +111,25 @@ export function describeFindings(
   return few([...new Set(phrases)]) || 'the digests differ';
 }
 
-/** The outcome of the Verify button. */
+/** Whether the outcome of a Verify button no longer fits under a verdict of this tone. */
+export function contradicts({ isEqual, losses }: Verification, tone: Verdict['tone']): boolean {
+  if (losses !== undefined) return tone !== 'bad';
+  return isEqual ? tone === 'warn' || tone === 'bad' : tone === 'good';
+}
+
+/** The outcome of a Verify button. It leaves the count of a loss to the verdict. */
 export function describeVerification(found: Verification): string {
-  const outcome = found.isEqual ? 'no differences' : findingsOf(found);
+  const { deep, losses, isEqual } = found;
+  const outcome = isEqual ? 'no differences' : losses ? 'a loss is unacknowledged' : findingsOf(found);
+  if (deep !== undefined) {
+    const corrupt = losses ? '' : ` ${describeCorruption(deep.corruptRecords)}`;
+    return `Read ${bytes(deep.bytes)} and compared ${counted(found.total, 'partition')} on ${time(found.startedAt)}: ${outcome}.${corrupt}`;
+  }
   return `Compared ${counted(found.total, 'partition')} in ${number(Math.ceil(found.durationMs))} ms on ${time(found.startedAt)}: ${outcome}.`;
+}
+
+/** The count is left out, because it is a sum over the replicas and would contradict the history. */
+function describeCorruption(copies: number): string {
+  if (copies === 0) return 'No corrupt record was found.';
+  return 'Corrupt records were found: the history shows what was replaced or lost.';
 }

@@ -2,6 +2,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { api } from '../../api.ts';
 import { useLive } from '../../live.ts';
+import { type LossReport, lossIn } from '../../losses.ts';
 import { Card, Choice, FailureNote } from '../../parts/basics.tsx';
 import type { Verification } from '../proof/verdict.ts';
 import { type Subject, worstOf } from './comparison.ts';
@@ -13,10 +14,11 @@ interface TreesProps {
   /** A partition that was chosen elsewhere. Each new object moves the focus here. */
   readonly requested: Subject | undefined;
   readonly findings: Verification['partitions'];
+  readonly losses: readonly LossReport[];
   readonly down: readonly string[];
 }
 
-export function Trees({ requested, findings, down }: TreesProps) {
+export function Trees({ requested, findings, losses, down }: TreesProps) {
   const list = useLive(() => api().partitions.list.query({ limit: CHOICES_MAX }), 30_000);
   const [subject, setSubject] = useState<Subject & { isChosen?: boolean }>();
   const form = useRef<HTMLDivElement>(null);
@@ -41,6 +43,7 @@ export function Trees({ requested, findings, down }: TreesProps) {
   }, [requested]);
 
   const partitionId = subject?.partitionId ?? '';
+  const loss = subject && lossIn(losses, partitionId);
   const placement = useLive(
     async () => subject && (await api().proof.status.query({ partitionId })),
     30_000,
@@ -81,7 +84,13 @@ export function Trees({ requested, findings, down }: TreesProps) {
     >
       <FailureNote failure={subject ? placement.failure : list.failure} />
       {placement.value?.partitions.length === 0 && <p>{partitionId} has no records to compare.</p>}
-      {node2 !== '' && (
+      {loss && (
+        <p class="hint">
+          {partitionId} {loss}, so its trees are not drawn. Digests can match even if every replica has lost
+          the same records.
+        </p>
+      )}
+      {node2 !== '' && !loss && (
         <TreePairView
           key={`${partitionId} ${node1} ${node2}`}
           partitionId={partitionId}

@@ -1,0 +1,90 @@
+/** One loss in the verdict: what is lost, what to do, and the button that acknowledges it. */
+import { useState } from 'preact/hooks';
+import { api } from '../../api.ts';
+import { number } from '../../format-numbers-and-times.ts';
+import { describeIds, type LossReport } from '../../losses.ts';
+import { Action, Dialog } from '../../parts/basics.tsx';
+import { usePermissions } from '../../permissions.ts';
+
+export function LossNotice({ loss, changed }: { loss: LossReport; changed: () => void }) {
+  const { id, summary, advice } = loss;
+  const mayOperate = usePermissions().cluster('operate');
+  const [isAsking, setIsAsking] = useState(false);
+  const close = () => setIsAsking(false);
+  return (
+    <article class="loss">
+      <p>
+        <strong>{summary}</strong>
+      </p>
+      <p>{advice}</p>
+      <LossExtent loss={loss} />
+      {id !== undefined && mayOperate && (
+        <button type="button" class="danger" onClick={() => setIsAsking(true)}>
+          Acknowledge
+        </button>
+      )}
+      {id !== undefined && isAsking && (
+        <Dialog title="Acknowledge this loss?" onClose={close}>
+          <p>{summary}</p>
+          <p>
+            This restores nothing, and cannot be undone. Health, verification and the alert stop reporting the
+            loss. It stays in the history.
+          </p>
+          <Action
+            label="Acknowledge loss"
+            kind="danger"
+            run={() => api().healing.acknowledgeLoss.mutate({ id }).then(changed).then(close)}
+          />
+        </Dialog>
+      )}
+    </article>
+  );
+}
+
+/** The partitions, ID ranges and files of a loss, on demand. */
+export function LossExtent({
+  loss: { partitions, hasMorePartitions, isExact, setAside },
+}: {
+  loss: LossReport;
+}) {
+  if (partitions.length + setAside.length === 0) return null;
+  return (
+    <details>
+      <summary>{partitions.length > 0 ? 'Partitions and ids' : 'Files set aside'}</summary>
+      {partitions.length > 0 && (
+        <div class="wide">
+          <table>
+            <thead>
+              <tr>
+                <th scope="col">Partition</th>
+                <th scope="col">Records lost</th>
+                <th scope="col">Among the ids</th>
+              </tr>
+            </thead>
+            <tbody>
+              {partitions.map((range) => (
+                <tr key={range.partitionId}>
+                  <th scope="row">
+                    <a href={`#/partitions/${range.partitionId}`}>{range.partitionId}</a>
+                  </th>
+                  <td>
+                    {range.records === 0
+                      ? 'unknown'
+                      : `${isExact ? '' : 'at least '}${number(range.records)}`}
+                  </td>
+                  <td>{describeIds(range)}</td>
+                </tr>
+              ))}
+            </tbody>
+          </table>
+        </div>
+      )}
+      {partitions.length > 0 && hasMorePartitions && <p>Other partitions may be affected too.</p>}
+      {setAside.map(({ node, path }) => (
+        <p key={`${node} ${path}`}>
+          Set aside on {node}: <code>{path}</code>
+        </p>
+      ))}
+    </details>
+  );
+}

@@ -1,0 +1,39 @@
+/** Runs a deep verification. The nodes read only while they are asked to continue, so leaving the page stops it. */
+import { useEffect, useState } from 'preact/hooks';
+import { api } from '../../api.ts';
+import { type Failure, failureOf } from '../../failure.ts';
+import type { Verification } from './verdict.ts';
+
+interface DeepState {
+  readonly isRunning: boolean;
+  readonly progress?: Verification['deep'];
+  readonly failure?: Failure;
+}
+
+export function useDeepVerification(finished: (result: Verification) => void) {
+  const [state, setState] = useState<DeepState>({ isRunning: false });
+  const { isRunning } = state;
+  useEffect(() => {
+    if (!isRunning) return;
+    let isOver = false;
+    // A response may arrive between a click on Cancel and the cleanup below.
+    const update = (next: DeepState) => setState((last) => (last.isRunning ? next : last));
+    const run = async () => {
+      let cursor: string | undefined;
+      do {
+        const result = await api().proof.verify.query({ deep: true, waitMs: 0, cursor });
+        if (isOver) return;
+        cursor = result.next;
+        update({ isRunning: cursor !== undefined, progress: result.deep });
+        if (cursor === undefined) finished(result);
+      } while (cursor !== undefined);
+    };
+    run().catch((thrown: unknown) => {
+      if (!isOver) update({ isRunning: false, failure: failureOf(thrown) });
+    });
+    return () => {
+      isOver = true;
+    };
+  }, [isRunning]);
+  return { ...state, toggle: () => setState({ isRunning: !isRunning }) };
+}

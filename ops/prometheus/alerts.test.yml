@@ -164,6 +164,11 @@ tests:
         values: 0x4 2x120
       - series: mendlog_damaged_records{node="node1"}
         values: 0x4 2x120
+      # These are left to MendlogDataLost.
+      - series: mendlog_damaged_records{node="node2"}
+        values: 0x4 2x120
+      - series: mendlog_lost_records{node="node2"}
+        values: 0x4 2x120
     alert_rule_test:
       - eval_time: 3m
         alertname: MendlogDiskChangedData

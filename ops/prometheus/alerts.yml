@@ -207,7 +207,7 @@ groups:
           summary: Data is or may be lost on all replicas
           description: mendlog losses and the console's Healing page say what is lost, from which period, and what to do. Afterwards, run mendlog losses acknowledge.
       - alert: MendlogRecordsDamaged
-        expr: mendlog_damaged_records > 0
+        expr: mendlog_damaged_records > 0 unless mendlog_damaged_records == mendlog_lost_records
         for: 15m
         labels: { severity: critical }
         annotations:

@@ -38,6 +38,8 @@ describe('console after damage', { timeout: 120_000 }, () => {
       /^34,000 records of orders, written between .+ are lost\. Records on node1, node2 and node3/;
 
     await using page = await openPage(browser, nodes.urls.node1);
+    // The count says "at least" until every replica has been asked for every block.
+    await page.getByText(summary).waitFor({ timeout: 80_000 });
     await texts(page, '.note.severe').toEqual([expect.stringMatching(summary)]);
     await client.partition('intact').append('later', { consistency: 'ALL' });
     await texts(page, '.status.down').toEqual(['Data loss']);

@@ -132,7 +132,7 @@ export {
 export { mergeEntries, withDepartures } from './history/merge-entries.js';
 export { counted, listed } from './history/phrases.js';
 export { rangesOfBlocks, recordsIn, unacknowledged, withCorruption } from './loss/corrupt-records.js';
-export { judgeMissingWrites, type RecoveredStore, withoutReturned } from './loss/judge-missing-writes.js';
+export { judgeMissingWrites, type RecoveredStore, withoutComplete } from './loss/judge-missing-writes.js';
 export {
   type HeldPartition,
   isOpenLoss,

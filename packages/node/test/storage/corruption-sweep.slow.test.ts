@@ -41,6 +41,8 @@ const LAYOUTS = [
   { nodes: 3, factor: 2, turns: [3] },
   { nodes: 3, factor: 3, turns: [4, 5, 6, 7] },
 ];
+/** n3 has missed the trim of this many events, so it has lost them if the trim is lost too. */
+const TRIMMED_LATE = 10;
 const PATIENCE = { timeout: 30_000, interval: 100 };
 
 type Sweep = Awaited<ReturnType<typeof prepare>>;
@@ -166,7 +168,10 @@ async function expectRules(sweep: Sweep, round: Round, client: Client): Promise<
       ).toBeUndefined();
       const counted = Math.max(0, ...ranges.map(({ records }) => records));
       if (losses.every(({ isExact }) => isExact)) expect(counted, `rule 3: ${report}`).toBe(missing.length);
-      else expect(counted, `rule 3: ${report}`).toBeLessThanOrEqual(missing.length);
+      else
+        expect(counted, `rule 3: ${report}`).toBeLessThanOrEqual(
+          missing.length + (name === 'events' ? TRIMMED_LATE : 0),
+        );
     }
     return { losses, found: [] };
   }, PATIENCE);

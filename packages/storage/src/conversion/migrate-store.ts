@@ -10,6 +10,7 @@ import { isForeignFile, MendlogError } from '@mendlog/core';
 import { type DataDirLock, lockDataDir } from '../data-dir/data-dir-lock.js';
 import { chownToDirOwner } from '../data-dir/dir-owner.js';
 import { writeDurably } from '../data-dir/durable-file.js';
+import { LOSS_FILE, LossFile } from '../data-dir/loss-file.js';
 import { dataDirError, makeDataDir } from '../data-dir/make-data-dir.js';
 import {
   BLOCK_FORMAT,
@@ -20,6 +21,7 @@ import {
   writeMeta,
 } from '../data-dir/meta-file.js';
 import { discardNextLog, finishSwitch, switchLog } from '../data-dir/next-log.js';
+import { forgetCleanStop } from '../data-dir/stop-file.js';
 import { metaOf } from '../data-dir/stored-secret.js';
 import type { StoreIdentity } from '../engine/index/store-state.js';
 import { LegacyLog } from '../legacy/legacy-log.js';
@@ -111,6 +113,9 @@ async function convert(
   // Windows cannot replace open files.
   await Promise.all([source.log.close(), source.index?.close()]);
   if (source.log.hasLoss) setJournalAside(dataDir, ['journal']);
+  if (source.losses.length > 0) new LossFile(folder).add({ cause: 'damaged journal' });
+  // A downgrade has left it.
+  forgetCleanStop(folder);
   // The store ID vouches for all acknowledged writes.
   const renewal = source.losses.length > 0 && {
     storeId: randomUUID(),
@@ -148,7 +153,7 @@ function prepareTarget(folder: string, meta: StoreMeta, dataDir: string): DataDi
   const lock = lockDataDir(folder, { node: meta.nodeId });
   try {
     writeMeta(folder, { ...meta, format: STORE_FORMAT, refusal: INCOMPLETE });
-    for (const name of ['tokens.json', 'clock.json', 'secret.json'])
+    for (const name of ['tokens.json', 'clock.json', 'secret.json', LOSS_FILE])
       if (existsSync(join(dataDir, name)))
         writeDurably(join(folder, name), readFileSync(join(dataDir, name), 'utf8'));
     return lock;

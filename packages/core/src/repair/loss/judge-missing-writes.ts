@@ -17,7 +17,7 @@ export interface RecoveredStore {
   /** False if the cluster has never stored anything. */
   readonly hasData: boolean;
   replicasOf(partition: string): readonly string[];
-  /** The partition as it is now. `records` and `root` cover only the counters up to `upTo`. */
+  /** The partition as it is now. Its `root` covers only the counters up to `upTo`. */
   heldUpTo(partition: string, upTo: number): HeldPartition;
 }
 
@@ -57,38 +57,38 @@ export function judgeMissingWrites(entry: LossEntry, store: RecoveredStore): Los
     chosen.length === 0 &&
     (store.hasData || !isReplaced) &&
     1 + recovering.length >= majorityOf(store.replicationFactor);
-  const judged = { ...entry, partitions, hasMorePartitions };
-  if (partitions.length === 0 && !hasMorePartitions)
-    return { ...judged, status: 'repaired', closedMs: nowMs, isExact: true, evidence: undefined };
+  if (partitions.length === 0 && !hasMorePartitions) return repaired(entry, nowMs);
   const names = new Set(partitions.map(({ partitionId }) => partitionId));
   return {
-    ...judged,
+    ...entry,
+    partitions,
+    hasMorePartitions,
     status: 'lost',
     evidence: { held: held?.filter(({ partition }) => names.has(partition)) },
   };
 }
 
-/** Takes the partitions out of a loss that a later recovery has brought back, as from a replica that started late. */
-export function withoutReturned(
+/**
+ * Takes the partitions out of an entry that are as they were at the clean stop: they were never damaged, or a replica
+ * has brought them back.
+ */
+export function withoutComplete(
   entry: LossEntry,
   store: Pick<RecoveredStore, 'heldUpTo' | 'nowMs'>,
 ): LossEntry {
-  const returned = new Set(
-    entry.evidence?.held
-      ?.filter((before) => isComplete(before, store.heldUpTo(before.partition, before.head)))
-      .map(({ partition }) => partition),
+  const held = entry.evidence?.held?.filter(
+    (before) => !isComplete(before, store.heldUpTo(before.partition, before.head)),
   );
-  const partitions = entry.partitions.filter(({ partitionId }) => !returned.has(partitionId));
-  if (partitions.length === entry.partitions.length) return entry;
-  if (partitions.length > 0) return { ...entry, partitions };
-  return {
-    ...entry,
-    partitions,
-    status: 'repaired',
-    closedMs: store.nowMs,
-    isExact: true,
-    evidence: undefined,
-  };
+  if (held === undefined) return entry;
+  if (held.length === 0) return repaired(entry, store.nowMs);
+  const names = new Set(held.map(({ partition }) => partition));
+  const partitions = entry.partitions.filter(({ partitionId }) => names.has(partitionId));
+  return { ...entry, partitions, evidence: { ...entry.evidence, held } };
+}
+
+function repaired(entry: LossEntry, closedMs: number): LossEntry {
+  const nothing = { partitions: [], hasMorePartitions: false, isExact: true, evidence: undefined };
+  return { ...entry, ...nothing, status: 'repaired', closedMs };
 }
 
 function isComplete(before: HeldPartition, now: HeldPartition): boolean {
@@ -99,6 +99,7 @@ function differenceOf(before: HeldPartition, now: HeldPartition, known: LostRang
   const fromId = Math.max(known.fromId ?? 0, before.trimmedTo + 1);
   return {
     partitionId: before.partition,
+    // A later record may have replaced an earlier one, so only the totals give a lower bound.
     records: now.trimmedTo > before.trimmedTo ? 0 : Math.max(0, before.records - now.records),
     // If no ID is left, a trim or drop was lost.
     ...(fromId <= before.head ? { fromId, toId: before.head } : { fromId: null, toId: null }),

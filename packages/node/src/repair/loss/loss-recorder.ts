@@ -13,7 +13,7 @@ import {
   unacknowledged,
   withCorruption,
   withLossEntry,
-  withoutReturned,
+  withoutComplete,
 } from '@mendlog/core/repair';
 import { DATA_LOSS_WARNING, type Log } from '../../common/log.js';
 import type { Peers } from '../../peers/peers.js';
@@ -48,6 +48,8 @@ export class LossRecorder implements LossWitness {
     this.#parts = parts;
     this.#storage = parts.lossStorage ?? inMemory();
     this.#isUnsaved = this.#storage.entries.some(isOpenLoss);
+    // Before recovery changes the partitions that the damage has spared.
+    if (this.#isUnsaved) this.update();
   }
 
   /** All entries, oldest first. */
@@ -125,10 +127,9 @@ export class LossRecorder implements LossWitness {
     const hasRecovered = recovery.isInSync && this.#judgedStore !== store.storeId;
     const judged = entries.flatMap((entry): LossEntry | [] => {
       if (entry.status === 'recovering') {
-        const current = this.#withPeers(entry);
-        const verdict = recovery.isInSync
-          ? judgeMissingWrites(current, recoveredStore(this.#parts))
-          : current;
+        const now = recoveredStore(this.#parts);
+        const current = withoutComplete(this.#withPeers(entry), now);
+        const verdict = recovery.isInSync && isOpenLoss(current) ? judgeMissingWrites(current, now) : current;
         // Replacing a disk is routine, and the history has its recovery.
         return verdict.status === 'repaired' && verdict.cause === 'replaced store' ? [] : verdict;
       }
@@ -137,7 +138,7 @@ export class LossRecorder implements LossWitness {
       // Removing a store that was set aside is another way to acknowledge its loss.
       if (entry.cause === 'damaged store' && current.places.length < entry.places.length)
         return acknowledged(current, clocks.commonMs());
-      return hasRecovered ? withoutReturned(current, recoveredStore(this.#parts)) : current;
+      return hasRecovered ? withoutComplete(current, recoveredStore(this.#parts)) : current;
     });
     if (hasRecovered) this.#judgedStore = store.storeId;
     return judged;

@@ -35,7 +35,8 @@ export function lossOfGroup(group: Group): Loss {
     const known = ranges.get(range.partitionId) ?? range;
     ranges.set(range.partitionId, {
       partitionId: range.partitionId,
-      records: Math.max(known.records, range.records),
+      // A replica that was behind when it stopped still counted records that have been removed since.
+      records: (cause === 'corrupt records' ? Math.max : Math.min)(known.records, range.records),
       fromId: boundOf(Math.min, [known.fromId, range.fromId]),
       toId: boundOf(Math.max, [known.toId, range.toId]),
     });

@@ -1,5 +1,5 @@
 /** Shows core's judgeMissingWrites() a store that has recovered. */
-import { type DigestKernel, type Lineage, prefixDigest, rowCount, type Store } from '@mendlog/core';
+import { type DigestKernel, type Lineage, prefixDigest, type Store } from '@mendlog/core';
 import type { RecoveredStore } from '@mendlog/core/repair';
 import type { Placement } from '../../peers/placement.js';
 
@@ -23,9 +23,8 @@ export function recoveredStore(parts: RecoveredParts): RecoveredStore {
     hasData: lineage?.hasData === true,
     replicasOf: (partition) => placement.oldReplicas(partition),
     heldUpTo(partition, upTo) {
-      const { head = 0, trimmedTo = 0, root: whole } = store.summary(partition) ?? {};
+      const { head = 0, trimmedTo = 0, records = 0, root: whole } = store.summary(partition) ?? {};
       const root = head <= upTo ? whole : prefixDigest(store, kernel, { partition, upTo });
-      const records = root === undefined ? 0 : rowCount(root);
       return { partition, head, trimmedTo, records, root: Buffer.from(root ?? []).toString('hex') };
     },
   };

@@ -1,4 +1,5 @@
 // When a corrupt record counts as lost. recovery.slow.test.ts covers the repair on real nodes.
+import { damagedBlocks, type Store } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { version } from '../../../../storage/test/support/records.js';
 import { CorruptionRepair } from '../../../src/repair/anti-entropy/corruption-repair.js';
@@ -12,24 +13,29 @@ test.each([
   async (expected) => {
     const state = { nowMs: 1, trimmedTo: 0 };
     const warnings: number[] = [];
+    const integrity = {
+      damaged: () => [{ partition: 'p', versions: [version(5), version(9)] }],
+      rememberDamaged: async () => {},
+    };
+    const store = { trimmedTo: () => state.trimmedTo, integrity } as unknown as Store;
+    const lost = () => damagedBlocks(store).filter((block) => records.isLost(block));
     const records = new CorruptionRepair({
       runtime: { now: () => state.nowMs, setInterval() {} },
-      store: { trimmedTo: () => state.trimmedTo },
-      integrity: {
-        damaged: () => [{ partition: 'p', versions: [version(5), version(9)] }],
-        rememberDamaged: async () => {},
-      },
+      store,
+      integrity,
+      rate: { waitMs: () => 0 },
+      onPass() {},
       peers: { self: 'a', onAlive() {} },
       placement: { replicaSet: () => ['a'] },
       log: { warn: (_: string, { records }: { records: number }) => warnings.push(records) },
     } as unknown as ConstructorParameters<typeof CorruptionRepair>[0]);
     await records.repair();
     await records.repair();
-    expect(records.lost).toBeUndefined();
+    expect(lost()).toEqual([]);
 
     Object.assign(state, { nowMs: 1001, trimmedTo: expected.trimmedTo });
     await records.repair();
-    expect(records.lost?.count ?? 0).toBe(expected.lost);
+    expect(lost().length).toBe(expected.lost);
     expect(warnings).toEqual(expected.lost > 0 ? [expected.lost] : []);
   },
 );

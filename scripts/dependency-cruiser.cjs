@@ -52,7 +52,16 @@ const LAYERS = {
     'api',
     'process',
   ],
-  'node/src/repair': ['history', 'transfer', 'hints', 'anti-entropy', 'recovery', 'proof', 'merkle-view'],
+  'node/src/repair': [
+    'history',
+    'transfer',
+    'hints',
+    'anti-entropy',
+    'recovery',
+    'loss',
+    'proof',
+    'merkle-view',
+  ],
   'node/src/api': ['access', 'overload', 'metrics', 'ingest', 'calls', 'http'],
   'storage/src': [
     'bytes',

@@ -18,7 +18,10 @@ test('verify: the samples of docs/healing.md run, and a difference or a stopped 
   const [sample, output, times, deep] = [...section.matchAll(/```\w+\n([^`]+)```/g)].map(([, text]) => text);
   expect(await run(sample)).toMatchObject({ status: 0, stdout: output });
   expect((await run(times)).stdout).toMatch(/^orders\t\S+Z\tnever\tn\d,n\d,n\d\n$/);
-  expect(await run(deep)).toMatchObject({ status: 0, stdout: expect.stringMatching(/^3 records read .* none was corrupt.\n.* equal.\n$/) });
+  expect(await run(deep)).toMatchObject({
+    status: 0,
+    stdout: expect.stringMatching(/^3 records read .* none was corrupt.\n.* equal.\n$/),
+  });
   expect(await run('mendlog verify unknown')).toMatchObject({ status: 2 });
 
   for (const id of ['n1', 'n2']) await cluster.storeOnlyOn(id, [groupOf('orders', [frame(7), frame(8)])]);

@@ -89,14 +89,6 @@ export class Clocks {
     return now.wallMs + (this.#correctionAt(now) ?? 0);
   }
 
-  /** The runtime with the common time as its wall clock. */
-  get commonRuntime(): Runtime {
-    return new Proxy(this.#runtime, {
-      get: (runtime, name: keyof Runtime) =>
-        name === 'wallMs' ? () => this.commonMs() : runtime[name].bind(runtime),
-    });
-  }
-
   /** The common time minus the wall clock; undefined until enough clocks have been compared. */
   get correctionMs(): number | undefined {
     return this.#correctionAt(this.#reading());

@@ -16,7 +16,7 @@ export interface RecoveryStatus {
 }
 
 /** Corrupt records of which no replica has an intact copy. */
-export interface LostRecords {
+interface LostRecords {
   readonly count: number;
   readonly first: { readonly partitionId: string; readonly version: string }[];
 }

@@ -1,8 +1,9 @@
 // What the corruption sweep does not reach: restarts after a loss, large counts, emptied disks, gateways and tokens.
 
 import { once } from 'node:events';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { preferenceList } from '@mendlog/core';
 import { createGateway } from '@mendlog/node';
 import { expect, test } from 'vitest';
 import { lineOf } from '../../../storage/test/support/log-lines.js';
@@ -16,13 +17,20 @@ const PATIENCE = { timeout: 30_000 };
 const QUIET = { log: silentLog };
 
 const healthOf = (cluster: TestCluster) => cluster.node('n1').service.health();
-const historyOf = async (cluster: TestCluster) => (await cluster.withClient((client) => client.cluster.history())).incidents;
+const historyOf = async (cluster: TestCluster) =>
+  (await cluster.withClient((client) => client.cluster.history())).incidents;
 
 function append(cluster: TestCluster, records: number, name = 'app') {
-  return cluster.withClient((client) => client.partition(name).appendAll(counters(1, records).map(lineOf), { consistency: 'ALL' }));
+  return cluster.withClient((client) =>
+    client.partition(name).appendAll(counters(1, records).map(lineOf), { consistency: 'ALL' }),
+  );
 }
 
-async function restart(cluster: TestCluster, damage: (dataDir: string) => void = () => {}, ids = cluster.ids) {
+async function restart(
+  cluster: TestCluster,
+  damage: (dataDir: string) => void = () => {},
+  ids = cluster.ids,
+) {
   await cluster.stopAll();
   for (const id of ids) damage(cluster.dataDirOf(id));
   await cluster.startAll();
@@ -30,7 +38,9 @@ async function restart(cluster: TestCluster, damage: (dataDir: string) => void =
 }
 
 async function metric(cluster: TestCluster, name: string): Promise<number> {
-  return Number(new RegExp(`^${name}\\{.*} (.*)$`, 'm').exec(await cluster.node('n1').service.metrics())?.[1]);
+  return Number(
+    new RegExp(`^${name}\\{.*} (.*)$`, 'm').exec(await cluster.node('n1').service.metrics())?.[1],
+  );
 }
 
 function zeroFirstSegment(dataDir: string): void {
@@ -38,37 +48,60 @@ function zeroFirstSegment(dataDir: string): void {
   writeFileSync(path, readFileSync(path).fill(0));
 }
 
-test.each([1, 3])('loss: is counted once and exactly, and both it and its acknowledgement outlast restarts (nodes=%i)', async (nodes) => {
-  await using cluster = await TestCluster.start(nodes, QUIET);
-  await append(cluster, 10_000);
-  await restart(cluster, loseSegments);
-  const loss = { records: 10_000, isExact: true, nodes: cluster.ids, partitions: [{ fromId: 1, toId: 10_000 }] };
-  await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ losses: [loss] });
-  await restart(cluster);
-  const { status, losses } = await healthOf(cluster);
-  expect({ status, losses }).toMatchObject({ status: 'DEGRADED', losses: [loss] });
-  expect((await historyOf(cluster)).filter(({ kind }) => kind === 'corruption')).toMatchObject([{ status: 'lost', loss }]);
-  expect([await metric(cluster, 'mendlog_losses'), await metric(cluster, 'mendlog_lost_records')]).toEqual([1, 10_000]);
+test.each([1, 3])(
+  'loss: is counted once and exactly, and both it and its acknowledgement outlast restarts (nodes=%i)',
+  async (nodes) => {
+    await using cluster = await TestCluster.start(nodes, QUIET);
+    await append(cluster, 10_000);
+    await restart(cluster, loseSegments);
+    const loss = {
+      records: 10_000,
+      isExact: true,
+      nodes: cluster.ids,
+      partitions: [{ fromId: 1, toId: 10_000 }],
+    };
+    await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ losses: [loss] });
+    await restart(cluster);
+    const { status, losses } = await healthOf(cluster);
+    expect({ status, losses }).toMatchObject({ status: 'DEGRADED', losses: [loss] });
+    expect((await historyOf(cluster)).filter(({ kind }) => kind === 'corruption')).toMatchObject([
+      { status: 'lost', loss },
+    ]);
+    expect([await metric(cluster, 'mendlog_losses'), await metric(cluster, 'mendlog_lost_records')]).toEqual([
+      1, 10_000,
+    ]);
 
-  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls, replicationFactor: nodes });
-  const response = await fetch(`${gateway.urls[0]}/api/losses/${losses?.[0]?.id}/acknowledge`, { method: 'POST' });
-  expect(await response.json()).toMatchObject({ loss: { status: 'acknowledged' } });
-  await append(cluster, 1000);
-  await restart(cluster);
-  expect(await cluster.node('n1').service.verify({ deep: true })).toMatchObject({ isEqual: true });
-  expect(await metric(cluster, 'mendlog_losses')).toBe(0);
+    await using gateway = await createGateway({
+      listen: ['127.0.0.1:0'],
+      nodes: cluster.urls,
+      replicationFactor: nodes,
+    });
+    const response = await fetch(`${gateway.urls[0]}/api/losses/${losses?.[0]?.id}/acknowledge`, {
+      method: 'POST',
+    });
+    expect(await response.json()).toMatchObject({ loss: { status: 'acknowledged' } });
+    await append(cluster, 1000);
+    await restart(cluster);
+    expect(await cluster.node('n1').service.verify({ deep: true })).toMatchObject({ isEqual: true });
+    expect(await metric(cluster, 'mendlog_losses')).toBe(0);
 
-  await restart(cluster, loseSegments);
-  await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ losses: [{ records: 11_000 }] });
-});
+    await restart(cluster, loseSegments);
+    await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ losses: [{ records: 11_000 }] });
+  },
+);
 
-test.each([false, true])('loss: an application without a logger gets a process warning (worker=%s)', async (worker) => {
-  await using cluster = await TestCluster.start(1, { worker });
-  await append(cluster, 3);
-  const warning = once(process, 'warning');
-  await restart(cluster, (dataDir) => rmSync(join(dataDir, 'log/data.mdb')));
-  expect(await warning).toMatchObject([{ code: 'MENDLOG_DATA_LOSS', message: expect.stringContaining('3 records of app') }]);
-});
+test.each([false, true])(
+  'loss: an application without a logger gets a process warning (worker=%s)',
+  async (worker) => {
+    await using cluster = await TestCluster.start(1, { worker });
+    await append(cluster, 3);
+    const warning = once(process, 'warning');
+    await restart(cluster, (dataDir) => rmSync(join(dataDir, 'log/data.mdb')));
+    expect(await warning).toMatchObject([
+      { code: 'MENDLOG_DATA_LOSS', message: expect.stringContaining('3 records of app') },
+    ]);
+  },
+);
 
 test('loss: an emptied disk loses only the partition that had no other replica', async () => {
   await using cluster = await TestCluster.start(3, QUIET);
@@ -89,24 +122,78 @@ test('loss: an emptied disk loses only the partition that had no other replica',
   expect(await cluster.node('n1').service.verify({ partitionId: 'app' })).toMatchObject({ isEqual: true });
 });
 
+test('loss: a write at ANY whose hints are all corrupt is reported', async () => {
+  await using cluster = await TestCluster.start(2, { ...QUIET, replicationFactor: 1 });
+  const [owner = ''] = preferenceList('app', cluster.ids, 1).primaries;
+  const carriers = cluster.ids.filter((id) => id !== owner);
+  await cluster.stop(owner);
+  await cluster.withClient((client) =>
+    client.partition('app').append('only in a hint', { consistency: 'ANY' }),
+  );
+  await restart(
+    cluster,
+    (dataDir) => {
+      const path = join(dataDir, 'log/data.mdb');
+      writeFileSync(
+        path,
+        readFileSync(path, 'latin1').replaceAll('only in a hint', 'ONLY in a hint'),
+        'latin1',
+      );
+    },
+    carriers,
+  );
+  await expect
+    .poll(() => healthOf(cluster), PATIENCE)
+    .toMatchObject({ losses: [{ cause: 'corrupt hint', partitions: [{ partitionId: 'app' }] }] });
+});
+
+test('damage: a file that compaction has written is kept if the database knows only the one that it replaced', async () => {
+  await using cluster = await TestCluster.start(1, QUIET);
+  await append(cluster, 1000);
+  await restart(cluster, (dataDir) =>
+    renameSync(segmentPaths(dataDir)[0] ?? '', join(dataDir, 'log/0000000002.segment')),
+  );
+  await expect
+    .poll(() => healthOf(cluster), PATIENCE)
+    .toMatchObject({ losses: [{ setAside: [{ path: 'set-aside/files-1' }] }] });
+  await restart(cluster);
+  expect(readdirSync(join(cluster.dataDirOf('n1'), 'set-aside'))).toEqual(['files-1']);
+  expect(segmentPaths(join(cluster.dataDirOf('n1'), 'set-aside/files-1'))).toHaveLength(1);
+});
+
 test('loss: a corrupt record of losses is itself reported', async () => {
   await using cluster = await TestCluster.start(1, QUIET);
-  await restart(cluster, (dataDir) => writeFileSync(join(dataDir, 'losses.json'), '{"format":1,"entries":[]}'));
-  expect(await healthOf(cluster)).toMatchObject({ status: 'DEGRADED', losses: [{ cause: 'unreadable loss file' }] });
+  await restart(cluster, (dataDir) =>
+    writeFileSync(join(dataDir, 'losses.json'), '{"format":1,"entries":[]}'),
+  );
+  expect(await healthOf(cluster)).toMatchObject({
+    status: 'DEGRADED',
+    losses: [{ cause: 'unreadable loss file' }],
+  });
 });
 
 test('loss: a token sees only its own partitions, and needs `operate` to read bytes or acknowledge', async () => {
   await using cluster = await TestCluster.start(1, QUIET);
   for (const name of ['ann.app', 'bob.secret']) await append(cluster, 500, name);
-  const { token } = await cluster.withClient((client) => client.createToken('ann', { read: ['*'] }, { prefix: 'ann.' }));
+  const { token } = await cluster.withClient((client) =>
+    client.createToken('ann', { read: ['*'], prefix: 'ann.' }),
+  );
   await restart(cluster, loseSegments);
   await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ losses: [{ records: 1000 }] });
   const ann = cluster.client('n1', { token });
   const reports = [await ann.cluster.verify(), await ann.cluster.history(), await ann.health()];
   const loss = { records: 500, partitions: [{ partitionId: 'app' }] };
-  expect(reports).toMatchObject([{ isEqual: false, losses: [loss] }, { incidents: [{ loss }] }, { status: 'DEGRADED' }]);
+  expect(reports).toMatchObject([
+    { isEqual: false, losses: [loss] },
+    { incidents: [{ loss }] },
+    { status: 'DEGRADED' },
+  ]);
   expect(JSON.stringify(reports)).not.toMatch(/secret|ann\./);
-  for (const call of [() => ann.cluster.verify({ deep: true }), () => ann.cluster.losses(), () => ann.cluster.acknowledgeLoss('a')])
+  for (const call of [
+    () => ann.cluster.verify({ deep: true }),
+    () => ann.cluster.losses(),
+    () => ann.cluster.acknowledgeLoss('a'),
+  ])
     await expect(call()).rejects.toMatchObject({ code: 'FORBIDDEN' });
 });
 
@@ -115,14 +202,21 @@ test('damage: one finding has the whole file repaired without a scrub, and the h
   await append(cluster, 20_000);
   // A starting node reads the last record.
   await restart(cluster, zeroFirstSegment, ['n1']);
-  const replaced = async () => (await historyOf(cluster)).reduce((sum, { repairedBy }) => sum + repairedBy.replacement, 0);
+  const replaced = async () =>
+    (await historyOf(cluster)).reduce((sum, { repairedBy }) => sum + repairedBy.replacement, 0);
   await expect.poll(replaced, PATIENCE).toBe(20_000);
-  expect(await cluster.node('n1').service.verify({ deep: true })).toMatchObject({ isEqual: true, deep: { corruptRecords: 0 } });
+  expect(await cluster.node('n1').service.verify({ deep: true })).toMatchObject({
+    isEqual: true,
+    deep: { corruptRecords: 0 },
+  });
 });
 
 test.each([
   ['repaired its index', spoilIndex],
-  ['has been set aside. Every partition had an intact copy', (dataDir: string) => rmSync(join(dataDir, 'log/data.mdb'))],
+  [
+    'has been set aside. Every partition had an intact copy',
+    (dataDir: string) => rmSync(join(dataDir, 'log/data.mdb')),
+  ],
 ])('damage: the history says that a node "%s", and verification passes', async (words, damage) => {
   await using cluster = await TestCluster.start(3);
   await append(cluster, 10);
@@ -142,7 +236,10 @@ test('deep verification: finds and repairs what the hashes do not show', async (
   for (const corruptRecords of [1000, 0])
     expect(await admin.verify({ deep: true })).toMatchObject({ isEqual: true, deep: { corruptRecords } });
   await cluster.stop('n3');
-  expect(await admin.verify({ deep: true })).toMatchObject({ isEqual: false, nodes: [{ node: 'n3', problem: 'down' }] });
+  expect(await admin.verify({ deep: true })).toMatchObject({
+    isEqual: false,
+    nodes: [{ node: 'n3', problem: 'down' }],
+  });
 });
 
 test('deep verification: keeps to its rate, continues on any node or gateway, and only a few run at a time', async () => {
@@ -150,11 +247,13 @@ test('deep verification: keeps to its rate, continues on any node or gateway, an
   await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
   await append(cluster, 2000);
   const urls = [...gateway.urls, ...Object.values(cluster.urls)];
-  const call = async (turn: number, query: string) => (await fetch(`${urls[turn % urls.length]}/api/verify?deep=true&waitMs=0&${query}`)).json();
+  const call = async (turn: number, query: string) =>
+    (await fetch(`${urls[turn % urls.length]}/api/verify?deep=true&waitMs=0&${query}`)).json();
   const [startMs, rate] = [performance.now(), 200_000];
   let result = await call(0, `bytesPerSecondMax=${rate}`);
   expect(result).toMatchObject({ isEqual: false, next: expect.any(String), deep: { totalRecords: 6000 } });
-  for (let turn = 1; result.next !== undefined; turn++) result = await call(turn, `bytesPerSecondMax=${rate}&cursor=${result.next}`);
+  for (let turn = 1; result.next !== undefined; turn++)
+    result = await call(turn, `bytesPerSecondMax=${rate}&cursor=${result.next}`);
   expect(result).toMatchObject({ isEqual: true, deep: { records: 6000 } });
   expect(performance.now() - startMs).toBeGreaterThan((900 * result.deep.bytes) / 3 / rate);
 

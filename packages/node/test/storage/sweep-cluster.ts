@@ -39,7 +39,7 @@ export const PARTITIONS = Object.keys(EXPECTED);
 export const LATE_PARTITIONS = ['events', 'keys'];
 export const OLDER_IMAGES = ['first', 'second', 'running'];
 
-export function replicasOf(cluster: TestCluster, partition: string): Promise<string[]> {
+function replicasOf(cluster: TestCluster, partition: string): Promise<string[]> {
   return cluster.withClient(
     async (client) => (await client.cluster.proof({ partition })).partitions[0]?.replicas ?? [],
   );

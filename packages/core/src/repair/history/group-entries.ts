@@ -115,7 +115,7 @@ export function groupEntries(entries: readonly HistoryEntry[]): HistoryEntry[][]
   }
   for (const entry of ofKind(sorted, 'difference-found'))
     addTo(
-      groups.find((group) => group.explains(entry)),
+      groups.find((group) => group.explains(entry) && !group.entries.every(isShutdown)),
       entry,
     );
   return groups

@@ -43,7 +43,7 @@ export interface HeldPartition {
 }
 
 /** What decides whether the other replicas have the writes that a store is missing. */
-export interface LossEvidence {
+interface LossEvidence {
   /** All partitions of the store, if it was closed cleanly before the damage. */
   readonly held?: readonly HeldPartition[] | undefined;
   /** The founders of the cluster that a store belonged to before it was set aside. */

@@ -76,12 +76,13 @@ export class CorruptionRepair {
 
   /** Whether all damage is known, and what is left of it is lost or waits for a peer. */
   get isSettled(): boolean {
-    return (
-      !this.#hasSuspects &&
-      damagedBlocks(this.#options.store).every(
-        (block) => (this.#failureOf(block)?.state ?? 'missing') !== 'missing',
-      )
-    );
+    const isDecided = (block: DamagedBlock): boolean => {
+      const failed = this.#failureOf(block);
+      return failed?.state === 'peer unreached'
+        ? failed.atMs > this.#peerReturnedMs
+        : failed?.state === 'lost';
+    };
+    return !this.#hasSuspects && damagedBlocks(this.#options.store).every(isDecided);
   }
 
   /** Tries to repair the records that are known to be corrupt. Rejects only if the store cannot be read. */

@@ -1,8 +1,7 @@
 /** Records the states of this node by looking at its parts, which therefore need not know about the history. */
 
-import type { DiskTrouble } from '@mendlog/core';
-import { rangesOfBlocks } from '@mendlog/core/repair';
-import type { LossRecorder } from '../loss/loss-recorder.js';
+import type { DamagedBlock, DiskTrouble } from '@mendlog/core';
+import { type NodeLoss, rangesOfBlocks } from '@mendlog/core/repair';
 import type { DeliveryCounter } from './delivery-counter.js';
 import { type OutageParts, OutageWatcher } from './outage-watcher.js';
 
@@ -18,7 +17,7 @@ interface StateParts extends OutageParts {
   readonly recovery: OutageParts['recovery'] & { withoutVote(): { readonly partitions: number } | undefined };
   readonly disk: { readonly diskTrouble: DiskTrouble | undefined; readonly indexRepairs?: number };
   readonly antiEntropy: { readonly isPaused: boolean };
-  readonly losses: LossRecorder;
+  readonly losses: { open(): readonly NodeLoss[]; damaged(): readonly DamagedBlock[] };
 }
 
 export class StateWatcher {

@@ -215,7 +215,10 @@ export class LossRecorder implements LossWitness {
 }
 
 function reported({ evidence: _, accepted: __, ...loss }: LossEntry): NodeLoss {
-  return withFirstPartitions(loss);
+  if (loss.cause !== 'corrupt records' || loss.isExact) return withFirstPartitions(loss);
+  // The records that have been counted so far do not bound the others.
+  const partitions = loss.partitions.map((range) => ({ ...range, fromId: null, toId: null }));
+  return withFirstPartitions({ ...loss, partitions, fromMs: null, toMs: null });
 }
 
 function acknowledged(entry: LossEntry, closedMs: number): LossEntry {

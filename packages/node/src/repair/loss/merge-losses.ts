@@ -6,7 +6,7 @@ import { lossAdvice, lossSummary } from './loss-sentences.js';
 type ReportedLoss = NodeLoss & { readonly node: string };
 type Group = [ReportedLoss, ...ReportedLoss[]];
 
-export const LOSS_PARTITIONS_MAX = 1000;
+const LOSS_PARTITIONS_MAX = 1000;
 /** Losses of one cause that were closed within this time of each other count as one. */
 const NEAR_MS = 10_000;
 

@@ -128,7 +128,6 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
   const scrubber = new Scrubber({
     ...parts,
     ...settings.scrub,
-    runtime: clocks.commonRuntime,
     store: integrity,
   });
   const proofs = new ProofLedger({ ...parts, ledger });

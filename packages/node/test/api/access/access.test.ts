@@ -95,6 +95,8 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'antiEntropy.trigger': ['operate'],
   'antiEntropy.cancel': ['operate'],
   'healing.history': ['any'],
+  'healing.losses': ['observe', 'operate'],
+  'healing.acknowledgeLoss': ['operate'],
   'healing.links': ['observe', 'operate'],
   'healing.limit': ['observe', 'operate'],
   'healing.setLimit': ['operate'],

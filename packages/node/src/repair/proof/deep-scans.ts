@@ -2,10 +2,9 @@
  * This node's side of `verify --deep`: checks of its store that advance only while a caller waits for them. So a
  * caller that goes away stops the reading, and any node or gateway can continue a scan by its ID.
  */
-import { type CompleteStore, type IntegrityStep, MendlogError } from '@mendlog/core';
+import { type CheckScope, type CompleteStore, type IntegrityStep, MendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { ScanProgress, ScanRequest } from '../../protocol/proof-messages.js';
-import type { Scrubber } from '../scrubber.js';
 import { partitionFilter } from './partition-filter.js';
 
 interface ScanParts {
@@ -13,7 +12,7 @@ interface ScanParts {
   readonly runtime: Runtime;
   readonly store: CompleteStore;
   readonly diskMonitor: { readonly problem: string | undefined };
-  readonly scrubber: Pick<Scrubber, 'check'>;
+  readonly scrubber: { check(scope: CheckScope): Iterator<IntegrityStep> };
   readonly corruptRecords: { readonly isSettled: boolean };
 }
 

@@ -101,6 +101,8 @@ export class LossRecorder implements LossWitness {
 
   onPeerState({ node, votes, cluster }: Pick<HeartbeatRequest, 'node' | 'votes' | 'cluster'>): void {
     if (votes || !this.#parts.peers.voters.includes(node)) return;
+    // A recovery that has just ended did not overlap this one.
+    if (!this.#recovering.has(node)) this.update();
     this.#recovering.set(node, this.#recovering.get(node) === true || cluster?.isRestored === true);
   }
 

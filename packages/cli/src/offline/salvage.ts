@@ -33,6 +33,9 @@ export async function runSalvage(
       warn(
         `${join(to, 'unassigned')} has ${counted(report.unassigned.size, 'block')} of unknown partitions: their records are not verified, and may have been trimmed or replaced`,
       );
+    warn(
+      'import each file with mendlog import FILE --into NAME; if its partition was written to since, choose a new name, because IDs may have been used again',
+    );
     return 0;
   } finally {
     await target.close();

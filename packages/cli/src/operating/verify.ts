@@ -102,10 +102,12 @@ function warnIncomplete({ nodes, partitions, losses }: Verification): void {
 }
 
 function conclusionOf(
-  { isEqual, total, differing, uncompared, losses }: Verification,
+  { isEqual, total, differing, uncompared, losses, deep }: Verification,
   health: Health,
 ): string {
   const checked = `${counted(total, 'partition')} checked`;
+  if (isEqual && deep?.unreadableRecords)
+    return `${checked}: all replicas are equal, but together they have ${counted(deep.unreadableRecords, 'unreadable record')}, whose loss was acknowledged.`;
   if (isEqual)
     return total === 0 ? 'There are no partitions to verify.' : `${checked}: all replicas are equal.`;
   if (losses !== undefined && differing === 0)

@@ -38,6 +38,8 @@ const DeepProgressShape = z.object({
   bytes: z.int(),
   /** The records that were corrupt when they were read. Those of which a replica has an intact copy are replaced. */
   corruptRecords: z.int(),
+  /** The records that are still corrupt at the end, including those of an acknowledged loss. */
+  unreadableRecords: z.int(),
 });
 /** How far a deep verification has got. */
 export type DeepProgress = z.infer<typeof DeepProgressShape>;

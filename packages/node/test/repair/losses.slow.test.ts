@@ -82,7 +82,10 @@ test.each([1, 3])(
     expect(await response.json()).toMatchObject({ loss: { status: 'acknowledged' } });
     await append(cluster, 1000);
     await restart(cluster);
-    expect(await cluster.node('n1').service.verify({ deep: true })).toMatchObject({ isEqual: true });
+    expect(await cluster.node('n1').service.verify({ deep: true })).toMatchObject({
+      isEqual: true,
+      deep: { unreadableRecords: nodes * 10_000 },
+    });
     expect(await metric(cluster, 'mendlog_losses')).toBe(0);
 
     await restart(cluster, loseSegments);

@@ -250,6 +250,7 @@ export async function startNode<Server extends NodeServer>(
     await joinCluster(replica);
     if (mode === 'tokens' && !tokenSync.hasSynced && view.standing === 'member') await tokenSync.refresh();
     phase = 'running';
+    replica.losses.update();
     log.info('node listens', { node: options.id, url });
     if (isOpen)
       log.warn(

@@ -174,13 +174,12 @@ export class LossRecorder implements LossWitness {
       return entries;
     // A node that is catching up may still hold records that its peers have replaced.
     const isCurrent = recovery.isInSync && !peers.conditions.isBehind(self);
-    const isUnexplained = (place: string) => entries.every(({ places }) => !places.includes(place));
     return withCorruption(entries, {
       nowMs: clocks.commonMs(),
       damaged,
       lost: isCurrent ? damaged.filter((block) => corruptRecords.isLost(block)) : [],
       isChecking: (store.integrity?.suspectPartitions?.().length ?? 0) > 0,
-      identify: () => ({ id: this.#nextId(), places: this.#storage.places().filter(isUnexplained) }),
+      identify: () => ({ id: this.#nextId(), places: this.#storage.places() }),
     });
   }
 

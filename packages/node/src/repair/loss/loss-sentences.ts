@@ -38,7 +38,7 @@ export function lossAdvice({ id, cause, status, setAside }: LossFacts): string {
   const salvage = places && `, or run "mendlog salvage" on ${places} in the data directory`;
   const trim =
     cause === 'corrupt records'
-      ? ' Reads of these records fail until they are restored, overwritten or trimmed.'
+      ? ' If a segment file was removed, put it back and restart the node. Reads of these records fail until they are restored, overwritten or trimmed.'
       : '';
   return `Restore a backup${salvage}.${trim} To clear this report, run "mendlog losses acknowledge ${id}".`;
 }

@@ -2,7 +2,15 @@
  * This node's side of `verify --deep`: checks of its store that advance only while a caller waits for them. So a
  * caller that goes away stops the reading, and any node or gateway can continue a scan by its ID.
  */
-import { type CheckScope, type CompleteStore, type IntegrityStep, MendlogError } from '@mendlog/core';
+
+import {
+  type CheckScope,
+  type CompleteStore,
+  damagedBlocks,
+  type IntegrityStep,
+  MendlogError,
+} from '@mendlog/core';
+import { recordsIn } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { ScanProgress, ScanRequest } from '../../protocol/proof-messages.js';
 import { partitionFilter } from './partition-filter.js';
@@ -88,7 +96,14 @@ export class DeepScans {
     const totalRecords = store
       .partitions()
       .reduce((sum, { partition, records }) => sum + (includes(partition) ? records : 0), 0);
-    const progress = { isDone: false, records: 0, totalRecords, bytes: 0, corruptRecords: 0 };
+    const progress = {
+      isDone: false,
+      records: 0,
+      totalRecords,
+      bytes: 0,
+      corruptRecords: 0,
+      unreadableRecords: 0,
+    };
     const scan: Scan = { request, progress, phase: 'checkpoint', paidAtMs: nowMs, usedAtMs: nowMs };
     // On a full disk, the latest records are checked in memory.
     const read = (): void => {
@@ -105,8 +120,13 @@ export class DeepScans {
     if (scan.phase === 'checkpoint') return POLL_MS;
     if (scan.paidAtMs - nowMs >= 1) return scan.paidAtMs - nowMs;
     if (scan.phase === 'repairing') {
-      scan.progress.isDone = corruptRecords.isSettled;
-      return scan.progress.isDone ? 0 : POLL_MS;
+      if (!corruptRecords.isSettled) return POLL_MS;
+      const includes = partitionFilter(scan.request);
+      scan.progress.unreadableRecords = recordsIn(
+        damagedBlocks(store).filter(({ partition }) => includes(partition)),
+      );
+      scan.progress.isDone = true;
+      return 0;
     }
     if (store.integrity.isIndexCorrupt?.() === true) {
       if (nowMs - scan.paidAtMs < RELOAD_MS_MAX) return POLL_MS;

@@ -61,6 +61,7 @@ export async function verifyDeeply(
     totalRecords: Math.max(sum('totalRecords'), sum('records')),
     bytes: sum('bytes'),
     corruptRecords: sum('corruptRecords'),
+    unreadableRecords: sum('unreadableRecords'),
   };
   if (isUnfinished()) {
     const uncompared = { isEqual: false, total: 0, differing: 0, uncompared: 0, nodes: [], partitions: [] };

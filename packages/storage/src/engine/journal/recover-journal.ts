@@ -103,7 +103,7 @@ export function recoverJournal(files: Files, options: RecoveryOptions): Recovere
     );
     const isOutdated = isWhole && before.length === 0 && scans.every(({ broken }) => broken.length === 0);
     options.onLoss(
-      'the journal is damaged or missing: some of the last records may be lost',
+      `the journal is damaged or missing${isOutdated ? ', or data.mdb is outdated' : ''}: some of the last records may be lost`,
       hasGap || isCutShort ? { isOutdated, before, after } : undefined,
     );
   }

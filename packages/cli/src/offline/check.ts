@@ -26,7 +26,7 @@ export async function runCheck(
   }
   // Corrupt records are counted below, and damage that this opening has found is reported already.
   const earlier = node.store.losses.entries.filter(
-    (loss) => isOpenLoss(loss) && loss.cause !== 'corrupt records',
+    (loss) => isOpenLoss(loss) && loss.node === undefined && loss.cause !== 'corrupt records',
   );
   if (atOpening.length === 0)
     atOpening.push(

@@ -31,7 +31,7 @@ export async function runAcknowledge(
   process.stdout.write(`${options.json ? JSON.stringify(result) : safeText(result.loss.summary)}\n`);
   for (const { node, reason } of result.missing)
     process.stderr.write(
-      `${node} could not be asked (${reason}). If it has the same loss, it will report it.\n`,
+      `${node} could not be asked (${reason}). If it has the same corrupt records, it will report them.\n`,
     );
   return 0;
 }

@@ -76,8 +76,13 @@ export async function runChange(
   if (options.yes !== true) await confirm(signal);
   printStatus(await changeShowingProgress(client, request), options);
   const removed = [...(change.remove ?? []), ...(change.gone ?? [])];
-  if (removed.length > 0)
-    say(`removed ${removed.join(', ')}: stop the process, and delete its data directory`);
+  if (removed.length === 0) return 0;
+  const { losses = [] } = await client.health();
+  const hasOnlyCopy = losses.some(({ setAside }) => setAside.some(({ node }) => removed.includes(node)));
+  const next = hasOnlyCopy
+    ? 'but keep its data directory, which may have the only copy of records: see mendlog losses'
+    : 'and delete its data directory';
+  say(`removed ${removed.join(', ')}: stop the process, ${next}`);
   return 0;
 }
 

@@ -133,6 +133,7 @@ export { mergeEntries, withDepartures } from './history/merge-entries.js';
 export { counted, listed } from './history/phrases.js';
 export { rangesOfBlocks, recordsIn, unacknowledged, withCorruption } from './loss/corrupt-records.js';
 export { judgeMissingWrites, type RecoveredStore, withoutComplete } from './loss/judge-missing-writes.js';
+export { isSharedLoss, withPeerLosses } from './loss/loss-copies.js';
 export {
   type HeldPartition,
   isOpenLoss,

@@ -74,6 +74,8 @@ export interface Heartbeat extends HandshakeResponse, HistoryFields, FeatureFlag
   readonly hasPayloads?: true;
   /** The rate limit of healing, if it was changed at run time. */
   readonly healingRate?: RateOverride;
+  /** Changes with the losses that peers should copy. Absent if the node knows of none. */
+  readonly lossDigest?: string;
   /** Missing until repair is first paused. */
   readonly repairPause?: ClusterPause;
   /** The partitions whose repair is held, or that a peer still takes to be. Missing if there are none. */

@@ -51,7 +51,7 @@ export interface NodeTotals {
   /** Its disk reports no error, but hangs or is far slower than those of the other nodes. */
   readonly flushes?: 'stalled' | 'slow' | undefined;
   readonly steppedAside?: AsideReason | undefined;
-  /** The losses that await an operator. */
+  /** The losses that await an operator, and those that were just closed. */
   readonly losses?: readonly NodeLoss[] | undefined;
   /** The corrupt records that await their repair. */
   readonly corruptRecords?: number | undefined;

@@ -13,7 +13,7 @@ export interface ProofReport {
   readonly problem: ReplicaProblem | undefined;
   /** The partitions with corrupt or lost records, or with blocks in a damaged file that are not checked yet. */
   readonly corrupt: readonly string[];
-  /** The losses that await an operator. */
+  /** The losses that await an operator, and those that were just closed. */
   readonly losses?: readonly NodeLoss[];
   /** `nodes` are those that its divergence detector compares. */
   readonly matched?: (Matched & { readonly nodes: readonly string[] }) | undefined;

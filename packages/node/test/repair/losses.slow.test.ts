@@ -125,6 +125,33 @@ test('loss: an emptied disk loses only the partition that had no other replica',
   expect(await cluster.node('n1').service.verify({ partitionId: 'app' })).toMatchObject({ isEqual: true });
 });
 
+test.each(['emptied', 'down'])(
+  'loss: stays reported, and can be acknowledged, when the node that found it is %s',
+  async (fate) => {
+    await using cluster = await TestCluster.start(3, QUIET);
+    await cluster.stop('n1');
+    await cluster.withClient((client) => client.partition('app').append('on two disks'));
+    await cluster.stopAll();
+    for (const id of ['n2', 'n3']) rmSync(join(cluster.dataDirOf(id), 'log/data.mdb'));
+    for (const id of cluster.ids) await cluster.start(id);
+    await expect
+      .poll(async () => (await cluster.ask('n1', ({ peer }) => peer.healingEntries.query())).losses, PATIENCE)
+      .toHaveLength(2);
+    for (const id of fate === 'down' ? ['n3'] : ['n2', 'n3']) {
+      await cluster.stop(id);
+      if (fate === 'down') continue;
+      cluster.wipe(id);
+      await cluster.start(id);
+      await cluster.allSeen();
+    }
+    const { losses } = await healthOf(cluster);
+    expect(losses).toMatchObject([{ records: 1, nodes: ['n2', 'n3'] }]);
+    await cluster.withClient((client) => client.cluster.acknowledgeLoss(losses?.[0]?.id ?? ''));
+    if (fate === 'down') await cluster.start('n3');
+    await expect.poll(() => cluster.node('n3').service.verify(), PATIENCE).toMatchObject({ isEqual: true });
+  },
+);
+
 test('loss: a write at ANY whose hints are all corrupt is reported', async () => {
   await using cluster = await TestCluster.start(2, { ...QUIET, replicationFactor: 1 });
   const [owner = ''] = preferenceList('app', cluster.ids, 1).primaries;

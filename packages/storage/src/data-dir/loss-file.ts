@@ -28,7 +28,7 @@ export class LossFile implements LossStorage {
     this.#entries = read(dataDir);
     // An earlier release has set these aside, or the file was deleted.
     for (const place of this.places().filter(isWholeStore)) {
-      if (this.#entries.some(({ places }) => places.includes(place))) continue;
+      if (this.#entries.some(({ node, places }) => node === undefined && places.includes(place))) continue;
       const evidence = { founders: foundersOf(join(dataDir, place)) };
       this.#entries = withLossEntry(
         this.#entries,
@@ -50,7 +50,7 @@ export class LossFile implements LossStorage {
     // An operator has removed the earlier directory of that name.
     const others = this.#entries.map((entry) => ({
       ...entry,
-      places: entry.places.filter((place) => !finding.places?.includes(place)),
+      places: entry.places.filter((place) => entry.node !== undefined || !finding.places?.includes(place)),
     }));
     this.#entries = withLossEntry(others, entryOf(finding));
     writeDurably(join(this.#dataDir, LOSS_FILE), this.#text());

@@ -12,6 +12,7 @@ export const HeldPartitionsShape = z.array(
 
 export const LossEntryShape: z.ZodType<LossEntry> = z.object({
   id: z.string(),
+  node: z.string().optional(),
   cause: z.enum(LOSS_CAUSES),
   status: z.enum(LOSS_STATUSES),
   foundMs: z.number(),

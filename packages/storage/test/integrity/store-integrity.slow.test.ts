@@ -103,7 +103,7 @@ describe('integrity: verify', () => {
     expect(store.keyHoldings(asked, UNBOUNDED).frames).toEqual([bytes, sound, undefined]);
   });
 
-  test('integrity: the list of corrupt records is cleared on restart without losing data', async () => {
+  test('integrity: the list of corrupt records outlasts a restart', async () => {
     await using opened = new TestStore({ compresses: false });
     await fill(opened.store);
     const bytes = keyed(4 * 40 + 17, 'key 17');
@@ -114,8 +114,8 @@ describe('integrity: verify', () => {
     const listed = opened.store.list('keyed', EVERYTHING);
     await opened.reopen();
     const store = opened.store;
-    expect(store.integrity.damaged()).toEqual([]);
-    // The record is neither reported absent nor returned: a read detects the corruption.
+    expect(store.integrity.damaged()).toEqual(found);
+    // The record is neither reported absent nor returned.
     expect(store.list('keyed', EVERYTHING)).toEqual(listed);
     expect(store.readVersions('keyed', [version(177)], UNBOUNDED)).toEqual([]);
     expect(store.integrity.damaged()).toEqual(found);

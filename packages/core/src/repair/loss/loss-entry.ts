@@ -57,6 +57,8 @@ interface LossEvidence {
 /** A loss as one node reports it. */
 export interface NodeLoss {
   readonly id: string;
+  /** Set in a copy from a peer: the node that found the loss. */
+  readonly node?: string | undefined;
   readonly cause: LossCause;
   readonly status: LossStatus;
   readonly foundMs: number;

@@ -7,6 +7,7 @@ import type { ConnectionFaults } from '@mendlog/transport/connection-faults';
 import { tasksOf } from '@mendlog/transport/tasks';
 import { heldPartitions } from '../../common/held-partitions.js';
 import type { NodeTotals } from '../../protocol/node-status.js';
+import { mergeLosses } from '../../repair/loss/merge-losses.js';
 import type { Replica } from '../../replica/replica-lifecycle.js';
 import type { AdmissionControl } from '../overload/admission-control.js';
 import { coordinatedConsumers } from './coordinated-consumers.js';
@@ -74,7 +75,7 @@ export function metricSourcesOf(
     keyHeldPartitions: () => replica.retention.heldByKeys?.count ?? 0,
     consumers: () => coordinatedConsumers(replica),
     damagedRecords: () => recordsIn(replica.losses.damaged()),
-    losses: () => replica.losses.open(),
+    losses: () => mergeLosses([[self, replica.losses.open()]]),
     scrub: () => scrubber.counts,
     connectionFaults: () => faults.counts,
     clock: () => ({ aheadMs: clocks.aheadMs(self), behindMs: clocks.behindMs }),

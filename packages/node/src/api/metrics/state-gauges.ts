@@ -5,7 +5,7 @@
 
 import { DISK_TROUBLES, type DiskTrouble } from '@mendlog/core';
 import { ASIDE_REASONS, type AsideReason, type LinkCondition } from '@mendlog/core/cluster';
-import { type NodeLoss, recordsIn } from '@mendlog/core/repair';
+import { recordsIn } from '@mendlog/core/repair';
 import type { TaskSupervisor } from '@mendlog/transport/tasks';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { ConsumerState } from '../../protocol/consumer-messages.js';
@@ -45,7 +45,7 @@ export interface MetricSources {
   oldestProofMs(kind: 'verified' | 'scrubbed'): number;
   damagedRecords(): number;
   /** The losses that await an operator. */
-  losses(): readonly NodeLoss[];
+  losses(): readonly { readonly records: number }[];
   cachedTrees(): number;
   /** Partitions in which retention is waiting for a consumer. */
   heldPartitions(): number;
@@ -200,7 +200,7 @@ export function registerStateGauges(registry: Registry, sources: MetricSources):
   gauge(
     'mendlog_lost_records',
     'Records that are known to be in unacknowledged losses; each replica counts them',
-    () => recordsIn(sources.losses().flatMap(({ partitions }) => partitions)),
+    () => recordsIn(sources.losses()),
   );
   const counter = (name: string, help: string, value: () => number): Counter =>
     new Counter({

@@ -2,9 +2,11 @@
  * Keeps this node's record of losses (core's loss-entry.ts) current, saves it, and warns of each loss once per process.
  * Every report updates the record first, so none can fall between the end of a recovery and its verdict.
  */
+import { createHash } from 'node:crypto';
 import { type DamagedBlock, damagedBlocks, messageOf } from '@mendlog/core';
 import {
   isOpenLoss,
+  isSharedLoss,
   judgeMissingWrites,
   type LossEntry,
   type LossStorage,
@@ -14,6 +16,7 @@ import {
   withCorruption,
   withLossEntry,
   withoutComplete,
+  withPeerLosses,
 } from '@mendlog/core/repair';
 import { DATA_LOSS_WARNING, type Log } from '../../common/log.js';
 import type { Peers } from '../../peers/peers.js';
@@ -30,6 +33,9 @@ interface LossParts extends RecoveredParts {
   readonly lossStorage?: LossStorage | undefined;
   readonly log: Log;
 }
+
+/** Live peers have closed their copies of a loss well within this time. */
+const SPREAD_MS = 10_000;
 
 export class LossRecorder implements LossWitness {
   readonly #parts: LossParts;
@@ -64,6 +70,29 @@ export class LossRecorder implements LossWitness {
     return this.#storage.entries.filter(({ status }) => status === 'lost').map(reported);
   }
 
+  /** The open losses, and those closed so recently that a peer may still report its copy as open. */
+  recent(): NodeLoss[] {
+    const sinceMs = this.#parts.clocks.commonMs() - SPREAD_MS;
+    this.update();
+    return this.#storage.entries
+      .filter(({ status, closedMs = 0 }) => status === 'lost' || closedMs > sinceMs)
+      .map(reported);
+  }
+
+  /** For heartbeats. Undefined if there is nothing for peers to copy. */
+  digest(): string | undefined {
+    if (this.#parts.recovery.isInSync && this.#storage.entries.some(({ status }) => status === 'recovering'))
+      this.update();
+    const states = this.#storage.entries.filter(isSharedLoss).map(({ id, status }) => `${id} ${status}`);
+    return states.length === 0
+      ? undefined
+      : createHash('sha256').update(states.join()).digest('base64url').slice(0, 12);
+  }
+
+  adopt(peer: string, losses: readonly NodeLoss[]): void {
+    if (!this.#isClosed) this.#change(withPeerLosses(this.#storage.entries, peer, losses));
+  }
+
   /** The damaged blocks, without those whose loss an operator has acknowledged. */
   damaged(): DamagedBlock[] {
     return unacknowledged(this.#storage.entries, damagedBlocks(this.#parts.store));
@@ -94,7 +123,10 @@ export class LossRecorder implements LossWitness {
     const isKnown = this.#storage.entries.some(
       (entry) =>
         entry.status === 'recovering' ||
-        (cause === 'replaced store' && entry.cause === 'damaged store' && entry.status === 'lost'),
+        (cause === 'replaced store' &&
+          entry.cause === 'damaged store' &&
+          entry.status === 'lost' &&
+          entry.node === undefined),
     );
     if (!isJoining && !isKnown) this.add({ cause });
   }
@@ -135,7 +167,7 @@ export class LossRecorder implements LossWitness {
         // Replacing a disk is routine, and the history has its recovery.
         return verdict.status === 'repaired' && verdict.cause === 'replaced store' ? [] : verdict;
       }
-      if (entry.status !== 'lost') return entry;
+      if (entry.status !== 'lost' || entry.node !== undefined) return entry;
       const current = { ...entry, places: entry.places.filter((place) => places.includes(place)) };
       // Removing a store that was set aside is another way to acknowledge its loss.
       if (entry.cause === 'damaged store' && current.places.length < entry.places.length)
@@ -191,7 +223,7 @@ export class LossRecorder implements LossWitness {
     const news = lost.filter(({ id }) => !this.#warned.has(id));
     this.#warned = new Set(lost.map(({ id }) => id));
     for (const entry of news) {
-      const { summary, advice } = lossOfGroup([{ ...entry, node: this.#parts.self }]);
+      const { summary, advice } = lossOfGroup([{ ...entry, node: entry.node ?? this.#parts.self }]);
       this.#parts.log.warn('data is lost', { code: DATA_LOSS_WARNING, what: `${summary} ${advice}` });
     }
   }

@@ -10,12 +10,13 @@ export function lossTotals(parts: {
   readonly losses: LossRecorder;
   readonly corruptRecords: { isLost(block: DamagedBlock): boolean };
 }): Pick<NodeTotals, 'losses' | 'lostRecords' | 'lostStores' | 'corruptRecords'> {
-  const [losses, damaged] = [parts.losses.open(), parts.losses.damaged()];
-  const count = recordsIn(losses.find(({ cause }) => cause === 'corrupt records')?.partitions ?? []);
+  const [losses, damaged] = [parts.losses.recent(), parts.losses.damaged()];
+  const own = losses.filter(({ status, node }) => status === 'lost' && node === undefined);
+  const count = recordsIn(own.find(({ cause }) => cause === 'corrupt records')?.partitions ?? []);
   const confirmed = damaged.filter((block) => parts.corruptRecords.isLost(block));
   // After a restart, the replicas have yet to confirm which blocks the saved loss is in.
   const named = confirmed.length > 0 ? confirmed : damaged;
-  const lostStores = losses.flatMap(({ cause, places }) => (cause === 'damaged store' ? places : []));
+  const lostStores = own.flatMap(({ cause, places }) => (cause === 'damaged store' ? places : []));
   return {
     lostRecords: count > 0 ? { count, first: firstRecords(named) } : undefined,
     lostStores: lostStores.length > 0 ? lostStores : undefined,

@@ -12,7 +12,15 @@ const NEAR_MS = 10_000;
 
 /** The reports that belong to each loss, oldest first. A loss has the ID of its last report. */
 export function groupLosses(byNode: Iterable<readonly [string, readonly NodeLoss[] | undefined]>): Group[] {
-  const reports = [...byNode].flatMap(([node, losses = []]) => losses.map((loss) => ({ ...loss, node })));
+  const all = [...byNode].flatMap(([reporter, losses = []]) => losses.map((loss) => ({ reporter, loss })));
+  // Of the copies of a report, a closed one counts, and otherwise the original.
+  const rank = (loss: NodeLoss): number => (isOpenLoss(loss) ? 0 : 2) + (loss.node === undefined ? 1 : 0);
+  const byId = new Map(
+    all
+      .sort((a, b) => rank(a.loss) - rank(b.loss))
+      .map(({ reporter, loss }) => [loss.id, { ...loss, node: loss.node ?? reporter }]),
+  );
+  const reports = [...byId.values()];
   const groups: Group[] = [];
   for (const report of reports.sort((a, b) => a.foundMs - b.foundMs || (a.id < b.id ? -1 : 1))) {
     const group = groups.find(
@@ -26,6 +34,10 @@ export function groupLosses(byNode: Iterable<readonly [string, readonly NodeLoss
 
 export function mergeLosses(byNode: Parameters<typeof groupLosses>[0]): Loss[] {
   return groupLosses(byNode).map(lossOfGroup);
+}
+
+export function unacknowledgedLosses(byNode: Parameters<typeof groupLosses>[0]): Loss[] {
+  return mergeLosses(byNode).filter(({ status }) => status === 'lost');
 }
 
 export function lossOfGroup(group: Group): Loss {

@@ -47,12 +47,14 @@ export class ProofExchange {
 
   ownReport(): ProofReport {
     const { peers, proofs, detector, scrubber, store, diskMonitor, recovery } = this.#parts;
-    const losses = this.#parts.losses.open();
+    const losses = this.#parts.losses.recent();
     const corrupt = [
       ...new Set([
         ...this.#parts.losses.damaged().map(({ partition }) => partition),
         ...(store.integrity.suspectPartitions?.() ?? []),
-        ...losses.flatMap(({ partitions }) => partitions.map(({ partitionId }) => partitionId)),
+        ...losses
+          .filter(({ status }) => status === 'lost')
+          .flatMap(({ partitions }) => partitions.map(({ partitionId }) => partitionId)),
       ]),
     ];
     return {

@@ -9,7 +9,7 @@ import type { Placement } from '../../peers/placement.js';
 import type { ReplicationMetrics } from '../../ports/metrics.js';
 import type { Loss } from '../../protocol/loss-messages.js';
 import type { ReplicaProblem, Verification } from '../../protocol/proof-messages.js';
-import { lossWithin, mergeLosses } from '../loss/merge-losses.js';
+import { lossWithin, unacknowledgedLosses } from '../loss/merge-losses.js';
 import { type Effort, findGaps, summariesFor } from './find-gaps.js';
 import { OutdatedRecords } from './outdated-records.js';
 import { PartitionCheck } from './partition-check.js';
@@ -165,7 +165,7 @@ export class Verifier {
       readers.failed.get(node) ??
       reports.get(node)?.problem ??
       (selection.unread?.includes(node) ? 'unresponsive' : undefined);
-    const losses = mergeLosses([...reports].map(([node, report]) => [node, report.losses])).flatMap(
+    const losses = unacknowledgedLosses([...reports].map(([node, report]) => [node, report.losses])).flatMap(
       (loss) => lossWithin(loss, (name) => (selection.includes(name) ? name : undefined)) ?? [],
     );
 

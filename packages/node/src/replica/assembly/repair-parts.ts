@@ -15,6 +15,7 @@ import { hintDelivery } from '../../repair/hints/hint-delivery.js';
 import { HintRedirect } from '../../repair/hints/hint-redirect.js';
 import { HintedHandoff } from '../../repair/hints/hinted-handoff.js';
 import { recordCorruptHint } from '../../repair/loss/corrupt-hint.js';
+import { followPeerLosses } from '../../repair/loss/follow-peer-losses.js';
 import { LossRecorder } from '../../repair/loss/loss-recorder.js';
 import { createMerkleService, type MerkleService } from '../../repair/merkle-view/merkle-service.js';
 import { MerkleTrees } from '../../repair/merkle-view/merkle-trees.js';
@@ -69,6 +70,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
   });
   const losses = new LossRecorder({ ...parts, corruptRecords });
   if (parts.historyChecks !== undefined) parts.historyChecks.witness = losses;
+  followPeerLosses(parts, losses);
   const purges = new PurgeAdoption({
     ...parts,
     transfers,

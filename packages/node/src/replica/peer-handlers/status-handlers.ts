@@ -60,6 +60,7 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
         request === undefined
           ? { ...recovery.greeting, knows: 'another' as const }
           : recovery.onHandshakeRequest(request.node, request);
+      const lossDigest = replica.losses.digest();
       return {
         node: nodeId,
         catalog: catalog.digest,
@@ -73,6 +74,7 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
         ...OWN_FEATURES,
         hasFingerprints: fingerprints !== undefined,
         hintsFor: hints.targets,
+        ...(lossDigest !== undefined && { lossDigest }),
         ...(rate.override && { healingRate: rate.override }),
         ...repairPause.announcement,
         ...(hints.hasPayloads && { hasPayloads: true }),

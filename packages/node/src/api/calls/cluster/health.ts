@@ -7,7 +7,7 @@ import type { Peers } from '../../../peers/peers.js';
 import type { Placement } from '../../../peers/placement.js';
 import type { Loss } from '../../../protocol/loss-messages.js';
 import type { NodeTotals } from '../../../protocol/node-status.js';
-import { mergeLosses } from '../../../repair/loss/merge-losses.js';
+import { unacknowledgedLosses } from '../../../repair/loss/merge-losses.js';
 import { failingTasksIn } from './failing-tasks.js';
 
 interface NodeHealth extends Partial<NodeTotals> {
@@ -84,7 +84,7 @@ export async function healthOf({
       // The node cannot read its store.
       (failingTasks !== undefined && records === undefined),
   );
-  const losses = mergeLosses(nodes.map((node) => [node.id, node.losses]));
+  const losses = unacknowledgedLosses(nodes.map((node) => [node.id, node.losses]));
   const isHealthy =
     losses.length === 0 &&
     nodes.every(({ lostStores, corruptRecords }) => (lostStores ?? corruptRecords) === undefined) &&

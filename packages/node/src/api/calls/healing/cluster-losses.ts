@@ -18,12 +18,16 @@ export function clusterLosses(
     );
     for (const [node, { losses }] of responses)
       if (losses === undefined) missing.push({ node, reason: 'earlier release' });
-    return { groups: groupLosses([...responses].map(([node, { losses }]) => [node, losses])), missing };
+    return {
+      groups: groupLosses([...responses].map(([node, { losses }]) => [node, losses])),
+      missing,
+      responses,
+    };
   };
   const groupWith = async (id: string) => {
-    const { groups, missing } = await gather();
+    const { groups, missing, responses } = await gather();
     const group = groups.find((reports) => reports.some((report) => report.id === id));
-    if (group !== undefined) return { group, missing };
+    if (group !== undefined) return { group, missing, responses };
     const absent =
       missing.length === 0 ? '' : `, but ${missing.map(({ node }) => node).join(', ')} could not be asked`;
     throw new MendlogError('NOT_FOUND', `there is no loss ${id}${absent}: see mendlog losses`);
@@ -47,7 +51,7 @@ export function clusterLosses(
       return { losses: groups.map(lossOfGroup).reverse(), missing };
     },
     async acknowledgeLoss({ id }) {
-      const { group, missing } = await groupWith(id);
+      const { group, missing, responses } = await groupWith(id);
       if (group[0].status === 'recovering')
         throw new MendlogError(
           'UNAVAILABLE',
@@ -56,7 +60,9 @@ export function clusterLosses(
       // The report with the given ID comes last, so that repeating a call that has failed finds the others.
       const atMs = clocks.commonMs();
       for (const report of group.toSorted((a, b) => Number(a.id === id) - Number(b.id === id)))
-        await acknowledgeOn(report.node, { id: report.id, atMs });
+        for (const [node, { losses }] of responses)
+          if (losses?.some((held) => held.id === report.id))
+            await acknowledgeOn(node, { id: report.id, atMs });
       return { loss: lossOfGroup((await groupWith(id)).group), missing };
     },
   };

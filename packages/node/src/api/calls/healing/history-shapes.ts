@@ -67,7 +67,7 @@ export type Losses = z.infer<typeof LossesShape>;
 
 export const AcknowledgedShape = z.object({
   loss: LossShape,
-  /** The nodes that could not be asked. If one has the same loss, it reports that when it returns. */
+  /** The nodes that could not be asked. If one has the same corrupt records, it reports them when it returns. */
   missing: Missing,
 });
 /** A loss that an operator has just acknowledged. */

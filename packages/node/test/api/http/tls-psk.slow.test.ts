@@ -51,6 +51,8 @@ beforeAll(async () => {
     },
   });
   neighbour = new Neighbour(node.url);
+  // Otherwise the first test can keep it from finishing its handshake in the 300 ms that it has.
+  await neighbour.continues();
 });
 
 afterAll(async () => {

@@ -35,6 +35,19 @@ async function queueJob(url: string): Promise<string> {
   return JSON.parse(await response.text()).jobIds[0];
 }
 
+/** A node reports a loss if it cannot read its record of them. */
+async function causeLoss(nodes: Nodes, folder: string): Promise<string> {
+  await nodes.end('node3');
+  writeFileSync(join(folder, 'node3/losses.json'), '');
+  await nodes.startAlone('node3');
+  const healthOf = async (url: string) => JSON.parse(await (await fetch(`${url}/api/health`)).text());
+  for (const url of Object.values(nodes.urls))
+    await expect
+      .poll(() => healthOf(url), { timeout: 30_000 })
+      .toMatchObject({ losses: [{}], nodes: Array(3).fill({ status: 'UP' }) });
+  return (await healthOf(nodes.urls.node2)).losses[0].id;
+}
+
 test('help: a group lists the options of its default command, and its other commands do not', () => {
   const program = new Command('mendlog');
   addClusterCommands(program);
@@ -67,7 +80,9 @@ test(
     // Commands that follow a partition exit only on Ctrl-C.
     for (const example of examples.flat().filter((line) => !line.includes(' -f '))) {
       const jobId = example.includes('jobs cancel') ? await queueJob(nodes.urls.node1) : '';
+      const lossId = example.includes('losses acknowledge') ? await causeLoss(nodes, folder.path) : '';
       const line = example
+        .replace(/(?<=losses acknowledge ).*/, lossId)
         .replace('http://127.0.0.1:8080', nodes.urls.node1)
         .replace(/(?<=jobs cancel ).*/, jobId);
       const script = `set -euo pipefail; mendlog() { '${process.execPath}' '${MAIN}' "$@"; }\n${line}`;

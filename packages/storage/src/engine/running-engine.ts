@@ -82,6 +82,8 @@ export class RunningEngine {
           recountStale(state, partition);
           if (partition.corrupt.isEmpty) state.damaged.delete(partition);
         }
+        const remembered = state.documents.corrupt;
+        if (state.damaged.size === 0 && remembered.get('all') !== undefined) remembered.delete('all');
         checkpointer.runIfDue();
         // Finds out whether the disk has recovered, even if nothing else is written.
         if (this.queue.isRefused && this.queue.isIdle) this.queue.submit(NO_CHANGE).catch(() => {});

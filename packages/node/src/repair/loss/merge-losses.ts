@@ -53,6 +53,12 @@ export function lossOfGroup(group: Group): Loss {
       toId: boundOf(Math.max, [known.toId, range.toId]),
     });
   }
+  // A node that does not know what it has lost may have had later records than the others.
+  for (const { partitions } of group.filter(({ hasMorePartitions }) => hasMorePartitions)) {
+    const listed = new Set(partitions.map(({ partitionId }) => partitionId));
+    for (const [name, range] of ranges)
+      if (!listed.has(name)) ranges.set(name, { ...range, fromId: null, toId: null });
+  }
   return described(
     withFirstPartitions({
       id: group.at(-1)?.id ?? id,

@@ -1,6 +1,9 @@
 /**
  * A replica that missed an overwrite or a deletion still holds the key's old record. In the listings, the others seem
  * to lack that one. This looks up the keys, and counts each such record against the replica that holds it.
+ *
+ * A record that two replicas both hold and cannot read seems to differ too, if only one of them still knows its hash.
+ * Neither lacks it: they report it as corrupt.
  */
 import { compareClaims, formatVersion, frameKey, frameVersion, LIMITS, type Version } from '@mendlog/core';
 import { type Gap, partOfGap, versionsInGap } from '@mendlog/core/repair';
@@ -18,15 +21,42 @@ export class OutdatedRecords {
     this.#readers = readers;
   }
 
-  /** A check that has gaps still has some afterwards. */
+  /** A check that has gaps still has some afterwards, unless all are of such corrupt records. */
   async reassign(check: PartitionCheck): Promise<void> {
     for (const heldBy of check.replicas)
       for (const missingOn of check.replicas) {
         const hasMore = (check.recordsOn(heldBy) ?? 0) > (check.recordsOn(missingOn) ?? 0);
         // The common case: the other replica is only behind.
         if (hasMore && !check.gaps.flat().some(between(missingOn, heldBy))) continue;
+        if (heldBy < missingOn) await this.#dropCorrupt(check, heldBy, missingOn);
         await this.#reassignBetween(check, heldBy, missingOn);
       }
+  }
+
+  async #dropCorrupt(check: PartitionCheck, one: string, other: string): Promise<void> {
+    const ofOther = new Set(versionsOf(check, other, one).map(formatVersion));
+    if (ofOther.size === 0) return;
+    let versions = versionsOf(check, one, other).filter((version) => ofOther.has(formatVersion(version)));
+    for (const node of [one, other]) versions = await this.#unreadableOn(node, check.partition, versions);
+    if (versions.length === 0) return;
+    const corrupt = new Set(versions.map(formatVersion));
+    const rest = (gap: Gap): Gap[] =>
+      between(one, other)(gap) || between(other, one)(gap)
+        ? partOfGap(gap, (version) => !corrupt.has(formatVersion(version)))
+        : [gap];
+    check.gaps = check.gaps.map((gaps) => gaps.flatMap(rest)).filter((gaps) => gaps.length > 0);
+  }
+
+  async #unreadableOn(node: string, partition: string, versions: readonly Version[]): Promise<Version[]> {
+    const [readers, found]: [ReplicaReaders, Version[]] = [this.#readers, []];
+    for (let at = 0; at < versions.length && this.#pages++ < PAGES_MAX; ) {
+      const wanted = versions.slice(at, at + LIMITS.rangesMax);
+      const [page] = (await readers.fromEach([node], () => readers.frames(node, partition, wanted))).values();
+      if (page === undefined) break;
+      found.push(...page.unread);
+      at += page.reached;
+    }
+    return found;
   }
 
   async #reassignBetween(check: PartitionCheck, heldBy: string, missingOn: string): Promise<void> {

@@ -125,13 +125,13 @@ export class ReplicaReaders {
     node: string,
     partition: string,
     versions: Version[],
-  ): Promise<{ frames: readonly Uint8Array[]; reached: number }> {
+  ): Promise<{ frames: readonly Uint8Array[]; unread: readonly Version[]; reached: number }> {
     const response = await this.remote(node)?.frames.query(
       { partition, versions, bytesMax: FRAMES_BYTES_MAX },
       BULK,
     );
     if (response === undefined) return framesOf(this.#parts.store, partition, versions, FRAMES_BYTES_MAX);
-    return { frames: decodeItems(response.packed), reached: response.reached };
+    return { frames: decodeItems(response.packed), unread: response.unread, reached: response.reached };
   }
 
   async keyStates(node: string, partition: string, keys: RecordKey[]): Promise<KeyState[]> {

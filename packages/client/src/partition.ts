@@ -147,7 +147,11 @@ export class Partition<T, Input = never> {
     return promised(options, () => {
       checkNames('append', options, OPTION_NAMES.append);
       const { batcher, codec, ordered, pending, pool } = this.#options;
-      if (pool.isReady) batcher.checkCapacity(this.name);
+      try {
+        if (pool.isReady) batcher.checkCapacity(this.name);
+      } catch (thrown) {
+        return pool.rejectLater(thrown);
+      }
       const bytes = encoded(codec, value);
       checkAppend(options);
       const { idempotencyKey: key } = options;
@@ -161,7 +165,9 @@ export class Partition<T, Input = never> {
       if (options.idempotent === false) return this.#write(draftOf({ value: bytes }), this.#how(options));
       if (options.pipeline === 'ordered') {
         pending.expectOpen();
-        return pending.track(ordered.append(this.name, Buffer.from(bytes), this.#how(options)));
+        return pending.track(
+          ordered.append(this.name, Buffer.from(bytes), this.#how(options)).catch(pool.rejectLater),
+        );
       }
       const how = this.#how(options, this.#retriedHow);
       return this.#whenReady(bytes, (value) =>

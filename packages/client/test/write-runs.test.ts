@@ -72,6 +72,7 @@ function setUp() {
     runtime,
     pick,
     pickOther: () => b,
+    rejectLater: (thrown: unknown) => Promise.reject(thrown),
     isTripped: ({ isTripped }: typeof a) => isTripped,
     recordOutcome() {},
     expectUsable() {},

@@ -108,6 +108,7 @@ export class NodePool {
   #ready: Promise<void> | undefined;
   #replacementTimer: Timer | undefined;
   #seedRoutes: SeedRoutes | undefined;
+  #nextIteration: Promise<void> | undefined;
   #closed = false;
 
   constructor(
@@ -176,11 +177,29 @@ export class NodePool {
 
   /** Resolves once the cluster layout is known. Rejects with UNREACHABLE if no node responds in time. */
   async ready(): Promise<void> {
-    if (this.#layout !== undefined) return;
+    // Without a connection, the call that follows fails unsent: see rejectLater().
+    if (this.#layout !== undefined)
+      return this.#anyOpen() === undefined ? this.#yieldToEventLoop() : undefined;
     this.#ready ??= this.#learnLayout().finally(() => {
       this.#ready = undefined;
     });
     await this.#ready;
+  }
+
+  /**
+   * Rejects in the next event-loop iteration, for a call that may have failed without any I/O. Otherwise a caller
+   * that retries in a loop would block the event loop, and no connection could open and no queue could drain.
+   */
+  readonly rejectLater = (thrown: unknown): Promise<never> =>
+    this.#yieldToEventLoop().then(() => {
+      throw thrown;
+    });
+
+  #yieldToEventLoop(): Promise<void> {
+    this.#nextIteration ??= this.runtime.nextIteration().then(() => {
+      this.#nextIteration = undefined;
+    });
+    return this.#nextIteration;
   }
 
   /** Throws CLOSED. */
@@ -303,7 +322,7 @@ export class NodePool {
         this.recordOutcome({ connection, error });
         tried.push(connection);
         const next = mayRepeat(error) ? this.pickForRetry(partition, tried, error) : undefined;
-        if (next === undefined) throw thrown;
+        if (next === undefined) return await this.rejectLater(thrown);
         connection = next;
       }
     }

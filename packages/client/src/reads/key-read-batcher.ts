@@ -61,10 +61,14 @@ export class KeyReadBatcher {
       partition,
       (span) =>
         new Promise((resolve, reject) => {
-          this.#enqueue(
-            { partition, key, level, deadlineMs: 0, span, resolve, reject },
-            this.#pool.pick(partition),
-          );
+          try {
+            this.#enqueue(
+              { partition, key, level, deadlineMs: 0, span, resolve, reject },
+              this.#pool.pick(partition),
+            );
+          } catch (thrown) {
+            resolve(this.#pool.rejectLater(thrown));
+          }
         }),
     );
   }

@@ -221,7 +221,9 @@ export class Searches {
           ),
       );
       await this.#connected;
-      return await onAnyNode(pool.peek(name), (tried) => pool.pickOther(name, tried), sendTo);
+      return await onAnyNode(pool.peek(name), (tried) => pool.pickOther(name, tried), sendTo).catch(
+        pool.rejectLater,
+      );
     });
   }
 }

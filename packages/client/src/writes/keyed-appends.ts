@@ -41,7 +41,9 @@ export class KeyedAppends {
   async append(append: KeyedAppend): Promise<WriteResult> {
     const bytes = APPEND_BYTES + append.value.length;
     if (this.#bytes + bytes > LIMITS.writeQueueBytesMax)
-      throw new MendlogError('OVERLOADED', 'too many appends are waiting; await some before you send more');
+      return await this.#pool.rejectLater(
+        new MendlogError('OVERLOADED', 'too many appends are waiting; await some before you send more'),
+      );
     this.#bytes += bytes;
     try {
       if (this.#inFlight < IN_FLIGHT_MAX) this.#inFlight++;

@@ -111,7 +111,7 @@ export class WriteBatcher {
       this.#schedule();
       return result;
     } catch (thrown) {
-      return Promise.reject(thrown);
+      return this.#pool.rejectLater(thrown);
     }
   }
 

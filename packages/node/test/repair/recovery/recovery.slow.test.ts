@@ -72,8 +72,18 @@ test.concurrent.each([false, true])(
     });
     await cluster.restore('backup', 'n1');
     await cluster.start('n1');
-    await eventually(
+    const { losses = [] } = await eventually(
       { for: 'the intact copy to spread' },
+      () => cluster.node('n2').service.health(),
+      ({ nodes, losses = [] }) =>
+        nodes.every(({ status, lostRecords }) => status === 'UP' && !lostRecords) &&
+        losses.every(({ cause }) => cause === 'replaced store'),
+    );
+    // Nothing can show that the two wiped nodes had no writes of their own.
+    expect(losses).not.toEqual([]);
+    for (const { id } of losses) await cluster.withClient((client) => client.cluster.acknowledgeLoss(id));
+    await eventually(
+      { for: 'the cluster to be healthy' },
       () => cluster.node('n2').service.health(),
       ({ status }) => status === 'UP',
     );

@@ -21,8 +21,17 @@ import {
 } from './messages.js';
 import type { Outcome, OutgoingCall, SendCall, SentCall } from './outgoing-call.js';
 import { type PendingCall, PendingCalls } from './pending-calls.js';
-import { CONDITION_ID, DRAINED_CLOSE_CODE, LINK_PROTOCOL, NOTICE_ID, traceContextIn } from './protocol.js';
+import {
+  CLOCK_ID,
+  CONDITION_ID,
+  DRAINED_CLOSE_CODE,
+  hasLanes,
+  hasSendTimes,
+  NOTICE_ID,
+  traceContextIn,
+} from './protocol.js';
 import type { Timer } from './runtime.js';
+import { ServerClock } from './server-clock.js';
 import { SilenceDetector } from './silence-detector.js';
 import type { Dial, Lane, MessageSocket, NetworkPorts } from './socket.js';
 import { systemNetwork } from './websocket.js';
@@ -86,6 +95,8 @@ export class Connection<Calls extends object> {
   #socket: MessageSocket | undefined;
   /** The same object, if the protocol has lanes. */
   #link: Link | undefined;
+  /** Set if the protocol has send times. */
+  #serverClock: ServerClock | undefined;
   #aside: string | undefined;
   #arrivals = 0;
   #progressMs = Number.NEGATIVE_INFINITY;
@@ -219,11 +230,12 @@ export class Connection<Calls extends object> {
           this.#unreachable = error;
         },
         onOpen: (socket, { grant, protocol }) => {
-          if (protocol === LINK_PROTOCOL)
+          if (hasLanes(protocol))
             this.#link = new Link(socket, this.#ports.runtime, (bytes) => this.#receive(bytes));
           this.#socket = this.#link ?? socket;
           this.#pending.grant = grant;
           this.#protocol = protocol;
+          this.#serverClock = hasSendTimes(protocol) ? new ServerClock(this.#ports.runtime) : undefined;
           this.#failures = 0;
           this.#refusal = undefined;
           this.#unreachable = undefined;
@@ -307,6 +319,8 @@ export class Connection<Calls extends object> {
       return;
     }
     if (response.id === NOTICE_ID) this.#options.onNotice?.();
+    else if (response.id === CLOCK_ID && response.type === 'item')
+      this.#serverClock?.addReading(Number(response.data));
     else if (response.id === CONDITION_ID && response.type === 'item') {
       const { aside, silent } = Object(response.data);
       this.#aside = typeof aside === 'string' ? aside : undefined;
@@ -322,10 +336,18 @@ export class Connection<Calls extends object> {
     if (!this.#link?.withdraw(id)) this.#sendMessage({ id, type: 'cancel' }, lane);
   }
 
-  #messageOf(id: number, call: OutgoingCall): RequestMessage {
+  #messageOf(id: number, call: OutgoingCall, sentMs: number | undefined): RequestMessage {
     if (call.type === 'subscription') return { id, ...call };
     const { type, path, input, timeoutMs, traceparent } = call;
-    return { id, type, path, input, timeoutMs, traceparent: traceContextIn(this.#protocol, traceparent) };
+    return {
+      id,
+      type,
+      path,
+      input,
+      timeoutMs,
+      sentMs,
+      traceparent: traceContextIn(this.#protocol, traceparent),
+    };
   }
 
   /** If this throws, nothing was sent. */
@@ -338,16 +360,18 @@ export class Connection<Calls extends object> {
         this.failure?.message ?? `no connection to ${this.url}`,
       );
     const id = this.#nextId++;
-    const bytes = encodeRequest(this.#messageOf(id, call));
+    const lane = call.lane ?? this.#options.lanes?.get(call.path) ?? 'call';
+    const nowMs = this.#ports.runtime.now();
+    // A bulk call has no fixed deadline, and a late heartbeat is still a sign of life.
+    const sentMs = lane === 'call' ? this.#serverClock?.at(nowMs) : undefined;
+    const bytes = encodeRequest(this.#messageOf(id, call, sentMs));
     if (bytes.length > LIMITS.messageBytesMax) {
       throw new MendlogError(
         'TOO_LARGE',
         `a message of ${bytes.length} bytes is over the limit of ${LIMITS.messageBytesMax}`,
       );
     }
-    const lane = call.lane ?? this.#options.lanes?.get(call.path) ?? 'call';
     this.#pending.checkCapacity(bytes.length, lane);
-    const nowMs = this.#ports.runtime.now();
     const timeoutMs = call.type === 'subscription' ? Number.POSITIVE_INFINITY : call.timeoutMs;
     this.#pending.add({
       id,

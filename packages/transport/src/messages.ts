@@ -1,7 +1,8 @@
 /**
  * The wire messages. Each is one WebSocket message, encoded as MessagePack. The caller sends
  *
- *   call       [id, type, path, input, timeoutMs]     type: 0 query, 1 mutation; optional traceparent last
+ *   call       [id, type, path, input, timeoutMs]     type: 0 query, 1 mutation; may be followed by a
+ *                                                     traceparent, or by that or null and then sentMs
  *   subscribe  [id, 2, path, input, creditBytes]
  *   cancel     [id, 3]                                the caller no longer wants the response or items
  *   credit     [id, 4, creditBytes]                   allows this many more bytes of items
@@ -28,6 +29,8 @@ export interface CallMessage {
   readonly timeoutMs: number;
   /** The parent span, in W3C Trace Context format. */
   readonly traceparent?: string | undefined;
+  /** When the call was sent, on the server's clock (server-clock.ts). */
+  readonly sentMs?: number | undefined;
 }
 
 export interface SubscribeMessage {
@@ -89,9 +92,14 @@ export function encodeRequest(message: RequestMessage): Uint8Array {
         message.path,
         message.input,
         message.timeoutMs,
-        ...(message.traceparent === undefined ? [] : [message.traceparent]),
+        ...optionalFieldsOf(message),
       ]);
   }
+}
+
+function optionalFieldsOf({ traceparent, sentMs }: CallMessage): unknown[] {
+  if (sentMs !== undefined) return [traceparent ?? null, sentMs];
+  return traceparent === undefined ? [] : [traceparent];
 }
 
 export function encodeResponse(message: ResponseMessage): Uint8Array {
@@ -110,25 +118,29 @@ export function encodeResponse(message: ResponseMessage): Uint8Array {
 /** Throws MALFORMED. */
 export function decodeRequest(bytes: Uint8Array): RequestMessage {
   const { id, fields } = unpack(bytes);
-  const [, kind, path, input, amount, traceparent] = fields;
-  const isCall = kind === QUERY || kind === MUTATION;
-  if (
-    isCall &&
-    fields.length === 6 &&
-    typeof path === 'string' &&
-    isPositive(amount) &&
-    isTraceparent(traceparent)
-  )
-    return { id, type: kind === QUERY ? 'query' : 'mutation', path, input, timeoutMs: amount, traceparent };
-  if (fields.length === 5 && typeof path === 'string' && isPositive(amount)) {
-    if (kind === QUERY) return { id, type: 'query', path, input, timeoutMs: amount };
-    if (kind === MUTATION) return { id, type: 'mutation', path, input, timeoutMs: amount };
-    if (kind === SUBSCRIBE) return { id, type: 'subscription', path, input, creditBytes: amount };
+  const [, kind, path, input, amount] = fields;
+  if (typeof path === 'string' && isPositive(amount)) {
+    const type = kind === QUERY ? 'query' : 'mutation';
+    if (kind === QUERY || kind === MUTATION)
+      return withOptionalFields({ id, type, path, input, timeoutMs: amount }, fields);
+    if (kind === SUBSCRIBE && fields.length === 5)
+      return { id, type: 'subscription', path, input, creditBytes: amount };
   }
   if (fields.length === 2 && kind === CANCEL) return { id, type: 'cancel' };
   const creditBytes = fields[2];
   if (fields.length === 3 && kind === CREDIT && isPositive(creditBytes))
     return { id, type: 'credit', creditBytes };
+  throw new MendlogError('MALFORMED', 'a message is not a valid request');
+}
+
+function withOptionalFields(call: CallMessage, fields: readonly unknown[]): CallMessage {
+  const { length, 5: traceparent, 6: sentMs } = fields;
+  if (length === 5) return call;
+  if (length === 6 && isTraceparent(traceparent)) return Object.assign(call, { traceparent });
+  if (length === 7 && typeof sentMs === 'number' && Number.isSafeInteger(sentMs)) {
+    if (traceparent === null) return Object.assign(call, { sentMs });
+    if (isTraceparent(traceparent)) return Object.assign(call, { sentMs, traceparent });
+  }
   throw new MendlogError('MALFORMED', 'a message is not a valid request');
 }
 

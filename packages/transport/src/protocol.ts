@@ -3,16 +3,26 @@
  * the latest common one, so consecutive releases are compatible. Add new versions at the front, and remove
  * one only when no release that may still be running needs it.
  *
+ *   mendlog.10  version 9 in the lanes of version 8
+ *   mendlog.9   a call says when it was sent (server-clock.ts)
  *   mendlog.8   only between nodes and gateways: messages travel in lanes (link/link.ts)
  *   mendlog.7   a traceparent may be followed by a tracestate
  *   mendlog.6   calls may carry a traceparent
  */
 import { withoutTracestate } from './tracing.js';
 
-export const PROTOCOLS: readonly string[] = ['mendlog.7', 'mendlog.6', 'mendlog.5'];
+export const PROTOCOLS: readonly string[] = ['mendlog.9', 'mendlog.7', 'mendlog.6', 'mendlog.5'];
 
-export const LINK_PROTOCOL = 'mendlog.8';
-export const PEER_PROTOCOLS: readonly string[] = [LINK_PROTOCOL, ...PROTOCOLS];
+const LINK_PROTOCOLS: readonly string[] = ['mendlog.10', 'mendlog.8'];
+export const PEER_PROTOCOLS: readonly string[] = [...LINK_PROTOCOLS, ...PROTOCOLS];
+
+export function hasLanes(protocol: string): boolean {
+  return LINK_PROTOCOLS.includes(protocol);
+}
+
+export function hasSendTimes(protocol: string): boolean {
+  return protocol === 'mendlog.9' || protocol === 'mendlog.10';
+}
 
 /** Returns as much of a call's trace context as a protocol version can carry. */
 export function traceContextIn(protocol: string, traceparent: string | undefined): string | undefined {
@@ -43,6 +53,9 @@ export const NOTICE_ID = 0;
 
 /** A node sends an item with this id, a ConditionNotice, when its disk or its links change. Earlier releases ignore it. */
 export const CONDITION_ID = -1;
+
+/** A server sends an item with this id to report the age of the connection, in milliseconds (server-clock.ts). */
+export const CLOCK_ID = -2;
 
 export interface ConditionNotice {
   /** Why the node has stepped aside as coordinator, or null. Here, `no quorum` includes one behind slow links. */

@@ -13,7 +13,15 @@ import {
   type ResponseMessage,
   type SubscribeMessage,
 } from './messages.js';
-import { CONDITION_ID, type ConditionNotice, DRAINED_CLOSE_CODE, NOTICE_ID } from './protocol.js';
+import {
+  CLOCK_ID,
+  CONDITION_ID,
+  type ConditionNotice,
+  DRAINED_CLOSE_CODE,
+  hasLanes,
+  hasSendTimes,
+  NOTICE_ID,
+} from './protocol.js';
 import type { Runtime, Timer } from './runtime.js';
 import { sendItems } from './send-subscription-items.js';
 import type { Lane, MessageSocket, SocketEvents } from './socket.js';
@@ -29,8 +37,8 @@ export interface ServedConnectionOptions {
   readonly grant: Grant;
   /** The other side is a node or gateway. */
   readonly isPeer: boolean;
-  /** The handshake has agreed on LINK_PROTOCOL. */
-  readonly hasLanes?: boolean;
+  /** The version that the handshake has agreed on. */
+  readonly protocol: string;
   /** Called at most once, when a fault ends the connection. */
   readonly onFault: (reason: FaultReason) => void;
   /** Called after a send that leaves many bytes unsent. */
@@ -54,6 +62,7 @@ interface ServedCall {
   readonly id: number;
   /** The response takes the lane of the request. */
   readonly lane: Lane;
+  /** When the caller has certainly stopped waiting. The handler's deadline is earlier by the age of the request. */
   readonly deadlineMs: number;
   readonly abandonment: Abandonment;
   readonly credits?: Credits;
@@ -72,6 +81,9 @@ const BACKLOG_BYTES = 1024 * 1024;
 const MESSAGE_VALUES_MAX = 4 * LIMITS.inputValuesMax;
 /** Grace period for the closing handshake, after which the socket is terminated. */
 const CLOSE_TIMEOUT_MS = 1000;
+/** If a request seems to have used this share of its timeout on the way, its caller may misjudge this clock. */
+const DOUBTFUL_AGE_SHARE = 0.1;
+const CLOCK_REPORT_PAUSE_MS = 100;
 
 export class ServedConnection implements SocketEvents {
   readonly #socket: MessageSocket;
@@ -87,13 +99,16 @@ export class ServedConnection implements SocketEvents {
   #unansweredPings = 0;
   #ended = false;
   #lastAcceptedId = 0;
+  readonly #openedMs: number;
+  #clockReportedMs = Number.NEGATIVE_INFINITY;
   #drain: Drain | undefined;
 
   constructor(socket: MessageSocket, options: ServedConnectionOptions) {
-    if (options.hasLanes)
+    if (hasLanes(options.protocol))
       this.#link = new Link(socket, options.runtime, (bytes, lane) => this.#take(bytes, lane));
     this.#socket = this.#link ?? socket;
     this.#options = options;
+    this.#openedMs = options.runtime.now();
     this.#deadlines = new Deadlines({
       runtime: options.runtime,
       inFlight: () => this.#calls.values(),
@@ -174,6 +189,25 @@ export class ServedConnection implements SocketEvents {
     }
     this.#unansweredPings++;
     this.#socket.ping();
+    this.#reportClock();
+  }
+
+  #reportClock(): void {
+    const { runtime, protocol } = this.#options;
+    const nowMs = runtime.now();
+    if (!hasSendTimes(protocol) || nowMs - this.#clockReportedMs < CLOCK_REPORT_PAUSE_MS) return;
+    this.#clockReportedMs = nowMs;
+    this.#send({ id: CLOCK_ID, type: 'item', data: Math.floor(nowMs - this.#openedMs) }, 'control');
+  }
+
+  /** The deadline for a call's handler, counted from when the request was sent. Throws if it has passed. */
+  #deadlineOf(request: CallMessage | SubscribeMessage, { deadlineMs }: ServedCall): number {
+    if (request.type === 'subscription' || request.sentMs === undefined) return deadlineMs;
+    const { sentMs, timeoutMs } = request;
+    const ageMs = Math.max(0, deadlineMs - timeoutMs - (this.#openedMs + sentMs));
+    if (ageMs > timeoutMs * DOUBTFUL_AGE_SHARE) this.#reportClock();
+    if (ageMs < timeoutMs) return deadlineMs - ageMs;
+    throw new MendlogError('UNREACHABLE', 'the request arrived after its deadline, and was not executed');
   }
 
   /** Ends the connection with a WebSocket close code. */
@@ -237,7 +271,8 @@ export class ServedConnection implements SocketEvents {
     this.#running++;
     this.#runningBytes += bytes;
     try {
-      const { abandonment, deadlineMs, credits } = call;
+      const { abandonment, credits } = call;
+      const deadlineMs = this.#deadlineOf(request, call);
       const { type, path, input } = request;
       const traceparent = type === 'subscription' ? undefined : request.traceparent;
       const incoming = { type, path, input, abandonment, deadlineMs, bytes, traceparent };

@@ -6,7 +6,7 @@
 import { type ErrorShape, LIMITS } from '@mendlog/core';
 import type { ConnectionFaults, Refusal } from './connection-faults.js';
 import { GRANT_DEFAULT, type Grant } from './connection-limits.js';
-import { type ConditionNotice, LINK_PROTOCOL } from './protocol.js';
+import type { ConditionNotice } from './protocol.js';
 import type { Runtime } from './runtime.js';
 import { type CallHandler, ServedConnection } from './served-connection.js';
 import type { MessageSocket } from './socket.js';
@@ -113,7 +113,7 @@ export class ServedConnections<Request> {
       toErrorShape,
       grant: this.grant,
       isPeer: group === this.#peers,
-      hasLanes: protocol === LINK_PROTOCOL,
+      protocol,
       handler: handlerFor(request),
       onFault: (reason) => faults.record(reason, address),
       onBacklog: () => this.#limitUnsent(),

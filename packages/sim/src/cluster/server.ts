@@ -3,7 +3,7 @@ import { MendlogError } from '@mendlog/core';
 import type { ApiServerOptions } from '@mendlog/node';
 import { binaryEndpoint, type GuardedRequest, type NodeServer, RequestGuard } from '@mendlog/node/internal';
 import { ConnectionFaults } from '@mendlog/transport/connection-faults';
-import { latestCommon, PEER_PROTOCOLS } from '@mendlog/transport/protocol';
+import { latestCommon, PEER_PROTOCOLS, PROTOCOLS } from '@mendlog/transport/protocol';
 import {
   type ConnectionKind,
   ServedConnections,
@@ -34,7 +34,7 @@ export function createServer(
   const draining = new Set<ConnectionKind>();
   const listener: Listener = {
     process,
-    accept(socket, { token, protocols = [] }, respond) {
+    accept(socket, { token, protocols = PROTOCOLS }, respond) {
       const request: GuardedRequest = {
         headers: token === undefined ? {} : { authorization: `Bearer ${token}` },
         socket: { remoteAddress: '127.0.0.1', bytesRead: 0, once() {} },
@@ -47,7 +47,7 @@ export function createServer(
         const refusal = served.refusalOf(request);
         const code = refusal?.status.startsWith('401') ? 'UNAUTHORIZED' : 'UNREACHABLE';
         if (refusal !== undefined) return respond(new MendlogError(code, refusal.why));
-        const protocol = (guard.isPeer(request) && latestCommon(protocols, PEER_PROTOCOLS)) || '';
+        const protocol = latestCommon(protocols, guard.isPeer(request) ? PEER_PROTOCOLS : PROTOCOLS) ?? '';
         socket.events = served.accept(request, socket, { protocol });
         respond({ grant: served.grant, protocol });
       });

@@ -180,6 +180,7 @@ export {
   type Draft,
   decodeFrame,
   draftBytes,
+  draftHasPutKey,
   draftOf,
   encodeDraft,
   encodeFrame,

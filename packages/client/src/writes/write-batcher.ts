@@ -11,6 +11,7 @@
  * A write that a node did not store, for a reason that others may not share, moves to another node's queue. It
  * keeps its deadline and its place in call order.
  */
+
 import {
   type Draft,
   draftBytes,
@@ -27,6 +28,7 @@ import type { NodeConnection, NodePool } from '../connections/node-pool.js';
 import { RequestPacer } from '../connections/request-pacer.js';
 import { traced, traceOf } from '../tracing.js';
 import { acquireBuffer, releaseBuffer } from './buffer-pool.js';
+import { HeadLimits, type SentGroup } from './head-limits.js';
 import { RejectedWrites } from './rejected-writes.js';
 import { RunQueue } from './run-queue.js';
 import type { SeenCounters } from './seen-counters.js';
@@ -38,12 +40,15 @@ interface Lane {
   readonly pacer: RequestPacer;
 }
 
+type WriteResponse = Awaited<ReturnType<NodeConnection['call']['batches']['write']['mutate']>>;
+
 /** Fraction of its timeout that a write may lose by sharing the deadline of its run. */
 const DEADLINE_SLACK_SHARE = 0.001;
 
 export class WriteBatcher {
   readonly #pool: NodePool;
   readonly #seen: SeenCounters;
+  readonly #limits: HeadLimits;
   readonly #timeoutMs: number;
   readonly #lanes = new Map<NodeConnection, Lane>();
   /** The last run of each partition, until the end of the event-loop iteration. */
@@ -59,6 +64,7 @@ export class WriteBatcher {
   constructor(pool: NodePool, seen: SeenCounters, timeoutMs: number) {
     this.#pool = pool;
     this.#seen = seen;
+    this.#limits = new HeadLimits(seen);
     this.#timeoutMs = timeoutMs;
     this.#rejected = new RejectedWrites(pool.runtime, () => this.#schedule());
   }
@@ -208,18 +214,28 @@ export class WriteBatcher {
           continue;
         }
         const lane = this.#laneOf(other);
-        const runs = moved.get(lane) ?? lane.queue.takeAll();
+        const runs = moved.get(lane) ?? [];
         moved.set(lane, runs);
         runs.push(run);
-        this.#waitingBytes += run.bytes;
       }
     }
-    for (const [{ queue }, runs] of moved)
-      for (const run of runs.sort((a, b) => a.sequence - b.sequence)) queue.add(run, nowMs);
+    for (const [lane, runs] of moved) this.#requeue(lane, runs);
+  }
+
+  /** Adds runs to a node's queue, at their places in call order. */
+  #requeue({ queue }: Lane, runs: readonly WriteRun[]): void {
+    const nowMs = this.#pool.runtime.now();
+    for (const run of runs) this.#waitingBytes += run.bytes;
+    for (const run of [...runs, ...queue.takeAll()].sort((a, b) => a.sequence - b.sequence))
+      queue.add(run, nowMs);
   }
 
   #pump({ connection, queue, pacer }: Lane): void {
-    while (!queue.isEmpty && pacer.canSend(queue.hasFullBatch, queue.isMixed)) {
+    while (
+      !queue.isEmpty &&
+      !this.#limits.isPaused(connection) &&
+      pacer.canSend(queue.hasFullBatch, queue.isMixed)
+    ) {
       const queuedBytes = queue.bytes;
       const batch = queue.takeBatch(this.#pool.runtime.now());
       this.#waitingBytes -= queuedBytes - queue.bytes;
@@ -241,13 +257,9 @@ export class WriteBatcher {
     byPartition: readonly WriteRun[][],
   ): Promise<void> {
     const { level, order } = (batch[0] as WriteRun).how;
+    const groups = byPartition.map((runs) => this.#limits.begin(connection, runs));
     try {
       this.#pool.expectUsable(connection, batch[0]?.tried);
-      const groups = byPartition.map((runs) => {
-        const { partition } = runs[0] as WriteRun;
-        // Always sent: only the node knows whether the level is below a majority.
-        return { partition, runs, floor: this.#seen.of(partition) };
-      });
       const buffer = acquireBuffer(packedRunsBytes(groups));
       const { slowNode } = this.#pool;
       const input = {
@@ -255,32 +267,14 @@ export class WriteBatcher {
         consistency: level,
         order,
         ...(slowNode && { slowNode }),
+        ...(groups.some(({ headMax }) => headMax > 0) && { headsMax: groups.map(({ headMax }) => headMax) }),
       };
       const response = await connection.call.batches.write.mutate(input, {
         timeoutMs: timeLeftMs(this.#pool.runtime, batch),
         ...traceOf(batch),
       });
       releaseBuffer(buffer);
-      const { counters, acks, origins, originOf, refused } = response;
-      const refusals = new Map(refused);
-      const error = refused.length < groups.length ? undefined : refused[0]?.[1];
-      this.#pool.recordOutcome({ connection, error: error && MendlogError.fromShape(error) });
-      for (const [i, { partition, runs }] of groups.entries()) {
-        const refusal = refusals.get(i);
-        const firstCounter = counters[i];
-        if (refusal !== undefined || firstCounter === undefined) {
-          const error = refusal === undefined ? missingOutcome() : MendlogError.fromShape(refusal);
-          this.#failed(runs, connection, error);
-          continue;
-        }
-        const origin = origins[originOf[i] ?? 0] ?? '';
-        let counter = firstCounter;
-        for (const run of runs) {
-          run.acknowledge({ counter, origin }, acks[i] ?? 0);
-          counter += run.records;
-        }
-        this.#seen.note(partition, counter - 1);
-      }
+      this.#settle(connection, groups, response);
     } catch (thrown) {
       const error = toMendlogError(thrown);
       this.#pool.recordOutcome({ connection, error });
@@ -288,8 +282,36 @@ export class WriteBatcher {
       const isUnknown = error.code === 'CLOSED';
       const why = 'the client was closed before the response arrived: the outcome is unknown';
       const reported = isUnknown ? new MendlogError('CONNECTION_LOST', why, { cause: error }) : error;
+      for (const group of groups) this.#limits.end(group, reported);
       this.#failed(batch, connection, reported);
     }
+  }
+
+  #settle(connection: NodeConnection, groups: readonly SentGroup[], response: WriteResponse): void {
+    const { counters, acks, origins, originOf, refused } = response;
+    const refusals = new Map(refused);
+    const error = refused.length < groups.length ? undefined : refused[0]?.[1];
+    this.#pool.recordOutcome({ connection, error: error && MendlogError.fromShape(error) });
+    const resent: WriteRun[] = [];
+    for (const [i, group] of groups.entries()) {
+      const { partition, runs } = group;
+      const refusal = refusals.get(i);
+      let counter = counters[i];
+      if (refusal !== undefined || counter === undefined) {
+        const error = refusal === undefined ? missingOutcome() : MendlogError.fromShape(refusal);
+        if (this.#limits.end(group, error)) resent.push(...runs);
+        else this.#failed(runs, connection, error);
+        continue;
+      }
+      this.#limits.end(group);
+      const origin = origins[originOf[i] ?? 0] ?? '';
+      for (const run of runs) {
+        run.acknowledge({ counter, origin }, acks[i] ?? 0);
+        counter += run.records;
+      }
+      this.#seen.note(partition, counter - 1);
+    }
+    if (resent.length > 0) this.#requeue(this.#laneOf(connection), resent);
   }
 }
 

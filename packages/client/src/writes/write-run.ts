@@ -6,8 +6,12 @@ import {
   type Draft,
   type DraftRun,
   draftBytes,
+  draftHasPutKey,
   formatVersion,
+  frameHasKey,
+  frameKeyAt,
   type MendlogError,
+  PUT_NAMESPACE,
   type Version,
   writeDraft,
 } from '@mendlog/core';
@@ -74,6 +78,10 @@ export class WriteRun implements DraftRun, ReroutedWrite {
   buffer: Uint8Array;
   bytes = 0;
   tried = NO_NODES;
+  /** Whether it contains a put or a delete. */
+  hasPutKeys = false;
+  /** How often a coordinator has refused its head limit. */
+  limitRefusals = 0;
   #resolvers: ((result: WriteResult | Promise<WriteResult>) => void)[] = [];
   /** Empty if a retrier takes the failures. */
   #rejecters: ((error: MendlogError) => void)[] = [];
@@ -109,9 +117,20 @@ export class WriteRun implements DraftRun, ReroutedWrite {
     }
     this.bytes = writeDraft(this.buffer, this.bytes, draft);
     this.ends = pushed(this.ends, end);
+    this.hasPutKeys ||= draftHasPutKey(draft);
     return new Promise((resolve, reject) => {
       if (this.how.retrier === undefined) this.#rejecters = pushed(this.#rejecters, reject);
       this.#resolvers = pushed(this.#resolvers, resolve);
+    });
+  }
+
+  /** The keys of its puts and deletes. */
+  putKeys(): string[] {
+    if (!this.hasPutKeys) return [];
+    return this.ends.flatMap((end, i) => {
+      const frame = this.buffer.subarray(this.ends[i - 1] ?? 0, end);
+      const key = frameHasKey(frame) ? frameKeyAt(frame, 0) : undefined;
+      return key?.namespace === PUT_NAMESPACE ? Buffer.from(frame.subarray(key.from, key.to)).toString() : [];
     });
   }
 

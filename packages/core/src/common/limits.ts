@@ -150,6 +150,8 @@ export const LIMITS = {
   counterJumpMax: 2 ** 40,
   /** The same limit for the counter that a client claims to have seen. */
   floorJumpMax: 2 ** 32,
+  /** How far a partition's head may be beyond the counter that a client has seen, before it resends a put. */
+  headMargin: 65_536,
   /** How far tokens' claims may advance a partition's counter: at once, and per second after that. */
   tokenFloorJumpMax: 2 ** 24,
   tokenFloorJumpPerSecondMax: 2 ** 20,

@@ -17,6 +17,8 @@ export interface PackedGroup {
   readonly partition: string;
   readonly bytes: Uint8Array;
   readonly ends: Uint32Array;
+  /** For drafts: they are written only while the partition's head is at most this (quorum/writes/head-limit.ts). */
+  readonly headMax?: number | undefined;
 }
 
 const PACKED_FORMAT = 1;

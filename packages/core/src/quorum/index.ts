@@ -50,6 +50,7 @@ export {
   requestedDelayMs,
 } from './writes/append-retry-rule.js';
 export { type HeadsRequest, NO_VOTE } from './writes/counter-round.js';
+export { headInRefusal } from './writes/head-limit.js';
 export type { WritePorts } from './writes/write-ports.js';
 export type { WriteRequest } from './writes/write-queue.js';
 export { type ReplicaResponse, WriteQuorum, type WriteVerdict } from './writes/write-quorum.js';

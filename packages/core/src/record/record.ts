@@ -139,6 +139,11 @@ export function writeDraft(out: Uint8Array, offset: number, draft: Draft): numbe
   return keyAt + keyPart.length + value.length;
 }
 
+/** Whether the draft is a put or a delete. */
+export function draftHasPutKey({ flags }: Draft): boolean {
+  return (flags & FLAG_PUT_KEY) !== 0;
+}
+
 export function draftBytes({ keyPart, value }: Draft): number {
   return FRAME_HEADER_BYTES + keyPart.length + value.length;
 }

@@ -79,6 +79,8 @@ export const BatchWriteInput = z.object({
   byToken: z.boolean().optional(),
   /** See WriteOptions. Nodes of earlier releases ignore it. */
   slowNode: NodeId.optional(),
+  /** The head limit of each group, or 0 for none. Nodes of earlier releases ignore it. */
+  headsMax: z.array(z.int().min(0)).max(LIMITS.batchRecordsMax).optional(),
 });
 
 export const IdempotencyKey = z.string().min(1).max(IDEMPOTENCY_KEY_LENGTH_MAX);

@@ -2,6 +2,7 @@
 
 import type { PackedGroup } from '@mendlog/core';
 import {
+  headInRefusal,
   type KeyOutcome,
   type KeyQuery,
   type Level,
@@ -25,6 +26,8 @@ export function countWrites(
   }));
   for (const [i, { partition, ends, bytes }] of groups.entries()) {
     const outcome = outcomes[i];
+    // The client sends this group again.
+    if (outcome?.ok === false && headInRefusal(outcome.error) !== undefined) continue;
     const level = outcome?.ok === true ? outcome.level : levelOf(partition);
     const result =
       outcome?.ok === true ? 'acknowledged' : outcome?.error.code === 'WRITE_TIMEOUT' ? 'unknown' : 'refused';

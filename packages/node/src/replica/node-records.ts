@@ -1,18 +1,12 @@
 /** A node's record service: coordinates writes to the partitions it leads, and forwards the rest. */
 
-import {
-  encodePacked,
-  MendlogError,
-  ORIGIN_HIGHEST,
-  ORIGIN_LOWEST,
-  type RecordId,
-  type VersionRange,
-} from '@mendlog/core';
+import { MendlogError, ORIGIN_HIGHEST, ORIGIN_LOWEST, type RecordId, type VersionRange } from '@mendlog/core';
 import type { WriteOptions } from '@mendlog/core/quorum';
 import type { Catalog } from '../cluster/catalog/catalog.js';
 import { createTails, type TailsOptions } from '../logs/tails/tails.js';
 import { coordinatorAmong, coordinatorOf } from '../peers/choose-coordinator.js';
 import { KEYS_BYTES_MAX, unpackOutcomes } from '../protocol/packed-outcomes.js';
+import { packWrite } from '../protocol/packed-writes.js';
 import type { RecordService } from '../protocol/record-service.js';
 import { forwardedFor, LOCAL_CALLER } from '../protocol/request-caller.js';
 import { listEntries } from '../quorum/list-entries.js';
@@ -37,14 +31,8 @@ export function nodeRecords(options: NodeRecordsOptions): Omit<RecordService, 'a
   const { peers, catalog, coordinator, ranges, survey } = options;
   const send = sharingCalls(async (nodeId, part, how, caller) => {
     if (nodeId === peers.self) return await coordinator.write(part, how, caller);
-    const input = {
-      packed: encodePacked(part),
-      consistency: how.level,
-      order: how.order,
-      byToken: how.byToken,
-    };
     const { write } = peers.connectionTo(nodeId).call.peer;
-    return unpackOutcomes(await write.mutate(input, forwardedFor(caller)));
+    return unpackOutcomes(await write.mutate(packWrite(part, how), forwardedFor(caller)));
   });
   return {
     get isStandalone() {

@@ -1,4 +1,5 @@
 /** A group commit, from its first counter round to the last replica response. */
+
 import { MendlogError } from '../../errors/mendlog-error.js';
 import type { HintBatch } from '../../ports/store.js';
 import { BufferViews } from '../../protocol/buffer-views.js';
@@ -9,6 +10,7 @@ import type { AssignedHeads } from './assigned-heads.js';
 import type { CounterRound } from './counter-round.js';
 import type { FastPathWrite } from './fast-path-write.js';
 import { type Cohort, type PendingWrite, refuseWrite } from './group-commit.js';
+import { headLimitRefusal } from './head-limit.js';
 import type { WritePorts } from './write-ports.js';
 import { tooFewReplicas } from './write-queue.js';
 
@@ -87,7 +89,7 @@ export function giveVersions(commit: Commit, heads: AssignedHeads, ports: WriteP
   const views = new BufferViews();
   for (const write of commit.writes) {
     if (write.isRefused) continue;
-    const { partition, bytes, ends } = write.group;
+    const { partition, bytes, ends, headMax } = write.group;
     const view = views.of(write.group);
     const base = bytes.byteOffset;
     let at = base;
@@ -96,6 +98,11 @@ export function giveVersions(commit: Commit, heads: AssignedHeads, ports: WriteP
       continue;
     }
     try {
+      const refusal = headMax === undefined ? undefined : headLimitRefusal(write, heads.head(partition));
+      if (refusal !== undefined) {
+        refuseSome(commit, new Set([write]), refusal);
+        continue;
+      }
       write.firstCounter = heads.take(partition, ends.length);
     } catch (cause) {
       const why = `the store of ${ports.self} cannot be read: nothing was written`;

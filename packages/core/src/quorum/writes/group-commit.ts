@@ -27,6 +27,8 @@ export interface PendingWrite extends WritePlacement {
   readonly caller: Caller;
   readonly level: WriteLevel;
   readonly order: WriteOrder;
+  /** The counter that the client asks the write to exceed. */
+  readonly floor: number;
   firstCounter: number;
   isRefused: boolean;
   readonly end: (result: 'acknowledged' | MendlogError, acks: number) => void;

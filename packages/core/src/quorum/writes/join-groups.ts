@@ -19,6 +19,8 @@ interface Joined {
   readonly partition: string;
   /** Only that of a group's first draft counts, so groups with different floors stay apart. */
   readonly floor: number;
+  /** A group with a head limit stays apart too. */
+  readonly headMax: number | undefined;
   readonly drafts: Uint8Array[];
   bytes: number;
 }
@@ -29,11 +31,11 @@ export function joinGroups(groups: readonly PackedGroup[]): JoinedGroups {
   const all: Joined[] = [];
   const latest = new Map<string, Joined>();
   const places = groups.map((group) => {
-    const { partition, bytes } = group;
+    const { partition, bytes, headMax } = group;
     const floor = draftFloor(views.of(group), bytes.byteOffset);
     let joined = latest.get(partition);
-    if (joined?.floor !== floor || !fits(joined, group)) {
-      joined = { index: all.length, partition, floor, drafts: [], bytes: 0 };
+    if (joined?.floor !== floor || (joined.headMax ?? headMax) !== undefined || !fits(joined, group)) {
+      joined = { index: all.length, partition, floor, headMax, drafts: [], bytes: 0 };
       all.push(joined);
       latest.set(partition, joined);
     }
@@ -43,7 +45,7 @@ export function joinGroups(groups: readonly PackedGroup[]): JoinedGroups {
     return { index: joined.index, offset };
   });
   return {
-    groups: all.map(({ partition, drafts }) => packItems(partition, drafts)),
+    groups: all.map(({ partition, drafts, headMax }) => ({ ...packItems(partition, drafts), headMax })),
     split: (outcomes) =>
       places.map(({ index, offset }) => {
         const outcome = outcomes[index] as WriteOutcome;

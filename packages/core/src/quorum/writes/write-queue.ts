@@ -172,7 +172,8 @@ export class WriteQueue {
       order,
     );
     if (aliveOf(replicas) + (isCarried ? 1 : 0) < needed) throw tooFewReplicas(this.#ports, replicas, needed);
-    this.#raiseTo(group, view, { byToken, inRealTime });
+    const floor = draftFloor(view, group.bytes.byteOffset);
+    this.#raiseTo(group, floor, { byToken, inRealTime });
     const pending: PendingWrite = {
       group,
       caller,
@@ -182,6 +183,7 @@ export class WriteQueue {
       needed,
       isCarried,
       inRealTime,
+      floor,
       firstCounter: 0,
       isRefused: false,
       end: (result, acks) => {
@@ -197,11 +199,10 @@ export class WriteQueue {
 
   /** Raises the head to the counter the client has seen, so that the write is ordered after it. */
   #raiseTo(
-    { partition, bytes }: PackedGroup,
-    view: DataView,
+    { partition, headMax }: PackedGroup,
+    floor: number,
     { byToken, inRealTime }: { readonly byToken: boolean; readonly inRealTime: boolean },
   ): void {
-    const floor = draftFloor(view, bytes.byteOffset);
     if (floor === 0) return;
     const head = this.#heads.head(partition);
     if (floor <= head) return;
@@ -209,6 +210,13 @@ export class WriteQueue {
     if (floor <= head + LIMITS.floorJumpMax) {
       if (!byToken || this.#floorBudget.spend(partition, floor - head, this.#ports.elapsedMs())) {
         this.#heads.raise(partition, floor);
+        return;
+      }
+      // A write with a head limit is refused below its floor, and resent. Each send takes a step towards it.
+      if (headMax !== undefined) {
+        const step = LIMITS.tokenFloorJumpPerSecondMax;
+        if (this.#floorBudget.spend(partition, step, this.#ports.elapsedMs()))
+          this.#heads.raise(partition, head + step);
         return;
       }
       // If the claim is true, this coordinator is far behind, and learns the counter from a majority.

@@ -1,4 +1,5 @@
 /** A gateway's record service, which forwards each call to a replica of the partition. */
+
 import { decodeItems, encodePacked, formatVersion } from '@mendlog/core';
 import { unlessKeysUnknown } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -7,6 +8,7 @@ import { tailNodesOf } from '../../logs/tails/tail-nodes.js';
 import { notReplica } from '../../logs/tails/tails.js';
 import type { Placement } from '../../peers/placement.js';
 import { unpackKeyOutcomes, unpackOutcomes } from '../../protocol/packed-outcomes.js';
+import { packWrite } from '../../protocol/packed-writes.js';
 import type { RecordService } from '../../protocol/record-service.js';
 import { forwardedFor, LOCAL_CALLER } from '../../protocol/request-caller.js';
 import { readKeysByNode } from '../../quorum/route-key-reads.js';
@@ -16,14 +18,8 @@ import { sharingCalls } from '../../quorum/shared-writes.js';
 export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placement): RecordService {
   const coordinatorOf = (partition: string): string => nodes.coordinatorOf(partition);
   const send = sharingCalls(async (nodeId, part, options, caller) => {
-    const input = {
-      packed: encodePacked(part),
-      consistency: options.level,
-      order: options.order,
-      byToken: options.byToken,
-    };
     const { write } = nodes.callTo(nodeId).batches;
-    return unpackOutcomes(await write.mutate(input, forwardedFor(caller)));
+    return unpackOutcomes(await write.mutate(packWrite(part, options), forwardedFor(caller)));
   });
   return {
     isStandalone: false,

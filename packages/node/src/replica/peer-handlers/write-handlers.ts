@@ -4,6 +4,7 @@ import { type ApplyResult, decodePacked } from '@mendlog/core';
 import type { Handlers } from '../../protocol/handler-types.js';
 import type { Acknowledgement } from '../../protocol/heartbeat-messages.js';
 import { packOutcomes } from '../../protocol/packed-outcomes.js';
+import { groupsOfWrite } from '../../protocol/packed-writes.js';
 import type { writeCalls } from '../../protocol/peer-calls/write-calls.js';
 import type { Replica } from '../replica-lifecycle.js';
 
@@ -23,9 +24,9 @@ export function writeHandlers({
   });
   return {
     heads: ({ partitions }) => ({ heads: coordinator.reportHeads(partitions) }),
-    write: async ({ packed, consistency, order, byToken }, caller) =>
+    write: async ({ consistency, order, byToken, ...write }, caller) =>
       packOutcomes(
-        await coordinator.write(decodePacked(packed), { level: consistency, order, byToken }, caller),
+        await coordinator.write(groupsOfWrite(write), { level: consistency, order, byToken }, caller),
       ),
     appendOnce: (append, caller) => keyedAppends.execute(append, caller),
     // @mutation acknowledged-before-flush

@@ -1,16 +1,18 @@
 /** Handlers for packed record batches, on nodes and gateways. */
+
 import { decodePacked, encodeItems, itemsOf, LIMITS, MendlogError, parseRecordId } from '@mendlog/core';
 import { tailItems } from '../../../logs/tails/tail-nodes.js';
 import type { Handlers } from '../../../protocol/handler-types.js';
 import { packKeyOutcomes, packOutcomes } from '../../../protocol/packed-outcomes.js';
+import { groupsOfWrite } from '../../../protocol/packed-writes.js';
 import type { ReadOutcome, RecordService } from '../../../protocol/record-service.js';
 import type { batches } from './procedures.js';
 
 export function batchHandlers(service: RecordService): Handlers<typeof batches> {
   return {
-    async write({ packed, consistency, order, byToken, slowNode }, caller) {
+    async write({ consistency, order, byToken, slowNode, ...write }, caller) {
       return packOutcomes(
-        await service.write(decodePacked(packed), { level: consistency, order, byToken, slowNode }, caller),
+        await service.write(groupsOfWrite(write), { level: consistency, order, byToken, slowNode }, caller),
       );
     },
 

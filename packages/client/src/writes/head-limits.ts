@@ -1,0 +1,89 @@
+/**
+ * Chooses the floor and the head limit of each group of writes (core/src/quorum/writes/head-limit.ts).
+ *
+ * A refused limit must not reorder a partition's writes. So while a group with a limit is in flight to a node, the
+ * groups that follow it have the same limit, and are refused if it is. Sending resumes when all of them have returned.
+ */
+import { type ErrorCode, LIMITS, type MendlogError } from '@mendlog/core';
+import { headInRefusal } from '@mendlog/core/quorum';
+import type { NodeConnection } from '../connections/node-pool.js';
+import { AbandonedKeys } from './abandoned-keys.js';
+import type { SeenCounters } from './seen-counters.js';
+import type { WriteRun } from './write-run.js';
+
+/** The runs of one partition in one request. */
+export interface SentGroup {
+  readonly connection: NodeConnection;
+  readonly partition: string;
+  readonly runs: readonly WriteRun[];
+  readonly floor: number;
+  /** 0 if the group has no limit. */
+  readonly headMax: number;
+}
+
+export const LIMIT_REFUSALS_MAX = 8;
+/** The margin doubles with each refusal, up to this factor, for a partition that others fill quickly. */
+const MARGIN_FACTOR_MAX = 16;
+const UNKNOWN_OUTCOMES: readonly ErrorCode[] = ['WRITE_TIMEOUT', 'CONNECTION_LOST', 'INTERNAL', 'CLOSED'];
+
+export class HeadLimits {
+  readonly #seen: SeenCounters;
+  readonly #abandoned: AbandonedKeys;
+  /** The groups in flight that have a limit, by partition. */
+  readonly #inFlight = new Map<string, readonly SentGroup[]>();
+  /** The groups in flight that share their limit with a refused one. */
+  readonly #outdated = new Set<SentGroup>();
+
+  constructor(seen: SeenCounters) {
+    this.#seen = seen;
+    this.#abandoned = new AbandonedKeys(seen);
+  }
+
+  /** Whether requests to this node must wait for the groups with an outdated limit. */
+  isPaused(connection: NodeConnection): boolean {
+    for (const group of this.#outdated) if (group.connection === connection) return true;
+    return false;
+  }
+
+  /** Makes a group of runs that are about to be sent. Pass it to `end()` before its runs are settled. */
+  begin(connection: NodeConnection, runs: readonly WriteRun[]): SentGroup {
+    const { partition, how, limitRefusals } = runs[0] as WriteRun;
+    const others = this.#inFlight.get(partition);
+    const previous = how.isRetry ? undefined : others?.find((other) => other.connection === connection);
+    if (previous === undefined && !runs.some(({ hasPutKeys }) => hasPutKeys))
+      return { connection, partition, runs, floor: this.#seen.of(partition), headMax: 0 };
+    for (const other of others ?? []) this.#abandon(other, other.runs.filter(isAborted));
+    const floor = this.#abandoned.floorFor(partition, runs);
+    const margin = LIMITS.headMargin * Math.min(2 ** limitRefusals, MARGIN_FACTOR_MAX);
+    const group = { connection, partition, runs, floor, headMax: previous?.headMax ?? floor + margin };
+    this.#inFlight.set(partition, [...(others ?? []), group]);
+    return group;
+  }
+
+  /** Takes a group's outcome. Returns true if only its limit was refused, and its runs should be queued again. */
+  end(group: SentGroup, error?: MendlogError): boolean {
+    const { connection, partition, runs, headMax } = group;
+    if (headMax === 0) return false;
+    const others = this.#inFlight.get(partition)?.filter((other) => other !== group) ?? [];
+    if (others.length === 0) this.#inFlight.delete(partition);
+    else this.#inFlight.set(partition, others);
+    this.#outdated.delete(group);
+    if (error === undefined) return false;
+    if (UNKNOWN_OUTCOMES.includes(error.code)) this.#abandon(group, runs);
+    const head = headInRefusal(error);
+    if (head === undefined) return false;
+    this.#seen.note(partition, head);
+    for (const other of others) if (other.connection === connection) this.#outdated.add(other);
+    for (const run of runs) run.limitRefusals++;
+    return runs.every(({ limitRefusals }) => limitRefusals < LIMIT_REFUSALS_MAX);
+  }
+
+  #abandon(group: SentGroup, abandoned: readonly WriteRun[]): void {
+    const counterMax = group.runs.reduce((sum, { records }) => sum + records, group.headMax);
+    for (const run of abandoned) this.#abandoned.add(run, counterMax);
+  }
+}
+
+function isAborted({ how }: WriteRun): boolean {
+  return how.signal?.aborted === true;
+}

@@ -17,6 +17,7 @@ import { isolate, linksBetween } from './faults/fault.js';
 import { FaultInjector } from './faults/fault-injector.js';
 import type { History } from './history/history.js';
 import type { FinalRead } from './history/history-line.js';
+import { checkAbandonedWrites } from './invariants/abandoned-writes.js';
 import { checkLateJob, checkLostRecord, checkOldStore, checkSecondCluster } from './invariants/epilogues.js';
 import { checkKeysKept, differenceOf, finalReadOf } from './invariants/final-state.js';
 import { Monitors } from './invariants/monitors.js';
@@ -238,13 +239,15 @@ function checkDisks({ cluster, monitors, recorder }: WorkloadContext): void {
 }
 
 function checkHistories(
-  { cluster: { world }, recorder: { histories, scans } }: WorkloadContext,
+  { cluster: { world }, monitors, recorder: { histories, scans } }: WorkloadContext,
   finals: readonly FinalRead[],
 ): void {
   const historyOf = (kind: PartitionKind): History => {
     const own = finals.filter(({ partition }) => kindOfPartition(partition) === kind);
     return { ...histories[kind].history(), finals: new Map(own.map((final) => [final.partition, final])) };
   };
+  for (const collector of Object.values(histories))
+    checkAbandonedWrites(world, monitors.ledger, collector.history().operations);
   const loose = historyOf('loose');
   const reports = [
     ...checkHistory(historyOf('strict')),

@@ -501,6 +501,7 @@ function recordsScenario(
           writeQueueBytesMax: random.between(240, 900),
           queueWaitMsMax: random.between(4, 200),
           readRoundsMax: random.between(1, 3),
+          headMargin: 4,
         }
       : {},
     callsMax: isTight ? random.between(6, 16) : 1000,

@@ -41,7 +41,7 @@ export class HeadLimits {
 
   /** Whether requests to this node must wait for the groups with an outdated limit. */
   isPaused(connection: NodeConnection): boolean {
-    for (const group of this.#outdated) if (group.connection === connection) return true;
+    for (const group of this.#outdated) if (holdsUp(group, connection)) return true;
     return false;
   }
 
@@ -49,7 +49,7 @@ export class HeadLimits {
   begin(connection: NodeConnection, runs: readonly WriteRun[]): SentGroup {
     const { partition, how, limitRefusals } = runs[0] as WriteRun;
     const others = this.#inFlight.get(partition);
-    const previous = how.isRetry ? undefined : others?.find((other) => other.connection === connection);
+    const previous = how.isRetry ? undefined : others?.find((other) => holdsUp(other, connection));
     if (previous === undefined && !runs.some(({ hasPutKeys }) => hasPutKeys))
       return { connection, partition, runs, floor: this.#seen.of(partition), headMax: 0 };
     for (const other of others ?? []) this.#abandon(other, other.runs.filter(isAborted));
@@ -73,7 +73,7 @@ export class HeadLimits {
     const head = headInRefusal(error);
     if (head === undefined) return false;
     this.#seen.note(partition, head);
-    for (const other of others) if (other.connection === connection) this.#outdated.add(other);
+    for (const other of others) if (holdsUp(other, connection)) this.#outdated.add(other);
     for (const run of runs) run.limitRefusals++;
     return runs.every(({ limitRefusals }) => limitRefusals < LIMIT_REFUSALS_MAX);
   }
@@ -82,6 +82,11 @@ export class HeadLimits {
     const counterMax = group.runs.reduce((sum, { records }) => sum + records, group.headMax);
     for (const run of abandoned) this.#abandoned.add(run, counterMax);
   }
+}
+
+/** Whether later writes to this node must keep their order with the group. An aborted write is never sent again. */
+function holdsUp(group: SentGroup, connection: NodeConnection): boolean {
+  return group.connection === connection && !group.runs.every(isAborted);
 }
 
 function isAborted({ how }: WriteRun): boolean {

@@ -4,7 +4,6 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, type ClientOptions, createClient } from '@mendlog/client';
-import { poolOf } from '@mendlog/client/internal';
 import { type ErrorCode, MendlogError, toMendlogError } from '@mendlog/core';
 import type { Health } from '@mendlog/node';
 import { readConfig } from '../common/config.js';
@@ -73,7 +72,6 @@ export async function connectCluster(
   // A default port may belong to another cluster, and the client finds the peers by itself.
   const addresses = [...new Set([url, ...(isNamed ? urls : [])])];
   const client = createClient({ nodes: addresses, ...(isAnonymous ? {} : credentials), timeoutMs });
-  poolOf(client).routeThroughSeeds();
   return { url, addresses, health, client, [Symbol.asyncDispose]: () => client.close() };
 }
 

@@ -8,6 +8,7 @@ import { mergePartitions } from '@mendlog/core/cluster';
 import type { Partitions } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodeConnection, NodePool } from '../connections/node-pool.js';
+import { routeTo, tryRoutes } from '../connections/node-routes.js';
 import type {
   ChangeOptions,
   ConfigureOptions,
@@ -91,22 +92,27 @@ export class PartitionAdmin {
     await this.#pool.ready();
     const { epoch } = this.#pool;
     const input = { limit: PAGE_PARTITIONS, cursor };
-    const request = async ({ call }: NodeConnection) =>
-      await call.partitions.list
+    const request = async (list: Calls['list']) =>
+      await list
         .query(input)
         .catch((thrown: unknown) => (isDraining(thrown) ? undefined : unlessUnreachable(thrown)));
     const nodes = this.#pool.nodesFor('');
-    await Promise.all(nodes.map(({ attempted }) => attempted));
-    const responses = await Promise.all(nodes.map(({ connection }) => request(connection)));
+    await Promise.all(nodes.map((node) => tryRoutes(this.#pool, node)));
+    const responses = await Promise.all(
+      nodes.map((node) => request(routeTo(this.#pool, node).calls().partitions)),
+    );
     // The partitions may have moved meanwhile.
     if (this.#pool.epoch !== epoch) return await this.#page(cursor);
     const missing = nodes.flatMap(({ id }, i) => (responses[i] === undefined ? id : [])).sort();
     const pages = responses.flatMap((page) => page ?? []);
     if (missing.length < this.#pool.replicationFactor)
       return mergePartitions(pages, ({ partitionId }) => partitionId);
-    // The client may only be able to reach a gateway, which queries all nodes itself.
-    const gateway = this.#pool.openGateway;
-    const page = gateway === undefined ? undefined : await request(gateway);
+    // A gateway of an earlier release relays nothing, but queries all nodes itself.
+    const { openGateway, relays } = this.#pool;
+    const gateway = relays.find(({ connection }) => connection === openGateway);
+    const page = gateway?.isEarlierRelease
+      ? await request(gateway.connection.call.partitions.list)
+      : undefined;
     if (page !== undefined && (page.unreachable ?? []).length < this.#pool.replicationFactor) return page;
     const why = `${missing.join(', ')} cannot be reached, so the list of partitions may be incomplete`;
     throw new MendlogError('UNAVAILABLE', why, { details: { missing } });

@@ -15,12 +15,12 @@ import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import { CircuitBreaker, type CircuitEvent } from './circuit-breaker.js';
 import { Failover } from './failover.js';
-import { SeedRoutes } from './seed-routes.js';
+import { Relay } from './relay.js';
 import { SlowLinks } from './slow-links.js';
 
 export type NodeConnection = Connection<NodeCalls>;
 
-interface PoolNode {
+export interface PoolNode {
   readonly id: string;
   readonly connection: NodeConnection;
   /** Resolves when the first connection attempt has succeeded or failed. */
@@ -105,9 +105,9 @@ export class NodePool {
   readonly #noticed = new WeakSet<NodeConnection>();
   /** The last epoch that each open connection has reported. */
   readonly #reported = new WeakMap<NodeConnection, number>();
+  readonly #relays = new WeakMap<NodeConnection, Relay>();
   #ready: Promise<void> | undefined;
   #replacementTimer: Timer | undefined;
-  #seedRoutes: SeedRoutes | undefined;
   #nextIteration: Promise<void> | undefined;
   #closed = false;
 
@@ -169,7 +169,7 @@ export class NodePool {
     return nodes.length > 1 && stopped.length > nodes.length / 2;
   }
 
-  /** An open connection whose URL is not that of any node, and so must be a gateway's. */
+  /** An open connection whose URL is not that of any node, and so must be a gateway's or a proxy's. */
   get openGateway(): NodeConnection | undefined {
     const nodeAddresses = addressesIn(this.#layout);
     return [...this.#connections].find(([url, { isOpen }]) => isOpen && !nodeAddresses.has(url))?.[1];
@@ -373,26 +373,15 @@ export class NodePool {
     const urlOf = new Map(nodes.map(({ id, url }) => [id, addressOf(url)]));
     return rankedMembers(partition, nodes).flatMap((id) => {
       const url = urlOf.get(id) ?? '';
-      const [own, attempted] = [this.#connections.get(url), this.#attempts.get(url)];
-      const connection = own?.isOpen ? own : (this.#seedRoutes?.to(id) ?? own);
+      const [connection, attempted] = [this.#connections.get(url), this.#attempts.get(url)];
       if (connection === undefined || attempted === undefined) return [];
       return connection.isOpen && !this.#belongs(connection) ? [] : [{ id, connection, attempted }];
     });
   }
 
-  /** Lets `nodesFor()` reach a node through a seed while its own address fails. It needs the observe permission. */
-  routeThroughSeeds(): void {
-    this.#seedRoutes = new SeedRoutes(() => this.#reviewRoutes());
-  }
-
-  #reviewRoutes(): void {
-    if (this.#seedRoutes === undefined || this.#layout === undefined || this.#closed) return;
-    const members = addressesIn(this.#layout);
-    if (this.#seedUrls.every((url) => members.has(addressOf(url)))) return;
-    // Tails ask for their nodes again when the layout is a new object.
-    this.#layout = { ...this.#layout };
-    if ([...members].some((url) => this.#connections.get(url)?.failure !== undefined))
-      for (const seed of this.#open) if (!members.has(seed.url)) void this.#seedRoutes.identify(seed);
+  /** The open connections, as ways to the nodes whose own addresses do not respond. */
+  get relays(): Relay[] {
+    return this.#open.filter((open) => this.#belongs(open)).flatMap((open) => this.#relays.get(open) ?? []);
   }
 
   close(): void {
@@ -473,14 +462,12 @@ export class NodePool {
         connect,
         onOpen: () => {
           resolve();
-          this.#reviewRoutes();
+          this.#relays.set(connection, new Relay(this.runtime, connection));
           this.#watchForReplacement();
         },
         onClose: () => {
           this.#noticed.delete(connection);
           this.#reported.delete(connection);
-          this.#seedRoutes?.forget(connection);
-          this.#reviewRoutes();
           this.#watchForReplacement();
           resolve();
         },

@@ -70,6 +70,7 @@ class ActiveConsumer {
       onGap,
       onLost,
       onBlocked: settings.onError,
+      onOutage: (error) => lease.isFailing || settings.onError(error),
       onCaughtUp: onCaughtUp && ((): void => batches.flush()),
       windowBytes: Math.max(WINDOW_BYTES_MIN, settings.batchBytesMax / 2),
       signal: ended.signal,

@@ -61,6 +61,11 @@ export class ConsumerLease {
     this.#owner = pool.runtime.randomUUID();
   }
 
+  /** The last renewal has failed, so an outage has been reported. */
+  get isFailing(): boolean {
+    return this.#isFailing;
+  }
+
   /** Waits until no other process is active. Resolves to undefined if the signal aborts first. */
   async acquire(signal: AbortSignal | undefined): Promise<AcquiredTerm | undefined> {
     const { sinceMs } = this.#settings;

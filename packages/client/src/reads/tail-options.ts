@@ -1,25 +1,23 @@
-/** `partition.tail()`: its options, and the client's connections as the nodes of a tail. */
+/** `partition.tail()`: its options and their defaults. */
 
 import { types } from 'node:util';
-import { decodeItems, type MendlogError, toMendlogError } from '@mendlog/core';
+import { decodeItems, type MendlogError } from '@mendlog/core';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { LostRecord } from '@mendlog/transport/tail';
 import {
   checkCursor,
-  isTransient,
   startAtTime,
   Tail,
   type TailCursor,
   type TailedFrame,
   type TailGap,
-  type TailNodes,
   type TailSettings,
   type TailStart,
-  tailCallsOf,
 } from '@mendlog/transport/tail';
 import { timeOf } from '../call-options.js';
 import type { NodePool } from '../connections/node-pool.js';
 import { namesOf } from '../option-names.js';
+import { tailNodesOf } from './tail-nodes.js';
 
 /** The options of `partition.tail()`. */
 export interface TailOptions {
@@ -90,43 +88,27 @@ export function openTail(
     from,
     onGap = gapWarning(),
     onLost = lossWarning(),
+    onOutage = upgradeWarning,
     windowBytes,
     ...options
   }: Omit<TailOptions, 'from'> &
     TailStart &
-    Pick<TailSettings, 'hasWaited' | 'ignoresLowWater' | 'onCaughtUp' | 'onBlocked'> & {
+    Pick<TailSettings, 'hasWaited' | 'ignoresLowWater' | 'onCaughtUp' | 'onBlocked' | 'onOutage'> & {
       readonly windowBytes?: number;
     },
 ): Tail {
-  return new Tail(partition, nodesOf(pool, partition, windowBytes), { ...options, from, onGap, onLost });
+  return new Tail(partition, tailNodesOf(pool, partition, windowBytes), {
+    ...options,
+    onOutage,
+    from,
+    onGap,
+    onLost,
+  });
 }
 
-function nodesOf(pool: NodePool, partition: string, windowBytes: number | undefined): TailNodes {
-  const current = (): TailNodes['all'] =>
-    pool.nodesFor(partition).map(({ id, attempted, connection }) => ({
-      id,
-      attempted,
-      isOpen: () => connection.isOpen,
-      isResponsive: () => connection.isResponsive,
-      ...tailCallsOf(() => connection.call.batches, windowBytes),
-    }));
-  let { layout } = pool;
-  let all = current();
-  return {
-    runtime: pool.runtime,
-    get all() {
-      if (pool.layout !== layout && pool.layout !== undefined) [layout, all] = [pool.layout, current()];
-      return all;
-    },
-    expectAccess() {
-      try {
-        pool.peek(partition);
-      } catch (thrown) {
-        const error = toMendlogError(thrown);
-        if (error.code === 'CLOSED' || !isTransient(error)) throw error;
-      }
-    },
-  };
+/** The default for `onOutage`. It warns only of the outage that waiting does not end. */
+function upgradeWarning({ message, details }: MendlogError): void {
+  if (details.needsUpgrade === true) process.emitWarning(message, { code: 'MENDLOG_TAIL_NOT_RELAYED' });
 }
 
 /** The default for `onGap`. It warns once, because a slow consumer may have a gap in every page. */

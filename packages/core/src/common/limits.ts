@@ -98,6 +98,8 @@ export const LIMITS = {
   arrivalListenersMax: 1024,
   /** tRPC subscriptions that one process serves at once. */
   jsonSubscriptionsMax: 512,
+  /** Tails that one process relays from other nodes at once. */
+  relayedTailsMax: 512,
   /** Trimmed append keys remembered per partition, to deduplicate retries. */
   trimmedAppendsMax: 65_536,
   /** Trimmed retries remembered per partition, so earlier attempts on a down replica stay superseded. */

@@ -43,6 +43,8 @@ export interface TailSettings {
   readonly onLost: (record: LostRecord) => void;
   /** Called when a replica cannot get past corrupt records, once until the tail moves again. */
   readonly onBlocked?: ((error: MendlogError) => void) | undefined;
+  /** Called once in each outage that a failover has not ended. */
+  readonly onOutage?: ((error: MendlogError) => void) | undefined;
 }
 
 export interface TailedFrame {
@@ -55,6 +57,8 @@ type Pages = AsyncGenerator<Iterable<TailedFrame>, void, undefined>;
 const PATIENCE_MS = 60_000;
 /** How long to wait for the serving replica to return before failing over. */
 const FAILOVER_MS = 2000;
+/** An outage is reported once the other replicas have had their turn. */
+const REPORT_MS = 2 * FAILOVER_MS;
 const BACKOFF: Backoff = { firstMs: 25, maxMs: 1000 };
 
 export class Tail {
@@ -70,6 +74,7 @@ export class Tail {
   #hasLostPlace = false;
   #hasUsedLowWater = false;
   #isBlocked = false;
+  #isOutageReported = false;
   #places: TailCursorTracker;
   #outageSinceMs: number | undefined;
   #failures = 0;
@@ -105,7 +110,7 @@ export class Tail {
     for (;;) {
       signal?.throwIfAborted();
       const node = this.#choose();
-      if (node === undefined) await this.#backOff(unreachable());
+      if (node === undefined) await this.#backOff(this.#unreachable());
       else yield* this.#servedBy(node);
     }
   }
@@ -121,7 +126,7 @@ export class Tail {
         return;
       }
       this.#outageSinceMs ??= askedMs;
-      await this.#backOff(unreachable());
+      await this.#backOff(this.#unreachable());
     }
   }
 
@@ -244,7 +249,12 @@ export class Tail {
     );
   }
 
+  #unreachable(): MendlogError {
+    return this.#nodes.whyUnreachable?.() ?? new MendlogError('UNREACHABLE', 'no replica can be reached');
+  }
+
   #working(): void {
+    this.#isOutageReported = false;
     this.#outageSinceMs = undefined;
     this.#failures = 0;
     this.#tried.clear();
@@ -259,12 +269,20 @@ export class Tail {
     this.#outageSinceMs ??= runtime.now();
     const leftMs = patienceMs - this.#outageMs();
     if (leftMs <= 0) {
-      const why = `no replica of ${this.#partition} has served this tail for ${patienceMs} ms: resume from its last cursor`;
+      const why = `no replica of ${this.#partition} has served this tail for ${patienceMs} ms: resume from its last cursor (${cause.message})`;
       throw new MendlogError('UNAVAILABLE', why, { cause });
     }
+    if (this.#outageMs() >= REPORT_MS) this.#reportOutage(cause);
     const untilFailoverMs = FAILOVER_MS - this.#outageMs();
     const pauseMs = Math.min(backoffMs(BACKOFF, ++this.#failures, runtime.random()), leftMs);
     await runtime.pause(untilFailoverMs > 0 ? Math.min(pauseMs, untilFailoverMs) : pauseMs, signal);
+  }
+
+  #reportOutage(cause: MendlogError): void {
+    if (this.#isOutageReported || this.#isBlocked) return;
+    this.#isOutageReported = true;
+    const why = `a tail of ${this.#partition} is waiting: ${cause.message}`;
+    this.#options.onOutage?.(new MendlogError('UNAVAILABLE', why, { cause, details: cause.details }));
   }
 
   #outageMs(): number {
@@ -277,8 +295,4 @@ function startOf(partition: string, { from, sinceMs, startsAfter }: TailSettings
   if (sinceMs !== undefined && startsAfter)
     return TailCursorTracker.fromTime(partition, sinceMs, startsAfter);
   return new TailCursorTracker(partition, new TailGaps(partition, undefined, startsAfter));
-}
-
-function unreachable(): MendlogError {
-  return new MendlogError('UNREACHABLE', 'no replica can be reached');
 }

@@ -1,4 +1,5 @@
 /** The nodes that a tail reads from. A client reaches them by its pool, a node or gateway by its peers. */
+import type { MendlogError } from '@mendlog/core';
 import type { Query, Subscription } from '../calls.js';
 import { itemsOf } from '../items.js';
 import type { Runtime } from '../runtime.js';
@@ -6,8 +7,8 @@ import type { TailEnd, TailEndQuery, TailItem, TailQuery } from './tail-messages
 
 export interface TailNode {
   readonly id: string;
-  /** Resolves when the first connection attempt has succeeded or failed. */
-  readonly attempted?: Promise<void>;
+  /** Resolves when the node is reached, or every route to it has been tried. */
+  connect?(): Promise<void>;
   isOpen(): boolean;
   isResponsive(): boolean;
   end(query: TailEndQuery, signal: AbortSignal): Promise<TailEnd>;
@@ -21,6 +22,8 @@ export interface TailNodes {
   readonly all: readonly TailNode[];
   /** Throws if no node will ever serve the tail: the client is closed, or its token is refused. */
   expectAccess(): void;
+  /** The error for when no replica is open. */
+  whyUnreachable?(): MendlogError;
 }
 
 export interface TailCalls {

@@ -37,7 +37,7 @@ export class TailReplicas {
       if (this.#replicaIds !== undefined) break;
       await this.#endIfAny(node);
     }
-    await Promise.all(this.known.map(({ attempted }) => attempted));
+    await Promise.all(this.known.map((node) => node.connect?.()));
   }
 
   /** Queries every replica's end, omitting those that fail. Rejects if an error is permanent. */

@@ -15,6 +15,7 @@ import { partitions } from './partitions/procedures.js';
 import { processes } from './processes/procedures.js';
 import { proof } from './proof/procedures.js';
 import { records } from './records/procedures.js';
+import { relay } from './relay/procedures.js';
 import { retention } from './retention/procedures.js';
 import { search } from './search/procedures.js';
 import { tokens } from './tokens/procedures.js';
@@ -61,12 +62,14 @@ type JsonCalls = {
 /** Calls on a binary connection: the JSON calls, plus record batches and node-to-node calls. */
 export const binaryCalls: JsonCalls & {
   readonly batches: typeof batches;
+  readonly relay: typeof relay;
   readonly leases: typeof leases;
   readonly transfer: typeof transfer;
   readonly peer: typeof peer;
 } = {
   ...jsonCalls,
   batches,
+  relay,
   leases,
   transfer,
   peer,

@@ -22,6 +22,7 @@ import { partitionsOnNode } from './partitions/handlers.js';
 import { processHandlers } from './processes/handlers.js';
 import { proofOnNode } from './proof/handlers.js';
 import { recordHandlers } from './records/handlers.js';
+import { relayHandlers } from './relay/handlers.js';
 import { retentionOnNode } from './retention/handlers.js';
 import { searchOnNode } from './search/node-handlers.js';
 import { tokenHandlers } from './tokens/handlers.js';
@@ -40,11 +41,12 @@ export function nodeHandlers(
   { metrics, totals, history, hasSecret, access }: NodeState,
 ): NodeHandlers {
   const { runtime, records, peers } = replica;
+  const addressed = { batches: batchHandlers(records), partitions: partitionsOnNode(replica) };
   return routedOnNode(replica, {
     records: recordHandlers(runtime, records),
-    batches: batchHandlers(records),
+    ...addressed,
+    relay: relayHandlers(peers, addressed),
     search: searchOnNode(replica),
-    partitions: partitionsOnNode(replica),
     retention: retentionOnNode(replica),
     ...consumersOnNode(replica),
     cluster: clusterOnNode({

@@ -23,6 +23,7 @@ import { partitionsOnGateway } from '../../api/calls/partitions/handlers.js';
 import { processHandlers, type Supervisor } from '../../api/calls/processes/handlers.js';
 import { proofOnGateway } from '../../api/calls/proof/handlers.js';
 import { recordHandlers } from '../../api/calls/records/handlers.js';
+import { relayHandlers } from '../../api/calls/relay/handlers.js';
 import { searchOnGateway } from '../../api/calls/search/gateway-handlers.js';
 import { tokenHandlers } from '../../api/calls/tokens/handlers.js';
 import { drainServer } from '../../api/http/graceful-shutdown.js';
@@ -146,6 +147,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   const handlers = routedOnGateway(clusterNodes, {
     records: recordHandlers(runtime, records),
     batches: batchHandlers(records),
+    relay: relayHandlers(peers),
     partitions: partitionsOnGateway(clusterNodes),
     cluster: clusterOnGateway(clusterNodes, { runtime, placement, clocks }),
     membership: membershipHandlers({ peers, hasSecret: options.secret !== undefined }),

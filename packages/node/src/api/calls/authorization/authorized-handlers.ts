@@ -2,7 +2,6 @@
 
 import { ALL_GRANTS, allowsCluster } from '@mendlog/core/cluster';
 import type { Identity } from '../../../protocol/identity.js';
-import { abandonmentOf, RequestCaller } from '../../../protocol/request-caller.js';
 import { batchHandlers } from '../batches/handlers.js';
 import { entryOf, type GatewayHandlers, type SomeHandlers, withDerivedHandlers } from '../handler-table.js';
 import { recordHandlers } from '../records/handlers.js';
@@ -11,9 +10,10 @@ import { authorizedHistory } from './authorized-history.js';
 import { authorizedPartitions } from './authorized-partitions.js';
 import { authorizedProof } from './authorized-proof.js';
 import { authorizedRecords, type RecordParts } from './authorized-records.js';
+import { authorizedRelay } from './authorized-relay.js';
 import { authorizedRetention } from './authorized-retention.js';
 import { authorizedSearch } from './authorized-search.js';
-import { whileServed } from './end-with-token.js';
+import { whileCallerServed } from './end-with-token.js';
 import { scopedHandler } from './scoped-handler.js';
 
 export function authorizedHandlers<All extends GatewayHandlers>(
@@ -24,19 +24,14 @@ export function authorizedHandlers<All extends GatewayHandlers>(
   if (identity.grants === ALL_GRANTS) return handlers;
   const allowed = authorizedRecords(identity, parts);
   const records = recordHandlers(runtime, allowed);
-  const { expectServed = () => {} } = identity;
   const custom: SomeHandlers<{ scope: 'custom' }> = {
     records: {
       ...records,
       // This process follows the replicas with its own credentials, so it has to watch the token itself.
-      tail: (input, { signal, clock, deadlineMs, paced }) =>
-        whileServed({ runtime, expectServed, signal }, async function* (ended) {
-          yield* await records.tail(
-            input,
-            new RequestCaller(abandonmentOf(ended), deadlineMs, { clock, identity, paced }),
-          );
-        }),
+      tail: (input, caller) =>
+        whileCallerServed({ runtime, identity, caller }, (watched) => records.tail(input, watched)),
     },
+    relay: authorizedRelay(identity, handlers.relay, runtime),
     batches: batchHandlers(allowed),
     healing: { history: authorizedHistory(identity, handlers.healing.history) },
     search: authorizedSearch(identity, handlers.search),

@@ -3,6 +3,8 @@
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
+import type { Identity } from '../../../protocol/identity.js';
+import { abandonmentOf, RequestCaller } from '../../../protocol/request-caller.js';
 
 export interface Subscriber {
   readonly runtime: Runtime;
@@ -41,4 +43,16 @@ export async function* whileServed<Item>(
     task.stop();
   }
   if (refusal !== undefined) throw refusal;
+}
+
+/** Like whileServed(), for a handler. It gets a caller whose signal also aborts when the token ends. */
+export function whileCallerServed<Item>(
+  { runtime, identity, caller }: { runtime: Runtime; identity: Identity; caller: RequestCaller },
+  handler: (watched: RequestCaller) => AsyncIterable<Item> | Promise<AsyncIterable<Item>>,
+): AsyncGenerator<Item, void, undefined> {
+  const { signal, clock, deadlineMs, paced } = caller;
+  const { expectServed = () => {} } = identity;
+  return whileServed({ runtime, expectServed, signal }, async function* (ended) {
+    yield* await handler(new RequestCaller(abandonmentOf(ended), deadlineMs, { clock, identity, paced }));
+  });
 }

@@ -1,0 +1,53 @@
+/** Chooses the route to a certain node: its own address if that responds, and otherwise a relay. */
+import { MendlogError } from '@mendlog/core';
+import type { NodePool, PoolNode } from './node-pool.js';
+import { type AddressedCalls, directCalls, type Relay } from './relay.js';
+
+export interface NodeRoute {
+  readonly isRelayed: boolean;
+  isOpen(): boolean;
+  isResponsive(): boolean;
+  /** May throw UNREACHABLE. */
+  calls(): AddressedCalls;
+}
+
+/** The head start of a node's own address, whose first attempt takes seconds to fail if a firewall drops packets. */
+const HEAD_START_MS = 250;
+
+/** Without a working route, it returns the direct one, whose calls fail with the reason. */
+export function routeTo(pool: NodePool, { id, connection }: PoolNode): NodeRoute {
+  const relay = connection.isResponsive ? undefined : relayTo(pool, id);
+  if (relay === undefined)
+    return {
+      isRelayed: false,
+      isOpen: () => connection.isOpen,
+      isResponsive: () => connection.isResponsive,
+      calls: () => directCalls(connection.call),
+    };
+  const isOpen = (): boolean => pool.relays.includes(relay);
+  return {
+    isRelayed: true,
+    isOpen,
+    isResponsive: () => isOpen() && relay.reaches(id),
+    calls() {
+      if (isOpen()) return relay.callsTo(id);
+      throw new MendlogError('UNREACHABLE', `the connection to ${relay.connection.url} has closed`);
+    },
+  };
+}
+
+/** Resolves once the node has a route, or all have been tried. Never rejects. */
+export async function tryRoutes(pool: NodePool, { id, connection, attempted }: PoolNode): Promise<void> {
+  if (connection.failure === undefined)
+    await Promise.race([attempted, connection.waitUntilOpen(HEAD_START_MS)]);
+  if (connection.isResponsive) return;
+  await new Promise<unknown>((resolve) => {
+    const asked = pool.relays.map((relay) => relay.refresh().then(() => relay.reaches(id) && resolve(relay)));
+    void Promise.all([attempted, ...asked]).then(resolve);
+  });
+}
+
+function relayTo(pool: NodePool, id: string): Relay | undefined {
+  const relays = pool.relays.filter((relay) => relay.reaches(id) && relay.isCurrent);
+  return relays.find(({ self }) => self === id) ?? relays[0];
+}

@@ -1,0 +1,117 @@
+/** An open socket as a way to other nodes. While it is in use, it keeps asking its process which nodes that reaches. */
+import { type MendlogError, toMendlogError } from '@mendlog/core';
+import type { NodeCalls } from '@mendlog/node';
+import { untilSilent } from '@mendlog/transport/abort-signals';
+import type { Connection } from '@mendlog/transport/connection';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { TailCalls } from '@mendlog/transport/tail';
+
+/** The calls whose response depends on the node that serves them. */
+export interface AddressedCalls extends TailCalls {
+  readonly partitions: NodeCalls['partitions']['list'];
+}
+
+const REFRESH_MS = 500;
+/** For how long a response is a reason to choose this relay. */
+const CURRENT_MS = 3000;
+
+export function directCalls({ batches, partitions }: NodeCalls): AddressedCalls {
+  return { tail: batches.tail, tailEnd: batches.tailEnd, partitions: partitions.list };
+}
+
+/** Each socket gets a new one, because a load balancer may lead it to another process. */
+export class Relay {
+  readonly connection: Connection<NodeCalls>;
+  readonly #runtime: Runtime;
+  #self: string | undefined;
+  #nodes: readonly string[] = [];
+  #isEarlierRelease = false;
+  #failure: MendlogError | undefined;
+  #refreshing: Promise<void> | undefined;
+  #askedMs = Number.NEGATIVE_INFINITY;
+  #answeredMs = Number.NEGATIVE_INFINITY;
+
+  constructor(runtime: Runtime, connection: Connection<NodeCalls>) {
+    this.#runtime = runtime;
+    this.connection = connection;
+  }
+
+  /** The ID of the node at the other end, if known. */
+  get self(): string | undefined {
+    return this.#self;
+  }
+
+  /** Its process passes no calls on. */
+  get isEarlierRelease(): boolean {
+    return this.#isEarlierRelease;
+  }
+
+  get isCurrent(): boolean {
+    return this.#isEarlierRelease || this.#runtime.now() - this.#answeredMs < CURRENT_MS;
+  }
+
+  /** Explains why it does not lead to a replica. */
+  get obstacle(): string {
+    const { url, isResponsive } = this.connection;
+    if (this.#isEarlierRelease) return `${url} runs an earlier release, which cannot relay tails: upgrade it`;
+    if (!isResponsive) return `${url} does not respond`;
+    return this.#failure === undefined ? `${url} reaches none either` : `${url}: ${this.#failure.message}`;
+  }
+
+  /** Answers from the last response, and requests a new one if that is due. */
+  reaches(node: string): boolean {
+    if (this.#runtime.now() - this.#askedMs >= REFRESH_MS) void this.refresh();
+    return this.connection.isResponsive && this.#nodes.includes(node);
+  }
+
+  /** Never rejects. */
+  async refresh(): Promise<void> {
+    const { connection } = this;
+    if (this.#isEarlierRelease || !connection.isResponsive) return;
+    this.#askedMs = this.#runtime.now();
+    this.#refreshing ??= untilSilent(
+      this.#runtime,
+      () => connection.isResponsive,
+      (signal) => this.#ask(signal),
+    )
+      .then(() => undefined, toMendlogError)
+      .then((failure) => {
+        this.#failure = failure;
+        this.#refreshing = undefined;
+      });
+    await this.#refreshing;
+  }
+
+  callsTo(node: string): AddressedCalls {
+    const { call } = this.connection;
+    if (this.#isEarlierRelease) return directCalls(call);
+    return {
+      tail: { subscribe: (query, how) => call.relay.tail.subscribe({ ...query, node }, how) },
+      tailEnd: { query: (query, how) => call.relay.tailEnd.query({ ...query, node }, how) },
+      partitions: { query: (page, how) => call.relay.partitions.query({ ...page, node }, how) },
+    };
+  }
+
+  async #ask(signal: AbortSignal): Promise<void> {
+    try {
+      const { self, nodes } = await this.connection.call.relay.nodes.query({}, { signal });
+      [this.#self, this.#nodes, this.#answeredMs] = [self, nodes, this.#runtime.now()];
+    } catch (thrown) {
+      if (toMendlogError(thrown).code !== 'NOT_FOUND') throw thrown;
+      await this.#identifyEarlierRelease(signal);
+    }
+  }
+
+  /** A node of an earlier release still leads to itself. It gives its ID only to callers that may observe. */
+  async #identifyEarlierRelease(signal: AbortSignal): Promise<void> {
+    const health = await this.connection.call.merkle.health
+      .query(undefined, { signal })
+      .catch((thrown: unknown) => {
+        if (toMendlogError(thrown).code !== 'FORBIDDEN') throw thrown;
+      });
+    if (health?.nodes.length === 1 && !health.unreachable?.length)
+      this.#nodes = health.nodes.map(({ node }) => node);
+    this.#self = this.#nodes[0];
+    this.#isEarlierRelease = true;
+  }
+}

@@ -1,0 +1,29 @@
+/** Relays calls for a token. The node that serves them sees only this process, so all checks happen here. */
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { TokenHandlers } from '../../../protocol/handler-types.js';
+import { expectPartition, type Identity } from '../../../protocol/identity.js';
+import type { relay } from '../relay/procedures.js';
+import { authorizedPartitions } from './authorized-partitions.js';
+import { whileCallerServed } from './end-with-token.js';
+import { fullName } from './tenant-names.js';
+
+type RelayHandlers = TokenHandlers<typeof relay>;
+
+export function authorizedRelay(
+  identity: Identity,
+  handlers: RelayHandlers,
+  runtime: Runtime,
+): RelayHandlers {
+  return {
+    tail(query, caller) {
+      expectPartition(identity, 'read', query.partition);
+      const allowed = { ...query, partition: fullName(identity, query.partition) };
+      return whileCallerServed({ runtime, identity, caller }, (watched) => handlers.tail(allowed, watched));
+    },
+    partitions: ({ node, ...first }, caller) =>
+      authorizedPartitions(identity, { list: (page) => handlers.partitions({ ...page, node }, caller) }).list(
+        first,
+        caller,
+      ),
+  };
+}

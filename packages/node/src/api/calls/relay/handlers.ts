@@ -1,0 +1,55 @@
+/** Handlers that pass a client's call on to the node that it names, or serve it if that is this node. */
+
+import { LIMITS, MendlogError } from '@mendlog/core';
+import { itemsOf } from '@mendlog/transport/items';
+import type { TailItem, TailQuery } from '@mendlog/transport/tail';
+import type { Peers } from '../../../peers/peers.js';
+import type { Handlers } from '../../../protocol/handler-types.js';
+import { forwardedFor, type OpenPages, type RequestCaller } from '../../../protocol/request-caller.js';
+import type { NodeCalls } from '../all-calls.js';
+import type { NodeHandlers } from '../handler-table.js';
+import type { relay } from './procedures.js';
+
+/** How far a replica sends ahead of a relayed tail: two pages. */
+const WINDOW_BYTES = 256 * 1024;
+
+/** `own` is undefined on a gateway. */
+export function relayHandlers(
+  peers: Peers<NodeCalls>,
+  own?: Pick<NodeHandlers, 'batches' | 'partitions'>,
+): Handlers<typeof relay> {
+  const ownIf = (node: string): typeof own => (node === peers.self ? own : undefined);
+  const callTo = (node: string): NodeCalls => peers.connectionTo(node).call;
+  let tails = 0;
+
+  async function* relayedTail(
+    node: string,
+    query: TailQuery,
+    caller: RequestCaller,
+  ): AsyncGenerator<TailItem> {
+    const open: OpenPages = (from, signal) =>
+      itemsOf<TailItem>((how) => callTo(node).batches.tail.subscribe(from, how), {
+        windowBytes: WINDOW_BYTES,
+        ...(signal && { signal }),
+      });
+    try {
+      if (++tails > LIMITS.relayedTailsMax)
+        throw new MendlogError('OVERLOADED', `too many relayed tails (limit ${LIMITS.relayedTailsMax})`);
+      yield* caller.paced(open, query, caller.signal);
+    } finally {
+      tails--;
+    }
+  }
+
+  return {
+    nodes: () => ({ self: peers.self, nodes: peers.nodeIds.filter((id) => peers.isAlive(id)) }),
+    tail: ({ node, ...query }, caller) =>
+      ownIf(node)?.batches.tail(query, caller) ?? relayedTail(node, query, caller),
+    tailEnd: ({ node, ...query }, caller) =>
+      ownIf(node)?.batches.tailEnd(query, caller) ??
+      callTo(node).batches.tailEnd.query(query, forwardedFor(caller)),
+    partitions: ({ node, ...page }, caller) =>
+      ownIf(node)?.partitions.list(page, caller) ??
+      callTo(node).partitions.list.query(page, forwardedFor(caller)),
+  };
+}

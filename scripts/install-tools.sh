@@ -80,6 +80,10 @@ install() {
       need curl curl
       need docker-compose docker-compose
       ;;
+    network)
+      need ip iproute2
+      need nft nftables
+      ;;
     buildah)
       need buildah buildah
       need debootstrap debootstrap

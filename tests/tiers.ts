@@ -53,6 +53,7 @@ export const SHARDS: Record<string, string[]> = {
     'tests/cluster/**',
     ...system('combined-chaos'),
   ],
+  network: system('network/*'),
   commands: ['packages/cli/test/**', 'tests/{commands,embedding}/**'],
   checkout: system('fresh-checkout'),
   packaging: [

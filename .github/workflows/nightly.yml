@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shard: [simulation, storage, cluster, commands, checkout, packaging, integrations]
+        shard: [simulation, storage, cluster, network, commands, checkout, packaging, integrations]
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     # The tests install Debian's packages, mount small disks and create namespaces.

@@ -34,6 +34,7 @@ export const SHARDS = {
     },
   },
   cluster: { tools: ['cc'], steps: onlyTests },
+  network: { tools: ['network'], steps: onlyTests },
   commands: {
     tools: ['curl', 'ps', 'zsh'].filter((name) => !hasCommand('sh', '-c', `command -v ${name}`)),
     async steps(run, tests) {

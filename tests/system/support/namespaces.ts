@@ -16,6 +16,16 @@ export interface Host {
   readonly address: string;
 }
 
+/** The packets from and to a host. The other fields narrow them down. */
+export interface Packets {
+  readonly of: Host;
+  readonly with?: Host;
+  /** A TCP port of the first host. */
+  readonly port?: number;
+  /** A random share of them. */
+  readonly percent?: number;
+}
+
 export interface ContainerOptions {
   readonly environment?: Readonly<Record<string, string>> | undefined;
   /** Arguments for bwrap. */
@@ -46,16 +56,17 @@ export class Network implements Disposable {
   readonly #namespaces = new Set<string>();
   readonly #hub = this.#addNamespace('hub');
   #lastHost = 1;
+  #dropped: readonly Packets[] = [];
 
   constructor() {
     ip('-n', this.#hub, 'link', 'add', 'name', 'hub0', 'type', 'bridge');
     ip('-n', this.#hub, 'link', 'set', 'hub0', 'up');
   }
 
-  /** No address is used twice. */
-  addHost(): Host {
+  /** No address is used twice. With a `pid`, the host is the network namespace of that process. */
+  addHost(pid?: number): Host {
     const link = `host${++this.#lastHost}`;
-    const namespace = this.#addNamespace(link);
+    const namespace = this.#addNamespace(link, pid);
     const address = `${SUBNET}.${this.#lastHost}`;
     ip('-n', namespace, 'link', 'add', 'eth0', 'type', 'veth', 'peer', 'name', link, 'netns', this.#hub);
     ip('-n', this.#hub, 'link', 'set', link, 'master', 'hub0', 'up');
@@ -70,16 +81,46 @@ export class Network implements Disposable {
     this.#namespaces.delete(namespace);
   }
 
+  /** The bridge drops them without notice to either end. Needs `nft`. */
+  dropPackets(packets: Packets): void {
+    this.restore([...this.#dropped, packets]);
+  }
+
+  /** Delivers all packets again, except these. */
+  restore(except: readonly Packets[] = []): void {
+    this.#dropped = except;
+    const commands = [
+      'add table bridge faults',
+      'add chain bridge faults forward { type filter hook forward priority 0; }',
+      'flush chain bridge faults forward',
+      ...except.flatMap(matchesOf).map((match) => `add rule bridge faults forward ${match} drop`),
+    ];
+    ip('netns', 'exec', this.#hub, 'nft', commands.join('\n'));
+  }
+
   [Symbol.dispose](): void {
     for (const namespace of this.#namespaces) ip('netns', 'delete', namespace);
   }
 
-  #addNamespace(name: string): string {
+  #addNamespace(name: string, pid?: number): string {
     const namespace = `mendlog-${process.pid}-${name}`;
-    ip('netns', 'add', namespace);
+    if (pid === undefined) ip('netns', 'add', namespace);
+    else ip('netns', 'attach', namespace, `${pid}`);
     this.#namespaces.add(namespace);
     return namespace;
   }
+}
+
+/** An nftables expression for each direction. */
+function matchesOf({ of, with: other, port, percent }: Packets): string[] {
+  const match = (near: 's' | 'd', far: 's' | 'd'): string =>
+    [
+      `ip ${near}addr ${of.address}`,
+      other === undefined ? '' : `ip ${far}addr ${other.address}`,
+      port === undefined ? '' : `tcp ${near}port ${port}`,
+      percent === undefined ? '' : `numgen random mod 100 < ${percent}`,
+    ].join(' ');
+  return [match('s', 'd'), match('d', 's')];
 }
 
 export function startContainer(

@@ -108,7 +108,9 @@ export function openTail(
 
 /** The default for `onOutage`. It warns only of the outage that waiting does not end. */
 function upgradeWarning({ message, details }: MendlogError): void {
-  if (details.needsUpgrade === true) process.emitWarning(message, { code: 'MENDLOG_TAIL_NOT_RELAYED' });
+  // An earlier gateway to a single node passes for that node, and then refers to the replicas.
+  if (details.needsUpgrade === true || details.primaries !== undefined)
+    process.emitWarning(message, { code: 'MENDLOG_TAIL_NOT_RELAYED' });
 }
 
 /** The default for `onGap`. It warns once, because a slow consumer may have a gap in every page. */

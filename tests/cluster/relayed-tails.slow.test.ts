@@ -1,0 +1,180 @@
+// Tails and consumers that cannot reach the replicas themselves, while their route changes.
+import { createClient, type Partition } from '@mendlog/client';
+import { poolOf } from '@mendlog/client/internal';
+import { LIMITS } from '@mendlog/core';
+import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { all } from '../support/client-api.js';
+import { eventually } from '../support/eventually.js';
+import { FirewalledCluster, NODE_IDS, startForward } from '../support/firewalled-cluster.js';
+import { freeBasePort } from '../support/ports.js';
+import { loadRelease } from '../support/releases.js';
+import { temporaryFolder } from '../support/temporary-folder.js';
+
+const earlier = await loadRelease('86f51dd');
+const cluster = new FirewalledCluster();
+beforeAll(() => cluster.open());
+afterAll(() => cluster.close());
+beforeEach(async () => {
+  cluster.setFirewall('refuse');
+  await cluster.untilUp();
+});
+
+/** Runs a tail and a consumer. */
+function follow(log: Partition<unknown>) {
+  const [stop, consumed] = [new AbortController(), new Set<unknown>()];
+  const tail = log.tail({ from: 'start' });
+  const consuming = log.consume(
+    'worker',
+    (records) => {
+      for (const { value } of records) consumed.add(value);
+    },
+    { signal: stop.signal, onError: () => {} },
+  );
+  return {
+    /** Appends a record and waits until both have it. Resolves to the replica that serves the tail. */
+    async delivers(value: string): Promise<string> {
+      await using writer = createClient({ nodes: [cluster.urlOf('gateway')] });
+      await writer.partition(log.name).append(value);
+      const tailed = await eventually(
+        value,
+        () => tail.next(),
+        (next) => next.value?.value === value,
+      );
+      await eventually(`the consumer to get ${value}`, () => consumed.has(value), Boolean);
+      return String(tailed.value?.cursor.node);
+    },
+    async [Symbol.asyncDispose]() {
+      stop.abort();
+      await Promise.all([consuming, tail.return()]);
+    },
+  };
+}
+
+test('relayed tails: they continue across restarts of the gateway and of their replica', async () => {
+  await using client = createClient({ nodes: [cluster.urlOf('gateway')] });
+  await using readers = follow(client.partition('restarts'));
+  await readers.delivers('first');
+  await cluster.stop('gateway');
+  await cluster.start('gateway');
+  const serving = await readers.delivers('after the gateway');
+  await cluster.stop(serving);
+  expect(await readers.delivers('without the replica')).not.toBe(serving);
+  await cluster.start(serving);
+  await readers.delivers('after the replica');
+});
+
+test('relayed tails: a balancer may lead each connection to another node', async () => {
+  using balancer = await startForward(cluster.urlOf('gateway'));
+  await using client = createClient({ nodes: [balancer.url] });
+  await using readers = follow(client.partition('balanced'));
+  for (const id of NODE_IDS) {
+    balancer.leadTo(cluster.urlOf(id));
+    await readers.delivers(id);
+  }
+});
+
+test('relayed tails: they leave a route that falls silent, whether it is direct or relayed', async () => {
+  cluster.setFirewall('open');
+  using proxy = await startForward(cluster.urlOf('gateway'));
+  await using client = createClient({ nodes: [proxy.url] });
+  await using readers = follow(client.partition('silent'));
+  await readers.delivers('direct');
+  cluster.setFirewall('hold');
+  await readers.delivers('relayed');
+  proxy.set('hold');
+  cluster.setFirewall('open');
+  await readers.delivers('direct again');
+});
+
+test('relayed tails: a tail returns to the address of its replica once that responds', async () => {
+  await using client = createClient({ nodes: [cluster.urlOf('gateway')] });
+  const log = client.partition('returning');
+  await log.append('relayed');
+  await using tail = log.tail({ from: 'start' });
+  await tail.next();
+  const gateway = poolOf(client).openGateway;
+  expect(gateway?.pendingBytes).toBeGreaterThan(0);
+  cluster.setFirewall('open');
+  await eventually(
+    'the gateway to have no subscription',
+    () => log.append('more').then(() => tail.next()),
+    () => gateway?.pendingBytes === 0,
+  );
+});
+
+test('relayed tails: a cursor resumes exactly on any other route, even with only a non-replica reachable', async () => {
+  const log = cluster.node('n1').client().partition('cursors');
+  await log.appendAll([0, 1, 2, 3], { consistency: 'ALL' });
+  const replicas = (await log.details())?.primaries ?? [];
+  const other = String(NODE_IDS.find((id) => !replicas.includes(id)));
+  await using first = log.tail({ from: 'start' });
+  let record = (await first.next()).value;
+  for (const [value, url, open] of [
+    [1, cluster.urlOf('gateway'), []],
+    [2, cluster.peers[other], [other]],
+    [3, cluster.peers[other], replicas],
+  ] as const) {
+    cluster.setFirewall('open', [...open]);
+    await using client = createClient({ nodes: [String(url)] });
+    await using tail = client.partition('cursors').tail({ from: record?.cursor });
+    record = (await tail.next()).value;
+    expect(record?.value).toBe(value);
+  }
+});
+
+test('relayed tails: a process checks the token of each, and serves a limited number', async () => {
+  await using owner = cluster.node('n1').client();
+  const [node = ''] = (await owner.createPartition('many')).primaries;
+  const { token } = await owner.createToken('reader', { read: ['many'] });
+  await using client = createClient({ nodes: [cluster.urlOf('gateway')], token });
+  await client.ready();
+  const { tail } = poolOf(client).pick('').call.relay;
+  const subscriptions: { unsubscribe(): void }[] = [];
+  const subscribe = (partition = 'many') =>
+    new Promise((resolve) => {
+      const how = { onData: () => resolve('served'), onError: resolve };
+      subscriptions.push(tail.subscribe({ partition, node, withProgress: true }, how));
+    });
+  expect(await subscribe('other')).toMatchObject({ code: 'FORBIDDEN' });
+  const served = await Promise.all(Array.from({ length: LIMITS.relayedTailsMax }, () => subscribe()));
+  expect(new Set(served)).toEqual(new Set(['served']));
+  expect(await subscribe()).toMatchObject({ code: 'OVERLOADED' });
+  subscriptions[1]?.unsubscribe();
+  await eventually('a free slot', subscribe, (outcome) => outcome === 'served');
+});
+
+test('relayed tails: an earlier release serves its own replica to an observer, and others learn why not', async () => {
+  using folder = temporaryFolder();
+  const listen = `127.0.0.1:${await freeBasePort()}`;
+  const nodes = [`http://${listen}`];
+  using advertised = await startForward(`http://${listen}`);
+  advertised.set('refuse');
+  await using _node = await earlier.createNode({
+    id: 'n1',
+    dataDir: folder.path,
+    listen,
+    peers: { n1: advertised.url },
+  });
+  await using owner = createClient({ nodes });
+  await owner.partition('app').append('a');
+  await using tail = owner.partition('app').tail({ from: 'start' });
+  expect((await tail.next()).value).toMatchObject({ value: 'a' });
+
+  await using reader = createClient({
+    nodes,
+    token: (await owner.createToken('reader', { read: ['*'] })).token,
+  });
+  expect(await all(reader.partitions())).toMatchObject([{ name: 'app' }]);
+  const log = reader.partition('app');
+  const message = expect.stringContaining(`${nodes[0]} runs an earlier release`);
+  await expect(log.tail({ patienceMs: 1 }).next()).rejects.toMatchObject({ code: 'UNAVAILABLE', message });
+  using warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  await using waiting = log.tail({ from: 'start' });
+  const [next, stop] = [waiting.next(), new AbortController()];
+  await log.consume('worker', () => {}, { signal: stop.signal, onError: (error) => stop.abort(error) });
+  expect(stop.signal.reason).toMatchObject({ message });
+  await eventually('the warning', () => warn.mock.calls.length, Boolean);
+  advertised.set('open');
+  expect((await next).value).toMatchObject({ value: 'a' });
+  expect(warn.mock.calls).toEqual([[message, { code: 'MENDLOG_TAIL_NOT_RELAYED' }]]);
+});

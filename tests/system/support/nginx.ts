@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect } from 'vitest';
+import { eventually } from '../../support/eventually.js';
 import { freeBasePort } from '../../support/ports.js';
 import { temporaryFolder } from '../../support/temporary-folder.js';
 
@@ -24,7 +24,7 @@ export async function startNginx(location: string): Promise<{ readonly url: stri
   await once(child, 'spawn');
   const ended = once(child, 'close');
   const url = `http://127.0.0.1:${port}`;
-  await expect.poll(() => fetch(url, { method: 'OPTIONS' }).then(Boolean), { timeout: 15_000 }).toBe(true);
+  await eventually('nginx to listen', () => fetch(url, { method: 'OPTIONS' }), Boolean);
   return {
     url,
     async [Symbol.asyncDispose]() {

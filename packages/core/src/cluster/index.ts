@@ -51,8 +51,9 @@ export {
 export { CutLinks } from './conditions/cut-links.js';
 export { FlushTimes } from './conditions/flush-times.js';
 export { HoldDown } from './conditions/hold-down.js';
-export { type Blame, blameForLinks } from './conditions/link-blame.js';
+export { type Blame, blameForLinks, isAtFault } from './conditions/link-blame.js';
 export { LinkJudge, RECONNECT_MS } from './conditions/link-judge.js';
+export { isLate, LOSS_WINDOW_MS } from './conditions/loss-detector.js';
 export {
   type DiskCondition,
   isBroken,
@@ -60,6 +61,7 @@ export {
   type LinkCondition,
   linkTo,
   type NodeCondition,
+  shownStateOf,
 } from './conditions/node-condition.js';
 export {
   type ClusterLayout,

@@ -21,6 +21,9 @@ const links = (targets: string, how: Partial<LinkCondition>) => ({
 const far = (targets: string, latencyMs = 80) => links(targets, { latencyMs });
 const cut = (targets: string) => links(targets, { state: 'down', isAvoided: true });
 const slow = (targets: string) => links(targets, { state: 'slow', isAvoided: true });
+const lossy = (targets: string, how: Partial<LinkCondition> = {}) =>
+  links(targets, { isLossy: true, ...how });
+const silentOnce = (targets: string) => links(targets, { isAvoided: true, wasSilentOnce: true });
 type Reports = Record<string, Partial<NodeCondition>>;
 const completed = (reports: Reports) =>
   new Map(Object.entries(reports).map(([id, one]) => [id, { links: [], lagMs: 0, ...one }]));
@@ -87,6 +90,17 @@ test.each<[string, Reports, string, string?]>([
   ['the last is behind a slow link', { a: slow('c') }, 'a'],
   ['the last blames the first for its slow links', { b: slow('c'), c: slow('a') }, 'a'],
   ['a node that is no replica has a slow link to the first', { d: slow('a') }, 'b', 'links'],
+  ['the first loses packets', { b: lossy('a'), c: lossy('a') }, 'b', 'links'],
+  ['only one link loses packets so far', { c: lossy('a') }, 'a'],
+  ['all links lose packets', { a: lossy('bc'), b: lossy('ac'), c: lossy('ab') }, 'a'],
+  [
+    'the last loses packets, and avoids the first',
+    { b: lossy('c'), c: lossy('a', { isAvoided: true }) },
+    'a',
+  ],
+  ['the last loses packets, and cannot reconnect', { a: lossy('c'), b: lossy('c'), c: cut('a') }, 'a'],
+  ['one node has found the first silent once', { c: silentOnce('a') }, 'a'],
+  ['both others have found the first silent once', { b: silentOnce('a'), c: silentOnce('a') }, 'b', 'links'],
   ['the first is far', { a: far('bc'), b: far('a'), c: far('a') }, 'b', 'distance'],
   ['the second is far', { a: far('b'), b: far('ac'), c: far('b') }, 'a'],
   ['all are far apart', { a: far('bc', 90), b: far('ac', 60), c: far('ab', 60) }, 'a'],
@@ -126,6 +140,16 @@ test('hold-down: doubles up to 30 s while the fault keeps returning, and starts 
   expect(Array.from({ length: 6 }, heldSeconds)).toEqual([2, 4, 8, 16, 30, 30]);
   nowMs += 30_000;
   expect(heldSeconds()).toBe(2);
+});
+
+test('blame: the far end of one link is reported from its second silence', () => {
+  const judge = new LinkJudge('b');
+  const afterSilence = (nowMs: number) => {
+    judge.judge({ isAlive: true, isSuspected: true, stableMs: 0 }, nowMs);
+    const link = judge.judge({ isAlive: true, isSuspected: false, stableMs: 0 }, nowMs + 100);
+    return blameFor({ a: { links: [link] } }).get('b');
+  };
+  expect([0, 5000].map(afterSilence)).toEqual([undefined, 'reported']);
 });
 
 test('latency: follows a lasting change, but neither jitter nor busy event loops', () => {

@@ -10,8 +10,11 @@ import {
   type ClusterConditions,
   CutLinks,
   chooseCoordinator,
+  isAtFault,
+  isLate,
   type LinkCondition,
   LinkJudge,
+  LOSS_WINDOW_MS,
   linkTo,
   type NodeCondition,
   RECONNECT_MS,
@@ -24,11 +27,15 @@ import type { Heartbeat } from '../protocol/heartbeat-messages.js';
 import { Bypass, type BypassOptions } from './bypass.js';
 import type { DiskMonitor } from './disk-monitor.js';
 import { LoopLag } from './loop-lag.js';
+import { PauseMeter } from './pause-meter.js';
 
 export interface WatchedPeer {
   readonly id: string;
   readonly alive: boolean;
-  readonly connection: Pick<Connection<object>, 'isSuspected' | 'aside' | 'backlogMs' | 'abandon'>;
+  readonly connection: Pick<
+    Connection<object>,
+    'isSuspected' | 'aside' | 'backlogMs' | 'pendingBytes' | 'abandon'
+  >;
   /** Traffic has arrived in the last heartbeat interval. */
   readonly hasTraffic: boolean;
 }
@@ -53,6 +60,8 @@ const AVOIDED = 10_000;
 const IMPAIRED = 100_000;
 /** Long enough for a starting node to hear from all its live peers. */
 const STARTING_TICKS = 6;
+/** Requests of this size can hold up a heartbeat on a healthy link. */
+const TRANSFER_BYTES = 32 * 1024;
 
 export class Conditions implements ClusterConditions {
   /** Set by hinted handoff, which starts later. */
@@ -60,6 +69,7 @@ export class Conditions implements ClusterConditions {
   readonly #options: ConditionsOptions;
   readonly #states = new WeakMap<WatchedPeer, PeerState>();
   readonly #lag: LoopLag;
+  readonly #pauses: PauseMeter;
   readonly #bypass: Bypass;
   readonly #cutLinks = new CutLinks();
   readonly #listeners: (() => void)[] = [];
@@ -79,6 +89,7 @@ export class Conditions implements ClusterConditions {
   constructor(options: ConditionsOptions) {
     this.#options = options;
     this.#bypass = new Bypass(options, this);
+    this.#pauses = new PauseMeter(options.runtime);
     this.#lag = new LoopLag(options.heartbeatMs);
     this.#livenessChangedMs = options.runtime.now();
     if (options.diskMonitor !== undefined) options.diskMonitor.onStall = () => this.update();
@@ -86,6 +97,12 @@ export class Conditions implements ClusterConditions {
 
   get own(): NodeCondition {
     return this.#own;
+  }
+
+  /** For a heartbeat response, which must include a pause that has only just ended. */
+  get report(): NodeCondition {
+    const pauseMs = this.#pauses.longestMs;
+    return pauseMs === undefined ? this.#own : { ...this.#own, pauseMs };
   }
 
   /** Why this node leaves coordination to the others. A partition with other replicas than all may differ. */
@@ -164,7 +181,7 @@ export class Conditions implements ClusterConditions {
     if (this.isImpaired(nodeId)) return IMPAIRED;
     const isAvoided =
       linkTo(this.#own, nodeId)?.isAvoided === true ||
-      (nodeId !== this.#options.self && this.blameOf(nodeId) === 'cause') ||
+      (nodeId !== this.#options.self && isAtFault(this.blameOf(nodeId))) ||
       this.conditionOf(nodeId)?.disk !== undefined;
     return this.latencyTo(nodeId) + (isAvoided ? AVOIDED : 0);
   }
@@ -182,6 +199,7 @@ export class Conditions implements ClusterConditions {
     state.report = report;
     state.isRecovering = votes === false;
     state.judge.roundTrip(nowMs - sentMs, this.#lagWith(state), nowMs);
+    if (peer.alive) this.#watchForLoss(peer, nowMs - sentMs);
     if (isNews) this.update();
   }
 
@@ -248,6 +266,16 @@ export class Conditions implements ClusterConditions {
     for (const listener of this.#listeners) listener();
   }
 
+  #watchForLoss(peer: WatchedPeer, tookMs: number): void {
+    const { judge, report } = this.#stateOf(peer);
+    const isBehindData = peer.connection.backlogMs > 0 || peer.connection.pendingBytes > TRANSFER_BYTES;
+    const [ownMs, peerMs] = [this.#pauses.longestMs, report?.pauseMs];
+    const pauseMs = ownMs === undefined || peerMs === undefined ? undefined : ownMs + peerMs;
+    const roundTrip = { tookMs, usualMs: judge.roundTripMs ?? tookMs, pauseMs, isBehindData };
+    judge.loss.observe(roundTrip, this.#options.runtime.now());
+    if (isLate(roundTrip)) this.#pauses.runFor(LOSS_WINDOW_MS);
+  }
+
   #isReconnecting(): boolean {
     const { runtime, voters } = this.#options;
     if (voters().every((nodeId) => this.isAlive(nodeId))) return false;
@@ -271,8 +299,8 @@ export class Conditions implements ClusterConditions {
         ),
       )
       .filter(
-        ({ state, latencyMs, isAvoided, isBehind }) =>
-          state !== 'up' || latencyMs > 0 || isAvoided || isBehind,
+        ({ state, latencyMs, isAvoided, isBehind, isLossy }) =>
+          state !== 'up' || latencyMs > 0 || isAvoided || isBehind || isLossy,
       );
   }
 

@@ -5,7 +5,7 @@
  */
 import { majorityOf } from '../../quorum/consistency-levels.js';
 import type { ReplicaSet } from '../../quorum/replica-set.js';
-import type { Blame } from './link-blame.js';
+import { type Blame, isAtFault } from './link-blame.js';
 import { isBroken, type LinkCondition, linkTo, type NodeCondition } from './node-condition.js';
 
 /** Why a node leaves coordination to the others. */
@@ -86,7 +86,7 @@ function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterCondit
   if (!hasMajority(condition, replicas, isBroken)) return 'no quorum';
   if (condition?.disk === 'stalled') return 'stalled';
   const blame = cluster.blameOf(nodeId);
-  if (blame === 'cause' || !hasMajority(condition, replicas, isUnreliable)) return 'links';
+  if (isAtFault(blame) || !hasMajority(condition, replicas, isUnreliable)) return 'links';
   if (condition?.disk !== undefined) return 'disk';
   if (condition?.isStarting && cluster.isBehind?.(nodeId)) return 'behind';
   if (blame === 'reported' || condition?.isReconnecting) return 'hard to reach';
@@ -100,7 +100,8 @@ function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterCondit
       replicas.filter((id) => id !== nodeId),
       cluster,
     );
-  return replicas.some((other) => isAvoidedBy(other) || isMissed(other)) ? 'hard to reach' : 'none';
+  const sound = replicas.filter((other) => cluster.blameOf(other) !== 'lossy');
+  return sound.some((other) => isAvoidedBy(other) || isMissed(other)) ? 'hard to reach' : 'none';
 }
 
 /** A node gets no reports from a replica that it cannot reach. Only the others can show that the link is at fault. */

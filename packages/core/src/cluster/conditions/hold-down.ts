@@ -16,6 +16,11 @@ export class HoldDown {
     this.#firstMs = firstMs;
   }
 
+  /** The latest fault came soon after another. */
+  get hasRecurred(): boolean {
+    return this.#holdMs > this.#firstMs;
+  }
+
   /** Returns whether the fault is in effect. */
   observe(isFaulty: boolean, nowMs: number): boolean {
     if (!isFaulty) return nowMs < this.#untilMs;

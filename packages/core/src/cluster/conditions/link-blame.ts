@@ -2,32 +2,51 @@
  * Decides which end of an unreliable link is at fault, since both ends see the same symptom. A node that is an end of
  * two or more such links is the `cause`, and its reports count against nobody. So is a node that finds a link slow while it
  * catches up, since it may be loading only that one, and a node whose links reopen one by one after it was cut off.
- * Otherwise the far end is `reported`.
+ * Otherwise the far end is `reported`, unless the link was only silent once.
+ *
+ * The node with the most links that lose packets is `lossy`, if it has at least two. Its links go silent or down at
+ * random, so nothing that happens to them counts against their other ends.
  */
-import { isBroken, type NodeCondition } from './node-condition.js';
+import { isBroken, type LinkCondition, type NodeCondition } from './node-condition.js';
 
-export type Blame = 'cause' | 'reported';
+export type Blame = 'cause' | 'lossy' | 'reported';
+
+type Link = LinkCondition & { readonly from: string };
 
 /** A cause stays one until its last link has recovered, because they recover one after another. */
 export function blameForLinks(
   reports: ReadonlyMap<string, NodeCondition>,
   previous: ReadonlyMap<string, Blame>,
 ): Map<string, Blame> {
-  const unreliable = [...reports].flatMap(([from, { links }]) =>
-    links.filter((link) => link.isAvoided && !isBroken(link)).map(({ to }) => ({ from, to })),
+  const links = [...reports].flatMap(([from, report]) => report.links.map((link) => ({ ...link, from })));
+  const blame = new Map<string, Blame>();
+  const lossyCounts = countByEnd(links.filter(({ isLossy }) => isLossy));
+  const most = Math.max(...lossyCounts.values());
+  for (const [nodeId, count] of lossyCounts)
+    if (count === most && (count > 1 || previous.get(nodeId) === 'lossy')) blame.set(nodeId, 'lossy');
+  const unreliable = links.filter(
+    (link) => link.isAvoided && !isBroken(link) && !blame.has(link.from) && !blame.has(link.to),
   );
+  for (const [nodeId, count] of countByEnd(unreliable))
+    if (count > 1 || explainsItsLinks(reports.get(nodeId)) || isAtFault(previous.get(nodeId)))
+      blame.set(nodeId, 'cause');
+  for (const { from, to, wasSilentOnce } of unreliable)
+    if (!wasSilentOnce && blame.get(from) !== 'cause' && !blame.has(to)) blame.set(to, 'reported');
+  return blame;
+}
+
+export function isAtFault(blame: Blame | undefined): boolean {
+  return blame === 'cause' || blame === 'lossy';
+}
+
+/** To how many others these links connect each node, in either direction. */
+function countByEnd(links: readonly Link[]): Map<string, number> {
   const otherEnds = new Map<string, Set<string>>();
-  for (const { from, to } of unreliable) {
+  for (const { from, to } of links) {
     otherEnds.set(from, (otherEnds.get(from) ?? new Set<string>()).add(to));
     otherEnds.set(to, (otherEnds.get(to) ?? new Set<string>()).add(from));
   }
-  const blame = new Map<string, Blame>();
-  for (const [nodeId, { size }] of otherEnds)
-    if (size > 1 || explainsItsLinks(reports.get(nodeId)) || previous.get(nodeId) === 'cause')
-      blame.set(nodeId, 'cause');
-  for (const { from, to } of unreliable)
-    if (blame.get(from) !== 'cause' && !blame.has(to)) blame.set(to, 'reported');
-  return blame;
+  return new Map([...otherEnds].map(([nodeId, { size }]) => [nodeId, size]));
 }
 
 function explainsItsLinks(report: NodeCondition | undefined): boolean {

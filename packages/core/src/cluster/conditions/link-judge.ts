@@ -1,5 +1,6 @@
 /** Turns the observations of one link into its condition, which changes rarely enough to choose coordinators by. */
 import { HoldDown } from './hold-down.js';
+import { LossDetector } from './loss-detector.js';
 import type { LinkCondition, LinkState } from './node-condition.js';
 
 const ROUND_TRIPS = 7;
@@ -26,6 +27,7 @@ export interface LinkObservation {
 }
 
 export class LinkJudge {
+  readonly loss = new LossDetector();
   readonly #to: string;
   readonly #silence = new HoldDown(2000);
   /** Longer, because a slow link looks fine as soon as it is avoided. */
@@ -84,6 +86,15 @@ export class LinkJudge {
     if (isAlive && !lacksRecords) this.#presence = 'present';
     else if (!isAlive && this.#presence === 'present') this.#presence = 'returning';
     const isBehind = lacksRecords && this.#presence === 'returning';
-    return { to: this.#to, state, latencyMs: this.#latencyMs, isAvoided, ...(isBehind && { isBehind }) };
+    const wasSilentOnce = state === 'up' && wasSilent && !wasSlow && !this.#silence.hasRecurred;
+    return {
+      to: this.#to,
+      state,
+      latencyMs: this.#latencyMs,
+      isAvoided,
+      ...(isBehind && { isBehind }),
+      ...(wasSilentOnce && { wasSilentOnce }),
+      ...(this.loss.isLossy(nowMs) && { isLossy: true }),
+    };
   }
 }

@@ -12,6 +12,10 @@ export interface LinkCondition {
   readonly latencyMs: number;
   /** The link is unreliable, or was so a short time ago. */
   readonly isAvoided: boolean;
+  /** It is avoided only for a single silence, which does not show which end is at fault. */
+  readonly wasSilentOnce?: true;
+  /** It loses packets: see LossDetector. */
+  readonly isLossy?: true;
   /** The other node was down, and has not received all that it missed. Its link may not bear coordination as well. */
   readonly isBehind?: true;
 }
@@ -31,10 +35,17 @@ export interface NodeCondition {
   readonly flushMs?: number | undefined;
   /** How late its timers run on average. A busy node responds late although its disk and links are fine. */
   readonly lagMs: number;
+  /** The longest recent pause of its event loop. It is measured only for a while after a late heartbeat. */
+  readonly pauseMs?: number;
 }
 
 export function linkTo(condition: NodeCondition | undefined, nodeId: string): LinkCondition | undefined {
   return condition?.links.find(({ to }) => to === nodeId);
+}
+
+/** The state that operators see. Between nodes a lossy link is up, because its calls are still worth waiting for. */
+export function shownStateOf(link: LinkCondition | undefined): LinkState {
+  return link?.state === 'up' && link.isLossy ? 'slow' : (link?.state ?? 'up');
 }
 
 export function isBroken(link: Pick<LinkCondition, 'state'> | undefined): boolean {

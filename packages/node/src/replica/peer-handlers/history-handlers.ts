@@ -1,5 +1,5 @@
 /** Serves the peer calls for the healing history. */
-import { linkTo } from '@mendlog/core/cluster';
+import { linkTo, shownStateOf } from '@mendlog/core/cluster';
 import type { HistoryEntry } from '@mendlog/core/repair';
 import type { HeldHistory, LinkReport } from '../../protocol/history-messages.js';
 import type { Replica } from '../replica-lifecycle.js';
@@ -22,7 +22,7 @@ export function historyHandlers({ recorder, losses, peers, hints, transfers }: R
         .filter((to) => to !== peers.self)
         .map((to) => ({
           to,
-          state: linkTo(conditions.own, to)?.state ?? 'up',
+          state: shownStateOf(linkTo(conditions.own, to)),
           latencyMs: conditions.roundTripTo(to) ?? null,
           pendingHints: hints.pendingFor(to),
           ...transfers.linkTo(to).traffic,

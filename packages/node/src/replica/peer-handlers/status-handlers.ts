@@ -65,7 +65,7 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
         node: nodeId,
         catalog: catalog.digest,
         clock: clocks.note,
-        condition: peers.conditions.own,
+        condition: peers.conditions.report,
         tokens: tokens.digest,
         hasAllTokens: tokenSync.isComplete,
         unboundKeysMs: appendKeys.unboundKeysMs,

@@ -1,6 +1,6 @@
 /** The state of the cluster as one process sees it. */
 
-import { isBroken, type LinkCondition, linkTo } from '@mendlog/core/cluster';
+import { isBroken, type LinkCondition, linkTo, shownStateOf } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Clocks } from '../../../peers/clocks.js';
 import type { Peers } from '../../../peers/peers.js';
@@ -17,7 +17,7 @@ interface NodeHealth extends Partial<NodeTotals> {
   readonly clockAheadMs?: number;
   /** The node is alive but did not respond in time. */
   readonly isSilent?: true;
-  readonly links?: Omit<LinkCondition, 'isAvoided' | 'isBehind'>[];
+  readonly links?: Pick<LinkCondition, 'to' | 'state' | 'latencyMs'>[];
 }
 
 export interface ClusterHealth {
@@ -117,8 +117,8 @@ function linksOf({ conditions, nodeIds }: HealthPeers, nodeId: string): NonNulla
   const isReached = (to: string) =>
     conditions.isAlive(to) || reports.some((report) => !isBroken(linkTo(report, to)));
   return (conditions.conditionOf(nodeId)?.links ?? [])
-    .filter(({ to, state, latencyMs }) => isReached(to) && (state !== 'up' || latencyMs > 0))
-    .map(({ to, state, latencyMs }) => ({ to, state, latencyMs }));
+    .map((link) => ({ to: link.to, state: shownStateOf(link), latencyMs: link.latencyMs }))
+    .filter(({ to, state, latencyMs }) => isReached(to) && (state !== 'up' || latencyMs > 0));
 }
 
 /** A live node that does not respond in time is reported as silent, without totals. */

@@ -216,6 +216,7 @@ export function createClientOn(
     runtime: network.runtime,
     batcher,
     budget: newRetryBudget(),
+    timeoutMs,
     pending,
     retries,
   });

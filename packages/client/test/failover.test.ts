@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { Failover } from '../src/connections/failover.js';
+import { SlowLinks } from '../src/connections/slow-links.js';
 
 test.each([
   { afterMs: 600, moves: 0 },
@@ -13,7 +14,8 @@ test.each([
       call: { cluster: { layout: { query: async () => {} } } },
     }));
     let nowMs = 0;
-    const failover = new Failover({ now: () => nowMs }, new Set() as never, () => nodes as never);
+    const clock = { now: () => nowMs };
+    const failover = new Failover(clock, new SlowLinks(clock, 400), () => nodes as never);
     for (const node of nodes.slice(0, 2)) {
       node.isSuspected = true;
       expect(await failover.review(node as never)).toBe(true);
@@ -31,7 +33,8 @@ test('failover: a node that a peer reports is soon avoided until it responds, un
   const query = vi.fn(() => response);
   const node = { call: { cluster: { layout: { query } } } } as never;
   let nowMs = 0;
-  const failover = new Failover({ now: () => nowMs }, new Set() as never, () => [node]);
+  const clock = { now: () => nowMs };
+  const failover = new Failover(clock, new SlowLinks(clock, 400), () => [node]);
   failover.reported(node, { aside: 'no quorum' } as never);
   expect(query).not.toHaveBeenCalled();
   for (const reporter of [{}, {}]) failover.reported(node, reporter as never);
@@ -42,3 +45,24 @@ test('failover: a node that a peer reports is soon avoided until it responds, un
   respond();
   await expect.poll(() => failover.isBypassed(node)).toBe(false);
 });
+
+test.each([
+  { othersMs: 5, silentMs: Number.POSITIVE_INFINITY, leftMs: 405 },
+  { othersMs: 250, silentMs: Number.POSITIVE_INFINITY, leftMs: 650 },
+  { othersMs: 600, silentMs: 1200, leftMs: undefined },
+  { othersMs: 600, silentMs: Number.POSITIVE_INFINITY, leftMs: 1600 },
+])(
+  'failover: calls leave only for a much faster node (silent for $silentMs ms, others take $othersMs)',
+  async ({ othersMs, silentMs, leftMs }) => {
+    let nowMs = 400;
+    const clock = { now: () => nowMs };
+    const silent = { isSuspected: true, abandon: vi.fn(clock.now) };
+    const query = async () => {
+      nowMs += othersMs;
+      silent.isSuspected = nowMs < silentMs;
+    };
+    const nodes = [silent, { call: { cluster: { layout: { query } } } }];
+    await new Failover(clock, new SlowLinks(clock, 400), () => nodes as never).review(silent as never);
+    expect(silent.abandon.mock.results[0]?.value).toBe(leftMs);
+  },
+);

@@ -42,6 +42,7 @@ class ScriptedBatcher implements Pick<WriteBatcher, 'write'> {
 
 function retrierOf(batcher: ScriptedBatcher, budget = newRetryBudget()) {
   return appendRetrier({
+    timeoutMs: 5000,
     batcher,
     budget,
     pending: { track: (retry) => retry },

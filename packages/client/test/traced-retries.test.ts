@@ -31,6 +31,7 @@ test("traced retries: each attempt has a span in its caller's trace, and the ori
   const pool = { runtime, pick: () => node, isTripped: () => false, recordOutcome() {}, expectUsable() {} };
   const batcher = new WriteBatcher(pool as unknown as NodePool, new SeenCounters(), 60_000);
   const retrier = appendRetrier({
+    timeoutMs: 5000,
     runtime,
     batcher,
     budget: newRetryBudget(),

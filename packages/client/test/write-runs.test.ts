@@ -194,7 +194,13 @@ test('write runs: a rejected run is resent intact to another node, even while ot
 test('write runs: each append of a lost run is retried with its key and value, and no other write is', async () => {
   const { batcher, write, sent } = setUp();
   const pending = { track: <Result>(retry: Promise<Result>) => retry };
-  const retrier = appendRetrier({ runtime: systemRuntime, batcher, budget: newRetryBudget(), pending });
+  const retrier = appendRetrier({
+    timeoutMs: 5000,
+    runtime: systemRuntime,
+    batcher,
+    budget: newRetryBudget(),
+    pending,
+  });
   for (const text of ['1', '', '333'])
     void batcher.write('p', newAppendDraft(systemRuntime, 'p', Buffer.from(text)), { ...HOW, retrier });
   const keyless = write('keyless');

@@ -2,8 +2,8 @@
  * Stops waiting for a node that has gone silent, has lost its quorum or is behind a slow link, so that appends and
  * reads can be repeated on another.
  *
- * That leaves the outcome of its puts unknown, so another node must first prove that it responds: the fault
- * could also be in this process or its network.
+ * That leaves the outcome of its puts unknown, so another node must first prove that it responds much sooner: the
+ * fault could also be in this process or its network, or all nodes could be equally busy.
  */
 import { canFailOver } from '@mendlog/core/quorum';
 import type { NodeCalls } from '@mendlog/node';
@@ -17,6 +17,8 @@ type NodeConnection = Connection<NodeCalls>;
 const BUSY_MS = 3000;
 /** A reported node that responds within this time keeps its calls: the fault is between it and the reporter. */
 const REPORTED_MS = 200;
+/** A node is left once its silence has lasted this many times as long as another takes to respond. */
+const SLOWER_TIMES = 2.5;
 
 function whyUnfit({ isSuspected, aside }: NodeConnection): string | undefined {
   if (isSuspected) return 'has stopped responding';
@@ -61,10 +63,7 @@ export class Failover {
   async review(connection: NodeConnection): Promise<boolean> {
     if (this.#bypassed.delete(connection) && whyUnfit(connection) === undefined) void this.#prove(connection);
     if (whyUnfit(connection) === undefined) return false;
-    const others = this.#alternatives().filter((other) => whyUnfit(other) === undefined);
-    const witness = await Promise.any(
-      others.map((other) => other.call.cluster.layout.query(undefined).then(() => other)),
-    ).catch(() => undefined);
+    const witness = await this.#witnessAgainst(connection);
     const why = whyUnfit(connection);
     if (why === undefined || witness === undefined || whyUnfit(witness) !== undefined) return false;
     this.#bypassed.add(connection);
@@ -82,6 +81,21 @@ export class Failover {
   reported(connection: NodeConnection, reporter: NodeConnection): void {
     if (whyUnfit(reporter) !== undefined || this.#unproven.has(connection)) return;
     if (this.#alternatives().includes(connection)) void this.#prove(connection, REPORTED_MS);
+  }
+
+  /** Another node that responds much sooner. If the silence lasts, every node that responds at all becomes one. */
+  async #witnessAgainst(connection: NodeConnection): Promise<NodeConnection | undefined> {
+    const silentSinceMs = this.#clock.now() - this.#slowLinks.waitMs;
+    for (;;) {
+      const askedMs = this.#clock.now();
+      const others = this.#alternatives().filter((other) => whyUnfit(other) === undefined);
+      const witness = await Promise.any(
+        others.map((other) => other.call.cluster.layout.query(undefined).then(() => other)),
+      ).catch(() => undefined);
+      const nowMs = this.#clock.now();
+      const isAsSlow = SLOWER_TIMES * (nowMs - askedMs) > nowMs - silentSinceMs;
+      if (witness === undefined || !connection.isSuspected || !isAsSlow) return witness;
+    }
   }
 
   async #prove(connection: NodeConnection, graceMs = 0): Promise<void> {

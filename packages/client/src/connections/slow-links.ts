@@ -19,16 +19,16 @@ const PAUSE_MS = 250;
 
 export class SlowLinks {
   readonly #clock: Clock;
-  readonly #waitMs: number;
+  /** How long a request may queue, or a ping stay unanswered. */
+  readonly waitMs: number;
   readonly #slow = new WeakMap<NodeConnection, HoldDown>();
   readonly #checking = new WeakSet<NodeConnection>();
   readonly #pause = new HoldDown(PAUSE_MS);
   #latest: NodeConnection | undefined;
 
-  /** `waitMs` is how long a request may queue. */
   constructor(clock: Clock, waitMs: number) {
     this.#clock = clock;
-    this.#waitMs = waitMs;
+    this.waitMs = waitMs;
   }
 
   has(connection: NodeConnection): boolean {
@@ -47,13 +47,13 @@ export class SlowLinks {
     if (this.#pause.observe(false, this.#clock.now())) return false;
     this.#checking.add(connection);
     try {
-      if ((await probe(connection, 0, this.#waitMs)) !== 'late') return false;
+      if ((await probe(connection, 0, this.waitMs)) !== 'late') return false;
       // A slow link keeps reporting progress. A busy process does not.
       if (connection.arrivals < arrivals + 2) return false;
       // Two connections through one bottleneck get half of it each, and this would take twice as long.
       const bytes = Math.min(PADDING_BYTES_MAX, Math.ceil(pendingBytes / 2));
       const isSlow =
-        (await probe(other, bytes, this.#waitMs / 2)) === 'prompt' && connection.pendingBytes >= bytes;
+        (await probe(other, bytes, this.waitMs / 2)) === 'prompt' && connection.pendingBytes >= bytes;
       if (isSlow) this.#avoid(connection);
       else this.#pause.observe(true, this.#clock.now());
       return isSlow;

@@ -11,6 +11,7 @@ import {
 import { type AppendBudget, decideRetry, FIRST_SEND, requestedDelayMs } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { PendingWrites } from './pending-writes.js';
+import { RetryWindow } from './retry-window.js';
 import type { WriteBatcher } from './write-batcher.js';
 import type { FailedWrite, Retrier, WriteResult } from './write-run.js';
 
@@ -63,6 +64,8 @@ interface AppendParts {
   /** Limits retries after OVERLOADED. */
   readonly budget: RetryBudget;
   readonly pending: Pick<PendingWrites, 'track'>;
+  /** How long a retry may wait for its turn while others fail. */
+  readonly timeoutMs: number;
   readonly retries?: AppendRetries;
 }
 
@@ -72,16 +75,17 @@ interface AppendParts {
  */
 export function appendRetrier(parts: AppendParts): Retrier {
   const pause = sharedPauses(parts.runtime);
+  const shared = { ...parts, window: new RetryWindow(parts.runtime, parts.timeoutMs) };
   return {
     acknowledged(writes) {
       for (let i = 0; i < writes; i++) parts.budget.earn();
     },
-    retry: (first) => parts.pending.track(retryAppend(parts, first, pause)),
+    retry: (first) => parts.pending.track(retryAppend(shared, first, pause)),
   };
 }
 
 async function retryAppend(
-  { batcher, budget, retries = DEFAULT_RETRIES }: AppendParts,
+  { batcher, budget, window, retries = DEFAULT_RETRIES }: AppendParts & { readonly window: RetryWindow },
   first: FailedWrite,
   pause: (pause: Pause) => Promise<void>,
 ): Promise<WriteResult> {
@@ -104,7 +108,9 @@ async function retryAppend(
     const { attempt } = send;
     const draft = draftOf({ value, append: { id, attempt } });
     try {
-      const result = await batcher.write(partition, draft, attempt === 0 ? how : { ...how, isRetry: true });
+      const result = await (attempt === 0
+        ? batcher.write(partition, draft, how)
+        : window.run(frame.length, () => batcher.write(partition, draft, { ...how, isRetry: true })));
       budget.earn();
       return result;
     } catch (thrown) {

@@ -99,6 +99,7 @@ test.each<[string, Reports, string, string?]>([
     'a',
   ],
   ['the last loses packets, and cannot reconnect', { a: lossy('c'), b: lossy('c'), c: cut('a') }, 'a'],
+  ['the last loses packets, and the second was silent once', { a: silentOnce('bc'), c: lossy('ab') }, 'a'],
   ['one node has found the first silent once', { c: silentOnce('a') }, 'a'],
   ['both others have found the first silent once', { b: silentOnce('a'), c: silentOnce('a') }, 'b', 'links'],
   ['the first is far', { a: far('bc'), b: far('a'), c: far('a') }, 'b', 'distance'],

@@ -86,7 +86,9 @@ function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterCondit
   if (!hasMajority(condition, replicas, isBroken)) return 'no quorum';
   if (condition?.disk === 'stalled') return 'stalled';
   const blame = cluster.blameOf(nodeId);
-  if (isAtFault(blame) || !hasMajority(condition, replicas, isUnreliable)) return 'links';
+  const countsAgainstIt = (link: LinkCondition | undefined): boolean =>
+    link !== undefined && isUnreliable(link) && cluster.blameOf(link.to) !== 'lossy';
+  if (isAtFault(blame) || !hasMajority(condition, replicas, countsAgainstIt)) return 'links';
   if (condition?.disk !== undefined) return 'disk';
   if (condition?.isStarting && cluster.isBehind?.(nodeId)) return 'behind';
   if (blame === 'reported' || condition?.isReconnecting) return 'hard to reach';

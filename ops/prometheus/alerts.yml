@@ -187,7 +187,7 @@ groups:
           summary: The disk of {{ $labels.node }} refuses writes with errors
           description: Check the disk and the system log. A replacement disk is refilled from the other replicas.
       - alert: MendlogNodeSteppedAside
-        expr: mendlog_stepped_aside{reason=~"disk|links"} == 1
+        expr: mendlog_stepped_aside{reason=~"disk|links|thread pool"} == 1
         for: 2m
         labels: { severity: warning }
         annotations:

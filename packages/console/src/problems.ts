@@ -145,13 +145,19 @@ function pausesOf({ nodes, isRepairPaused }: Health): Problem[] {
   ];
 }
 
-function partialFailuresOf({ id, flushes, links = [] }: Health['nodes'][number]): Problem[] {
+function partialFailuresOf({ id, flushes, threadPool, links = [] }: Health['nodes'][number]): Problem[] {
   const problems: Problem[] = [];
   if (flushes !== undefined)
     problems.push({
       what: `The disk of ${id} ${flushes === 'slow' ? 'is far slower than the others' : 'has stopped completing writes'}.`,
       todo: 'Check the disk. Other replicas coordinate until it works again.',
       isSevere: flushes === 'stalled',
+    });
+  if (threadPool !== undefined)
+    problems.push({
+      what: `The thread pool of ${id} is full, so its ${threadPool === 'stalled' ? 'writes' : 'checkpoints'} wait.`,
+      todo: 'Raise UV_THREADPOOL_SIZE, or have its application run fewer jobs at once.',
+      isSevere: threadPool === 'stalled',
     });
   for (const { to, state } of links) {
     if (state === 'slow')

@@ -12,3 +12,4 @@ export { type SalvageReport, salvageStore } from './salvage/salvage-store.js';
 export type { IntegrityReport } from './store/integrity-report.js';
 export { LmdbStore } from './store/lmdb-store.js';
 export type { LmdbStoreOptions } from './store/store-options.js';
+export { fileThreads } from './system/file-threads.js';

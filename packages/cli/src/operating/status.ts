@@ -69,6 +69,7 @@ function problems({
   clockAheadMs = 0,
   disk,
   flushes,
+  threadPool,
   links = [],
   steppedAside,
   isSilent,
@@ -87,6 +88,9 @@ function problems({
     ...(isSilent ? ['does not answer in time'] : []),
     ...(disk === undefined ? [] : [`its disk refuses writes: ${disk}`]),
     ...(flushes === undefined ? [] : [`its disk is ${flushes}`]),
+    ...(threadPool === undefined
+      ? []
+      : [`its thread pool is full${threadPool === 'stalled' ? ', and writes wait' : ''}`]),
     ...links.flatMap(({ to, state }) => (state === 'up' ? [] : `${LINK_PROBLEMS[state]} ${to}`)),
     ...(steppedAside === undefined ? [] : [`does not coordinate: ${steppedAside}`]),
     ...(clockAheadMs === 0 ? [] : [`its clock is ${clock}`]),

@@ -1,12 +1,14 @@
 /**
  * Times the writes to this node's store, to notice a disk that hangs or crawls without reporting an error. It works for
  * any engine. A stall is counted in checks rather than time, so that a pause of the process is not taken for one.
+ * Writes that wait for the shared thread pool make the node step aside too, but are not reported as the disk's fault.
  */
 
 import { type CompleteStore, MendlogError } from '@mendlog/core';
-import { type DiskCondition, FlushTimes, HoldDown } from '@mendlog/core/cluster';
+import { type AsideReason, type DiskCondition, FlushTimes, HoldDown } from '@mendlog/core/cluster';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
+import type { ThreadPool } from '../ports/thread-pool.js';
 
 /** The checks in `diskStallMs`. */
 const STALL_CHECKS = 6;
@@ -18,12 +20,20 @@ const SETTLE_MS = 2000;
 /** A few large writes look like a slow disk, until a probe completes or the other nodes report theirs. */
 const CONFIRM_MS = 500;
 
+interface DiskMonitorOptions {
+  readonly runtime: Runtime;
+  readonly store: CompleteStore;
+  readonly diskStallMs: number;
+  readonly threadPool?: ThreadPool | undefined;
+}
+
 export class DiskMonitor {
   /** The store, with its frequent writes timed. */
   readonly store: CompleteStore;
   /** Called when a stall begins or ends. */
   onStall: () => void = () => {};
   readonly #runtime: Runtime;
+  readonly #pool: ThreadPool | undefined;
   readonly #checkMs: number;
   readonly #times = new FlushTimes();
   readonly #hold = new HoldDown(SETTLE_MS);
@@ -32,23 +42,25 @@ export class DiskMonitor {
   /** The shortest write since the last check. */
   #shortestMs: number | undefined;
   #stalledChecks = 0;
+  /** The latest stalled checks in a row that the thread pool does not explain. */
+  #diskChecks = 0;
+  /** The thread pool has caused the current or last delay. */
+  #isPoolAtFault = false;
+  #hasWaitedForPool = false;
   #seemsSlowSinceMs: number | undefined;
   #isSlow = false;
   /** The node has stepped aside, and its disk has yet to show that it is fast again. */
   #isInDoubt = false;
 
-  constructor({
-    runtime,
-    store,
-    diskStallMs,
-  }: { runtime: Runtime; store: CompleteStore; diskStallMs: number }) {
+  constructor({ runtime, store, diskStallMs, threadPool }: DiskMonitorOptions) {
+    this.#pool = threadPool;
     this.#runtime = runtime;
     this.#checkMs = diskStallMs / STALL_CHECKS;
     const timed: Partial<CompleteStore> = {
       apply: (...args) =>
         this.#stalledChecks < REFUSE_CHECKS
           ? this.#timed(store.apply(...args))
-          : Promise.reject(stalledError()),
+          : Promise.reject(stalledError(this.#isPoolAtFault)),
       trim: (...args) => this.#timed(store.trim(...args)),
       fence: (...args) => this.#timed(store.fence(...args)),
       putCatalogEntries: (...args) => this.#timed(store.putCatalogEntries(...args)),
@@ -62,8 +74,20 @@ export class DiskMonitor {
 
   /** What an operator should know. */
   get problem(): Exclude<DiskCondition, 'settling'> | undefined {
+    if (this.#isPoolAtFault) return undefined;
     if (this.#stalledChecks >= REPORT_CHECKS) return 'stalled';
     return this.#isSlow ? 'slow' : undefined;
+  }
+
+  /** See NodeTotals.threadPool. */
+  get poolProblem(): 'full' | 'stalled' | undefined {
+    if (this.#isPoolAtFault && this.#stalledChecks >= REPORT_CHECKS) return 'stalled';
+    return this.#pool?.isFull() ? 'full' : undefined;
+  }
+
+  /** Whether the node has stepped aside for the thread pool, which the protocol between nodes calls `disk` too. */
+  blamesPoolFor(reason: AsideReason | undefined): boolean {
+    return reason === 'disk' && this.#isPoolAtFault;
   }
 
   /** See FlushTimes.isSlow(). */
@@ -76,7 +100,9 @@ export class DiskMonitor {
     // @mutation hung-disk-unnoticed
     const isStalled = this.#stalledChecks >= STALL_CHECKS;
     this.#isInDoubt = this.#hold.observe(false, nowMs) && !this.#times.hasRecovered(othersMs, lagMs);
-    if (!this.#hold.observe(isStalled || this.#isSlow || this.#isInDoubt, nowMs)) return undefined;
+    const isAside = this.#hold.observe(isStalled || this.#isSlow || this.#isInDoubt, nowMs);
+    if (!isStalled && (this.#isSlow || !isAside)) this.#isPoolAtFault = false;
+    if (!isAside) return undefined;
     return isStalled ? 'stalled' : this.#isSlow ? 'slow' : 'settling';
   }
 
@@ -111,19 +137,33 @@ export class DiskMonitor {
   #endStall(): void {
     const wasStalled = this.#stalledChecks >= STALL_CHECKS;
     this.#stalledChecks = 0;
+    this.#diskChecks = 0;
     if (wasStalled) this.onStall();
   }
 
   #check(): void {
-    if (this.#shortestMs !== undefined) this.#times.record(this.#shortestMs, this.#runtime.now());
-    else if (this.#pending === 0) {
+    if (this.#shortestMs !== undefined) {
+      // A write that has waited for the pool says nothing about the disk.
+      if (!this.#hasWaitedForPool) this.#times.record(this.#shortestMs, this.#runtime.now());
+      this.#hasWaitedForPool = false;
+    } else if (this.#pending === 0) {
       this.#task?.stop();
       this.#task = undefined;
-    } else if (++this.#stalledChecks === STALL_CHECKS) this.onStall();
+    } else this.#countStalledCheck();
     this.#shortestMs = undefined;
+  }
+
+  #countStalledCheck(): void {
+    if (this.#pool?.mayDelayWrites()) {
+      this.#diskChecks = 0;
+      this.#isPoolAtFault = true;
+      this.#hasWaitedForPool = true;
+    } else if (++this.#diskChecks >= REPORT_CHECKS) this.#isPoolAtFault = false;
+    if (++this.#stalledChecks === STALL_CHECKS) this.onStall();
   }
 }
 
-function stalledError(): MendlogError {
-  return new MendlogError('OVERLOADED', 'the disk has stopped completing writes: nothing was written');
+function stalledError(isPoolAtFault: boolean): MendlogError {
+  const cause = isPoolAtFault ? 'the thread pool is full' : 'the disk has stopped completing writes';
+  return new MendlogError('OVERLOADED', `${cause}: nothing was written`);
 }

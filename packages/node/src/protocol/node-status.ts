@@ -50,6 +50,8 @@ export interface NodeTotals {
   readonly disk?: DiskTrouble | undefined;
   /** Its disk reports no error, but hangs or is far slower than those of the other nodes. */
   readonly flushes?: 'stalled' | 'slow' | undefined;
+  /** `full`: background work waits for libuv's thread pool. `stalled`: so do writes. */
+  readonly threadPool?: 'full' | 'stalled' | undefined;
   readonly steppedAside?: AsideReason | undefined;
   /** The losses that await an operator, and those that were just closed. */
   readonly losses?: readonly NodeLoss[] | undefined;

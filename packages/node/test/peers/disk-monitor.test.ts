@@ -39,3 +39,27 @@ test.each([
   }
   expect([...conditions]).toEqual(expected);
 });
+
+test("disk monitor: a stall is the disk's fault only once the thread pool no longer explains it", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const store = new MemoryStore({ storeId: 's', kernel: loadKernel(), tagKeyOf: () => new Uint8Array(32) });
+  store.apply = () => new Promise(() => {});
+  let isWaitingForPool = true;
+  const monitor = new DiskMonitor({
+    runtime: { ...fakedRuntime, setInterval: (check, ms) => setInterval(check, ms) },
+    store: completeStore(store),
+    diskStallMs: 600,
+    threadPool: { isFull: () => true, mayDelayWrites: () => isWaitingForPool, watch: () => () => {} },
+  });
+  const stateAfter = async (ms: number) => {
+    await vi.advanceTimersByTimeAsync(ms);
+    return [monitor.judge([], 0), monitor.problem, monitor.poolProblem];
+  };
+  void monitor.store.apply([], []);
+  expect(await stateAfter(7000)).toEqual(['stalled', undefined, 'stalled']);
+  await expect(monitor.store.apply([], [])).rejects.toThrow('the thread pool is full');
+  isWaitingForPool = false;
+  expect(await stateAfter(1000)).toEqual(['stalled', undefined, 'stalled']);
+  expect(await stateAfter(1000)).toEqual(['stalled', 'stalled', 'full']);
+});

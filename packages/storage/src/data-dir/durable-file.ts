@@ -14,9 +14,12 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { open, rm, writeFile } from 'node:fs/promises';
+import { type FileHandle, open } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { codeOf } from '@mendlog/core';
+import { fileThreads } from '../system/file-threads.js';
+
+type OpenFile = (path: string, flags: string) => Promise<Pick<FileHandle, 'sync' | 'close'>>;
 
 const RENAME_ATTEMPTS_MAX = 20;
 const RENAME_PAUSE_MS = 25;
@@ -38,21 +41,29 @@ export function writeDurably(path: string, text: string): void {
   else flushFolder(dirname(path));
 }
 
-/** Like writeDurably(), but flushes in another thread. It gives way to a write that has overtaken it. One at a time. */
+/** Like writeDurably(), but flushes in a file thread. It gives way to a write that has overtaken it. One at a time. */
 export async function writeInBackground(
   path: string,
   text: string,
   isOvertaken: () => boolean,
 ): Promise<void> {
   const temporary = `${path}.next`;
+  const call = fileThreads.callerFor(dirname(path));
+  const openFile: OpenFile = async (name, flags) => {
+    const descriptor = await call('open', name, flags);
+    return {
+      sync: async () => void (await call('fsync', descriptor)),
+      close: async () => void (await call('close', descriptor)),
+    };
+  };
   try {
-    await writeFile(temporary, text);
-    await flushToDisk(temporary);
+    await call('writeFile', temporary, text);
+    await flushToDisk(temporary, openFile);
     if (isOvertaken()) return;
     renamePatiently(temporary, path);
-    await flushToDisk(isWindows() ? path : dirname(path));
+    await flushToDisk(isWindows() ? path : dirname(path), openFile);
   } finally {
-    await rm(temporary, { force: true });
+    await call('rm', temporary, { force: true });
   }
 }
 
@@ -115,13 +126,13 @@ export function flushFolder(path: string): void {
 }
 
 /** Flushes the contents of a file, or the entries of a directory. */
-export async function flushToDisk(path: string): Promise<void> {
+export async function flushToDisk(path: string, openFile: OpenFile = open): Promise<void> {
   if (isWindows() && statSync(path).isDirectory()) return;
-  const file = await open(path, isWindows() ? 'r+' : 'r');
+  const file = await openFile(path, isWindows() ? 'r+' : 'r');
   try {
     await file.sync();
   } catch (cause) {
-    if (!isUnsupported(cause) || !(await file.stat()).isDirectory()) throw cause;
+    if (!isUnsupported(cause) || !statSync(path).isDirectory()) throw cause;
   } finally {
     await file.close();
   }

@@ -7,6 +7,7 @@ import { rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { codeOf, messageOf } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { threadPool } from '@mendlog/transport/threads';
 import { z } from 'zod';
 import { checkedJson, parseCheckedJson } from './checked-json.js';
 
@@ -65,7 +66,9 @@ export class SideFile<Content extends object> {
     this.#isWriting = true;
     this.#saving = new Promise((resolve) => {
       const timer = systemRuntime.setTimeout(() => {
-        this.#report('cannot be saved: the disk does not respond');
+        this.#report(
+          `cannot be saved: ${threadPool.isFull ? 'the thread pool is full' : 'the disk does not respond'}`,
+        );
         resolve(false);
       }, STALL_MS);
       void this.#writeInTurn(content).then((isSaved) => {

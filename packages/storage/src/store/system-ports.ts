@@ -43,6 +43,7 @@ export function withSystemPorts<Result>(
     }),
   ];
   try {
+    files.prepareWrites();
     return create({
       runtime,
       files,

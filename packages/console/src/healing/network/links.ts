@@ -60,6 +60,7 @@ export function linksOf(now: Sample, before: Sample | undefined, nodes: readonly
 export function conditionOf(node: NodeHealth): { tone: 'good' | 'warn' | 'bad'; text: string } {
   if (node.status === 'DOWN') return { tone: 'bad', text: 'down' };
   if (node.flushes === 'stalled') return { tone: 'bad', text: 'disk hung' };
+  if (node.threadPool === 'stalled') return { tone: 'bad', text: 'thread pool full' };
   if (node.disk) return { tone: 'bad', text: node.disk === 'failing' ? 'disk failing' : 'disk full' };
   if (node.lostRecords || node.lostStores || node.isIndexCorrupt)
     return { tone: 'bad', text: 'corrupt data' };

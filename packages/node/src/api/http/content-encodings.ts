@@ -1,6 +1,6 @@
 /** Decompresses a body of logs, up to a limit. */
 
-import { createGunzip, createInflate, createInflateRaw } from 'node:zlib';
+import { createGunzip, createInflate, createInflateRaw, gunzipSync } from 'node:zlib';
 import { compressionOf, MendlogError, messageOf } from '@mendlog/core';
 import { loadZstd } from '../ingest/lazy-modules.js';
 import type { BodyAccount } from '../overload/body-budget.js';
@@ -13,6 +13,9 @@ interface DecompressOptions {
   readonly account: BodyAccount;
   readonly nextSlice: () => Promise<void>;
 }
+
+/** This much takes a few milliseconds to decompress, which spares it a wait for the shared thread pool. */
+const INLINE_BYTES_MAX = 1024 * 1024;
 
 export const ENCODINGS_HINT = 'use gzip, deflate, zstd or none';
 
@@ -53,6 +56,8 @@ async function inflate(
   encoding: Encoding,
   { bytesMax, account }: DecompressOptions,
 ): Promise<Buffer> {
+  const small = encoding === 'gzip' ? await gunzipIfSmall(sent, { bytesMax, account }) : undefined;
+  if (small !== undefined) return small;
   const create = encoding === 'gzip' ? createGunzip : hasZlibHeader(sent) ? createInflate : createInflateRaw;
   const stream = create({ chunkSize: 64 * 1024 });
   try {
@@ -63,6 +68,22 @@ async function inflate(
     return body;
   } finally {
     stream.destroy();
+  }
+}
+
+/** Returns undefined for a body that is large, invalid or made of several streams. */
+async function gunzipIfSmall(
+  sent: Buffer,
+  { bytesMax, account }: Omit<DecompressOptions, 'nextSlice'>,
+): Promise<Buffer | undefined> {
+  // A gzip stream ends with its uncompressed size.
+  const bytes = sent.length < 4 ? 0 : sent.readUInt32LE(sent.length - 4);
+  if (bytes === 0 || Math.max(sent.length, bytes) > Math.min(bytesMax, INLINE_BYTES_MAX)) return undefined;
+  await account.take(bytes);
+  try {
+    return gunzipSync(sent, { maxOutputLength: bytes });
+  } catch {
+    return undefined;
   }
 }
 

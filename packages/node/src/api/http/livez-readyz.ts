@@ -19,6 +19,7 @@ export type Readiness =
   | 'cannot rejoin its cluster'
   | 'no majority of nodes is reachable'
   | 'its disk is stalled'
+  | 'its thread pool is full'
   | 'tokens are not synced'
   | 'recovering'
   | 'shutting down';
@@ -32,10 +33,17 @@ interface ProcessState {
   /** Whether the store is in sync on all partitions. Defaults to true, for a gateway. */
   readonly isInSync?: boolean;
   readonly isDiskStalled?: boolean;
+  readonly isPoolStalled?: boolean;
 }
 
 export function readinessOf(
-  { phase, isAwaitingPeers = false, isInSync = true, isDiskStalled = false }: ProcessState,
+  {
+    phase,
+    isAwaitingPeers = false,
+    isInSync = true,
+    isDiskStalled = false,
+    isPoolStalled = false,
+  }: ProcessState,
   peers: Pick<Peers, 'voters' | 'isAlive' | 'view'>,
   access: Pick<Authenticator, 'mode' | 'servesTokens'>,
 ): Readiness {
@@ -46,6 +54,7 @@ export function readinessOf(
   if (isAwaitingPeers) return 'starting';
   if (!isMajorityAlive(peers, peers.voters)) return 'no majority of nodes is reachable';
   if (isDiskStalled) return 'its disk is stalled';
+  if (isPoolStalled) return 'its thread pool is full';
   if (access.mode !== 'open' && !access.servesTokens) return 'tokens are not synced';
   // This comes last, because a plain /readyz passes it.
   return isInSync ? 'ready' : 'recovering';

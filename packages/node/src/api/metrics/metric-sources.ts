@@ -82,6 +82,7 @@ export function metricSourcesOf(
     peers: () => peers.nodeIds.filter((id) => id !== self).map((id) => ({ id, alive: peers.isAlive(id) })),
     links: () => peers.conditions.own.links,
     traffic: (peer) => replica.transfers.linkTo(peer).traffic,
-    steppedAside: () => peers.conditions.aside,
+    steppedAside: () =>
+      replica.diskMonitor.blamesPoolFor(peers.conditions.aside) ? 'thread pool' : peers.conditions.aside,
   };
 }

@@ -58,7 +58,7 @@ export interface MetricSources {
   peers(): readonly { id: string; alive: boolean }[];
   links(): readonly LinkCondition[];
   traffic(peer: string): LinkTraffic;
-  steppedAside(): AsideReason | undefined;
+  steppedAside(): AsideReason | 'thread pool' | undefined;
   clock(): { readonly aheadMs: number; readonly behindMs: number };
 }
 
@@ -272,7 +272,8 @@ export function registerStateGauges(registry: Registry, sources: MetricSources):
     'reason',
     'mendlog_stepped_aside',
     '1 while the node leaves coordination to others, by reason',
-    () => ASIDE_REASONS.map((reason) => [reason, reason === sources.steppedAside() ? 1 : 0]),
+    () =>
+      [...ASIDE_REASONS, 'thread pool'].map((reason) => [reason, reason === sources.steppedAside() ? 1 : 0]),
   );
   gaugeBy('kind', 'mendlog_kernel', 'Always 1; the label names the digest kernel in use', () => [
     [sources.kernel, 1],

@@ -32,6 +32,7 @@ import { DiskMonitor } from '../../peers/disk-monitor.js';
 import { unappliedZone } from '../../peers/unapplied-zone.js';
 import type { ReplicationObserver } from '../../ports/observer.js';
 import type { ScanHelper } from '../../ports/scan-helper.js';
+import type { ThreadPool } from '../../ports/thread-pool.js';
 import { lossTotals } from '../../repair/loss/loss-totals.js';
 import {
   drainWrites,
@@ -57,6 +58,7 @@ export interface NodePorts<Server extends NodeServer> extends NetworkPorts {
   readonly kernel: DigestKernel;
   readonly matcher: Matcher;
   readonly scanHelper?: ScanHelper | undefined;
+  readonly threadPool?: ThreadPool;
   readonly observer?: ReplicationObserver;
   openStorage(context: StorageContext): Promise<NodeStore>;
   readonly openSideFile?: OpenSideFile | undefined;
@@ -113,6 +115,7 @@ export async function startNode<Server extends NodeServer>(
     runtime,
     store: completeStore(storage.store),
     diskStallMs: config.settings.diskStallMs,
+    threadPool: ports.threadPool,
   });
   const healing = ports.openHistory?.({ runtime, self: options.id, store: diskMonitor.store, metrics, log });
   const replica = await startReplica<NodeCalls>({
@@ -145,7 +148,8 @@ export async function startNode<Server extends NodeServer>(
     ...replica.repairPause.status,
     disk: disk.diskTrouble,
     flushes: diskMonitor.problem,
-    steppedAside: conditions.aside,
+    ...(diskMonitor.poolProblem && { threadPool: diskMonitor.poolProblem }),
+    steppedAside: diskMonitor.blamesPoolFor(conditions.aside) ? undefined : conditions.aside,
     ...lossTotals(replica),
     heldBack: replica.retention.heldBack,
     heldByKeys: replica.retention.heldByKeys,
@@ -190,6 +194,7 @@ export async function startNode<Server extends NodeServer>(
         isAwaitingPeers: replica.peers.isAwaitingPeers,
         isInSync: replica.recovery.isInSync,
         isDiskStalled: diskMonitor.problem === 'stalled',
+        isPoolStalled: diskMonitor.poolProblem === 'stalled',
       },
       replica.peers,
       access,
@@ -226,6 +231,11 @@ export async function startNode<Server extends NodeServer>(
 
   const warmUp = scheduleWarmUp(replica, () => disk.storedBytes.compressed ?? 0);
   const proofTask = ports.startProofTask?.(replica);
+  const unwatchPool = ports.threadPool?.watch((isFull) => {
+    if (isFull)
+      log.warn('the thread pool is full, so checkpoints and DNS lookups wait: raise UV_THREADPOOL_SIZE');
+    else log.info('the thread pool has free threads again');
+  });
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => {
     // No load balancer sends calls to a node that failed to start.
@@ -239,6 +249,7 @@ export async function startNode<Server extends NodeServer>(
       warmUp.close(),
       proofTask?.close(),
     ]).then(() => shutDown({ replica, server, storage }, healing));
+    unwatchPool?.();
     return closing;
   };
   try {

@@ -2,7 +2,9 @@
 
 import { hostname } from 'node:os';
 import { loadKernel, loadMatcher } from '@mendlog/merkle';
+import { fileThreads } from '@mendlog/storage';
 import { isStrictByEnvironment } from '@mendlog/transport/tasks';
+import { threadPool } from '@mendlog/transport/threads';
 import { systemNetwork } from '@mendlog/transport/websocket';
 import { type ApiServer, createApiServer } from '../../api/http/server.js';
 import { scanThread } from '../../logs/search/scan-thread.js';
@@ -15,6 +17,12 @@ import { sideFilesIn } from './side-files.js';
 
 export function startSystemNode(options: NodeOptions): Promise<RunningNode<ApiServer>> {
   return startNode(options, {
+    threadPool: {
+      isFull: () => threadPool.isFull,
+      mayDelayWrites: () =>
+        threadPool.isFull && (options.dataDir === undefined || !fileThreads.isBusyWith(options.dataDir)),
+      watch: (onChange) => threadPool.watch(onChange),
+    },
     ...systemNetwork,
     isStrict: isStrictByEnvironment(),
     hostname: hostname(),

@@ -3,28 +3,23 @@
 import {
   closeSync,
   constants,
-  fdatasync,
   fsyncSync,
   openSync,
   readdirSync,
   readSync,
   statSync,
   writeSync,
-  writev,
 } from 'node:fs';
-import { open, rm, truncate } from 'node:fs/promises';
-import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { open, rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { codeOf, MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { flushFolder, flushToDisk } from '../../data-dir/durable-file.js';
+import { callInPool, type FileCaller, fileThreads } from '../../system/file-threads.js';
 import { diskError, freeBytes } from '../../system/store-error.js';
 import { totalBytes } from '../encoding/frames.js';
 import { inParts } from '../maintenance/place-blocks.js';
 import type { Files } from '../ports/files.js';
-
-const writeChunks = promisify(writev);
-const flush = promisify(fdatasync);
 
 /** Windows has no O_DSYNC, and on macOS it may leave a write in the drive's cache. */
 const WRITES_FLUSH = process.platform === 'linux';
@@ -41,6 +36,8 @@ const PLENTY_MS = 100;
 
 export class SystemFiles implements Files {
   readonly #folder: string;
+  /** For the journal. Checkpoints use the shared pool, so that commits do not queue behind them. */
+  readonly #call: FileCaller;
   readonly #readers = new Map<string, number>();
   readonly #writers = new Map<string, number>();
   #readersUntilMs = 0;
@@ -48,6 +45,7 @@ export class SystemFiles implements Files {
 
   constructor(folder: string) {
     this.#folder = folder;
+    this.#call = fileThreads.callerFor(dirname(folder));
   }
 
   list(): Map<string, number> {
@@ -78,7 +76,7 @@ export class SystemFiles implements Files {
       try {
         let offset = 0;
         for (const slice of inParts(chunks, SLICE_BYTES, ({ length }) => length)) {
-          await writeAll(file.fd, slice, offset);
+          await writeAll(callInPool, slice, { descriptor: file.fd, offset });
           await file.datasync();
           offset += totalBytes(slice);
         }
@@ -98,12 +96,9 @@ export class SystemFiles implements Files {
 
   async write(name: string, offset: number, chunks: readonly Uint8Array[]): Promise<void> {
     try {
-      const descriptor =
-        this.#writers.get(name) ??
-        openSync(join(this.#folder, name), constants.O_WRONLY | (WRITES_FLUSH ? constants.O_DSYNC : 0));
-      this.#writers.set(name, descriptor);
-      await writeAll(descriptor, chunks, offset);
-      if (!WRITES_FLUSH) await flush(descriptor);
+      const descriptor = this.#writer(name);
+      await writeAll(this.#call, chunks, { descriptor, offset });
+      if (!WRITES_FLUSH) await this.#call('fdatasync', descriptor);
     } catch (cause) {
       throw diskError(cause, this.#folder);
     }
@@ -128,9 +123,11 @@ export class SystemFiles implements Files {
   }
 
   async truncate(name: string, bytes: number): Promise<void> {
-    await truncate(join(this.#folder, name), bytes).catch((cause: unknown) => {
+    try {
+      await this.#call('ftruncate', this.#writer(name), bytes);
+    } catch (cause) {
       throw diskError(cause, this.#folder);
-    });
+    }
   }
 
   async remove(name: string): Promise<void> {
@@ -147,8 +144,22 @@ export class SystemFiles implements Files {
     return this.#free.bytes;
   }
 
+  /** Starts the thread that `write` needs, and keeps it until `close`. */
+  prepareWrites(): void {
+    fileThreads.hold(this);
+  }
+
   close(): void {
+    fileThreads.release(this);
     for (const name of [...this.#readers.keys(), ...this.#writers.keys()]) this.#closeFile(name);
+  }
+
+  #writer(name: string): number {
+    const descriptor =
+      this.#writers.get(name) ??
+      openSync(join(this.#folder, name), constants.O_WRONLY | (WRITES_FLUSH ? constants.O_DSYNC : 0));
+    this.#writers.set(name, descriptor);
+    return descriptor;
   }
 
   #reader(name: string): number {
@@ -179,10 +190,19 @@ function closeIn(descriptors: Map<string, number>, name: string): void {
 }
 
 /** After a short write, writing the rest yields the reason. */
-async function writeAll(descriptor: number, chunks: readonly Uint8Array[], offset: number): Promise<void> {
-  const { bytesWritten } = await writeChunks(descriptor, chunks, offset);
-  if (bytesWritten === totalBytes(chunks)) return;
-  if (bytesWritten === 0)
-    throw new MendlogError('DISK_FAILED', 'the disk refuses writes: nothing was written');
-  await writeAll(descriptor, [Buffer.concat(chunks).subarray(bytesWritten)], offset + bytesWritten);
+async function writeAll(
+  call: FileCaller,
+  chunks: readonly Uint8Array[],
+  { descriptor, offset }: { descriptor: number; offset: number },
+): Promise<void> {
+  const written = await call('writev', descriptor, chunks, offset);
+  if (written === totalBytes(chunks)) return;
+  if (written === 0) throw new MendlogError('DISK_FAILED', 'the disk refuses writes: nothing was written');
+  let skipped = 0;
+  const rest = chunks.flatMap((chunk) => {
+    const start = Math.min(chunk.length, written - skipped);
+    skipped += start;
+    return start < chunk.length ? [chunk.subarray(start)] : [];
+  });
+  await writeAll(call, rest, { descriptor, offset: offset + written });
 }

@@ -77,10 +77,11 @@ export async function healthOf({
     }),
   );
   const out = nodes.filter(
-    ({ status, withoutVote, flushes, failingTasks, records }) =>
+    ({ status, withoutVote, flushes, threadPool, failingTasks, records }) =>
       status === 'DOWN' ||
       withoutVote !== undefined ||
       flushes === 'stalled' ||
+      threadPool === 'stalled' ||
       // The node cannot read its store.
       (failingTasks !== undefined && records === undefined),
   );

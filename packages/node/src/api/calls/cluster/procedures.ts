@@ -44,6 +44,8 @@ const HealthReport = z.object({
       disk: z.enum(DISK_TROUBLES).optional(),
       /** Present if the disk reports no error, but hangs or is far slower than those of the other nodes. */
       flushes: z.enum(['stalled', 'slow']).optional(),
+      /** `full` while background work waits for the thread pool of its process, and `stalled` once writes do too. */
+      threadPool: z.enum(['full', 'stalled']).optional(),
       /** Why the node leaves coordination to the others. */
       steppedAside: z.enum(ASIDE_REASONS).optional(),
       /** The connections that it opens to other nodes, if they are not up or take more than a few milliseconds. */

@@ -1,0 +1,61 @@
+/**
+ * Watches libuv's thread pool, which all threads of a process share with the application. The probe is a job that needs
+ * no disk. Its delay is counted in checks rather than time, so that a pause of the process is not taken for one.
+ */
+import { randomBytes } from 'node:crypto';
+import type { Timer } from '@mendlog/transport/runtime';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+
+const CHECK_MS = 250;
+const FULL_CHECKS = 3;
+
+class ThreadPoolWatch {
+  readonly #listeners = new Set<(isFull: boolean) => void>();
+  #timer: Timer | undefined;
+  #isProbing = false;
+  /** The checks that have found a probe waiting, since the last probe that was on time. */
+  #lateChecks = 0;
+
+  /** Whether jobs keep waiting for a thread. False while nothing watches. */
+  get isFull(): boolean {
+    return this.#lateChecks >= FULL_CHECKS;
+  }
+
+  /** `onChange` must not throw. Returns a function that stops watching. */
+  watch(onChange: (isFull: boolean) => void): () => void {
+    this.#listeners.add(onChange);
+    // After a busy iteration of the event loop, timers run before a finished probe is seen.
+    this.#timer ??= systemRuntime
+      .setInterval(() => systemRuntime.setImmediate(() => this.#check()), CHECK_MS)
+      .unref();
+    return () => {
+      this.#listeners.delete(onChange);
+      if (this.#listeners.size > 0) return;
+      systemRuntime.clearInterval(this.#timer);
+      this.#timer = undefined;
+      this.#lateChecks = 0;
+    };
+  }
+
+  #check(): void {
+    if (this.#isProbing) this.#setLateChecks(this.#lateChecks + 1);
+    else this.#probe();
+  }
+
+  #probe(): void {
+    const before = this.#lateChecks;
+    this.#isProbing = true;
+    randomBytes(1, () => {
+      this.#isProbing = false;
+      if (this.#lateChecks === before) this.#setLateChecks(0);
+    });
+  }
+
+  #setLateChecks(count: number): void {
+    const wasFull = this.isFull;
+    this.#lateChecks = count;
+    if (this.isFull !== wasFull) for (const listener of this.#listeners) listener(this.isFull);
+  }
+}
+
+export const threadPool = new ThreadPoolWatch();

@@ -97,7 +97,7 @@ test.each([-5, 5])(
       ends.clocks.server += 10_000;
       ends.server.checkAlive();
     }
-    expect(Math.abs((await ends.callDelayedBy(1000)) - 4000)).toBeLessThanOrEqual(10);
+    expect(Math.abs(Number(await ends.callDelayedBy(1000)) - 4000)).toBeLessThanOrEqual(10);
   },
 );
 

@@ -14,6 +14,7 @@ const write = (partition: string, needed = 2): PendingWrite => ({
   isCarried: false,
   inRealTime: true,
   order: 'real-time',
+  floor: 0,
   firstCounter: 0,
   isRefused: false,
   end: () => {},

@@ -16,7 +16,7 @@ afterAll(async () => {
   await gateway.close();
   await cluster[Symbol.asyncDispose]();
 });
-const ROUTES = { ...cluster.urls, gateway: gateway.urls[0] };
+const ROUTES = { ...cluster.urls, gateway: gateway.urls[0] ?? '' };
 const LOST = new MendlogError('CONNECTION_LOST', 'given up');
 
 /** A client whose writes all go to one address, through `mutate`. */
@@ -66,7 +66,7 @@ test.each(Object.entries(ROUTES))(
 );
 
 test('abandoned writes: only a write of the same key skips IDs', async () => {
-  await using client = await clientVia(ROUTES.n1);
+  await using client = await clientVia(cluster.urlOf('n1'));
   const partition = client.partition('dense');
   client.mutate.mockRejectedValueOnce(LOST);
   await expect(partition.put('k', 1)).rejects.toBe(LOST);
@@ -78,7 +78,7 @@ test('abandoned writes: only a write of the same key skips IDs', async () => {
 
 test('abandoned writes: a token gets above more lost puts than it may skip at once', async () => {
   const { token } = await cluster.client('n1').createToken('app', { put: ['*'], observe: true });
-  await using client = await clientVia(ROUTES.n1, { token });
+  await using client = await clientVia(cluster.urlOf('n1'), { token });
   const partition = client.partition('many');
   const lost = LIMITS.tokenFloorJumpMax / LIMITS.headMargin + 1;
   for (let i = 0; i < lost; i++) {
@@ -90,7 +90,7 @@ test('abandoned writes: a token gets above more lost puts than it may skip at on
 });
 
 async function skipIds(partition: string, times: number): Promise<void> {
-  await using client = await clientVia(ROUTES.n1);
+  await using client = await clientVia(cluster.urlOf('n1'));
   await client.partition(partition).put('skip', 0);
   for (let i = 0; i < times; i++) client.mutate.mockRejectedValueOnce(LOST);
   for (let i = 0; i <= times; i++)
@@ -102,7 +102,7 @@ async function skipIds(partition: string, times: number): Promise<void> {
 
 test('head limits: a client that does not know the head keeps the order of its calls', async () => {
   await skipIds('large', 3);
-  await using client = await clientVia(ROUTES.n1);
+  await using client = await clientVia(cluster.urlOf('n1'));
   const partition = client.partition('large');
   const writes = [];
   for (let i = 0; i < 60; i++) {
@@ -112,12 +112,12 @@ test('head limits: a client that does not know the head keeps the order of its c
     if (i % 5 === 4) await new Promise(setImmediate);
   }
   const ids = (await Promise.all(writes)).map(({ id }) => id);
-  expect(ids).toEqual(ids.map((_, i) => ids[0] + i));
+  expect(ids).toEqual(ids.map((_, i) => Math.min(...ids) + i));
   expect(client.mutate.mock.calls.length).toBeGreaterThan(ids.length);
 });
 
 test('head limits: a put is sent a limited number of times', async () => {
-  await using client = await clientVia(ROUTES.n1, { timeoutMs: 50_000 });
+  await using client = await clientVia(cluster.urlOf('n1'), { timeoutMs: 50_000 });
   client.mutate.mockImplementation(async (input) => {
     await skipIds('racing', 17);
     return await client.send(input);

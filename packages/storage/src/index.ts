@@ -13,3 +13,4 @@ export type { IntegrityReport } from './store/integrity-report.js';
 export { LmdbStore } from './store/lmdb-store.js';
 export type { LmdbStoreOptions } from './store/store-options.js';
 export { fileThreads } from './system/file-threads.js';
+export { threadPool } from './system/thread-pool.js';

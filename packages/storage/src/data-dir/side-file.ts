@@ -7,8 +7,8 @@ import { rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { codeOf, messageOf } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { threadPool } from '@mendlog/transport/threads';
 import { z } from 'zod';
+import { threadPool } from '../system/thread-pool.js';
 import { checkedJson, parseCheckedJson } from './checked-json.js';
 
 const BYTES_MAX = 64 * 1024 * 1024;

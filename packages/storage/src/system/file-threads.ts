@@ -7,8 +7,8 @@ import fs from 'node:fs';
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { messageOf } from '@mendlog/core';
-import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { type FileCall, FileThread } from './file-thread.js';
 
 export const THREADS_MAX = 16;
@@ -44,7 +44,7 @@ export class FileThreads {
   #peak = 0;
   readonly #holders = new Set<object>();
   #failedAtMs = Number.NEGATIVE_INFINITY;
-  #timer: Timer | undefined;
+  #task: Task | undefined;
 
   constructor(idleMs = IDLE_MS) {
     this.#idleMs = idleMs;
@@ -114,7 +114,9 @@ export class FileThreads {
         },
       });
       this.#starting = thread;
-      this.#timer ??= systemRuntime.setInterval(() => this.#stopUnused(), this.#idleMs).unref();
+      this.#task ??= tasksOf(systemRuntime)
+        .every('file-thread-cleanup', this.#idleMs, () => this.#stopUnused())
+        .unref();
       return true;
     } catch (cause) {
       this.#startFailed(cause);
@@ -142,8 +144,8 @@ export class FileThreads {
     for (const thread of this.#idle.splice(0, this.size - needed)) thread.stop();
     this.#peak = this.#running.size;
     if (this.size > 0) return;
-    systemRuntime.clearInterval(this.#timer);
-    this.#timer = undefined;
+    this.#task?.stop();
+    this.#task = undefined;
   }
 }
 

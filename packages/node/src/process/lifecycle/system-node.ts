@@ -2,9 +2,8 @@
 
 import { hostname } from 'node:os';
 import { loadKernel, loadMatcher } from '@mendlog/merkle';
-import { fileThreads } from '@mendlog/storage';
+import { fileThreads, threadPool } from '@mendlog/storage';
 import { isStrictByEnvironment } from '@mendlog/transport/tasks';
-import { threadPool } from '@mendlog/transport/threads';
 import { systemNetwork } from '@mendlog/transport/websocket';
 import { type ApiServer, createApiServer } from '../../api/http/server.js';
 import { scanThread } from '../../logs/search/scan-thread.js';

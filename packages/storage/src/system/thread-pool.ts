@@ -3,15 +3,15 @@
  * no disk. Its delay is counted in checks rather than time, so that a pause of the process is not taken for one.
  */
 import { randomBytes } from 'node:crypto';
-import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
 
 const CHECK_MS = 250;
 const FULL_CHECKS = 3;
 
 class ThreadPoolWatch {
   readonly #listeners = new Set<(isFull: boolean) => void>();
-  #timer: Timer | undefined;
+  #task: Task | undefined;
   #isProbing = false;
   /** The checks that have found a probe waiting, since the last probe that was on time. */
   #lateChecks = 0;
@@ -25,14 +25,14 @@ class ThreadPoolWatch {
   watch(onChange: (isFull: boolean) => void): () => void {
     this.#listeners.add(onChange);
     // After a busy iteration of the event loop, timers run before a finished probe is seen.
-    this.#timer ??= systemRuntime
-      .setInterval(() => systemRuntime.setImmediate(() => this.#check()), CHECK_MS)
+    this.#task ??= tasksOf(systemRuntime)
+      .every('thread-pool-check', CHECK_MS, () => systemRuntime.setImmediate(() => this.#check()))
       .unref();
     return () => {
       this.#listeners.delete(onChange);
       if (this.#listeners.size > 0) return;
-      systemRuntime.clearInterval(this.#timer);
-      this.#timer = undefined;
+      this.#task?.stop();
+      this.#task = undefined;
       this.#lateChecks = 0;
     };
   }

@@ -7,7 +7,7 @@ import { WebSocketServer } from 'ws';
 import { PROGRESS_PONG, watchArrivals } from './arrival-progress.js';
 import type { ConnectionFaults, Refusal } from './connection-faults.js';
 import { formatGrant, GRANT_HEADER } from './connection-limits.js';
-import { type ConditionNotice, latestCommon, PEER_PROTOCOLS, PROTOCOLS } from './protocol.js';
+import { type ConditionNotice, latestCommon, NODE_HEADER, PEER_PROTOCOLS, PROTOCOLS } from './protocol.js';
 import type { Runtime } from './runtime.js';
 import { ServedConnections, type ServedConnectionsOptions } from './served-connections.js';
 import { systemRuntime } from './system-runtime.js';
@@ -15,6 +15,8 @@ import { messageSocketOf } from './websocket.js';
 
 export interface BinaryAdapterOptions extends ServedConnectionsOptions<IncomingMessage> {
   readonly runtime?: Runtime;
+  /** Lets callers check whom they have reached. A gateway has none. */
+  readonly nodeId?: string | undefined;
   /** Protocol versions, the latest first. Defaults to all that this release supports. */
   readonly protocols?: readonly string[];
 }
@@ -43,7 +45,10 @@ export function createBinaryAdapter(options: BinaryAdapterOptions): BinaryAdapte
     maxPayload: LIMITS.messageBytesMax,
     handleProtocols: (offered, request) => latestCommon(offered, protocolsFor(request)) ?? false,
   });
-  server.on('headers', (headers) => headers.push(`${GRANT_HEADER}: ${formatGrant(served.grant)}`));
+  server.on('headers', (headers) => {
+    headers.push(`${GRANT_HEADER}: ${formatGrant(served.grant)}`);
+    if (options.nodeId !== undefined) headers.push(`${NODE_HEADER}: ${options.nodeId}`);
+  });
 
   const refusalOf = (request: IncomingMessage): Refusal | undefined => {
     const offered = request.headers['sec-websocket-protocol']?.split(/\s*,\s*/) ?? [];

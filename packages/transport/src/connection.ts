@@ -6,6 +6,8 @@
  * or loses its socket rejects with CONNECTION_LOST, and may or may not have been executed. The node is
  * notified and stops working on it. The node's grant limits the number and size of calls in flight; calls
  * beyond it are rejected unsent with OVERLOADED.
+ *
+ * It also replaces a socket that is open but of no use: see redial-rule.ts.
  */
 
 import type { Duplex } from 'node:stream';
@@ -30,10 +32,13 @@ import {
   NOTICE_ID,
   traceContextIn,
 } from './protocol.js';
+import { DEFECT, defectOf } from './redial-rule.js';
 import type { Timer } from './runtime.js';
 import { ServerClock } from './server-clock.js';
 import { SilenceDetector } from './silence-detector.js';
-import type { Dial, Lane, MessageSocket, NetworkPorts } from './socket.js';
+import type { Dial, DialEvents, Lane, MessageSocket, NetworkPorts, SocketTarget } from './socket.js';
+import { type OpenSocket, SpareSocket } from './spare-socket.js';
+import { type Task, tasksOf } from './tasks/index.js';
 import { systemNetwork } from './websocket.js';
 
 export interface ConnectionKey {
@@ -61,7 +66,9 @@ export interface ConnectionOptions extends ConnectionKey {
   readonly lanes?: ReadonlyMap<string, Lane>;
   /** How long a ping may stay unanswered before the node is suspected. */
   readonly suspectAfterMs?: number | undefined;
-  /** Watches for silence even while no call is pending. */
+  /** The ID of the node that the URL should lead to. Undefined if any will do. */
+  readonly expectedNode?: () => string | undefined;
+  /** Watches for silence all the time. By default, a connection without calls is probed every two seconds. */
   readonly isAlwaysWatched?: boolean;
   /** Called when `isSuspected` changes on the open connection. */
   readonly onSuspicion?: () => void;
@@ -78,6 +85,8 @@ export interface ConnectionOptions extends ConnectionKey {
 
 const TIMEOUT_MS_DEFAULT = 5000;
 const HELD_UP_MS = 500;
+const REVIEW_MS = 1000;
+const REVIEWS_PER_PROBE = 2;
 const BACKOFF: Backoff = { firstMs: 50, maxMs: 1000 };
 
 export class Connection<Calls extends object> {
@@ -91,6 +100,15 @@ export class Connection<Calls extends object> {
   readonly #openWaiters = new Set<() => void>();
   readonly #ports: NetworkPorts;
   #attempt: ReturnType<Dial> | undefined;
+  /** The listener of the current socket. A socket that was replaced may still fire events. */
+  #events: DialEvents | undefined;
+  #isInProcess = false;
+  #reviews: Task | undefined;
+  #spare: SpareSocket | undefined;
+  #sparesDialled = 0;
+  /** Counts the responses and items that a caller was waiting for. */
+  #deliveries = 0;
+  #node: string | undefined;
   /** Set while the connection is open. */
   #socket: MessageSocket | undefined;
   /** The same object, if the protocol has lanes. */
@@ -124,6 +142,7 @@ export class Connection<Calls extends object> {
       runtime,
       suspectAfterMs: options.suspectAfterMs,
       onSuspicion: options.onSuspicion,
+      onSilent: () => this.#review(),
       isWaiting: () => options.isAlwaysWatched === true || this.#pending.isWaiting,
       ping: () => this.#socket?.ping(),
     });
@@ -144,6 +163,16 @@ export class Connection<Calls extends object> {
   /** The node has left a ping unanswered for `suspectAfterMs`. This happens well before it counts as unresponsive. */
   get isSuspected(): boolean {
     return this.#silence.isSuspected;
+  }
+
+  /** The ID of the node at the other end of the open socket, if it is known. */
+  get node(): string | undefined {
+    return this.#node;
+  }
+
+  /** Records who is at the other end of the open socket, for a server whose handshake does not say. */
+  identify(node: string): void {
+    if (this.isOpen) this.#node = node;
   }
 
   /** Why the node has stepped aside as coordinator, if it has. */
@@ -210,69 +239,161 @@ export class Connection<Calls extends object> {
     this.#closed = true;
     this.#ports.runtime.clearTimeout(this.#reconnectTimer);
     this.#attempt?.terminate();
-    this.#silence.stop();
+    this.#spare?.terminate();
+    this.#stopWatching();
     this.#pending.failAll('CLOSED', 'the connection was closed');
     for (const done of [...this.#openWaiters]) done();
   }
 
   #connect(): void {
     this.#reconnectTimer = undefined;
-    const { path = '/trpc/binary', tls = 'off-loopback', protocols, connect } = this.#options;
+    const stream = this.#options.connect?.();
+    this.#isInProcess = stream !== undefined;
+    this.#attempt = this.#ports.dial({ ...this.#target, stream }, this.#listen());
+  }
+
+  get #target(): SocketTarget {
+    const { path = '/trpc/binary', tls = 'off-loopback', protocols } = this.#options;
+    const [key] = this.#keys;
+    return { url: this.url, path, token: key?.token, psk: key?.psk, tls, protocols };
+  }
+
+  /** Returns a listener that moves on to the next credentials if the node rejects the current ones. */
+  #keyRotation(): (refusal: MendlogError) => void {
     const [key, ...others] = this.#keys;
-    this.#attempt = this.#ports.dial(
-      { url: this.url, path, token: key?.token, psk: key?.psk, tls, protocols, stream: connect?.() },
-      {
-        onRefused: (refusal) => {
-          this.#refusal = refusal;
-          if (key !== undefined && refusal.code === 'UNAUTHORIZED') this.#keys = [...others, key];
-        },
-        onUnreachable: (error) => {
-          this.#unreachable = error;
-        },
-        onOpen: (socket, { grant, protocol }) => {
-          if (hasLanes(protocol))
-            this.#link = new Link(socket, this.#ports.runtime, (bytes) => this.#receive(bytes));
-          this.#socket = this.#link ?? socket;
-          this.#pending.grant = grant;
-          this.#protocol = protocol;
-          this.#serverClock = hasSendTimes(protocol) ? new ServerClock(this.#ports.runtime) : undefined;
-          this.#failures = 0;
-          this.#refusal = undefined;
-          this.#unreachable = undefined;
-          this.#hasShutDown = false;
-          this.#options.onOpen?.();
-          for (const done of [...this.#openWaiters]) done();
-        },
-        onPong: () => this.#silence.heard(),
-        onProgress: () => {
-          this.#progressMs = this.#ports.runtime.now();
-          this.#arrivals++;
-          this.#silence.heard();
-          this.#options.onProgress?.();
-        },
-        onMessage: (bytes) => this.#receiveFrame(bytes),
-        onClose: (code, reason) => {
-          // The node closes with this code when the client's token has expired or was revoked.
-          if (code === 1008)
-            this.#refusal = new MendlogError('UNAUTHORIZED', `${this.url} closed the connection: ${reason}`);
-          this.#hasShutDown ||= code === DRAINED_CLOSE_CODE;
-          this.#onSocketClosed(code === DRAINED_CLOSE_CODE ? Number.parseInt(reason, 10) : undefined);
-        },
+    return ({ code }) => {
+      if (key !== undefined && code === 'UNAUTHORIZED') this.#keys = [...others, key];
+    };
+  }
+
+  /** Returns the listener for a new socket, and ignores the previous socket from now on. */
+  #listen(): DialEvents {
+    const { runtime } = this.#ports;
+    const rotateKeys = this.#keyRotation();
+    const isCurrent = (): boolean => this.#events === events;
+    const events: DialEvents = {
+      onRefused: (refusal) => {
+        if (!isCurrent()) return;
+        this.#refusal = refusal;
+        rotateKeys(refusal);
       },
-    );
+      onUnreachable: (error) => {
+        if (isCurrent()) this.#unreachable = error;
+      },
+      onOpen: (socket, handshake) =>
+        this.#onSocketOpen({ socket, handshake, clock: new ServerClock(runtime) }),
+      onPong: () => {
+        if (isCurrent()) this.#silence.heard();
+      },
+      onProgress: () => {
+        if (!isCurrent()) return;
+        this.#progressMs = runtime.now();
+        this.#arrivals++;
+        this.#silence.heard();
+        this.#options.onProgress?.();
+      },
+      onMessage: (bytes) => {
+        if (isCurrent()) this.#receiveFrame(bytes);
+      },
+      onClose: (code, reason) => {
+        if (!isCurrent()) return;
+        // The node closes with this code when the client's token has expired or was revoked.
+        if (code === 1008)
+          this.#refusal = new MendlogError('UNAUTHORIZED', `${this.url} closed the connection: ${reason}`);
+        this.#hasShutDown ||= code === DRAINED_CLOSE_CODE;
+        this.#spare?.terminate();
+        this.#onSocketClosed(code === DRAINED_CLOSE_CODE ? Number.parseInt(reason, 10) : undefined);
+        this.#reconnectLater();
+      },
+    };
+    this.#events = events;
+    return events;
+  }
+
+  #onSocketOpen({ socket, handshake: { grant, protocol, node }, clock }: OpenSocket): void {
+    if (hasLanes(protocol))
+      this.#link = new Link(socket, this.#ports.runtime, (bytes) => this.#receive(bytes));
+    this.#socket = this.#link ?? socket;
+    this.#pending.grant = grant;
+    this.#protocol = protocol;
+    this.#node = node;
+    this.#serverClock = hasSendTimes(protocol) ? clock : undefined;
+    this.#failures = 0;
+    this.#refusal = undefined;
+    this.#unreachable = undefined;
+    this.#hasShutDown = false;
+    if (!this.#isInProcess) this.#startReviews();
+    this.#options.onOpen?.();
+    for (const done of [...this.#openWaiters]) done();
+  }
+
+  #startReviews(): void {
+    let count = 0;
+    this.#reviews = tasksOf(this.#ports.runtime)
+      .every('socket-review', REVIEW_MS, () => {
+        // @mutation idle-socket-unwatched
+        if (++count % REVIEWS_PER_PROBE === 0) this.#silence.probe();
+        this.#review();
+      })
+      .withoutBackoff()
+      .unref();
+  }
+
+  #stopWatching(): void {
+    this.#silence.stop();
+    this.#reviews?.stop();
+  }
+
+  #defect(isSilent: boolean): number {
+    return defectOf({ isSilent, node: this.#node, aside: this.#aside }, this.#options.expectedNode?.());
+  }
+
+  /** Dials a spare socket if the open one has a defect. */
+  #review(): void {
+    if (this.#isInProcess || this.#spare?.isOnTrial) return;
+    const wasSilent = this.#silence.isSilent;
+    if (this.#defect(wasSilent) === DEFECT.none) return;
+    const deliveries = this.#deliveries;
+    const target = { ...this.#target, firstAddress: this.#sparesDialled++ };
+    const spare: SpareSocket = new SpareSocket(this.#ports, target, {
+      onRefused: this.#keyRotation(),
+      onReady: (open, state) => {
+        // On a slow link, pings wait behind calls that are still being answered.
+        const isSilent = wasSilent && this.#silence.isSilent && this.#deliveries === deliveries;
+        if (defectOf(state, this.#options.expectedNode?.()) < this.#defect(isSilent))
+          this.#switchTo(spare, open);
+        else spare.terminate();
+      },
+    });
+    this.#spare = spare;
+  }
+
+  #switchTo(spare: SpareSocket, open: OpenSocket): void {
+    const events = this.#listen();
+    this.#attempt?.terminate();
+    this.#attempt = spare;
+    this.#spare = undefined;
+    this.#onSocketClosed(undefined);
+    if (this.#closed) return;
+    this.#onSocketOpen(open);
+    spare.handOver(events);
   }
 
   #onSocketClosed(lastAcceptedId: number | undefined): void {
     this.#socket = undefined;
     this.#link = undefined;
     this.#aside = undefined;
-    this.#silence.stop();
+    this.#node = undefined;
+    this.#stopWatching();
     if (lastAcceptedId !== undefined) this.#pending.failAfter(lastAcceptedId);
     this.#pending.failAll(
       'CONNECTION_LOST',
       `the connection to ${this.url} closed before the response arrived`,
     );
     this.#options.onClose?.();
+  }
+
+  #reconnectLater(): void {
     if (this.#closed) return;
     this.#failures++;
     const waitMs = backoffMs(BACKOFF, this.#failures, this.#ports.runtime.random());
@@ -325,7 +446,10 @@ export class Connection<Calls extends object> {
       const { aside, silent } = Object(response.data);
       this.#aside = typeof aside === 'string' ? aside : undefined;
       this.#options.onCondition?.(Array.isArray(silent) ? silent : []);
-    } else this.#pending.settle(response, bytes.length + ITEM_OVERHEAD_BYTES);
+    } else if (this.#pending.has(response.id)) {
+      this.#deliveries++;
+      this.#pending.settle(response, bytes.length + ITEM_OVERHEAD_BYTES);
+    }
   }
 
   #sendMessage(message: RequestMessage, lane: Lane): void {

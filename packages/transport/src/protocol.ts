@@ -16,6 +16,9 @@ export const PROTOCOLS: readonly string[] = ['mendlog.9', 'mendlog.7', 'mendlog.
 const LINK_PROTOCOLS: readonly string[] = ['mendlog.10', 'mendlog.8'];
 export const PEER_PROTOCOLS: readonly string[] = [...LINK_PROTOCOLS, ...PROTOCOLS];
 
+/** The header of the handshake's response in which a node gives its ID. */
+export const NODE_HEADER = 'mendlog-node';
+
 export function hasLanes(protocol: string): boolean {
   return LINK_PROTOCOLS.includes(protocol);
 }

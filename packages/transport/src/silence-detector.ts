@@ -1,5 +1,5 @@
 /**
- * Detects a node that stops responding while calls are pending. A frozen process or a network that drops
+ * Detects a node that stops responding while calls are pending, or to a probe. A frozen process or a network that drops
  * packets leaves the socket open but silent, whereas a node that is merely slow still responds to pings.
  *
  * It pings a node that has sent nothing between two checks. If no pong follows, the node is first suspected, so that
@@ -25,6 +25,8 @@ export interface SilenceDetectorOptions {
   readonly ping: () => void;
   /** Called when `isSuspected` has changed. */
   readonly onSuspicion?: (() => void) | undefined;
+  /** Called when `isSilent` has become true. */
+  readonly onSilent?: () => void;
 }
 
 export class SilenceDetector {
@@ -32,6 +34,7 @@ export class SilenceDetector {
   #task: Task | undefined;
   #wasHeard = true;
   #silentChecks = 0;
+  #isProbing = false;
   #patience = { checks: SUSPECT_CHECKS, checksLeft: 0 };
 
   constructor(options: SilenceDetectorOptions) {
@@ -74,6 +77,12 @@ export class SilenceDetector {
       .withoutBackoff();
   }
 
+  /** Makes the next check even if no call is pending. */
+  probe(): void {
+    this.#isProbing = true;
+    this.watch();
+  }
+
   /** Stops checking, such as when the socket closes. */
   stop(): void {
     this.#task?.stop();
@@ -82,12 +91,15 @@ export class SilenceDetector {
   }
 
   #check(): void {
+    const isProbing = this.#isProbing;
+    this.#isProbing = false;
     if (this.#silentChecks === 0 && --this.#patience.checksLeft === 0) this.#patience.checks = SUSPECT_CHECKS;
-    if (this.#silentChecks === 0 && !this.#options.isWaiting()) this.stop();
+    if (this.#silentChecks === 0 && !isProbing && !this.#options.isWaiting()) this.stop();
     else if (this.#wasHeard) this.#wasHeard = false;
     else {
       if (this.#silentChecks++ % SUSPECT_CHECKS === 0) this.#options.ping();
       if (this.#silentChecks === this.#patience.checks + 1) this.#options.onSuspicion?.();
+      if (this.#silentChecks === SILENT_CHECKS) this.#options.onSilent?.();
     }
   }
 }

@@ -27,8 +27,15 @@ export interface SocketEvents {
   onClose(code: number, reason: string): void;
 }
 
+export interface Handshake {
+  readonly grant: Grant;
+  readonly protocol: string;
+  /** The ID of the node that has accepted. Gateways and earlier releases send none. */
+  readonly node?: string | undefined;
+}
+
 export interface DialEvents extends SocketEvents {
-  onOpen(socket: MessageSocket, handshake: { readonly grant: Grant; readonly protocol: string }): void;
+  onOpen(socket: MessageSocket, handshake: Handshake): void;
   /** A message is taking long to arrive, at either end, but its bytes are moving. */
   onProgress(): void;
   /** The server rejected the handshake. */
@@ -54,6 +61,8 @@ export interface SocketTarget {
   readonly tls: 'off-loopback' | 'always';
   /** Protocol versions to offer, the latest first. Defaults to all that this release supports. */
   readonly protocols?: readonly string[] | undefined;
+  /** Which address to try first if the name has several, modulo their number. Defaults to 0. */
+  readonly firstAddress?: number;
   /** A stream to an in-process node, used instead of the network. */
   readonly stream?: Duplex | undefined;
 }

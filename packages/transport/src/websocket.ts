@@ -1,22 +1,28 @@
 /** The network port on WebSockets. */
 
+import dns, { type LookupAddress } from 'node:dns';
 import type { IncomingMessage } from 'node:http';
+import type { LookupFunction } from 'node:net';
 import type { Writable } from 'node:stream';
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { WebSocket } from 'ws';
 import { watchArrivals } from './arrival-progress.js';
 import { GRANT_HEADER, parseGrant } from './connection-limits.js';
 import { CorkedWriter } from './corked-writer.js';
-import { PROTOCOLS } from './protocol.js';
+import { NameLookups, type Resolution } from './name-lookups.js';
+import { NODE_HEADER, PROTOCOLS } from './protocol.js';
 import { isLoopback, pskClientOptions, runtimeWithoutPsk } from './psk.js';
 import type { DialEvents, MessageSocket, NetworkPorts, SocketTarget } from './socket.js';
 import { systemRuntime } from './system-runtime.js';
 
+/** It must exceed LOOKUP_WAIT_MS. Node.js restarts it when the lookup ends. */
 const HANDSHAKE_TIMEOUT_MS = 2000;
 /** A node responds with 404 to a handshake that has lost its Upgrade header. */
 const NO_UPGRADE = 'Not Found; check the URL, and that any proxy forwards the Upgrade and Connection headers';
 const REASON_CHARS_MAX = 200;
 const CLOSED_ABNORMALLY = 1006;
+
+const names = new NameLookups(systemRuntime, lookUpInSystem);
 
 export const systemNetwork: NetworkPorts = { runtime: systemRuntime, dial };
 
@@ -51,7 +57,11 @@ function dial(target: SocketTarget, events: DialEvents): Pick<MessageSocket, 'te
     } else
       socket.on('open', () => {
         watchArrivals(socket, stream, events.onProgress);
-        events.onOpen(messageSocketOf(socket, stream), { grant, protocol: socket.protocol });
+        events.onOpen(messageSocketOf(socket, stream), {
+          grant,
+          protocol: socket.protocol,
+          node: headers[NODE_HEADER]?.toString(),
+        });
       });
   });
   socket.on('pong', (payload) => (payload?.length > 0 ? events.onProgress() : events.onPong()));
@@ -82,6 +92,30 @@ function refusePsk(
   return { terminate() {} };
 }
 
+/** Uses the same hints as `net.connect()`. */
+function lookUpInSystem(hostname: string): Promise<LookupAddress[]> {
+  const hints = process.platform === 'win32' ? 0 : dns.ADDRCONFIG;
+  return new Promise((resolve, reject) => {
+    dns.lookup(hostname, { all: true, hints }, (error, found) => (error ? reject(error) : resolve(found)));
+  });
+}
+
+/** The `lookup` option of a socket. `onProblem` is called if the lookup has failed or is late. */
+function lookupFor(
+  { firstAddress = 0 }: SocketTarget,
+  onProblem: (resolution: Resolution) => void,
+): LookupFunction {
+  return async (hostname, { all }, callback) => {
+    const { addresses, problem } = await names.resolve(hostname);
+    if (problem !== undefined) onProblem({ addresses, problem });
+    const start = firstAddress % addresses.length;
+    const first = addresses[start];
+    if (first === undefined) return callback(new Error(problem), []);
+    if (all) callback(null, [...addresses.slice(start), ...addresses.slice(0, start)]);
+    else callback(null, first.address, first.family);
+  };
+}
+
 function openSocket(target: SocketTarget, { onRefused, onUnreachable }: DialEvents): WebSocket {
   const url = new URL(target.url);
   url.pathname = url.pathname.replace(/\/+$/, '') + target.path;
@@ -89,6 +123,10 @@ function openSocket(target: SocketTarget, { onRefused, onUnreachable }: DialEven
   const isPlain = url.protocol === 'http:' || stream !== undefined;
   const psk = pskFor(target);
   url.protocol = isPlain && psk === undefined ? 'ws:' : 'wss:';
+  let failedLookup: Resolution | undefined;
+  const lookup = lookupFor(target, (resolution) => {
+    failedLookup = resolution;
+  });
   const socket = new WebSocket(url, [...(target.protocols ?? PROTOCOLS)], {
     perMessageDeflate: false,
     // Masking protects proxies from data sent by browser pages. Only nodes read this connection, and an
@@ -97,7 +135,7 @@ function openSocket(target: SocketTarget, { onRefused, onUnreachable }: DialEven
     maxPayload: LIMITS.messageBytesMax,
     headers: target.token === undefined ? {} : { authorization: `Bearer ${target.token}` },
     ...(stream === undefined
-      ? { handshakeTimeout: HANDSHAKE_TIMEOUT_MS }
+      ? { handshakeTimeout: HANDSHAKE_TIMEOUT_MS, lookup }
       : { createConnection: () => stream }),
     ...(psk === undefined ? {} : pskClientOptions(psk)),
   });
@@ -105,7 +143,7 @@ function openSocket(target: SocketTarget, { onRefused, onUnreachable }: DialEven
   // Every error is followed by a close event, which triggers the reconnect.
   socket.on('error', (error) => {
     const refusal = psk === undefined ? undefined : refusalOf(error, target.url);
-    if (refusal === undefined) onUnreachable(unreachable(error, target.url));
+    if (refusal === undefined) onUnreachable(unreachable(error, target.url, failedLookup));
     else onRefused(refusal);
   });
   socket.on('unexpected-response', (_request, response: IncomingMessage) => {
@@ -132,9 +170,15 @@ function printable(why: string): string {
     .trim();
 }
 
-function unreachable(cause: Error, url: string): MendlogError {
+function unreachable(cause: Error, url: string, failedLookup: Resolution | undefined): MendlogError {
   const why = 'code' in cause ? String(cause.code) : cause.message;
-  return new MendlogError('UNREACHABLE', `${url} cannot be reached (${why})`, { cause });
+  const fallback = failedLookup?.addresses.length
+    ? ` at its last known address; ${failedLookup.problem}`
+    : '';
+  return new MendlogError('UNREACHABLE', `${url} cannot be reached (${why}${fallback})`, {
+    cause,
+    ...(failedLookup && { details: { isDns: true } }),
+  });
 }
 
 /** Interprets a failed TLS handshake. Returns undefined for network errors. */

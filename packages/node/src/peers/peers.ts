@@ -2,9 +2,9 @@
  * Maintains a connection to each other node of the cluster, and tracks which nodes are alive.
  *
  * A peer is alive while its connection is open and it has recently responded to a heartbeat, or other traffic
- * arrives while the response is due. How well a live peer works is judged in conditions.ts. The response
- * names the responder, so a peer whose address leads to another node is never alive. The request names the
- * sender once it is listening, so a peer that is waiting to reconnect does so immediately.
+ * arrives while the response is due. How well a live peer works is judged in conditions.ts. A heartbeat is sent only
+ * once the other end is known to be the peer, so one whose address leads to another node is never alive. The request
+ * names the sender once it is listening, so a peer that is waiting to reconnect does so immediately.
  */
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
@@ -52,6 +52,8 @@ export interface PeersOptions extends NetworkPorts, Partial<FailureTimeouts> {
   readonly onResponse?: (heartbeat: Heartbeat) => void;
 }
 
+/** Stands for the ID of a gateway, which has none. */
+const GATEWAY = '';
 const SECRETS_DIFFER = 'a peer rejected this node: their cluster secrets differ';
 
 export type PeerCalls = CallsOf<{ peer: typeof peerProcedures }> & { readonly batches: TailCalls };
@@ -330,6 +332,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
           lanes: PEER_LANES,
           suspectAfterMs: this.#timeouts.suspectAfterMs,
           isAlwaysWatched: true,
+          expectedNode: () => id,
           onSuspicion: () => this.conditions.update(),
           onCondition: () => {
             peer.isDue = peer.beating;
@@ -342,8 +345,10 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
             peer.refusal = undefined;
             peer.epoch = undefined;
             this.#setAlive(peer, false);
-            const { refusal } = peer.connection;
+            const { refusal, failure } = peer.connection;
             if (refusal !== undefined) this.#warnOnce(peer, warningOf(refusal));
+            else if (failure?.details.isDns === true && !this.#isClosed)
+              this.#warnOnce(peer, `the DNS lookup of ${new URL(url).hostname} fails or is slow`);
           },
         },
         this.#options,
@@ -391,10 +396,17 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     peer.beating = true;
     peer.isDue = false;
     try {
+      const to = peer.connection.node ?? (await this.#identify(peer));
+      // @mutation addressee-unchecked
+      if (to !== peer.id) {
+        this.#warnOnce(peer, `the address of a peer leads to ${this.#describe(to)}`);
+        return;
+      }
       const handshake = this.#options.greeting?.(peer.id);
       const greeting = handshake === undefined ? {} : { store: handshake };
       const { epoch } = this.view;
       const input = {
+        to,
         ...(this.#announced && { from: this.self }),
         ...greeting,
         ...(epoch > 0 && { membership: epochRequestFor(this, peer.epoch, this.#announced) }),
@@ -404,20 +416,15 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
         timeoutMs: Math.max(this.#timeouts.deadAfterMs, peer.alive ? HEARTBEAT_WAIT_MS : 0),
       });
       peer.refusal = undefined;
-      if (heartbeat.node === peer.id) {
-        this.#options.onResponse?.(heartbeat);
-        if (!this.#sharesEpoch(peer, heartbeat, epoch)) return;
-        this.#options.admit?.(heartbeat);
-        this.features.record(heartbeat);
-        this.conditions.reported(peer, heartbeat, sentMs);
-        peer.detector.responded();
-        this.#setAlive(peer, peer.connection.isOpen && !this.#hasDuplicateId);
-        for (const listener of this.#heartbeatListeners) listener(peer.id, heartbeat, sentMs);
-      } else {
-        const what =
-          heartbeat.node === this.self ? 'a node with the same ID as this one' : `node ${heartbeat.node}`;
-        this.#warnOnce(peer, `the address of a peer leads to ${what}`);
-      }
+      if (heartbeat.node !== peer.id) return;
+      this.#options.onResponse?.(heartbeat);
+      if (!this.#sharesEpoch(peer, heartbeat, epoch)) return;
+      this.#options.admit?.(heartbeat);
+      this.features.record(heartbeat);
+      this.conditions.reported(peer, heartbeat, sentMs);
+      peer.detector.responded();
+      this.#setAlive(peer, peer.connection.isOpen && !this.#hasDuplicateId);
+      for (const listener of this.#heartbeatListeners) listener(peer.id, heartbeat, sentMs);
     } catch (error) {
       // Rejections must be logged. Timeouts are handled by deadAfterMs.
       const refusal = toMendlogError(error);
@@ -431,6 +438,23 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
         tasksOf(this.#options.runtime).watch('heartbeat-calls', this.#beat(peer).then(peer.endFirstAttempt));
       else peer.endFirstAttempt();
     }
+  }
+
+  /** Asks a server whose handshake names no node. An earlier release would act on a heartbeat for another node. */
+  async #identify({ connection }: Peer): Promise<string> {
+    const { node } = await connection.call.peer.heartbeat
+      .query({}, { timeoutMs: this.#timeouts.deadAfterMs })
+      .catch((error: unknown) => {
+        if (toMendlogError(error).code === 'NOT_FOUND') return { node: GATEWAY };
+        throw error;
+      });
+    connection.identify(node);
+    return node;
+  }
+
+  #describe(nodeId: string): string {
+    if (nodeId === GATEWAY) return 'a gateway';
+    return nodeId === this.self ? 'a node with the same ID as this one' : `node ${nodeId}`;
   }
 
   /** Adopts a later epoch. A handshake counts only if both nodes were in one epoch throughout. */

@@ -49,7 +49,7 @@ export function createServer(
         if (refusal !== undefined) return respond(new MendlogError(code, refusal.why));
         const protocol = latestCommon(protocols, guard.isPeer(request) ? PEER_PROTOCOLS : PROTOCOLS) ?? '';
         socket.events = served.accept(request, socket, { protocol });
-        respond({ grant: served.grant, protocol });
+        respond({ grant: served.grant, protocol, node: options.nodeId });
       });
     },
   };

@@ -65,6 +65,8 @@ export interface RouterOptions extends RequestGuardOptions {
   readonly readiness: () => Readiness;
   /** Whether the members have ever changed, which a new connection is then told. */
   readonly hasNotice?: () => boolean;
+  /** The ID that a node gives in the handshake of binary connections. A gateway has none. */
+  readonly nodeId?: string;
 }
 
 export interface RequestRouter extends Drainable {
@@ -87,6 +89,7 @@ export function createRequestRouter({
   sites,
   log,
   readiness,
+  nodeId,
   hasNotice,
   ...rest
 }: RouterOptions): RequestRouter {
@@ -171,6 +174,7 @@ export function createRequestRouter({
   const faults = new ConnectionFaults({ warn: (message, fields) => log.warn(message, fields) });
   const binary = createBinaryAdapter({
     runtime,
+    nodeId,
     hasNotice,
     ...binaryEndpoint(guard, server, ({ socket }: IncomingMessage) => socketOutput(socket, 'binary').paced),
     faults,

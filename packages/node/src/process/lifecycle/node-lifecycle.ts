@@ -216,6 +216,7 @@ export async function startNode<Server extends NodeServer>(
     log,
     timeouts: options.httpTimeouts,
     hasNotice: () => view.epoch > 0,
+    nodeId: replica.self,
   });
   const notify = (): void => server.notify();
   view.onChange(notify);

@@ -41,10 +41,14 @@ const HandshakeRequest = z.object({
 });
 
 export const statusCalls = {
-  /** `from` names a sender that is listening. Rejects with BAD_CONFIG if the sender is not a valid peer. */
+  /**
+   * `from` names a sender that is listening, and `to` the addressee, which earlier releases omit. An empty request has no
+   * effects. Rejects with BAD_CONFIG if the sender is not a valid peer.
+   */
   heartbeat: query(
     z.object({
       from: NodeId.optional(),
+      to: NodeId.optional(),
       store: HandshakeRequest.optional(),
       membership: EpochRequest.optional(),
     }),

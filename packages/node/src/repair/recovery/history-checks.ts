@@ -1,6 +1,6 @@
 /** Heartbeat checks that a store belongs to this cluster and was not rolled back. */
 
-import type { Lineage } from '@mendlog/core';
+import { type Lineage, MendlogError } from '@mendlog/core';
 import type {
   Heartbeat,
   HeartbeatRequest,
@@ -57,9 +57,15 @@ export class HistoryChecks {
     return { cluster: this.cluster.claim, ...(nodeId !== undefined && this.rollback.fieldsFor(nodeId)) };
   }
 
-  /** Throws BAD_CONFIG. */
-  onRequest(request: HeartbeatRequest): void {
+  /**
+   * Throws BAD_CONFIG, or UNAVAILABLE for a request that names no addressee and remembers another store, which may be
+   * that of another node. If it is about this node, the response to this node's own heartbeat brings the same evidence,
+   * and later requests pass.
+   */
+  onRequest(request: HeartbeatRequest, { mayBeMisdirected }: { readonly mayBeMisdirected: boolean }): void {
     this.cluster.admit(request, 'request');
+    if (mayBeMisdirected && this.rollback.isRival(request.seen))
+      throw new MendlogError('UNAVAILABLE', 'this heartbeat may be meant for another node');
     this.rollback.onRequest(request.node, request);
     this.witness?.onPeerState(request);
   }

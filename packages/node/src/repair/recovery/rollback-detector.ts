@@ -53,6 +53,15 @@ export class RollbackDetector {
     };
   }
 
+  /** Whether a position is that of another store, which this one is not known to have succeeded. */
+  isRival(seen: StorePosition | undefined): boolean {
+    return (
+      seen !== undefined &&
+      seen.storeId !== this.#options.lineage.storeId &&
+      seen.generation >= this.#generation
+    );
+  }
+
   onRequest(nodeId: string, { position, seen }: HistoryFields): void {
     this.#check(nodeId, seen);
     this.advance(nodeId, position);
@@ -99,7 +108,7 @@ export class RollbackDetector {
       if (seen.generation > this.#generation) this.#raiseGeneration(seen.generation);
       return;
     }
-    if (!isOwn && seen.generation < this.#generation) return;
+    if (!isOwn && !this.isRival(seen)) return;
     // A store passes its predecessors at first contact, so any store it has not passed since is a successor.
     if (isOwn || isInSync() || this.#establishedStore === lineage.storeId) {
       log.warn('the data directory was rolled back or copied; recovering from the other replicas', { peer });

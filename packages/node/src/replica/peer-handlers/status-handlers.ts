@@ -1,6 +1,6 @@
 /** Serves the peer calls for heartbeats and node status. */
 
-import { messageOf } from '@mendlog/core';
+import { MendlogError, messageOf } from '@mendlog/core';
 import type { Membership } from '@mendlog/core/cluster';
 import { epochResponseTo } from '../../peers/epoch-gossip.js';
 import { OWN_FEATURES } from '../../protocol/features.js';
@@ -46,7 +46,9 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
   };
 
   return {
-    async heartbeat({ from, store: sender, membership }) {
+    async heartbeat({ from, to, store: sender, membership }) {
+      if (to !== undefined && to !== nodeId)
+        throw new MendlogError('UNREACHABLE', `a heartbeat for ${to} has reached ${nodeId}`);
       const { epoch = 0, state, url } = membership ?? {};
       if (sender !== undefined) follow(sender, state);
       // A sender in another epoch may have been removed. It learns that from the response.
@@ -55,7 +57,11 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
       const request = isPeer() ? sender : undefined;
       if (request !== undefined && url !== undefined) peers.advertised(request.node, url);
       if (from !== undefined) peers.heardFrom(from);
-      if (request !== undefined) historyChecks?.onRequest(request);
+      // This node sends no heartbeats to an unlisted sender, so it could never confirm what that one remembers.
+      if (request !== undefined)
+        historyChecks?.onRequest(request, {
+          mayBeMisdirected: to === undefined && peers.nodeIds.includes(request.node),
+        });
       const response =
         request === undefined
           ? { ...recovery.greeting, knows: 'another' as const }

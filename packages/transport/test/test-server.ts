@@ -166,6 +166,10 @@ export class TestServer implements AsyncDisposable {
     this.#port = address.port;
   }
 
+  announce(...notice: Parameters<BinaryAdapter['announce']>): void {
+    this.#running?.adapter.announce(...notice);
+  }
+
   async drain(...how: Parameters<BinaryAdapter['drain']>): Promise<void> {
     await this.#running?.adapter.drain(...how);
   }

@@ -21,6 +21,7 @@ import { checkAbandonedWrites } from './invariants/abandoned-writes.js';
 import { checkLateJob, checkLostRecord, checkOldStore, checkSecondCluster } from './invariants/epilogues.js';
 import { checkKeysKept, differenceOf, finalReadOf } from './invariants/final-state.js';
 import { Monitors } from './invariants/monitors.js';
+import { checkReconnection } from './invariants/reconnection.js';
 import type { LedgerRecord } from './invariants/record-ledger.js';
 import {
   kindOfPartition,
@@ -71,6 +72,7 @@ const EPILOGUES = {
   'lost record': checkLostRecord,
   'old store returns': checkOldStore,
   'late job': checkLateJob,
+  reconnection: checkReconnection,
 };
 
 /** One run at a time in a thread: it lowers the global limits. */

@@ -8,6 +8,7 @@ import {
   DELAYING_FAULTS,
   FAULT_KINDS,
   type FaultKind,
+  SOCKET_FAULTS,
   TRANSIENT_FAULTS,
 } from './faults/fault-kinds.js';
 import type { Latency } from './world/network.js';
@@ -44,6 +45,7 @@ export const SIMULATIONS = [
   'idempotency',
   'rollbacks',
   'late-jobs',
+  'reconnection',
   'proof',
 ] as const;
 export type Simulation = (typeof SIMULATIONS)[number];
@@ -65,7 +67,15 @@ export interface Scenario {
   /** Selects the workload. The `members` simulation runs one of the others while the members change. */
   readonly simulation: Exclude<
     Simulation,
-    'members' | 'retries' | 'removals' | 'blocks' | 'refills' | 'columns' | 'rollbacks' | 'late-jobs'
+    | 'members'
+    | 'retries'
+    | 'removals'
+    | 'blocks'
+    | 'refills'
+    | 'columns'
+    | 'rollbacks'
+    | 'late-jobs'
+    | 'reconnection'
   >;
   /** The nodes run the block store on simulated files, instead of a MemoryStore. */
   readonly hasBlockStore?: boolean;
@@ -113,7 +123,8 @@ export interface Scenario {
     | 'second cluster'
     | 'lost record'
     | 'old store returns'
-    | 'late job';
+    | 'late job'
+    | 'reconnection';
 }
 
 export function kindOfPartition(partition: string): PartitionKind {
@@ -427,6 +438,18 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
   },
 
   'late-jobs': (random) => ({ ...SCENARIOS.rollbacks(random), epilogue: 'late job' }),
+
+  /** Timeouts are the defaults, because I28 is a promise about them. */
+  reconnection: (random) => ({
+    ...SCENARIOS.rollbacks(random),
+    node: { replicationFactor: 3, access: 'open' },
+    callsMax: 1000,
+    clientTimeoutMs: 5000,
+    durationMs: 3000,
+    faultKinds: [...SOCKET_FAULTS, 'client cut off'],
+    faults: 5,
+    epilogue: 'reconnection',
+  }),
 
   /** Lost disks and new members receive compressed blocks. */
   refills(random) {

@@ -184,6 +184,13 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     await sweep('rollbacks', 5, (perRun) => expect(perRun('old store returns')).toBe(1));
   });
 
+  test('simulator: nodes and clients work five seconds after the network is right again (I28)', async () => {
+    await sweep('reconnection', 8, (perRun) => {
+      expect(perRun('reconnection')).toBe(1);
+      expect(perRun('delivered after close')).toBeGreaterThan(0);
+    });
+  });
+
   test('simulator: a repair job that outlasts a move does not refill a former replica', async () => {
     await sweep('late-jobs', 5, (perRun) => expect(perRun('late job')).toBe(1));
   });

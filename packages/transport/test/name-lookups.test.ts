@@ -18,7 +18,10 @@ function resolver() {
     systemRuntime,
     (name) =>
       new Promise((resolve, reject) => {
-        inFlight.push({ name, end: (result) => (Array.isArray(result) ? resolve(result) : reject({ code: result })) });
+        inFlight.push({
+          name,
+          end: (result) => (Array.isArray(result) ? resolve(result) : reject({ code: result })),
+        });
       }),
   );
   const answer = (result: LookupAddress[] | string) => {

@@ -55,13 +55,17 @@ test.concurrent.for(['nothing', 'a call', 'a subscription'])(
     const lost = { code: 'CONNECTION_LOST' };
     if (pending === 'a call') await expect(wait.query()).rejects.toMatchObject(lost);
     if (pending === 'a subscription')
-      await expect(items.subscribe({ items: 1, bytes: 1 })[Symbol.asyncIterator]().next()).rejects.toMatchObject(lost);
+      await expect(
+        new Promise((onData, onError) => items.subscribe({ items: 1, bytes: 1 }, { onData, onError })),
+      ).rejects.toMatchObject(lost);
     await eventually('the other node', () => connection.node === 'b');
     expect(await echo.query(1)).toBe(1);
   },
 );
 
-test.concurrent('redial: a call outlasts a frozen node, although the spare socket opens too', async ({ expect }) => {
+test.concurrent('redial: a call outlasts a frozen node, although the spare socket opens too', async ({
+  expect,
+}) => {
   await using net = await balanced();
   const { call } = await net.a.connectOpen({ url: net.url, timeoutMs: 60_000 });
   net.onSocket = (socket) => socket.pause();
@@ -74,7 +78,9 @@ test.concurrent('redial: a call outlasts a frozen node, although the spare socke
   expect(await waiting).toBe('done');
 });
 
-test.concurrent('redial: a socket that delivers responses is kept, although its pings are held up', async ({ expect }) => {
+test.concurrent('redial: a socket that delivers responses is kept, although its pings are held up', async ({
+  expect,
+}) => {
   await using net = await balanced();
   const { call } = await net.a.connectOpen({ url: net.url, timeoutMs: 60_000 });
   const calls = Promise.all([1, 2, 3].map(() => call.wait.query()));
@@ -122,11 +128,14 @@ test.concurrent('DNS: a lookup does not use up the timeout of the handshake', as
   expect(net.sockets).toHaveLength(1);
 });
 
-test.concurrent('DNS: errors name it, and neither slow nor failing lookups prevent a connection', async ({ expect }) => {
+test.concurrent('DNS: errors name it, and neither slow nor failing lookups prevent a connection', async ({
+  expect,
+}) => {
   await using server = await TestServer.start();
   const url = server.url.replace('127.0.0.1', 'flaky.test');
   const connection = server.connect({ url });
-  const failsWith = (text: string) => eventually(text, () => connection.failure?.message.includes(text) === true);
+  const failsWith = (text: string) =>
+    eventually(text, () => connection.failure?.message.includes(text) === true);
   await failsWith('(the DNS lookup of flaky.test failed with ENOTFOUND)');
   lookupMs.set('flaky.test', 3000);
   expect(await connection.waitUntilOpen(10_000)).toBe(true);

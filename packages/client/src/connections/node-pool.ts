@@ -97,6 +97,8 @@ export class NodePool {
   /** URLs of in-process nodes by ID. The cluster may know such a node by another address. */
   readonly #localUrls = new Map<string, string>();
   #layout: Layout | undefined;
+  /** The ID of each member, by its address. */
+  #memberIds = new Map<string, string>();
   /** The connections to former members, each with the timer that closes it once its calls have had time to end. */
   readonly #retired = new Map<NodeConnection, Timer>();
   /** Connections on which the layout is being fetched, and whether another notice has arrived meanwhile. */
@@ -454,6 +456,7 @@ export class NodePool {
       const how = {
         timeoutMs: this.#timeoutMs,
         suspectAfterMs: this.#suspectAfterMs,
+        expectedNode: () => this.#memberIds.get(key),
         onSuspicion: () => void this.#failover.review(connection),
         onProgress: () => void this.#failover.reviewLink(connection),
         onCondition: (silentPeers: readonly string[]) => void this.#conditionChanged(connection, silentPeers),
@@ -560,6 +563,7 @@ export class NodePool {
     };
     const before = addressesIn(this.#layout);
     this.#layout = { ...layout, nodes: layout.nodes.map(reached), joining: layout.joining?.map(reached) };
+    this.#memberIds = new Map(membersIn(this.#layout).map(({ id, url }) => [addressOf(url), id]));
     const now = addressesIn(this.#layout);
     for (const address of before) if (!now.has(address)) this.#retire(address);
     for (const address of now) this.#connect(address);

@@ -13,19 +13,23 @@ const secret = clusterSecret(undefined, '127.0.0.1');
 test.each([
   ['n3', 'UNREACHABLE'],
   [undefined, 'UNAVAILABLE'],
-])('addressee: a node keeps its store when a heartbeat remembers that of another (to=%s)', async (to, code) => {
-  await using cluster = await TestCluster.start(3);
-  const stateOf = (id: string) => cluster.ask(id, ({ peer }) => peer.heartbeat.query({}));
-  const [n1, n2, n3] = await Promise.all([stateOf('n1'), stateOf('n2'), stateOf('n3')]);
-  const seen = { storeId: n3.storeId, generation: 0, run: 'run', number: 1 };
-  const store = { node: 'n1', storeId: n1.storeId, votes: true, seen };
-  const beat = (to?: string) => cluster.ask('n2', ({ peer }) => peer.heartbeat.query({ ...(to && { to }), store }));
-  await expect(beat(to)).rejects.toMatchObject({ code });
-  expect((await stateOf('n2')).storeId).toBe(n2.storeId);
-  // The same evidence counts when it is addressed to this node. After that, an earlier release is served too.
-  expect((await beat('n2')).storeId).not.toBe(n2.storeId);
-  expect((await beat()).node).toBe('n2');
-});
+])(
+  'addressee: a node keeps its store when a heartbeat remembers that of another (to=%s)',
+  async (to, code) => {
+    await using cluster = await TestCluster.start(3);
+    const stateOf = (id: string) => cluster.ask(id, ({ peer }) => peer.heartbeat.query({}));
+    const [n1, n2, n3] = await Promise.all([stateOf('n1'), stateOf('n2'), stateOf('n3')]);
+    const seen = { storeId: n3.storeId, generation: 0, run: 'run', number: 1 };
+    const store = { node: 'n1', storeId: n1.storeId, votes: true, seen };
+    const beat = (to?: string) =>
+      cluster.ask('n2', ({ peer }) => peer.heartbeat.query({ ...(to && { to }), store }));
+    await expect(beat(to)).rejects.toMatchObject({ code });
+    expect((await stateOf('n2')).storeId).toBe(n2.storeId);
+    // The same evidence counts when it is addressed to this node. After that, an earlier release is served too.
+    expect((await beat('n2')).storeId).not.toBe(n2.storeId);
+    expect((await beat()).node).toBe('n2');
+  },
+);
 
 test.each([true, false])(
   'addressee: the wrong node is told nothing, and is left when the address is right (handshake names it: %s)',
@@ -39,7 +43,10 @@ test.each([true, false])(
       dial: (target, events) =>
         systemNetwork.dial(
           { ...target, url },
-          { ...events, onOpen: (socket, told) => events.onOpen(socket, isNamed ? told : { ...told, node: undefined }) },
+          {
+            ...events,
+            onOpen: (socket, told) => events.onOpen(socket, isNamed ? told : { ...told, node: undefined }),
+          },
         ),
       self: '',
       nodes: new Map([['n2', url]]),

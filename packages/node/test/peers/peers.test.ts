@@ -2,7 +2,7 @@
 
 import { LIMITS } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
-import { clusterSecret, peerToken } from '@mendlog/node';
+import { clusterSecret, createGateway, peerToken } from '@mendlog/node';
 import { Connection } from '@mendlog/transport/connection';
 import { pskOf } from '@mendlog/transport/psk';
 import { systemNetwork } from '@mendlog/transport/websocket';
@@ -53,5 +53,22 @@ test('peers: a restarted node reconnects even when clients have reached the conn
   expect(await client.waitUntilOpen(5000)).toBe(true);
   await cluster.start('n2');
   await cluster.allSeen();
+  client.close();
+});
+
+test('peers: a gateway tells its clients while it reaches no quorum (n=1)', async () => {
+  await using cluster = await TestCluster.start(1);
+  await using gateway = await createGateway({ nodes: cluster.urls, listen: '127.0.0.1:0' });
+  const client = new Connection({ url: gateway.url });
+  const told = (expected?: string) =>
+    eventually(
+      { for: 'a notice' },
+      () => client.aside,
+      (aside) => aside === expected,
+    );
+  await cluster.stop('n1');
+  await told('no quorum');
+  await cluster.start('n1');
+  await told(undefined);
   client.close();
 });

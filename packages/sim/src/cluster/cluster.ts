@@ -124,7 +124,7 @@ export class Cluster {
   }
 
   /** A client in a process of its own. Without a token it has the cluster secret. */
-  connect(host: string, options: Pick<ClientOptions, 'token'> = {}): Client {
+  connect(host: string, options: Partial<Pick<ClientOptions, 'token' | 'nodes'>> = {}): Client {
     this.clientHosts.push(host);
     return createClientOn(this.network.portsOf(new SimProcess(this.world, host)), {
       nodes: Object.values(this.#urls),

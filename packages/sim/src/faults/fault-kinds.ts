@@ -22,4 +22,8 @@ export const TRANSIENT_FAULTS = [...DELAYING_FAULTS, 'crash', 'shutdown', 'power
 export const DATA_LOSS_FAULTS = ['disk lost', 'restore', 'rollback', 'corrupt metadata'] as const;
 
 export const FAULT_KINDS = [...TRANSIENT_FAULTS, ...DATA_LOSS_FAULTS, 'corrupt records'] as const;
-export type FaultKind = (typeof FAULT_KINDS)[number];
+
+/** These leave sockets open but useless. Only the `reconnection` simulation has them. */
+export const SOCKET_FAULTS = ['connections half open', 'wrong address'] as const;
+
+export type FaultKind = (typeof FAULT_KINDS | typeof SOCKET_FAULTS)[number];

@@ -1,10 +1,10 @@
-/** Partitions, firewalls, resets, delays and slow links. */
+/** Partitions, firewalls, resets, half-open connections, stale names, delays and slow links. */
 import type { Link } from '../world/network.js';
 import { type LinkShape, MBIT_BYTES } from '../world/wire.js';
-import { type Fault, type FaultContext, lasting, linksBetween } from './fault.js';
-import type { NETWORK_FAULTS } from './fault-kinds.js';
+import { connectionsFrom, type Fault, type FaultContext, lasting, linksBetween } from './fault.js';
+import type { NETWORK_FAULTS, SOCKET_FAULTS } from './fault-kinds.js';
 
-export const networkFaults: Record<(typeof NETWORK_FAULTS)[number], Fault> = {
+export const networkFaults: Record<(typeof NETWORK_FAULTS | typeof SOCKET_FAULTS)[number], Fault> = {
   partition: (context) => cut(context, linksBetween(...sidesOf(context))),
 
   'one-way partition'(context) {
@@ -40,6 +40,27 @@ export const networkFaults: Record<(typeof NETWORK_FAULTS)[number], Fault> = {
     }
   },
 
+  /** Either for good, or their requests arrive after the callers have moved on to new connections. */
+  'connections half open'(context) {
+    const { network, world } = context.cluster;
+    return lasting(context, () => {
+      const resume = network.stall(someConnectionsTo(context));
+      return world.random.chance(0.7) ? resume : () => {};
+    });
+  },
+
+  /** The sockets that reach the wrong node stay open when the fault ends. */
+  'wrong address'(context) {
+    const { network, world, scenario } = context.cluster;
+    const others = scenario.nodeIds.filter((id) => id !== context.machine.id);
+    if (others.length === 0) return Promise.resolve();
+    return lasting(context, () => {
+      const connections = someConnectionsTo(context);
+      network.reset(connections);
+      return network.redirect(connections, world.random.of(others));
+    });
+  },
+
   'late messages'(context) {
     const { network, world } = context.cluster;
     return lasting(context, () =>
@@ -59,6 +80,12 @@ export const networkFaults: Record<(typeof NETWORK_FAULTS)[number], Fault> = {
   'delayed link': (context) =>
     shape(context, { delayMs: context.cluster.world.random.of([10, 40, 150, 600]) }),
 };
+
+function someConnectionsTo({ cluster: { scenario, clientHosts, world }, machine }: FaultContext): Link[] {
+  return connectionsFrom([...scenario.nodeIds, ...clientHosts], [machine.id]).filter(() =>
+    world.random.chance(0.7),
+  );
+}
 
 /** Most links of one node, each direction by itself. */
 function shape(context: FaultContext, how: LinkShape): Promise<void> {

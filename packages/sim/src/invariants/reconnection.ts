@@ -23,7 +23,8 @@ export async function checkReconnection(cluster: Cluster): Promise<void> {
 
   /** It uses puts, because a client does not repeat them. */
   const expectWorking = async (after: string, reachable = nodeIds): Promise<void> => {
-    const violated = (what: string): void => world.violated('I28', `${RECOVERY_MS} ms after ${after}, ${what}`);
+    const violated = (what: string): void =>
+      world.violated('I28', `${RECOVERY_MS} ms after ${after}, ${what}`);
     await scheduler.sleep(RECOVERY_MS);
     for (const [i, { id, node, disk }] of machines.entries()) {
       const missing = reachable.filter((peer) => !node?.replica.peers.isAlive(peer));
@@ -39,7 +40,10 @@ export async function checkReconnection(cluster: Cluster): Promise<void> {
   await expectWorking('the start');
 
   const undos = nodeIds.map((id) =>
-    network.redirect(connectionsFrom([...nodeIds, 'direct'], [id]), random.of(nodeIds.filter((one) => one !== id))),
+    network.redirect(
+      connectionsFrom([...nodeIds, 'direct'], [id]),
+      random.of(nodeIds.filter((one) => one !== id)),
+    ),
   );
   network.reset(connections);
   await scheduler.sleep(random.between(500, 4000));

@@ -1,4 +1,4 @@
-/** Planted bugs that stall a cluster during one lasting fault. */
+/** Planted bugs that stall a cluster during one lasting fault, or after a fault of the network. */
 import type { Mutation } from './mutation.js';
 import { lasting } from './needs.js';
 
@@ -34,5 +34,40 @@ export const PROGRESS_MUTATIONS: readonly Mutation[] = [
     simulation: 'degraded',
     invariants: ['I24'],
     needs: lasting('frozen node'),
+  },
+  {
+    name: 'addressee-unchecked',
+    breaks: 'a heartbeat goes to whichever node has the address of the peer',
+    change: { condition: 'false' },
+    simulation: 'reconnection',
+    invariants: ['I28'],
+  },
+  {
+    name: 'silent-socket-kept',
+    breaks: 'a client keeps a socket that has gone silent',
+    change: { condition: 'false' },
+    simulation: 'reconnection',
+    invariants: ['I28'],
+  },
+  {
+    name: 'idle-socket-unwatched',
+    breaks: 'only a call reveals that a socket is dead',
+    change: { condition: 'false' },
+    simulation: 'reconnection',
+    invariants: ['I28'],
+  },
+  {
+    name: 'wrong-node-kept',
+    breaks: 'a connection stays with the wrong node after its name is right again',
+    change: { condition: 'false' },
+    simulation: 'reconnection',
+    invariants: ['I28'],
+  },
+  {
+    name: 'cut-off-node-kept',
+    breaks: 'a client behind a load balancer stays with a node that has no quorum',
+    change: { condition: 'false' },
+    simulation: 'reconnection',
+    invariants: ['I28'],
   },
 ];

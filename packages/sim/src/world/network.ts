@@ -51,6 +51,7 @@ export class Network {
   /** A link appears once for each fault that cuts it. */
   readonly #cuts: Link[] = [];
   readonly #refusals: Link[] = [];
+  readonly #redirects: { readonly connections: readonly Link[]; readonly host: string }[] = [];
   readonly #wires = new Map<Link, Wire>();
   readonly #degradations: Partial<Latency>[] = [];
   #latency = NORMAL;
@@ -62,7 +63,9 @@ export class Network {
   }
 
   get isHealthy(): boolean {
-    const faults = this.#cuts.length + this.#refusals.length + this.#degradations.length;
+    const faults =
+      this.#cuts.length + this.#refusals.length + this.#degradations.length + this.#redirects.length;
+    if (this.#sockets.some(({ socket }) => socket.isHeldUp && socket.peer?.isOpen)) return false;
     return faults === 0 && ![...this.#wires.values()].some(({ isShaped }) => isShaped);
   }
 
@@ -83,11 +86,39 @@ export class Network {
   refuse(connections: readonly Link[]): () => void {
     this.#world.trace.note('fault', `refuse ${connections.join(' ')}`);
     this.#refusals.push(...connections);
-    for (const { socket, connection } of this.#sockets)
-      if (connections.includes(connection)) socket.terminate();
+    this.reset(connections);
     return () => {
       for (const connection of connections) this.#refusals.splice(this.#refusals.indexOf(connection), 1);
     };
+  }
+
+  /** Resets these connections (`a=>b`). */
+  reset(connections: readonly Link[]): void {
+    for (const socket of this.#socketsOf(connections)) socket.terminate();
+  }
+
+  /** Drops the packets of these connections' present sockets, while new ones work. Returns a function that ends it. */
+  stall(connections: readonly Link[]): () => void {
+    this.#world.trace.note('fault', `stall ${connections.join(' ')}`);
+    const sockets = this.#socketsOf(connections);
+    for (const socket of sockets) socket.stalls++;
+    return () => {
+      for (const socket of sockets) socket.stalls--;
+    };
+  }
+
+  /** Leads these connections' new sockets to another host, as a stale name does. Returns a function that ends it. */
+  redirect(connections: readonly Link[], host: string): () => void {
+    this.#world.trace.note('fault', `redirect ${connections.join(' ')} to ${host}`);
+    const redirect = { connections, host };
+    this.#redirects.push(redirect);
+    return () => void this.#redirects.splice(this.#redirects.indexOf(redirect), 1);
+  }
+
+  #socketsOf(connections: readonly Link[]): SimSocket[] {
+    return this.#sockets.flatMap(({ socket, connection }) =>
+      connections.includes(connection) ? socket : [],
+    );
   }
 
   /** Gives each of these links (`a>b`) a rate or a delay. Returns a function that undoes it. */
@@ -116,7 +147,10 @@ export class Network {
   }
 
   #dial(process: SimProcess, ...[{ url, token, protocols }, events]: Parameters<Dial>): ReturnType<Dial> {
-    const host = this.#hostOfUrl(url);
+    const meant = this.#hostOfUrl(url);
+    const host =
+      this.#redirects.findLast(({ connections }) => connections.includes(`${process.host}=>${meant}`))
+        ?.host ?? meant;
     const near = this.#socketOf(process, host, 'client');
     near.events = events;
     const fail = (why: string): void => {

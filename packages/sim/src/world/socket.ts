@@ -21,13 +21,16 @@ const LONG_WAIT_MS = 3000;
 const HEADER_BYTES = 60;
 /** What the kernel accepts before the process sees a backlog. */
 const SEND_BUFFER_BYTES = 256 * 1024;
+/** As in Linux, the pause doubles with each retransmission. So data can arrive long after a fault has ended. */
 const RETRANSMIT_MS = 200;
-const RETRANSMITS_BACKOFF_MAX = 4;
+const RETRANSMIT_MS_MAX = 120_000;
 const ABNORMAL_CLOSURE = 1006;
 
 export class SimSocket implements MessageSocket {
   isOpen = true;
   peer: SimSocket | undefined;
+  /** The number of faults that drop the packets of this socket alone. */
+  stalls = 0;
   events: SocketEvents | undefined;
   readonly #world: World;
   readonly #process: SimProcess;
@@ -49,6 +52,11 @@ export class SimSocket implements MessageSocket {
 
   get bufferedBytes(): number {
     return Math.max(0, this.#unsentBytes - SEND_BUFFER_BYTES);
+  }
+
+  /** Nothing that it sends now would arrive promptly. */
+  get isHeldUp(): boolean {
+    return this.stalls > 0 || this.#retransmits > 0;
   }
 
   send(bytes: Uint8Array): void {
@@ -118,11 +126,12 @@ export class SimSocket implements MessageSocket {
   readonly #deliverFirst = (): void => {
     const { scheduler, random } = this.#world;
     const { peer } = this;
-    if (peer?.isOpen === true && this.#route.isCut()) {
-      const backoff = Math.min(++this.#retransmits, RETRANSMITS_BACKOFF_MAX);
-      scheduler.after(RETRANSMIT_MS * backoff * (0.5 + random.unit()), this.#deliverFirst);
+    if (peer?.isOpen === true && (this.stalls > 0 || this.#route.isCut())) {
+      const pauseMs = Math.min(RETRANSMIT_MS * 2 ** this.#retransmits++, RETRANSMIT_MS_MAX);
+      scheduler.after(pauseMs * (0.5 + random.unit()), this.#deliverFirst);
       return;
     }
+    if (this.#retransmits > 0 && !this.isOpen && peer?.isOpen) this.#world.count('delivered after close');
     this.#retransmits = 0;
     const first = this.#inFlight.shift();
     const [next] = this.#inFlight;

@@ -41,6 +41,7 @@ import { type Log, logOf, neverThrowing } from '../../common/log.js';
 import { parseListen } from '../../common/parse-listen.js';
 import { checkPeers } from '../../common/peer-list.js';
 import { Clocks } from '../../peers/clocks.js';
+import { isMajorityAlive } from '../../peers/live-majority.js';
 import { MembershipView } from '../../peers/membership-view.js';
 import { Peers } from '../../peers/peers.js';
 import { Placement } from '../../peers/placement.js';
@@ -185,6 +186,11 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   });
   view.onChange(server.notify);
   view.onAddress(server.notify);
+  // A client behind a load balancer then looks for another gateway.
+  const announce = (): void =>
+    server.announce({ aside: isMajorityAlive(peers, peers.voters) ? null : 'no quorum' });
+  peers.conditions.onChange(announce);
+  announce();
   const stop = async () => {
     await server.close();
     await clocks.close();

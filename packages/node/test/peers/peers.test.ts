@@ -58,8 +58,8 @@ test('peers: a restarted node reconnects even when clients have reached the conn
 
 test('peers: a gateway tells its clients while it reaches no quorum (n=1)', async () => {
   await using cluster = await TestCluster.start(1);
-  await using gateway = await createGateway({ nodes: cluster.urls, listen: '127.0.0.1:0' });
-  const client = new Connection({ url: gateway.url });
+  await using gateway = await createGateway({ nodes: cluster.urls, listen: ['127.0.0.1:0'] });
+  const client = new Connection({ url: gateway.urls[0] ?? '' });
   const told = (expected?: string) =>
     eventually(
       { for: 'a notice' },

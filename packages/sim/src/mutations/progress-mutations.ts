@@ -61,7 +61,7 @@ export const PROGRESS_MUTATIONS: readonly Mutation[] = [
     breaks: 'a connection stays with the wrong node after its name is right again',
     change: { condition: 'false' },
     simulation: 'reconnection',
-    invariants: ['I28'],
+    invariants: ['I2', 'I16', 'I28'],
   },
   {
     name: 'cut-off-node-kept',

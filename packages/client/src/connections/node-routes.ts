@@ -1,6 +1,6 @@
 /** Chooses the route to a certain node: its own address if that responds, and otherwise a relay. */
 import { MendlogError } from '@mendlog/core';
-import type { NodePool, PoolNode } from './node-pool.js';
+import type { NodeConnection, NodePool, PoolNode } from './node-pool.js';
 import { type AddressedCalls, directCalls, type Relay } from './relay.js';
 
 export interface NodeRoute {
@@ -16,7 +16,7 @@ const HEAD_START_MS = 250;
 
 /** Without a working route, it returns the direct one, whose calls fail with the reason. */
 export function routeTo(pool: NodePool, { id, connection }: PoolNode): NodeRoute {
-  const relay = connection.isResponsive ? undefined : relayTo(pool, id);
+  const relay = leadsTo(connection, id) ? undefined : relayTo(pool, id);
   if (relay === undefined)
     return {
       isRelayed: false,
@@ -40,11 +40,16 @@ export function routeTo(pool: NodePool, { id, connection }: PoolNode): NodeRoute
 export async function tryRoutes(pool: NodePool, { id, connection, attempted }: PoolNode): Promise<void> {
   if (connection.failure === undefined)
     await Promise.race([attempted, connection.waitUntilOpen(HEAD_START_MS)]);
-  if (connection.isResponsive) return;
+  if (leadsTo(connection, id)) return;
   await new Promise<unknown>((resolve) => {
     const asked = pool.relays.map((relay) => relay.refresh().then(() => relay.reaches(id) && resolve(relay)));
     void Promise.all([attempted, ...asked]).then(resolve);
   });
+}
+
+/** While a name is stale, a node's address can lead to another node. */
+function leadsTo({ isResponsive, node }: NodeConnection, id: string): boolean {
+  return isResponsive && (node ?? id) === id;
 }
 
 function relayTo(pool: NodePool, id: string): Relay | undefined {

@@ -207,7 +207,7 @@ export class ServedConnection implements SocketEvents {
     const ageMs = Math.max(0, deadlineMs - timeoutMs - (this.#openedMs + sentMs));
     if (ageMs > timeoutMs * DOUBTFUL_AGE_SHARE) this.#reportClock();
     if (ageMs < timeoutMs) return deadlineMs - ageMs;
-    throw new MendlogError('UNREACHABLE', 'the request arrived after its deadline, and was not executed');
+    throw new MendlogError('REQUEST_TIMEOUT', 'the request arrived after its deadline, and was not executed');
   }
 
   /** Ends the connection with a WebSocket close code. */

@@ -9,7 +9,7 @@ import { BoundedQueue, LIMITS, type MendlogError } from '@mendlog/core';
 import type { Clock } from '@mendlog/transport/runtime';
 import { queueBounds, queueTimeout } from '../connections/backpressure.js';
 
-export const RETRIES_IN_FLIGHT = { min: 256, max: LIMITS.batchRecordsMax };
+const RETRIES_IN_FLIGHT = { min: 256, max: LIMITS.batchRecordsMax };
 const PROMPT_MS = 1000;
 
 interface Waiter {

@@ -23,7 +23,8 @@ interface DeepRequest extends Pick<ScanRequest, 'partitionId' | 'within'> {
 }
 
 const BYTES_PER_SECOND = 64 * 1024 * 1024;
-const WAIT_MS = 20_000;
+/** Well below the timeouts of common HTTP clients and proxies. */
+const WAIT_MS = 5000;
 
 /** Rejects like Verifier.verify() and DeepScans.advance(), and with UNAVAILABLE during a rolling upgrade. */
 export async function verifyDeeply(

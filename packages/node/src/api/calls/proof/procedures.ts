@@ -42,8 +42,8 @@ const VerifyShape = z.strictObject({
     .optional(),
   /** With `deep`: the uncompressed bytes that each node reads per second. Defaults to 64 MiB, and 0 is no limit. */
   bytesPerSecondMax: wholeNumber(0, Number.MAX_SAFE_INTEGER).optional(),
-  /** With `deep`: how long the call reads before it responds with its progress and `next`. Defaults to 20 seconds. */
-  waitMs: wholeNumber(0, 60_000).optional(),
+  /** With `deep`: how long the call reads before it responds with its progress and `next`. Defaults to 5 seconds. */
+  waitMs: wholeNumber(0, 10_000).optional(),
   /** With `deep`: the `next` of the previous response. */
   cursor: z.string().min(1).max(100).optional(),
 });

@@ -1,7 +1,9 @@
 /** I28: five seconds after the network and its names are right again, all nodes and running clients work. */
+
 import { messageOf } from '@mendlog/core';
 import type { Cluster } from '../cluster/cluster.js';
 import { connectionsFrom, linksBetween } from '../faults/fault.js';
+import { checkLatePut } from './abandoned-writes.js';
 
 const RECOVERY_MS = 5000;
 const BALANCER = 'http://127.0.0.1:7100';
@@ -38,6 +40,7 @@ export async function checkReconnection(cluster: Cluster): Promise<void> {
         .catch((error: unknown) => violated(`a put of the ${name} client fails: ${messageOf(error)}`));
   };
   await expectWorking('the start');
+  await checkLatePut(cluster);
 
   const undos = nodeIds.map((id) =>
     network.redirect(

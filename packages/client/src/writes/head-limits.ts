@@ -4,8 +4,8 @@
  * A refused limit must not reorder a partition's writes. So while a group with a limit is in flight to a node, the
  * groups that follow it have the same limit, and are refused if it is. Sending resumes when all of them have returned.
  */
-import { type ErrorCode, LIMITS, type MendlogError } from '@mendlog/core';
-import { headInRefusal } from '@mendlog/core/quorum';
+import { LIMITS, type MendlogError } from '@mendlog/core';
+import { headInRefusal, isOutcomeUnknown } from '@mendlog/core/quorum';
 import type { NodeConnection } from '../connections/node-pool.js';
 import { AbandonedKeys } from './abandoned-keys.js';
 import type { SeenCounters } from './seen-counters.js';
@@ -24,7 +24,6 @@ export interface SentGroup {
 export const LIMIT_REFUSALS_MAX = 8;
 /** The margin doubles with each refusal, up to this factor, for a partition that others fill quickly. */
 const MARGIN_FACTOR_MAX = 16;
-const UNKNOWN_OUTCOMES: readonly ErrorCode[] = ['WRITE_TIMEOUT', 'CONNECTION_LOST', 'INTERNAL', 'CLOSED'];
 
 export class HeadLimits {
   readonly #seen: SeenCounters;
@@ -69,7 +68,7 @@ export class HeadLimits {
     else this.#inFlight.set(partition, others);
     this.#outdated.delete(group);
     if (error === undefined) return false;
-    if (UNKNOWN_OUTCOMES.includes(error.code)) this.#abandon(group, runs);
+    if (isOutcomeUnknown(error) || error.code === 'CLOSED') this.#abandon(group, runs);
     const head = headInRefusal(error);
     if (head === undefined) return false;
     this.#seen.note(partition, head);

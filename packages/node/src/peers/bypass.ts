@@ -22,7 +22,7 @@ const CAUSES = {
   silent: 'has stopped responding',
   slow: 'is behind a slow link',
   stuck: 'cannot reach a quorum in time',
-  stalled: 'has a stalled disk',
+  stalled: 'has a stalled disk or a full thread pool',
 } as const;
 type Cause = keyof typeof CAUSES;
 

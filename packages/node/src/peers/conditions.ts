@@ -307,8 +307,11 @@ export class Conditions implements ClusterConditions {
   #setAside(reason: AsideReason | undefined): void {
     const { links, disk } = this.#own;
     if (this.#hasCoordinated && reason !== this.#aside) {
-      if (reason === undefined) this.#options.log.info('this node coordinates again');
-      else this.#options.log.info('this node steps aside as coordinator', { reason, disk, links });
+      const { log, diskMonitor } = this.#options;
+      const isPool = reason === 'disk' && diskMonitor?.poolProblem === 'stalled';
+      const cause = isPool ? { reason: 'thread pool' } : { reason, disk };
+      if (reason === undefined) log.info('this node coordinates again');
+      else log.info('this node steps aside as coordinator', { ...cause, links });
     }
     this.#hasCoordinated ||= reason === undefined;
     this.#aside = reason;

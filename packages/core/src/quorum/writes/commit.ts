@@ -60,9 +60,13 @@ export function refuseCohorts(commit: Commit, refusals: ReadonlyMap<Cohort, Mend
 
 /** Rejects individual writes. Only valid before they are assigned versions. */
 export function refuseSome(commit: Commit, refused: ReadonlySet<PendingWrite>, refusal: MendlogError): void {
-  for (const cohort of commit.cohorts) cohort.writes = cohort.writes.filter((write) => !refused.has(write));
+  refuseEach(commit, new Map([...refused].map((write) => [write, refusal])));
+}
+
+function refuseEach(commit: Commit, refusals: ReadonlyMap<PendingWrite, MendlogError>): void {
+  for (const cohort of commit.cohorts) cohort.writes = cohort.writes.filter((write) => !refusals.has(write));
   commit.cohorts = commit.cohorts.filter(({ writes }) => writes.length > 0);
-  for (const write of refused) refuseWrite(write, refusal);
+  for (const [write, refusal] of refusals) refuseWrite(write, refusal);
 }
 
 /** Rejects writes whose callers gave up during the counter round. Nothing is written yet. */
@@ -87,6 +91,7 @@ export function giveVersions(commit: Commit, heads: AssignedHeads, ports: WriteP
   const timeMs = ports.nowMs();
   const origin = ports.incarnation;
   const views = new BufferViews();
+  const refusals = new Map<PendingWrite, MendlogError>();
   for (const write of commit.writes) {
     if (write.isRefused) continue;
     const { partition, bytes, ends, headMax } = write.group;
@@ -94,19 +99,19 @@ export function giveVersions(commit: Commit, heads: AssignedHeads, ports: WriteP
     const base = bytes.byteOffset;
     let at = base;
     if (isStamped(view, at)) {
-      refuseStamped(commit, write);
+      refusals.set(write, alreadyStamped());
       continue;
     }
     try {
       const refusal = headMax === undefined ? undefined : headLimitRefusal(write, heads.head(partition));
       if (refusal !== undefined) {
-        refuseSome(commit, new Set([write]), refusal);
+        refusals.set(write, refusal);
         continue;
       }
       write.firstCounter = heads.take(partition, ends.length);
     } catch (cause) {
       const why = `the store of ${ports.self} cannot be read: nothing was written`;
-      refuseSome(commit, new Set([write]), new MendlogError('UNAVAILABLE', why, { cause }));
+      refusals.set(write, new MendlogError('UNAVAILABLE', why, { cause }));
       continue;
     }
     for (let i = 0; i < ends.length; i++) {
@@ -114,12 +119,13 @@ export function giveVersions(commit: Commit, heads: AssignedHeads, ports: WriteP
       at = base + (ends[i] as number);
     }
   }
+  if (refusals.size > 0) refuseEach(commit, refusals);
 }
 
 /** The caller submitted the same buffer twice, which only shows once it has been stamped. */
-function refuseStamped(commit: Commit, write: PendingWrite): void {
+function alreadyStamped(): MendlogError {
   const why = 'these drafts were already submitted in another write; nothing was written';
-  refuseSome(commit, new Set([write]), new MendlogError('MALFORMED', why));
+  return new MendlogError('MALFORMED', why);
 }
 
 /** Clears the versions so that they can be reassigned. */

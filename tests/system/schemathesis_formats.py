@@ -1,5 +1,7 @@
 """Generates the string formats that only Mendlog's OpenAPI document has."""
 
+import re
+
 import schemathesis
 from hypothesis import strategies
 
@@ -8,3 +10,18 @@ schemathesis.openapi.format("line-pattern", strategies.sampled_from(["<time>|<us
 schemathesis.openapi.format("field-name", strategies.sampled_from(["at", "log.grade"]))
 schemathesis.openapi.format("time-layout", strategies.sampled_from(["%d/%m/%Y %T", "%s"]))
 schemathesis.openapi.format("level-scale", strategies.sampled_from(["python", "0=debug,1..2=info"]))
+
+
+def is_field_name(text):
+    is_line = isinstance(text, str) and not re.search("[\x00-\x08\x0a-\x1f\x7f-\x9f\ud800-\udfff]", text)
+    return is_line and text.strip() != "" and len(text.encode()) <= 100
+
+
+@schemathesis.hook
+def filter_case(context, case):
+    """Schemathesis takes any random string for a violation of a custom format, but most are valid field names."""
+    fields = re.findall(r"violates `format` at \S+/(timeField|levelField)\b", case.meta.phase.data.description or "")
+    log_format = case.body.get("logFormat") if isinstance(case.body, dict) else None
+    if not fields or not isinstance(log_format, dict):
+        return True
+    return not all(is_field_name(log_format.get(field)) for field in fields)

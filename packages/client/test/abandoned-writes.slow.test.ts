@@ -139,3 +139,13 @@ test('abandoned keys: beyond their limit, every write of the partition gets the 
   abandoned.add(putOf('one more'), 100);
   expect(abandoned.floorFor('p', [putOf('other')])).toBe(100);
 });
+
+test('abandoned writes: a thousand failures of one key skip fewer IDs than a token may at once', async () => {
+  await using client = await clientVia(ROUTES.gateway);
+  const partition = client.partition('long-outage');
+  client.mutate.mockRejectedValue(LOST);
+  for (let i = 0; i < 1000; i++)
+    await expect(partition.put('k', i)).rejects.toMatchObject({ code: LOST.code });
+  client.mutate.mockImplementation(client.send);
+  expect((await partition.put('k', 'last')).id).toBeLessThan(LIMITS.tokenFloorJumpMax / 4);
+});

@@ -39,6 +39,7 @@ const HINTS: Partial<Record<ErrorCode, string>> = {
   UNAUTHORIZED: 'with the cluster secret, you can create a new one using mendlog token create',
 };
 const SILENCE_HINT = 'it may be frozen or behind a firewall, so try another node with --cluster';
+const DNS_HINT = 'its DNS lookup has failed, so check the name and the name server';
 
 /** Rejects with UNREACHABLE if no address responds. */
 export async function connectCluster(
@@ -105,7 +106,8 @@ async function firstToRespond(
     signal.throwIfAborted();
     const [first] = thrown instanceof AggregateError ? thrown.errors : [thrown];
     const { code, message, details } = toMendlogError(first);
-    const hint = details.timedOut === true ? SILENCE_HINT : HINTS[code];
+    const usualHint = message.includes('getaddrinfo') ? DNS_HINT : HINTS[code];
+    const hint = details.timedOut === true ? SILENCE_HINT : usualHint;
     throw new MendlogError(code, hint === undefined ? message : `${message}; ${hint}`, { cause: thrown });
   } finally {
     found.abort();

@@ -92,14 +92,17 @@ export class PartitionAdmin {
     await this.#pool.ready();
     const { epoch } = this.#pool;
     const input = { limit: PAGE_PARTITIONS, cursor };
-    const request = async (list: Calls['list']) =>
-      await list
-        .query(input)
-        .catch((thrown: unknown) => (isDraining(thrown) ? undefined : unlessUnreachable(thrown)));
+    const request = async (listOf: () => Calls['list']): Promise<Partitions | undefined> => {
+      try {
+        return await listOf().query(input);
+      } catch (thrown) {
+        return isDraining(thrown) ? undefined : unlessUnreachable(thrown);
+      }
+    };
     const nodes = this.#pool.nodesFor('');
     await Promise.all(nodes.map((node) => tryRoutes(this.#pool, node)));
     const responses = await Promise.all(
-      nodes.map((node) => request(routeTo(this.#pool, node).calls().partitions)),
+      nodes.map((node) => request(() => routeTo(this.#pool, node).calls().partitions)),
     );
     // The partitions may have moved meanwhile.
     if (this.#pool.epoch !== epoch) return await this.#page(cursor);
@@ -111,7 +114,7 @@ export class PartitionAdmin {
     const { openGateway, relays } = this.#pool;
     const gateway = relays.find(({ connection }) => connection === openGateway);
     const page = gateway?.isEarlierRelease
-      ? await request(gateway.connection.call.partitions.list)
+      ? await request(() => gateway.connection.call.partitions.list)
       : undefined;
     if (page !== undefined && (page.unreachable ?? []).length < this.#pool.replicationFactor) return page;
     const why = `${missing.join(', ')} cannot be reached, so the list of partitions may be incomplete`;

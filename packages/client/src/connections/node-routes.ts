@@ -20,9 +20,15 @@ export function routeTo(pool: NodePool, { id, connection }: PoolNode): NodeRoute
   if (relay === undefined)
     return {
       isRelayed: false,
-      isOpen: () => connection.isOpen,
-      isResponsive: () => connection.isResponsive,
-      calls: () => directCalls(connection.call),
+      isOpen: () => connection.isOpen && !isMisled(connection, id),
+      isResponsive: () => leadsTo(connection, id),
+      calls() {
+        if (!isMisled(connection, id)) return directCalls(connection.call);
+        throw new MendlogError(
+          'UNREACHABLE',
+          `${connection.url} leads to ${connection.node} instead of ${id}`,
+        );
+      },
     };
   const isOpen = (): boolean => pool.relays.includes(relay);
   return {
@@ -48,8 +54,12 @@ export async function tryRoutes(pool: NodePool, { id, connection, attempted }: P
 }
 
 /** While a name is stale, a node's address can lead to another node. */
-function leadsTo({ isResponsive, node }: NodeConnection, id: string): boolean {
-  return isResponsive && (node ?? id) === id;
+function isMisled({ isOpen, node }: NodeConnection, id: string): boolean {
+  return isOpen && (node ?? id) !== id;
+}
+
+export function leadsTo(connection: NodeConnection, id: string): boolean {
+  return connection.isResponsive && !isMisled(connection, id);
 }
 
 function relayTo(pool: NodePool, id: string): Relay | undefined {

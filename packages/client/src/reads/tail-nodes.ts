@@ -11,7 +11,7 @@ import {
   tailCallsOf,
 } from '@mendlog/transport/tail';
 import type { NodePool, PoolNode } from '../connections/node-pool.js';
-import { type NodeRoute, routeTo, tryRoutes } from '../connections/node-routes.js';
+import { leadsTo, type NodeRoute, routeTo, tryRoutes } from '../connections/node-routes.js';
 
 export function tailNodesOf(pool: NodePool, partition: string, windowBytes: number | undefined): TailNodes {
   const current = (): RoutedNode[] =>
@@ -90,7 +90,7 @@ class RoutedNode implements TailNode {
     try {
       for await (const page of tailCallsOf(calls, this.#windowBytes).pages(query, signal)) {
         yield page;
-        if (isRelayed && this.#node.connection.isResponsive) return;
+        if (isRelayed && leadsTo(this.#node.connection, this.id)) return;
       }
     } finally {
       this.#release();

@@ -24,6 +24,11 @@ export interface SentGroup {
 export const LIMIT_REFUSALS_MAX = 8;
 /** The margin doubles with each refusal, up to this factor, for a partition that others fill quickly. */
 const MARGIN_FACTOR_MAX = 16;
+/**
+ * Each abandoned write of a key raises its floor by a margin. Beyond this many margins they get much smaller, or a long
+ * outage would end in a larger jump than a token may make.
+ */
+const ABANDONED = { marginsMax: 32, marginFactor: 1 / 1024 };
 
 export class HeadLimits {
   readonly #seen: SeenCounters;
@@ -53,7 +58,9 @@ export class HeadLimits {
       return { connection, partition, runs, floor: this.#seen.of(partition), headMax: 0 };
     for (const other of others ?? []) this.#abandon(other, other.runs.filter(isAborted));
     const floor = this.#abandoned.floorFor(partition, runs);
-    const margin = LIMITS.headMargin * Math.min(2 ** limitRefusals, MARGIN_FACTOR_MAX);
+    const isFarAhead = floor - this.#seen.of(partition) > ABANDONED.marginsMax * LIMITS.headMargin;
+    const factor = isFarAhead ? ABANDONED.marginFactor : Math.min(2 ** limitRefusals, MARGIN_FACTOR_MAX);
+    const margin = Math.ceil(LIMITS.headMargin * factor);
     const group = { connection, partition, runs, floor, headMax: previous?.headMax ?? floor + margin };
     this.#inFlight.set(partition, [...(others ?? []), group]);
     return group;

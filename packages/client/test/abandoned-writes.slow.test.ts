@@ -1,7 +1,7 @@
 // A put or delete that reaches a real cluster after its client has given up, and has written the key again.
 import { draftOf, LIMITS, MendlogError } from '@mendlog/core';
 import { createGateway } from '@mendlog/node';
-import { afterAll, expect, test, vi } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { TestCluster } from '../../node/test/support/test-cluster.js';
 import { poolOf } from '../src/client.js';
 import { type ClientOptions, createClient } from '../src/index.js';
@@ -80,6 +80,10 @@ test('abandoned writes: a token gets above more lost puts than it may skip at on
   const { token } = await cluster.client('n1').createToken('app', { put: ['*'], observe: true });
   await using client = await clientVia(cluster.urlOf('n1'), { token });
   const partition = client.partition('many');
+  // With the default margin, it would take over 200,000 failures to get that far.
+  const { headMargin } = LIMITS;
+  onTestFinished(() => void Object.assign(LIMITS, { headMargin }));
+  Object.assign(LIMITS, { headMargin: LIMITS.tokenFloorJumpMax / 16 });
   const lost = LIMITS.tokenFloorJumpMax / LIMITS.headMargin + 1;
   for (let i = 0; i < lost; i++) {
     client.mutate.mockRejectedValueOnce(LOST);

@@ -1,6 +1,6 @@
 /** Reads a tRPC subscription as server-sent events. `EventSource` cannot send a token in a header. */
 import { MendlogError } from '@mendlog/core';
-import { errorIn } from './server-error.js';
+import { errorIn, errorOfResponse } from './server-error.js';
 
 export interface SubscriptionEvent {
   readonly id: string;
@@ -26,7 +26,7 @@ export async function* eventsAt(
   try {
     const response = await inTime(fetch(address, { headers, signal: request.signal }));
     if (!response.ok && response.headers.get('content-type')?.includes('json'))
-      throw errorIn((await inTime(response.json())).error);
+      throw errorOfResponse(response.status, await inTime(response.json()));
     const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
     for (let rest = ''; reader !== undefined; ) {
       const { done, value } = await inTime(reader.read());

@@ -226,7 +226,7 @@ function textOf(value: unknown): string {
 
 function isTransient(thrown: unknown): boolean {
   if (!(thrown instanceof MendlogError) || thrown.code === 'CLOSED') return false;
-  return thrown.retryable || thrown.code === 'CONNECTION_LOST';
+  return thrown.retryable || thrown.code === 'CONNECTION_LOST' || thrown.details.hookFailed === true;
 }
 
 function isNotFound(thrown: unknown): boolean {

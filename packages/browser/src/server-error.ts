@@ -1,5 +1,7 @@
 /** Converts tRPC's errors. */
-import { type ErrorShape, isErrorCode, MendlogError } from '@mendlog/core';
+import { type ErrorCode, type ErrorShape, isErrorCode, MendlogError } from '@mendlog/core';
+
+const CODES_BY_STATUS: Readonly<Record<number, ErrorCode>> = { 401: 'UNAUTHORIZED', 403: 'FORBIDDEN' };
 
 /** Falls back to INTERNAL for errors from other servers, or with a code from a later release. */
 export function errorIn(error: unknown): MendlogError {
@@ -7,6 +9,21 @@ export function errorIn(error: unknown): MendlogError {
   return shape === undefined
     ? new MendlogError('INTERNAL', 'the server returned an error with an unknown code')
     : MendlogError.fromShape(shape);
+}
+
+/** The error of an HTTP response without a result. It may be problem details, or come from a proxy or the application. */
+export function errorOfResponse(
+  status: number,
+  body: { error?: unknown; code?: unknown; detail?: unknown } | null,
+): MendlogError {
+  const shape = shapeIn(body?.error);
+  if (shape !== undefined) return MendlogError.fromShape(shape);
+  if (isErrorCode(body?.code) && typeof body.detail === 'string')
+    return new MendlogError(body.code, body.detail);
+  return new MendlogError(
+    CODES_BY_STATUS[status] ?? 'INTERNAL',
+    `the server responded with status ${status} and no known error`,
+  );
 }
 
 function shapeIn(error: unknown): ErrorShape | undefined {

@@ -7,7 +7,7 @@
  */
 import { MendlogError } from '@mendlog/core';
 import { eventsAt, type SubscriptionEvent } from './event-stream.js';
-import { errorIn } from './server-error.js';
+import { errorIn, errorOfResponse } from './server-error.js';
 import { type SocketMessage, SocketSubscriptions } from './socket-subscriptions.js';
 
 export interface SocketCallerOptions {
@@ -196,9 +196,10 @@ export class SocketCaller {
     const text = JSON.stringify(input);
     const isQuery = kind === 'query';
     const address = `${this.#base}/trpc/${path}${isQuery && text !== undefined ? `?input=${encodeURIComponent(text)}` : ''}`;
-    let body: { result?: { data?: unknown }; error?: unknown };
+    let body: { result?: { data?: unknown }; error?: unknown } | null;
+    let response: Response;
     try {
-      const response = await fetch(address, {
+      response = await fetch(address, {
         method: isQuery ? 'GET' : 'POST',
         headers: {
           'content-type': 'application/json',
@@ -213,7 +214,7 @@ export class SocketCaller {
       const code = isQuery ? 'UNREACHABLE' : 'CONNECTION_LOST';
       throw new MendlogError(code, `${this.#base} did not respond to ${path}`, { cause });
     }
-    if (body.error !== undefined) throw errorIn(body.error);
-    return body.result?.data;
+    if (body?.result === undefined) throw errorOfResponse(response.status, body);
+    return body.result.data;
   }
 }

@@ -18,6 +18,7 @@ import {
   type ChangeOptions,
   type CreatePartitionOptions,
   type EnsurePartitionOptions,
+  type ListPartitionsOptions,
   type PartitionDetails,
   type PartitionTotals,
 } from './admin/partition-options.js';
@@ -92,8 +93,8 @@ export interface Client extends AsyncDisposable {
     options: { readonly schema: SchemaWithInput<T, Input>; readonly codec?: never },
   ): Partition<T, Input>;
   partition<T>(name: string, options: ValueOptions<T>): Partition<T>;
-  /** Lists all partitions by name. Throws UNAVAILABLE if unreachable nodes could make the list incomplete. */
-  partitions(options?: ChangeOptions): AsyncGenerator<PartitionTotals, void, undefined>;
+  /** Lists partitions by name. Throws UNAVAILABLE if unreachable nodes could make the list incomplete. */
+  partitions(options?: ListPartitionsOptions): AsyncGenerator<PartitionTotals, void, undefined>;
   /**
    * Runs a query, which is a filter followed by optional pipes, on the fields detected in log lines.
    * Partitions are names or `prefix*` patterns. Returns a page of the newest rows, or all rows of an
@@ -228,8 +229,8 @@ export function createClientOn(
     return new Partition<T>(name, { codec: values?.codec ?? jsonCodec(values?.schema), ...shared });
   }
 
-  function partitions(options: ChangeOptions = {}): AsyncGenerator<PartitionTotals, void, undefined> {
-    checkNames('partitions', options, CHANGE_OPTION_NAMES.change);
+  function partitions(options: ListPartitionsOptions = {}): AsyncGenerator<PartitionTotals, void, undefined> {
+    checkNames('partitions', options, CHANGE_OPTION_NAMES.list);
     return changes.list(options);
   }
 

@@ -25,6 +25,7 @@ export type {
   ConfigureOptions,
   CreatePartitionOptions,
   EnsurePartitionOptions,
+  ListPartitionsOptions,
   PartitionDetails,
   PartitionTotals,
   UpdateOptions,

@@ -17,12 +17,13 @@ import {
   parseRecordId,
   putKey,
   type RecordId,
+  toMendlogError,
   VERSION_HIGHEST,
   VERSION_LOWEST,
 } from '@mendlog/core';
 import { checkConsumerName } from '@mendlog/core/logs';
 import type { Level } from '@mendlog/core/quorum';
-import { untilAborted } from '@mendlog/transport/abort-signals';
+import { checkSignal, untilAborted } from '@mendlog/transport/abort-signals';
 import type { TailCursor, TailedFrame } from '@mendlog/transport/tail';
 import type { PartitionAdmin } from './admin/partition-admin.js';
 import type { UpdateOptions } from './admin/partition-options.js';
@@ -179,12 +180,37 @@ export class Partition<T, Input = never> {
   /**
    * Appends several records, and resolves once all are stored. They keep their order unless one is retried or they
    * have idempotency keys, and always with `pipeline: 'ordered'`. It is not atomic: if any fails, it waits for the
-   * others, and rejects with an `AppendAllError` whose `results` say which are stored.
+   * others, and rejects with an `AppendAllError` whose `results` say which are stored. If its `idempotencyKey` was
+   * used with other values, it stores nothing.
    */
   async appendAll(values: Iterable<T | Input>, options: AppendOptions = {}): Promise<WriteResult[]> {
     if (typeof values !== 'object' || typeof values?.[Symbol.iterator] !== 'function')
       throw new MendlogError('BAD_REQUEST', 'appendAll takes an array of values; for one value, use append');
-    return allStored(await this.appendMany(values, options));
+    if (options.idempotencyKey === undefined) return allStored(await this.appendMany(values, options));
+    return allStored(await settled(this.#appendKeyed([...values], options), options));
+  }
+
+  /** Returns a promise for each value. An invalid value fails alone, so that the call can be repeated with it corrected. */
+  #appendKeyed(values: readonly (T | Input)[], options: AppendOptions): Promise<WriteResult>[] {
+    const { codec, keyed, pending } = this.#options;
+    const appends = values.map((given, index) => {
+      try {
+        checkNames('append', options, OPTION_NAMES.append);
+        checkAppend(options);
+        checkSignal(options.signal);
+        pending.expectOpen();
+        const { value } = draftOf({ value: Buffer.from(encoded(codec, given)) });
+        return {
+          ...this.#how(options),
+          partition: this.name,
+          key: optionsAt(options, index).idempotencyKey ?? '',
+          value,
+        };
+      } catch (thrown) {
+        return toMendlogError(thrown);
+      }
+    });
+    return keyed.appendAll(appends).map((appending) => pending.track(appending));
   }
 
   /** Like `appendAll()`, but resolves even if records fail. Check the result of each. */

@@ -13,6 +13,7 @@ import type {
   ChangeOptions,
   ConfigureOptions,
   CreatePartitionOptions,
+  ListPartitionsOptions,
   PartitionDetails,
   PartitionTotals,
   UpdateOptions,
@@ -68,13 +69,21 @@ export class PartitionAdmin {
   }
 
   /** Lists partitions by name, one page at a time. */
-  async *list({ signal }: ChangeOptions): AsyncGenerator<PartitionTotals, void, undefined> {
-    let cursor: string | undefined;
+  async *list({
+    prefix = '',
+    signal,
+  }: ListPartitionsOptions): AsyncGenerator<PartitionTotals, void, undefined> {
+    if (typeof prefix !== 'string' || !/^[\w.-]{0,200}$/.test(prefix))
+      throw new MendlogError(
+        'BAD_REQUEST',
+        `prefix is ${String(prefix)}: expected the beginning of a partition name, without *`,
+      );
+    let cursor = cursorBefore(prefix);
     do {
       const page = await untilAborted(signal, () => this.#page(cursor));
-      yield* page.partitions.map(named);
+      yield* page.partitions.filter(({ partitionId }) => partitionId.startsWith(prefix)).map(named);
       cursor = page.next;
-    } while (cursor !== undefined);
+    } while (cursor !== undefined && cursor.slice(0, prefix.length) <= prefix);
   }
 
   #request(
@@ -120,6 +129,12 @@ export class PartitionAdmin {
     const why = `${missing.join(', ')} cannot be reached, so the list of partitions may be incomplete`;
     throw new MendlogError('UNAVAILABLE', why, { details: { missing } });
   }
+}
+
+/** The cursor that sorts between the prefix and all lower names. `~` is above every character of a name. */
+function cursorBefore(prefix: string): string | undefined {
+  if (prefix === '') return undefined;
+  return `${prefix.slice(0, -1)}${String.fromCharCode(prefix.charCodeAt(prefix.length - 1) - 1)}~`;
 }
 
 function named<Result extends { readonly partitionId: string }>({ partitionId, ...rest }: Result) {

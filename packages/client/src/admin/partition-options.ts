@@ -9,6 +9,12 @@ export interface ChangeOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** The options of `client.partitions()`. */
+export interface ListPartitionsOptions extends ChangeOptions {
+  /** Lists only the partitions whose name begins with this text. */
+  readonly prefix?: string | undefined;
+}
+
 /** The options of `partition.configure()`. Omitted settings use the cluster defaults. */
 export interface ConfigureOptions extends PartitionSettings, ChangeOptions {}
 
@@ -60,6 +66,7 @@ const SETTING_OPTIONS = {
 
 export const CHANGE_OPTION_NAMES = {
   change: namesOf<ChangeOptions>(CHANGE_OPTIONS),
+  list: namesOf<ListPartitionsOptions>({ ...CHANGE_OPTIONS, prefix: true }),
   configure: namesOf<ConfigureOptions>(SETTING_OPTIONS),
   update: namesOf<UpdateOptions>(SETTING_OPTIONS),
   create: namesOf<CreatePartitionOptions>({ ...SETTING_OPTIONS, replicationFactor: true }),

@@ -1,16 +1,26 @@
 /** Sends appends that have an idempotency key. The cluster recognizes a repeated one, so any node may get a retry. */
+
+import { createHash } from 'node:crypto';
 import { formatVersion, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
 import { unlessKeysUnknown } from '@mendlog/core/logs';
 import { decideRetry, FIRST_SEND, isOutcomeUnknown, requestedDelayMs } from '@mendlog/core/quorum';
+import { untilAborted } from '@mendlog/transport/abort-signals';
 import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.js';
 import { type AppendRetries, pauseAfter } from './resend-append.js';
 import type { SeenCounters } from './seen-counters.js';
+import { withRepeat } from './settled-writes.js';
 import type { WriteHow, WriteResult } from './write-run.js';
 
 interface KeyedAppend extends Pick<WriteHow, 'level' | 'signal'> {
   readonly partition: string;
   readonly key: string;
   readonly value: Uint8Array;
+  readonly batchHash?: string | undefined;
+}
+
+interface Acknowledged {
+  readonly result: WriteResult;
+  readonly isSameBatch: boolean;
 }
 
 interface Waiting {
@@ -39,6 +49,29 @@ export class KeyedAppends {
   }
 
   async append(append: KeyedAppend): Promise<WriteResult> {
+    return (await this.#queued(append)).result;
+  }
+
+  /**
+   * Appends values that each have a key. The first registers the hash of them all, and the others wait for it, so a
+   * batch that conflicts stores nothing. Keys without such a hash are compared in turn, up to the first unused one.
+   */
+  appendAll(appends: readonly (KeyedAppend | MendlogError)[]): Promise<WriteResult>[] {
+    const batchHash = batchHashOf(appends);
+    let mayConflict = Promise.resolve(true);
+    return appends.map(async (append, i) => {
+      if (append instanceof MendlogError) throw append;
+      const sending = mayConflict.then(() =>
+        untilAborted(append.signal, () => this.#queued(i === 0 ? { ...append, batchHash } : append)),
+      );
+      mayConflict = mayConflict.then(
+        (may) => may && sending.then(({ result, isSameBatch }) => result.isRepeat === true && !isSameBatch),
+      );
+      return (await Promise.all([sending, mayConflict]))[0].result;
+    });
+  }
+
+  async #queued(append: KeyedAppend): Promise<Acknowledged> {
     const bytes = APPEND_BYTES + append.value.length;
     if (this.#bytes + bytes > LIMITS.writeQueueBytesMax)
       return await this.#pool.rejectLater(
@@ -57,7 +90,7 @@ export class KeyedAppends {
     }
   }
 
-  async #inSlot(append: KeyedAppend): Promise<WriteResult> {
+  async #inSlot(append: KeyedAppend): Promise<Acknowledged> {
     const before = this.#acknowledged;
     try {
       const result = await this.#retried(append);
@@ -84,17 +117,19 @@ export class KeyedAppends {
     }
   }
 
-  async #retried({ partition, key, value, level, signal }: KeyedAppend): Promise<WriteResult> {
+  async #retried({ partition, key, value, batchHash, level, signal }: KeyedAppend): Promise<Acknowledged> {
     const pool = this.#pool;
-    const input = { partition, key, values: [value], consistency: level };
+    const input = { partition, key, values: [value], batchHash, consistency: level };
     const sendTo = ({ call }: NodeConnection) =>
       call.batches.appendOnce.mutate(input, { signal }).catch(unlessKeysUnknown);
     for (let send = FIRST_SEND; ; ) {
       signal?.throwIfAborted();
       try {
-        const { firstCounter: id, origin, acks } = await pool.request(partition, sendTo, mayWorkElsewhere);
+        const written = await pool.request(partition, sendTo, mayWorkElsewhere);
+        const { firstCounter: id, origin, acks, isSameBatch = false } = written;
         this.#seen.note(partition, id);
-        return { version: formatVersion({ counter: id, origin }), id, acks };
+        const result = withRepeat({ version: formatVersion({ counter: id, origin }), id, acks }, written);
+        return { result, isSameBatch };
       } catch (thrown) {
         const error = toMendlogError(thrown);
         const requestedMs = requestedDelayMs(error);
@@ -110,4 +145,14 @@ export class KeyedAppends {
 
 function isOutage(error: MendlogError): boolean {
   return isOutcomeUnknown(error) || error.code === 'READ_TIMEOUT' || error.code === 'UNREACHABLE';
+}
+
+/** Undefined if a value is invalid, and so stands in the batch as its error. */
+function batchHashOf(appends: readonly (KeyedAppend | MendlogError)[]): string | undefined {
+  const hash = createHash('sha256');
+  for (const append of appends) {
+    if (append instanceof MendlogError) return undefined;
+    hash.update(`${append.value.length}:`).update(append.value);
+  }
+  return hash.digest().toString('base64url', 0, 18);
 }

@@ -37,7 +37,7 @@ export async function settled(
   const outcomes = await Promise.allSettled(writes);
   return outcomes.map((outcome) =>
     outcome.status === 'fulfilled'
-      ? { ok: true, ...outcome.value }
+      ? withRepeat({ ok: true as const, ...outcome.value }, outcome.value)
       : {
           ok: false,
           error: outcome.reason === signal?.reason ? aborted(signal) : toMendlogError(outcome.reason),
@@ -51,8 +51,16 @@ export function allStored(results: readonly WriteSettled[]): WriteResult[] {
   const cause = errors.find(isOutcomeUnknown) ?? errors[0];
   if (cause !== undefined) throw new AppendAllError(results, cause);
   return results.flatMap((result) =>
-    result.ok ? { version: result.version, id: result.id, acks: result.acks } : [],
+    result.ok ? withRepeat({ version: result.version, id: result.id, acks: result.acks }, result) : [],
   );
+}
+
+/** Gives a result the non-enumerable `isRepeat` of its source. */
+export function withRepeat<Result extends WriteResult>(
+  result: Result,
+  { isRepeat }: Pick<WriteResult, 'isRepeat'>,
+): Result {
+  return isRepeat === undefined ? result : Object.defineProperty(result, 'isRepeat', { value: isRepeat });
 }
 
 function aborted(signal: AbortSignal | undefined): MendlogError {

@@ -29,6 +29,11 @@ export interface WriteResult {
   readonly id: number;
   /** Number of replicas that had flushed the record when the node responded. */
   readonly acks: number;
+  /**
+   * With an `idempotencyKey`: whether an earlier request had stored the record. That may be the client's own, if its
+   * response was lost. The property is not enumerable, so the results of repeated calls stay equal.
+   */
+  readonly isRepeat?: boolean | undefined;
 }
 
 /** Write settings. */

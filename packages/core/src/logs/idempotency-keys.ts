@@ -14,6 +14,8 @@ export interface SendingKey {
   readonly partition: string;
   /** The hash of the first attempt's values, or of the stored ones. */
   readonly hash: string;
+  /** Set if the value is the first of an `appendAll`: the hash of all its values. */
+  readonly batchHash?: string | undefined;
   /** One for each value, in base64. */
   readonly appendKeys: readonly string[];
   readonly attempt: number;

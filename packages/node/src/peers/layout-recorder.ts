@@ -80,10 +80,15 @@ function refusal(
     ...(isSafe([...nodes.slice(1), newNode]) ? ['one node may be replaced by a new one'] : []),
     ...(isSafe([...nodes, newNode]) ? ['one may be added'] : []),
   ];
+  const added = after.nodes.filter((id) => !nodes.includes(id)).join(', ');
+  const growing =
+    `. To add ${added}, start them with join instead of peers, and run mendlog cluster add or client.cluster.change(). ` +
+    'If they have already run with the new list, they lack these records: stop them, export what they have ' +
+    'accepted, and give them empty data directories';
   return new MendlogError(
     'BAD_CONFIG',
     `the records in ${place} were placed on ${layoutText(before)}, and acknowledged ones would not be found on ` +
-      `${layoutText(after)}: start the node with the previous layout (${allowed.join(', ')})`,
+      `${layoutText(after)}: start the node with the previous layout (${allowed.join(', ')})${added && growing}`,
   );
 }
 

@@ -59,6 +59,14 @@ export interface TailedPage extends Omit<TailPage, 'unreadable'>, Pick<TailItem,
 
 export type WrittenGroup = Extract<WriteOutcome, { ok: true }>;
 
+/** The result of a keyed append. Earlier releases send neither of its own fields. */
+export interface KeyedResult extends WrittenGroup {
+  /** An earlier request with the key had stored the values. */
+  readonly isRepeat?: boolean | undefined;
+  /** The key is registered with the `batchHash` of the request. */
+  readonly isSameBatch?: boolean | undefined;
+}
+
 /** Values to append under one idempotency key, all or none. */
 export interface KeyedAppend {
   readonly partition: string;
@@ -66,6 +74,8 @@ export interface KeyedAppend {
   /** The ID of the caller's token. Each token has its own keys. */
   readonly token?: string | undefined;
   readonly values: readonly Uint8Array[];
+  /** Identifies the batch that these values begin. The key then conflicts with any other batch. */
+  readonly batchHash?: string | undefined;
   readonly consistency?: WriteLevel | undefined;
 }
 
@@ -79,7 +89,7 @@ export interface RecordService {
     caller?: RequestCaller,
   ): Promise<WriteOutcome[]>;
   /** Resolves to the first result for the key. Rejects like a write, and with IDEMPOTENCY_CONFLICT. */
-  appendOnce(append: KeyedAppend, caller?: RequestCaller): Promise<WrittenGroup>;
+  appendOnce(append: KeyedAppend, caller?: RequestCaller): Promise<KeyedResult>;
   /** One outcome for each key, in order. */
   readKeys(
     queries: readonly KeyQuery[],

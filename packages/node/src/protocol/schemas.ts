@@ -90,6 +90,7 @@ export const KeyedAppendInput = z.object({
   key: IdempotencyKey,
   /** Set by a gateway or node that forwards a token's append. */
   token: z.string().optional(),
+  batchHash: z.string().max(64).optional(),
   values: z.array(Bytes).min(1).max(LIMITS.batchRecordsMax).readonly(),
   consistency: AnyWriteLevel.optional(),
 });

@@ -20,6 +20,11 @@ export interface HandlerOptions {
    * is the same. It is also the time limit of each call. From 100 to 3,600,000; defaults to 10,000.
    */
   readonly recheckMs?: number | undefined;
+  /**
+   * Refuses a caller for whom `authorize` returns no `prefix`, or an empty one. Without it, such a caller's
+   * permissions apply to the partitions of all tenants.
+   */
+  readonly requirePrefix?: boolean | undefined;
   /** Confirms that the node is meant to be mounted without `authorize` or tokens, which otherwise warns. */
   readonly open?: boolean | undefined;
 }
@@ -32,11 +37,14 @@ export function checkHandlerOptions(options: HandlerOptions): void {
 
 function faultOf(options: HandlerOptions): string | undefined {
   if (typeof options !== 'object' || options === null) return 'expected an object such as { authorize }';
-  const { authorize, recheckMs, open, ...rest } = options;
+  const { authorize, recheckMs, requirePrefix, open, ...rest } = options;
   const [unknown] = Object.keys(rest);
-  if (unknown !== undefined) return `${unknown} is not one of authorize, recheckMs and open`;
+  if (unknown !== undefined) return `${unknown} is not one of authorize, recheckMs, requirePrefix and open`;
   if ('authorize' in options && typeof authorize !== 'function') return 'authorize must be a function';
   if (open !== undefined && typeof open !== 'boolean') return 'open must be true or false';
+  if (requirePrefix !== undefined && typeof requirePrefix !== 'boolean')
+    return 'requirePrefix must be true or false';
+  if (requirePrefix && !authorize) return 'requirePrefix needs authorize';
   if (open && authorize) return 'give either authorize or open';
   if (recheckMs !== undefined && !(recheckMs >= 100 && recheckMs <= 3_600_000))
     return `recheckMs is ${recheckMs}: expected a number from 100 to 3600000`;

@@ -6,7 +6,7 @@ import { MendlogError, messageOf } from '@mendlog/core';
 import type { Timer } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { type Login, loginOf } from '../access/login.js';
-import type { Authorize } from './handler-options.js';
+import type { Authorize, HandlerOptions } from './handler-options.js';
 
 export interface GatedExchange {
   readonly output: ServerResponse | Duplex;
@@ -20,9 +20,12 @@ const WARNING_INTERVAL_MS = 60_000;
 export class LoginGate {
   readonly #authorize: Authorize;
   readonly #recheckMs: number;
+  readonly #requirePrefix: boolean;
+  #hasWarnedOfPrefix = false;
   #warnedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(authorize: Authorize, recheckMs = RECHECK_MS) {
+  constructor(authorize: Authorize, { recheckMs = RECHECK_MS, requirePrefix = false }: HandlerOptions) {
+    this.#requirePrefix = requirePrefix;
     this.#authorize = authorize;
     this.#recheckMs = recheckMs;
   }
@@ -59,19 +62,46 @@ export class LoginGate {
       };
       timer = systemRuntime.setTimeout(expire, this.#recheckMs).unref();
     });
-    const decide = async () => loginOf(await this.#authorize(request));
-    const result = await Promise.race([decide(), timeout]).catch((thrown) => this.#warn(messageOf(thrown)));
-    systemRuntime.clearTimeout(timer);
-    return (
-      result ?? new MendlogError('UNAUTHORIZED', 'the application has not authorized the request: sign in')
-    );
+    try {
+      return await Promise.race([this.#decide(request), timeout]);
+    } catch (thrown) {
+      this.#warn(messageOf(thrown));
+      const why = 'the application could not authorize the request: try again, or sign in';
+      return new MendlogError('UNAUTHORIZED', why, { details: { hookFailed: true } });
+    } finally {
+      systemRuntime.clearTimeout(timer);
+    }
   }
 
-  #warn(why: string): undefined {
+  /** Rejects if the hook throws, or returns something invalid. */
+  async #decide(request: IncomingMessage): Promise<Login | MendlogError> {
+    const granted = await this.#authorize(request);
+    const login = loginOf(granted);
+    if (!granted || login === undefined) return signedOut();
+    if (login.prefix !== '') return login;
+    if (this.#requirePrefix) {
+      this.#warn('it returned no prefix, and requirePrefix is set');
+      return signedOut();
+    }
+    if ('prefix' in granted && !this.#hasWarnedOfPrefix) {
+      this.#hasWarnedOfPrefix = true;
+      process.emitWarning(
+        `authorize returned an undefined or empty prefix, so the permissions of ${login.name} apply to all tenants. Pass { requirePrefix: true } to node.handler() to refuse such callers, or omit prefix for an administrator`,
+        { code: 'MENDLOG_NO_PREFIX' },
+      );
+    }
+    return login;
+  }
+
+  #warn(why: string): void {
     if (systemRuntime.now() - this.#warnedMs < WARNING_INTERVAL_MS) return;
     this.#warnedMs = systemRuntime.now();
     process.emitWarning(`a request was refused because authorize failed: ${why}`, {
       code: 'MENDLOG_AUTHORIZE',
     });
   }
+}
+
+function signedOut(): MendlogError {
+  return new MendlogError('UNAUTHORIZED', 'the application has not authorized the request: sign in');
 }

@@ -6,8 +6,8 @@ import { isPreflight } from './cors-headers.js';
 import { checkHandlerOptions, type HandlerOptions } from './handler-options.js';
 import { type GatedExchange, LoginGate } from './login-gate.js';
 import { refuseSocket } from './malformed-request.js';
+import { refuseInProtocol } from './protocol-refusal.js';
 import type { RequestRouter } from './request-router.js';
-import { refuse } from './rest-responses.js';
 import { asksForWebSocket, replayWithoutOffer } from './upgrade-offers.js';
 
 /**
@@ -28,8 +28,8 @@ export function handlerFactory(requests: Requests, isOpen: boolean) {
   let shouldWarn = isOpen;
   return (path: string, options: HandlerOptions = {}): NodeHandler => {
     checkHandlerOptions(options);
-    const { authorize, recheckMs, open } = options;
-    const handler = mountedHandler(path, requests, authorize && new LoginGate(authorize, recheckMs));
+    const { authorize, open } = options;
+    const handler = mountedHandler(path, requests, authorize && new LoginGate(authorize, options));
     if (shouldWarn && authorize === undefined && !open) {
       shouldWarn = false;
       process.emitWarning(
@@ -67,7 +67,7 @@ function mountedHandler(path: string, requests: Requests, gate: LoginGate | unde
       admit(request, {
         output: response,
         serve: (login) => requests.answer(Object.assign(request, { url }), response, login),
-        refuse: (error) => refuse(request, response, error),
+        refuse: (error) => void refuseInProtocol(Object.assign(request, { url }), response, error),
       });
     } else if (next !== undefined) next();
     else response.writeHead(404).end();

@@ -22,7 +22,7 @@ import { asBuffer } from '@mendlog/transport/as-buffer';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
 import type { Placement } from '../../peers/placement.js';
-import type { KeyedAppend, RecordService, WrittenGroup } from '../../protocol/record-service.js';
+import type { KeyedAppend, KeyedResult, RecordService, WrittenGroup } from '../../protocol/record-service.js';
 import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
 import type { GroupWriter } from '../../quorum/group-writer.js';
 import type { DropHistory } from './drop-history.js';
@@ -50,8 +50,8 @@ export class KeyedAppends {
   }
 
   /** Does not retry. Completes its attempt even if the caller leaves, so that an impatient one progresses too. */
-  execute(append: KeyedAppend, caller: RequestCaller): Promise<WrittenGroup> {
-    const { partition, token, key, values } = append;
+  execute(append: KeyedAppend, caller: RequestCaller): Promise<KeyedResult> {
+    const { partition, token, key, values, batchHash } = append;
     const name = hashOf([Buffer.from(JSON.stringify([partition, token ?? null, key]))]);
     const register = new KeyRegister<IdempotencyState>(this.#options.registers, name);
     return this.#mutex.run(name, async () => {
@@ -62,10 +62,15 @@ export class KeyedAppends {
         await this.#options.runtime.pause(YIELD_MS);
         state = await register.peek();
       }
-      if (state?.step !== 'stored' || (await this.#wasDropped(state)))
-        state = await this.#complete(await register.takeOver(), append, hash);
-      if (state.hash !== hash) throw conflict(state);
-      return state.written;
+      let isRepeat = true;
+      if (state?.step !== 'stored' || (await this.#wasDropped(state))) {
+        const ballot = await register.takeOver();
+        state = await this.#complete(ballot, append, hash);
+        isRepeat = state === ballot.found;
+      }
+      const areBothBatches = batchHash !== undefined && state.batchHash !== undefined;
+      if (state.hash !== hash || (areBothBatches && state.batchHash !== batchHash)) throw conflict(state);
+      return { ...state.written, isRepeat, isSameBatch: areBothBatches };
     });
   }
 
@@ -104,7 +109,14 @@ export class KeyedAppends {
     try {
       // A retry may have completed the record of an earlier call.
       const kept = sending.hash === hash ? hash : await this.#hashAt(partition, written);
-      const stored: StoredKey = { ...sending, step: 'stored', hash: kept ?? sending.hash, written };
+      const { batchHash } = kept === hash ? append : sending;
+      const stored: StoredKey = {
+        ...sending,
+        step: 'stored',
+        hash: kept ?? sending.hash,
+        batchHash,
+        written,
+      };
       // @mutation result-not-registered
       await ballot.set(stored);
       return stored;
@@ -113,11 +125,11 @@ export class KeyedAppends {
     }
   }
 
-  #firstAttempt({ partition, values }: KeyedAppend, hash: string): SendingKey {
+  #firstAttempt({ partition, values, batchHash }: KeyedAppend, hash: string): SendingKey {
     const appendKeys = values.map(() =>
       asBuffer(newAppendKey(this.#options.runtime, partition)).toString('base64'),
     );
-    return { step: 'sending', partition, hash, appendKeys, attempt: 0 };
+    return { step: 'sending', partition, hash, batchHash, appendKeys, attempt: 0 };
   }
 
   /** At least a majority, or the key could outlive its record. Throws TOO_FEW_NODES. */
@@ -144,8 +156,9 @@ export class KeyedAppends {
  * A single value may differ from one whose outcome is unknown: a retry with a new timestamp in it must still leave a
  * record. A batch may not, because it would replace only a part of the other.
  */
-function nextAttempt(last: SendingKey, { values }: KeyedAppend, hash: string): SendingKey {
+function nextAttempt(last: SendingKey, { values, batchHash }: KeyedAppend, hash: string): SendingKey {
   if (last.hash !== hash && Math.max(values.length, last.appendKeys.length) > 1) throw conflict(last);
+  if (batchHash !== undefined && batchHash !== (last.batchHash ?? batchHash)) throw conflict(last);
   if (last.attempt === ATTEMPT_MAX)
     throw new MendlogError(
       'WRITE_TIMEOUT',

@@ -5,7 +5,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import { coordinatorOf } from '../../peers/choose-coordinator.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
-import type { KeyedAppend, WrittenGroup } from '../../protocol/record-service.js';
+import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.js';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.js';
 import { isTransient, PAUSE, RETRY_WINDOW_MS, SENDS_MAX } from '../../quorum/group-writer.js';
 import { missesLiveReplicas } from '../../quorum/reroute.js';
@@ -23,7 +23,7 @@ export async function routeKeyedAppend(
   routes: KeyedRoutes,
   append: KeyedAppend,
   caller: RequestCaller,
-): Promise<WrittenGroup> {
+): Promise<KeyedResult> {
   const { runtime, peers } = routes;
   peers.view.expectMember();
   const endMs = runtime.now() + RETRY_WINDOW_MS;
@@ -52,7 +52,7 @@ async function sendOnce(
   routes: KeyedRoutes,
   append: KeyedAppend,
   caller: RequestCaller,
-): Promise<WrittenGroup> {
+): Promise<KeyedResult> {
   const { peers, keyedAppends } = routes;
   const nodeId = coordinatorOf(routes, append.partition);
   if (nodeId !== peers.self) {

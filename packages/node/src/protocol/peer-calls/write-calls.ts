@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Acknowledgement } from '../heartbeat-messages.js';
 import type { PackedOutcomes } from '../packed-outcomes.js';
 import { mutation, query } from '../peer-call.js';
-import type { WrittenGroup } from '../record-service.js';
+import type { KeyedResult } from '../record-service.js';
 import { BatchWriteInput, Bytes, KeyedAppendInput } from '../schemas.js';
 import { FORWARDED, Partitions, RecordsToStore, ReplicaCounts } from './shapes.js';
 
@@ -14,7 +14,7 @@ export const writeCalls = {
   /** Forwarded writes for this node to coordinate. */
   write: mutation(BatchWriteInput, FORWARDED).returns<PackedOutcomes>(),
   /** A forwarded append with an idempotency key. Earlier releases respond with NOT_FOUND. */
-  appendOnce: mutation(KeyedAppendInput, FORWARDED).returns<WrittenGroup>(),
+  appendOnce: mutation(KeyedAppendInput, FORWARDED).returns<KeyedResult>(),
   /** Writes are FENCED if the partition is placed elsewhere, or its placement is being decided. */
   store: mutation(RecordsToStore).returns<Acknowledgement>(),
   /** A fast-path write: like `store`, but stores nothing unless this replica knows only lower counters. */

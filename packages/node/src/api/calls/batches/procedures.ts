@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { mutation, query, subscription } from '../../../protocol/binary-call.js';
 import { ArrivalShape } from '../../../protocol/consumer-messages.js';
 import type { PackedKeyOutcomes, PackedOutcomes } from '../../../protocol/packed-outcomes.js';
-import type { WrittenGroup } from '../../../protocol/record-service.js';
+import type { KeyedResult } from '../../../protocol/record-service.js';
 import {
   AnyLevel,
   BatchWriteInput,
@@ -39,7 +39,7 @@ export const batches = {
     route: 'local',
     scope: 'custom',
     audit: false,
-  }).returns<WrittenGroup>(),
+  }).returns<KeyedResult>(),
 
   /** Does nothing. A client times it to compare its links to the nodes. */
   probe: query(z.object({ padding: Bytes }), { ...SMALL_READ, needs: 'token' }).returns<null>(),

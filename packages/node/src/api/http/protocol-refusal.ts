@@ -1,0 +1,37 @@
+/** Refuses a request before it is routed, with the error format of the protocol that its path belongs to. */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { ErrorShape, MendlogError } from '@mendlog/core';
+import { TRPC_ERROR_CODES_BY_KEY } from '@trpc/server/rpc';
+import { trpcCodeOf } from '../calls/error-shape.js';
+import { ELASTICSEARCH_PATH } from './elasticsearch.js';
+import { sendError as sendElasticsearchError } from './elasticsearch-responses.js';
+import { INGEST_PROTOCOLS } from './ingest-protocols.js';
+import { mediaTypeOf } from './request-body.js';
+import { refuse, sendJson } from './rest-responses.js';
+
+type SendError = (response: ServerResponse, error: ErrorShape) => void;
+
+/** Never rejects. */
+export async function refuseInProtocol(
+  request: IncomingMessage,
+  response: ServerResponse,
+  error: MendlogError,
+): Promise<void> {
+  // If the protocol's encoder cannot be loaded, the error is sent as problem details.
+  const send = await senderFor(request, error).catch(() => undefined);
+  if (!response.headersSent) refuse(request, response, error, send);
+}
+
+async function senderFor(request: IncomingMessage, error: MendlogError): Promise<SendError | undefined> {
+  const [path = ''] = (request.url ?? '').split('?');
+  if (ELASTICSEARCH_PATH.test(path)) return sendElasticsearchError;
+  if (path.startsWith('/trpc/')) return (response) => sendTrpcError(response, error);
+  return await INGEST_PROTOCOLS.find((protocol) => protocol.path === path)?.sendError?.(mediaTypeOf(request));
+}
+
+/** tRPC's clients apply a single error to all calls of a batch. */
+function sendTrpcError(response: ServerResponse, error: MendlogError): void {
+  const { message, httpStatus } = error;
+  const data = { code: trpcCodeOf(error), httpStatus, mendlog: error.toShape() };
+  sendJson(response, httpStatus, { error: { message, code: TRPC_ERROR_CODES_BY_KEY[data.code], data } });
+}

@@ -113,6 +113,18 @@ const CASES: Record<string, (scene: Scene) => Promise<void>> = {
     expect(await log.details()).toBeUndefined();
   },
 
+  async consume({ client, log }) {
+    const [stop, names, seen] = [
+      new AbortController(),
+      [...'abc'].map((letter) => log.name + letter),
+      new Set(),
+    ];
+    await Promise.all(names.map((name) => client.partition(name).append(1)));
+    const options = { concurrency: 2, signal: stop.signal, onCaughtUp: () => stop.abort() };
+    await client.consume(`${log.name}*`, 'worker', (_, { partition }) => seen.add(partition), options);
+    expect(seen).toEqual(new Set(names));
+  },
+
   async partitions({ client, log }) {
     // No single node holds all of them.
     const names = [...'abcdefghijkl'].map((letter) => log.name + letter);

@@ -35,10 +35,13 @@ import { type Codec, jsonCodec, type Schema, type SchemaWithInput } from './code
 import type { CircuitEvent } from './connections/circuit-breaker.js';
 import { type LocalNode, NodePool } from './connections/node-pool.js';
 import { newRetryBudget } from './connections/retry-budget.js';
+import type { ConsumeContext, ConsumeHandler } from './consumers/batch-delivery.js';
 import { ConsumerAdmin } from './consumers/consumer-admin.js';
+import { ConsumerGroup } from './consumers/consumer-group.js';
+import { type ConsumePatternOptions, groupSettings } from './consumers/group-options.js';
 import { copyOptions } from './copy-options.js';
 import { checkNames, namesOf } from './option-names.js';
-import { Partition } from './partition.js';
+import { type ConsumedRecord, Partition } from './partition.js';
 import { IdReadBatcher } from './reads/id-read-batcher.js';
 import { KeyReadBatcher } from './reads/key-read-batcher.js';
 import {
@@ -95,6 +98,16 @@ export interface Client extends AsyncDisposable {
   partition<T>(name: string, options: ValueOptions<T>): Partition<T>;
   /** Lists partitions by name. Throws UNAVAILABLE if unreachable nodes could make the list incomplete. */
   partitions(options?: ListPartitionsOptions): AsyncGenerator<PartitionTotals, void, undefined>;
+  /**
+   * Runs a consumer over partitions, given as names or `prefix*` patterns, including those that are created later.
+   * Processes that use the same name share the partitions. Resolves and rejects like `partition.consume()`.
+   */
+  consume<T = unknown>(
+    partitions: string | readonly string[],
+    name: string,
+    handler: ConsumeHandler<ConsumedRecord<T>, ConsumeContext>,
+    options?: ConsumePatternOptions<T>,
+  ): Promise<void>;
   /**
    * Runs a query, which is a filter followed by optional pipes, on the fields detected in log lines.
    * Partitions are names or `prefix*` patterns. Returns a page of the newest rows, or all rows of an
@@ -243,6 +256,16 @@ export function createClientOn(
     return await changes.create(name, copyOptions(options));
   }
 
+  const consume: Client['consume'] = async (patterns, name, handler, options = {}) => {
+    if (typeof handler !== 'function')
+      throw new MendlogError('BAD_REQUEST', 'the third argument of consume() must be a function');
+    const settings = groupSettings(patterns, name, options);
+    const codec = options.codec ?? jsonCodec(options.schema);
+    await new ConsumerGroup(pool, settings, (one) =>
+      Partition.deliveryOf(partition(one, { codec }), handler, settings),
+    ).run();
+  };
+
   const searches = new Searches(pool, consistency);
   const tokenChanges = new TokenAdmin(pool);
 
@@ -257,6 +280,7 @@ export function createClientOn(
   const client: Client = {
     partition,
     partitions,
+    consume,
     query: (names, query, options) => searches.query(names, query, options),
     search: (names, query, options) => searches.search(names, query, options),
     count: (names, query, options) => searches.count(names, query, options),

@@ -17,7 +17,7 @@ export type {
   Verification,
 } from '@mendlog/node';
 export { type CountGroup, logsql, type QueryResult, type QueryValue } from '@mendlog/query';
-export type { LostRecord, TailCursor, TailGap, TailPlace } from '@mendlog/transport/tail';
+export type { LostRecord, TailCursor, TailGap, TailPlace, VersionRun } from '@mendlog/transport/tail';
 export type { ReadyOptions } from '@mendlog/transport/waiting';
 export type { ClusterAdmin, HistoryOptions, JobsOptions, MembershipOptions } from './admin/cluster-admin.js';
 export type {
@@ -44,9 +44,10 @@ export { type Client, type ClientOptions, createClient, type ValueOptions } from
 export { bytesCodec, type Codec, jsonCodec, type Schema, type SchemaWithInput, textCodec } from './codec.js';
 export type { CircuitEvent, CircuitState } from './connections/circuit-breaker.js';
 export type { LocalNode } from './connections/node-pool.js';
-export type { ConsumeHandler } from './consumers/batch-delivery.js';
+export type { ConsumeContext, ConsumeHandler } from './consumers/batch-delivery.js';
 export type { ConsumeOptions } from './consumers/consume-options.js';
 export type { Consumer, ConsumerAdmin } from './consumers/consumer-admin.js';
+export type { ConsumePatternOptions } from './consumers/group-options.js';
 export type { ConsumedRecord, Entry, Partition, TailedRecord } from './partition.js';
 export type { ReadRecord } from './reads/record-decoder.js';
 export type { CountOptions, CountResult, QueryOptions, SearchHit, SearchOptions } from './reads/search.js';

@@ -1,4 +1,5 @@
 /** For the other packages of Mendlog. Not a public API. */
 export { createClientOn, createClientWithRetries, poolOf } from './client.js';
 export type { NodePool } from './connections/node-pool.js';
+export { checkedPatterns } from './consumers/group-options.js';
 export { checkNames, namesOf } from './option-names.js';

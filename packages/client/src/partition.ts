@@ -46,9 +46,9 @@ import {
 } from './call-options.js';
 import { bytesCodec, type Codec, encodeBorrowed } from './codec.js';
 import type { NodeConnection, NodePool } from './connections/node-pool.js';
-import type { ConsumeHandler } from './consumers/batch-delivery.js';
+import type { ConsumeContext, ConsumeHandler, DeliveryParts } from './consumers/batch-delivery.js';
 import { consume } from './consumers/consume.js';
-import { type ConsumeOptions, consumeSettings } from './consumers/consume-options.js';
+import { CONSUME_OPTION_NAMES, type ConsumeOptions, consumeSettings } from './consumers/consume-options.js';
 import { copyOptions } from './copy-options.js';
 import { checkNames } from './option-names.js';
 import { abortableIterator } from './reads/abortable-iterator.js';
@@ -392,19 +392,32 @@ export class Partition<T, Input = never> {
    */
   async consume(
     name: string,
-    handler: ConsumeHandler<ConsumedRecord<T>>,
+    handler: ConsumeHandler<ConsumedRecord<T>, ConsumeContext>,
     options: ConsumeOptions = {},
   ): Promise<void> {
     checkConsumerName(name);
     if (typeof handler !== 'function')
       throw new MendlogError('BAD_REQUEST', 'the second argument of consume() must be a function');
+    checkNames('consume', options, CONSUME_OPTION_NAMES);
     const settings = consumeSettings(this.name, name, options);
-    const decode = (frame: Uint8Array) => this.#arrived(frame, settings.onUnreadable);
-    const put = (partition: string, key: string, value: Uint8Array) =>
-      new Partition(partition, { ...this.#options, codec: bytesCodec }).put(key, value, {
-        consistency: 'QUORUM',
-      });
-    await consume({ pool: this.#options.pool, handler, decode, put }, settings);
+    await consume(Partition.deliveryOf(this, handler, settings), settings);
+  }
+
+  /** @internal */
+  static deliveryOf<T, Input>(
+    source: Partition<T, Input>,
+    handler: ConsumeHandler<ConsumedRecord<T>, ConsumeContext>,
+    { onUnreadable }: Pick<ConsumeOptions, 'onUnreadable'>,
+  ): DeliveryParts<ConsumedRecord<T>> {
+    return {
+      pool: source.#options.pool,
+      handler,
+      decode: (frame) => source.#arrived(frame, onUnreadable),
+      put: (partition, key, value) =>
+        new Partition(partition, { ...source.#options, codec: bytesCodec }).put(key, value, {
+          consistency: 'QUORUM',
+        }),
+    };
   }
 
   /** Returns the partition's size, replicas and options, or undefined if it does not exist. */

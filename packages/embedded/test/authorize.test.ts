@@ -7,6 +7,7 @@ import type { GrantedAccess, HandlerOptions } from '@mendlog/node';
 import { freePort } from '@mendlog/node/free-ports';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
+import { createClient as createBrowserClient } from '../../browser/dist/index.js';
 import { createNode, type MendlogNode } from '../dist/index.js';
 
 const secret = 'the secret of this node';
@@ -85,6 +86,60 @@ describe.each([
     expect((await upgrade(`${url}/api/scan/audit`, { upgrade: 'h2c' })).status).toBe(401);
     expect(seen).toHaveLength(warned);
   });
+
+  test('authorize: each protocol gets its own form of the refusal', async () => {
+    const url = await mount(node, { authorize: () => undefined });
+    for (const [path, body] of Object.entries({
+      '/api/write': { code: 'UNAUTHORIZED' },
+      '/trpc/records.append': { error: { code: -32001, data: { mendlog: { code: 'UNAUTHORIZED' } } } },
+      '/v1/logs': { message: expect.stringMatching(/^UNAUTHORIZED/) },
+      '/elasticsearch/_bulk': { error: { type: expect.any(String) } },
+    })) {
+      const response = await fetch(url + path, {
+        ...post({}),
+        headers: { 'content-type': 'application/json' },
+      });
+      expect([response.status, await response.json()]).toMatchObject([401, body]);
+    }
+    const audit = createBrowserClient({ url }).partition('audit');
+    await expect(audit.append(1)).rejects.toMatchObject({ code: 'UNAUTHORIZED' });
+    await expect(audit.tail().next()).rejects.toMatchObject({ code: 'UNAUTHORIZED' });
+  });
+
+  test("authorize: a browser's tail retries while the hook throws", async () => {
+    warnings();
+    let calls = 0;
+    const url = await mount(node, {
+      authorize: () => (++calls > 3 ? READER : Promise.reject(new Error('down'))),
+    });
+    const browser = createBrowserClient({ url });
+    onTestFinished(() => browser.close());
+    const tail = browser.partition('audit').tail({ from: 'start', everyMs: 1 });
+    expect((await tail.next()).value).toMatchObject({ value: 'one' });
+  });
+
+  test.each([
+    [{ prefix: undefined }, 1],
+    [{ prefix: '' }, 1],
+    [{}, 0],
+  ])(
+    'authorize: requirePrefix refuses a caller with %o, who otherwise reads all tenants',
+    async (given, warned) => {
+      const seen = warnings();
+      const authorize = () => ({ ...READER, ...given });
+      const lenient = await mount(node, { authorize });
+      for (const _ of [1, 2]) expect(await statusOf(`${lenient}/api/scan/audit`)).toBe(200);
+      expect(seen).toHaveLength(warned);
+      expect(await statusOf(`${await mount(node, { authorize, requirePrefix: true })}/api/scan/audit`)).toBe(
+        401,
+      );
+      const tenant = await mount(node, {
+        authorize: () => ({ prefix: 'au', read: ['*'] }),
+        requirePrefix: true,
+      });
+      expect(await statusOf(`${tenant}/api/scan/dit`)).toBe(200);
+    },
+  );
 
   test('authorize: a caller has exactly the granted permissions, and cannot turn them into a token', async () => {
     const url = await mount(node, { authorize: async () => READER });

@@ -34,6 +34,7 @@ import { differenceOfStores } from './storage/compare-stores.js';
 import { runStorage } from './storage/run-storage.js';
 import { ConsumersWorkload } from './workloads/consumers.js';
 import { ControlsWorkload } from './workloads/controls.js';
+import { GroupsWorkload } from './workloads/groups.js';
 import { HealingHistoryWorkload } from './workloads/healing-history.js';
 import { idempotencyWorkloads } from './workloads/idempotency.js';
 import { MembersWorkload } from './workloads/members.js';
@@ -195,6 +196,7 @@ function workloadsOf(context: WorkloadContext): Workload[] {
     ...(simulation === 'proof' ? [new ProofWorkload(context), new HealingHistoryWorkload(context)] : []),
     ...(simulation === 'rules' ? [rulesWorkload(context)] : []),
     ...(simulation === 'consumers' ? [new ConsumersWorkload(context)] : []),
+    ...(simulation === 'groups' ? [new GroupsWorkload(context)] : []),
     ...(simulation === 'search' ? [1, 2, 3].map((i) => new SearchWorkload(clients + i, context)) : []),
     ...(node.access === 'tokens' ? [new TokensWorkload(context)] : []),
     ...(members === undefined ? [] : [1, 2].map((i) => new MembersWorkload(i, members, context))),

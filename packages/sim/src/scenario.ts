@@ -35,6 +35,7 @@ export const SIMULATIONS = [
   'retries',
   'removals',
   'consumers',
+  'groups',
   'controls',
   'storage',
   'blocks',
@@ -362,6 +363,23 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       epilogue: 'no epilogue',
     };
   },
+
+  /** The limits make idle tails share their polls, and cursors advance their places record by record. */
+  groups: (random) => ({
+    ...SCENARIOS.rollbacks(random),
+    simulation: 'groups',
+    node: { replicationFactor: 3, access: 'open' },
+    limits: { probedTailsMax: 1, deliveredRunsMax: random.of([1, 32]) },
+    callsMax: 1000,
+    clients: 1,
+    thinkMsMax: 400,
+    clientTimeoutMs: 5000,
+    durationMs: 6000,
+    faultKinds: someOf(random, TRANSIENT_FAULTS),
+    faults: random.between(0, 6),
+    latency: undefined,
+    epilogue: 'no epilogue',
+  }),
 
   idempotency(random) {
     const base = random.chance(0.15)

@@ -43,6 +43,13 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     });
   });
 
+  test('simulator: workers share partitions, and a deploy repeats nothing (I29)', async () => {
+    await sweep('groups', 12, (perRun) => {
+      expect(perRun('record consumed')).toBeGreaterThan(40);
+      expect(perRun('deploy')).toBe(1);
+    });
+  });
+
   test('simulator: partition changes are serialized', async () => {
     await sweep('partitions', 200, (perRun) => {
       expect(perRun('catalog change: changed')).toBeGreaterThan(10);

@@ -6,7 +6,8 @@ import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
 import { eventually } from '../../../tests/support/eventually.js';
 import { mirror } from '../src/index.js';
-import { SLOTS } from '../src/mirror/partition-slots.js';
+
+const SLOTS = 16;
 
 test('mirror: survives an outage during which a partition yields its slot without committing', async () => {
   await using cluster = await startCluster({ nodes: 1 });
@@ -36,7 +37,7 @@ test('mirror: survives an outage during which a partition yields its slot withou
     eventually(
       'a failed commit',
       () => errors.join(),
-      (said) => said.includes('written again'),
+      (said) => said.includes('delivered again'),
     ),
   ]);
   await cluster.restart('node1');

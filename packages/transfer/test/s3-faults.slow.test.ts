@@ -107,6 +107,6 @@ test('mirror: a forbidden partition is reported once, and stops the mirror only 
   await eventually('a write', () => written.length, Boolean);
   stop.abort();
   await ended;
-  expect(errors).toEqual([expect.stringContaining('api2 is not mirrored')]);
+  expect(errors).toEqual([expect.stringContaining('api2 is left out')]);
   await expect(mirror(client, 'api2', target)).rejects.toMatchObject({ code: 'FORBIDDEN' });
 });

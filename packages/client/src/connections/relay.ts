@@ -9,14 +9,15 @@ import type { TailCalls } from '@mendlog/transport/tail';
 /** The calls whose response depends on the node that serves them. */
 export interface AddressedCalls extends TailCalls {
   readonly partitions: NodeCalls['partitions']['list'];
+  readonly heads: NodeCalls['relay']['heads'];
 }
 
 const REFRESH_MS = 500;
 /** For how long a response is a reason to choose this relay. */
 const CURRENT_MS = 3000;
 
-export function directCalls({ batches, partitions }: NodeCalls): AddressedCalls {
-  return { tail: batches.tail, tailEnd: batches.tailEnd, partitions: partitions.list };
+export function directCalls({ batches, partitions, relay }: NodeCalls): AddressedCalls {
+  return { tail: batches.tail, tailEnd: batches.tailEnd, partitions: partitions.list, heads: relay.heads };
 }
 
 /** Each socket gets a new one, because a load balancer may lead it to another process. */
@@ -88,6 +89,7 @@ export class Relay {
     return {
       tail: { subscribe: (query, how) => call.relay.tail.subscribe({ ...query, node }, how) },
       tailEnd: { query: (query, how) => call.relay.tailEnd.query({ ...query, node }, how) },
+      heads: { query: (query, how) => call.relay.heads.query({ ...query, node }, how) },
       partitions: { query: (page, how) => call.relay.partitions.query({ ...page, node }, how) },
     };
   }

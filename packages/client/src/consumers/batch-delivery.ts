@@ -1,19 +1,45 @@
 /** Hands batches to the application's handler: decodes them, retries, and sets aside what keeps failing. */
-import { type Backoff, backoffMs, formatVersion, readFrame } from '@mendlog/core';
+
+import { type Backoff, backoffMs, formatVersion, frameVersion, MendlogError, readFrame } from '@mendlog/core';
 import { deadLetterKey } from '@mendlog/core/logs';
+import { LinkedAbort } from '@mendlog/transport/abort-signals';
+import type { Timer } from '@mendlog/transport/runtime';
 import type { NodePool } from '../connections/node-pool.js';
 import type { ConsumeSettings } from './consume-options.js';
 import { expectTransient } from './consumer-lease.js';
 
-/**
- * Handles one batch of records, and may return a promise. `signal` aborts when the consumer stops or another
- * process has taken over.
- */
-export type ConsumeHandler<Item> = (records: Item[], context: { readonly signal: AbortSignal }) => unknown;
+/** The second argument of a consumer's handler. */
+export interface ConsumeContext {
+  /** Aborts when the consumer stops, another process has taken over, the records are dropped or the time is up. */
+  readonly signal: AbortSignal;
+  /** The partition of the records. */
+  readonly partition: string;
+  /**
+   * Says that this record and those before it in the batch are done. A retry leaves them out, and they are committed
+   * within a second. Throws BAD_REQUEST for a record of another batch.
+   */
+  readonly markHandled: (record: { readonly version: string }) => void;
+}
+
+/** Handles one batch of records, and may return a promise. Give `ConsumeContext` as the second type to use all of it. */
+export type ConsumeHandler<Item, Context = Pick<ConsumeContext, 'signal'>> = (
+  records: Item[],
+  context: Context,
+) => unknown;
+
+/** A batch, with the term in which it is delivered. */
+export interface PendingBatch {
+  readonly frames: readonly Uint8Array[];
+  readonly signal: AbortSignal;
+  /** Called with the number of leading frames that are done, whenever it grows. */
+  readonly onProgress: (done: number) => void;
+  /** Aborts the signal if the term is over or the records are dropped. */
+  readonly confirm: () => Promise<void>;
+}
 
 export interface DeliveryParts<Item> {
   readonly pool: NodePool;
-  readonly handler: ConsumeHandler<Item>;
+  readonly handler: ConsumeHandler<Item, ConsumeContext>;
   /** Returns undefined for a record to skip. Throws MALFORMED. */
   readonly decode: (frame: Uint8Array) => Item | undefined;
   readonly put: (partition: string, key: string, value: Uint8Array) => Promise<unknown>;
@@ -21,85 +47,190 @@ export interface DeliveryParts<Item> {
 
 const BACKOFF: Backoff = { firstMs: 100, maxMs: 30_000 };
 
-export class BatchDelivery<Item> {
+/** A record that awaits the handler. */
+interface Waiting<Item> {
+  /** Its place in the batch. */
+  readonly index: number;
+  readonly frame: Uint8Array;
+  /** Undefined once a handler has had it, and so may have changed it. */
+  record: Item | undefined;
+}
+
+/** The failed attempts at the records from a version on. */
+interface Failures {
+  readonly version: string;
+  readonly count: number;
+  readonly retryAtMs: number;
+}
+
+/** One consumer's deliveries in this process. The count of failed attempts outlasts a term. */
+export class BatchDelivery<Item extends { readonly version: string }> {
+  /** Called when a step has ended, at which point the term can end without repeating work. */
+  onIdle = (): void => {};
   readonly #parts: DeliveryParts<Item>;
   readonly #settings: ConsumeSettings;
+  #failures: Failures | undefined;
+  /** The last call of the handler had a single record, and failed. */
+  #hasFailedAlone = false;
+  #busySinceMs: number | undefined;
 
   constructor(parts: DeliveryParts<Item>, settings: ConsumeSettings) {
     this.#parts = parts;
     this.#settings = settings;
   }
 
+  /** When the running step began: a call of the handler, with what follows from its outcome. */
+  get busySinceMs(): number | undefined {
+    return this.#busySinceMs;
+  }
+
+  /** When a failed batch is due again, or 0. */
+  get retryAtMs(): number {
+    return this.#failures?.retryAtMs ?? 0;
+  }
+
   /** Resolves once every record is handled or set aside. Rejects with the signal's reason if it aborts earlier. */
-  async deliver(frames: readonly Uint8Array[], signal: AbortSignal): Promise<void> {
-    const { deadLetter, attemptsMax, onError } = this.#settings;
-    const [records, sources]: [Item[], Uint8Array[]] = [[], []];
-    for (const [i, copy] of copiesOf(frames).entries()) {
-      const frame = frames[i] as Uint8Array;
-      let record: Item | undefined;
+  async deliver(batch: PendingBatch): Promise<void> {
+    const { runtime } = this.#parts.pool;
+    const { attemptsMax } = this.#settings;
+    const left = await this.#decode(batch);
+    if (this.#failures?.version !== left[0]?.record?.version) this.#failures = undefined;
+    while (left.length > 0 && (this.#failures?.count ?? 0) < attemptsMax) {
+      if (this.#failures !== undefined)
+        await runtime.pause(Math.max(0, this.retryAtMs - runtime.now()), batch.signal);
+      await this.#step(batch, () => this.#attempt(batch, left));
+    }
+    if (left.length > 0) await this.#isolate(batch, left);
+    this.#failures = undefined;
+  }
+
+  async #decode(batch: PendingBatch): Promise<Waiting<Item>[]> {
+    const { deadLetter, onError } = this.#settings;
+    const waiting: Waiting<Item>[] = [];
+    for (const [index, copy] of copiesOf(batch.frames).entries()) {
+      const frame = batch.frames[index] as Uint8Array;
       try {
-        record = this.#parts.decode(copy);
+        const record = this.#parts.decode(copy);
+        if (record !== undefined) waiting.push({ index, frame, record });
       } catch (thrown) {
         if (deadLetter === undefined) throw thrown;
         onError(thrown);
-        await this.#setAside(deadLetter, frame, signal);
+        await this.#setAside(deadLetter, frame, batch);
+        if (waiting.length === 0) batch.onProgress(index + 1);
       }
-      if (record === undefined) continue;
-      records.push(record);
-      sources.push(frame);
     }
-    const failure =
-      records.length === 0 ? undefined : await this.#handle({ sources, records }, attemptsMax, signal);
-    if (failure === undefined) return;
-    if (deadLetter === undefined) throw failure.thrown;
-    for (const frame of sources)
-      if (sources.length === 1 || (await this.#handle({ sources: [frame] }, 1, signal)) !== undefined)
-        await this.#setAside(deadLetter, frame, signal);
+    return waiting;
   }
 
-  /** Resolves to the last failure, or to undefined if an attempt has succeeded. `records` serve the first attempt. */
-  async #handle(
-    { sources, records }: { readonly sources: readonly Uint8Array[]; readonly records?: Item[] },
-    attemptsMax: number,
-    signal: AbortSignal,
-  ): Promise<{ readonly thrown: unknown } | undefined> {
-    for (let attempt = 1; ; attempt++) {
+  async #step({ signal }: PendingBatch, work: () => Promise<void>): Promise<void> {
+    signal.throwIfAborted();
+    this.#busySinceMs = this.#parts.pool.runtime.now();
+    await work().finally(() => {
+      this.#busySinceMs = undefined;
+    });
+    this.onIdle();
+  }
+
+  /** Progress starts a new count. Rejects with the handler's error if the consumer has to give up. */
+  async #attempt(batch: PendingBatch, left: Waiting<Item>[]): Promise<void> {
+    const { runtime } = this.#parts.pool;
+    const { attemptsMax, deadLetter } = this.#settings;
+    const thrown = await this.#handle(batch, left);
+    if (left[0] === undefined) return;
+    const version = formatVersion(frameVersion(left[0].frame));
+    const count = this.#failures?.version === version ? this.#failures.count + 1 : 1;
+    if (count >= attemptsMax && deadLetter === undefined) throw thrown;
+    const retryAtMs = count >= attemptsMax ? 0 : runtime.now() + backoffMs(BACKOFF, count, runtime.random());
+    this.#failures = { version, count, retryAtMs };
+  }
+
+  /** Tries each record of a failed batch once on its own, and sets aside those that still fail. */
+  async #isolate(batch: PendingBatch, left: readonly Waiting<Item>[]): Promise<void> {
+    const { attemptsMax: count, deadLetter = '' } = this.#settings;
+    for (const waiting of left) {
+      // If the term ends here, the next one continues with single records.
+      this.#failures = { version: formatVersion(frameVersion(waiting.frame)), count, retryAtMs: 0 };
+      await this.#step(batch, async () => {
+        const single = [waiting];
+        if (!this.#hasFailedAlone) await this.#handle(batch, single);
+        if (single.length > 0) await this.#setAside(deadLetter, waiting.frame, batch);
+        this.#hasFailedAlone = false;
+        batch.onProgress(waiting.index + 1);
+      });
+    }
+  }
+
+  /** Calls the handler, and removes what it has handled from `left`. Reports its error, and resolves to it. */
+  async #handle({ signal, onProgress }: PendingBatch, left: Waiting<Item>[]): Promise<unknown> {
+    const records = left.map(
+      ({ record, frame }) => record ?? (this.#parts.decode(Buffer.from(frame)) as Item),
+    );
+    const versions = records.map(({ version }) => version);
+    for (const waiting of left) waiting.record = undefined;
+    let [done, isOver] = [0, false];
+    const markHandled: ConsumeContext['markHandled'] = (record) => {
+      const at = versions.indexOf(record?.version, done);
+      if (at < 0 && !versions.includes(record?.version))
+        throw new MendlogError('BAD_REQUEST', 'markHandled takes a record of the current batch');
+      if (at < 0 || isOver) return;
+      done = at + 1;
+      onProgress((left[at] as Waiting<Item>).index + 1);
+    };
+    try {
+      await this.#callInTime(records, { signal, partition: this.#settings.partition, markHandled });
+      done = left.length;
+      return undefined;
+    } catch (thrown) {
       signal.throwIfAborted();
-      try {
-        await this.#parts.handler((attempt === 1 && records) || this.#decoded(sources), { signal });
-        return undefined;
-      } catch (thrown) {
-        signal.throwIfAborted();
-        this.#settings.onError(thrown);
-        if (attempt >= attemptsMax) return { thrown };
-      }
-      await this.#backOff(attempt, signal);
+      this.#settings.onError(thrown);
+      return thrown;
+    } finally {
+      isOver = true;
+      this.#hasFailedAlone = left.length === 1 && done === 0;
+      left.splice(0, done);
     }
   }
 
-  #decoded(frames: readonly Uint8Array[]): Item[] {
-    return copiesOf(frames).flatMap((copy) => this.#parts.decode(copy) ?? []);
+  /** A handler whose time is up is abandoned, since it may never return. */
+  async #callInTime(records: Item[], context: ConsumeContext): Promise<unknown> {
+    const { handler, pool } = this.#parts;
+    const { handlerTimeoutMs } = this.#settings;
+    if (handlerTimeoutMs === undefined) return await handler(records, context);
+    using attempt = new LinkedAbort(context.signal);
+    let timer: Timer | undefined;
+    const expired = new Promise<never>((_, reject) => {
+      timer = pool.runtime.setTimeout(() => {
+        const error = new MendlogError(
+          'REQUEST_TIMEOUT',
+          `the handler took longer than ${handlerTimeoutMs} ms`,
+        );
+        reject(error);
+        attempt.abort(error);
+      }, handlerTimeoutMs);
+    });
+    try {
+      return await Promise.race([expired, handler(records, { ...context, signal: attempt.signal })]);
+    } finally {
+      pool.runtime.clearTimeout(timer);
+    }
   }
 
-  async #setAside(deadLetter: string, frame: Uint8Array, signal: AbortSignal): Promise<void> {
+  async #setAside(deadLetter: string, frame: Uint8Array, { signal, confirm }: PendingBatch): Promise<void> {
+    const { pool, put } = this.#parts;
     const { version, key, value } = readFrame(frame);
     const name = deadLetterKey(this.#settings, { version: formatVersion(version), key });
     for (let attempt = 1; ; attempt++) {
+      await confirm();
       signal.throwIfAborted();
       try {
-        await this.#parts.put(deadLetter, name, value);
+        await put(deadLetter, name, value);
         return;
       } catch (thrown) {
-        expectTransient(this.#parts.pool, thrown);
+        expectTransient(pool, thrown);
         this.#settings.onError(thrown);
       }
-      await this.#backOff(attempt, signal);
+      await pool.runtime.pause(backoffMs(BACKOFF, attempt, pool.runtime.random()), signal);
     }
-  }
-
-  #backOff(failures: number, signal: AbortSignal): Promise<void> {
-    const { runtime } = this.#parts.pool;
-    return runtime.pause(backoffMs(BACKOFF, failures, runtime.random()), signal);
   }
 }
 

@@ -1,23 +1,21 @@
 /** Cuts a tail into batches. It reads nothing ahead of the batch that was asked for, so a cursor covers no more. */
-import { frameCounter } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Tail, TailCursor, TailedFrame } from '@mendlog/transport/tail';
 import type { ConsumeSettings } from './consume-options.js';
 
 export interface Batch {
   /** Empty if nothing has arrived for a while. */
-  readonly frames: readonly Uint8Array[];
+  readonly records: readonly TailedFrame[];
   /** Resumes after this batch. Undefined while the tail has no place. */
   readonly cursor: TailCursor | undefined;
-  readonly highestCounter: number;
-  readonly hasUsedLowWater: boolean;
   /** It is the first batch to end after `flush()`. */
   readonly isFlushed: boolean;
 }
 
 type Limits = Pick<ConsumeSettings, 'batchRecordsMax' | 'batchBytesMax' | 'batchWaitMs'>;
 
-const IDLE_MS = 1000;
+/** The shortest wait for an empty batch. It is just below the interval at which an idle tail compares its replicas. */
+const IDLE_MS = 900;
 
 export class BatchReader {
   readonly #runtime: Runtime;
@@ -27,6 +25,7 @@ export class BatchReader {
   #page: Iterator<TailedFrame> | undefined;
   #isFetching = false;
   #isFlushing = false;
+  #emptySinceMs: number | undefined;
   #failure: { readonly thrown: unknown } | undefined;
   #wake = (): void => {};
 
@@ -41,13 +40,14 @@ export class BatchReader {
   /** Rejects with the tail's error. */
   async next(): Promise<Batch> {
     const { batchRecordsMax, batchBytesMax, batchWaitMs } = this.#limits;
-    const frames: Uint8Array[] = [];
-    let [bytes, highestCounter] = [0, 0];
-    let untilMs = this.#runtime.now() + IDLE_MS;
+    const records: TailedFrame[] = [];
+    let bytes = 0;
+    let untilMs = Number.POSITIVE_INFINITY;
+    this.#emptySinceMs = this.#runtime.now();
     const endAt = (cursor: TailCursor | undefined): Batch => {
       const isFlushed = this.#isFlushing;
       this.#isFlushing = false;
-      return { frames, cursor, highestCounter, hasUsedLowWater: this.#tail.hasUsedLowWater, isFlushed };
+      return { records, cursor, isFlushed };
     };
     while (this.#page !== undefined || (!this.#isFlushing && (await this.#fetch(untilMs)))) {
       const next = this.#page?.next();
@@ -56,11 +56,11 @@ export class BatchReader {
         continue;
       }
       const { frame, cursor } = next.value;
-      if (frames.length === 0) untilMs = this.#runtime.now() + batchWaitMs;
-      frames.push(frame);
+      if (records.length === 0) untilMs = this.#runtime.now() + batchWaitMs;
+      this.#emptySinceMs = undefined;
+      records.push(next.value);
       bytes += frame.length;
-      highestCounter = Math.max(highestCounter, frameCounter(frame));
-      if (frames.length >= batchRecordsMax || bytes >= batchBytesMax) return endAt(cursor);
+      if (records.length >= batchRecordsMax || bytes >= batchBytesMax) return endAt(cursor);
     }
     return endAt(this.#tail.cursor);
   }
@@ -69,6 +69,11 @@ export class BatchReader {
   flush(): void {
     this.#isFlushing = true;
     this.#wake();
+  }
+
+  /** Ends a batch that has been empty for a while, so that its cursor can be committed. */
+  endIfIdle(): void {
+    if (this.#emptySinceMs !== undefined && this.#runtime.now() - this.#emptySinceMs >= IDLE_MS) this.#wake();
   }
 
   /** Call it after the tail's signal has aborted. */
@@ -82,8 +87,9 @@ export class BatchReader {
     if (this.#failure === undefined) {
       const waitMs = untilMs - this.#runtime.now();
       await new Promise<void>((resolve) => {
-        const timer = waitMs > 0 ? this.#runtime.setTimeout(resolve, waitMs) : undefined;
-        if (timer === undefined) this.#runtime.setImmediate(resolve);
+        const timer =
+          waitMs > 0 && Number.isFinite(waitMs) ? this.#runtime.setTimeout(resolve, waitMs) : undefined;
+        if (waitMs <= 0) this.#runtime.setImmediate(resolve);
         this.#wake = () => {
           this.#runtime.clearTimeout(timer);
           resolve();

@@ -5,7 +5,7 @@ import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, checkDeadLetter } from '@mend
 import { checkSignal } from '@mendlog/transport/abort-signals';
 import type { LostRecord, TailGap } from '@mendlog/transport/tail';
 import { timeOf } from '../call-options.js';
-import { checkNames, namesOf } from '../option-names.js';
+import { namesOf } from '../option-names.js';
 
 /** The options of `partition.consume()`. */
 export interface ConsumeOptions {
@@ -29,6 +29,8 @@ export interface ConsumeOptions {
    * there unchanged, under the key `PARTITION/CONSUMER/VERSION`, followed by `/KEY` if it has one.
    */
   readonly deadLetter?: string | undefined;
+  /** How long a call of the handler may take, up to a day. Then its signal aborts, and the attempt has failed. */
+  readonly handlerTimeoutMs?: number | undefined;
   /** How long this process may be silent or blocked before a standby takes over, up to an hour. At least 3,000, the default. */
   readonly leaseMs?: number | undefined;
   /** Called with each error that the consumer retries or sets aside. By default, Node.js prints a warning. */
@@ -59,7 +61,7 @@ export interface ConsumeSettings extends ConsumeOptions {
   readonly onError: (error: unknown) => void;
 }
 
-const OPTION_NAMES = namesOf<ConsumeOptions>({
+export const CONSUME_OPTION_NAMES = namesOf<ConsumeOptions>({
   signal: true,
   from: true,
   batchRecordsMax: true,
@@ -67,6 +69,7 @@ const OPTION_NAMES = namesOf<ConsumeOptions>({
   batchWaitMs: true,
   attemptsMax: true,
   deadLetter: true,
+  handlerTimeoutMs: true,
   leaseMs: true,
   onError: true,
   onGap: true,
@@ -85,7 +88,6 @@ export function consumeSettings(
   consumer: string,
   options: ConsumeOptions,
 ): ConsumeSettings {
-  checkNames('consume', options, OPTION_NAMES);
   const { deadLetter, signal, from = 'start' } = options;
   checkSignal(signal);
   if (deadLetter !== undefined) checkDeadLetter(deadLetter);
@@ -103,6 +105,8 @@ export function consumeSettings(
   checkRange('batchBytesMax', batchBytesMax, [1, 256 * MIB]);
   checkRange('batchWaitMs', batchWaitMs, [0, DAY_MS]);
   checkRange('attemptsMax', attemptsMax, [1, Number.POSITIVE_INFINITY]);
+  if (options.handlerTimeoutMs !== undefined)
+    checkRange('handlerTimeoutMs', options.handlerTimeoutMs, [1, DAY_MS]);
   if (options.leaseMs !== undefined)
     checkRange('leaseMs', options.leaseMs, [CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX]);
   return {
@@ -118,11 +122,7 @@ export function consumeSettings(
   };
 }
 
-function checkRange(
-  name: keyof ConsumeOptions,
-  value: number,
-  [least, most]: readonly [number, number],
-): void {
+export function checkRange(name: string, value: number, [least, most]: readonly [number, number]): void {
   if (typeof value === 'number' && value >= least && value <= most) return;
   throw new MendlogError(
     'BAD_REQUEST',

@@ -6,8 +6,9 @@
  * Every committed cursor covers only records that some process has handled. So it does not matter whose commit
  * is the last: an overlap repeats records, and skips none.
  */
+import { frameCounter } from '@mendlog/core';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
-import type { TailCursor } from '@mendlog/transport/tail';
+import type { Tail, TailCursor, TailedFrame } from '@mendlog/transport/tail';
 import type { NodePool } from '../connections/node-pool.js';
 import { openTail } from '../reads/tail-options.js';
 import { BatchDelivery, type DeliveryParts } from './batch-delivery.js';
@@ -15,7 +16,8 @@ import { BatchReader } from './batch-reader.js';
 import type { ConsumeSettings } from './consume-options.js';
 import { type AcquiredTerm, ConsumerLease, type Progress } from './consumer-lease.js';
 
-const RENEW_MS = 1000;
+/** How long a replica that still serves dropped records gets to remove them. */
+const DROP_WAIT_MS = 250;
 /** After records, the cursor's places in the other replicas take a moment to follow. */
 const FOLLOW_UP_MS = 3000;
 /** An idle cursor moves with the writes to other partitions, including its own commits. */
@@ -23,45 +25,57 @@ const IDLE_COMMIT_MS = 60_000;
 /** The node sends half a batch ahead, and at least two pages. */
 const WINDOW_BYTES_MIN = 256 * 1024;
 
-interface Running {
+/** What the terms of one consumer in this process share. */
+export interface Running {
   readonly pool: NodePool;
   readonly settings: ConsumeSettings;
   readonly lease: ConsumerLease;
-  readonly deliver: (frames: readonly Uint8Array[], signal: AbortSignal) => Promise<void>;
+  readonly delivery: Pick<BatchDelivery<never>, 'deliver'>;
 }
 
-export async function consume<Item>(parts: DeliveryParts<Item>, settings: ConsumeSettings): Promise<void> {
+export async function consume<Item extends { readonly version: string }>(
+  parts: DeliveryParts<Item>,
+  settings: ConsumeSettings,
+): Promise<void> {
   const { pool } = parts;
   const lease = new ConsumerLease(pool, settings);
   const delivery = new BatchDelivery(parts, settings);
-  const deliver: Running['deliver'] = (frames, signal) => delivery.deliver(frames, signal);
   for (;;) {
     const term = await lease.acquire(settings.signal);
     if (term === undefined) return;
-    await new ActiveConsumer({ pool, settings, lease, deliver }, term).run();
+    await new ActiveConsumer({ pool, settings, lease, delivery }, term).run();
   }
 }
 
-class ActiveConsumer {
+/** One term of a consumer. */
+export class ActiveConsumer {
   readonly #running: Running;
   readonly #term: AcquiredTerm;
-  /** Aborts when the consumer stops, the term is over, or a renewal has failed for good. */
+  /** Aborts when the consumer stops, the term is over, its batch is dropped, or a renewal has failed for good. */
   readonly #ended: LinkedAbort;
+  readonly #tail: Tail;
+  readonly #batches: BatchReader;
+  #position: number;
+  #committed: TailCursor | undefined;
   #uncommitted: Progress | undefined;
+  /** Handled records are uncommitted, and not only the moves of an idle cursor. */
+  #hasHandled = false;
+  /** Renewals run in turn, so that an older cursor cannot replace a newer one. */
+  #renewing: Promise<unknown> = Promise.resolve();
+  /** The lowest counter of the batch that is being delivered. */
+  #lowestPending = Number.POSITIVE_INFINITY;
   #failure: { readonly thrown: unknown } | undefined;
 
   constructor(running: Running, term: AcquiredTerm) {
+    const { pool, settings, lease } = running;
+    const { partition, onGap, onLost, onCaughtUp } = settings;
+    const { cursor: from = 'start', startsAfter, sinceMs, hasWaited, ignoresLowWater } = term;
     this.#running = running;
     this.#term = term;
-    this.#ended = new LinkedAbort(running.settings.signal);
-  }
-
-  async run(): Promise<void> {
-    const { pool, settings, lease } = this.#running;
-    const { partition, onGap, onLost, onActive, onCaughtUp } = settings;
-    using ended = this.#ended;
-    const { cursor: from = 'start', startsAfter, sinceMs, hasWaited, ignoresLowWater } = this.#term;
-    const tail = openTail(partition, pool, {
+    this.#position = term.position;
+    this.#committed = term.cursor;
+    this.#ended = new LinkedAbort(settings.signal);
+    this.#tail = openTail(partition, pool, {
       from,
       startsAfter,
       sinceMs,
@@ -71,21 +85,43 @@ class ActiveConsumer {
       onLost,
       onBlocked: settings.onError,
       onOutage: (error) => lease.isFailing || settings.onError(error),
-      onCaughtUp: onCaughtUp && ((): void => batches.flush()),
+      onCaughtUp: onCaughtUp && ((): void => this.#batches.flush()),
+      onCompared: () => this.#batches.endIfIdle(),
       windowBytes: Math.max(WINDOW_BYTES_MIN, settings.batchBytesMax / 2),
-      signal: ended.signal,
+      signal: this.#ended.signal,
       patienceMs: Number.POSITIVE_INFINITY,
     });
-    const batches = new BatchReader(pool.runtime, tail, settings);
-    await Promise.all([
-      this.#untilEnded(() => this.#handleAll(batches)),
-      this.#untilEnded(() => this.#renewAll()),
-    ]);
-    await batches.close();
-    const releasing = lease.release(this.#term, this.#uncommitted).finally(() => onActive?.(false));
+    this.#batches = new BatchReader(pool.runtime, this.#tail, settings);
+  }
+
+  async run(): Promise<void> {
+    const { settings, lease } = this.#running;
+    using _ended = this.#ended;
+    // The lease outlasts a stop for as long as the handler runs, or a standby would repeat its batch.
+    const finished = new AbortController();
+    const keeping = this.#untilEnded(() => this.#keepLease(finished.signal));
+    await this.#untilEnded(() => this.#handleAll());
+    await this.#batches.close();
+    const last = this.#uncommitted?.cursor ?? this.#committed;
+    const aligned = last && (await this.#tail.aligned(last));
+    finished.abort();
+    await keeping;
+    if (aligned !== undefined && aligned !== last) this.#reach(aligned);
+    const releasing = lease
+      .release(this.#term, this.#uncommitted, this.#hasHandled)
+      .finally(() => settings.onActive?.(false));
     if (this.#failure === undefined) return await releasing;
     await Promise.allSettled([releasing]);
     throw this.#failure.thrown;
+  }
+
+  /** The term ended with an error of its own, and not only with a failed release. */
+  get hasFailed(): boolean {
+    return this.#failure !== undefined;
+  }
+
+  get #isDropped(): boolean {
+    return this.#lowestPending <= this.#running.lease.droppedTo;
   }
 
   async #untilEnded(work: () => Promise<void>): Promise<void> {
@@ -97,38 +133,75 @@ class ActiveConsumer {
     this.#ended.abort();
   }
 
-  async #handleAll(batches: BatchReader): Promise<void> {
-    const { pool, settings, lease, deliver } = this.#running;
+  async #handleAll(): Promise<void> {
+    const { pool, settings } = this.#running;
     const { signal } = this.#ended;
-    let { position, cursor: committed } = this.#term;
     let [handledMs, committedMs] = [Number.NEGATIVE_INFINITY, pool.runtime.now()];
     settings.onActive?.(true);
     while (!signal.aborted) {
-      const { frames, cursor, highestCounter, hasUsedLowWater, isFlushed } = await batches.next();
-      if (frames.length > 0) {
+      const { records, cursor, isFlushed } = await this.#batches.next();
+      if (records.length > 0) {
+        for (const { frame } of records)
+          this.#lowestPending = Math.min(this.#lowestPending, frameCounter(frame));
+        if (this.#isDropped) return await pool.runtime.pause(DROP_WAIT_MS, signal);
         // @mutation commit-before-handler
-        await deliver(frames, signal);
+        await this.#deliver(records);
+        this.#lowestPending = Number.POSITIVE_INFINITY;
         handledMs = pool.runtime.now();
       }
-      // A restored cluster may be using counters again.
-      if (cursor !== undefined && (cursor.seenTo ?? 0) < (committed?.seenTo ?? 0)) position = 0;
-      position = Math.max(position, highestCounter, cursor?.seenTo ?? 0);
+      if (cursor === undefined) continue;
+      this.#reach(cursor);
       const nowMs = pool.runtime.now();
       const isDue = isFlushed || nowMs - handledMs < FOLLOW_UP_MS || nowMs - committedMs >= IDLE_COMMIT_MS;
-      if (cursor === undefined || !(isDue || outlineOf(cursor) !== outlineOf(committed))) continue;
-      this.#uncommitted = { cursor, position, hasUsedLowWater };
-      if (!(await lease.renew(this.#term, this.#uncommitted, signal))) return;
-      this.#uncommitted = undefined;
-      [committed, committedMs] = [cursor, nowMs];
+      if (!isDue && outlineOf(cursor) === outlineOf(this.#committed)) continue;
+      if (!(await this.#renew())) return;
+      committedMs = nowMs;
       if (isFlushed) settings.onCaughtUp?.();
     }
   }
 
-  async #renewAll(): Promise<void> {
-    const { pool, lease } = this.#running;
-    const { signal } = this.#ended;
-    do await pool.runtime.pause(RENEW_MS, signal);
-    while (!signal.aborted && (await lease.renew(this.#term, undefined, signal)));
+  async #deliver(records: readonly TailedFrame[]): Promise<void> {
+    const frames = records.map(({ frame }) => frame);
+    let handled = 0;
+    const onProgress = (done: number): void => {
+      let highest = 0;
+      for (; handled < done; handled++)
+        highest = Math.max(highest, frameCounter(frames[handled] as Uint8Array));
+      this.#reach((records[done - 1] as TailedFrame).cursor, highest);
+      this.#hasHandled = true;
+    };
+    const confirm = async (): Promise<void> => {
+      if (!(await this.#renew())) this.#ended.abort();
+    };
+    await this.#running.delivery.deliver({ frames, signal: this.#ended.signal, onProgress, confirm });
+    onProgress(frames.length);
+  }
+
+  /** Notes that everything up to the cursor is handled. */
+  #reach(cursor: TailCursor, highestCounter = 0): void {
+    const { seenTo = 0 } = cursor;
+    // A restored cluster may be using counters again.
+    if (seenTo < ((this.#uncommitted?.cursor ?? this.#committed)?.seenTo ?? 0)) this.#position = 0;
+    this.#position = Math.max(this.#position, highestCounter, seenTo);
+    this.#uncommitted = { cursor, position: this.#position, hasUsedLowWater: this.#tail.hasUsedLowWater };
+  }
+
+  /** Renews the lease and commits. Resolves to whether the term continues. */
+  #renew(): Promise<boolean> {
+    const renewing = this.#renewing.then(async () => {
+      const progress = this.#uncommitted;
+      if (!(await this.#running.lease.renew(this.#term, progress, this.#ended.signal))) return false;
+      this.#committed = progress?.cursor ?? this.#committed;
+      if (this.#uncommitted === progress) [this.#uncommitted, this.#hasHandled] = [undefined, false];
+      return !this.#isDropped;
+    });
+    this.#renewing = renewing;
+    return renewing;
+  }
+
+  async #keepLease(signal: AbortSignal): Promise<void> {
+    do await this.#running.lease.keep(this.#term, () => this.#hasHandled || this.#isDropped, signal);
+    while (!signal.aborted && (await this.#renew()));
   }
 }
 

@@ -1,10 +1,9 @@
 /** A process's claim to a consumer: acquires and renews the lease, and commits cursors under it. */
 import { type Backoff, backoffMs, type ErrorCode, toMendlogError } from '@mendlog/core';
-import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
-import { untilSilent } from '@mendlog/transport/abort-signals';
 import type { TailCursor } from '@mendlog/transport/tail';
 import type { NodePool } from '../connections/node-pool.js';
 import type { ConsumeSettings } from './consume-options.js';
+import { callLeases, leasePollsOf } from './lease-polls.js';
 
 export interface Progress {
   readonly cursor: TailCursor;
@@ -32,12 +31,11 @@ export interface AcquiredTerm extends Term {
 interface Renewal {
   readonly generation?: string;
   readonly commit?: Progress | undefined;
-  readonly sinceMs?: number;
+  readonly sinceMs?: number | undefined;
+  readonly unlessSeenTo?: number | undefined;
   readonly release?: boolean;
 }
 
-const STANDBY_POLL_MS = 500;
-const CALL_TIMEOUT_MS = 5000;
 const BACKOFF: Backoff = { firstMs: 50, maxMs: 1000 };
 /** The attempts that a consumer which is stopping makes to commit. */
 const LAST_ATTEMPTS_MAX = 3;
@@ -54,6 +52,7 @@ export class ConsumerLease {
   readonly #settings: ConsumeSettings;
   readonly #owner: string;
   #isFailing = false;
+  #droppedTo = 0;
 
   constructor(pool: NodePool, settings: ConsumeSettings) {
     this.#pool = pool;
@@ -66,16 +65,51 @@ export class ConsumerLease {
     return this.#isFailing;
   }
 
+  /** The counter up to which a drop had removed the partition's records, at the last renewal. */
+  get droppedTo(): number {
+    return this.#droppedTo;
+  }
+
   /** Waits until no other process is active. Resolves to undefined if the signal aborts first. */
   async acquire(signal: AbortSignal | undefined): Promise<AcquiredTerm | undefined> {
-    const { sinceMs } = this.#settings;
-    const start = sinceMs === undefined ? {} : { sinceMs };
+    const { partition, consumer } = this.#settings;
     for (let hasWaited = false; signal?.aborted !== true; hasWaited = true) {
-      const term = await this.#send(start).catch((thrown: unknown) => this.#failed(thrown));
+      const term = await this.tryAcquire().catch((thrown: unknown) => this.#failed(thrown));
       if (term !== undefined) return { ...term, hasWaited };
-      await this.#pool.runtime.pause(STANDBY_POLL_MS, signal);
+      await leasePollsOf(this.#pool).wanted.wait(
+        {
+          lease: [partition, consumer],
+          // An attempt that failed may have made this process the owner.
+          onState: ([isFree] = [true, 0]) => isFree || this.#isFailing,
+          onError: (thrown) => this.#failed(thrown),
+        },
+        signal,
+      );
     }
     return undefined;
+  }
+
+  /** Resolves to undefined if another process is active, or the consumer lacks nothing up to `unlessSeenTo`. */
+  tryAcquire(unlessSeenTo?: number): Promise<Term | undefined> {
+    return this.#send({ sinceMs: this.#settings.sinceMs, unlessSeenTo });
+  }
+
+  /** Renews the lease with the client's others, until it needs `renew()`, `isDue()` holds or the signal aborts. */
+  keep({ generation }: Term, isDue: () => boolean, signal: AbortSignal): Promise<void> {
+    const { partition, consumer } = this.#settings;
+    return leasePollsOf(this.#pool).held.wait(
+      {
+        lease: [partition, consumer, this.#owner, generation],
+        onState: (droppedTo) => {
+          if (typeof droppedTo !== 'number') return true;
+          this.#isFailing = false;
+          this.#droppedTo = droppedTo;
+          return isDue();
+        },
+        onError: (thrown) => this.#failed(thrown),
+      },
+      signal,
+    );
   }
 
   /** Resolves to false if the term is over. Retries until the signal aborts. */
@@ -92,33 +126,27 @@ export class ConsumerLease {
     }
   }
 
-  /** Ends the term. Rejects if progress remains uncommitted; otherwise the lease just expires. */
-  async release({ generation }: Term, commit: Progress | undefined): Promise<void> {
+  /** Ends the term. If that fails, the lease expires, and it rejects only if handled records remain uncommitted. */
+  async release({ generation }: Term, commit: Progress | undefined, hasHandled: boolean): Promise<void> {
     const { runtime } = this.#pool;
     for (let failures = 1; ; failures++) {
       try {
         await this.#send({ generation, commit, release: true });
         return;
       } catch (thrown) {
-        if (commit === undefined) return;
+        if (!hasHandled) return;
         if (failures >= LAST_ATTEMPTS_MAX) throw thrown;
         await runtime.pause(backoffMs(BACKOFF, failures, runtime.random()));
       }
     }
   }
 
-  /** Repeating a renewal is harmless. */
   async #send(renewal: Renewal): Promise<Term | undefined> {
     const { partition, consumer, leaseMs } = this.#settings;
     const input = { partitionId: partition, name: consumer, owner: this.#owner, leaseMs, ...renewal };
-    const { lease } = await this.#pool.read(CONSUMERS_PARTITION, (connection) =>
-      untilSilent(
-        this.#pool.runtime,
-        () => connection.isResponsive,
-        (signal) => connection.call.leases.renew.mutate(input, { timeoutMs: CALL_TIMEOUT_MS, signal }),
-      ),
-    );
+    const { lease } = await callLeases(this.#pool, ({ renew }, how) => renew.mutate(input, how));
     this.#isFailing = false;
+    this.#droppedTo = lease?.droppedTo ?? 0;
     return lease && { ...lease, cursor: lease.cursor && { ...lease.cursor, partition } };
   }
 

@@ -1,4 +1,5 @@
 /** The client's connections as the nodes of a tail. A cursor names replicas, so it is valid on every route. */
+
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import {
   isTransient,
@@ -12,6 +13,7 @@ import {
 } from '@mendlog/transport/tail';
 import type { NodePool, PoolNode } from '../connections/node-pool.js';
 import { leadsTo, type NodeRoute, routeTo, tryRoutes } from '../connections/node-routes.js';
+import { idleTailsOf } from './idle-tails.js';
 
 export function tailNodesOf(pool: NodePool, partition: string, windowBytes: number | undefined): TailNodes {
   const current = (): RoutedNode[] =>
@@ -20,6 +22,7 @@ export function tailNodesOf(pool: NodePool, partition: string, windowBytes: numb
   let all = current();
   return {
     runtime: pool.runtime,
+    watch: idleTailsOf(pool),
     get all() {
       if (pool.layout !== layout && pool.layout !== undefined) [layout, all] = [pool.layout, current()];
       return all;

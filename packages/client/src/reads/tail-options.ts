@@ -93,7 +93,10 @@ export function openTail(
     ...options
   }: Omit<TailOptions, 'from'> &
     TailStart &
-    Pick<TailSettings, 'hasWaited' | 'ignoresLowWater' | 'onCaughtUp' | 'onBlocked' | 'onOutage'> & {
+    Pick<
+      TailSettings,
+      'hasWaited' | 'ignoresLowWater' | 'onCaughtUp' | 'onCompared' | 'onBlocked' | 'onOutage'
+    > & {
       readonly windowBytes?: number;
     },
 ): Tail {

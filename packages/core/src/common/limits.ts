@@ -100,6 +100,10 @@ export const LIMITS = {
   jsonSubscriptionsMax: 512,
   /** Tails that one process relays from other nodes at once. */
   relayedTailsMax: 512,
+  /** Idle tails of one client that poll their replicas in each second. The others share one request. */
+  probedTailsMax: 4,
+  /** Runs of delivered versions in a tail's cursor. */
+  deliveredRunsMax: 32,
   /** Trimmed append keys remembered per partition, to deduplicate retries. */
   trimmedAppendsMax: 65_536,
   /** Trimmed retries remembered per partition, so earlier attempts on a down replica stay superseded. */

@@ -57,6 +57,7 @@ export function completeStore(store: Store): CompleteStore {
       if (store.listKeys !== undefined) return store.listKeys(partition, range);
       throw new MendlogError('BAD_REQUEST', 'the storage engine cannot list keys: it lacks listKeys()');
     },
+    placeOf: (...args) => store.placeOf?.(...args),
     scanRange: (...args) => store.scanRange?.(...args),
     compressedRanges: (...args) => store.compressedRanges?.(...args) ?? [],
     compressedWithin: (...args) => store.compressedWithin?.(...args) ?? [],

@@ -383,6 +383,11 @@ export interface Store {
    * this method, a tail reads past the records of all other partitions.
    */
   arrivalsOf?(partition: string, range: VersionRange): RecordArrivals;
+  /**
+   * The cursor just after a stored record. Without this method, a tail that fails over in a backlog of overwritten
+   * keys may repeat that backlog.
+   */
+  placeOf?(partition: string, version: Version): ArrivalCursor | undefined;
   /** A cursor after the last flushed record. */
   arrivalEnd(): ArrivalCursor;
   /**

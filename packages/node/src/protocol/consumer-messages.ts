@@ -1,6 +1,7 @@
 /** What consumers and nodes send each other. */
+import { LIMITS } from '@mendlog/core';
 import { z } from 'zod';
-import { Counter, NodeId } from './schemas.js';
+import { Counter, NodeId, VersionShape } from './schemas.js';
 
 export const ArrivalShape = z.object({
   storeId: z.string().min(1).max(100),
@@ -19,7 +20,19 @@ export const TailCursorShape = Place.extend({
   trimmedTo: Counter.optional(),
   purgedTo: Counter.optional(),
   others: z.array(Place).max(PLACES_MAX).readonly(),
+  delivered: z
+    .array(z.object({ origin: VersionShape.shape.origin, from: Counter, to: Counter }))
+    .max(LIMITS.deliveredRunsMax)
+    .readonly()
+    .optional(),
 });
+
+/** A lease that its owner renews. */
+export type HeldLease = readonly [partition: string, name: string, owner: string, generation: string];
+/** A lease that a process would acquire. */
+export type WantedLease = readonly [partition: string, name: string];
+/** Whether a lease can be acquired, and the counter up to which its consumer is known to lack nothing. */
+export type LeaseState = readonly [isFree: boolean, seenTo: number];
 
 export interface ConsumerState {
   readonly partitionId: string;

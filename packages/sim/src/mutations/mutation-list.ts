@@ -570,9 +570,23 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'commit-before-handler',
     breaks: 'a consumer that stops commits the batch that it has not handled',
-    change: { statement: 'this.#uncommitted = cursor && { cursor, position }; $&' },
+    change: { statement: 'this.#reach(cursor); $&' },
     simulation: 'consumers',
     invariants: ['I21'],
+  },
+  {
+    name: 'delivered-runs-ignored',
+    breaks: 'a consumer repeats its backlog at another replica',
+    change: { condition: 'false' },
+    simulation: 'groups',
+    invariants: ['I29'],
+  },
+  {
+    name: 'concurrency-ignored',
+    breaks: 'a worker runs all partitions at once',
+    change: { condition: 'false' },
+    simulation: 'groups',
+    invariants: ['I29'],
   },
   {
     name: 'purge-ignores-consumer',

@@ -118,7 +118,10 @@ export function hasCurrentMajority(ends: Iterable<TailEnd>, replicas: number): b
   return [...ends].filter(({ status }) => status?.isCurrent).length >= majorityOf(replicas);
 }
 
-function hasReached(place: ArrivalCursor | undefined, { storeId, arrival, ordinal }: ArrivalCursor): boolean {
+export function hasReached(
+  place: ArrivalCursor | undefined,
+  { storeId, arrival, ordinal }: ArrivalCursor,
+): boolean {
   if (place?.storeId !== storeId) return false;
   return place.arrival > arrival || (place.arrival === arrival && place.ordinal >= ordinal);
 }

@@ -4,10 +4,12 @@
  * It has a place in each store that it knows: every record that the store held up to there was delivered or
  * predates the tail. For any other store it has a low-water mark: every acknowledged record with a counter and
  * a timestamp at or below it was delivered or predates the tail. The timestamp is needed because a restored
- * cluster uses its counters again.
+ * cluster uses its counters again. Beyond those, it skips the versions that it remembers (delivered-runs.ts).
  */
-import { type ArrivalCursor, MendlogError } from '@mendlog/core';
+
+import { type ArrivalCursor, frameAppendKeyAt, frameHasKey, frameVersion, MendlogError } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
+import { hasVersion, isRun, runsBelow, type VersionRun, withVersion } from './delivered-runs.js';
 import { TailGaps } from './tail-gaps.js';
 import type { TailEnd } from './tail-messages.js';
 
@@ -30,6 +32,8 @@ export interface TailCursor extends TailPlace {
   readonly purgedTo?: number | undefined;
   /** Set if the tail began at a time. It skips the records that were written earlier. */
   readonly sinceMs?: number | undefined;
+  /** Versions that were delivered, and that the tail skips at another replica. */
+  readonly delivered?: readonly VersionRun[] | undefined;
 }
 
 interface LowWater {
@@ -49,6 +53,7 @@ export class TailCursorTracker {
   #lowWater = START;
   #serving: string | undefined;
   #others: readonly TailPlace[] = [];
+  #delivered: readonly VersionRun[] = [];
 
   /** Positions the tail at the start of the partition. */
   constructor(partition: string, gaps = new TailGaps(partition)) {
@@ -92,6 +97,7 @@ export class TailCursorTracker {
     for (const place of [cursor, ...cursor.others]) places.reached(place.node, place);
     places.#lowWater = { counter: cursor.lowWater, timeMs: cursor.lowWaterMs };
     places.sinceMs = cursor.sinceMs;
+    places.#delivered = cursor.delivered ?? [];
     places.serve(cursor.node);
     return places;
   }
@@ -117,6 +123,18 @@ export class TailCursorTracker {
   /** Records that everything up to this position has been delivered. */
   reached(node: string, { storeId, arrival, ordinal }: ArrivalCursor): void {
     this.#places.set(node, { node, storeId, arrival, ordinal });
+  }
+
+  /** Counts a record as delivered. Returns false if it is known to have been delivered before. */
+  admit(frame: Uint8Array): boolean {
+    const version = frameVersion(frame);
+    // @mutation delivered-runs-ignored
+    if (hasVersion(this.#delivered, version)) return false;
+    // A lagging replica may deliver a key's old value. The newer one must then follow again.
+    const isPut = frameHasKey(frame) && !(frameAppendKeyAt(frame, 0) > 0);
+    const runs = isPut ? runsBelow(this.#delivered, version.counter) : this.#delivered;
+    this.#delivered = withVersion(runs, version, this.#lowWater.counter);
+    return true;
   }
 
   /** The node's store was replaced or rolled back. */
@@ -148,6 +166,7 @@ export class TailCursorTracker {
       trimmedTo,
       purgedTo,
       others,
+      delivered: this.#delivered,
     };
     return this.sinceMs === undefined ? cursor : { ...cursor, sinceMs: this.sinceMs };
   }
@@ -213,9 +232,11 @@ function isCursor(cursor: TailCursor | null): boolean {
     trimmedTo = 0,
     purgedTo = 0,
     sinceMs = 0,
+    delivered = [],
   } = cursor ?? {};
   const hasNumbers = [lowWater, lowWaterMs, seenTo, trimmedTo, purgedTo, sinceMs].every(Number.isSafeInteger);
-  return hasNumbers && Array.isArray(others) && [cursor, ...others].every(isPlace);
+  const hasRuns = Array.isArray(delivered) && delivered.every(isRun);
+  return hasNumbers && hasRuns && Array.isArray(others) && [cursor, ...others].every(isPlace);
 }
 
 function isPlace(place: Partial<TailPlace> | null): boolean {

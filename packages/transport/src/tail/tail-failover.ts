@@ -16,7 +16,9 @@ import {
   toMendlogError,
 } from '@mendlog/core';
 import { LinkedAbort, untilAborted } from '../abort-signals.js';
-import { type TailCursor, TailCursorTracker } from './tail-cursor.js';
+import { advancePlace } from './advance-place.js';
+import { areFragmented } from './delivered-runs.js';
+import { type TailCursor, TailCursorTracker, type TailPlace } from './tail-cursor.js';
 import type { LostRecord } from './tail-gaps.js';
 import { type TailGap, TailGaps } from './tail-gaps.js';
 import type { TailItem, TailQuery } from './tail-messages.js';
@@ -39,6 +41,8 @@ export interface TailSettings {
   readonly onBegin?: (() => void) | undefined;
   /** Called when the tail has delivered what a majority of the replicas held at its start, or at its last failover. */
   readonly onCaughtUp?: (() => void) | undefined;
+  /** Called after each comparison of the replicas, which may have moved the cursor. */
+  readonly onCompared?: (() => void) | undefined;
   readonly onGap: (gap: TailGap) => void;
   readonly onLost: (record: LostRecord) => void;
   /** Called when a replica cannot get past corrupt records, once until the tail moves again. */
@@ -99,6 +103,24 @@ export class Tail {
     return this.#hasUsedLowWater;
   }
 
+  /**
+   * Returns one of this tail's cursors, with its places in the other replicas brought up to it if that saves repeats.
+   * Those of unreachable replicas come last.
+   */
+  async aligned(cursor: TailCursor): Promise<TailCursor> {
+    if (!areFragmented(cursor.delivered)) return cursor;
+    const places = new Map(cursor.others.map((place) => [place.node, place]));
+    const others = this.#replicas.known.filter((node) => node.id !== cursor.node && node.isResponsive());
+    await Promise.allSettled(
+      others.map(async (node) => {
+        const place = await advancePlace(this.#replicas, cursor, node);
+        if (place !== undefined) places.set(node.id, place);
+      }),
+    );
+    const isStale = ({ node }: TailPlace): number => Number(!others.some(({ id }) => id === node));
+    return { ...cursor, others: [...places.values()].sort((a, b) => isStale(a) - isStale(b)) };
+  }
+
   /** The caller must consume each page fully before requesting the next. The first is empty. */
   async *pages(): Pages {
     const { from, hasWaited, signal } = this.#options;
@@ -145,7 +167,12 @@ export class Tail {
     if (open.every(({ id }) => this.#tried.has(id))) this.#tried.clear();
     const untried = open.filter(({ id }) => !this.#tried.has(id));
     const responsive = untried.filter((node) => node.isResponsive());
-    return responsive.find(({ id }) => this.#places.of(id) !== undefined) ?? responsive[0] ?? untried[0];
+    const placed = responsive.filter(({ id }) => this.#places.of(id) !== undefined);
+    const { delivered, others = [] } = this.cursor ?? {};
+    const rank = ({ id }: TailNode): number => others.findIndex(({ node }) => node === id);
+    // Fragmented runs cannot make up for a stale place, so the order from aligned() decides.
+    if (areFragmented(delivered)) placed.sort((a, b) => rank(a) - rank(b));
+    return placed[0] ?? responsive[0] ?? untried[0];
   }
 
   /** Returns when the replica stops serving. Throws if the error is permanent. */
@@ -159,6 +186,9 @@ export class Tail {
       using lost = new LinkedAbort(this.#options.signal);
       using probes = new TailProbes({
         runtime: this.#nodes.runtime,
+        partition: this.#partition,
+        watch: this.#nodes.watch,
+        onCompared: this.#options.onCompared,
         replicas: this.#replicas,
         places,
         serving: node,
@@ -177,6 +207,7 @@ export class Tail {
           probes.active();
         }
         yield this.#deliver(node, item);
+        if (item.atEnd) void probes.reachedEnd();
       }
       error = new MendlogError('CONNECTION_LOST', `${node.id} ended the tail`);
     } catch (thrown) {
@@ -210,7 +241,7 @@ export class Tail {
         if (arrival === undefined || ordinal === undefined)
           throw new MendlogError('MALFORMED', 'a tail page is missing the position of a record');
         places.gaps.delivered(frameCounter(frame));
-        if (places.sinceMs === undefined || frameTimeMs(frame) >= places.sinceMs)
+        if ((places.sinceMs === undefined || frameTimeMs(frame) >= places.sinceMs) && places.admit(frame))
           yield { frame, cursor: places.cursorAt({ node: id, storeId, arrival, ordinal }) };
         // Advance only after the yield, when the consumer has received the record.
         places.reached(id, { storeId, arrival, ordinal });

@@ -25,14 +25,20 @@ export interface TailItem {
   readonly lost?: readonly string[];
   /** As in ReplicaStatus. Missing while it is 0. */
   readonly rewrites?: number;
+  /** The replica had no later record. Missing from earlier releases. */
+  readonly atEnd?: boolean;
 }
 
 export interface TailEndQuery {
   readonly partition: string;
-  /** Sent by earlier releases. Answered by `isAllSeen`. */
+  /** A place in this replica. Answered by `isAllSeen`. */
   readonly after?: ArrivalCursor | undefined;
   /** The other replicas' fingerprints. `status.passed` lists those that this replica has had. */
   readonly fingerprints?: number[] | undefined;
+  /** Asks for `next`. */
+  readonly withNext?: boolean | undefined;
+  /** Concatenated versions. Answered by `arrivedBefore`. */
+  readonly versions?: Uint8Array | undefined;
 }
 
 /** A replica's contents and the end of its arrivals at one moment. */
@@ -47,6 +53,10 @@ export interface TailEnd {
   readonly isAllSeen: boolean;
   /** Missing from earlier releases. */
   readonly status?: ReplicaStatus | undefined;
+  /** The first records after the cursor in the request: their concatenated versions and their positions. */
+  readonly next?: (Pick<TailItem, 'arrivals' | 'ordinals'> & { readonly versions: Uint8Array }) | undefined;
+  /** How many of the requested versions, counted from the first, arrived up to the cursor in the request. */
+  readonly arrivedBefore?: number | undefined;
 }
 
 interface ReplicaStatus {

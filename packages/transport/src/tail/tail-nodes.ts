@@ -16,8 +16,26 @@ export interface TailNode {
   pages(query: TailQuery, signal: AbortSignal): AsyncIterable<TailItem>;
 }
 
+/** A tail while one replica serves it. */
+export interface WatchedTail {
+  readonly partition: string;
+  readonly serving: TailNode;
+  /** Polls its replicas once. */
+  probe(): void;
+}
+
+/** Polls for many idle tails together. */
+export interface TailWatch {
+  /** Adds a tail that polls for itself, or takes one back from `takeOver`. */
+  add(tail: WatchedTail): void;
+  /** Returns whether the watch polls for this tail from now on. */
+  takeOver(tail: WatchedTail): boolean;
+  delete(tail: WatchedTail): void;
+}
+
 export interface TailNodes {
   readonly runtime: Runtime;
+  readonly watch?: TailWatch;
   /** All nodes, in order of preference. It changes with the members of the cluster. */
   readonly all: readonly TailNode[];
   /** Throws if no node will ever serve the tail: the client is closed, or its token is refused. */

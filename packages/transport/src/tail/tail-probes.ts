@@ -4,17 +4,22 @@ import { type MendlogError, toMendlogError } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Runtime } from '../runtime.js';
 import { type Task, tasksOf } from '../tasks/index.js';
-import { hasCurrentMajority, ReplicaComparison } from './replica-comparison.js';
+import { advancePlace } from './advance-place.js';
+import { areFragmented } from './delivered-runs.js';
+import { hasCurrentMajority, hasReached, ReplicaComparison } from './replica-comparison.js';
 import { lowWaterOf, type TailCursorTracker } from './tail-cursor.js';
-import type { TailNode } from './tail-nodes.js';
+import type { TailNode, TailWatch, WatchedTail } from './tail-nodes.js';
 import type { TailReplicas } from './tail-replicas.js';
 
 export interface TailProbesOptions {
   readonly runtime: Runtime;
+  readonly partition: string;
+  readonly watch: TailWatch | undefined;
   readonly replicas: TailReplicas;
   readonly places: TailCursorTracker;
   readonly serving: TailNode;
   readonly onResponse: () => void;
+  readonly onCompared: (() => void) | undefined;
   readonly onFailure: (error: MendlogError) => void;
   /** Another replica would serve better. */
   readonly onBehind: (node: TailNode) => void;
@@ -26,12 +31,20 @@ export interface TailProbesOptions {
 const ROUND_MS = 200;
 /** The interval while no records arrive, or while a node is rejecting requests. */
 const SLOW_ROUND_MS = 1000;
+/** A tail without records for this long leaves the polling to the watch. Its places have caught up by then. */
+const IDLE_MS = 3000;
 
-export class TailProbes implements Disposable {
+export class TailProbes implements WatchedTail, Disposable {
+  readonly partition: string;
+  readonly serving: TailNode;
   readonly #options: TailProbesOptions;
   readonly #comparison: ReplicaComparison;
   readonly #inFlight = new Set<string>();
-  readonly #task: Task;
+  /** The nodes in which the tail's place is being advanced. */
+  readonly #advancing = new Set<string>();
+  /** Undefined while the watch polls. */
+  #task: Task | undefined;
+  #idleFromMs = 0;
   #onCaughtUp: TailProbesOptions['onCaughtUp'];
   #ticks = 0;
   #fastUntilMs = 0;
@@ -43,35 +56,81 @@ export class TailProbes implements Disposable {
     this.#options = options;
     this.#onCaughtUp = options.onCaughtUp;
     this.#comparison = new ReplicaComparison(options.serving.id);
-    this.#task = tasksOf(options.runtime)
-      .every('tail-probes', ROUND_MS, () => this.#tick())
-      .withoutBackoff();
-    this.#task.unref();
+    this.partition = options.partition;
+    this.serving = options.serving;
+    this.#pollAlone();
   }
 
   /** Records have arrived. */
   active(): void {
     this.#fastUntilMs = this.#options.runtime.now() + SLOW_ROUND_MS;
+    this.#pollAlone();
+  }
+
+  /** The tail has delivered all that its replica had. If `onCaughtUp` is waiting, it compares at once. Never rejects. */
+  async reachedEnd(): Promise<void> {
+    if (this.#onCaughtUp === undefined || this.#options.runtime.now() < this.#slowUntilMs) return;
+    await Promise.all(this.#others.map((node) => this.#poll(node)));
+    await this.#poll(this.serving);
+  }
+
+  probe(): void {
+    for (const node of [this.serving, ...this.#others]) void this.#poll(node);
   }
 
   [Symbol.dispose](): void {
     this.#isStopped = true;
-    this.#task.stop();
+    this.#task?.stop();
+    this.#options.watch?.delete(this);
+  }
+
+  get #others(): TailNode[] {
+    return this.#options.replicas.known.filter(({ id }) => id !== this.serving.id);
+  }
+
+  #pollAlone(): void {
+    const { runtime, watch } = this.#options;
+    this.#idleFromMs = runtime.now() + IDLE_MS;
+    if (this.#task !== undefined) return;
+    watch?.add(this);
+    this.#task = tasksOf(runtime)
+      .every('tail-probes', ROUND_MS, () => this.#tick())
+      .withoutBackoff()
+      .unref();
   }
 
   #tick(): void {
-    const { runtime, replicas, serving } = this.#options;
+    const { runtime, watch } = this.#options;
     const nowMs = runtime.now();
     const isFast =
       (nowMs < this.#fastUntilMs || this.#onCaughtUp !== undefined) && nowMs >= this.#slowUntilMs;
     if (this.#ticks++ % (SLOW_ROUND_MS / ROUND_MS) !== 0 && !isFast) return;
-    for (const node of [serving, ...replicas.known.filter(({ id }) => id !== serving.id)]) {
-      if (this.#inFlight.has(node.id)) continue;
-      this.#inFlight.add(node.id);
-      (node === serving ? this.#probeServing() : this.#probeOther(node))
-        .catch((thrown: unknown) => this.#failed(node, toMendlogError(thrown)))
-        .finally(() => this.#inFlight.delete(node.id));
-    }
+    this.probe();
+    if (nowMs < this.#idleFromMs || this.#onCaughtUp !== undefined || !watch?.takeOver(this)) return;
+    this.#task?.stop();
+    this.#task = undefined;
+  }
+
+  async #poll(node: TailNode): Promise<void> {
+    if (this.#isStopped || this.#inFlight.has(node.id)) return;
+    this.#inFlight.add(node.id);
+    await (node === this.serving ? this.#probeServing() : this.#probeOther(node))
+      .catch((thrown: unknown) => this.#failed(node, toMendlogError(thrown)))
+      .finally(() => this.#inFlight.delete(node.id));
+  }
+
+  /** Never rejects: the polls report a replica that fails. */
+  async #advance(node: TailNode): Promise<void> {
+    const { places, replicas } = this.#options;
+    const { cursor } = places;
+    if (cursor?.node !== this.serving.id || !areFragmented(cursor.delivered) || this.#advancing.has(node.id))
+      return;
+    this.#advancing.add(node.id);
+    const place = await advancePlace(replicas, cursor, node).catch(() => undefined);
+    this.#advancing.delete(node.id);
+    if (place === undefined || this.#isStopped || hasReached(places.of(node.id), place)) return;
+    places.reached(node.id, place);
+    places.serve(this.serving.id);
   }
 
   async #probeOther(node: TailNode): Promise<void> {
@@ -84,7 +143,7 @@ export class TailProbes implements Disposable {
     const question = this.#comparison.question(places.of(serving.id));
     const own = await replicas.end(serving, {
       fingerprints: [...question.others.values()].flatMap(({ end }) => end.status?.fingerprint ?? []),
-      after: this.#isEarlierRelease ? question.place : undefined,
+      after: this.#isEarlierRelease || this.#onCaughtUp !== undefined ? question.place : undefined,
     });
     if (this.#isStopped) return;
     this.#isEarlierRelease = own.status === undefined;
@@ -97,6 +156,8 @@ export class TailProbes implements Disposable {
       this.#onCaughtUp?.();
       this.#onCaughtUp = undefined;
     }
+    this.#options.onCompared?.();
+    if (covered.size === 0) for (const node of this.#others) void this.#advance(node);
     const better = replicas.known.find((node) => ahead.includes(node.id) && node.isResponsive());
     if (better !== undefined) onBehind(better);
   }

@@ -1,5 +1,6 @@
 /** The handlers of all calls that a node serves. */
 
+import { currentHead } from '../../logs/tails/tails.js';
 import type { NodeHistory, NodeTotals } from '../../protocol/node-status.js';
 import { partitionUpdates } from '../../replica/partition-updates.js';
 import { peerHandlers } from '../../replica/peer-handlers/all-handlers.js';
@@ -45,7 +46,7 @@ export function nodeHandlers(
   return routedOnNode(replica, {
     records: recordHandlers(runtime, records),
     ...addressed,
-    relay: relayHandlers(peers, addressed),
+    relay: relayHandlers(peers, { ...addressed, headOf: (partition) => currentHead(replica, partition) }),
     search: searchOnNode(replica),
     retention: retentionOnNode(replica),
     ...consumersOnNode(replica),

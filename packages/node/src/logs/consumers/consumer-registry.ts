@@ -13,15 +13,24 @@ import type { PeerFeatures } from '../../peers/peer-features.js';
 import type { ConsumerState } from '../../protocol/consumer-messages.js';
 import { callerTokenOf, type ForwardedToken } from '../../protocol/identity.js';
 import type { RecordService } from '../../protocol/record-service.js';
-import type { RequestCaller } from '../../protocol/request-caller.js';
-import { ConsumerStore, consumerId, type Progress, type StoredConsumer } from './consumer-store.js';
+import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
+import type { PartitionSurvey } from '../../quorum/partition-survey.js';
+import {
+  ConsumerStore,
+  consumerId,
+  type Progress,
+  READ_CONSUMERS_MAX,
+  type StoredConsumer,
+} from './consumer-store.js';
+import { LeasePolls } from './lease-polls.js';
 import { type HeadSources, partitionHeads } from './partition-heads.js';
 
 export interface ConsumerRegistryOptions extends HeadSources {
   readonly runtime: Runtime;
   readonly records: RecordService;
   readonly features: PeerFeatures;
-  readonly catalog: Pick<Catalog, 'optionsOf'>;
+  readonly catalog: Catalog;
+  readonly survey: Pick<PartitionSurvey, 'isKnown'>;
 }
 
 interface Named {
@@ -44,6 +53,8 @@ export interface Renewal extends Named, ForwardedToken {
   /** Where the consumer begins if this call creates it. */
   readonly sinceMs?: number | undefined;
   readonly release?: boolean | undefined;
+  /** The caller does not want the lease if the consumer lacks nothing up to this counter. */
+  readonly unlessSeenTo?: number | undefined;
 }
 
 interface ListRequest {
@@ -53,25 +64,37 @@ interface ListRequest {
   readonly limit: number;
 }
 
-/** Each consumer takes two of the keys that one read may ask for. */
-const PAGE_CONSUMERS_MAX = LIMITS.rangesMax / 2;
+/** How many consumers of dropped partitions are removed at once. */
+const RECLAIMED_MAX = 256;
 
 export class ConsumerRegistry {
   readonly stored: ConsumerStore;
+  readonly polls: LeasePolls;
   readonly #options: ConsumerRegistryOptions;
   readonly #leases = new ConsumerLeases();
   readonly #mutex = new KeyedMutex();
+  #makingRoom: Promise<boolean> | undefined;
 
   constructor(options: ConsumerRegistryOptions) {
     this.#options = options;
     this.stored = new ConsumerStore(options.records);
+    this.polls = new LeasePolls({ ...options, stored: this.stored, leases: this.#leases });
   }
 
   /** Resolves to the consumer's progress if the caller is its owner. Creates the consumer if necessary. */
   renew(renewal: Renewal, caller: RequestCaller): Promise<Progress | undefined> {
-    const { owner, leaseMs, generation, commit, release, sinceMs } = renewal;
+    const {
+      owner,
+      leaseMs,
+      generation,
+      commit,
+      release,
+      sinceMs,
+      unlessSeenTo = Number.POSITIVE_INFINITY,
+    } = renewal;
     return this.#with(renewal, caller, async (id, found) => {
       await this.#expectAllowed(id, renewal, caller);
+      if ((found?.cursor?.seenTo ?? 0) >= unlessSeenTo) return undefined;
       const isOwner = found?.owner === owner;
       if (generation !== undefined) {
         if (found?.generation !== generation) return undefined;
@@ -176,7 +199,7 @@ export class ConsumerRegistry {
     request: ListRequest,
     caller: RequestCaller,
   ): Promise<{ readonly consumers: ConsumerState[]; readonly next: string | undefined }> {
-    const limit = Math.min(request.limit, PAGE_CONSUMERS_MAX);
+    const limit = Math.min(request.limit, READ_CONSUMERS_MAX);
     const { ids, next } = await this.stored.ids({ ...request, limit }, caller);
     const all = ids.length === 0 ? [] : await this.stored.read(ids, caller);
     const found = all.flatMap((one, i) => (one === undefined ? [] : [[ids[i] as string, one] as const]));
@@ -220,7 +243,10 @@ export class ConsumerRegistry {
     work: (id: string, found: StoredConsumer | undefined) => Promise<Result>,
   ): Promise<Result> {
     const id = consumerId(partitionId, name);
-    return this.#mutex.run(id, async () => await work(id, (await this.stored.read([id], caller))[0]));
+    return this.#mutex.run(id, async () => {
+      const [found] = await this.stored.read([id], caller);
+      return await work(id, found).finally(() => this.polls.invalidate(id));
+    });
   }
 
   /** Rejects with TOO_LARGE if there are too many consumers. */
@@ -228,7 +254,7 @@ export class ConsumerRegistry {
     const { consumersMax, partitionConsumersMax } = LIMITS;
     const prefix = consumerId(named.partitionId, '');
     const { ids } = await this.stored.ids({ prefix, limit: LIMITS.rangesMax }, caller);
-    if (ids.length >= partitionConsumersMax || (await this.#isFull(caller)))
+    if (ids.length >= partitionConsumersMax || !(await this.#hasRoom()))
       throw new MendlogError(
         'TOO_LARGE',
         `a partition can have ${partitionConsumersMax} consumers, and a cluster ${consumersMax}: remove those that are unused`,
@@ -237,18 +263,48 @@ export class ConsumerRegistry {
   }
 
   /** A consumer takes two records, but so does a removed one until the next purge. */
-  async #isFull(caller: RequestCaller): Promise<boolean> {
-    const { consumersMax, rangesMax: limit } = LIMITS;
+  async #hasRoom(): Promise<boolean> {
     const { records = 0 } = this.#options.store.summary(CONSUMERS_PARTITION) ?? {};
-    if (records < 2 * consumersMax) return false;
-    let count = 0;
+    if (records < 2 * LIMITS.consumersMax) return true;
+    this.#makingRoom ??= this.#makeRoom().finally(() => {
+      this.#makingRoom = undefined;
+    });
+    return await this.#makingRoom;
+  }
+
+  /** At the limit, removes stopped consumers of dropped partitions. Resolves to whether another may be created. */
+  async #makeRoom(): Promise<boolean> {
+    const ids: string[] = [];
     let after: string | undefined;
     do {
-      const page = await this.stored.ids({ prefix: '', after, limit }, caller);
-      count += page.ids.length;
+      const page = await this.stored.ids({ prefix: '', after, limit: LIMITS.rangesMax });
+      ids.push(...page.ids);
       after = page.next;
-    } while (after !== undefined && count < consumersMax);
-    return count >= consumersMax;
+    } while (after !== undefined);
+    if (ids.length < LIMITS.consumersMax) return true;
+    let removed = 0;
+    for (let at = 0; at < ids.length && removed < RECLAIMED_MAX; at += RECLAIMED_MAX)
+      removed += await this.#removeDropped(ids.slice(at, at + RECLAIMED_MAX));
+    return ids.length - removed < LIMITS.consumersMax;
+  }
+
+  /** Resolves to the number that it has removed. */
+  async #removeDropped(ids: readonly string[]): Promise<number> {
+    const { catalog, survey } = this.#options;
+    const partitions = ids.map((id) => id.slice(0, id.indexOf('/')));
+    const heads = await partitionHeads(this.#options, [...new Set(partitions)], LOCAL_CALLER);
+    const removals = ids.map(async (id, i) => {
+      const partition = partitions[i] as string;
+      const { head = 0, trimmedTo = 0 } = heads.get(partition) ?? {};
+      // A consumer may be waiting for a partition that has never existed.
+      if (head === 0 || head > trimmedTo || catalog.exists(partition)) return false;
+      // It takes no lock, since a holder may be waiting for room. An owner that is removed acquires its lease again.
+      const [found] = await this.stored.read([id]);
+      if (found === undefined || this.#isActive(id, found) || (await survey.isKnown(partition))) return false;
+      await this.stored.delete(id).finally(() => this.polls.invalidate(id));
+      return true;
+    });
+    return (await Promise.all(removals)).filter(Boolean).length;
   }
 
   async #start(

@@ -48,6 +48,9 @@ export interface StoredConsumer extends Progress {
 const KINDS = ['consumer', 'progress'] as const;
 type Kind = (typeof KINDS)[number];
 
+/** Each consumer takes two of the keys that one read may ask for. */
+export const READ_CONSUMERS_MAX = LIMITS.rangesMax / KINDS.length;
+
 /** `PARTITION/NAME`. */
 export function consumerId(partition: string, name: string): string {
   return `${partition}/${name}`;

@@ -56,7 +56,7 @@ export async function* tailItems(
   query: TailQuery,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<TailItem, void, undefined> {
-  for await (const { records, atEnd: _, ...page } of service.tail(query, signal)) {
+  for await (const { records, ...page } of service.tail(query, signal)) {
     const frames = records.map(({ frame }) => frame);
     yield {
       packed: encodeItems(query.partition, frames),

@@ -30,12 +30,15 @@ export interface TailSource {
     ): Promise<Version[]>;
   };
   readonly isInSync: () => boolean;
+  readonly openTails: () => number;
 }
 
 /** The size of one subscription item: well below the flow-control window, so that several are in flight. */
 const PAGE_LIMITS = { recordsMax: 1000, bytesMax: 128 * 1024 };
 /** How long a reader's cursor may trail the commits of other partitions. */
 const PROGRESS_MS = 1000;
+/** A tail that has sent this many empty pages in a row is idle. All idle tails together send one in each interval. */
+const IDLE = { pages: 3, intervalMs: 100 };
 
 export async function* tailPages(
   source: TailSource,
@@ -49,12 +52,16 @@ export async function* tailPages(
   // A recovering replica may yet receive older records that pass the filter by their time.
   if (isInSync()) watch.fromCounter = lowestWanted(store, query);
   let progress: Timer | undefined;
+  let emptyPages = 0;
   if (withProgress)
     watch.onSkipped = () => {
-      progress ??= runtime.setTimeout(() => {
-        progress = undefined;
-        watch.wake();
-      }, PROGRESS_MS);
+      progress ??= runtime.setTimeout(
+        () => {
+          progress = undefined;
+          watch.wake();
+        },
+        Math.max(PROGRESS_MS, emptyPages < IDLE.pages ? 0 : IDLE.intervalMs * source.openTails()),
+      );
     };
   let reported: Pick<TailedPage, 'trimmedTo' | 'purgedTo'> | undefined;
   try {
@@ -70,6 +77,15 @@ export async function* tailPages(
         isWanted = undefined;
         watch.fromCounter = 0;
       }
+      if (
+        records.length > 0 &&
+        emptyPages >= IDLE.pages &&
+        IDLE.intervalMs * source.openTails() > PROGRESS_MS
+      ) {
+        runtime.clearTimeout(progress);
+        progress = undefined;
+      }
+      emptyPages = records.length > 0 ? 0 : emptyPages + Number(page.atEnd);
       const marks = marksOf(store, partition);
       const { trimmedTo, purgedTo } = marks;
       const hasMoved = page.atEnd || trimmedTo !== reported?.trimmedTo || purgedTo !== reported.purgedTo;

@@ -16,6 +16,7 @@ import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
 import type { RecordService } from '../../protocol/record-service.js';
 import { HandoffLag, type HandoffLagOptions } from '../../repair/hints/handoff-lag.js';
+import { countArrived, nextArrivals } from './arrival-lookups.js';
 import { tailNodesOf } from './tail-nodes.js';
 import { type TailSource, tailPages } from './tail-pages.js';
 
@@ -38,6 +39,7 @@ export function createTails(options: TailsOptions): Pick<RecordService, 'tail' |
   const { store, integrity, placement, peers, recovery, clocks, writeTimeoutMs } = options;
   const source = store.changeTracking.fingerprints ?? options.fingerprints;
   const handoff = new HandoffLag(options);
+  let open = 0;
 
   const replicaSetOf = (partition: string): readonly string[] => {
     const primaries = placement.oldReplicas(partition);
@@ -55,30 +57,40 @@ export function createTails(options: TailsOptions): Pick<RecordService, 'tail' |
       replicaSetOf(query.partition);
       const isInSync = () => recovery.isInSyncHere(query.partition);
       const { epoch } = peers.view;
-      for await (const page of tailPages({ ...options, isInSync }, query, signal)) {
-        if (peers.view.epoch !== epoch) replicaSetOf(query.partition);
-        yield page;
+      try {
+        open++;
+        for await (const page of tailPages({ ...options, isInSync, openTails: () => open }, query, signal)) {
+          if (peers.view.epoch !== epoch) replicaSetOf(query.partition);
+          yield page;
+        }
+      } finally {
+        open--;
       }
     },
 
-    async tailEnd({ partition, after, fingerprints = [] }) {
+    async tailEnd(query) {
+      const { partition, after, fingerprints = [], withNext, versions } = query;
       const primaries = replicaSetOf(partition);
       const { head = 0, root = NOTHING } = store.summary(partition) ?? {};
       const fingerprint = source?.current(partition);
       const unknown = source?.unknown(fingerprints.filter((one) => one !== fingerprint));
       const timeMs = clocks.stampMs();
       const lagMs = handoff.currentMs();
+      const next = withNext ? nextArrivals(store, query) : undefined;
+      const isIntact = !damagedBlocks(store).some((found) => found.partition === partition);
       return {
         primaries,
         end: store.arrivalEnd(),
         head,
         root,
         isAllSeen: after !== undefined && isBehindAll(partition, after),
+        ...(isIntact && next && { next }),
+        ...(isIntact && versions && { arrivedBefore: countArrived(store, query, versions) }),
         status: {
           fingerprint,
           passed: fingerprints.filter((one) => unknown?.has(one) === false),
           isCurrent: recovery.isInSyncHere(partition) && isMajorityAlive(peers, primaries),
-          isIntact: !damagedBlocks(store).some((found) => found.partition === partition),
+          isIntact,
           rewrites: integrity.rewrites?.(partition),
           timeMs,
           settledMs: lagMs === undefined ? undefined : timeMs - lagMs - writeTimeoutMs,
@@ -87,6 +99,17 @@ export function createTails(options: TailsOptions): Pick<RecordService, 'tail' |
     },
   };
   return { ...local, tailNodes: (partition) => tailNodesOf(options, local, partition) };
+}
+
+/** The partition's head, or null unless this node is a replica that is in sync and in contact with a majority. */
+export function currentHead(
+  { store, placement, peers, recovery }: Pick<TailsOptions, 'store' | 'placement' | 'peers' | 'recovery'>,
+  partition: string,
+): number | null {
+  const primaries = placement.oldReplicas(partition);
+  const isCurrent =
+    primaries.includes(peers.self) && recovery.isInSyncHere(partition) && isMajorityAlive(peers, primaries);
+  return isCurrent ? store.head(partition) : null;
 }
 
 export function notReplica(who: string, partition: string, primaries: readonly string[]): MendlogError {

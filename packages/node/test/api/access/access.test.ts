@@ -50,6 +50,7 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'relay.nodes': ['any'],
   'relay.tail': ['read'],
   'relay.tailEnd': ['read'],
+  'relay.heads': ['read'],
   'relay.partitions': ['any'],
   'partitions.list': ['any'],
   'partitions.get': ['read', 'append', 'put', 'delete', 'administer'],
@@ -63,6 +64,8 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'consumers.restrict': ['administer'],
   'consumers.remove': ['administer'],
   'leases.renew': ['read'],
+  'leases.keep': ['read'],
+  'leases.watch': ['read'],
   'transfer.describe': ['read'],
   'transfer.segments': ['read'],
   'transfer.load': [],
@@ -144,6 +147,8 @@ const inputOf = (partitionId: string): Readonly<Record<string, object>> => ({
   'batches.scan': { partition: partitionId, range },
   'batches.tailEnd': { partition: partitionId },
   'relay.tailEnd': { partition: partitionId, node: 'n1' },
+  'relay.heads': { partitions: [partitionId] },
+  'leases.keep': { leases: [[partitionId, 'c', 'o', 'g']] },
   'records.entries': { partitionId },
   'batches.entries': { partition: partitionId, range: { prefix: '', limit: 1 } },
   'consumers.reset': { partitionId, name: 'c', to: 'start' },
@@ -270,7 +275,7 @@ describe('access', () => {
             const [subject = '', name = ''] = call.split('.');
             const asked = Reflect.get(Reflect.get(connection.call, subject), name);
             const isQuery =
-              /\.(get|read|scan|tailEnd|records|count|rows|entries|describe|segments|lost|founders|tokens|preview)$/.test(
+              /\.(get|read|scan|tailEnd|heads|records|count|rows|entries|describe|segments|lost|founders|tokens|preview)$/.test(
                 call,
               );
             const outcome = await codeOf(() => (isQuery ? asked.query(input) : asked.mutate(input)));

@@ -36,6 +36,7 @@ import {
 } from '@mendlog/core';
 import type { CatalogSlot } from '@mendlog/core/cluster';
 import type { Job, VoteNote } from '@mendlog/core/repair';
+import { positionOf } from '../blocks/block.js';
 import { arrivalAt, cursorAt } from '../blocks/positions.js';
 import { copyFrame, copyFrames } from '../encoding/frames.js';
 import { digestOf, emptySum, SUM_BYTES, SUM_RECORDS } from '../index/digest-sum.js';
@@ -131,6 +132,12 @@ export abstract class StoreReads {
   arrivalsOf(name: string, range: VersionRange): RecordArrivals {
     const partition = this.state.partitions.get(name);
     return partition === undefined ? { arrivals: [], next: undefined } : arrivalsWithin(partition, range);
+  }
+
+  placeOf(name: string, version: Version): ArrivalCursor | undefined {
+    const partition = this.state.partitions.get(name);
+    const record = partition && findRecord(partition, version);
+    return record && cursorAt(this.storeId, positionOf(record));
   }
 
   oldestSegments(name: string, limit: number): Iterable<SegmentTotals> {

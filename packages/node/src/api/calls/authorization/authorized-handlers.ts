@@ -7,6 +7,7 @@ import { entryOf, type GatewayHandlers, type SomeHandlers, withDerivedHandlers }
 import { recordHandlers } from '../records/handlers.js';
 import { authorizedConsumers } from './authorized-consumers.js';
 import { authorizedHistory } from './authorized-history.js';
+import { authorizedLeases } from './authorized-leases.js';
 import { authorizedPartitions } from './authorized-partitions.js';
 import { authorizedProof } from './authorized-proof.js';
 import { authorizedRecords, type RecordParts } from './authorized-records.js';
@@ -39,6 +40,7 @@ export function authorizedHandlers<All extends GatewayHandlers>(
     proof: authorizedProof(identity, handlers.proof),
     retention: authorizedRetention(identity, handlers.retention),
     consumers: authorizedConsumers(identity, handlers.consumers),
+    leases: authorizedLeases(identity, handlers.leases),
     cluster: {
       // Load balancers call this without a token, so node and partition details require `observe`.
       async health(input, caller) {

@@ -20,6 +20,10 @@ export function authorizedRelay(
       const allowed = { ...query, partition: fullName(identity, query.partition) };
       return whileCallerServed({ runtime, identity, caller }, (watched) => handlers.tail(allowed, watched));
     },
+    heads({ node, partitions }, caller) {
+      for (const partition of partitions) expectPartition(identity, 'read', partition);
+      return handlers.heads({ node, partitions: partitions.map((name) => fullName(identity, name)) }, caller);
+    },
     partitions: ({ node, ...first }, caller) =>
       authorizedPartitions(identity, { list: (page) => handlers.partitions({ ...page, node }, caller) }).list(
         first,

@@ -107,6 +107,8 @@ export const batches = {
       partition: PartitionId,
       after,
       fingerprints: z.array(z.int()).max(LIMITS.rangesMax).optional(),
+      withNext: z.boolean().optional(),
+      versions: Bytes.optional(),
     }),
     SMALL_READ,
   ).returns<TailEnd>(),

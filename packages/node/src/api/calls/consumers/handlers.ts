@@ -22,13 +22,16 @@ export function consumersOnNode({ consumers: registry }: Replica): ConsumerHandl
       remove: (named, caller) => registry.remove(named, caller).then(() => named),
     },
     leases: {
+      keep: ({ leases: held }, caller) => registry.polls.keep(held, caller),
+      watch: ({ leases: wanted }, caller) => registry.polls.watch(wanted, caller),
       async renew(renewal, caller) {
         const progress = await registry.renew(renewal, caller);
         if (progress === undefined) return {};
         const { generation, cursor, position, startsAfter, sinceMs } = progress;
         const ignoresLowWater =
           renewal.generation === undefined && (await registry.ignoresLowWater(renewal, progress, caller));
-        const lease = { generation, cursor, position, startsAfter, ignoresLowWater };
+        const droppedTo = registry.polls.droppedTo(renewal.partitionId);
+        const lease = { generation, cursor, position, startsAfter, ignoresLowWater, droppedTo };
         return { lease: sinceMs === undefined ? lease : { ...lease, sinceMs } };
       },
     },

@@ -1,11 +1,12 @@
 /** Calls that list and administer consumers, and the one by which a process consumes. */
 
+import { LIMITS } from '@mendlog/core';
 import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX } from '@mendlog/core/logs';
 import { TokenId } from '@mendlog/storage/formats';
 import type { TailCursor } from '@mendlog/transport/tail';
 import { z } from 'zod';
 import { mutation as binaryMutation } from '../../../protocol/binary-call.js';
-import { TailCursorShape } from '../../../protocol/consumer-messages.js';
+import { type LeaseState, TailCursorShape } from '../../../protocol/consumer-messages.js';
 import { ConsumerName, Counter, PageLimit, PartitionId } from '../../../protocol/schemas.js';
 import { mutation, query } from '../json-call.js';
 import { WRITE_ERRORS } from '../records/procedures.js';
@@ -107,7 +108,11 @@ export interface Lease {
   readonly sinceMs?: number | undefined;
   /** In a store where the cursor has no place, the consumer begins at the start. Set only when it acquires the lease. */
   readonly ignoresLowWater: boolean;
+  /** The counter up to which a drop has removed the partition's records. Missing from earlier releases. */
+  readonly droppedTo?: number | undefined;
 }
+
+const MANY = { needs: 'read', route: 'consumers', scope: 'custom', audit: false } as const;
 
 export const leases = {
   /** Acquires or renews a consumer's lease, and commits its cursor. Without a `lease`, the caller has to acquire it again. */
@@ -122,8 +127,21 @@ export const leases = {
         .optional(),
       release: z.boolean().optional(),
       sinceMs: Counter.optional(),
+      unlessSeenTo: Counter.optional(),
       callerToken: TokenId.nullish(),
     }),
     { needs: 'read', route: 'consumers', scope: 'partition', audit: false, forwardsToken: true },
   ).returns<{ readonly lease?: Lease | undefined }>(),
+
+  /** Renews many leases. The result has the `droppedTo` of each, or null where the caller has to use `renew`. */
+  keep: binaryMutation(
+    z.object({ leases: z.array(z.tuple([PartitionId, ConsumerName, Id, Id])).max(LIMITS.rangesMax) }),
+    MANY,
+  ).returns<(number | null)[]>(),
+
+  /** Tells which of many leases are free. A silent owner's lease expires only while a process keeps asking. */
+  watch: binaryMutation(
+    z.object({ leases: z.array(z.tuple([PartitionId, ConsumerName])).max(LIMITS.rangesMax) }),
+    MANY,
+  ).returns<LeaseState[]>(),
 };

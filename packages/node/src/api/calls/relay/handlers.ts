@@ -16,7 +16,9 @@ const WINDOW_BYTES = 256 * 1024;
 /** `own` is undefined on a gateway. */
 export function relayHandlers(
   peers: Peers<NodeCalls>,
-  own?: Pick<NodeHandlers, 'batches' | 'partitions'>,
+  own?: Pick<NodeHandlers, 'batches' | 'partitions'> & {
+    readonly headOf: (partition: string) => number | null;
+  },
 ): Handlers<typeof relay> {
   const ownIf = (node: string): typeof own => (node === peers.self ? own : undefined);
   const callTo = (node: string): NodeCalls => peers.connectionTo(node).call;
@@ -48,6 +50,10 @@ export function relayHandlers(
     tailEnd: ({ node, ...query }, caller) =>
       ownIf(node)?.batches.tailEnd(query, caller) ??
       callTo(node).batches.tailEnd.query(query, forwardedFor(caller)),
+    heads: ({ node = peers.self, partitions }, caller) =>
+      node === peers.self
+        ? partitions.map((partition) => own?.headOf(partition) ?? null)
+        : callTo(node).relay.heads.query({ partitions }, forwardedFor(caller)),
     partitions: ({ node, ...page }, caller) =>
       ownIf(node)?.partitions.list(page, caller) ??
       callTo(node).partitions.list.query(page, forwardedFor(caller)),

@@ -1,0 +1,73 @@
+/** The options of `client.consume()`. */
+import { MendlogError } from '@mendlog/core';
+import { isPartitionPattern } from '@mendlog/core/cluster';
+import { checkConsumerName } from '@mendlog/core/logs';
+import type { Codec, Schema } from '../codec.js';
+import { checkNames } from '../option-names.js';
+import { CONSUME_OPTION_NAMES, type ConsumeOptions, checkRange, consumeSettings } from './consume-options.js';
+
+/** The options of `client.consume()`. Those of `partition.consume()` apply to each partition. */
+export interface ConsumePatternOptions<T = unknown>
+  extends Omit<ConsumeOptions, 'onActive' | 'onError' | 'onCaughtUp'> {
+  /** How many partitions this process handles at once, up to 256. Defaults to 16. */
+  readonly concurrency?: number | undefined;
+  /** Names or `prefix*` patterns to leave out. The `deadLetter` partition is always left out. */
+  readonly except?: readonly string[] | undefined;
+  /** Decodes the values. They are JSON by default. */
+  readonly codec?: Codec<T> | undefined;
+  /** Validates the JSON values. */
+  readonly schema?: Schema<T> | undefined;
+  /** Called when this process begins and ends a turn with a partition. */
+  readonly onActive?: ((isActive: boolean, partition: string) => void) | undefined;
+  /** Called with each error that is retried or set aside, and its partition if it has one. By default, Node.js prints a warning. */
+  readonly onError?: ((error: unknown, partition?: string) => void) | undefined;
+  /** Called once, when the processes together have handled what the partitions held at the start of this call. */
+  readonly onCaughtUp?: (() => void) | undefined;
+}
+
+export interface GroupSettings extends Omit<ConsumePatternOptions, 'codec' | 'schema'> {
+  readonly patterns: readonly string[];
+  readonly consumer: string;
+  readonly concurrency: number;
+  readonly except: readonly string[];
+  readonly onError: (error: unknown, partition?: string) => void;
+}
+
+const OPTION_NAMES = new Set([...CONSUME_OPTION_NAMES, 'concurrency', 'except', 'codec', 'schema']);
+
+/** Applies the defaults. Throws BAD_REQUEST. */
+export function groupSettings<T>(
+  partitions: string | readonly string[],
+  consumer: string,
+  options: ConsumePatternOptions<T>,
+): GroupSettings {
+  checkNames('consume', options, OPTION_NAMES);
+  checkConsumerName(consumer);
+  const patterns = checkedPatterns(partitions);
+  const {
+    concurrency = 16,
+    except = [],
+    deadLetter = [],
+    onError = (error, partition = patterns.join()) =>
+      process.emitWarning(`consumer ${consumer} of ${partition}: ${error}`, { code: 'MENDLOG_CONSUMER' }),
+  } = options;
+  checkRange('concurrency', concurrency, [1, 256]);
+  consumeSettings(patterns.join(), consumer, { ...options, onActive: undefined });
+  const left = [except, deadLetter].flat();
+  return {
+    ...options,
+    patterns,
+    consumer,
+    concurrency: Math.floor(concurrency),
+    onError,
+    except: left.length === 0 ? left : checkedPatterns(left),
+  };
+}
+
+/** Throws BAD_REQUEST. */
+export function checkedPatterns(partitions: string | readonly string[]): string[] {
+  const patterns = [partitions].flat();
+  if (patterns.length > 0 && patterns.every((one) => typeof one === 'string' && isPartitionPattern(one)))
+    return patterns;
+  throw new MendlogError('BAD_REQUEST', 'expected partition names, or prefixes followed by *, such as api*');
+}

@@ -1,0 +1,136 @@
+/** Polls for all leases of a client together: one request renews those that it holds, and one watches those it wants. */
+import { LIMITS, toMendlogError } from '@mendlog/core';
+import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
+import type { NodeCalls } from '@mendlog/node';
+import { untilAborted, untilSilent } from '@mendlog/transport/abort-signals';
+import type { NodePool } from '../connections/node-pool.js';
+import { perPool } from '../connections/per-pool.js';
+
+type Send<Result> = (
+  calls: NodeCalls['leases'],
+  how: { timeoutMs: number; signal: AbortSignal },
+) => Promise<Result>;
+type Wanted = [partition: string, name: string];
+type Held = [...Wanted, owner: string, generation: string];
+type LeaseState = readonly [isFree: boolean, seenTo: number];
+
+/** If a callback throws, the wait rejects. */
+interface Waiter<Lease, State> {
+  readonly lease: Lease;
+  /** Returns whether the wait is over. It gets undefined from an earlier release, which has to be asked for each lease. */
+  onState(state: State | undefined): boolean;
+  onError(thrown: unknown): undefined;
+}
+
+const RENEW_MS = 1000;
+const STANDBY_MS = 500;
+const RETRY_MS = 250;
+const CALL_TIMEOUT_MS = 5000;
+
+/** Calls the coordinator of the consumers. Repeating any of these calls is harmless. */
+export function callLeases<Result>(pool: NodePool, send: Send<Result>): Promise<Result> {
+  return pool.read(CONSUMERS_PARTITION, (connection) =>
+    untilSilent(
+      pool.runtime,
+      () => connection.isResponsive,
+      (signal) => send(connection.call.leases, { timeoutMs: CALL_TIMEOUT_MS, signal }),
+    ),
+  );
+}
+
+class LeasePoll<Lease, State> {
+  readonly #pool: NodePool;
+  readonly #intervalMs: number;
+  readonly #sender: (leases: Lease[]) => Send<State[]>;
+  readonly #waiters = new Map<Waiter<Lease, State>, { resolve(): void; reject(thrown: unknown): void }>();
+  #running: AbortController | undefined;
+
+  constructor(pool: NodePool, intervalMs: number, sender: (leases: Lease[]) => Send<State[]>) {
+    this.#pool = pool;
+    this.#intervalMs = intervalMs;
+    this.#sender = sender;
+  }
+
+  /** Polls once. Resolves to no states if the coordinator runs an earlier release. */
+  async ask(leases: readonly Lease[]): Promise<State[]> {
+    const pages: Promise<State[]>[] = [];
+    for (let at = 0; at < leases.length; at += LIMITS.rangesMax)
+      pages.push(callLeases(this.#pool, this.#sender(leases.slice(at, at + LIMITS.rangesMax))));
+    try {
+      return ([] as State[]).concat(...(await Promise.all(pages)));
+    } catch (thrown) {
+      if (toMendlogError(thrown).code === 'NOT_FOUND') return [];
+      throw thrown;
+    }
+  }
+
+  /** Includes a lease in the polls, until a callback ends the wait or the signal aborts. */
+  async wait(waiter: Waiter<Lease, State>, signal: AbortSignal | undefined): Promise<void> {
+    if (this.#running === undefined) {
+      this.#running = new AbortController();
+      void this.#run(this.#running.signal);
+    }
+    try {
+      await untilAborted(
+        signal,
+        () => new Promise<void>((resolve, reject) => this.#waiters.set(waiter, { resolve, reject })),
+      );
+    } catch (thrown) {
+      if (!signal?.aborted) throw thrown;
+    } finally {
+      this.#waiters.delete(waiter);
+      if (this.#waiters.size === 0) {
+        this.#running?.abort();
+        this.#running = undefined;
+      }
+    }
+  }
+
+  /** Never rejects. */
+  async #run(signal: AbortSignal): Promise<void> {
+    for (let pauseMs = this.#intervalMs; !signal.aborted; ) {
+      await this.#pool.runtime.pause(pauseMs, signal);
+      const waiters = signal.aborted ? [] : [...this.#waiters.keys()];
+      try {
+        const states = await this.ask(waiters.map(({ lease }) => lease));
+        for (const [i, waiter] of waiters.entries()) this.#tell(waiter, () => waiter.onState(states[i]));
+        pauseMs = this.#intervalMs;
+      } catch (thrown) {
+        for (const waiter of waiters) this.#tell(waiter, () => waiter.onError(thrown));
+        pauseMs = RETRY_MS;
+      }
+    }
+  }
+
+  #tell(waiter: Waiter<Lease, State>, isOver: () => boolean | undefined): void {
+    const waiting = this.#waiters.get(waiter);
+    try {
+      if (waiting !== undefined && isOver()) waiting.resolve();
+    } catch (thrown) {
+      waiting?.reject(thrown);
+    }
+  }
+}
+
+interface LeasePolls {
+  /** A state is the partition's `droppedTo`, or null if the lease was not renewed. */
+  readonly held: LeasePoll<Held, number | null>;
+  readonly wanted: LeasePoll<Wanted, LeaseState>;
+}
+
+export const leasePollsOf: (pool: NodePool) => LeasePolls = perPool((pool) => ({
+  held: new LeasePoll(
+    pool,
+    RENEW_MS,
+    (leases: Held[]) =>
+      ({ keep }, how) =>
+        keep.mutate({ leases }, how),
+  ),
+  wanted: new LeasePoll(
+    pool,
+    STANDBY_MS,
+    (leases: Wanted[]) =>
+      ({ watch }, how) =>
+        watch.mutate({ leases }, how),
+  ),
+}));

@@ -1,0 +1,169 @@
+/** One partition of a consumer over a pattern: what this process knows of its lag, and its turns with it. */
+import { MendlogError, toMendlogError } from '@mendlog/core';
+import { LinkedAbort } from '@mendlog/transport/abort-signals';
+import type { NodePool } from '../connections/node-pool.js';
+import { BatchDelivery, type DeliveryParts } from './batch-delivery.js';
+import { ActiveConsumer } from './consume.js';
+import { type ConsumeSettings, consumeSettings } from './consume-options.js';
+import { ConsumerLease, expectTransient, type Term } from './consumer-lease.js';
+import type { GroupSettings } from './group-options.js';
+
+/** The group, as its partitions see it. */
+export interface TurnHost {
+  readonly settings: GroupSettings;
+  readonly signal: AbortSignal;
+  /** Called when a turn may be able to end. */
+  review(): void;
+  /** Reports an outage once for all partitions. Throws an error that retries cannot overcome. */
+  failed(thrown: unknown): void;
+}
+
+interface Turn {
+  readonly ended: AbortController;
+  readonly beganMs: number;
+  stage: keyof typeof TURN_MS;
+}
+
+/** How long a turn lasts while others wait. One that has handled nothing yet may be waiting for a failover. */
+const TURN_MS = { starting: 30_000, working: 10_000, 'caught up': 0 };
+/** After this long, a refused partition is tried again, and a running handler is reported. */
+const PATIENCE_MS = 60_000;
+
+export class PartitionTurns<Item extends { readonly version: string }> {
+  readonly name: string;
+  /** From the last listing. Undefined if the partition was not in it. */
+  head: number | undefined;
+  /** The consumer lacks nothing up to this counter, unless a record has arrived late. */
+  seenTo = 0;
+  /** The lease was free at the last poll, and has not been refused since. */
+  isFree = false;
+  /** The next turn does not depend on the lag. */
+  isForced = false;
+  /** The cluster has refused to run this consumer, which has been reported. */
+  isRefused = false;
+  /** When the last turn ended, or the running one last handled records. */
+  visitedMs: number;
+  readonly #host: TurnHost;
+  readonly #pool: NodePool;
+  readonly #settings: ConsumeSettings;
+  readonly #lease: ConsumerLease;
+  readonly #delivery: BatchDelivery<Item>;
+  #turn: Turn | undefined;
+  #notBeforeMs = 0;
+  #reportedBusySinceMs: number | undefined;
+
+  constructor(name: string, host: TurnHost, parts: DeliveryParts<Item>) {
+    const { consumer, onActive, onError } = host.settings;
+    this.name = name;
+    this.#host = host;
+    this.#pool = parts.pool;
+    this.visitedMs = parts.pool.runtime.now();
+    this.#settings = consumeSettings(name, consumer, {
+      ...host.settings,
+      onActive: (isActive) => onActive?.(isActive, name),
+      onError: (error) => onError(error, name),
+    });
+    this.#lease = new ConsumerLease(parts.pool, this.#settings);
+    this.#delivery = new BatchDelivery(parts, this.#settings);
+    this.#delivery.onIdle = () => {
+      this.visitedMs = parts.pool.runtime.now();
+      if (this.#turn?.stage === 'starting') this.#turn.stage = 'working';
+      host.review();
+    };
+  }
+
+  get isEnding(): boolean {
+    return this.#turn?.ended.signal.aborted === true;
+  }
+
+  /** Whether a turn could begin now. */
+  isAvailable(nowMs: number): boolean {
+    const isRested = nowMs >= Math.max(this.#notBeforeMs, this.#delivery.retryAtMs);
+    return this.#turn === undefined && this.head !== undefined && this.isFree && isRested;
+  }
+
+  isDue(nowMs: number): boolean {
+    return (this.isForced || (this.head ?? 0) > this.seenTo) && this.isAvailable(nowMs);
+  }
+
+  /** Whether the running turn has had its share, and can end without repeating work. */
+  canYield(nowMs: number): boolean {
+    if (this.#turn === undefined || this.isEnding || this.#delivery.busySinceMs !== undefined) return false;
+    return this.#delivery.retryAtMs > nowMs || nowMs - this.#turn.beganMs >= TURN_MS[this.#turn.stage];
+  }
+
+  endTurn(): void {
+    this.#turn?.ended.abort();
+  }
+
+  reportIfHung(nowMs: number): void {
+    const { busySinceMs = nowMs } = this.#delivery;
+    const { handlerTimeoutMs, onError } = this.#settings;
+    if (nowMs - busySinceMs < PATIENCE_MS || busySinceMs === this.#reportedBusySinceMs || handlerTimeoutMs)
+      return;
+    this.#reportedBusySinceMs = busySinceMs;
+    onError(
+      new MendlogError(
+        'REQUEST_TIMEOUT',
+        `a batch of ${this.name} has been running for a minute, and holds up that partition`,
+      ),
+    );
+  }
+
+  /** Tries the lease once, and consumes until the turn ends. Rejects with an error that ends the whole group. */
+  async takeTurn(): Promise<void> {
+    const { runtime } = this.#pool;
+    using ended = new LinkedAbort(this.#host.signal);
+    this.#turn = { ended, beganMs: runtime.now(), stage: 'starting' };
+    try {
+      const acquiring = this.#lease.tryAcquire(this.isForced ? undefined : this.head);
+      const term = await acquiring.catch((thrown: unknown) => void this.#host.failed(thrown));
+      if (term === undefined) this.isFree = false;
+      else await this.#consume(term, this.#turn);
+    } catch (thrown) {
+      this.#leaveOut(thrown);
+    } finally {
+      this.#turn = undefined;
+    }
+  }
+
+  async #consume(term: Term, turn: Turn): Promise<void> {
+    const { runtime } = this.#pool;
+    const { head = 0 } = this;
+    // A turn that is cut short may leave late records, which the lag does not show.
+    this.isForced = true;
+    const onCaughtUp = (): void => {
+      turn.stage = 'caught up';
+      this.seenTo = Math.max(this.seenTo, head);
+      [this.isForced, this.isRefused] = [false, false];
+      // Each turn ends its last batch at once, so records collect between turns instead.
+      this.#notBeforeMs = runtime.now() + Math.min(this.#settings.batchWaitMs, TURN_MS.working);
+      this.#host.review();
+    };
+    const settings = { ...this.#settings, signal: turn.ended.signal, onCaughtUp };
+    const running = { pool: this.#pool, settings, lease: this.#lease, delivery: this.#delivery };
+    const active = new ActiveConsumer(running, { ...term, hasWaited: true });
+    await active.run().catch((thrown: unknown) => {
+      if (active.hasFailed || this.#host.signal.aborted) throw thrown;
+      // Making way for another partition needs no commit.
+      expectTransient(this.#pool, thrown);
+      this.#report(`the last batch of ${this.name} may be delivered again`, thrown);
+    });
+    this.visitedMs = runtime.now();
+  }
+
+  /** Throws the error unless the cluster has refused a partition that only a pattern selects. */
+  #leaveOut(thrown: unknown): void {
+    const { code } = toMendlogError(thrown);
+    if ((code !== 'FORBIDDEN' && code !== 'TOO_LARGE') || this.#host.settings.patterns.includes(this.name))
+      throw thrown;
+    if (!this.isRefused) this.#report(`${this.name} is left out`, thrown);
+    this.isRefused = true;
+    this.#notBeforeMs = this.#pool.runtime.now() + PATIENCE_MS;
+  }
+
+  #report(what: string, cause: unknown): void {
+    const { code, message } = toMendlogError(cause);
+    this.#settings.onError(new MendlogError(code, `${what}: ${message}`, { cause }));
+  }
+}

@@ -1,0 +1,30 @@
+/** Polls leases for a token, under its name prefix. */
+import { allowsPartition } from '@mendlog/core/cluster';
+import type { TokenHandlers } from '../../../protocol/handler-types.js';
+import { expectPartition, type Identity } from '../../../protocol/identity.js';
+import type { leases as declared } from '../consumers/procedures.js';
+import { fullName } from './tenant-names.js';
+
+type LeaseHandlers = TokenHandlers<typeof declared>;
+
+export function authorizedLeases(identity: Identity, handlers: LeaseHandlers): LeaseHandlers {
+  return {
+    keep({ leases }, caller) {
+      for (const [partition] of leases) expectPartition(identity, 'read', partition);
+      return handlers.keep(
+        { leases: leases.map(([partition, ...rest]) => [fullName(identity, partition), ...rest]) },
+        caller,
+      );
+    },
+    /** A partition that the token cannot read appears as new, so that only its own acquisition is refused. */
+    async watch({ leases }, caller) {
+      const allowed = leases.filter(([partition]) => allowsPartition(identity.grants, 'read', partition));
+      const states = await handlers.watch(
+        { leases: allowed.map(([partition, name]) => [fullName(identity, partition), name]) },
+        caller,
+      );
+      const found = new Map(allowed.map((lease, i) => [lease, states[i]]));
+      return leases.map((lease) => found.get(lease) ?? [true, 0]);
+    },
+  };
+}

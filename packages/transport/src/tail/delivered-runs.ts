@@ -1,0 +1,57 @@
+/**
+ * The versions that a tail has delivered, as a few runs. A version is the same on every replica, so the tail can skip
+ * these wherever it resumes. A run lists only delivered records, so a late one is never skipped, and forgetting a run
+ * can only repeat records.
+ */
+import { LIMITS, type Version } from '@mendlog/core';
+
+/** Versions with one origin and consecutive counters, both ends included. */
+export interface VersionRun {
+  readonly origin: string;
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The run that was extended last comes last. */
+type Runs = readonly VersionRun[];
+
+/** This many of the latest runs stay even below the low-water mark, since they may hold late records. */
+const LATEST_RUNS = 4;
+
+export function hasVersion(runs: Runs, { counter, origin }: Version): boolean {
+  return runs.some((run) => counter <= run.to && counter >= run.from && origin === run.origin);
+}
+
+/** Adds a version. At the limit, it forgets the run that saves the fewest repeats above `lowWater`. */
+export function withVersion(runs: Runs, { counter, origin }: Version, lowWater: number): Runs {
+  const kept: VersionRun[] = [];
+  const added = { origin, from: counter, to: counter };
+  for (let i = 0; i < runs.length; i++) {
+    const run = runs[i] as VersionRun;
+    if (run.to === counter - 1 && run.origin === origin) added.from = run.from;
+    else if (run.from === counter + 1 && run.origin === origin) added.to = run.to;
+    else if (run.to > lowWater || i >= runs.length - LATEST_RUNS) kept.push(run);
+  }
+  if (kept.length >= LIMITS.deliveredRunsMax) {
+    const sizes = kept.map(({ from, to }) => to - Math.max(from - 1, lowWater));
+    kept.splice(sizes.indexOf(Math.min(...sizes)), 1);
+  }
+  kept.push(added);
+  return kept;
+}
+
+export function runsBelow(runs: Runs, counter: number): Runs {
+  if (runs.every(({ to }) => to < counter)) return runs;
+  return runs
+    .filter(({ from }) => from < counter)
+    .map((run) => ({ ...run, to: Math.min(run.to, counter - 1) }));
+}
+
+/** Whether runs are being forgotten, as in a backlog in which overwritten keys have left many holes. */
+export function areFragmented(runs: Runs = []): boolean {
+  return runs.length >= LIMITS.deliveredRunsMax;
+}
+
+export function isRun(run: Partial<VersionRun> | null): boolean {
+  return typeof run?.origin === 'string' && Number.isSafeInteger(run.from) && Number.isSafeInteger(run.to);
+}

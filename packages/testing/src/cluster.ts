@@ -112,7 +112,7 @@ export class TestCluster implements AsyncDisposable {
   /** Removes a node from the cluster, even a killed one, and stops it. Rejects like `client.cluster.change`. */
   async removeNode(
     id: string,
-    { replicationFactor }: { readonly replicationFactor?: number } = {},
+    { replicationFactor }: { readonly replicationFactor?: number | undefined } = {},
   ): Promise<void> {
     const node = this.#expect(id, ['running', 'killed']);
     await this.client.cluster.change({
@@ -159,7 +159,11 @@ export class TestCluster implements AsyncDisposable {
    * Triggers anti-entropy for partitions that differ, and resolves once all replicas are equal. On timeout,
    * rejects with READ_TIMEOUT and lists the differences.
    */
-  async untilHealed({ timeoutMs = HEALING_MS }: { readonly timeoutMs?: number } = {}): Promise<void> {
+  async untilHealed({
+    timeoutMs = HEALING_MS,
+  }: {
+    readonly timeoutMs?: number | undefined;
+  } = {}): Promise<void> {
     for (const { id } of this.#nodes) this.#expect(id, ['running']);
     const nodes = this.#nodes.flatMap(({ node }) => node ?? []);
     await untilNothingIsMissing('the replicas still differ', timeoutMs, async () => {

@@ -29,10 +29,10 @@ export interface Mutation<Input, Output> {
 
 export interface SubscribeOptions<Item> {
   readonly onData: (item: Item) => void;
-  readonly onError?: (error: unknown) => void;
-  readonly onComplete?: () => void;
+  readonly onError?: ((error: unknown) => void) | undefined;
+  readonly onComplete?: (() => void) | undefined;
   /** For consumers that return credit themselves. By default an item is consumed when `onData` returns. */
-  readonly window?: CreditWindow;
+  readonly window?: CreditWindow | undefined;
 }
 
 export interface Subscription<Input, Item> {

@@ -31,7 +31,10 @@ export interface WaitOptions extends ChangeOptions {
 export interface MembershipOptions extends Omit<MembershipRequest, 'dryRun'>, WaitOptions {}
 
 /** Selects a page of repair jobs. `limit` defaults to 100, and `cursor` is the `next` of the previous page. */
-export interface JobsOptions extends Partial<JobsQuery>, ChangeOptions {}
+export interface JobsOptions extends Omit<JobsQuery, 'limit'>, ChangeOptions {
+  /** Defaults to 100. */
+  readonly limit?: number | undefined;
+}
 
 /** Selects incidents of the healing history. */
 export interface HistoryOptions extends ChangeOptions {

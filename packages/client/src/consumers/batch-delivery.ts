@@ -94,6 +94,7 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     const { runtime } = this.#parts.pool;
     const { attemptsMax } = this.#settings;
     const left = await this.#decode(batch);
+    // @mutation attempts-forgotten
     if (this.#failures?.version !== left[0]?.record?.version) this.#failures = undefined;
     while (left.length > 0 && (this.#failures?.count ?? 0) < attemptsMax) {
       if (this.#failures !== undefined)

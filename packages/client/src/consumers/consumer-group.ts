@@ -158,6 +158,7 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
 
   #sweep(): void {
     const nowMs = this.#pool.runtime.now();
+    // @mutation no-sweep
     const due = [...this.#partitions.values()].filter(
       (one) => nowMs - one.visitedMs >= SWEEP_MS && one.isAvailable(nowMs),
     );

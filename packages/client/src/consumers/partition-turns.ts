@@ -116,6 +116,7 @@ export class PartitionTurns<Item extends { readonly version: string }> {
     using ended = new LinkedAbort(this.#host.signal);
     this.#turn = { ended, beganMs: runtime.now(), stage: 'starting' };
     try {
+      // @mutation standby-in-slot
       const acquiring = this.#lease.tryAcquire(this.isForced ? undefined : this.head);
       const term = await acquiring.catch((thrown: unknown) => void this.#host.failed(thrown));
       if (term === undefined) this.isFree = false;

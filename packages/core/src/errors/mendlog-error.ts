@@ -9,7 +9,7 @@ export type ErrorDetails = Readonly<Record<string, string | number | boolean | r
 export interface ErrorShape {
   readonly code: ErrorCode;
   readonly message: string;
-  readonly details?: ErrorDetails;
+  readonly details?: ErrorDetails | undefined;
 }
 
 /** The `Error` with which Mendlog's calls fail. */

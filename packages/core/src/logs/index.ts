@@ -24,7 +24,7 @@ export {
   unlessKeysUnknown,
 } from './idempotency-keys.js';
 export { INTERNAL_PARTITIONS } from './internal-partitions.js';
-export { countTombstones } from './retention/count-tombstones.js';
+export { countTombstones, lastTombstone } from './retention/count-tombstones.js';
 export {
   type HeldTotals,
   type RetainedRecord,

@@ -32,7 +32,7 @@ export interface VersionRange {
   readonly to: Version;
   readonly limit: number;
   /** From `to` down to `from`. */
-  readonly descending?: boolean;
+  readonly descending?: boolean | undefined;
 }
 
 export interface Listing {

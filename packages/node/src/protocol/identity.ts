@@ -22,7 +22,7 @@ export interface Identity {
   /** Absent if the caller presented no token. */
   readonly token?: TokenEntry | undefined;
   /** The embedding application has granted the token for one request, and the cluster does not store it. */
-  readonly isLogin?: true;
+  readonly isLogin?: true | undefined;
   /** Throws UNAUTHORIZED once the token has ended, and UNAVAILABLE while this process has no token lease. */
   readonly expectServed?: (() => void) | undefined;
   /** A cache of the caller's write permissions, by partition. */

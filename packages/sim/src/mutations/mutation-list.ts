@@ -589,6 +589,27 @@ export const MUTATIONS: readonly Mutation[] = [
     invariants: ['I29'],
   },
   {
+    name: 'no-sweep',
+    breaks: 'a partition without lag never gets a turn',
+    change: { value: '[]' },
+    simulation: 'groups',
+    invariants: ['I29'],
+  },
+  {
+    name: 'attempts-forgotten',
+    breaks: 'each turn counts failed attempts from zero',
+    change: { condition: 'true' },
+    simulation: 'groups',
+    invariants: ['I29'],
+  },
+  {
+    name: 'standby-in-slot',
+    breaks: 'a worker waits for a lease in one of its slots',
+    change: { value: 'this.#lease.acquire(ended.signal)' },
+    simulation: 'groups',
+    invariants: ['I29'],
+  },
+  {
     name: 'purge-ignores-consumer',
     breaks: 'tombstones are purged before the consumer has handled them',
     change: { value: 'Promise.resolve(to)' },

@@ -2,10 +2,11 @@
  * Three workers that share more partitions than they have slots, some of which always fail.
  *
  * I29: no worker exceeds its concurrency, and every acknowledged record of the other partitions is handled. On the
- * healed cluster, replacing the workers and stopping a node in the middle of a backlog repeats nothing.
+ * healed cluster, replacing the workers and stopping a node in the middle of a backlog repeats nothing, a late
+ * record is swept up, a record is tried no more than `attemptsMax` times, and no slot stays unused while work waits.
  */
-import type { Client } from '@mendlog/client';
-import { toMendlogError } from '@mendlog/core';
+import type { Client, ConsumePatternOptions } from '@mendlog/client';
+import { encodeFrame, ORIGIN_LOWEST, packItems, toMendlogError } from '@mendlog/core';
 import type { Workload, WorkloadContext } from './workload.js';
 
 const WORKERS = [1, 2, 3];
@@ -14,6 +15,7 @@ const TENANTS = 8;
 /** Two sweeps. */
 const CATCH_UP_MS = 130_000;
 const BACKLOG = 40;
+const ATTEMPTS_MAX = 3;
 
 interface Worker {
   readonly client: Client;
@@ -26,8 +28,10 @@ export class GroupsWorkload implements Workload {
   readonly #operator: Client;
   readonly #workers = new Map<number, Worker>();
   /** Records as `PARTITION/VERSION`. */
-  readonly #acknowledged: string[] = [];
+  #acknowledged: string[] = [];
   readonly #handled: string[] = [];
+  /** Partitions with a failed drop, which may still take effect. */
+  readonly #doomed = new Set<string>();
 
   constructor(context: WorkloadContext) {
     this.#context = context;
@@ -44,6 +48,7 @@ export class GroupsWorkload implements Workload {
       this.#workers.get(number)?.stop.abort();
       this.#start(number);
     }
+    if (random.chance(0.05)) await this.#drop(`group.tenant${random.below(TENANTS)}`);
     const names = ['tenant', 'failing'].map((kind) => `group.${kind}${random.below(TENANTS)}`);
     await Promise.all([...names.map((name) => this.#append(name)), scheduler.sleep(random.below(200))]);
   }
@@ -60,9 +65,115 @@ export class GroupsWorkload implements Workload {
   }
 
   async epilogue(): Promise<void> {
+    await this.#stopAll();
+    await this.#checkAttempts();
+    await this.#checkSlots();
+    if (this.#context.cluster.world.random.chance(0.3)) await this.#checkSweep();
+    await this.#checkDeploy();
+  }
+
+  async close(): Promise<void> {
+    await this.#stopAll();
+    await this.#operator.close();
+  }
+
+  /** Two failing partitions take turns in one slot. */
+  async #checkAttempts(): Promise<void> {
+    const { world } = this.#context.cluster;
+    let [attempts, isDone] = [0, false];
+    await this.#fill('bad', 2);
+    const fail = (): never => {
+      if (++attempts > 2 * ATTEMPTS_MAX) world.violated('I29', `two records are tried ${attempts} times`);
+      throw new Error('the handler fails');
+    };
+    const onCaughtUp = (): void => {
+      isDone = true;
+    };
+    await using _worker = this.#oneSlot('bad', fail, {
+      attemptsMax: ATTEMPTS_MAX,
+      deadLetter: 'dead',
+      onCaughtUp,
+    });
+    await world.eventually('I29', () => (isDone ? undefined : 'failing records are not set aside'));
+  }
+
+  /** Two workers start together, and may choose the same partition. */
+  async #checkSlots(): Promise<void> {
+    const { world } = this.#context.cluster;
+    let busy = 0;
+    await this.#fill('slow', 2);
+    const work = async (): Promise<void> => {
+      busy++;
+      await world.eventually(
+        'I29',
+        () => (busy >= 2 ? undefined : 'a slot is unused while a partition waits'),
+        10_000,
+      );
+    };
+    await using _first = this.#oneSlot('slow', work);
+    await using _second = this.#oneSlot('slow', work);
+    await world.eventually('I29', () => (busy >= 2 ? undefined : 'a partition gets no turn'));
+  }
+
+  /** A record arrives below the position of a partition that no worker holds, so its lag stays zero. */
+  async #checkSweep(): Promise<void> {
+    const { world, machines } = this.#context.cluster;
+    const handled: string[] = [];
+    const until = (count: number): Promise<unknown> =>
+      world.eventually(
+        'I29',
+        () => (handled.length >= count ? undefined : 'a record is never swept up'),
+        CATCH_UP_MS,
+      );
+    await this.#fill('late', 2);
+    await using _worker = this.#oneSlot('late', (partition) => handled.push(partition));
+    await until(2);
+    const frame = encodeFrame({
+      version: { counter: 1, origin: ORIGIN_LOWEST },
+      timeMs: 0,
+      value: Buffer.from('0'),
+    });
+    for (const { node } of machines)
+      await node?.storage.store.apply([packItems(handled[0] ?? '', [frame])], []);
+    await until(3);
+  }
+
+  async #fill(prefix: string, partitions: number): Promise<void> {
+    for (let i = 0; i < partitions; i++) await this.#operator.partition(`${prefix}.${i}`).append(0);
+  }
+
+  #oneSlot(
+    prefix: string,
+    handle: (partition: string) => unknown,
+    options: ConsumePatternOptions = {},
+  ): AsyncDisposable {
+    const stop = new AbortController();
+    const settings = { ...options, concurrency: 1, signal: stop.signal, onError(): void {} };
+    const ended = this.#operator.consume(
+      `${prefix}.*`,
+      'deliver',
+      (_, { partition }) => handle(partition),
+      settings,
+    );
+    return {
+      [Symbol.asyncDispose]: () => {
+        stop.abort();
+        return ended;
+      },
+    };
+  }
+
+  async #drop(name: string): Promise<void> {
+    this.#acknowledged = this.#acknowledged.filter((record) => !record.startsWith(`${name}/`));
+    await this.#operator
+      .partition(name)
+      .drop()
+      .catch(() => this.#doomed.add(name));
+  }
+
+  async #checkDeploy(): Promise<void> {
     const { world, machines } = this.#context.cluster;
     const handled = (): string[] => this.#handled.filter((record) => record.startsWith('group.backlog'));
-    await this.#stopAll();
     await Promise.all(Array.from({ length: BACKLOG }, () => this.#append('group.backlog')));
     this.#start(1);
     await world.eventually('I29', () =>
@@ -77,11 +188,6 @@ export class GroupsWorkload implements Workload {
     world.count('deploy');
   }
 
-  async close(): Promise<void> {
-    await this.#stopAll();
-    await this.#operator.close();
-  }
-
   async #stopAll(): Promise<void> {
     for (const { stop } of this.#workers.values()) stop.abort();
     await Promise.all([...this.#workers.values()].map(({ ended }) => ended));
@@ -90,7 +196,7 @@ export class GroupsWorkload implements Workload {
   async #append(name: string): Promise<void> {
     await this.#context.recorder.attempt('change', async () => {
       const { version } = await this.#operator.partition(name).append(0);
-      this.#acknowledged.push(`${name}/${version}`);
+      if (!this.#doomed.has(name)) this.#acknowledged.push(`${name}/${version}`);
     });
   }
 

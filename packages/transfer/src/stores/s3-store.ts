@@ -8,15 +8,17 @@ import { compatibleRegion } from './s3-region.js';
 
 /** Overrides the standard AWS environment variables and files. */
 export interface S3Options {
-  readonly endpoint?: string;
-  readonly region?: string;
-  readonly credentials?: {
-    readonly accessKeyId: string;
-    readonly secretAccessKey: string;
-    readonly sessionToken?: string;
-  };
+  readonly endpoint?: string | undefined;
+  readonly region?: string | undefined;
+  readonly credentials?:
+    | {
+        readonly accessKeyId: string;
+        readonly secretAccessKey: string;
+        readonly sessionToken?: string | undefined;
+      }
+    | undefined;
   /** Defaults to true with an endpoint of your own. */
-  readonly forcePathStyle?: boolean;
+  readonly forcePathStyle?: boolean | undefined;
 }
 
 const LOCATION = /^s3:\/\/([A-Za-z0-9][A-Za-z0-9._-]{1,254})(?:\/(.*))?$/;
@@ -64,7 +66,7 @@ export class S3Store implements ObjectStore {
       responseChecksumValidation: 'WHEN_REQUIRED',
       forcePathStyle: isCompatible,
       ...(isCompatible && { region: compatibleRegion(sdk) }),
-      ...options,
+      ...Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)),
     });
   }
 

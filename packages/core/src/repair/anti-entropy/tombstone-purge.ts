@@ -60,7 +60,7 @@ export class TombstonePurge {
   #sessions = 0;
   #isProven = false;
 
-  /** `settledHead` was seen at least two write timeouts ago, so no write at or below it is in flight. */
+  /** The partition reached `settledHead` at least two write timeouts ago, so no write at or below it is in flight. */
   constructor(options: { self: string; primaries: readonly string[]; settledHead: number }) {
     this.#self = options.self;
     this.#replicas = options.primaries;

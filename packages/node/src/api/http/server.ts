@@ -9,7 +9,7 @@ import { WORKER_REMEDY } from '@mendlog/storage/worker-conflict-advice';
 import type { ConnectionFaults, FaultReason } from '@mendlog/transport/connection-faults';
 import type { ConditionNotice } from '@mendlog/transport/protocol';
 import type { ServerPsk } from '@mendlog/transport/psk';
-import { withDefaults } from '../../common/with-defaults.js';
+import { type Optional, withDefaults } from '../../common/with-defaults.js';
 import { SERVER_DEFAULTS } from '../../settings/server-settings.js';
 import type { Drainable } from './graceful-shutdown.js';
 import { LocalConnections } from './local-connections.js';
@@ -25,7 +25,7 @@ export interface ApiServerOptions extends RouterOptions {
   /** For HTTPS. */
   readonly certificates?: CertificateFiles | undefined;
   readonly keepAliveMs?: number | undefined;
-  readonly timeouts?: Partial<HttpTimeouts> | undefined;
+  readonly timeouts?: Optional<HttpTimeouts> | undefined;
 }
 
 /** Limits for receiving a request. A slower request gets REQUEST_TIMEOUT and is disconnected. */

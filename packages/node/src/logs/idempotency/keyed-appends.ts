@@ -156,9 +156,8 @@ export class KeyedAppends {
  * A single value may differ from one whose outcome is unknown: a retry with a new timestamp in it must still leave a
  * record. A batch may not, because it would replace only a part of the other.
  */
-function nextAttempt(last: SendingKey, { values, batchHash }: KeyedAppend, hash: string): SendingKey {
+function nextAttempt(last: SendingKey, { values }: KeyedAppend, hash: string): SendingKey {
   if (last.hash !== hash && Math.max(values.length, last.appendKeys.length) > 1) throw conflict(last);
-  if (batchHash !== undefined && batchHash !== (last.batchHash ?? batchHash)) throw conflict(last);
   if (last.attempt === ATTEMPT_MAX)
     throw new MendlogError(
       'WRITE_TIMEOUT',

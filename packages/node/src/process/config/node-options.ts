@@ -4,6 +4,7 @@ import type { NodeNotes, Store } from '@mendlog/core';
 import type { HttpTimeouts } from '../../api/http/server.js';
 import type { CertificateFiles } from '../../api/http/tls-certificates.js';
 import type { Log } from '../../common/log.js';
+import type { Optional } from '../../common/with-defaults.js';
 import type { NODE_SETTINGS } from '../../settings/node-settings.js';
 import type { OptionsOf } from '../../settings/setting.js';
 
@@ -36,9 +37,9 @@ export interface NodeOptions extends OptionsOf<typeof NODE_SETTINGS> {
   /** Certificate files for HTTPS, on the same port. */
   readonly tls?: CertificateFiles | undefined;
   /** How long a caller may take to send a request. */
-  readonly httpTimeouts?: Partial<HttpTimeouts> | undefined;
+  readonly httpTimeouts?: Optional<HttpTimeouts> | undefined;
   /** A logger, such as pino or `console`. By default, nothing is logged. */
-  readonly log?: Log;
+  readonly log?: Log | undefined;
   /** Runs the node in a worker thread, so that replication and storage leave this thread's event loop free. */
   readonly worker?: boolean | undefined;
 }
@@ -46,7 +47,7 @@ export interface NodeOptions extends OptionsOf<typeof NODE_SETTINGS> {
 /** Options for a node without peers. Defaults to the ID `node1` and a free loopback port. */
 export interface LoneNodeOptions
   extends Omit<NodeOptions, 'id' | 'listen' | 'peers'>,
-    Partial<Pick<NodeOptions, 'id' | 'listen'>> {
+    Optional<Pick<NodeOptions, 'id' | 'listen'>> {
   /** Must be omitted. */
   readonly peers?: undefined;
 }

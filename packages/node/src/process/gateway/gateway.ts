@@ -40,6 +40,7 @@ import { clusterSecrets, connectionKey, previousSecrets } from '../../common/clu
 import { type Log, logOf, neverThrowing } from '../../common/log.js';
 import { parseListen } from '../../common/parse-listen.js';
 import { checkPeers } from '../../common/peer-list.js';
+import type { Optional } from '../../common/with-defaults.js';
 import { Clocks } from '../../peers/clocks.js';
 import { isMajorityAlive } from '../../peers/live-majority.js';
 import { MembershipView } from '../../peers/membership-view.js';
@@ -69,9 +70,9 @@ export interface GatewayOptions extends ServerOptions {
   /** Certificate files for HTTPS, on the same port. */
   readonly tls?: CertificateFiles | undefined;
   /** How long a caller may take to send a request. */
-  readonly httpTimeouts?: Partial<HttpTimeouts>;
+  readonly httpTimeouts?: Optional<HttpTimeouts> | undefined;
   /** A logger, such as pino or `console`. By default, nothing is logged. */
-  readonly log?: Log;
+  readonly log?: Log | undefined;
   /** Lets callers kill and restart nodes, to demonstrate recovery. */
   readonly supervisor?: Supervisor | undefined;
 }

@@ -4,6 +4,7 @@
  */
 
 import { type DigestKernel, MendlogError, type Store, toMendlogError } from '@mendlog/core';
+import { lastTombstone } from '@mendlog/core/logs';
 import {
   type PurgeDigest,
   type PurgeOutcome,
@@ -14,6 +15,7 @@ import {
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../../common/log.js';
+import { runCooperatively } from '../../common/run-cooperatively.js';
 import { coordinatorAmong } from '../../peers/choose-coordinator.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
@@ -93,14 +95,19 @@ export class TombstonePurger {
   }
 
   async #round(partition: string, settledHead: number): Promise<void> {
-    const { store, log, ended } = this.#options;
+    const { runtime, store, log, ended } = this.#options;
+    // A higher fence would exclude old imports for nothing, and a higher watermark would report false gaps.
+    const lastUpTo = (counter: number): Promise<number> =>
+      runCooperatively(runtime, lastTombstone(store, partition, counter));
     const limit = (to: number) => {
       const from = Math.max(store.purgedTo(partition), store.trimmedTo(partition)) + 1;
       // @mutation purge-ignores-consumer
       return this.#limit(partition, { from, to });
     };
     try {
-      const outcome = await this.#run(partition, settledHead, limit);
+      const outcome = await this.#run(partition, await lastUpTo(settledHead), (to) =>
+        limit(to).then(lastUpTo),
+      );
       ended(outcome);
       if (outcome === 'unproven')
         log.info('tombstone purge postponed: the replicas still differ', { partition });

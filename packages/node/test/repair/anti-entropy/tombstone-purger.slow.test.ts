@@ -117,6 +117,25 @@ describe('tombstones', () => {
     expect(await held(cluster)).toEqual(['stays=here']);
   });
 
+  test.each([0, 3])(
+    'tombstones: the fence and the watermark stop at the last delete (%i puts before it)',
+    async (before) => {
+      await using cluster = await TestCluster.start(3, OPTIONS);
+      const putAll = async (count: number) => {
+        for (let i = 0; i < count; i++) await put(cluster, `k${i}`, 'v');
+      };
+      await putAll(before);
+      const deleted = before === 0 ? 0 : await put(cluster, 'goes', undefined);
+      await putAll(5);
+      await purgedUpTo(cluster, deleted);
+      await untilPurgesHaveRun();
+      for (const { id } of cluster.running)
+        expect(
+          await cluster.ask(id, (call) => call.peer.purgeDigest.query({ partition: 'settings' })),
+        ).toMatchObject({ fencedTo: deleted, purgedTo: deleted });
+    },
+  );
+
   test('tombstones: are kept when purging is disabled', async () => {
     await using cluster = await TestCluster.start(3, { ...OPTIONS, tombstones: { purgeIntervalMs: 0 } });
     await put(cluster, 'goes', undefined);

@@ -3,7 +3,9 @@
 import {
   LISTING_ENTRY_BYTES,
   type Listing,
+  ORIGIN_LOWEST,
   type RecordArrivals,
+  segmentCounters,
   TAG_BYTES,
   type TombstoneTotals,
   VERSION_BYTES,
@@ -88,9 +90,22 @@ export function countTombstones(partition: Partition, range: VersionRange): Tomb
   // Each tombstone has a key, so a partition of appends needs no count.
   if (partition.corrupt.isEmpty && partition.puts.keys('', 1).length === 0)
     return { records: 0, bytes: 0, next: undefined };
-  const { records, next } = firstRecords(partition, range);
+  const from = skipPlainSegments(partition, range);
+  if (from === undefined) return { records: 0, bytes: 0, next: undefined };
+  const { records, next } = firstRecords(partition, { ...range, from });
   const tombstones = records.filter(({ run }) => run.kind === 'tombstone');
   return { records: tombstones.length, bytes: hashesOf(partition, tombstones).frameBytes, next };
+}
+
+/** Where a range continues after up to `limit` segments that never had a tombstone. Undefined at its end. */
+function skipPlainSegments({ digests }: Partition, { from, to, limit }: VersionRange): Version | undefined {
+  let skipped = 0;
+  for (const [segment, { hasHadTombstones }] of digests.within({ from: from.counter, to: to.counter })) {
+    if (hasHadTombstones || skipped >= limit)
+      return skipped === 0 ? from : { counter: segmentCounters(segment).from, origin: ORIGIN_LOWEST };
+    skipped++;
+  }
+  return undefined;
 }
 
 function firstRecords(

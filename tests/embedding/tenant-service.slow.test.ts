@@ -1,0 +1,137 @@
+// Three instances of a service with a partition for each tenant, through a rolling deploy and a crash.
+import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { createClient } from '@mendlog/client';
+import { expect, test } from 'vitest';
+import { eventually } from '../support/eventually.js';
+import { freeBasePort } from '../support/ports.js';
+import { temporaryFolder } from '../support/temporary-folder.js';
+
+const IDS = ['a', 'b', 'c'];
+const TENANTS = 1000;
+const BUSY = 100;
+
+async function startService(folder: string) {
+  const port = await freeBasePort();
+  const peers = Object.fromEntries(IDS.map((id, i) => [id, `http://127.0.0.1:${port + i}`]));
+  const deliveries = join(folder, 'deliveries');
+  const running = new Map<string, ChildProcess>();
+  const start = async (id: string) => {
+    const options = {
+      id,
+      peers,
+      deliveries,
+      dataDir: join(folder, id),
+      listen: new URL(peers[id] ?? '').host,
+    };
+    const child = fork(
+      join(import.meta.dirname, '../support/tenant-service.mjs'),
+      [JSON.stringify(options)],
+      { execArgv: [] },
+    );
+    running.set(id, child);
+    expect((await Promise.race([once(child, 'message'), once(child, 'exit')]))[0]).toBe('ready');
+  };
+  const stop = async (id: string, how: 'gracefully' | 'kill') => {
+    const child = running.get(id);
+    if (child === undefined || child.exitCode !== null) return child?.exitCode;
+    running.delete(id);
+    if (how === 'kill') child.kill('SIGKILL');
+    else child.disconnect();
+    return (await once(child, 'exit'))[0];
+  };
+  writeFileSync(deliveries, '');
+  await Promise.all(IDS.map(start));
+  return {
+    start,
+    stop,
+    urls: Object.values(peers),
+    deliveries: () =>
+      readFileSync(deliveries, 'utf8')
+        .split('\n')
+        .slice(0, -1)
+        .map((line) => {
+          const [worker = '', event = '', version] = line.split(' ');
+          return { worker, event, version };
+        }),
+    [Symbol.asyncDispose]: async () => void (await Promise.all(IDS.map((id) => stop(id, 'kill')))),
+  };
+}
+
+test('1,000 tenants: each event is handled once through a rolling deploy, and at least once through a kill', {
+  timeout: 300_000,
+}, async () => {
+  using folder = temporaryFolder();
+  await using service = await startService(folder.path);
+  await using client = createClient({ nodes: service.urls });
+  const expected = new Map<number, string[]>();
+  let [events, rounds, left] = [0, 0, 0];
+  const write = async (tenant: number, count: number) => {
+    const values = Array.from({ length: count }, () => `${tenant}/${events++}`);
+    await client.partition(`events.${tenant}`).appendAll(values);
+    expected.set(tenant, [...(expected.get(tenant) ?? []), ...values]);
+  };
+  const replaceTenant = async () => {
+    expected.delete(BUSY + left);
+    await eventually(
+      'a drop',
+      () => client.partition(`events.${BUSY + left}`).drop(),
+      () => true,
+    );
+    await write(TENANTS + left++, 5);
+  };
+  const writeRound = async () => {
+    const first = 10 * rounds++;
+    await Promise.all(Array.from({ length: 10 }, (_, i) => write((first + i) % BUSY, 1)));
+  };
+  /** Runs the work under steady writes and changing tenants, then waits until every event is handled. */
+  const underLoad = async (work: () => Promise<unknown>) => {
+    let isOver = false;
+    const repeat = async (step: () => Promise<void>, intervalMs: number) => {
+      while (!isOver) await Promise.all([step(), delay(intervalMs)]);
+    };
+    await Promise.all([
+      repeat(writeRound, 50),
+      repeat(replaceTenant, 500),
+      work().finally(() => {
+        isOver = true;
+      }),
+    ]);
+    const missing = async () => {
+      await delay(250);
+      const handled = new Set(service.deliveries().map(({ event }) => event));
+      return [...expected.values()].flat().filter((event) => !handled.has(event));
+    };
+    await eventually('all events', missing, ({ length }) => length === 0);
+  };
+  const untilWritten = (count: number, from = events) =>
+    eventually('writes', () => events >= from + count, Boolean);
+
+  await Promise.all(Array.from({ length: TENANTS }, (_, tenant) => write(tenant, 20)));
+  await underLoad(async () => {
+    for (const id of IDS) {
+      await untilWritten(400);
+      expect(await service.stop(id, 'gracefully')).toBe(0);
+      await service.start(id);
+    }
+  });
+  const deployed = service.deliveries().length;
+  await underLoad(() => untilWritten(4000));
+  const byEvent = new Map<string, object[]>();
+  for (const one of service.deliveries()) byEvent.set(one.event, [...(byEvent.get(one.event) ?? []), one]);
+  expect([...byEvent.values()].filter(({ length }) => length > 1)).toEqual([]);
+  const later = service.deliveries().slice(deployed);
+  for (const id of IDS)
+    expect(later.filter(({ worker }) => worker === id).length / later.length).toBeGreaterThan(0.2);
+
+  await underLoad(async () => {
+    await untilWritten(400);
+    await service.stop('a', 'kill');
+    await untilWritten(400);
+    await service.start('a');
+  });
+  expect(left).toBeGreaterThan(10);
+});

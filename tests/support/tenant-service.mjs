@@ -1,0 +1,25 @@
+// One instance of a service: an embedded node, and a consumer with default settings for all tenants.
+import { once } from 'node:events';
+import { appendFileSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { createNode } from '../../packages/embedded/dist/index.js';
+
+const { deliveries, ...options } = JSON.parse(process.argv[2]);
+const node = await createNode(options);
+await node.ready();
+const stop = new AbortController();
+once(process, 'disconnect').then(() => stop.abort());
+process.send('ready');
+await node.client().consume(
+  'events.*',
+  'deliver',
+  async (records) => {
+    await delay(5);
+    appendFileSync(
+      deliveries,
+      records.map(({ value, version }) => `${options.id} ${value} ${version}\n`).join(''),
+    );
+  },
+  { signal: stop.signal, onError() {}, onGap() {} },
+);
+await node.close();

@@ -1,4 +1,5 @@
 /** Encodes the blocks of the memtable. A full one is compressed at once, because a search reads that form much faster. */
+import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { MemoryBlock, Memtable } from '../blocks/memtable.js';
 import type { EncodedBlock } from '../encoding/block-encoding.js';
@@ -22,6 +23,8 @@ type Unwritten = PendingBlock & { readonly contents: MemoryBlock<Partition> };
 const TURN_BYTES = 512 * 1024;
 /** The fixed cost of a block, as bytes. */
 const BLOCK_COST = 4096;
+/** A summary would be larger than a block of this size, which gets one when it is merged with others. */
+const TINY_BYTES = 96;
 
 /** Those of the blocks that are still in the memtable. */
 export function unwrittenBlocks(
@@ -74,8 +77,9 @@ async function encodePart(
   }));
   // A filter would let a search skip a placeholder, and so hide that its record is lost.
   const wanted = joined.filter(
-    ({ block, contents, frames }) =>
+    ({ partition, block, contents, frames }) =>
       compress &&
+      needsSummary(partition, frames) &&
       !contents.encoded &&
       isWorthCompressing(frames) &&
       block.runs.every((run) => !run.placeholder),
@@ -85,7 +89,13 @@ async function encodePart(
   return joined.map(({ partition, block, contents, frames }) => {
     if (contents.encoded) return { partition, block, ...contents.encoded };
     const { format, chunks } = encodeRaw(frames, contents.slices, block.id);
-    const eventTimes = contents.eventTimes ?? findEventTimes(frames);
+    const eventTimes =
+      contents.eventTimes ?? (needsSummary(partition, frames) ? findEventTimes(frames) : undefined);
     return { partition, block, format: { ...format, eventTimes }, chunks };
   });
+}
+
+/** Summaries only speed up searches, and the cluster's own state is not searched. */
+function needsSummary({ row }: Partition, { bytes }: Frames): boolean {
+  return bytes.length > TINY_BYTES && !INTERNAL_PARTITIONS.includes(row.name);
 }

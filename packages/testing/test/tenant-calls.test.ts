@@ -30,7 +30,9 @@ test('appendAll: a batch that conflicts stores nothing, also against keys withou
 
   const corrected = cluster.client.partition('corrected');
   await expect(corrected.appendAll([1, 2n], KEYED)).rejects.toMatchObject({ code: 'BAD_REQUEST' });
-  expect((await corrected.appendAll([1, 2], KEYED)).map(({ isRepeat }) => isRepeat)).toEqual([true, false]);
+  expect((await corrected.appendAll([1, 2], KEYED)).map(({ isRepeat }) => isRepeat)).toEqual([false, false]);
+  await expect(corrected.appendAll([1, 2, 3, 4n], KEYED)).rejects.toThrow('index 3');
+  expect((await corrected.details())?.records).toBe(2);
 });
 
 test('partitions: a prefix selects exactly the names that begin with it', async () => {

@@ -1,4 +1,5 @@
 // Consumers in the life of a service: deploys, bad records, drops and many partitions.
+import { setTimeout as delay } from 'node:timers/promises';
 import { createClient, type TailCursor } from '@mendlog/client';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
@@ -65,12 +66,14 @@ test.each(['throws', 'hangs'])(
     const log = cluster.client.partition('log');
     await log.appendAll(numbers(20));
     const sent: unknown[] = [];
+    const failsOnce = new Set<unknown>([12]);
     await log.consume(
       'c',
       async (records, { markHandled }) => {
         for (const record of records) {
           if (record.value === 7)
             await new Promise((_, reject) => fault === 'throws' && reject(new Error('bad')));
+          if (failsOnce.delete(record.value)) throw new Error('busy');
           sent.push(record.value);
           markHandled(record);
         }
@@ -190,4 +193,20 @@ test('client.consume: failing partitions give up their slot, and keep their coun
     await expect(client.consume(pattern, 'c', () => {}, options)).rejects.toMatchObject({
       code: 'BAD_REQUEST',
     });
+});
+
+test('consume: each mark restarts the timeout of the handler', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const log = cluster.client.partition('log');
+  await log.appendAll(numbers(30));
+  let calls = 0;
+  await log.consume(
+    'c',
+    async (records, { markHandled }) => {
+      calls++;
+      for (const record of records) markHandled(await delay(20, record));
+    },
+    { ...job().options, handlerTimeoutMs: 300, attemptsMax: 1 },
+  );
+  expect(calls).toBe(1);
 });

@@ -47,6 +47,13 @@ export interface DeliveryParts<Item> {
 
 const BACKOFF: Backoff = { firstMs: 100, maxMs: 30_000 };
 
+type Versioned = { readonly version: string };
+
+interface AttemptContext extends ConsumeContext {
+  /** Returns whether the attempt has made progress. */
+  readonly markHandled: (record: Versioned) => boolean;
+}
+
 /** A record that awaits the handler. */
 interface Waiting<Item> {
   /** Its place in the batch. */
@@ -72,6 +79,7 @@ export class BatchDelivery<Item extends { readonly version: string }> {
   #failures: Failures | undefined;
   /** The last call of the handler had a single record, and failed. */
   #hasFailedAlone = false;
+  #hasMarked = false;
   #busySinceMs: number | undefined;
 
   constructor(parts: DeliveryParts<Item>, settings: ConsumeSettings) {
@@ -96,12 +104,11 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     const left = await this.#decode(batch);
     // @mutation attempts-forgotten
     if (this.#failures?.version !== left[0]?.record?.version) this.#failures = undefined;
-    while (left.length > 0 && (this.#failures?.count ?? 0) < attemptsMax) {
-      if (this.#failures !== undefined)
-        await runtime.pause(Math.max(0, this.retryAtMs - runtime.now()), batch.signal);
-      await this.#step(batch, () => this.#attempt(batch, left));
+    while (left.length > 0) {
+      if (this.retryAtMs > 0) await runtime.pause(Math.max(0, this.retryAtMs - runtime.now()), batch.signal);
+      const isExhausted = (this.#failures?.count ?? 0) >= attemptsMax;
+      await this.#step(batch, () => (isExhausted ? this.#isolate(batch, left) : this.#attempt(batch, left)));
     }
-    if (left.length > 0) await this.#isolate(batch, left);
     this.#failures = undefined;
   }
 
@@ -145,20 +152,18 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     this.#failures = { version, count, retryAtMs };
   }
 
-  /** Tries each record of a failed batch once on its own, and sets aside those that still fail. */
-  async #isolate(batch: PendingBatch, left: readonly Waiting<Item>[]): Promise<void> {
+  /** Tries the first record of a failed batch once on its own, and sets it aside if it still fails. */
+  async #isolate(batch: PendingBatch, left: Waiting<Item>[]): Promise<void> {
     const { attemptsMax: count, deadLetter = '' } = this.#settings;
-    for (const waiting of left) {
-      // If the term ends here, the next one continues with single records.
-      this.#failures = { version: formatVersion(frameVersion(waiting.frame)), count, retryAtMs: 0 };
-      await this.#step(batch, async () => {
-        const single = [waiting];
-        if (!this.#hasFailedAlone) await this.#handle(batch, single);
-        if (single.length > 0) await this.#setAside(deadLetter, waiting.frame, batch);
-        this.#hasFailedAlone = false;
-        batch.onProgress(waiting.index + 1);
-      });
-    }
+    const waiting = left.shift() as Waiting<Item>;
+    const failed = [waiting];
+    if (!this.#hasFailedAlone) await this.#handle(batch, failed);
+    if (failed.length > 0) await this.#setAside(deadLetter, waiting.frame, batch);
+    this.#hasFailedAlone = false;
+    batch.onProgress(waiting.index + 1);
+    // Retries repeat no work of a handler that marks its progress, so the records after the bad one get their own.
+    const next = failed.length > 0 && this.#hasMarked ? undefined : left[0];
+    this.#failures = next && { version: formatVersion(frameVersion(next.frame)), count, retryAtMs: 0 };
   }
 
   /** Calls the handler, and removes what it has handled from `left`. Reports its error, and resolves to it. */
@@ -169,13 +174,15 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     const versions = records.map(({ version }) => version);
     for (const waiting of left) waiting.record = undefined;
     let [done, isOver] = [0, false];
-    const markHandled: ConsumeContext['markHandled'] = (record) => {
+    const markHandled = (record: Versioned): boolean => {
       const at = versions.indexOf(record?.version, done);
       if (at < 0 && !versions.includes(record?.version))
         throw new MendlogError('BAD_REQUEST', 'markHandled takes a record of the current batch');
-      if (at < 0 || isOver) return;
+      if (at < 0 || isOver) return false;
       done = at + 1;
+      this.#hasMarked = true;
       onProgress((left[at] as Waiting<Item>).index + 1);
+      return true;
     };
     try {
       await this.#callInTime(records, { signal, partition: this.#settings.partition, markHandled });
@@ -192,25 +199,37 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     }
   }
 
-  /** A handler whose time is up is abandoned, since it may never return. */
-  async #callInTime(records: Item[], context: ConsumeContext): Promise<unknown> {
+  /** A handler whose time is up is abandoned, since it may never return. Progress restarts its time. */
+  async #callInTime(records: Item[], context: AttemptContext): Promise<unknown> {
     const { handler, pool } = this.#parts;
     const { handlerTimeoutMs } = this.#settings;
     if (handlerTimeoutMs === undefined) return await handler(records, context);
     using attempt = new LinkedAbort(context.signal);
     let timer: Timer | undefined;
+    let restart = (): void => {};
     const expired = new Promise<never>((_, reject) => {
-      timer = pool.runtime.setTimeout(() => {
+      const expire = (): void => {
         const error = new MendlogError(
           'REQUEST_TIMEOUT',
           `the handler took longer than ${handlerTimeoutMs} ms`,
         );
         reject(error);
         attempt.abort(error);
-      }, handlerTimeoutMs);
+      };
+      restart = () => {
+        pool.runtime.clearTimeout(timer);
+        timer = pool.runtime.setTimeout(expire, handlerTimeoutMs);
+      };
+      restart();
     });
+    const markHandled = (record: Versioned): void => {
+      if (context.markHandled(record)) restart();
+    };
     try {
-      return await Promise.race([expired, handler(records, { ...context, signal: attempt.signal })]);
+      return await Promise.race([
+        expired,
+        handler(records, { ...context, markHandled, signal: attempt.signal }),
+      ]);
     } finally {
       pool.runtime.clearTimeout(timer);
     }

@@ -29,7 +29,7 @@ export interface ConsumeOptions {
    * there unchanged, under the key `PARTITION/CONSUMER/VERSION`, followed by `/KEY` if it has one.
    */
   readonly deadLetter?: string | undefined;
-  /** How long a call of the handler may take, up to a day. Then its signal aborts, and the attempt has failed. */
+  /** How long the handler may run without returning or marking a record, up to a day. Then its signal aborts, and the attempt has failed. */
   readonly handlerTimeoutMs?: number | undefined;
   /** How long this process may be silent or blocked before a standby takes over, up to an hour. At least 3,000, the default. */
   readonly leaseMs?: number | undefined;

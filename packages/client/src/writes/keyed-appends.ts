@@ -56,11 +56,18 @@ export class KeyedAppends {
    * Appends values that each have a key. The first registers the hash of them all, and the others wait for it, so a
    * batch that conflicts stores nothing. Keys without such a hash are compared in turn, up to the first unused one.
    */
-  appendAll(appends: readonly (KeyedAppend | MendlogError)[]): Promise<WriteResult>[] {
+  appendAll(given: readonly (KeyedAppend | MendlogError)[]): Promise<WriteResult>[] {
+    // A batch with an invalid value has no hash to compare, so none of it is sent.
+    const cause = given.find((append) => append instanceof MendlogError);
+    if (cause !== undefined) {
+      const why = `not sent, because of the value at index ${given.indexOf(cause)}: ${cause.message}`;
+      const unsent = new MendlogError(cause.code, why, { cause });
+      return given.map((append) => Promise.reject(append instanceof MendlogError ? append : unsent));
+    }
+    const appends = given as readonly KeyedAppend[];
     const batchHash = batchHashOf(appends);
     let mayConflict = Promise.resolve(true);
     return appends.map(async (append, i) => {
-      if (append instanceof MendlogError) throw append;
       const sending = mayConflict.then(() =>
         untilAborted(append.signal, () => this.#queued(i === 0 ? { ...append, batchHash } : append)),
       );
@@ -147,12 +154,8 @@ function isOutage(error: MendlogError): boolean {
   return isOutcomeUnknown(error) || error.code === 'READ_TIMEOUT' || error.code === 'UNREACHABLE';
 }
 
-/** Undefined if a value is invalid, and so stands in the batch as its error. */
-function batchHashOf(appends: readonly (KeyedAppend | MendlogError)[]): string | undefined {
+function batchHashOf(appends: readonly KeyedAppend[]): string {
   const hash = createHash('sha256');
-  for (const append of appends) {
-    if (append instanceof MendlogError) return undefined;
-    hash.update(`${append.value.length}:`).update(append.value);
-  }
+  for (const { value } of appends) hash.update(`${value.length}:`).update(value);
   return hash.digest().toString('base64url', 0, 18);
 }

@@ -5,7 +5,6 @@
  */
 import fs from 'node:fs';
 import { resolve } from 'node:path';
-import { promisify } from 'node:util';
 import { messageOf } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
@@ -28,10 +27,12 @@ interface Job {
   readonly reject: (cause: unknown) => void;
 }
 
-export const callInPool: FileCaller = async (...call) =>
-  call[0] === 'writev'
-    ? (await promisify(fs.writev)(call[1], call[2], call[3])).bytesWritten
-    : await Reflect.apply(promisify(fs[call[0]]), fs, call.slice(1));
+/** It uses callbacks, because the result of a promisified `writev` differs between Node.js and Deno. */
+export const callInPool: FileCaller = (...[name, ...args]) =>
+  new Promise((resolve, reject) => {
+    const done = (error: Error | null, result = 0): void => (error ? reject(error) : resolve(result));
+    Reflect.apply(fs[name], fs, [...args, done]);
+  });
 
 export class FileThreads {
   readonly #idleMs: number;

@@ -48,6 +48,7 @@ export interface MachineOptions {
   readonly isRemoved: () => boolean;
 }
 
+const RESTART_MS = 100;
 const SHUTDOWN_MS_MAX = 60_000;
 
 export class Machine {
@@ -83,6 +84,9 @@ export class Machine {
     if (this.process !== undefined || this.isHeldDown) return Promise.resolve();
     const { disk, observer } = this;
     if (observer === undefined) throw new TypeError('a machine needs an observer before it starts');
+    // A store cannot be created on a full disk, so a supervisor keeps trying.
+    if (this.#options.hasBlockStore && disk.volume === undefined && disk.isFull)
+      return world.scheduler.sleep(RESTART_MS).then(() => this.start(onFailure));
     const process = new SimProcess(world, this.id, this.clock);
     this.process = process;
     const store = new SimStore(disk, process, observer);

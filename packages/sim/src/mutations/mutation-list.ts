@@ -805,7 +805,7 @@ export const MUTATIONS: readonly Mutation[] = [
     breaks: 'replicas that stay do not copy from those that leave',
     change: { condition: 'from.includes(peers.self)' },
     simulation: 'members',
-    invariants: ['I1', 'I13', 'I20'],
+    invariants: ['I1', 'I9', 'I13', 'I20'],
     needs: all(replicated, noLoss, healing('anti-entropy alone')),
   },
   {

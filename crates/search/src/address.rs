@@ -11,7 +11,9 @@ pub fn parse_address(text: &[u8]) -> Option<IpAddr> {
         let bare = text.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).unwrap_or(text);
         bare.split('%').next()?.parse::<IpAddr>().ok()
     };
-    let before_port = || host(text.rsplit_once(':').filter(|(_, port)| port.parse::<u16>().is_ok())?.0);
+    // PostgreSQL writes 10.0.0.1(5432).
+    let parts = || text.strip_suffix(')').map_or(text.rsplit_once(':'), |text| text.rsplit_once('('));
+    let before_port = || host(parts().filter(|(_, port)| port.parse::<u16>().is_ok())?.0);
     Some(host(text).or_else(before_port)?.to_canonical())
 }
 

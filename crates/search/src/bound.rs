@@ -88,8 +88,10 @@ impl Bound {
         Self { value, accepts }
     }
 
-    pub fn admits(&self, text: &[u8]) -> bool {
-        let ordering = match &self.value {
+    /// `None` if the text is not of the bound's kind.
+    #[inline(always)]
+    pub fn compare(&self, text: &[u8]) -> Option<Ordering> {
+        match &self.value {
             Value::Number(bound) => Number::parse(text).map(|number| number.compare(bound)),
             Value::Time(bound) => parse_time(text).map(|time_ms| time_ms.cmp(bound)),
             Value::Text(bound) | Value::Quoted(_, bound) => Some(text.cmp(bound)),
@@ -106,8 +108,11 @@ impl Bound {
                 .or_else(|| Some(Quantity::new(bound.dimension, parse_float(text)? * (*unit)?)))
                 .filter(|quantity| quantity.dimension == bound.dimension)
                 .map(|quantity| quantity.millionths.cmp(&bound.millionths)),
-        };
-        let bit = match ordering {
+        }
+    }
+
+    pub fn admits(&self, text: &[u8]) -> bool {
+        let bit = match self.compare(text) {
             None => return self.admits_attempt(text),
             Some(Ordering::Less) => LESS,
             Some(Ordering::Equal) => EQUAL,

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::escapes::{Decoded, has_backslash};
 use crate::number::is_canonical;
 use crate::readable::{ESCAPE, without_colours};
+use crate::work::Work;
 
 #[derive(Clone, Copy, Default, PartialEq)]
 pub struct Span {
@@ -52,6 +53,9 @@ pub struct Fields {
     pub text: Vec<u8>,
     pub list: Vec<Field>,
     pub trace: Trace,
+    /// The text of a message adds no fields, time or level.
+    pub ignores_text: bool,
+    pub work: Work,
     decoded: Decoded,
 }
 
@@ -67,6 +71,8 @@ pub struct Trace {
     pub may_have_status: bool,
     /// How many of the last fields were inferred from the others, or from the message.
     pub inferred: usize,
+    /// The fields of a line whose names its envelope has. A partition's format may take the time or the level from them.
+    pub displaced: Vec<Field>,
     /// The names whose value is `{}`.
     pub empty_objects: Vec<Span>,
 }

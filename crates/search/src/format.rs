@@ -1,8 +1,8 @@
 //! Detects the format of a log line, and with it the line's fields, time, level and message.
 //!
 //! A line is a JSON object, `key=value` pairs, or text that may start with a header from layouts.rs. The message of
-//! an envelope, such as Docker's or syslog's, is a line in turn. Stored block summaries depend on the result: raise
-//! SUMMARY_RULES and SEARCH_RULES with any change to it.
+//! an envelope, such as Docker's or syslog's, is a line in turn, and precedence.rs combines the two. Stored block
+//! summaries depend on the result: raise SUMMARY_RULES and SEARCH_RULES with any change to it.
 
 mod aliases;
 pub mod custom;
@@ -10,6 +10,7 @@ mod dialects;
 mod documents;
 mod doubt;
 mod durations;
+mod envelopes;
 mod header;
 mod layout;
 mod layouts;
@@ -17,6 +18,7 @@ pub mod level;
 pub mod names;
 pub mod object;
 pub mod pairs;
+mod precedence;
 mod requests;
 pub mod stated_time;
 mod structured_data;
@@ -31,7 +33,9 @@ use doubt::Doubt;
 pub use durations::DURATION;
 use layouts::Body;
 use level::Level;
+use pairs::Syntax;
 pub use pairs::quoted;
+use precedence::Holder;
 use stated_time::StatedTime;
 pub use timestamp::is_date_word;
 
@@ -51,22 +55,8 @@ pub struct Event {
     pub message: Span,
     /// The line has only fields, and stands in for its message.
     pub is_whole_line: bool,
-    /// The level is a label of the whole stream, or the info that syslog gives to all that a service prints.
-    is_default_level: bool,
-}
-
-impl Event {
-    fn around(self, inner: Self) -> Self {
-        let has_zone = |event: &Self| matches!(event.time, Some(StatedTime::Zoned(_)));
-        // An envelope without a level has the time at which the line was collected.
-        let is_inner_time = has_zone(&inner)
-            && !(has_zone(&self) && self.level.is_some())
-            && !inner.doubt.is_confirmed(inner.time, self.time);
-        let level = self.level.filter(|_| !self.is_default_level).or(inner.level).or(self.level);
-        let Self { time, doubt, .. } = *if is_inner_time || self.time.is_none() { &inner } else { &self };
-        let format = if inner.format.is_empty() { self.format } else { inner.format };
-        Self { format, time, doubt, level, ..inner }
-    }
+    /// The time states no zone, and its envelope's time does not reveal one.
+    is_zone_unknown: bool,
 }
 
 /// Whether a line can have this field without containing its name.
@@ -103,10 +93,13 @@ fn with_inferred(fields: &mut Fields, read: impl FnOnce(&mut Fields) -> Event) -
     if fields.trace.may_have_status {
         aliases::add(fields, first);
     }
+    let own = first..fields.list.len();
     if !event.is_whole_line
+        && !fields.ignores_text
         && let Some(format) = requests::read(event.message, fields, first)
     {
         event.format = format;
+        Holder::Record.protect(fields, own, None);
     }
     fields.trace.inferred = fields.list.len() - end;
     event
@@ -117,10 +110,11 @@ fn read_line(line: Source, fields: &mut Fields, depth: usize) -> Event {
     if depth > DEPTH_MAX {
         return Event { message: line.span(), ..Event::default() };
     }
-    read_structured(line, fields, depth).unwrap_or_else(|| read_text(line, fields, depth))
+    read_structured(line, fields, depth, Holder::Record).unwrap_or_else(|| read_text(line, fields, depth))
 }
 
-fn read_structured(line: Source, fields: &mut Fields, depth: usize) -> Option<Event> {
+/// Reads an object or pairs. `presumed` is what they are unless they are recognized as an envelope.
+fn read_structured(line: Source, fields: &mut Fields, depth: usize, presumed: Holder) -> Option<Event> {
     let first = fields.list.len();
     let format = if line.bytes.starts_with(b"{") {
         if object::read(line, fields).is_some() && depth == 0 && line.start == 0 {
@@ -128,7 +122,7 @@ fn read_structured(line: Source, fields: &mut Fields, depth: usize) -> Option<Ev
         }
         "json"
     } else if pairs::starts_with_pair(line.bytes) {
-        pairs::read(line, fields, first);
+        pairs::read(line, fields, Syntax::Unknown);
         "logfmt"
     } else if line.bytes.starts_with(b"<Event") {
         documents::read_windows_event(line, fields);
@@ -139,21 +133,25 @@ fn read_structured(line: Source, fields: &mut Fields, depth: usize) -> Option<Ev
     if fields.list.len() == first {
         return None;
     }
-    let (event, is_envelope) = names::interpret(fields, first, line.span());
+    let own = first..fields.list.len();
+    let (event, holder) = names::interpret(fields, first, line.span());
     let event = Event { format, ..event };
     if event.is_whole_line
         && event.time.is_none()
         && let Some(batch) = documents::read_batch(fields, first, depth)
     {
         let message = if batch.is_whole_line { event.message } else { batch.message };
-        return Some(Event { message, ..event.around(batch) });
+        Holder::Record.protect(fields, own, None);
+        return Some(Event { message, ..Holder::Record.combine(event, batch) });
     }
-    if !is_envelope {
+    let holder = holder.map(|holder| if holder == Holder::Record { presumed } else { holder });
+    let Some(holder) = holder.filter(|&holder| holder != Holder::Record || !fields.ignores_text) else {
         return Some(event);
-    }
-    let inner = fields.get(event.message).to_vec();
-    let source = Source { bytes: &inner, start: event.message.start };
-    Some(event.around(read_line(source, fields, depth + 1)))
+    };
+    let text = fields.get(event.message).to_vec();
+    let inner = read_line(Source { bytes: &text, start: event.message.start }, fields, depth + 1);
+    holder.protect(fields, own, Some(event.message));
+    Some(holder.combine(event, inner))
 }
 
 fn read_text(line: Source, fields: &mut Fields, depth: usize) -> Event {
@@ -162,14 +160,35 @@ fn read_text(line: Source, fields: &mut Fields, depth: usize) -> Event {
     let found = layouts::find(line.bytes, &mut reader);
     let (mut event, rest) = reader.finish(fields);
     event.format = found.map_or("", |layout| layout.name);
-    let message = match found.map_or(Body::Message, |layout| layout.body) {
-        Body::Line => return event.around(read_line(rest, fields, depth + 1)),
+    let body = found.map(|layout| layout.body);
+    if matches!(body, Some(Body::SlowQuery)) {
+        documents::read_slow_query(line, fields, &mut event);
+    }
+    let header = first..fields.list.len();
+    let event = read_body(event, body, [line, rest], fields, depth);
+    Holder::Record.protect(fields, header, None);
+    event
+}
+
+/// Reads the `rest` of a line after its header. `found` is `None` if it has no header.
+#[inline(always)]
+fn read_body(
+    event: Event,
+    found: Option<Body>,
+    [line, rest]: [Source; 2],
+    fields: &mut Fields,
+    depth: usize,
+) -> Event {
+    let message = match found.unwrap_or(Body::Message) {
+        Body::Line => return Holder::Runtime.combine(event, read_line(rest, fields, depth + 1)),
         // As after the timestamp that `kubectl logs` adds.
         Body::Unknown if matches!(event.time, Some(StatedTime::Zoned(_))) => {
-            return event.around(read_line(rest, fields, depth + 1));
+            let inner = read_line(rest, fields, depth + 1);
+            let doubt = if inner.doubt == Doubt::Quoted { Doubt::Unrelated } else { inner.doubt };
+            return Holder::Runtime.combine(event, Event { doubt, ..inner });
         }
         body @ (Body::Extras | Body::Fields) => {
-            pairs::read(rest, fields, first);
+            pairs::read(rest, fields, Syntax::Unknown);
             let message = if matches!(body, Body::Extras) { line } else { rest };
             return Event { message: message.span(), is_whole_line: true, ..event };
         }
@@ -179,18 +198,17 @@ fn read_text(line: Source, fields: &mut Fields, depth: usize) -> Event {
         }
         Body::Cell => rest.span_of(words::leading_cell(rest.bytes)),
         Body::SlowQuery => {
-            documents::read_slow_query(line, fields, &mut event);
-            read_message(line, fields, first);
+            read_message(line, fields);
             line.span()
         }
         Body::Message | Body::Unknown => {
             if found.is_some()
                 && event.level.is_none()
-                && let Some(inner) = read_structured(rest, fields, depth)
+                && let Some(inner) = read_structured(rest, fields, depth, Holder::Record)
             {
-                return event.around(inner);
+                return Holder::Runtime.combine(event, inner);
             }
-            let (message, object) = read_words_and_object(rest, fields, first);
+            let (message, object) = read_words_and_object(rest, fields);
             let event = Event { message, ..event };
             let Some((words, start)) = object else { return event };
             let is_prefix = words.is_empty()
@@ -209,14 +227,11 @@ fn with_object(event: Event, is_prefix: bool, fields: &mut Fields, first: usize)
         let parts = [inner.time.is_some(), inner.level.is_some(), !inner.is_whole_line];
         if parts.into_iter().filter(|&has| has).count() >= 2 + usize::from(event.level.is_some()) {
             // Lambda and Fly.io put info before all that a program prints.
-            let is_default_level =
-                event.level == Some(Level::Info) && !Doubt::Unrelated.is_confirmed(inner.time, event.time);
-            let level = event.level.filter(|_| !is_default_level);
-            return Event { level, ..event }.around(Event {
-                format: "json",
-                doubt: Doubt::Unrelated,
-                ..inner
-            });
+            let is_envelope = event.level.is_none()
+                || event.level == Some(Level::Info) && !Doubt::Unrelated.is_confirmed(inner.time, event.time);
+            let holder = if is_envelope { Holder::Runtime } else { Holder::Record };
+            let doubt = if event.time.is_some() { Doubt::Unrelated } else { Doubt::Quoted };
+            return holder.combine(event, Event { format: "json", doubt, ..inner });
         }
     }
     if event.time.is_some() || event.level.is_none() {
@@ -224,26 +239,25 @@ fn with_object(event: Event, is_prefix: bool, fields: &mut Fields, first: usize)
     }
     let stamp = fields.list[first..].iter().find(|field| fields.get(field.name) == b"timestamp");
     let time = stamp.and_then(|field| timestamp::parse_start(fields.get(field.value), timestamp::USUAL)?.0);
-    Event { time, doubt: Doubt::Unrelated, ..event }
+    Event { time, doubt: Doubt::Quoted, ..event }
 }
 
 /// Takes fields from the pairs in a message, and from an object after it.
-fn read_message(message: Source, fields: &mut Fields, first: usize) -> Span {
-    read_words_and_object(message, fields, first).0
+fn read_message(message: Source, fields: &mut Fields) -> Span {
+    read_words_and_object(message, fields).0
 }
 
 /// If there is an object, also returns the words before it and the index of its first field.
-fn read_words_and_object<'a>(
-    message: Source<'a>,
-    fields: &mut Fields,
-    first: usize,
-) -> (Span, Option<(&'a [u8], usize)>) {
+fn read_words_and_object<'a>(message: Source<'a>, fields: &mut Fields) -> (Span, Option<(&'a [u8], usize)>) {
     let text = message.bytes;
     if let Some((raw, rest)) = quoted(text)
         && (rest.is_empty() || pairs::starts_with_pair(rest.trim_ascii_start()))
     {
-        pairs::read(message.part(rest), fields, first);
+        pairs::read(message.part(rest), fields, Syntax::Logfmt);
         return (fields.unescape(message, raw), None);
+    }
+    if fields.ignores_text {
+        return (message.span(), None);
     }
     let is_object = |&at: &usize| {
         text[at..].starts_with(b"{\"")
@@ -251,7 +265,7 @@ fn read_words_and_object<'a>(
     };
     let (words, object) =
         text.split_at(memchr::memchr_iter(b'{', text).find(is_object).unwrap_or(text.len()));
-    pairs::read(message.part(words), fields, first);
+    pairs::read(message.part(words), fields, Syntax::Prose);
     let start = fields.list.len();
     if !object.is_empty() {
         object::read(message.part(object), fields);

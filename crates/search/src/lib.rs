@@ -41,6 +41,7 @@ mod time;
 mod time_source;
 mod tokens;
 mod unicode;
+mod work;
 mod zone;
 
 use std::cell::RefCell;

@@ -28,6 +28,7 @@ use crate::Error;
 use crate::program::Query;
 use crate::table::Table;
 use crate::table::output::{write_rows, write_string};
+use crate::table::units::Units;
 use crate::texts::{Dictionary, Texts};
 use extract::Extract;
 use group_table::Groups;
@@ -40,6 +41,8 @@ use unpack::Unpack;
 /// Groups or sorted rows that a query keeps, and their size, both as a partial result and as JSON.
 const ROWS_MAX: usize = 100_000;
 const BYTES_MAX: usize = 6 << 20;
+/// The work of grouping or sorting, for each value of the result.
+const RESULT_CELL_COST: usize = 200;
 
 pub struct Pipeline {
     /// Requests the rows of a query without an aggregate. Otherwise only their positions are returned.
@@ -112,8 +115,10 @@ impl Pipeline {
 
     /// Merges consecutive partial results into one. With `finishes`, returns lines of tallies, rows and warnings.
     pub fn merge(&mut self, mut partials: &[u8], finishes: bool) -> Result<Vec<u8>, Error> {
-        let mut pipes = self.pipes.iter_mut().skip_while(|pipe| !matches!(pipe, Pipe::Aggregate(_)));
-        let Some(Pipe::Aggregate(aggregate)) = pipes.next() else { return Err(Error::Malformed) };
+        let first = self.pipes.iter().take_while(|pipe| !matches!(pipe, Pipe::Aggregate(_))).count();
+        let (earlier, [Pipe::Aggregate(aggregate), later @ ..]) = self.pipes.split_at_mut(first) else {
+            return Err(Error::Malformed);
+        };
         let mut merged = Partial::default();
         while !partials.is_empty() {
             let partial: Partial<Texts>;
@@ -129,8 +134,18 @@ impl Pipeline {
         if !finishes {
             return aggregate.write(merged, out);
         }
-        let mut table = aggregate.finish(&mut merged, &mut warnings)?;
-        pipes.try_for_each(|pipe| pipe.run(&mut table, &mut warnings))?;
+        let mut table = Table::default();
+        earlier.iter().for_each(|pipe| pipe.pass_units(&mut table.units));
+        aggregate.finish(&mut merged, &mut table, &mut warnings)?;
+        // Comparisons of records are checked by the caller, on a sample.
+        let mut has_groups = matches!(aggregate, Aggregate::Groups(_));
+        for pipe in later {
+            if has_groups {
+                warnings.extend(pipe.skipped_in(&table));
+            }
+            has_groups |= matches!(pipe, Pipe::Aggregate(Aggregate::Groups(_)));
+            pipe.run(&mut table, &mut warnings)?;
+        }
         write_rows(&table, BYTES_MAX, &mut out)?;
         merged.tally.write(&mut out);
         for warning in warnings {
@@ -151,8 +166,8 @@ impl Pipe {
         match self {
             Self::Filter(query) => table.keep(&query.select(table, table.all())?),
             Self::Extract(extract) => extract.run(table)?,
-            Self::Fields(names) => names::keep_fields(table, names),
-            Self::Delete(names) => names::delete_fields(table, names),
+            Self::Fields(names) => names::keep_fields(table, names)?,
+            Self::Delete(names) => names::delete_fields(table, names)?,
             Self::Rename(pairs) => {
                 pairs.iter().try_for_each(|[from, to]| names::rename_fields(table, from, to))?
             }
@@ -161,10 +176,30 @@ impl Pipe {
             Self::Aggregate(aggregate) => {
                 let mut partial = Partial::default();
                 aggregate.add(table, "", &mut partial)?;
-                *table = aggregate.finish(&mut partial, warnings)?;
+                aggregate.finish(&mut partial, table, warnings)?;
             }
         }
-        Ok(())
+        self.pass_units(&mut table.units);
+        table.check_limits()
+    }
+
+    fn pass_units(&self, units: &mut Units) {
+        match self {
+            Self::Rename(pairs) => pairs.iter().for_each(|[from, to]| units.rename([[&from[..], to]])),
+            Self::Math(formulas) => units.rename(formulas.iter().map(|formula| [b"", &formula.name[..]])),
+            Self::Extract(extract) => units.rename(extract.names.iter().map(|name| [b"", &name[..]])),
+            _ => {}
+        }
+    }
+
+    fn skipped_in(&mut self, table: &Table) -> Option<String> {
+        match self {
+            Self::Filter(query) => query.skipped_in(table),
+            Self::Aggregate(Aggregate::Groups(grouping)) => {
+                grouping.functions.iter_mut().find_map(|function| function.condition.skipped_in(table))
+            }
+            _ => None,
+        }
     }
 }
 
@@ -198,15 +233,26 @@ impl Aggregate {
         postcard::to_extend(&partial, out).map_err(|_| Error::Malformed)
     }
 
-    fn finish(&self, partial: &mut Partial, warnings: &mut Vec<String>) -> Result<Table<'static>, Error> {
+    /// Replaces the table's rows with the result.
+    fn finish(
+        &self,
+        partial: &mut Partial,
+        table: &mut Table,
+        warnings: &mut Vec<String>,
+    ) -> Result<(), Error> {
         self.compact(partial)?;
-        match self {
+        let (mut units, work) = (std::mem::take(&mut table.units), table.fields.work.clone());
+        *table = match self {
             Self::Groups(grouping) => {
-                let skipped = partial.tally.skipped.iter().zip(&grouping.functions);
-                warnings.extend(skipped.filter_map(|(skipped, function)| skipped.warning(function)));
-                grouping.finish(std::mem::take(&mut partial.groups), warnings)
+                let seen = partial.tally.skipped.iter().zip(&grouping.functions);
+                warnings.extend(seen.clone().filter_map(|(skipped, function)| skipped.warning(function)));
+                units.rename(seen.map(|(skipped, function)| [function.unit_name(skipped), &function.name]));
+                grouping.finish(std::mem::take(&mut partial.groups), warnings)?
             }
-            Self::Sort(sort) => Ok(sort.finish(&partial.rows, &mut partial.tally)),
-        }
+            Self::Sort(sort) => sort.finish(&partial.rows, &mut partial.tally),
+        };
+        work.add(RESULT_CELL_COST * table.fields.list.len());
+        (table.units, table.fields.work) = (units, work);
+        Ok(())
     }
 }

@@ -52,6 +52,17 @@ impl Query {
         }
     }
 
+    /// See [`Term::skipped_in`].
+    pub fn skipped_in(&mut self, table: &Table) -> Option<String> {
+        match self {
+            Self::Term(term) => term.skipped_in(table),
+            Self::Not(operand) => operand.skipped_in(table),
+            Self::And(operands) | Self::Or(operands) => {
+                operands.iter_mut().find_map(|one| one.skipped_in(table))
+            }
+        }
+    }
+
     /// The field of each term.
     pub fn fields(&self) -> Vec<Vec<u8>> {
         match self {

@@ -16,6 +16,7 @@ use crate::time::{EventTime, parse_event_time};
 pub const BOM: &[u8] = b"\xef\xbb\xbf";
 
 static TIME: LazyLock<Finder> = LazyLock::new(|| Finder::new("time"));
+static MESSAGE: LazyLock<Finder> = LazyLock::new(|| Finder::new("MESSAGE"));
 
 pub struct Record<'a> {
     /// The stored bytes.
@@ -30,6 +31,7 @@ pub struct Record<'a> {
     text: Decoded,
     ascii_escapes: Occurrences,
     batch_has_colours: bool,
+    batch_has_byte_message: bool,
 }
 
 impl<'a> Record<'a> {
@@ -44,6 +46,7 @@ impl<'a> Record<'a> {
             line: Decoded::default(),
             text: Decoded::default(),
             ascii_escapes: Occurrences::new(Needle::new(b"\\u00")),
+            batch_has_byte_message: has_byte_message(batch),
             batch_has_colours: memchr::memchr_iter(ESCAPE, batch)
                 .any(|at| matches!(batch.get(at + 1), Some(b'[' | b'('))),
         }
@@ -61,10 +64,16 @@ impl<'a> Record<'a> {
         occurrences.any_within(self.batch, &self.range)
     }
 
+    /// Whether it may be an entry of the journal whose message is an array of bytes.
+    #[inline(always)]
+    pub fn has_byte_message(&self) -> bool {
+        self.batch_has_byte_message && has_byte_message(self.value)
+    }
+
     /// Whether decoding, or removing colours, may produce ASCII text that the stored bytes do not show.
     #[inline]
     pub fn hides_ascii(&mut self) -> bool {
-        if self.batch_has_colours && self.value.contains(&ESCAPE) {
+        if self.batch_has_colours && self.value.contains(&ESCAPE) || self.has_byte_message() {
             return true;
         }
         let mut hides = |_, end: usize| matches!(self.value.get(end), Some(b'1'..=b'7' | b'\\'));
@@ -151,6 +160,14 @@ impl<'a> Record<'a> {
             cursor.take(b',')?;
         }
     }
+}
+
+fn has_byte_message(text: &[u8]) -> bool {
+    MESSAGE.find_iter(text).any(|at| {
+        let mut rest =
+            text[at + MESSAGE.needle().len()..].iter().filter(|&&byte| byte > b' ' && byte != b'\\');
+        b"\":[".iter().all(|byte| rest.next() == Some(byte))
+    })
 }
 
 pub fn is_time_name(name: &[u8]) -> bool {

@@ -31,8 +31,9 @@ pub fn scan(
     let mut frames = crate::frame::frames(batch.frames, batch.ends).peekable();
     let has_pattern = format.is_some_and(CustomFormat::has_pattern);
     query.start_batch();
+    let mut table = Table { frames: batch.frames, has_pattern, ..Table::default() };
     while frames.peek().is_some() {
-        let mut table = Table { frames: batch.frames, has_pattern, ..Table::default() };
+        table.clear();
         while let Some(frame) =
             frames.next_if(|_| table.fields.text.len() < TABLE_BYTES && table.rows.len() < TABLE_ROWS)
         {
@@ -49,6 +50,7 @@ pub fn scan(
                 table.rows.pop();
             }
         }
+        table.check_limits()?;
         table.keep(&query.select(&table, table.all())?);
         if table.rows.is_empty() {
             continue;

@@ -50,7 +50,7 @@ pub fn summarize(frames: &[u8], ends: &[u32], wants_columns: bool) -> Result<Vec
             None => absolute.include(event.time.map_or(written, |time| time.resolve(Zone(&[]), written.ms))),
         }
         let has_escapes = may_differ(record.value);
-        if has_escapes && may_differ(record.line()) {
+        if has_escapes && may_differ(record.line()) || record.has_byte_message() {
             record.readable_texts().iter().for_each(|text| add_tokens(text));
             add_tokens(&decoded_fields(&fields, event.message));
         }

@@ -3,6 +3,7 @@
 pub mod cell;
 pub mod load;
 pub mod output;
+pub mod units;
 
 use std::ops::Range;
 
@@ -12,7 +13,9 @@ use crate::json::{Cursor, Leaf, visit_below};
 use crate::texts::is_same;
 use crate::time::EventTime;
 use crate::time_source::TimeSource;
+use crate::work::FIELD_COST;
 use cell::{Cell, Value};
+use units::Units;
 
 /// Pipes can multiply the text and the fields of a table, as a long prefix does.
 const BYTES_MAX: usize = 256 << 20;
@@ -47,9 +50,17 @@ pub struct Table<'a> {
     pub rows: Vec<Row>,
     /// The fields come from the pattern of a partition's own format.
     pub has_pattern: bool,
+    pub units: Units,
 }
 
 impl Table<'_> {
+    /// Makes room for more rows. The work so far still counts.
+    pub fn clear(&mut self) {
+        self.rows.clear();
+        self.fields.clear();
+        self.units = Units::default();
+    }
+
     pub fn all(&self) -> Selection {
         (0..self.rows.len()).collect()
     }
@@ -77,16 +88,19 @@ impl Table<'_> {
     /// Gives the row the fields from `first` to the end of the list.
     pub fn close_row(&mut self, row: usize, first: usize) -> Result<(), Error> {
         self.rows[row].fields = first..self.fields.list.len();
-        self.check_size()
+        self.fields.work.add(4 * FIELD_COST * self.rows[row].fields.len());
+        self.check_limits()
     }
 
-    pub fn check_size(&self) -> Result<(), Error> {
+    pub fn check_limits(&self) -> Result<(), Error> {
         let problem = "the pipes make too many or too long fields; put | fields before them, or unpack fewer";
         let bytes = self.fields.text.len() + size_of_val(&self.fields.list[..]);
-        (bytes <= BYTES_MAX).then_some(()).ok_or(Error::TooLarge(problem))
+        if bytes > BYTES_MAX { Err(Error::TooLarge(problem)) } else { self.fields.work.check() }
     }
 
+    /// Counts the work of one pass over them.
     pub fn fields_of(&self, row: usize) -> &[Field] {
+        self.fields.work.add(FIELD_COST * self.rows[row].fields.len());
         &self.fields.list[self.rows[row].fields.clone()]
     }
 
@@ -102,12 +116,13 @@ impl Table<'_> {
         (field.prefix_length > 0).then(|| &self.fields.get(field.name)[usize::from(field.prefix_length)..])
     }
 
-    /// The last field of that name, which is the innermost if there are envelopes.
+    /// The last field of that name, as in JSON.
     #[inline]
     pub fn find(&self, row: usize, name: &[u8]) -> Option<&Field> {
         let fields = self.fields_of(row);
         let direct = fields.iter().rfind(|field| is_same(self.fields.get(field.name), name));
-        direct.or_else(|| fields.iter().find(|field| self.short_name(field) == Some(name)))
+        let found = direct.or_else(|| fields.iter().find(|field| self.short_name(field) == Some(name)));
+        found.inspect(|field| self.fields.work.add(field.value.range().len()))
     }
 
     /// A value for each row. It is empty where the field is missing or null.
@@ -147,6 +162,7 @@ impl Table<'_> {
         if is_within(name, path) {
             self.value_of(field).visit_leaves(visit)?;
         } else if field.kind == Kind::Json && is_within(path, name) {
+            self.fields.work.add(4 * field.value.range().len());
             let mut below = |cursor: &mut Cursor, _| cursor.leaves(&mut |leaf| visit(leaf));
             visit_below(self.fields.get(field.value), &path[name.len() + 1..], &mut below)?;
         } else {

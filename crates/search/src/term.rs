@@ -18,6 +18,10 @@ use crate::table::{Selection, Table};
 use crate::time_source::{FALLBACK_FIELD, FALLBACK_TOKEN};
 use crate::tokens::Required;
 
+/// The work of testing a value apart from its bytes, and that of a byte in a record with escapes.
+const LEAF_COST: usize = 20;
+const DECODING_COST: usize = 8;
+
 pub enum Test {
     Exists,
     Phrase(Phrase),
@@ -102,15 +106,19 @@ impl Term {
     pub fn select(&mut self, table: &Table, selection: Selection) -> Result<Selection, Error> {
         let mut record = self.field.is_empty().then(|| Record::new(table.frames));
         let (mut selected, mut decoded) = (Vec::new(), Decoded::default());
+        let work = &table.fields.work;
+        self.learn_unit(table);
         for row in selection {
+            work.check()?;
             let stored = table.rows[row].stored.clone();
             if let (Some(record), Some(value)) = (&mut record, &stored) {
                 record.reset(value.clone());
+                work.add(value.len() * if may_differ(record.value) { DECODING_COST } else { 1 });
                 let is_match = self.test.holds_for_record(record)?;
                 // A word may also be hidden by the escapes in a field, as in logfmt.
                 if is_match
                     || !matches!(self.test, Test::Phrase(Phrase { number: None, .. }))
-                    || !may_differ(record.line())
+                    || !(may_differ(record.line()) || record.has_byte_message())
                 {
                     selected.extend(is_match.then_some(row));
                     continue;
@@ -118,6 +126,7 @@ impl Term {
             }
             let mut result = Ok(false);
             let mut visit = |leaf: Leaf| {
+                work.add(LEAF_COST + leaf.raw.len());
                 result = self.test.holds_for_leaf(leaf, &mut decoded);
                 matches!(result, Ok(false)).then_some(())
             };
@@ -134,6 +143,27 @@ impl Term {
             selected.extend(result?.then_some(row));
         }
         Ok(selected)
+    }
+
+    fn learn_unit(&mut self, table: &Table) {
+        if let Test::Compare(Bound { value: Value::Quantity(bound, unit), .. }) = &mut self.test {
+            *unit = table.units.of(&self.field, bound.dimension);
+        }
+    }
+
+    /// A warning if the term compares amounts, and cannot compare some of the table's values.
+    pub fn skipped_in(&mut self, table: &Table) -> Option<String> {
+        self.learn_unit(table);
+        let Test::Compare(bound) = &self.test else { return None };
+        let remedy = match bound.value {
+            Value::Number(_) if bound.accepts != EQUAL => "if they have a unit, add one, as in 500ms or 10MB",
+            Value::Quantity(..) => "compare numbers of an unknown unit with a plain number",
+            _ => return None,
+        };
+        let mut texts = table.column(&self.field).into_iter().map(|value| value.text);
+        let example = texts.find(|text| !matches!(*text, b"" | b"-") && bound.compare(text).is_none())?;
+        let [field, example] = [&self.field, &example[..example.len().min(40)]].map(String::from_utf8_lossy);
+        Some(format!("a comparison skipped values of {field}, such as \"{example}\"; {remedy}"))
     }
 
     /// The prefilter of [`Self::select`]. A detected field's name need not be in the stored bytes.

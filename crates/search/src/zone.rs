@@ -1,9 +1,10 @@
 //! A time zone, as packages/query/src/search/time-zone.ts lists it.
 
+pub const QUARTER_HOUR_MS: i64 = HOUR_MS / 4;
 pub const HOUR_MS: i64 = 3_600_000;
 pub const DAY_MS: i64 = 24 * HOUR_MS;
 
-/// Ascending pairs of an instant and the offset from then on, in milliseconds. Empty for UTC.
+/// Ascending pairs of an instant and the offset from then on, in milliseconds. Empty if none is set, which means UTC.
 #[derive(Clone, Copy)]
 pub struct Zone<'a>(pub &'a [f64]);
 

@@ -166,7 +166,7 @@ describe.each(MATCHERS)('row pipes ($kind)', ({ matcher }) => {
     const wide = Array(8).fill({ payload: 'a=1 '.repeat(10_000) });
     expect(() =>
       run(`* | unpack_logfmt payload result_prefix ${'p'.repeat(4000)}`, wide, { batch: 8 }),
-    ).toThrow('too many or too long');
+    ).toThrow('too much work');
   });
 });
 

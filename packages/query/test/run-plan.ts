@@ -9,7 +9,7 @@ export function runnerOf(matcher: Matcher) {
   return (
     query: string,
     events: readonly unknown[],
-    { zone = 'UTC', timeZone = 'UTC', timeMs = WRITTEN_MS, batch = 2 } = {},
+    { zone = undefined as string | undefined, timeZone = 'UTC', timeMs = WRITTEN_MS, batch = 2 } = {},
   ) => {
     const plan = planQuery(query, { timeZone });
     const compiled = matcher.compilePlan(plan);

@@ -82,8 +82,7 @@ impl<'a> Aggregator<'a> {
         {
             aggregate.add(&self.table, self.partition, self.partial.get_or_insert_default())?;
         }
-        self.table.rows.clear();
-        self.table.fields.clear();
+        self.table.clear();
         Ok(())
     }
 

@@ -13,6 +13,7 @@ use super::values::{StoredValues, gather};
 use super::{Entry, Head, Role, Storage, letters_of};
 use crate::fields::Fields;
 use crate::format::Event;
+use crate::format::stated_time::StatedTime;
 use crate::frame::{Frame, HEADER_WORDS};
 use crate::number::parse_float;
 use crate::record::Record;
@@ -30,6 +31,7 @@ pub struct Encoder {
     templates: Templates,
     headers: [Vec<u64>; HEADER_WORDS],
     detected: Vec<EventTime>,
+    offsets: Vec<i8>,
     searched: Vec<EventTime>,
 }
 
@@ -60,6 +62,11 @@ impl Encoder {
             }
         };
         self.detected.push(times.0);
+        self.offsets.push(if let Some(StatedTime::Presumed { quarters, .. }) = event.time {
+            quarters
+        } else {
+            0
+        });
         self.searched.push(EventTime::from_ms(times.1.ms));
         self.templates.add(&mut self.split, fields, &record.batch[payload.start..], payload.len());
     }
@@ -94,8 +101,8 @@ impl Encoder {
             class_templates: Ints::of_indexes(&gather(&templates.of_row, &classes.first_items)),
             class_sizes: Ints::of(classes.weights(|_| 1).into_iter().map(u64::from)),
             classes: writer.write(&Ints::of_indexes(&classes.of_item)),
-            detected: StoredTimes::of(&self.detected, &classes, &mut writer),
-            searched: (!has_one_time).then(|| StoredTimes::of(&self.searched, &classes, &mut writer)),
+            detected: StoredTimes::of(&self.detected, &self.offsets, &classes, &mut writer),
+            searched: (!has_one_time).then(|| StoredTimes::of(&self.searched, &[], &classes, &mut writer)),
             directory: columns.write(DirectoryWriter::new(is_inline, &writer), classes_of, &mut writer),
             layouts: writer.write_near(&templates.steps.layouts.stored(|column| columns.places[column])),
             headers: writer.write(&self.headers.map(Ints::of)),

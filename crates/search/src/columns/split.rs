@@ -64,7 +64,8 @@ impl Split {
         let is_object = Cursor::new(record.line()).peek() == Some(b'{');
         let members = fields.trace.members.filter(|_| is_object && !fields.trace.has_colours);
         self.traits = Traits {
-            hides_words: crate::readable::may_differ(record.value) && record.hides_ascii(),
+            hides_words: crate::readable::may_differ(record.value) && record.hides_ascii()
+                || record.has_byte_message(),
             hides_members: is_object && members.is_none(),
             ..Traits::default()
         };

@@ -7,13 +7,15 @@ use super::combinations::Combinations;
 use super::ints::Ints;
 use super::stream::{Stream, Writer, parse};
 use super::{Result, ensure};
-use crate::format::stated_time::StatedTime;
+use crate::format::stated_time::{StatedTime, local_time};
 use crate::frame::TIME_WORD;
 use crate::time::{EventTime, civil_date};
 use crate::zone::{DAY_MS, Zone};
 
 /// About the year 6400. Rows with a later time, or one before 1970, are opaque.
-const MS_MAX: i64 = (1 << 47) - 1;
+const MS_MAX: i64 = (1 << MS_BITS) - 1;
+/// Above these bits, a row's stored time has a byte with its presumed offset (see [`StatedTime::Presumed`]).
+const MS_BITS: u32 = 47;
 /// A zone can move a time without a year into the year before.
 const LOCAL_MS_MIN: i64 = 9 * 366 * DAY_MS;
 
@@ -32,11 +34,12 @@ impl Clock {
         let stated = stated.unwrap_or(StatedTime::Zoned(EventTime::from_ms(written_ms)));
         let time = stated.resolve(Zone(&[]), written_ms);
         let clock = match stated {
-            StatedTime::Local(_) => Self::Local,
+            StatedTime::Local(_) | StatedTime::Presumed { .. } => Self::Local,
             StatedTime::Yearless { has_zone: false, .. } => Self::Yearless,
             _ => Self::Absolute,
         };
-        let is_exact = clock == Self::Absolute || time.ms >= LOCAL_MS_MIN && clock.stated(time) == stated;
+        let is_exact = clock == Self::Absolute
+            || time.ms >= LOCAL_MS_MIN && (clock == Self::Local || clock.stated(time) == stated);
         (is_exact && is_storable(time)).then_some((clock, time))
     }
 
@@ -71,12 +74,15 @@ pub struct StoredTimes<'a> {
 }
 
 impl StoredTimes<'_> {
-    pub fn of(times: &[EventTime], classes: &Combinations, writer: &mut Writer) -> Self {
+    /// `offsets` are the presumed ones of all rows, or empty.
+    pub fn of(times: &[EventTime], offsets: &[i8], classes: &Combinations, writer: &mut Writer) -> Self {
         let ms = Vec::from_iter(times.iter().map(|time| time.ms));
+        let offset_of =
+            |row: usize| offsets.get(row).map_or(0, |&quarters| u64::from(quarters as u8) << MS_BITS);
         Self {
             bounds: bounds_of(&ms, &classes.of_item, classes.len())
                 .map(|ends| Ints::of(ends.into_iter().map(i64::cast_unsigned))),
-            ms: writer.write(&Ints::of(ms.into_iter().map(i64::cast_unsigned))),
+            ms: writer.write(&Ints::of(ms.iter().enumerate().map(|(row, &ms)| ms as u64 | offset_of(row)))),
             nanos: writer.write(&Ints::of(times.iter().map(|time| time.nanos.into()))),
         }
     }
@@ -119,7 +125,9 @@ impl<'a> Times<'a> {
     pub fn of_classes(&self) -> Result<&[Vec<i64>; 2]> {
         let count = self.block.class_sizes.len();
         self.bounds.get(|| match (self.zone, &self.stored.bounds) {
-            (None, [earliest, latest]) => Ok([self.decode(earliest, count)?, self.decode(latest, count)?]),
+            (None, [earliest, latest]) => {
+                Ok([self.decode(earliest, count, MS_BITS)?, self.decode(latest, count, MS_BITS)?])
+            }
             _ => Ok(bounds_of(self.of_rows()?, self.block.classes()?, count)),
         })
     }
@@ -127,12 +135,17 @@ impl<'a> Times<'a> {
     pub fn of_rows(&self) -> Result<&Vec<i64>> {
         let block = self.block;
         self.ms.get(|| {
-            let mut times = self.decode(&parse(&block.body.read(&self.stored.ms)?)?, block.head.rows)?;
-            let Some(zone) = self.zone else { return Ok(times) };
+            let mut times =
+                self.decode(&parse(&block.body.read(&self.stored.ms)?)?, block.head.rows, MS_BITS + 8)?;
+            let Some(zone) = self.zone else {
+                times.iter_mut().for_each(|ms| *ms &= MS_MAX);
+                return Ok(times);
+            };
             for ((ms, &class), &written_ms) in
                 times.iter_mut().zip(block.classes()?).zip(&block.headers()?[TIME_WORD])
             {
-                let stated = block.traits[block.template_of(class)].clock.stated(EventTime::from_ms(*ms));
+                let local = local_time(EventTime::from_ms(*ms & MS_MAX), (*ms >> MS_BITS) as i8);
+                let stated = block.traits[block.template_of(class)].clock.stated(local);
                 *ms = stated.resolve(zone, written_ms as i64).ms.clamp(0, 2 * MS_MAX);
             }
             Ok(times)
@@ -144,9 +157,9 @@ impl<'a> Times<'a> {
         parse::<Ints>(&body.read(&self.stored.nanos)?)?.indexes(head.rows, 1_000_000, body)
     }
 
-    fn decode(&self, ints: &Ints, count: usize) -> Result<Vec<i64>> {
+    fn decode(&self, ints: &Ints, count: usize, bits: u32) -> Result<Vec<i64>> {
         let values = ints.decode(count, &self.block.body)?;
-        ensure(values.iter().fold(0, |bits, value| bits | value) <= MS_MAX as u64)?;
+        ensure(values.iter().fold(0, |all, value| all | value) >> bits == 0)?;
         Ok(values.into_iter().map(u64::cast_signed).collect())
     }
 }

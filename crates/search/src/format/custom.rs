@@ -4,7 +4,7 @@
 //!
 //! ```text
 //! format = reports, literal, list of (name, literal), time layout,
-//!          list of time fields, list of level fields, list of (first value, last value, level)
+//!          list of time fields, list of level fields, list of (first value, last value, level), ignores text
 //! ```
 //!
 //! Column blocks and summaries hold what was detected without it.
@@ -13,6 +13,7 @@ mod line_pattern;
 mod time_layout;
 
 use super::level::{Level, Scale};
+use super::precedence::Holder;
 use super::stated_time::StatedTime;
 use super::{Event, detect, read_message, read_structured, with_inferred};
 use crate::Error;
@@ -21,6 +22,7 @@ use crate::json::Leaf;
 use crate::program::{Query, Reader};
 use crate::readable::{ESCAPE, without_colours};
 use crate::table::cell::Value;
+use crate::table::is_within;
 use crate::tokens::Required;
 use line_pattern::LinePattern;
 use time_layout::TimeLayout;
@@ -30,7 +32,8 @@ const LINE_FIELDS: [&[u8]; 5] = [b"log", b"message", b"MESSAGE", b"body", b"text
 const MESSAGE_FIELDS: [&[u8]; 3] = [b"_message", b"message", b"msg"];
 
 pub struct CustomFormat {
-    /// Adds the fields `_format` and `_fit`, with a bit each if the pattern, the time and the level were found.
+    /// Adds the fields `_format` and `_fit`, with a bit each if the pattern, the time and the level were found, and
+    /// one if the zone of an enveloped time is unknown.
     reports: bool,
     pattern: LinePattern,
     layout: TimeLayout,
@@ -38,6 +41,7 @@ pub struct CustomFormat {
     time_fields: Vec<Vec<u8>>,
     level_fields: Vec<Vec<u8>>,
     scale: Vec<Grade>,
+    ignores_text: bool,
 }
 
 struct Grade {
@@ -59,6 +63,7 @@ impl CustomFormat {
                 let numbers = integer(&text).zip(integer(reader.slice()?));
                 Ok(Grade { text, numbers, level: Level::named(reader.slice()?).ok_or(Error::Malformed)? })
             })?,
+            ignores_text: reader.flag()?,
         })
     }
 
@@ -69,6 +74,8 @@ impl CustomFormat {
     /// Like [`detect`].
     pub fn detect(&self, line: &[u8], fields: &mut Fields) -> (Event, Span) {
         let first = fields.list.len();
+        fields.trace.displaced.clear();
+        fields.ignores_text = self.ignores_text;
         let plain = line.contains(&ESCAPE).then(|| without_colours(line));
         let text = plain.as_deref().unwrap_or(line);
         let (mut event, raw, is_match) = if let Some(event) = self.read_pattern(text, fields) {
@@ -89,9 +96,11 @@ impl CustomFormat {
         event.time = time.or(event.time);
         event.level = level.unwrap_or(event.level);
         if self.reports {
-            let bits =
-                u8::from(is_match) + 2 * u8::from(time.is_some()) + 4 * u8::from(level.flatten().is_some());
-            let (name, value) = (fields.store(b"_fit"), fields.store(&[b'0' + bits]));
+            let bits = u8::from(is_match)
+                + 2 * u8::from(time.is_some())
+                + 4 * u8::from(level.flatten().is_some())
+                + 8 * u8::from(event.is_zone_unknown);
+            let (name, value) = (fields.store(b"_fit"), fields.store(bits.to_string().as_bytes()));
             fields.push(name, value, Kind::Literal);
             let format = if is_match { "pattern" } else { event.format };
             let (name, value) = (fields.store(b"_format"), fields.store(format.as_bytes()));
@@ -104,28 +113,39 @@ impl CustomFormat {
         let span = self.has_pattern().then(|| find(fields, first, &LINE_FIELDS).unwrap_or(outer.message))?;
         let (line, end) = (fields.get(span).to_vec(), fields.list.len());
         let event = self.read_pattern(&line, fields)?;
-        let own = fields.list.split_off(end);
-        let mut names = hashbrown::HashSet::with_hasher(crate::texts::hasher());
-        names.extend(own.iter().map(|field| fields.get(field.name).to_vec()));
-        fields.remove_from(first, |name| names.contains(name));
-        fields.list.extend(own);
+        // Only the names in the pattern replace other fields. Those that come from its message do not.
+        let is_named = |field: &Field| self.pattern.has_name(fields.get(field.name));
+        let count = fields.list[end..].iter().take_while(|field| is_named(field)).count();
+        let named = Vec::from_iter(fields.list.drain(end..end + count));
+        Holder::Record.protect(fields, first..end, None);
+        fields.trace.displaced.clear();
+        let names = Vec::from_iter(named.iter().map(|field| fields.get(field.name).to_vec()));
+        fields.remove_from(first, |name| names.iter().any(|own| own == name));
+        fields.list.extend(named);
         Some(event)
     }
 
     /// Adds nothing unless the line matches.
     fn read_pattern(&self, line: &[u8], fields: &mut Fields) -> Option<Event> {
-        let values = self.pattern.read(line, self.time_fields.first().map(Vec::as_slice), &self.layout)?;
+        let values = self.pattern.read(
+            line,
+            self.time_fields.first().map(Vec::as_slice),
+            &self.layout,
+            &fields.work,
+        )?;
         let (source, first) = (Source { bytes: line, start: fields.store(line).start }, fields.list.len());
         let mut event = Event { message: source.span(), is_whole_line: true, ..Event::default() };
         if let Some((_, text)) = values.iter().find(|(name, _)| MESSAGE_FIELDS.contains(name)) {
             let text = source.part(text);
             event = with_inferred(fields, |fields| {
-                read_structured(text, fields, 1).unwrap_or_else(|| Event {
-                    message: read_message(text, fields, first),
-                    ..Event::default()
-                })
+                (!self.ignores_text)
+                    .then(|| read_structured(text, fields, 1, Holder::Record))
+                    .flatten()
+                    .unwrap_or_else(|| Event { message: read_message(text, fields), ..Event::default() })
             });
-            fields.remove_from(first, |own| values.iter().any(|(name, _)| *name == own));
+            fields.remove_from(first, |own| {
+                values.iter().any(|(name, _)| is_within(own, name) || is_within(name, own))
+            });
         }
         let in_message = fields.list.len() - first;
         for (name, value) in values.into_iter().filter(|(name, value)| *name != b"_" && !value.is_empty()) {
@@ -140,6 +160,7 @@ impl CustomFormat {
             let end = fields.list.len();
             let (usual, _) = detect(line, fields);
             fields.list.truncate(end);
+            fields.trace.displaced.clear();
             (event.time, event.level) = (event.time.or(usual.time), event.level.or(usual.level));
         }
         Some(event)
@@ -193,10 +214,9 @@ pub fn visit_detected(line: &[u8], visit: &mut impl FnMut(Leaf) -> Option<()>) {
 /// The value under the first of the names that the line has. An inner line's field beats its envelope's.
 fn find(fields: &Fields, first: usize, names: &[impl AsRef<[u8]>]) -> Option<Span> {
     let found = names.iter().map(AsRef::as_ref).find_map(|wanted| {
-        fields.list[first..].iter().rfind(|field| {
-            let name = fields.get(field.name);
-            name == wanted || name.get(usize::from(field.prefix_length)..) == Some(wanted)
-        })
+        let is_wanted =
+            |field: &&Field| fields.get(field.name) == wanted || fields.short_name(field) == wanted;
+        fields.trace.displaced.iter().find(is_wanted).or_else(|| fields.list[first..].iter().rfind(is_wanted))
     });
     found.map(|field| field.value)
 }

@@ -52,6 +52,12 @@ impl Siblings<'_> {
         scale.get(usize::from(digit)).copied()
     }
 
+    /// Syslog's `pri`. Jobs and tickets have such numbers too.
+    pub fn level_of_priority(self, number: i64) -> Option<Level> {
+        let is_syslog = (0..192).contains(&number) && self.has(&["ident", "syslog", "appname", "syslogtag"]);
+        is_syslog.then(|| Level::of_priority(number))
+    }
+
     /// Datadog's `status`. Elsewhere it is the state of a job or an order.
     pub fn level_of_status(self, value: &[u8]) -> Option<Level> {
         Level::named(value).filter(|_| self.has(&["message"]) && self.has(&["service", "ddsource", "ddtags"]))

@@ -3,11 +3,11 @@
 use memchr::memmem::find;
 
 use super::layout::Shape;
-use super::{Event, FIELDS_MAX, durations, read_line, timestamp};
+use super::precedence::Holder;
+use super::{DEPTH_MAX, Event, FIELDS_MAX, durations, read_structured, timestamp};
 use crate::fields::{Fields, Kind, Source};
 use crate::json::{Cursor, visit_below};
 
-/// Each pair in the statement is compared with them.
 const SLOW_QUERY_FIELDS_MAX: usize = 100;
 
 /// The format's name, the field with the batch, the path from it to the events, and a key that they have.
@@ -24,14 +24,16 @@ pub fn read_batch(fields: &mut Fields, first: usize, depth: usize) -> Option<Eve
     let (span, &(format, _, path, key)) = arrays.find_map(|field| {
         Some((field.value, BATCHES.iter().find(|batch| batch.1.as_bytes() == fields.get(field.name))?))
     })?;
-    find(fields.get(span), key.as_bytes())?;
+    find(fields.get(span), key.as_bytes()).filter(|_| depth < DEPTH_MAX)?;
+    let holder = if format == "cloudwatch" { Holder::Collector } else { Holder::Record };
     let (bytes, mut batch) = (&fields.get(span).to_vec(), None::<Event>);
     let source = Source { bytes, start: span.start };
     let mut read_array = |cursor: &mut Cursor, _: bool| {
         cursor.take(b'[')?;
         while cursor.take(b']').is_none() {
             let (text, start) = (cursor.value_text()?, fields.list.len());
-            let event = read_line(source.part(text), fields, depth + 1);
+            let event = read_structured(source.part(text), fields, depth + 1, holder)
+                .unwrap_or_else(|| Event { is_whole_line: true, ..Event::default() });
             fields.list.truncate(start.max(first + FIELDS_MAX));
             let time = batch.as_ref().and_then(|batch| batch.time).or(event.time);
             let worst = batch.take().filter(|batch| batch.level >= event.level).unwrap_or(event);

@@ -16,6 +16,8 @@ pub enum Doubt {
     #[default]
     None,
     Appointment,
+    /// The time of an object after some words, which may only be quoted. Beside a header's time, it is [`Self::Unrelated`].
+    Quoted,
     /// A duration, or the time of an object that the message quotes.
     Unrelated,
 }
@@ -40,13 +42,17 @@ impl Doubt {
 
     /// Whether the time of the line's header or envelope shows that the line's own is something else.
     pub fn is_confirmed(self, own: Option<StatedTime>, outer: Option<StatedTime>) -> bool {
-        let (Some(StatedTime::Zoned(own)), Some(outer)) = (own, outer) else { return false };
-        let ahead_ms = || own.ms - outer.resolve(Zone(&[]), own.ms).ms;
+        let has_zone = matches!(own, Some(StatedTime::Zoned(_)));
+        let (Some(StatedTime::Zoned(own) | StatedTime::Local(own)), Some(outer)) = (own, outer) else {
+            return false;
+        };
+        // A time without a year is taken in the nearest one.
+        let ahead_ms = || own.ms - outer.resolve(Zone(&[]), own.ms + 182 * DAY_MS).ms;
         match (self, outer) {
             (Self::None, _) => false,
             // A line may be collected late, but not before it is written.
-            (Self::Appointment, _) => ahead_ms() > DAY_MS,
-            (Self::Unrelated, StatedTime::Zoned(_)) => ahead_ms().abs() > MINUTE_MS,
+            (Self::Appointment | Self::Quoted, _) => ahead_ms() > DAY_MS,
+            (Self::Unrelated, StatedTime::Zoned(_)) if has_zone => ahead_ms().abs() > MINUTE_MS,
             // Zones differ by quarters of an hour.
             (Self::Unrelated, _) => {
                 ahead_ms().abs() >= DAY_MS

@@ -2,6 +2,8 @@
 
 use super::layout::{Part, Shape, Step};
 use super::level::Level;
+use super::pairs::Syntax;
+use super::precedence::Holder;
 use super::stated_time::StatedTime;
 use super::words::{
     after_gap, has_shape, later_duration, later_level, leading_level, value_length, without_port,
@@ -13,8 +15,6 @@ use crate::time::parse_event_time;
 
 /// Room for the fields of an access log.
 const VALUES_USUAL: usize = 12;
-/// Each pair in the message is compared with those before the level.
-const PAIRS_BYTES_MAX: usize = 512;
 
 type Timestamp<'a> = Option<(Option<StatedTime>, &'a [u8])>;
 
@@ -31,7 +31,7 @@ pub struct Reader<'a> {
     line: Source<'a>,
     progress: Progress<'a>,
     values: Vec<(&'static str, Shape, &'a [u8])>,
-    /// The pairs that [`Part::LaterLevel`] has passed. No layout fails after it.
+    /// The words that [`Part::LaterLevel`] has passed. No layout fails after it.
     skipped: Option<&'a [u8]>,
     /// Most layouts start with a time, so the last one is kept, with the length of the text from it on.
     last_timestamp: (usize, Timestamp<'a>),
@@ -70,8 +70,6 @@ impl<'a> Reader<'a> {
     pub fn finish(self, fields: &mut Fields) -> (Event, Source<'a>) {
         let Progress { rest, time, level, structured, message } = self.progress;
         let first = fields.list.len();
-        let has_priority = self.values.first().is_some_and(|value| value.1 == Shape::Priority);
-        let is_default_level = has_priority && level == Some(Level::Info);
         for (name, shape, value) in self.values {
             let value = match value {
                 b"-" if shape == Shape::Size => fields.store(b"0"),
@@ -86,13 +84,15 @@ impl<'a> Reader<'a> {
             let name = fields.store(name.as_bytes());
             fields.push_inferred(name, value);
         }
+        let header = first..fields.list.len();
         if let Some(text) = structured {
-            structured_data::read(self.line.part(text), fields, first);
+            structured_data::read(self.line.part(text), fields);
         }
         if let Some(text) = self.skipped.filter(|_| message.is_none()) {
-            pairs::read(self.line.part(text), fields, first);
+            pairs::read(self.line.part(text), fields, Syntax::Prose);
         }
-        (Event { time, level, is_default_level, ..Event::default() }, self.line.part(message.unwrap_or(rest)))
+        Holder::Record.protect(fields, header, None);
+        (Event { time, level, ..Event::default() }, self.line.part(message.unwrap_or(rest)))
     }
 
     /// Returns what follows the step.
@@ -159,8 +159,7 @@ impl<'a> Reader<'a> {
             Part::CapitalLevel => leading_level(text).filter(|_| text[1].is_ascii_uppercase())?,
             Part::LaterLevel => {
                 let (level, rest) = later_level(text)?;
-                self.skipped = Some(&text[..text.len() - rest.len()])
-                    .filter(|words| words.len() <= PAIRS_BYTES_MAX && pairs::starts_with_pair(words));
+                self.skipped = Some(&text[..text.len() - rest.len()]);
                 (level, rest)
             }
             Part::RedisLevel => (Level::of_redis_mark(*text.first()?)?, &text[1..]),

@@ -39,8 +39,9 @@ const FLOW: &str = " {srcaddr} {dstaddr} {srcport} {dstport} {protocol} {packets
 const ORIGIN: &str = "{gap}([{thread:thread}]{gap})({logger:source}{gap})";
 
 const TABLE: &[(&str, &[&str], Body)] = &[
-    // CRI
+    // Kubernetes
     ("cri", &["{time} {stream:stream} {:capitals} "], Body::Line),
+    ("kubectl", &["[pod/{pod}/{container}] "], Body::Line),
     // Istio adds three details after the flags.
     (
         "envoy",
@@ -104,7 +105,6 @@ const TABLE: &[(&str, &[&str], Body)] = &[
     ("heroku", &["{time} app[{process:label}]: {message}({later_level})"], Body::Line),
     ("heroku", &["{time} heroku[{process}]: {message}({later_level})"], Body::Line),
     ("heroku", &["{:int} <{:int}>1 {time} host {app} {process} - "], Body::Line),
-    ("kubectl", &["[pod/{pod}/{container}] "], Body::Line),
     ("pm2", &["{process_id:int}|{process}( )| "], Body::Line),
     // Syslog: RFC 5424, then RFC 3164 and the files that daemons write
     (
@@ -137,10 +137,16 @@ const TABLE: &[(&str, &[&str], Body)] = &[
     ),
     (
         "postgresql",
-        &["{time} [{pid:int}]: ([{:int}-{:int}] )user=({user}),db=({database})(,{}) ({level}: )"],
+        &[
+            "{time} [{pid:int}]: ([{:int}-{:int}] )user=({user}),db=({database})(,app=({app}))(,client=({client}))(,{}) ({level}: )",
+        ],
         Body::Message,
     ),
-    ("postgresql", &["{time}:({client}):({user})@({database}):[{pid:int}]:({level}: )"], Body::Message),
+    (
+        "postgresql",
+        &[r"{time}:({client}(\({:int}\))):({user})@({database}):[{pid:int}]:({level}: )"],
+        Body::Message,
+    ),
     (
         "postgresql-csv",
         &[

@@ -4,16 +4,14 @@ use super::Event;
 use super::aliases::is_status_name;
 use super::dialects::Siblings;
 use super::doubt::{Doubt, is_likely};
+use super::envelopes::{has_prefixes, holder_of, journal_text, loki_time};
 use super::level::{Level, Scale};
+use super::precedence::Holder;
 use super::stated_time::StatedTime;
 use super::timestamp;
-use crate::fields::{Fields, Kind, Span};
+use crate::fields::{Field, Fields, Kind, Span};
 use crate::number::small_integer;
 use crate::time::EventTime;
-
-/// The objects of an OTLP record or a Loki entry that hold the sender's own fields.
-pub const ENVELOPE_OBJECTS: [&[u8]; 7] =
-    [b"attributes", b"resource", b"body", b"labels", b"_labels", b"metadata", b"_metadata"];
 
 enum Role {
     Time,
@@ -22,6 +20,8 @@ enum Role {
     Level(Scale),
     /// The severity that a syslog daemon gives to a line. Jobs and tickets have priorities too, in other words.
     Priority,
+    /// Syslog's number for the facility and the severity.
+    PriorityNumber,
     /// The outcome of a request, or Datadog's level.
     Status,
     /// The level of a Kubernetes event.
@@ -81,6 +81,8 @@ fn role_of(name: &[u8]) -> Option<(Role, u8)> {
         }
         b"type" => (Role::Type, 0),
         b"priority" => (Role::Priority, 3),
+        b"pri" | b"log.syslog.priority" => (Role::PriorityNumber, 3),
+        b"log.syslog.severity.code" | b"log.syslog.severity.name" => (Role::Level(Scale::Common), 3),
         b"levelno" => (Role::Level(Scale::Python), 3),
         b"s" => (Role::Level(Scale::Letter), 3),
 
@@ -117,21 +119,24 @@ impl<Value> Best<Value> {
     }
 }
 
-/// Reads the fields from `first` on. Also returns whether the message is a line to unwrap.
-pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, bool) {
-    let is_envelope = fields.list[first..].iter().any(|field| marks_envelope(fields.get(field.name)));
-    if !is_envelope {
+/// Reads the fields from `first` on. Also returns what holds the message, if that may be a line to read in turn.
+pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Option<Holder>) {
+    let has_prefixes = has_prefixes(fields, &fields.list[first..]);
+    let stamp = has_prefixes.then(|| loki_time(fields, &fields.list[first..])).flatten();
+    if !has_prefixes {
         fields.list[first..].iter_mut().for_each(|field| field.prefix_length = 0);
     }
     let (mut time, mut level, mut message) = (Best::NONE, Best::NONE, Best::NONE);
     let (mut priority, mut message_name, mut has_status) = (Best::NONE, None, false);
-    let (mut digit, mut status, mut kind) = (Best::NONE, None, None);
+    let (mut digit, mut status, mut kind, mut number) = (Best::NONE, None, None, None);
     let siblings = Siblings(fields, first);
-    for field in &fields.list[first..] {
+    for (index, field) in fields.list.iter().enumerate().skip(first) {
         let name = fields.short_name(field);
         let Some((role, rank)) = role_of(name) else { continue };
         let (value, rank) = (fields.get(field.value), rank + DEMOTION * field.prefix_length.min(1));
         match role {
+            Role::Time | Role::VagueTime
+                if stamp.is_some_and(|stamp| stamp == field.value || rank >= DEMOTION) => {}
             Role::Time | Role::VagueTime => {
                 if let Some(stated) = timestamp::parse_value(value)
                     && let Some(doubt) = match role {
@@ -163,6 +168,7 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, bool)
             Role::Type => kind = Some(value),
             Role::Level(scale) => level.offer(rank, Level::parse(value, scale)),
             Role::Priority => priority.offer(rank, Level::of_syslog_keyword(value)),
+            Role::PriorityNumber => number = small_integer(value),
             Role::Message | Role::Line if field.kind == Kind::Literal && value == b"null" => {}
             Role::Message | Role::Line => {
                 message_name = Some(name);
@@ -173,24 +179,52 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, bool)
                         timestamp::parse_value(stamp).map(|stated| (stated, Doubt::None)),
                     );
                 }
-                message.offer(rank, Some((field.value, matches!(role, Role::Line))))
+                message.offer(rank, Some((index, matches!(role, Role::Line))))
             }
         }
     }
     level.offer(digit.rank, digit.value.and_then(|(name, digit)| siblings.level_of_digit(name, digit)));
     if level.value.is_none() {
+        priority.offer(DEMOTION, number.and_then(|number| siblings.level_of_priority(number)));
         priority.offer(2 * DEMOTION, status.and_then(|value| siblings.level_of_status(value)));
         priority.offer(2 * DEMOTION, kind.and_then(|value| siblings.level_of_type(value)));
     }
+    let has_level = level.rank <= 1 && digit.value.is_none();
     fields.trace.may_have_status |= has_status;
-    let is_whole_line = message.value.is_none();
-    let (message, may_be_line) = message.value.unwrap_or((line, false));
-    // A record with a level of its own comes from a logger, unless it is known as an envelope.
-    let unwraps = may_be_line && (is_envelope || level.value.is_none());
-    let level = if level.value.is_some() { level } else { priority };
-    let is_default_level = level.rank >= DEMOTION || level.rank == 3 && level.value == Some(Level::Info);
-    let (time, doubt) = time.value.map_or((None, Doubt::None), |(time, doubt)| (Some(time), doubt));
-    (Event { format: "", time, doubt, level: level.value, message, is_whole_line, is_default_level }, unwraps)
+    let carrier = message.value.and_then(|(index, may_be_line)| may_be_line.then_some(index));
+    // A record with a level of its own comes from a logger, whose message is no other logger's line.
+    let holder = carrier
+        .map(|index| open_carrier(fields, first, index, has_level))
+        .filter(|&holder| holder != Holder::Record || has_prefixes || level.value.is_none());
+    let mut event = Event {
+        time: time.value.map(|(time, _)| time),
+        doubt: time
+            .value
+            .filter(|_| holder.is_none_or(|holder| holder == Holder::Record))
+            .map_or(Doubt::None, |(_, doubt)| doubt),
+        level: level.value.or(priority.value),
+        message: message.value.map_or(line, |(index, _)| fields.list[index].value),
+        is_whole_line: message.value.is_none(),
+        ..Event::default()
+    };
+    if let Some(stamp) = stamp {
+        let entry = Event { time: timestamp::parse_value(fields.get(stamp)), ..Event::default() };
+        event = Holder::Collector.combine(entry, event);
+    }
+    (event, holder)
+}
+
+/// Makes text of the field that may carry a line, and returns what holds it.
+fn open_carrier(fields: &mut Fields, first: usize, index: usize, has_level: bool) -> Holder {
+    let field = fields.list[index];
+    if field.kind == Kind::Json
+        && fields.short_name(&field) == b"MESSAGE"
+        && let Some(text) = journal_text(fields.get(field.value))
+    {
+        fields.list[index] = Field { value: fields.store(&text), kind: Kind::Text, ..field };
+        fields.trace.has_colours = true;
+    }
+    holder_of(fields, &fields.list[first..], fields.short_name(&field), has_level)
 }
 
 /// Divides the rank of a time's name.
@@ -200,25 +234,9 @@ const TIME_STEPS: u8 = 4;
 fn time_rank(rank: u8, time: StatedTime, doubt: Doubt) -> u8 {
     let penalty = match doubt {
         Doubt::None => 0,
-        Doubt::Appointment => 1,
+        Doubt::Appointment | Doubt::Quoted => 1,
         Doubt::Unrelated if is_likely(time) => TIME_STEPS - 1,
         Doubt::Unrelated => DEMOTION * TIME_STEPS - 1,
     };
     TIME_STEPS * rank + 2 * u8::from(!matches!(time, StatedTime::Zoned(_))) + penalty
-}
-
-fn marks_envelope(name: &[u8]) -> bool {
-    matches!(
-        name,
-        b"severityNumber"
-            | b"observedTime"
-            | b"scope.name"
-            | b"resource.service.name"
-            | b"PRIORITY"
-            | b"syslogseverity"
-            | b"syslogseverity-text"
-            | b"stream"
-    ) || name.starts_with(b"labels.")
-        || name.starts_with(b"_labels.")
-        || name.starts_with(b"attributes.")
 }

@@ -3,7 +3,7 @@
 //! A template, as in nginx, may leave a value without quotes that is empty, a list or an address. That is read too.
 
 use super::FIELDS_MAX;
-use super::names::ENVELOPE_OBJECTS;
+use super::envelopes::ENVELOPE_OBJECTS;
 use crate::fields::{Field, Fields, Kind, Source, Span};
 use crate::json::{Cursor, Leaf, bare_leaf};
 

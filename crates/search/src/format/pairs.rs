@@ -1,9 +1,23 @@
 //! Pairs in text: logfmt's `key=value`, and the `, key: value` that ends an nginx error.
 
+use std::cell::LazyCell;
+
 use super::FIELDS_MAX;
 use super::aliases::is_status_name;
+use super::precedence::Holder;
 use crate::fields::{Fields, Kind, Source};
 use crate::json::Cursor;
+
+/// What punctuation means in a value without double quotes.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Syntax {
+    /// It is part of the value, which ends only at white space.
+    Logfmt,
+    /// It may belong to the sentence around the pair.
+    Prose,
+    /// The text is logfmt if it has nothing but pairs.
+    Unknown,
+}
 
 /// The contents of the quoted string with which `text` starts, and what follows it.
 pub fn quoted(text: &[u8]) -> Option<(&[u8], &[u8])> {
@@ -16,10 +30,7 @@ pub fn starts_with_pair(text: &[u8]) -> bool {
 }
 
 fn split_key<'a>(text: &'a [u8], sign: &[u8]) -> Option<(&'a [u8], &'a [u8])> {
-    let (key, rest) = split_before(
-        text,
-        |byte| !matches!(byte, b'0'..=b'9' | b'@'..=b'Z' | b'a'..=b'z' | b'_' | b'.' | b'-' | b'#' | 0x80..),
-    );
+    let (key, rest) = split_before(text, |byte| !is_key_byte(byte));
     (*key.first()? >= b'@').then_some((key, rest.strip_prefix(sign)?))
 }
 
@@ -27,22 +38,52 @@ fn split_before(text: &[u8], is_end: impl Fn(u8) -> bool) -> (&[u8], &[u8]) {
     text.split_at(text.iter().position(|&byte| is_end(byte)).unwrap_or(text.len()))
 }
 
-/// Skips other words. A pair does not replace a field of the header, whose fields start at `first`.
-pub fn read(source: Source, fields: &mut Fields, first: usize) {
-    let header = first..fields.list.len();
-    let mut rest = source.bytes;
-    if memchr::memchr(b'=', rest).is_none() {
-        return;
-    }
-    while !rest.is_empty() && fields.list.len() < header.end + FIELDS_MAX {
-        if let Some((key, value)) = split_key(rest, b"=") {
-            rest = push_pair(source, fields, key, value);
-            if fields.list[header.clone()].iter().any(|field| fields.get(field.name) == key) {
-                fields.list.pop();
-            }
+fn is_key_byte(byte: u8) -> bool {
+    matches!(byte, b'0'..=b'9' | b'@'..=b'Z' | b'a'..=b'z' | b'_' | b'.' | b'-' | b'#' | 0x80..)
+}
+
+/// Skips other words. A pair inside a word, as in `Order(id=7,user=ann)`, does not replace one that starts a word.
+pub fn read(source: Source, fields: &mut Fields, syntax: Syntax) {
+    let (text, first) = (source.bytes, fields.list.len());
+    let is_prose = LazyCell::new(|| syntax == Syntax::Prose || syntax == Syntax::Unknown && !is_logfmt(text));
+    let (mut rest, mut inner) = (text, Vec::new());
+    while let Some(at) =
+        memchr::memchr(b'=', rest).filter(|_| fields.list.len() + inner.len() < first + FIELDS_MAX)
+    {
+        let start = rest[..at].iter().rposition(|&byte| !is_key_byte(byte)).map_or(0, |before| before + 1);
+        let (before, key, value) = (&rest[..start], &rest[start..at], &rest[at + 1..]);
+        let starts_word = before.last().map_or(rest.len() == text.len(), u8::is_ascii_whitespace);
+        if key.first().is_none_or(|&byte| byte < b'@') || !(starts_word || opens_pair(before) && *is_prose) {
+            rest = split_before(value, |byte| byte.is_ascii_whitespace()).1;
+            continue;
         }
-        rest = split_before(rest, |byte| byte.is_ascii_whitespace()).1.trim_ascii_start();
+        rest = push_pair(source, fields, [key, value], || *is_prose);
+        if !starts_word {
+            inner.extend(fields.list.pop());
+        }
     }
+    if !inner.is_empty() {
+        let own = first..fields.list.len();
+        fields.list.append(&mut inner);
+        Holder::Record.protect(fields, own, None);
+    }
+}
+
+/// Whether the text has several words, all of which are pairs.
+fn is_logfmt(mut text: &[u8]) -> bool {
+    let mut pairs = 0;
+    while let Some((_, value)) = split_key(text, b"=") {
+        let rest = quoted(value).unwrap_or_else(|| split_before(value, |byte| byte.is_ascii_whitespace())).1;
+        (text, pairs) = (rest.trim_ascii_start(), pairs + 1);
+    }
+    text.is_empty() && pairs > 1
+}
+
+/// Whether the text ends in a bracket or a separator, and not within a URL or quotes.
+fn opens_pair(before: &[u8]) -> bool {
+    let mut word = before.iter().rev().take_while(|byte| !byte.is_ascii_whitespace());
+    matches!(word.next(), Some(b'(' | b'[' | b'{' | b',' | b';'))
+        && !word.any(|byte| matches!(byte, b'/' | b'?' | b'"'))
 }
 
 pub fn read_context(source: Source, fields: &mut Fields) {
@@ -51,13 +92,18 @@ pub fn read_context(source: Source, fields: &mut Fields) {
     while let Some(at) = memchr::memchr(b',', rest).filter(|_| fields.list.len() < fields_end) {
         rest = rest[at + 1..].trim_ascii_start();
         if let Some((key, value)) = split_key(rest, b": ") {
-            rest = push_pair(source, fields, key, value);
+            rest = push_pair(source, fields, [key, value], || false);
         }
     }
 }
 
 /// Returns what follows the value with which `text` starts.
-fn push_pair<'a>(source: Source, fields: &mut Fields, key: &[u8], text: &'a [u8]) -> &'a [u8] {
+fn push_pair<'a>(
+    source: Source,
+    fields: &mut Fields,
+    [key, text]: [&'a [u8]; 2],
+    is_prose: impl Fn() -> bool,
+) -> &'a [u8] {
     let name = source.span_of(key);
     fields.trace.may_have_status |= is_status_name(key);
     if text.starts_with(b"\"") {
@@ -66,7 +112,44 @@ fn push_pair<'a>(source: Source, fields: &mut Fields, key: &[u8], text: &'a [u8]
         fields.push(name, value, Kind::Text);
         return rest;
     }
-    let ([value @ .., b',' | b';'] | value) = split_before(text, |byte| byte.is_ascii_whitespace()).0;
+    if let Some((value, rest)) = single_quoted(text).filter(|_| is_prose()) {
+        fields.push(name, source.span_of(value), Kind::Text);
+        return rest;
+    }
+    let mut length = length_in_prose(text);
+    if text.get(length).is_some_and(|byte| !byte.is_ascii_whitespace()) && !is_prose() {
+        length = split_before(text, |byte| byte.is_ascii_whitespace()).0.len();
+    }
+    let ([value @ .., b',' | b';'] | value) = &text[..length];
     fields.push_inferred(name, source.span_of(value));
     &text[value.len()..]
+}
+
+fn single_quoted(text: &[u8]) -> Option<(&[u8], &[u8])> {
+    let (value, rest) = split_before(text.strip_prefix(b"'")?, |byte| matches!(byte, b'\'' | b'\n'));
+    Some((
+        value,
+        rest.strip_prefix(b"'").filter(|rest| !rest.first().is_some_and(u8::is_ascii_alphanumeric))?,
+    ))
+}
+
+/// A value ends at white space, at a bracket that it has not opened, before the next pair, or at the end of a clause.
+fn length_in_prose(text: &[u8]) -> usize {
+    // A URL or a name such as `cn=ann,ou=shop` has pairs of its own.
+    let (mut depth, mut has_pairs) = (0_usize, text.starts_with(b"/"));
+    let ends_word = |at: usize| text.get(at + 1).is_none_or(u8::is_ascii_whitespace);
+    for (at, &byte) in text.iter().enumerate() {
+        match byte {
+            b'(' | b'[' | b'{' => depth += 1,
+            b')' | b']' | b'}' if depth > 0 => depth -= 1,
+            b')' | b']' | b'}' => return at,
+            b'=' | b'?' => has_pairs |= depth == 0,
+            b':' if text[at..].starts_with(b"://") => has_pairs = true,
+            b',' | b';' if depth == 0 && !has_pairs && starts_with_pair(&text[at + 1..]) => return at,
+            b'.' | b':' if at > 0 && ends_word(at) && text[at - 1].is_ascii_digit() => return at,
+            _ if byte.is_ascii_whitespace() => return at,
+            _ => {}
+        }
+    }
+    text.len()
 }

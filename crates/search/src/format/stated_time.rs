@@ -2,7 +2,7 @@
 
 use super::zones::offset_in;
 use crate::time::{EventTime, civil_date, days_since_1970};
-use crate::zone::{DAY_MS, HOUR_MS, Zone};
+use crate::zone::{DAY_MS, HOUR_MS, QUARTER_HOUR_MS, Zone};
 
 /// Leap years are at most this far apart.
 const YEARS_BACK_MAX: i64 = 8;
@@ -12,6 +12,11 @@ pub enum StatedTime {
     Zoned(EventTime),
     /// Read as if it were UTC.
     Local(EventTime),
+    /// A local time whose envelope suggests an offset, in quarters of an hour. `time` holds unless the partition has a zone.
+    Presumed {
+        time: EventTime,
+        quarters: i8,
+    },
     /// `clock` counts from midnight, in UTC if the line has a zone.
     Yearless {
         month: i64,
@@ -52,9 +57,17 @@ impl TimeFields {
 }
 
 impl StatedTime {
+    pub fn lacks_zone(self) -> bool {
+        matches!(self, Self::Local(_) | Self::Yearless { has_zone: false, .. })
+    }
+
     pub fn resolve(self, zone: Zone, written_ms: i64) -> EventTime {
         match self {
             Self::Zoned(time) => time,
+            Self::Presumed { time, .. } if zone.0.is_empty() => time,
+            Self::Presumed { time, quarters } => {
+                Self::Local(local_time(time, quarters)).resolve(zone, written_ms)
+            }
             Self::Local(time) => {
                 // In the hour that repeats, a line that is sent at once shows which of the two is meant.
                 let [first, last] = zone.instants_of(time.ms);
@@ -83,9 +96,14 @@ impl StatedTime {
     pub fn local_bounds(self, written_ms: i64) -> Option<[EventTime; 2]> {
         match self {
             Self::Zoned(_) | Self::Yearless { has_zone: true, .. } => None,
+            Self::Presumed { time, quarters } => Some([time, local_time(time, quarters)]),
             _ => Some(
                 [-12, 14].map(|hours| self.resolve(Zone(&[]), written_ms.saturating_add(hours * HOUR_MS))),
             ),
         }
     }
+}
+
+pub fn local_time(time: EventTime, quarters: i8) -> EventTime {
+    EventTime { ms: time.ms + i64::from(quarters) * QUARTER_HOUR_MS, ..time }
 }

@@ -20,12 +20,11 @@ pub fn after(mut text: &[u8]) -> Option<&[u8]> {
     }
 }
 
-/// A parameter does not replace a field of the header, whose fields start at `first`.
-pub fn read(source: Source, fields: &mut Fields, first: usize) {
-    let header = first..fields.list.len();
+pub fn read(source: Source, fields: &mut Fields) {
+    let fields_end = fields.list.len() + FIELDS_MAX;
     let ends_word = |byte: &u8| matches!(byte, b' ' | b']');
     let mut rest = source.bytes;
-    while let Some(at) = memchr::memchr(b'=', rest).filter(|_| fields.list.len() < header.end + FIELDS_MAX) {
+    while let Some(at) = memchr::memchr(b'=', rest).filter(|_| fields.list.len() < fields_end) {
         let key = &rest[rest[..at].iter().rposition(ends_word).map_or(0, |before| before + 1)..at];
         let (name, text) = (source.span_of(key), &rest[at + 1..]);
         if let Some((raw, after)) = quoted(text) {
@@ -39,7 +38,7 @@ pub fn read(source: Source, fields: &mut Fields, first: usize) {
             fields.push_inferred(name, source.span_of(value));
             rest = after;
         }
-        if key.is_empty() || fields.list[header.clone()].iter().any(|field| fields.get(field.name) == key) {
+        if key.is_empty() {
             fields.list.pop();
         }
     }

@@ -11,10 +11,13 @@ use regex_automata::util::captures::Captures;
 use super::automaton::{CREDIT_MAX, WORK_PER_BYTE};
 use super::{Pattern, TOO_EXPENSIVE, error_at, syntax, translate};
 use crate::Error;
+use crate::work::Work;
 
 const STATES_MAX: usize = 2000;
 /// The length of one text times the states.
 const WORK_MAX: usize = 1 << 27;
+/// The units of [`Work`] for one state at one byte.
+const STEP_COST: usize = 4;
 const NFA_BYTES_MAX: usize = 1 << 20;
 
 pub struct CapturingPattern {
@@ -55,7 +58,12 @@ impl CapturingPattern {
     }
 
     /// Where each group is in the first match. A group that took no part in it is empty.
-    pub fn find(&mut self, text: &str, mut found: impl FnMut(Range<usize>)) -> Result<(), Error> {
+    pub fn find(
+        &mut self,
+        text: &str,
+        work: &Work,
+        mut found: impl FnMut(Range<usize>),
+    ) -> Result<(), Error> {
         let Self { pattern, for_short: (short, short_cache), for_long: (long, long_cache), captures, credit } =
             self;
         if !pattern.occurs_in(text.as_bytes())? {
@@ -71,7 +79,9 @@ impl CapturingPattern {
         }
         let searched = &text.as_bytes()[..captures.get_match().map_or(0, |whole| whole.end())];
         let budget = credit.saturating_add(text.len().saturating_mul(WORK_PER_BYTE));
-        let left = pattern.automaton.nfa_work(searched).and_then(|work| budget.checked_sub(work));
+        let steps =
+            pattern.automaton.nfa_work(searched).inspect(|steps| work.add(steps.saturating_mul(STEP_COST)));
+        let left = steps.and_then(|steps| budget.checked_sub(steps));
         *credit = left.unwrap_or(CREDIT_MAX).min(CREDIT_MAX);
         left.ok_or(Error::Query { offset: pattern.offset, problem: TOO_EXPENSIVE })?;
         captures.iter().skip(1).for_each(|span| found(span.map_or(0..0, |span| span.range())));

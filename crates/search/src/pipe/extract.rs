@@ -8,6 +8,7 @@ use crate::format::quoted;
 use crate::pattern::captures::CapturingPattern;
 use crate::program::Query;
 use crate::table::Table;
+use crate::work::FIELD_COST;
 
 /// What the pipes that make fields from the text of another have in common.
 pub struct Extraction {
@@ -75,6 +76,7 @@ impl Extract {
             values.clear();
             self.parts.read(source, &mut table.fields, &mut values)?;
             let first = table.open_row(row);
+            table.fields.work.add(FIELD_COST * names.len() * table.rows[row].fields.len());
             for (index, name) in self.names.iter().enumerate() {
                 let value = values.get(index).filter(|value| value.start < value.end);
                 let has_original =
@@ -104,7 +106,9 @@ impl Parts {
                 let text = String::from_utf8_lossy(source.bytes);
                 let bytes = text.as_bytes();
                 let start = if bytes == source.bytes { source.start } else { fields.store(bytes).start };
-                pattern.find(&text, |group| values.push(Source { bytes, start }.span_of(&bytes[group])))
+                pattern.find(&text, &fields.work, |group| {
+                    values.push(Source { bytes, start }.span_of(&bytes[group]))
+                })
             }
         }
     }

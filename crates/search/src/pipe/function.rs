@@ -12,6 +12,7 @@ use crate::fields::Kind;
 use crate::program::Query;
 use crate::table::Table;
 use crate::table::cell::{Cell, Class, Value};
+use crate::table::units::MILLISECONDS;
 
 pub struct Function {
     /// The name in the result.
@@ -70,6 +71,18 @@ impl Function {
         }
     }
 
+    /// The name that tells the unit of the result, or an empty one.
+    pub fn unit_name(&self, seen: &Skipped) -> &[u8] {
+        match (self.operation, &self.fields[..]) {
+            (Operation::Count | Operation::CountUniq | Operation::Example, _) => b"",
+            (Operation::Sum | Operation::Avg | Operation::Quantile(_), _) if seen.has_durations => {
+                MILLISECONDS
+            }
+            (_, [field]) => field,
+            _ => b"",
+        }
+    }
+
     /// `group_of` has each row's index in `states`.
     pub fn add(
         &mut self,
@@ -79,6 +92,7 @@ impl Function {
         skipped: &mut Skipped,
     ) -> Result<(), Error> {
         let columns: Vec<_> = self.fields.iter().map(|field| table.column(field)).collect();
+        table.check_limits()?;
         let mut text = Vec::new();
         for row in self.condition.select(table, table.all())? {
             let values = columns.iter().map(|column| column[row]);

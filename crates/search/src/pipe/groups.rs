@@ -37,7 +37,7 @@ impl Grouping {
         skipped: &mut Vec<Skipped>,
     ) -> Result<(), Error> {
         if let [GroupKey { transform: Transform::FieldName, .. }] = self.keys[..] {
-            let names = field_names(table);
+            let names = field_names(table)?;
             self.assign(groups, names.iter().map(|_| 1), std::slice::from_ref(&names));
             groups.states = vec![groups.sizes.iter().map(|size| State::Count(size.rows)).collect()];
             return Ok(());
@@ -174,13 +174,14 @@ fn drop_small(groups: &mut Groups) -> Option<()> {
 }
 
 /// The distinct names of each row's fields that have a value.
-fn field_names<'a>(table: &'a Table) -> Vec<Value<'a>> {
-    let of_row = |row| {
+fn field_names<'a>(table: &'a Table) -> Result<Vec<Value<'a>>, Error> {
+    let mut all = Vec::new();
+    for row in 0..table.rows.len() {
         let mut names: Vec<_> =
             table.entries(row).filter(|(_, value)| value.is_present()).map(|(name, _)| name).collect();
-        names.sort_unstable();
+        table.fields.work.sort(&mut names)?;
         names.dedup();
-        names
-    };
-    (0..table.rows.len()).flat_map(of_row).map(|text| Value { text, kind: Kind::Text }).collect()
+        all.extend(names.into_iter().map(|text| Value { text, kind: Kind::Text }));
+    }
+    Ok(all)
 }

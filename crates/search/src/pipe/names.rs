@@ -3,8 +3,10 @@
 use crate::Error;
 use crate::fields::{Field, Fields};
 use crate::table::{Table, covers, is_within};
+use crate::work::FIELD_COST;
 
-pub fn keep_fields(table: &mut Table, names: &[Vec<u8>]) {
+pub fn keep_fields(table: &mut Table, names: &[Vec<u8>]) -> Result<(), Error> {
+    count_passes(table, names)?;
     let spans: Vec<_> = names.iter().map(|name| table.fields.store(name)).collect();
     let mut kept = Vec::new();
     for row in 0..table.rows.len() {
@@ -27,9 +29,11 @@ pub fn keep_fields(table: &mut Table, names: &[Vec<u8>]) {
         table.rows[row].stored = None;
     }
     table.fields.list = kept;
+    Ok(())
 }
 
-pub fn delete_fields(table: &mut Table, names: &[Vec<u8>]) {
+pub fn delete_fields(table: &mut Table, names: &[Vec<u8>]) -> Result<(), Error> {
+    count_passes(table, names)?;
     let mut kept = Vec::new();
     for row in 0..table.rows.len() {
         let first = kept.len();
@@ -42,6 +46,7 @@ pub fn delete_fields(table: &mut Table, names: &[Vec<u8>]) {
         table.rows[row].fields = first..kept.len();
     }
     table.fields.list = kept;
+    Ok(())
 }
 
 /// A field keeps its place. One that had the new name is removed, even if none takes its place.
@@ -62,12 +67,13 @@ pub fn rename_fields(table: &mut Table, from: &[u8], to: &[u8]) -> Result<(), Er
                 (renamed(&mut table.fields, field, new_stem, length + old_stem.len()), true)
             }));
         }
-        table.check_size()?;
+        table.check_limits()?;
         let name_of = |field: &Field| table.fields.get(field.name);
         let mut taken = Vec::from_iter(
             own.iter().filter(|(_, is_new)| *is_new).map(|(field, _)| name_of(field)).chain([to]),
         );
-        taken.sort_unstable();
+        table.fields.work.add(8 * FIELD_COST * own.len());
+        table.fields.work.sort(&mut taken)?;
         let first = kept.len();
         kept.extend(
             own.iter()
@@ -91,4 +97,11 @@ pub fn renamed(fields: &mut Fields, field: Field, start: &[u8], replaced: usize)
 
 fn is_short_for(table: &Table, field: &Field, name: &[u8]) -> bool {
     table.short_name(field).is_some_and(|short| is_within(short, name))
+}
+
+/// Counts the work of comparing all fields with each name.
+fn count_passes(table: &Table, names: &[Vec<u8>]) -> Result<(), Error> {
+    let fields: usize = table.rows.iter().map(|row| row.fields.len()).sum();
+    table.fields.work.add(fields.saturating_mul(names.iter().map(|name| FIELD_COST + name.len() / 2).sum()));
+    table.check_limits()
 }

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::function::{Function, Operation};
+use crate::quantity::{Dimension, Quantity};
 use crate::table::output::write_string;
 use crate::time_source::TimeSource;
 
@@ -23,6 +24,8 @@ pub struct Tally {
 #[derive(Default, Serialize, Deserialize)]
 pub struct Skipped {
     has_numbers: bool,
+    /// A value had a unit of time, so sums and quantiles are in milliseconds.
+    pub has_durations: bool,
     count: u64,
     /// The first in byte order, so that all replicas choose the same.
     example: Vec<u8>,
@@ -44,6 +47,7 @@ impl Tally {
         self.skipped.resize_with(self.skipped.len().max(other.skipped.len()), Skipped::default);
         for (own, more) in self.skipped.iter_mut().zip(other.skipped) {
             own.has_numbers |= more.has_numbers;
+            own.has_durations |= more.has_durations;
             own.note(&more.example, false, more.count);
         }
     }
@@ -63,6 +67,10 @@ impl Skipped {
     #[inline]
     pub fn note(&mut self, text: &[u8], is_number: bool, weight: u64) {
         self.has_numbers |= is_number;
+        if is_number && !self.has_durations && text.last().is_some_and(u8::is_ascii_alphabetic) {
+            self.has_durations =
+                Quantity::parse(text).is_some_and(|own| own.dimension == Dimension::Duration);
+        }
         if is_number || matches!(text, b"" | b"-") {
             return;
         }

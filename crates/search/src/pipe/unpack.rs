@@ -7,6 +7,9 @@ use crate::format::{object, pairs};
 use crate::table::load::is_built_in;
 use crate::table::{Table, covers};
 
+/// The work for each byte of the text.
+const PARSING_COST: usize = 8;
+
 pub struct Unpack {
     pub extraction: Extraction,
     pub is_json: bool,
@@ -33,13 +36,13 @@ impl Unpack {
             // Sorted, because both lists can have thousands of fields.
             let mut originals =
                 Vec::from_iter(table.fields_of(row).iter().filter(|own| has_value(own)).map(name_of));
-            originals.sort_unstable();
+            table.fields.work.sort(&mut originals)?;
             found.retain(|field| {
                 let has_original = || originals.binary_search(&name_of(field)).is_ok();
                 !is_built_in(name_of(field)) && !self.extraction.keeps.holds(has_value(field), has_original)
             });
             let mut replaced = Vec::from_iter(found.iter().map(name_of));
-            replaced.sort_unstable();
+            table.fields.work.sort(&mut replaced)?;
             let kept =
                 table.fields_of(row).iter().filter(|own| replaced.binary_search(&name_of(own)).is_err());
             let all = Vec::from_iter(
@@ -55,10 +58,11 @@ impl Unpack {
     fn read(&self, source: Source, Table { fields, .. }: &mut Table, listed: &[Span]) -> Vec<Field> {
         let first = fields.list.len();
         listed.iter().for_each(|&name| fields.push(name, Span::default(), Kind::Text));
+        fields.work.add(PARSING_COST * source.bytes.len());
         if self.is_json {
             object::read(source, fields);
         } else {
-            pairs::read(source, fields, first + listed.len());
+            pairs::read(source, fields, pairs::Syntax::Logfmt);
         }
         fields.trace = Trace::default();
         fields.remove_from(first, |name| !self.wanted.iter().any(|wanted| covers(wanted, name)));

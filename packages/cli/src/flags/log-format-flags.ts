@@ -1,5 +1,5 @@
 /** Defines the flags of a partition's own log format. */
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 
 export function withLogFormat(command: Command): Command {
   return command
@@ -10,5 +10,11 @@ export function withLogFormat(command: Command): Command {
     .option(
       '--level-scale <scale>',
       "syslog, pino, python, opentelemetry, or a list such as '0=debug,1..2=info'",
+    )
+    .addOption(
+      new Option(
+        '--text-fields <setting>',
+        'take no fields, time or level from the text of a message',
+      ).choices(['off']),
     );
 }

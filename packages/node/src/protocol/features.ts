@@ -36,6 +36,8 @@ const INFERRED = {
   hasProofs: ({ hasOffers }: Announcement) => hasOffers === true,
   /** The partition option `logFormat`, which came in the same release as offers. */
   hasLogFormats: ({ hasOffers }: Announcement) => hasOffers === true,
+  /** `textFields` in a `logFormat`. */
+  hasTextFields: ({ hasLosses }: Announcement) => hasLosses === true,
   /** `pauseRepair`, `pauseJob` and `stopAdoption`. */
   hasJobControl: ({ hasOffers }: Announcement) => hasOffers === true,
   /** Its purge watermarks are evidence. Without safe recovery, a node raises them early until it is in sync. */

@@ -128,6 +128,7 @@ const LogFormatShape = z
     timeLayout: formatPart('timeLayout', 'time-layout', '%d/%m/%Y %T'),
     levelField: formatPart('levelField', 'field-name', 'grade'),
     levelScale: formatPart('levelScale', 'level-scale', 'python'),
+    textFields: z.literal('off').optional(),
   })
   .meta({ minProperties: 1 });
 
@@ -144,7 +145,7 @@ export const partitionSettings = {
 };
 
 const { maxAgeMs, maxRecords, maxBytes } = RetentionShape.shape;
-const { pattern, timeField, timeLayout, levelField, levelScale } = LogFormatShape.shape;
+const { pattern, timeField, timeLayout, levelField, levelScale, textFields } = LogFormatShape.shape;
 
 /** Omitted settings and limits stay as they are, and null removes one. */
 export const SettingsPatchShape = z.strictObject({
@@ -165,6 +166,7 @@ export const SettingsPatchShape = z.strictObject({
       timeLayout: timeLayout.nullable(),
       levelField: levelField.nullable(),
       levelScale: levelScale.nullable(),
+      textFields: textFields.nullable(),
     })
     .nullish(),
 });

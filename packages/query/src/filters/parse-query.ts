@@ -6,9 +6,11 @@
  *   unary   = (NOT | - | !) unary | [field:] primary
  *   primary = ( or ) | * | word | "phrase" | /regex/ | operator value | [low TO high] | range (in `query` only)
  */
+
 import { parseRange } from './parse-range.js';
 import { type Operator, QUERY_LIMITS, type Query, queryError } from './query.js';
 import { FIELD, QueryReader } from './query-reader.js';
+import { withPeriods } from './time-periods.js';
 
 const OR = /(?:OR(?=[\s("]|$)|\|\|)/y;
 const AND = /(?:AND(?=[\s("]|$)|&&)/y;
@@ -86,11 +88,18 @@ class Parser {
         start,
         field === undefined ? 'expected a search term' : `expected a value for ${field}`,
       );
-    const { termsMax, regexesMax } = QUERY_LIMITS;
+    const { termsMax } = QUERY_LIMITS;
     if (++this.#terms > termsMax) throw queryError(start, `a query is limited to ${termsMax} terms`);
     if (reader.take(/\*+(?=[\s)]|$)/y)) return field === undefined ? ALL_RECORDS : { kind: 'exists', field };
     const range = this.#hasRanges ? parseRange(reader, field) : undefined;
     if (range !== undefined) return range;
+    const term = this.#term(field, start);
+    return this.#hasRanges && field === '_time' ? withPeriods(term) : term;
+  }
+
+  #term(field: string | undefined, start: number): Query {
+    const reader = this.#reader;
+    const { regexesMax } = QUERY_LIMITS;
     const comparison = field === undefined ? undefined : this.#comparison(field);
     if (comparison !== undefined) return comparison;
     if (field === '_exists_') return { kind: 'exists', field: reader.value() };

@@ -8,8 +8,12 @@ import { parseTimeLayout } from './time-layout.js';
 export interface CompiledFormat {
   /** What it reads in a line. */
   readonly reads: { readonly pattern: boolean; readonly time: boolean; readonly level: boolean };
+  readonly ignoresText: boolean;
   readonly parts: readonly (number | string)[];
-  /** Adds the name `_format` to each row, and `_fit` with the bits 1, 2 and 4 if the pattern, the time and the level were found. */
+  /**
+   * Adds the name `_format` to each row, and `_fit` with the bits 1, 2 and 4 if the pattern, the time and the level were
+   * found, and 8 if the time has no zone and its envelope reveals none.
+   */
   readonly reports?: boolean;
 }
 
@@ -48,6 +52,7 @@ function compiled(format: LogFormat): CompiledFormat {
   const scale = levelScale === undefined ? [] : parseLevelScale(levelScale);
   return {
     reads: { pattern: names.length > 0, time: timeFields.length > 0, level: levelFields.length > 0 },
+    ignoresText: format.textFields === 'off',
     parts: [
       literals[0] ?? '',
       names.length,

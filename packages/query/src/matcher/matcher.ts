@@ -78,7 +78,10 @@ function withFormats(module: Search, program: Uint8Array, usesLevel: () => boole
   const byFormat = new WeakMap<CompiledFormat, CompiledPlan['on']>();
   return (name: string, reading: Reading) => {
     const { format } = reading;
-    if (format === undefined || !(format.reads.pattern || format.reads.time || usesLevel()))
+    if (
+      format === undefined ||
+      !(format.reads.pattern || format.reads.time || format.ignoresText || usesLevel())
+    )
       return plain(name, reading);
     const own = byFormat.get(format) ?? withFormat(module, program, format);
     byFormat.set(format, own);
@@ -87,7 +90,7 @@ function withFormats(module: Search, program: Uint8Array, usesLevel: () => boole
 }
 
 function withFormat(module: Search, program: Uint8Array, format: CompiledFormat): CompiledPlan['on'] {
-  const encoded = encodeParts([Number(format.reports === true), ...format.parts]);
+  const encoded = encodeParts([Number(format.reports === true), ...format.parts, Number(format.ignoresText)]);
   const own = compiledQuery(module, Buffer.concat([program, encoded]));
   const formatId = hash('sha256', encoded, 'base64');
   return (name, reading) => ({ ...own(name, reading), formatId });

@@ -73,7 +73,17 @@ function termHints(term: Query, context: Context): FilterHint[] {
   return [
     ...(term.kind === 'text' ? textHints(term, context) : comparisonHints(term, context)),
     ...levelFieldHints(term),
+    ...quotedBlockHints(term, context),
   ];
+}
+
+function quotedBlockHints(term: TextTerm | Comparison, { text }: Context): FilterHint[] {
+  const value = term.kind === 'text' ? term.text : term.value;
+  if (term.field === undefined || rangeOfWord('', value)?.of !== 'address' || !text.includes(quote(value)))
+    return [];
+  const name = quotedName(term.field);
+  const message = `in quotes, ${value} is only text; for the network, write ${name}:${value}`;
+  return [{ message, unless: `${name}:${quote(value)}` }];
 }
 
 function addressListHint(name: string): FilterHint {

@@ -130,7 +130,7 @@ function parseRename(reader: PipeReader): RenamePipe {
   return { kind: 'rename', pairs };
 }
 
-/** `stream_context [before N] [after N]` */
+/** `stream_context [before N] [after N] [by (field, …)]` */
 function parseContext(reader: PipeReader): ContextPipe {
   const { contextLinesMax } = QUERY_LIMITS;
   const lines = { before: 0, after: 0 };
@@ -139,6 +139,7 @@ function parseContext(reader: PipeReader): ContextPipe {
     lines[side] = reader.count();
     if (lines[side] > contextLinesMax)
       throw queryError(start, `stream_context is limited to ${contextLinesMax} lines on each side`);
+    if (reader.keyword('by')) return { kind: 'context', ...lines, by: reader.list(() => reader.name()) };
   } while (!reader.isAtPipeEnd());
   return { kind: 'context', ...lines };
 }

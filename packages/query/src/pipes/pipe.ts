@@ -53,6 +53,8 @@ export interface ContextPipe {
   readonly kind: 'context';
   readonly before: number;
   readonly after: number;
+  /** The fields in which the lines must agree with their match. */
+  readonly by?: readonly string[];
 }
 
 /** What the pipes that make fields from the text of another have in common. */

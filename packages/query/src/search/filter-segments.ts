@@ -23,7 +23,7 @@ import { isSameDigest } from './outline.js';
 import { type ColumnScanner, type PartitionSearch, type SearchSteps, STEP_BYTES } from './scan-blocks.js';
 
 /** Raise it when a query matches, orders or merges differently. Only nodes with the same rules filter for each other. */
-export const SEARCH_RULES = 5;
+export const SEARCH_RULES = 6;
 
 export interface FilterRequest extends Pick<SearchDefinition, 'query' | 'goal'> {
   readonly parts: readonly FilterPart[];

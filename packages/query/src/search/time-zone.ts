@@ -5,7 +5,7 @@ import { LruCache, MendlogError } from '@mendlog/core';
 
 export interface TimeZone {
   readonly name: string;
-  /** Ascending pairs of an instant and the offset from then on, in milliseconds. */
+  /** Ascending pairs of an instant and the offset from then on, in milliseconds. Empty if no zone is set. */
   readonly changes: readonly number[];
 }
 
@@ -22,7 +22,8 @@ const NAMED = /^(?:UTC|GMT|[a-z]{2,12}(?:\/[\w+-]{1,20}){1,2})$/i;
 const zones = /* @__PURE__ */ new LruCache<string, TimeZone>(1024);
 
 /** Throws BAD_REQUEST. */
-export function timeZoneNamed(name = 'UTC'): TimeZone {
+export function timeZoneNamed(name?: string): TimeZone {
+  if (name === undefined) return { name: 'UTC', changes: [] };
   if (name === 'UTC' || FIXED.test(name)) return { name, changes: [0, offsetIn(name)] };
   const zone = zones.get(name) ?? { name, changes: changesOf(name) };
   zones.set(name, zone, 1);
@@ -31,6 +32,7 @@ export function timeZoneNamed(name = 'UTC'): TimeZone {
 
 /** Bounds on the instants at which the zone's clocks show these times. */
 export function instantsOf({ changes }: TimeZone, local: TimeWindow): TimeWindow {
+  if (changes.length === 0) return local;
   const offsets: number[] = [];
   for (let i = 0; i < changes.length; i += 2) {
     const endMs = changes[i + 2] ?? Number.POSITIVE_INFINITY;

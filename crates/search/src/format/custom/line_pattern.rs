@@ -4,6 +4,10 @@ use super::time_layout::TimeLayout;
 use crate::Error;
 use crate::format::quoted;
 use crate::program::Reader;
+use crate::work::Work;
+
+/// The work of comparing a byte with a literal.
+const BYTE_COST: usize = 6;
 
 pub struct LinePattern {
     prefix: Vec<u8>,
@@ -26,12 +30,17 @@ impl LinePattern {
         self.placeholders.is_empty()
     }
 
+    pub fn has_name(&self, name: &[u8]) -> bool {
+        self.placeholders.iter().any(|(own, _)| own == name)
+    }
+
     /// The names and values, if the line starts with the pattern.
     pub fn read<'a>(
         &'a self,
         line: &'a [u8],
         time_name: Option<&[u8]>,
         layout: &TimeLayout,
+        work: &Work,
     ) -> Option<Vec<Pair<'a>>> {
         // A loose pattern would also match an envelope.
         if self.is_empty() || line.starts_with(b"{\"") && !self.prefix.starts_with(b"{") {
@@ -48,7 +57,7 @@ impl LinePattern {
                     Some((value, after(rest, literal)?))
                 })?
             } else {
-                split_quoted(text, literal).or_else(|| split(text, literal))?
+                split_quoted(text, literal).or_else(|| split(text, literal, work))?
             };
             values.push((&name[..], value.trim_ascii()));
         }
@@ -66,12 +75,17 @@ fn split_quoted<'a>(text: &'a [u8], literal: &[u8]) -> Option<Pair<'a>> {
 }
 
 /// Only a value at the end of the pattern continues beyond its line.
-fn split<'a>(text: &'a [u8], literal: &[u8]) -> Option<Pair<'a>> {
+fn split<'a>(text: &'a [u8], literal: &[u8], work: &Work) -> Option<Pair<'a>> {
     let Some(&first) = literal.first() else { return Some(text.split_at(text.len())) };
     let mut at = 0;
     loop {
-        if let Some(rest) = after(&text[at..], literal) {
-            return Some((&text[..at], rest));
+        match compare(&text[at..], literal) {
+            Ok(rest) => return Some((&text[..at], rest)),
+            Err(0) => {}
+            Err(matched) => {
+                work.add(BYTE_COST * matched);
+                work.check().ok()?;
+            }
         }
         at += match &text[at..] {
             [] | [b'\n', ..] => return None,
@@ -84,11 +98,18 @@ fn split<'a>(text: &'a [u8], literal: &[u8]) -> Option<Pair<'a>> {
     }
 }
 
-/// What follows the literal. A space in it stands for any white space, or for the end of the text.
-#[inline(always)]
 fn after<'a>(text: &'a [u8], literal: &[u8]) -> Option<&'a [u8]> {
-    literal.iter().try_fold(text, |rest, &byte| match byte {
-        b' ' => rest.first().is_none_or(u8::is_ascii_whitespace).then(|| rest.trim_ascii_start()),
-        _ => rest.strip_prefix(&[byte]),
+    compare(text, literal).ok()
+}
+
+/// What follows the literal, or else how many bytes matched. A space stands for any white space, or for the end of the text.
+#[inline(always)]
+fn compare<'a>(text: &'a [u8], literal: &[u8]) -> Result<&'a [u8], usize> {
+    literal.iter().try_fold(text, |rest, &byte| {
+        let next = match byte {
+            b' ' => rest.first().is_none_or(u8::is_ascii_whitespace).then(|| rest.trim_ascii_start()),
+            _ => rest.strip_prefix(&[byte]),
+        };
+        next.ok_or(text.len() - rest.len())
     })
 }

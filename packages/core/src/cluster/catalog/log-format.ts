@@ -10,6 +10,8 @@ export interface LogFormat {
   readonly levelField?: string | undefined;
   /** `syslog`, `pino`, `python`, `opentelemetry`, or a list such as `0=debug,1..2=info,E=error`. */
   readonly levelScale?: string | undefined;
+  /** With `off`, the text of a message adds no fields, time or level to its record. Use it if users can type that text. */
+  readonly textFields?: 'off' | undefined;
 }
 
 /** In bytes. A page of the catalog must fit in one message. */
@@ -19,9 +21,24 @@ export const LOG_FORMAT_LENGTHS_MAX = {
   timeLayout: 100,
   levelField: 100,
   levelScale: 300,
+  textFields: 3,
 } as const;
 
-/** Equal for equal formats. */
-export function logFormatText({ pattern, timeField, timeLayout, levelField, levelScale }: LogFormat): string {
-  return JSON.stringify([pattern, timeField, timeLayout, levelField, levelScale]);
+/** Equal for equal formats, also in releases that lack `textFields`. */
+export function logFormatText({
+  pattern,
+  timeField,
+  timeLayout,
+  levelField,
+  levelScale,
+  textFields,
+}: LogFormat): string {
+  return JSON.stringify([
+    pattern,
+    timeField,
+    timeLayout,
+    levelField,
+    levelScale,
+    ...(textFields ? [textFields] : []),
+  ]);
 }

@@ -172,8 +172,12 @@ export class MembershipAdmin {
         `upgrade ${id} first: that release does not know the timeZone of partitions`,
       );
     if (
-      !announces(heartbeat, 'hasLogFormats') &&
-      this.#options.catalog.existing().some(({ options }) => options.logFormat)
+      this.#options.catalog
+        .existing()
+        .some(
+          ({ options: { logFormat } }) =>
+            logFormat && !announces(heartbeat, logFormat.textFields ? 'hasTextFields' : 'hasLogFormats'),
+        )
     )
       throw new MendlogError(
         'UNAVAILABLE',

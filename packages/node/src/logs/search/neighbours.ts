@@ -17,6 +17,8 @@ export interface NeighbourRequest {
   readonly version: Version;
   readonly count: number;
   readonly descending: boolean;
+  /** Returns those of the frames that count. By default, all do. */
+  readonly select?: ((frames: Uint8Array[]) => Promise<Uint8Array[]>) | undefined;
 }
 
 export interface Neighbours {
@@ -30,23 +32,24 @@ export interface Neighbours {
 const READS_MAX = 1000;
 
 export async function readNeighbours(
-  { version, count, descending }: NeighbourRequest,
+  { version, count, descending, select }: NeighbourRequest,
   read: (range: VersionRange) => Promise<ReadOutcome | undefined>,
 ): Promise<Neighbours> {
   const frames: Uint8Array[] = [];
   let start = descending ? versionBefore(version) : versionAfter(version);
-  for (let reads = 0, bytes = 0; start !== undefined && frames.length < count; reads++) {
+  for (let reads = 0, bytes = 0, passed = 0; start !== undefined && frames.length < count; reads++) {
     if (reads === READS_MAX || bytes > LIMITS.searchPageBytesMax) return { frames, isCut: true };
     const ends = descending ? { from: VERSION_LOWEST, to: start } : { from: start, to: VERSION_HIGHEST };
     const outcome = await read({
       ...ends,
       descending,
-      limit: Math.min(count - frames.length, LIMITS.searchPageRecordsMax),
+      limit: Math.min(count - frames.length + 2 * passed, LIMITS.searchPageRecordsMax),
     });
-    for (const frame of outcome?.frames ?? []) {
-      bytes += frame.length;
-      if (!frameIsTombstone(frame)) frames.push(frame);
-    }
+    for (const frame of outcome?.frames ?? []) bytes += frame.length;
+    const live = outcome?.frames.filter((frame) => !frameIsTombstone(frame)) ?? [];
+    const selected = select === undefined ? live : await select(live);
+    passed += live.length - selected.length;
+    frames.push(...selected.slice(0, count - frames.length));
     start = outcome?.next;
   }
   return { frames, isCut: false };

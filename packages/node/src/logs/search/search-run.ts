@@ -127,7 +127,7 @@ export class SearchRun {
   /** Cached times hold only for the zone and the format in which they were detected. */
   #zoneOf(partition: string): string | undefined {
     const { zone, formatId = '' } = this.#compiledFor(partition);
-    return zone && zone.name + formatId;
+    return zone && `${zone.changes.length === 0 ? 'unset' : zone.name}${formatId}`;
   }
 
   /** Compares the outlines for each item. The result is undefined where too few replicas provide one. */

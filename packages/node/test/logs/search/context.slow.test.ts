@@ -33,6 +33,21 @@ async function rowsOf(name: string, query: string, limit?: number) {
   return pages.flatMap(({ rows }) => rows);
 }
 
+test.each([1, 100])(
+  'context: by (host) follows one source, and without it mixed sources are reported (pages of %i)',
+  async (limit) => {
+    const name = `hosts${limit}`;
+    await write(
+      name,
+      LINES.map((n) => JSON.stringify({ n, host: n % 50 })),
+    );
+    const query = 'n:(700 OR 750 OR 701) | stream_context before 2 after 1';
+    const rows = await rowsOf(name, `${query} by (host)`, limit);
+    expect(rows.map(({ n }) => n).sort()).toEqual([600, 601, 650, 651, 700, 701, 750, 751, 800]);
+    expect((await client.query(name, query)).warnings).toEqual([expect.stringContaining('by (host)')]);
+  },
+);
+
 test.each([
   [0, 0],
   [2, 3],

@@ -1,7 +1,7 @@
 /** A Bloom filter of the tokens in a block. An empty filter excludes nothing. */
 
 /** Raise it when the matcher finds other tokens, fields or event times, or the filter changes. Older summaries are ignored. */
-export const SUMMARY_RULES = 7;
+export const SUMMARY_RULES = 8;
 
 const PROBES = 6;
 const TOKEN_BITS_MAX = 13;

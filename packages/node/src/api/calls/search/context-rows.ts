@@ -15,6 +15,7 @@ import {
   type Version,
 } from '@mendlog/core';
 import { type CompiledPlan, type ContextPipe, compareHits, type Hit, type QueryRow } from '@mendlog/query';
+import { LineSources } from './line-sources.js';
 import type { QueryScope } from './query-scope.js';
 
 interface ContextPage {
@@ -46,21 +47,21 @@ const MATCH_BYTES_MAX = 6 * 1024 * 1024;
 export async function contextRows(
   scope: QueryScope,
   page: ContextPage,
-): Promise<{ rows: QueryRow[]; used: number }> {
+): Promise<{ rows: QueryRow[]; used: number; warnings: string[] }> {
+  const sources = new LineSources(scope, page.context.by);
   const shown = new Map<string, ShownLine>();
   let [used, bytes] = [0, 0];
-  for await (const around of linesOfHits(scope, page)) {
-    const added = around
-      .filter((line) => !shown.has(keyOf(line)))
-      .map(({ frame, ...line }) => {
-        const { partition } = line;
-        const own = page.compiled.rows(
-          packItems(scope.shownName(partition), [frame]),
-          scope.readingOf(partition),
-        );
-        bytes += own.bytes;
-        return { ...line, rows: own.rows, rank: page.returned + used + 1 };
-      });
+  for await (const around of linesOfHits(scope, page, sources)) {
+    const added: ShownLine[] = [];
+    for (const { frame, ...line } of around.filter((one) => !shown.has(keyOf(one)))) {
+      await scope.pace();
+      const own = page.compiled.rows(
+        packItems(scope.shownName(line.partition), [frame]),
+        scope.readingOf(line.partition),
+      );
+      bytes += own.bytes;
+      added.push({ ...line, rows: own.rows, rank: page.returned + used + 1 });
+    }
     if (
       used > 0 &&
       (bytes > LIMITS.searchPageBytesMax || shown.size + added.length > LIMITS.searchPageRecordsMax)
@@ -70,28 +71,48 @@ export async function contextRows(
     for (const line of added) shown.set(keyOf(line), line);
     used++;
   }
-  return { rows: inGroups([...shown.values()]), used };
+  return { rows: inGroups([...shown.values()]), used, warnings: [...sources.warnings] };
 }
 
 function keyOf({ partition, version }: Pick<Line, 'partition' | 'version'>): string {
   return `${partition} ${formatVersion(version)}`;
 }
 
-async function* linesOfHits(scope: QueryScope, page: ContextPage): AsyncGenerator<Line[]> {
+async function* linesOfHits(
+  scope: QueryScope,
+  page: ContextPage,
+  sources: LineSources,
+): AsyncGenerator<Line[]> {
   for (let at = 0; at < page.hits.length; at += CONCURRENT_MATCHES)
     yield* await Promise.all(
-      page.hits.slice(at, at + CONCURRENT_MATCHES).map((hit) => linesAround(scope, page, hit)),
+      page.hits.slice(at, at + CONCURRENT_MATCHES).map((hit) => linesAround(scope, page, hit, sources)),
     );
 }
 
-async function linesAround(scope: QueryScope, page: ContextPage, hit: Hit): Promise<Line[]> {
+async function linesAround(
+  scope: QueryScope,
+  page: ContextPage,
+  hit: Hit,
+  sources: LineSources,
+): Promise<Line[]> {
+  const select = sources.selectorFor(hit);
   const { before, after } = page.context;
   const { partition } = hit;
   const side = async (needed: number, descending: boolean): Promise<Uint8Array[]> => {
     // One more tells whether two groups touch.
     const count = (page.after === undefined ? needed : before + after) + Number(descending);
-    const { frames, isCut } = await scope.neighbours({ partition, version: hit.version, count, descending });
-    if (isCut && frames.length < needed) throw tooLarge();
+    const { frames, isCut } = await scope.neighbours({
+      partition,
+      version: hit.version,
+      count,
+      descending,
+      select,
+    });
+    if (!isCut || frames.length >= needed) return frames;
+    if (select === undefined) throw tooLarge();
+    sources.warnings.add(
+      'some lines around a match are left out, because they are more than 2 MiB away from it',
+    );
     return frames;
   };
   const [earlier, later] = await Promise.all([side(before, true), side(after, false)]);
@@ -113,6 +134,10 @@ async function linesAround(scope: QueryScope, page: ContextPage, hit: Hit): Prom
     };
     if (page.after !== undefined && compareHits(position, page.after) <= 0) markAround(at, false);
   }
+  sources.check(
+    partition,
+    frames.filter((_, at) => isWanted[at]),
+  );
   const matches = new Set(positions);
   return frames.flatMap((frame, at) =>
     isWanted[at]

@@ -100,17 +100,17 @@ async function pageOf(
   });
   const partitions = await scope.search(q, page, {});
   const hits = page.hits.slice(0, size);
-  const { rows, used } =
+  const { used, ...shown } =
     context === undefined
-      ? rowsOf(scope, compiled, hits)
+      ? await rowsOf(scope, compiled, hits)
       : await contextRows(scope, { compiled, context, hits, after, returned: Number(returned) });
   const records = { hits: hits.slice(0, used) };
   const end = page.hits[used - 1];
   if (end === undefined || used === left || (used === page.hits.length && page.last === undefined))
-    return { rows, partitions, records };
+    return { ...shown, partitions, records };
   const next = formatSearchCursor({ ...end, partition: scope.shownName(end.partition) });
   return {
-    rows,
+    ...shown,
     next: `${Number(returned) + used}${nowMs === undefined ? '' : `.${nowMs}`}~${next}`,
     partitions,
     records,
@@ -118,14 +118,15 @@ async function pageOf(
 }
 
 /** A row is several times the size of its record, so the page may end before its hits do. */
-function rowsOf(
+async function rowsOf(
   scope: QueryScope,
   compiled: CompiledPlan,
   hits: readonly Hit[],
-): { rows: QueryRow[]; used: number } {
+): Promise<{ rows: QueryRow[]; used: number }> {
   const rows: QueryRow[] = [];
   let bytes = 0;
   for (const [used, { partition, frame }] of hits.entries()) {
+    await scope.pace();
     const own = compiled.rows(packItems(scope.shownName(partition), [frame]), scope.readingOf(partition));
     bytes += own.bytes;
     if (used > 0 && bytes > LIMITS.searchPageBytesMax) return { rows, used };

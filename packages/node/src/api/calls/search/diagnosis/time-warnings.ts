@@ -5,6 +5,7 @@ import {
   ALL_TIME,
   type Hit,
   type Query,
+  reportingFormat,
   splitPipeline,
   type TimeTally,
   termsIn,
@@ -15,6 +16,8 @@ import type { Answer } from './answer.js';
 import type { Evidence } from './evidence.js';
 
 const UNTIMED = '_time_fallback:*';
+/** See `CompiledFormat.reports`. */
+const ZONE_UNKNOWN = '_fit:>=8';
 /** A partition without a match never states times, so its write times are what its user expects. */
 const STATES_TIME = 'NOT _time_fallback:missing';
 /** A range that ends this close to the present is expected to miss what is still on its way. */
@@ -107,7 +110,7 @@ function completed(start: string, rest: string): number {
 
 export async function zoneWarnings(evidence: Evidence): Promise<string[]> {
   const { scope, samples, partitions } = evidence;
-  const warnings: string[] = [];
+  const [warnings, unsettled]: [string[], string[]] = [[], []];
   for (const { frames } of partitions.flatMap((partition) => samples.get(partition) ?? [])) {
     await scope.pace();
     const reading = scope.readingOf(frames.partition);
@@ -121,6 +124,15 @@ export async function zoneWarnings(evidence: Evidence): Promise<string[]> {
     );
     const warning = zoneWarning(scope.shownName(frames.partition), reading.name, leadsMs);
     if (warning !== undefined) warnings.push(warning);
+    else if (leadsMs.length > 0 && reading.changes.length === 0) {
+      const reporting = { ...reading, format: reportingFormat(reading.format) };
+      if (evidence.match(ZONE_UNKNOWN, frames, { reading: reporting }).positions.length > 0)
+        unsettled.push(frames.partition);
+    }
   }
+  if (unsettled.length > 0)
+    warnings.push(
+      `recent lines in ${evidence.list(unsettled)} state no zone, and were collected too late to tell it, so they are read as UTC; set the zone with mendlog partitions update --time-zone`,
+    );
   return warnings;
 }

@@ -1,0 +1,101 @@
+//! Recognizes the objects in which transports wrap an application's line. layouts.rs has the envelopes that are text.
+
+use super::precedence::Holder::{self, Collector, Record, Runtime};
+use crate::fields::{Field, Fields, Span};
+use crate::number::small_integer;
+use crate::readable::without_colours;
+use crate::record::is_time_name;
+
+/// The objects of an OTLP record or a Loki entry that hold the sender's own fields.
+pub const ENVELOPE_OBJECTS: [&[u8]; 7] =
+    [b"attributes", b"resource", b"body", b"labels", b"_labels", b"metadata", b"_metadata"];
+
+/// Envelopes that are known by having no other members than these.
+const OTLP: &[&str] =
+    &["time", "body", "attributes", "resource", "scope", "observedTime", "traceId", "spanId", "flags"];
+const LOKI: &[&str] = &["time", "message", "labels", "metadata"];
+const FLUENT_BIT: &[&str] =
+    &["log", "date", "timestamp", "@timestamp", "file", "path", "host", "hostname", "tag"];
+
+/// What an object is, given its fields, and the name of the one that holds its text. `has_level` if it has a level
+/// under a name that loggers use.
+pub fn holder_of(fields: &Fields, own: &[Field], carrier: &[u8], has_level: bool) -> Holder {
+    let names = || own.iter().map(|field| fields.get(field.name));
+    let has = |wanted: &[u8]| names().any(|name| name == wanted);
+    let has_only = |members: &[&str]| {
+        names().all(|name| members.iter().any(|member| crate::table::is_within(name, member.as_bytes())))
+    };
+    // A collector may have merged the members of a logger's record into its envelope.
+    if carrier == b"message" && (has_level || has(b"log")) {
+        return Record;
+    }
+    let mut holder = Record;
+    for field in own {
+        match (fields.short_name(field), fields.get(field.value)) {
+            // Docker and CRI, also as a collector passes them on
+            (b"stream" | b"source" | b"log.iostream", b"stdout" | b"stderr") => return Runtime,
+            // journald, rsyslog and syslog-ng, and syslog as collectors parse it
+            (b"__REALTIME_TIMESTAMP" | b"PRIORITY" | b"ISODATE" | b"timereported" | b"syslogtag", _)
+            | (b"syslogseverity" | b"syslogseverity-text", _)
+            | (b"log.syslog.priority" | b"log.syslog.severity.code", _)
+            | (b"facility", b"user" | b"daemon" | [b'l', b'o', b'c', b'a', b'l', b'0'..=b'7']) => return Runtime,
+            // Vector
+            (b"source_type", b"syslog" | b"journald") => return Runtime,
+            (b"source_type", b"file" | b"stdin" | b"socket" | b"kafka" | b"exec" | b"fluent" | b"logstash")
+            | (b"source_type", b"http_server" | b"aws_s3" | b"docker_logs" | b"kubernetes_logs")
+            // Filebeat, Logstash, Fluent Bit, Graylog and CloudWatch
+            | (b"log.offset" | b"log.file.path" | b"kubernetes.pod_name", _)
+            | (b"gl2_source_input" | b"ingestionTime", _) => holder = Collector,
+            _ => {}
+        }
+    }
+    match carrier {
+        // GELF and Google Cloud
+        b"short_message" | b"textPayload" => Runtime,
+        // pm2, and syslog as Fluent Bit parses it
+        b"message" if has(b"process_id") && has(b"app_name") || has(b"pri") && has(b"ident") => Runtime,
+        b"message" if has_only(LOKI) && ends_in_labels(fields, own) => Collector,
+        // An OTLP record with a severity comes from a logger, or has been parsed.
+        b"body" if has_only(OTLP) => Collector,
+        b"log" if has_only(FLUENT_BIT) => Collector,
+        _ => holder,
+    }
+}
+
+/// Whether the object is an OTLP record or a Loki entry, in whose names a query may omit the prefixes.
+pub fn has_prefixes(fields: &Fields, own: &[Field]) -> bool {
+    own.iter().map(|field| fields.get(field.name)).any(|name| {
+        matches!(
+            name,
+            b"severityNumber" | b"observedTime" | b"scope.name" | b"resource.service.name" | b"stream"
+        ) || is_label(name)
+            || name.starts_with(b"attributes.")
+    })
+}
+
+fn is_label(name: &[u8]) -> bool {
+    name.starts_with(b"labels.") || name.starts_with(b"_labels.")
+}
+
+fn ends_in_labels(fields: &Fields, own: &[Field]) -> bool {
+    own.last().is_some_and(|field| is_label(fields.get(field.name)))
+}
+
+/// The time of a Loki entry. If the line is an object, ingestion has put that time just after or before its members.
+pub fn loki_time(fields: &Fields, own: &[Field]) -> Option<Span> {
+    if !ends_in_labels(fields, own) {
+        return None;
+    }
+    let is_time = |field: &&Field| is_time_name(fields.get(field.name));
+    let is_utc = |field: &&Field| fields.get(field.value).ends_with(b"Z");
+    let last = own.iter().rfind(|field| field.prefix_length == 0);
+    let first = own.first().filter(|_| own.iter().filter(is_time).any(|field| !is_utc(&field)));
+    last.into_iter().chain(first).filter(is_time).find(is_utc).map(|field| field.value)
+}
+
+/// journalctl writes a message that has control characters as an array of its bytes.
+pub fn journal_text(array: &[u8]) -> Option<Vec<u8>> {
+    let numbers = array.strip_prefix(b"[")?.strip_suffix(b"]")?.split(|&byte| byte == b',');
+    let bytes = numbers.map(|number| u8::try_from(small_integer(number.trim_ascii())?).ok());
+    Some(without_colours(&bytes.collect::<Option<Vec<_>>>()?))
+}

@@ -1,0 +1,52 @@
+/** In a filter on `_time`, a year, month or day stands for that whole period. */
+import type { Operator, Query } from './query.js';
+
+/** The start of an ISO time, and a zone. */
+const PERIOD = /^(\d{4})(?:-(\d\d)(?:-(\d\d)(?:[T ](\d\d)(?::(\d\d)(?::(\d\d))?)?)?)?)?(Z|[+-]\d\d:\d\d)?$/i;
+
+interface Period {
+  readonly fromMs: number;
+  /** The start of the next one. */
+  readonly endMs: number;
+  readonly hasClock: boolean;
+}
+
+/** Replaces the periods in a term or range on `_time` by their bounds. In a comparison, a time of day stays an instant. */
+export function withPeriods(query: Query): Query {
+  if (query.kind === 'and') return { ...query, operands: query.operands.map(withPeriods) };
+  if (query.kind !== 'compare' && (query.kind !== 'text' || query.isOpenStart)) return query;
+  const period = periodOf(query.kind === 'text' ? query.text : query.value);
+  if (period === undefined || (query.kind === 'compare' && period.hasClock)) return query;
+  const bound = (operator: Operator, ms: number): Query => ({
+    kind: 'compare',
+    field: '_time',
+    operator,
+    value: new Date(ms).toISOString(),
+  });
+  switch (query.kind === 'text' ? '=' : query.operator) {
+    case '<':
+      return bound('<', period.fromMs);
+    case '<=':
+      return bound('<', period.endMs);
+    case '>':
+      return bound('>=', period.endMs);
+    case '>=':
+      return bound('>=', period.fromMs);
+    case '=':
+      return { kind: 'and', operands: [bound('>=', period.fromMs), bound('<', period.endMs)] };
+  }
+}
+
+function periodOf(text: string): Period | undefined {
+  const [, ...parts] = PERIOD.exec(text) ?? [];
+  const offsetMs = -Date.parse(`1970-01-01T00:00${parts.pop() ?? 'Z'}`);
+  const numbers = parts.filter(Boolean).map(Number);
+  const startOf = ([year = 0, month = 1, ...rest]: number[]): number => Date.UTC(year, month - 1, ...rest);
+  const stated = text.slice(0, 3 * numbers.length + 1).replace(/[t ]/, 'T');
+  const fromMs = startOf(numbers) - offsetMs;
+  // Date.UTC() would turn 30 February into a day of March.
+  if (!(fromMs >= 0) || text >= '9999' || !new Date(startOf(numbers)).toISOString().startsWith(stated))
+    return undefined;
+  const endMs = startOf(numbers.with(-1, (numbers.at(-1) ?? 0) + 1)) - offsetMs;
+  return { fromMs, endMs, hasClock: numbers.length > 3 };
+}

@@ -1,0 +1,185 @@
+// A line means the same in every envelope, and no text changes what its record states.
+import { packItems } from '@mendlog/core';
+import { Aggregation, ALL_TIME, planQuery, type ReadingOptions, readingOf } from '@mendlog/query';
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { columnsOf, onColumns, onRows } from './column-search.js';
+import { ENVELOPES } from './envelopes.js';
+import { ALL_FORMATS, WRITTEN_MS } from './log-formats.js';
+import { frameOf, MATCHERS } from './matchers.js';
+
+const LATE = '2026-12-30T08:07:31.000Z';
+const framesOf = (lines: string[]) =>
+  packItems(
+    'p',
+    lines.map((line) => frameOf(line, { timeMs: WRITTEN_MS })),
+  );
+const overlap = (a: string, b: string) => `${a}.`.startsWith(`${b}.`) || `${b}.`.startsWith(`${a}.`);
+
+describe.each(MATCHERS)('precedence ($kind)', ({ matcher }) => {
+  const all = matcher.compilePlan(planQuery('*'));
+  const rowOf = (line: string, options?: ReadingOptions) =>
+    all.rows(framesOf([line]), readingOf(options)).rows[0] ?? {};
+  function expectSameOnColumns(lines: string[], queries: string[], options?: ReadingOptions) {
+    const frames = framesOf(lines);
+    const columns = columnsOf(matcher, frames);
+    for (const query of queries) {
+      const plan = matcher.compilePlan(planQuery(query));
+      const search = () => ({
+        partition: 'p',
+        compiled: plan.on('p', readingOf(options)),
+        collector: new Aggregation({ kind: 'aggregate', window: ALL_TIME }, plan),
+      });
+      expect(onColumns(search(), columns).answer, query).toEqual(onRows(search(), frames));
+    }
+  }
+
+  test.each(Object.entries(ENVELOPES))('every format has its time, level and fields in %s', (_, wrap) => {
+    const envelope = rowOf(wrap('x', LATE));
+    const taken = Object.keys(envelope)
+      .filter((name) => name[0] !== '_' || /[A-Z]/.test(name))
+      .flatMap((name) => [name, name.replace(/^(labels|attributes)\./, '')]);
+    for (const { name, line } of ALL_FORMATS) {
+      const { _raw, _time_fallback, _time, ...plain } = rowOf(line);
+      const fields = Object.fromEntries(
+        Object.entries(plain).filter(([own]) => !taken.some((other) => overlap(own, other))),
+      );
+      for (const stamp of [LATE, String(_time)])
+        expect
+          .soft(rowOf(wrap(line, stamp)), `${name} at ${stamp}`)
+          .toMatchObject({ ...fields, ...(!_time_fallback && { _time }) });
+    }
+    expectSameOnColumns(
+      ALL_FORMATS.map(({ line }) => wrap(line, LATE)),
+      [
+        '* | stats by (_time, _level) count()',
+        ...['status', 'pid', 'host', 'time', 'level', 'user', '_message'].map(
+          (field) => `* | stats by (${field}) count()`,
+        ),
+        ...['gone', 'path:cart', 'status:5xx'].map((filter) => `${filter} | stats count()`),
+      ],
+    );
+  });
+
+  test('a record that a collector has merged into its envelope keeps its time and level', () => {
+    const merged = { time: LATE, stream: 'stdout', level: 'info', message: '2020-01-01T00:00:00Z FATAL x' };
+    expect(rowOf(JSON.stringify(merged))).toMatchObject({ _time: LATE, _level: 'info' });
+  });
+
+  test('no text changes a field, the time or the level that its record has', () => {
+    const names = fc.constantFrom(
+      'actor',
+      'actor.id',
+      'user',
+      'user.name',
+      'user.id',
+      'host',
+      'status',
+      'level',
+      'time',
+    );
+    const forged = fc
+      .tuple(
+        fc.dictionary(names, fc.constant('forged')),
+        fc.constantFrom('', '2020-01-01T00:00:00Z FATAL '),
+        fc.constantFrom(' ', ',', 'json'),
+      )
+      .map(
+        ([fields, head, form]) =>
+          head +
+          (form === 'json'
+            ? JSON.stringify(fields)
+            : Object.keys(fields)
+                .map((name) => `${name}=forged`)
+                .join(form)),
+      );
+    const lines = fc.oneof(forged, fc.constantFrom(...ALL_FORMATS.map(({ line }) => line)));
+    const wraps = fc.constantFrom((line: string, _: string) => line, ...Object.values(ENVELOPES));
+    const own = fc.subarray(
+      Object.entries({
+        level: 'debug',
+        status: 200,
+        stream: 'billing',
+        labels: { host: 'a' },
+        attributes: { pid: 1 },
+      }),
+    );
+    const carriers = fc.constantFrom('message', 'msg', 'log', 'body', 'MESSAGE', 'note');
+    const isForged = matcher.compilePlan(planQuery('actor:forged OR user:forged')).on('p', readingOf());
+    fc.assert(
+      fc.property(lines, wraps, wraps, own, carriers, (line, inner, outer, fields, carrier) => {
+        const recordWith = (text: string) =>
+          outer(
+            JSON.stringify({
+              actor: 'ann',
+              user: { name: 'ann' },
+              [carrier]: text,
+              time: '2026-12-29T01:02:03.004Z',
+              ...Object.fromEntries(fields),
+            }),
+            LATE,
+          );
+        const record = recordWith(inner(line, LATE));
+        const isOwn = ([name, value]: [string, unknown]) =>
+          name !== '_raw' && !String(value).includes('harmless') && (name !== '_level' || value === 'debug');
+        expect(rowOf(record)).toMatchObject(
+          Object.fromEntries(Object.entries(rowOf(recordWith('harmless'))).filter(isOwn)),
+        );
+        expect(isForged.match(framesOf([record])).positions).toHaveLength(0);
+      }),
+      { numRuns: 1500 },
+    );
+  });
+
+  test.each(Object.entries(ENVELOPES))(
+    'with textFields off, a message adds nothing, also in %s',
+    (_, wrap) => {
+      const options = { logFormat: { textFields: 'off' } } as const;
+      const line = wrap(
+        JSON.stringify({ actor: 'ann', message: '2020-01-01T00:00:00Z FATAL GET /a 500 role=admin' }),
+        LATE,
+      );
+      expect(rowOf(line)).toMatchObject({ role: 'admin', status: 500 });
+      const { actor, role, status, _level, _time } = rowOf(line, options);
+      expect([actor, role, status, _level === 'fatal', String(_time) < '2026']).toEqual([
+        'ann',
+        undefined,
+        undefined,
+        false,
+        false,
+      ]);
+    },
+  );
+
+  test.each([
+    ['docker', '10:15:00', undefined, '10:15:00'],
+    ['docker', '02:15:01', 'Europe/Berlin', '02:15:00'],
+    ['vector', '02:15:03', undefined, '02:15:00'],
+    ['vector', '15:15:03', undefined, '15:15:00'],
+    ['vector', '15:15:03', 'UTC', '10:15:00'],
+    ['vector', '15:15:03', 'Europe/Berlin', '09:15:00'],
+    ['vector', '15:22:00', undefined, '10:15:00'],
+  ])('a line of 10:15 that %s stamps at %s, in the zone %s, is of %s', (name, stamp, timeZone, time) => {
+    const line = ENVELOPES[name]?.('2026-03-04 10:15:00 ERROR gone', `2026-03-04T${stamp}Z`) ?? '';
+    expect(rowOf(line, { timeZone })._time).toBe(`2026-03-04T${time}.000Z`);
+    expectSameOnColumns([line, line], ['* | stats by (_time) count()', '* | stats by (_time:1h) count()'], {
+      timeZone,
+    });
+  });
+
+  test.each([
+    ['INFO db=shop,user=ann,app=psql LOG: x', { db: 'shop', user: 'ann', app: 'psql' }],
+    ['db=shop,user=ann LOG: x', { db: 'shop', user: 'ann' }],
+    ['INFO saved Order(id=7, total=12), status=500.', { id: 7, total: 12, status: 500 }],
+    ["INFO [user='ann b'][id=f(1)]", { user: 'ann b', id: 'f(1)' }],
+    ['INFO user=ann note=x,user=bob', { user: 'ann' }],
+    ['INFO url=/a,b=1 dn=cn=ann,ou=shop ids=1,2', { url: '/a,b=1', dn: 'cn=ann,ou=shop', ids: '1,2' }],
+    ["user=bob,x=1 face=:) name='a'", { user: 'bob,x=1', face: ':)', name: "'a'" }],
+    [
+      '2026-03-04 10:00:00 UTC:192.0.2.7(50916):ann@shop:[7]:LOG:  x {"user":"bob"}',
+      { client: '192.0.2.7', user: 'ann' },
+    ],
+  ])('the values of %s lose only the punctuation around them', (line, fields) => {
+    expect(rowOf(line)).toMatchObject(fields);
+  });
+});

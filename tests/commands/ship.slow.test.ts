@@ -1,5 +1,13 @@
 // `mendlog ship` against real nodes: stops, kills, outages, tokens and mistakes.
-import { appendFileSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { type Client, createClient } from '@mendlog/client';
@@ -141,6 +149,45 @@ test('ship: --once ships the rest and fails if a directory cannot be listed', as
   const { status, stderr } = await ship(...filesOf('app-rest'), 'loop/*.log', '--once').ended;
   expect([status, await storedLines(client, 'app-rest')]).toEqual([3, ['one']]);
   expect(stderr).toMatch(/cannot read .*loop:/);
+});
+
+test('ship: {dir2} keeps pods apart, and without it their shared partition is reported', async () => {
+  for (const pod of ['shop', 'billing']) {
+    mkdirSync(at(`pods/${pod}/main`), { recursive: true });
+    log(`pods/${pod}/main/0`, [pod]);
+  }
+  const shipTo = async (partition: string) =>
+    (await ship(partition, 'pods/*/*/*.log', '--state', `${partition}.state`, '--once').ended).stderr;
+  expect(await shipTo('app.{name}')).toContain('share the partition app.0');
+  expect(await shipTo('app.{dir2}.{dir}.{name}')).not.toContain('share');
+  expect(await storedLines(client, 'app.shop.main.0')).toEqual(['shop']);
+});
+
+test.each([
+  ['app-link.log', 'app-link.log.DATE'],
+  ['app-current', 'shop-DATE.log'],
+])('ship: no day is skipped behind the link %s', async (link, target) => {
+  const begin = (date: string) => {
+    writeFileSync(at(target.replace('DATE', date)), `${date}\n`);
+    rmSync(at(link), { force: true });
+    symlinkSync(target.replace('DATE', date), at(link));
+  };
+  const days = [['20260129'], ['20260130', '20260131'], ['20260201']];
+  for (const dates of days) {
+    dates.forEach(begin);
+    expect(await ship('{name}', link, '--state', `${link}.state`, '--once').ended).toMatchObject({
+      status: 0,
+    });
+  }
+  expect((await storedLines(client, link.replace('.log', ''))).sort()).toEqual(days.flat());
+});
+
+test.runIf(process.platform === 'linux')('ship: a name that is not UTF-8 is reported', async () => {
+  writeFileSync(Buffer.from(at('café.latin'), 'latin1'), 'one\n');
+  expect(await ship('app', '*.latin', '--state', 'latin.state', '--once').ended).toMatchObject({
+    status: 3,
+    stderr: expect.stringContaining('not UTF-8'),
+  });
 });
 
 test('ship: a rejected write stops the shipper without saving its position', async () => {

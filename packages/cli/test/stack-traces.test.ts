@@ -59,3 +59,39 @@ test('multiline auto: a restart at any byte gives the same records, with each li
     expect(records.join('\n').match(/.+/g)).toEqual(lines.join('\n').match(/.+/g));
   }
 });
+
+const TIME = '2026-12-28T14:01:02.123456789Z';
+const WRAPPERS: Record<string, (text: string, isPartial?: boolean) => string> = {
+  cri: (text, isPartial) => `${TIME} stderr ${isPartial ? 'P' : 'F'} ${text}`,
+  docker: (text, isPartial) =>
+    JSON.stringify({ log: isPartial ? text : `${text}\n`, stream: 'stderr', time: TIME }),
+  compose: (text) => `shop-1  | ${text}`,
+};
+
+test.each(Object.entries(WRAPPERS))(
+  'multiline auto: in %s, each record is in the envelope of its first line',
+  (name, wrap) => {
+    const prose = `${FAILED}\n[7f3a] Shop::CardError (refused):\n\nThe bank said no.`;
+    const long = JSON.stringify({ level: 50, body: 'é'.repeat(700) });
+    const records = [...TRACES, prose].flatMap((trace) => [
+      trace,
+      ...ORDINARY,
+      long,
+      '  indented',
+      ...ORDINARY,
+    ]);
+    const lines = records
+      .join('\n')
+      .split('\n')
+      .flatMap((line) => {
+        const parts = (name !== 'compose' && line.match(/.{1,300}/g)) || [line];
+        return parts.map((part, i) => wrap(part, i < parts.length - 1));
+      });
+    expect(cut(Buffer.from(lines.join('\n'))).records).toEqual(records.map((record) => wrap(record)));
+  },
+);
+
+test('multiline auto: the lines of two containers or streams are never joined', () => {
+  const lines = [`shop-1  | ${FAILED}`, 'db-1    |   at pay', `${TIME} stdout P a`, `${TIME} stderr F b`];
+  expect(cut(Buffer.from(lines.join('\n'))).records).toEqual(lines);
+});

@@ -5,7 +5,10 @@ import { listed } from './value-parsers.js';
 
 export function addShipCommand(program: Command): void {
   clusterCommand(program, 'ship')
-    .argument('<partition>', 'name of the partition, in which {name} stands for the name of each log')
+    .argument(
+      '<partition>',
+      'name of the partition, with {name} and {dir} for the name and directory of each log',
+    )
     .argument('[pattern...]', "log files, or patterns in quotes, such as '*.log'")
     .helpGroup('Read and write a running cluster:')
     .description('follow log files through rotations and restarts, or receive syslog')

@@ -1,12 +1,14 @@
 /**
  * Joins the lines of one event, such as a stack trace, into one record. A line that matches the pattern
  * starts a record, and the others continue it. Lines before the first match are records of their own.
- * With `auto`, only the lines of stack traces continue a record.
+ * With `auto`, stack-traces.ts decides, by the text inside a container's envelope.
  *
  * A record also ends when it is full, or when a live input pauses. Its remaining lines then form the next.
  */
+
 import { setFlagsFromString } from 'node:v8';
 import { LIMITS } from '@mendlog/core';
+import { type ContainerLine, joinLines, plainLine, unwrapLine } from './container-lines.js';
 import { continueRecord, startRecord, type TraceState } from './stack-traces.js';
 
 export type Multiline = RegExp | 'auto';
@@ -15,12 +17,11 @@ const LINES_MAX = 10_000;
 /** How long a record waits for its next line, and for all its lines together. */
 const IDLE_MS_MAX = 1000;
 const WAIT_MS_MAX = 5000;
-const LF = Buffer.from('\n');
 
 export class LineJoiner {
   readonly #firstLine: Multiline;
   readonly #onRecord: (record: Uint8Array, lineCount: number) => void;
-  #lines: Uint8Array[] = [];
+  #lines: ContainerLine[] = [];
   /** Size of the record as a JSON string, which is its largest stored form. */
   #storedBytes = 0;
   #waitedMs = 0;
@@ -45,18 +46,29 @@ export class LineJoiner {
   }
 
   add(line: Uint8Array): void {
-    const text = Buffer.from(line.buffer, line.byteOffset, line.length).toString();
+    const bytes = Buffer.from(line.buffer, line.byteOffset, line.length);
+    const text = bytes.toString();
+    const inner = this.#firstLine === 'auto' ? unwrapLine(bytes, text) : plainLine(bytes, text);
     // The two quotes account for the escaped line break.
     const storedBytes = Buffer.byteLength(JSON.stringify(text));
-    this.#trace &&= continueRecord(this.#trace, text);
-    const isFirst = this.#firstLine === 'auto' ? this.#trace === undefined : this.#firstLine.test(text);
+    const isFirst = this.#firstLine === 'auto' ? !this.#continuesWith(inner) : this.#firstLine.test(text);
     this.#hasMatched ||= isFirst;
     if (isFirst || this.#storedBytes + storedBytes > LIMITS.valueBytesMax) this.flush();
-    if (this.#firstLine === 'auto') this.#trace ??= startRecord(text);
-    this.#lines.push(line);
+    this.#lines.push(inner);
     this.#storedBytes += storedBytes;
     const isFull = this.#lines.length >= LINES_MAX || this.#storedBytes >= LIMITS.valueBytesMax;
     if (isFull || !this.#hasMatched) this.flush();
+  }
+
+  #continuesWith({ source, text }: ContainerLine): boolean {
+    const last = this.#lines.at(-1);
+    if (last?.source !== source) return false;
+    if (last.isPartial) return true;
+    this.#trace = continueRecord(
+      this.#trace ?? startRecord(this.#lines.map((part) => part.text).join('')),
+      text,
+    );
+    return this.#trace !== undefined;
   }
 
   /** Ends the current record. */
@@ -67,7 +79,7 @@ export class LineJoiner {
     this.#storedBytes = 0;
     this.#waitedMs = 0;
     if (lines.length === 0) return;
-    this.#onRecord(Buffer.concat(lines.flatMap((line, i) => (i === 0 ? line : [LF, line]))), lines.length);
+    this.#onRecord(joinLines(lines), lines.length);
   }
 
   /** Passes a live input through, and ends the current record when it has waited too long for that input. */

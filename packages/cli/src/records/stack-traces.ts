@@ -1,5 +1,5 @@
 /**
- * Recognizes the stack traces of Java, Python, Node.js, Go and PHP.
+ * Recognizes the stack traces of Java, Python, Node.js, Go and PHP, and the untimed lines after a timestamped one.
  *
  * Whether a line continues a record depends only on that record. So a shipper that resumes at the start of any record
  * cuts the file as if it had never stopped.
@@ -31,6 +31,9 @@ const EXAMINED_LENGTH = 300;
 const STAMPED = /^.{0,60}?\d:\d\d:\d\d/;
 const ENTRY =
   /^ {0,4}\[?(?:(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL|CRITICAL)\b|[\d/.-]{6,10}[T ]\d\d?:\d\d)/;
+/** A log line without a time of day near its start: one with a level, a Unix time, or a request. */
+const OTHER_ENTRY =
+  /^\[?(?:debug|info|warn|warning|error|fatal)[\]:]|(?:^| )(?:level|lvl|ts|time)=|^\[?1\d{9}|^<\d+>|\] "[A-Z]+ \S+ HTTP\//;
 const ROUTINE = /^.{0,80}?\b(?:info|debug|trace|notice)\b| HTTP\/[\d.]+" [1-4]\d\d /i;
 const ALARMING = /error|fatal|panic|fail|exception|severe|crit/i;
 
@@ -53,8 +56,6 @@ const LOCATION = /^(?:node:[\w/]+|(?:file:|\/|[A-Z]:\\)\S*\.[cm]?[jt]s|\[eval\])
 const PANIC = /^(?:panic|fatal error): /;
 const GOROUTINE = /^goroutine \d+ (?:gp=.* )?\[|^runtime stack:|^\[signal SIG/;
 const GO_CALL = /^[\w./%~-]+\.\S+\(|^panic\(|^created by |^exit status \d|^\.\.\..*frames elided/;
-/** As zap and pkg/errors print a frame. */
-const GO_FUNCTION = /^(?:main|runtime|testing|[\w.-]+\/[\w./-]+)\.[\w(*).[\]-]+$/;
 const INDENTED = /^(?:\s|$)/;
 
 /** The state of a record that starts with this line. */
@@ -95,8 +96,8 @@ function nextPhase({ first, phase }: TraceState, line: string): Phase | undefine
   const opened = openedBy(line);
   if (opened !== undefined)
     return phase === 'chained' || (phase === 'text' && opened.follows(first)) ? opened.phase : undefined;
-  // The message of an exception may have several lines, which differ from log lines in having no time.
-  const mayBelong = phase === 'exception' || phase === 'raised' || GO_FUNCTION.test(line);
+  // The further lines of a message differ from log lines in having no time.
+  const mayBelong = phase === 'exception' || phase === 'raised' || !OTHER_ENTRY.test(line);
   if (mayBelong && STAMPED.test(first) && !STAMPED.test(line) && !line.startsWith('{"')) return phase;
   return phase === 'exception' && /^Require stack:|^[-+] /.test(line) ? phase : undefined;
 }

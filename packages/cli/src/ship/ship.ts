@@ -3,7 +3,7 @@ import { checkPartitionName, MendlogError } from '@mendlog/core';
 import { PARTLY_WRITTEN } from '../common/exit-status.js';
 import { counted } from '../terminal/format-numbers.js';
 import { BatchWriter, type WriterOptions } from './batch-writer.js';
-import { NAME } from './files/partition-names.js';
+import { PLACEHOLDER } from './files/partition-names.js';
 import { type FileOptions, shipFiles } from './files/ship-files.js';
 import { warn } from './messages.js';
 import type { SyslogOptions } from './syslog/listen-options.js';
@@ -23,12 +23,13 @@ export async function runShip(options: ShipOptions, signal: AbortSignal): Promis
 }
 
 function checkOptions({ partition, patterns, syslog = [], tlsCert, tlsKey, tlsClientCa }: ShipOptions): void {
-  if (syslog.length > 0 && partition.includes(NAME))
+  const [placeholder] = partition.match(PLACEHOLDER) ?? [];
+  if (syslog.length > 0 && placeholder)
     throw new MendlogError(
       'BAD_CONFIG',
-      `${NAME} stands for the name of a file, and cannot be used with --syslog`,
+      `${placeholder} stands for the name of a file, and cannot be used with --syslog`,
     );
-  checkPartitionName(partition.replaceAll(NAME, 'x'));
+  checkPartitionName(partition.replaceAll(PLACEHOLDER, 'x'));
   if (patterns.length > 0 && syslog.length > 0)
     throw new MendlogError('BAD_CONFIG', 'files and --syslog cannot be combined; run one shipper for each');
   if (patterns.length + syslog.length === 0 || patterns.includes(''))

@@ -37,7 +37,7 @@ export class BatchReader {
       this.#readers.set(generation, reader);
       const read = await reader.read(file, BATCH.records - records);
       if (read === undefined) continue;
-      const partition = partitionFor(this.#options.partition, generation.name);
+      const partition = partitionFor(this.#options.partition, generation.name, generation.origin);
       const part: BatchPart = parts.get(partition) ?? { partition, values: [], ends: new Map() };
       parts.set(partition, part);
       part.values.push(...read.values);

@@ -32,7 +32,7 @@ export class Listing {
     this.#origins = new Set([...matches.names.keys(), ...known.map(({ origin }) => origin)]);
     this.#originsByName = new Map([...this.#origins].map((path) => [basename(path), path]));
     const wanted = new Set([...this.#origins, ...known.map(({ path }) => path)]);
-    const neighbors = [...new Set([...wanted, ...matches.vacant].map(dirname))].flatMap((directory) =>
+    const neighbors = [...new Set([...wanted, ...matches.vacant.keys()].map(dirname))].flatMap((directory) =>
       (unreadable.attempt(directory, () => readdirSync(directory)) ?? []).map((name) =>
         join(directory, name),
       ),

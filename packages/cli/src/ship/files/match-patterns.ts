@@ -9,26 +9,37 @@ import type { Unreadable } from './unreadable.js';
 export interface Matches {
   /** The name under which each path matches. */
   readonly names: Map<string, string>;
-  /** Paths that would match, and of which a rotation exists. */
-  readonly vacant: Set<string>;
+  /** The same for paths that would match, and of which only rotations exist. A link may lead to the current one. */
+  readonly vacant: Map<string, string>;
 }
 
 type Entry = Pick<Dirent, 'name' | 'isFile' | 'isDirectory' | 'isSymbolicLink'>;
 
 const STATE_FILE = /^ship\.(lock|positions(\.new)?)$/;
+const DATED = /20\d\d-?[01]\d-?[0-3]\d/;
 const GLOB = { absolute: true, expandDirectories: false } as const;
 
 export function matchPatterns(patterns: readonly string[], unreadable: Unreadable): Matches {
-  const matches: Matches = { names: new Map(), vacant: new Set() };
+  const matches: Matches = { names: new Map(), vacant: new Map() };
   const realPath = (path: string) => unreadable.attempt(path, () => realpathSync.native(path));
   for (const pattern of patterns)
     for (const path of existsSync(pattern) ? [pattern] : expand(pattern.replaceAll(sep, '/'), unreadable)) {
       const [name, real] = [basename(path), realPath(path)];
       if (STATE_FILE.test(name)) continue;
-      if (real === undefined) matches.vacant.add(join(realPath(dirname(path)) ?? dirname(path), name));
+      if (real === undefined) matches.vacant.set(join(realPath(dirname(path)) ?? dirname(path), name), name);
       else if (!matches.names.has(real) || name === basename(real)) matches.names.set(real, name);
+      const log = real && linkedLog(name, real);
+      if (log) matches.vacant.set(log, name);
     }
   return matches;
+}
+
+/** If a link leads to a dated or numbered file, the path of which that file and its predecessors are rotations. */
+function linkedLog(link: string, target: string): string | undefined {
+  const name = basename(target);
+  if (name === link) return undefined;
+  const former = formerNames(name).find((one) => one === link || (DATED.test(name) && !DATED.test(one)));
+  return former && join(dirname(target), former);
 }
 
 function expand(pattern: string, unreadable: Unreadable): string[] {

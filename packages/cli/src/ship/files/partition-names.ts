@@ -1,8 +1,10 @@
-/** Partition names that contain the name of a log, as in app.{name}. */
+/** Partition names that contain the name of a log or of its directory, as in app.{dir}.{name}. */
+import { dirname, sep } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { unpacked } from './rotated-names.js';
 
-export const NAME = '{name}';
+/** {dir} is the log's directory, {dir2} the one above it, and so on. */
+export const PLACEHOLDER = /\{(?:name|dir([1-9])?)\}/g;
 const PARTITION_LENGTH_MAX = 200;
 const DATE = /(?<=.)[._-](19|20)\d\d-?[01]\d-?[0-3]\d([._T-][\d._:TZ-]*|\d{2,6})?$/;
 const EXTENSION = /(?<=.)(\.log([._-].*)?|\.[a-z]+([._-]\d+)?)$/is;
@@ -13,10 +15,32 @@ export function logName(fileName: string): string {
 }
 
 /** Returns a valid partition name for any log. A checksum keeps names apart that lose letters on the way. */
-export function partitionFor(template: string, name: string): string {
-  if (!template.includes(NAME)) return template;
-  const partition = template.replaceAll(NAME, name.replace(/[^\w.-]|^\.+$/gu, '_'));
+export function partitionFor(template: string, log: string, path = ''): string {
+  const values = new Map<string, string>();
+  const partition = template.replace(PLACEHOLDER, (placeholder, level = 1) => {
+    const value = placeholder === '{name}' ? log : path.split(sep).at(-1 - level) || '_';
+    values.set(placeholder, value);
+    return value.replace(/[^\w.-]|^\.+$/gu, '_');
+  });
+  if (values.size === 0) return template;
+  const name = [...values.values()].join('/');
   if (partition.length <= PARTITION_LENGTH_MAX && /^[ -~]+$/.test(name)) return partition;
   const checksum = `-${crc32(name).toString(16).padStart(8, '0')}`;
   return partition.slice(0, PARTITION_LENGTH_MAX - checksum.length) + checksum;
+}
+
+/** A notice if placeholders give the logs of two directories the same partition. */
+export function collisionIn(
+  template: string,
+  logs: readonly { name: string; origin: string }[],
+): string | undefined {
+  const paths = new Map<string, string>();
+  for (const { name, origin } of template.includes('{name}') ? logs : []) {
+    const partition = partitionFor(template, name, origin);
+    const other = paths.get(partition) ?? origin;
+    if (dirname(other) !== dirname(origin))
+      return `${other} and ${origin} share the partition ${partition}; to keep them apart, put {dir} or {dir2} in its name`;
+    paths.set(partition, origin);
+  }
+  return undefined;
 }

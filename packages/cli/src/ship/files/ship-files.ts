@@ -2,16 +2,18 @@
  * Ships files. While one batch is in flight the next is read, and it is sent only after the first one's positions
  * are saved. During an outage the files are the buffer, and scans keep track of their rotations.
  */
+
 import { setTimeout as delay, setImmediate as nextIteration } from 'node:timers/promises';
 import { MendlogError } from '@mendlog/core';
 import { expandPath } from '../../common/expand-path.js';
 import { counted } from '../../terminal/format-numbers.js';
 import type { BatchWriter } from '../batch-writer.js';
-import { warn } from '../messages.js';
+import { warn, warnRarely } from '../messages.js';
 import { type BatchOptions, type BatchPart, BatchReader } from './batch-reader.js';
 import { Checkpoints } from './checkpoints.js';
 import { FileTracker } from './file-tracker.js';
 import { matchPatterns } from './match-patterns.js';
+import { collisionIn } from './partition-names.js';
 import { StateDirectory } from './state-directory.js';
 import { Unreadable } from './unreadable.js';
 
@@ -51,6 +53,8 @@ export async function shipFiles(
     const beganMs = performance.now();
     if (beganMs < scanAtMs || signal.aborted) return;
     await tracker.scan();
+    const collision = collisionIn(options.partition, tracker.followed);
+    if (collision !== undefined) warnRarely(collision, 'collision');
     const nowMs = performance.now();
     scanAtMs = nowMs + Math.min(Math.max(SCAN_MS, 10 * (nowMs - beganMs)), SCAN_MS_MAX);
     checkpoints.save();

@@ -7,9 +7,12 @@ export class Unreadable {
   readonly paths = new Set<string>();
 
   report(path: string, cause: unknown): undefined {
-    if (isMissing(cause)) return;
+    // Node.js lists a name that is not UTF-8 with replacement characters, under which it cannot be opened.
+    if (isMissing(cause) && !path.includes('\ufffd')) return;
     this.paths.add(path);
-    warnRarely(`cannot read ${path}: ${whyUnreadable(cause)}`);
+    warnRarely(
+      `cannot read ${path}: ${isMissing(cause) ? 'its name is not UTF-8; rename it' : whyUnreadable(cause)}`,
+    );
   }
 
   attempt<Result>(path: string, read: () => Result): Result | undefined {

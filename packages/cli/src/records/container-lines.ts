@@ -1,0 +1,72 @@
+/** The envelopes that CRI, Docker and Compose put around each line that a container prints. */
+
+export interface ContainerLine {
+  /** The stream or container. Only lines of one source are joined. */
+  readonly source: string;
+  /** What the application printed. */
+  readonly text: string;
+  /** The runtime has split a long line, whose rest follows. */
+  readonly isPartial: boolean;
+  /** The stored bytes before the text, of it, and after it. */
+  readonly parts: readonly [head: Buffer, body: Buffer, tail: Buffer];
+  /** What stands between this body and the next. */
+  readonly separator: Buffer;
+}
+
+const TIME = String.raw`\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-][\d:]+)`;
+const COLOUR = String.raw`(?:\x1b\[[\d;]*m)?`;
+const CRI = new RegExp(`^${TIME} (stdout|stderr) ([FP])(?: |$)`);
+/** A name that ends in a number or is padded, and the time of `logs --timestamps`. */
+const COMPOSE = new RegExp(
+  String.raw`^${COLOUR}([a-z][\w.@-]{0,200})(?:(?<=\d) | {2,200})\|${COLOUR}(?: |$)${COLOUR}(?:[\d-]{10}T[\d:]{8}\.\d{9}Z )?`,
+);
+const DOCKER_HEAD = '{"log":"';
+const DOCKER_TAIL = '","stream":"';
+const [LF, NOTHING] = [Buffer.from('\n'), Buffer.alloc(0)];
+
+/** Takes a line as bytes and as text. One without an envelope has an empty source. */
+export function unwrapLine(line: Buffer, text: string): ContainerLine {
+  const docker = text.startsWith(DOCKER_HEAD) ? unwrapDocker(line, text) : undefined;
+  if (docker !== undefined) return docker;
+  const [head = '', source = '', tag] = CRI.exec(text) ?? COMPOSE.exec(text) ?? [];
+  if (source === '') return plainLine(line, text);
+  return {
+    source,
+    text: text.slice(head.length),
+    isPartial: tag === 'P',
+    parts: [line.subarray(0, head.length), line.subarray(head.length), NOTHING],
+    separator: tag === 'P' ? NOTHING : LF,
+  };
+}
+
+export function plainLine(line: Buffer, text: string): ContainerLine {
+  return { source: '', text, isPartial: false, parts: [NOTHING, line, NOTHING], separator: LF };
+}
+
+/** Puts the lines into the envelope of the first. */
+export function joinLines(lines: readonly ContainerLine[]): Buffer {
+  const [head = NOTHING, , tail = NOTHING] = lines[0]?.parts ?? [];
+  const bodies = lines.flatMap(({ parts, separator }) => [parts[1], separator]).slice(0, -1);
+  const isCompleted = lines[0]?.isPartial && !lines.at(-1)?.isPartial;
+  return Buffer.concat([
+    isCompleted ? Buffer.from(head.toString().replace(/P $/, 'F ')) : head,
+    ...bodies,
+    tail,
+  ]);
+}
+
+/** Undefined if the line has other members, which joining would lose. */
+function unwrapDocker(line: Buffer, text: string): ContainerLine | undefined {
+  const end = line.indexOf(DOCKER_TAIL, DOCKER_HEAD.length);
+  const source = /","stream":"(stdout|stderr)",(?:"attrs":\{[^{}]*\},)?"time":"[^"]*"\}$/.exec(text)?.[1];
+  if (end < 0 || source === undefined) return undefined;
+  const body = line.subarray(DOCKER_HEAD.length, end);
+  try {
+    const printed: string = JSON.parse(`"${body}"`);
+    const isPartial = !printed.endsWith('\n');
+    const parts = [line.subarray(0, DOCKER_HEAD.length), body, line.subarray(end)] as const;
+    return { source, text: printed.replace(/\r?\n$/, ''), isPartial, parts, separator: NOTHING };
+  } catch {
+    return undefined;
+  }
+}

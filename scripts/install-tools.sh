@@ -50,6 +50,13 @@ conda_environment() {
   cached "$1" "$*" micromamba create --quiet --yes --override-channels --channel conda-forge --prefix "$@"
 }
 
+build_collector() (
+  modules=$PWD/tests/system/collector-modules.yaml
+  mkdir -p "$cache/collector/bin"
+  cd "$cache/collector/bin"
+  go run go.opentelemetry.io/collector/cmd/builder@v0.166.0 --config "$modules"
+)
+
 install() {
   case $1 in
     cc) need cc build-essential ;;
@@ -96,6 +103,10 @@ install() {
       need zstd zstd
       need openssl openssl
       cached "$cache/rsyslog" "$(cat /etc/debian_version scripts/unpack-rsyslog.sh)" scripts/unpack-rsyslog.sh "$cache/rsyslog"
+      ;;
+    collector)
+      need go golang-go
+      cached "$cache/collector" "$(cat tests/system/collector-modules.yaml)" build_collector
       ;;
     python) cached "$cache/python" "$(python3 -VV; cat tests/system/requirements.txt)" python_environment ;;
     conda) conda_environment "$cache/conda" actionlint kubernetes-helm=4.2.0 seaweedfs=4.18 rclone=1.73.3 ;;

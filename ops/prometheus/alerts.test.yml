@@ -413,3 +413,27 @@ tests:
             exp_annotations:
               summary: Repair has been paused on node2 for an hour
               description: Replicas that differ stay different. mendlog jobs shows what is paused, and mendlog jobs resume continues it.
+  - name: a token is about to expire, a revoked one is still in use, and an unknown one was tried once
+    interval: 1m
+    input_series:
+      - series: mendlog_tokens_expiring{node="node1"}
+        values: 1x20
+      - series: mendlog_token_refusals_total{reason="revoked"}
+        values: 0+3x20
+      - series: mendlog_token_refusals_total{reason="unknown"}
+        values: 0 1x19
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: MendlogTokenExpiring
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: Tokens will expire soon
+              description: Senders that use them will drop their logs. mendlog status names them. Replace each, and revoke the old one.
+      - eval_time: 15m
+        alertname: MendlogTokenRefused
+        exp_alerts:
+          - exp_labels: { reason: revoked, severity: warning }
+            exp_annotations:
+              summary: Requests keep arriving with a token that is revoked
+              description: A sender may be dropping its logs. The log of the node or gateway has its address.

@@ -239,3 +239,20 @@ groups:
         annotations:
           summary: Retention on {{ $labels.node }} is waiting for a consumer
           description: The partition grows until its consumer catches up and all replicas are up. Health names both.
+
+  - name: mendlog-access
+    rules:
+      - alert: MendlogTokenExpiring
+        expr: max(mendlog_tokens_expiring) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Tokens will expire soon
+          description: Senders that use them will drop their logs. mendlog status names them. Replace each, and revoke the old one.
+      - alert: MendlogTokenRefused
+        expr: sum by (reason) (rate(mendlog_token_refusals_total[5m])) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: Requests keep arriving with a token that is {{ $labels.reason }}
+          description: A sender may be dropping its logs. The log of the node or gateway has its address.

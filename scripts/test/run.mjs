@@ -16,7 +16,7 @@ const SEED_MAX = 2 ** 30;
 const cache = path.join(process.env.XDG_CACHE_HOME || path.join(os.homedir(), '.cache'), 'mendlog');
 const TOOLS_ENV = {
   PATH: [
-    ...['python', 'conda', 'rsyslog'].map((name) => path.join(cache, name, 'bin')),
+    ...['python', 'conda', 'rsyslog', 'collector'].map((name) => path.join(cache, name, 'bin')),
     process.env.PATH,
   ].join(path.delimiter),
   NODE_VERSIONS: path.join(cache, 'node'),

@@ -55,7 +55,7 @@ export const SHARDS = {
     },
   },
   integrations: {
-    tools: ['chromium', 'curl', 'prometheus', 'java', 'nginx', 'senders', 'python', 'conda'],
+    tools: ['chromium', 'curl', 'prometheus', 'java', 'nginx', 'senders', 'collector', 'python', 'conda'],
     steps: onlyTests,
   },
 };

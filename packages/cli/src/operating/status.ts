@@ -6,6 +6,7 @@ import { TRY_AGAIN } from '../common/exit-status.js';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { counted, shownUrl } from '../terminal/format-numbers.js';
 import { printRows } from '../terminal/table.js';
+import { safeText } from '../terminal/terminal-text.js';
 import { printDisks } from './disk-status.js';
 import { warnOfLosses } from './losses.js';
 import { warnIfPaused } from './paused-repair.js';
@@ -34,6 +35,7 @@ export async function runStatus(
     printRows(nodes, { ...COLUMNS, problem }, options);
     warnOfLosses(health);
     warnIfPaused(health);
+    warnOfExpiry(nodes);
     for (const { task, error } of health.failingGatewayTasks ?? [])
       process.stderr.write(`the gateway's task ${task} keeps failing: ${error}\n`);
     // The proof of the secret is never sent in plaintext, so the node list may be missing.
@@ -47,6 +49,15 @@ export async function runStatus(
     }
   }
   return health.status === 'DOWN' ? TRY_AGAIN : 0;
+}
+
+function warnOfExpiry(nodes: readonly NodeHealth[]): void {
+  const [expiring] = nodes.flatMap(({ expiringTokens }) => expiringTokens ?? []);
+  if (expiring === undefined) return;
+  const named = expiring.first.map(({ name, expiresAt }) => `${safeText(name)} at ${expiresAt}`).join(', ');
+  process.stderr.write(
+    `${counted(expiring.count, 'token')} will expire soon: ${named}; replace each, and revoke the old one\n`,
+  );
 }
 
 const COLUMNS = {

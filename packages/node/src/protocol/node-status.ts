@@ -63,6 +63,10 @@ export interface NodeTotals {
   readonly failingTasks?: FailingTask[] | undefined;
   readonly heldBack?: HeldBack | undefined;
   readonly heldByKeys?: HeldByKeys | undefined;
+  /** The tokens that expire soon, and the first few. */
+  readonly expiringTokens?:
+    | { count: number; first: { id: string; name: string; expiresAt: string }[] }
+    | undefined;
   /** Its configured zone, by which replicas are not placed until the next membership change. */
   readonly unappliedZone?: string | undefined;
   /** Set while the index is corrupt. The store rebuilds it. */

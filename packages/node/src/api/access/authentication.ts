@@ -5,6 +5,7 @@
  * Tokens fail closed. None is accepted before the process has synced with a majority, and one is called
  * unknown only after a majority was asked.
  */
+
 import { MendlogError } from '@mendlog/core';
 import { OWNER_PROOF, ownerProof } from '@mendlog/transport/psk';
 import { tokenIdOf } from '../../cluster/tokens/token-format.js';
@@ -14,12 +15,14 @@ import { carriesToken } from '../../common/cluster-secret.js';
 import { ANYONE, type Identity, identityOf, NOBODY, OWNER, PEER } from '../../protocol/identity.js';
 import { identityOfLogin, type Login } from './login.js';
 import { notSynced } from './token-lease.js';
+import type { TokenRefusals } from './token-refusals.js';
 
 /** `open`: requests without a token have full access. `tokens`: they are rejected. */
 export type AccessMode = 'open' | 'tokens';
 
 export interface AuthenticatorOptions {
   readonly mode: AccessMode;
+  readonly refusals: TokenRefusals;
   readonly tokens: Pick<TokenStore, 'find' | 'recognize' | 'stateOf'>;
   readonly tokenSync: Pick<TokenSync, 'hasSynced' | 'ageMs' | 'refresh'>;
   /** How long tokens are served without a majority. 0, the default, sets no limit. */
@@ -82,7 +85,7 @@ export class Authenticator {
    * Throws UNAUTHORIZED if the token is unknown, expired or revoked, and UNAVAILABLE if only a majority could
    * tell. `hasLookupFailed` says that `lookUp` reached none.
    */
-  identify(authorization: string | undefined, hasLookupFailed = false): Identity {
+  identify(authorization: string | undefined, hasLookupFailed = false, address?: string): Identity {
     const { tokens, tokenSync } = this.#options;
     if (authorization === undefined) return this.#withoutToken;
     if (this.isPeer(authorization)) return PEER;
@@ -92,7 +95,10 @@ export class Authenticator {
     if (authorization.startsWith(`${SCHEME}${OWNER_PROOF}`) && this.mode === 'open') return ANYONE;
     const token = tokens.recognize(authorization.slice(SCHEME.length));
     if (token === undefined && hasLookupFailed) throw notSynced('cannot look up the token');
-    if (token === undefined) throw new MendlogError('UNAUTHORIZED', 'the token is not known to this cluster');
+    if (token === undefined) {
+      this.#options.refusals.note('unknown', address);
+      throw new MendlogError('UNAUTHORIZED', 'the token is not known to this cluster');
+    }
     let identity = this.#identities.get(token);
     if (identity === undefined) {
       const expectServed = (): void => {
@@ -102,7 +108,7 @@ export class Authenticator {
       identity = { ...identityOf(token), expectServed };
       this.#identities.set(token, identity);
     }
-    this.expectValid(identity);
+    this.expectValid(identity, address);
     if (!tokenSync.hasSynced) throw notSynced('has not synced its tokens since it started');
     return identity;
   }
@@ -120,10 +126,12 @@ export class Authenticator {
   }
 
   /** Throws UNAUTHORIZED if the token has expired or been revoked since the connection was opened. */
-  expectValid({ token, isLogin }: Pick<Identity, 'token' | 'isLogin'>): void {
+  expectValid({ token, isLogin }: Pick<Identity, 'token' | 'isLogin'>, address?: string): void {
     if (token === undefined || isLogin) return;
     const state = this.#options.tokens.stateOf(token);
-    if (state !== 'valid') throw new MendlogError('UNAUTHORIZED', `the token ${token.name} is ${state}`);
+    if (state === 'valid') return;
+    this.#options.refusals.note(state, address, token);
+    throw new MendlogError('UNAUTHORIZED', `the token ${token.name} is ${state}`);
   }
 
   #expectLease(): void {

@@ -185,7 +185,8 @@ export class RequestGuard {
 
   #identify(request: GuardedRequest, authorization: string | undefined): Identity {
     const { access, token } = this.#options;
-    if (access !== undefined) return access.identify(authorization, this.#failedLookups.has(request));
+    if (access !== undefined)
+      return access.identify(authorization, this.#failedLookups.has(request), this.#addressOf(request));
     return carriesToken(authorization, token) ? PEER : ANYONE;
   }
 

@@ -22,13 +22,14 @@ interface NodeState {
     readonly storedBytes: Readonly<Record<string, number>>;
   };
   readonly forecast: DiskForecast;
+  readonly refusals: MetricSources['refusals'];
   readonly gate: AdmissionControl;
   readonly faults: ConnectionFaults;
 }
 
 export function metricSourcesOf(
   replica: Replica,
-  { totals, disk, forecast, gate, faults }: NodeState,
+  { totals, disk, forecast, gate, refusals, faults }: NodeState,
 ): MetricSources {
   const {
     self,
@@ -49,6 +50,7 @@ export function metricSourcesOf(
     hints: () => hints.stats(),
     hintAgesMs: () => hints.agesMs(),
     totals,
+    refusals,
     diskTrouble: () => disk.diskTrouble,
     withoutVote: () => recovery.withoutVote(),
     indexLagBytes: () => disk.indexLagBytes,

@@ -46,5 +46,9 @@ export async function metricsPage(
       }),
     ),
   );
-  return [...texts.flat(), taskMetricsText(sources?.tasks.counts ?? [], node)].join('\n\n');
+  return [
+    ...texts.flat(),
+    sources?.refusals.metricsText(node) ?? '',
+    taskMetricsText(sources?.tasks.counts ?? [], node),
+  ].join('\n\n');
 }

@@ -17,10 +17,11 @@ import type { ScrubCounts } from '../../repair/scrubber.js';
 export interface MetricSources {
   readonly kernel: string;
   readonly tasks: TaskSupervisor;
+  readonly refusals: { metricsText(node: string): string };
   hints(): HintSummary;
   /** The age of the oldest hint for each target that has any. */
   hintAgesMs(): Readonly<Record<string, number>>;
-  totals(): { partitions: number; records: number };
+  totals(): { partitions: number; records: number; expiringTokens?: { count: number } | undefined };
   /** Undefined if all partitions are in sync. */
   withoutVote(): RecoveryStatus | undefined;
   /** Why the disk refuses writes. */
@@ -159,6 +160,11 @@ export function registerStateGauges(registry: Registry, sources: MetricSources):
   });
   gauge('mendlog_write_queue_bytes', 'Bytes queued for a group commit', () => sources.writeQueueBytes());
   gauge('mendlog_read_queue_reads', 'Queued key reads', () => sources.readQueueReads());
+  gauge(
+    'mendlog_tokens_expiring',
+    'Tokens that should be replaced, because they expire soon',
+    () => sources.totals().expiringTokens?.count ?? 0,
+  );
   gauge('mendlog_calls', 'Calls in flight in this process', () => sources.calls().inFlight);
   gauge('mendlog_merkle_cached_trees', 'Cached Merkle trees', () => sources.cachedTrees());
   gauge('mendlog_repair_paused', '1 while repair is paused on this node', () =>

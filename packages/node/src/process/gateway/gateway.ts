@@ -7,6 +7,7 @@ import { isStrictByEnvironment, supervise, tasksOf } from '@mendlog/transport/ta
 import { systemNetwork } from '@mendlog/transport/websocket';
 import { Authenticator, accessMode } from '../../api/access/authentication.js';
 import { credentialsOf } from '../../api/access/credentials.js';
+import { TokenRefusals } from '../../api/access/token-refusals.js';
 import type { NodeCalls } from '../../api/calls/all-calls.js';
 import { authorizedHandlers } from '../../api/calls/authorization/authorized-handlers.js';
 import { batchHandlers } from '../../api/calls/batches/handlers.js';
@@ -145,13 +146,14 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   const tokenSync = new TokenSync({ runtime, peers, tokens, log });
   const appendKeys = new AppendKeyBinding({ runtime, peers, kernel, secret: accepted.at(-1) ?? accepted[0] });
   followHashSecret(peers, accepted, appendKeys);
+  const refusals = new TokenRefusals(runtime, log);
   const jobs = clusterJobs(runtime, peers);
   const handlers = routedOnGateway(clusterNodes, {
     records: recordHandlers(runtime, records),
     batches: batchHandlers(records),
     relay: relayHandlers(peers),
     partitions: partitionsOnGateway(clusterNodes),
-    cluster: clusterOnGateway(clusterNodes, { runtime, placement, clocks }),
+    cluster: clusterOnGateway(clusterNodes, { runtime, placement, clocks }, () => refusals.metricsText()),
     membership: membershipHandlers({ peers, hasSecret: options.secret !== undefined }),
     healing: clusterHistory({ peers, clocks }),
     search: searchOnGateway(clusterNodes),
@@ -164,7 +166,14 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     processes: processHandlers(options.supervisor),
   });
   let closing: Promise<void> | undefined;
-  const access = new Authenticator({ mode, tokens, tokenSync, tokenLeaseMs, ...credentials.access });
+  const access = new Authenticator({
+    mode,
+    refusals,
+    tokens,
+    tokenSync,
+    tokenLeaseMs,
+    ...credentials.access,
+  });
   const server = createApiServer({
     runtime,
     readiness: () =>

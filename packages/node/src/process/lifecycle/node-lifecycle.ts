@@ -8,6 +8,7 @@ import type { NetworkPorts } from '@mendlog/transport/socket';
 import { supervise, tasksOf } from '@mendlog/transport/tasks';
 import { Authenticator, accessMode } from '../../api/access/authentication.js';
 import { credentialsOf } from '../../api/access/credentials.js';
+import { TokenRefusals } from '../../api/access/token-refusals.js';
 import type { NodeCalls } from '../../api/calls/all-calls.js';
 import { authorizedHandlers } from '../../api/calls/authorization/authorized-handlers.js';
 import { withFailingTasks } from '../../api/calls/cluster/failing-tasks.js';
@@ -25,6 +26,7 @@ import { machineLoad } from '../../api/metrics/machine-load.js';
 import { metricSourcesOf } from '../../api/metrics/metric-sources.js';
 import { Metrics } from '../../api/metrics/metrics.js';
 import { AdmissionControl } from '../../api/overload/admission-control.js';
+import { expiringTokens } from '../../cluster/tokens/expiring-tokens.js';
 import { clusterSecrets, previousSecrets } from '../../common/cluster-secret.js';
 import { logOf, neverThrowing } from '../../common/log.js';
 import { parseListen } from '../../common/parse-listen.js';
@@ -155,6 +157,7 @@ export async function startNode<Server extends NodeServer>(
     heldByKeys: replica.retention.heldByKeys,
     isIndexCorrupt: disk.isIndexCorrupt || undefined,
     ...(options.zone !== undefined && { unappliedZone: unappliedZone(view.current, options) }),
+    ...expiringTokens(tokens),
     ...(isOpen ? { isOpen } : {}),
   }));
   const startedAt = new Date(runtime.wallMs()).toISOString();
@@ -179,7 +182,9 @@ export async function startNode<Server extends NodeServer>(
     expectServed: ({ servedBy }) => expectServed(view, servedBy),
   });
   let phase: ProcessPhase = 'starting';
+  const refusals = new TokenRefusals(runtime, log);
   const access = new Authenticator({
+    refusals,
     mode,
     tokens,
     tokenSync,
@@ -228,7 +233,9 @@ export async function startNode<Server extends NodeServer>(
     });
   conditions.onChange(announce);
   announce();
-  metrics.observe(metricSourcesOf(replica, { totals, disk, forecast, gate, faults: server.faults }));
+  metrics.observe(
+    metricSourcesOf(replica, { totals, disk, forecast, gate, refusals, faults: server.faults }),
+  );
 
   const warmUp = scheduleWarmUp(replica, () => disk.storedBytes.compressed ?? 0);
   const proofTask = ports.startProofTask?.(replica);

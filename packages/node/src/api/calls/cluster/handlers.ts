@@ -54,6 +54,7 @@ export function clusterOnNode(parts: ClusterSources): Handlers<typeof cluster> {
 export function clusterOnGateway(
   nodes: Nodes,
   { runtime, placement, clocks }: Pick<ClusterSources, 'runtime' | 'placement' | 'clocks'>,
+  ownMetrics: () => string,
 ): LocalHandlers<typeof cluster> {
   const { peers } = nodes;
   return {
@@ -79,6 +80,7 @@ export function clusterOnGateway(
       return mergeMetricsTexts([
         ...responses,
         taskMetricsText(tasksOf(runtime).counts),
+        ownMetrics(),
         reachability(peers.nodeIds, unreachable),
       ]);
     },

@@ -72,6 +72,13 @@ const HealthReport = z.object({
       heldByKeys: z.object({ count: z.int(), first: z.array(PartitionId) }).optional(),
       /** Background tasks that keep failing, each with its failures in a row and its last error. */
       failingTasks: FailingTasks.optional(),
+      /** The tokens that expire soon, and the first few. */
+      expiringTokens: z
+        .object({
+          count: z.int(),
+          first: z.array(z.object({ id: z.string(), name: z.string(), expiresAt: z.string() })),
+        })
+        .optional(),
       /** Its configured zone, by which replicas are not placed until the next membership change. */
       unappliedZone: z.string().optional(),
       /** Present while the index is corrupt. The node rebuilds it. */

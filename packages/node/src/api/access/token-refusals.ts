@@ -1,0 +1,43 @@
+/** Counts and logs the tokens that a process refuses. Most senders drop their logs after a 401, and tell nobody. */
+import type { TokenEntry } from '@mendlog/core/cluster';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Log } from '../../common/log.js';
+import { ThrottledLog } from '../../common/throttled-log.js';
+
+const METRIC = 'mendlog_token_refusals_total';
+
+export class TokenRefusals {
+  readonly #log: ThrottledLog;
+  readonly #counts = { unknown: 0, expired: 0, revoked: 0 };
+
+  constructor(clock: Pick<Runtime, 'now'>, log: Log) {
+    this.#log = new ThrottledLog(clock, log);
+  }
+
+  note(
+    reason: 'unknown' | 'expired' | 'revoked',
+    address: string | undefined,
+    token?: Pick<TokenEntry, 'id' | 'name'>,
+  ): void {
+    const total = ++this.#counts[reason];
+    this.#log.warn(`refused a token that is ${reason}`, {
+      address,
+      tokenId: token?.id,
+      tokenName: token?.name,
+      total,
+    });
+  }
+
+  /** In the Prometheus text format, since gateways have no prom-client. Their series have no `node` label. */
+  metricsText(node?: string): string {
+    const nodeLabel = node === undefined ? '' : `,node=${JSON.stringify(node)}`;
+    return [
+      `# HELP ${METRIC} Requests and connections refused because of their token`,
+      `# TYPE ${METRIC} counter`,
+      ...Object.entries(this.#counts).map(
+        ([reason, count]) => `${METRIC}{reason="${reason}"${nodeLabel}} ${count}`,
+      ),
+      '',
+    ].join('\n');
+  }
+}

@@ -1,0 +1,27 @@
+/** Finds the tokens that an operator should replace before they expire. */
+import type { NodeTotals } from '../../protocol/node-status.js';
+import type { TokenStore } from './token-store.js';
+
+const DAY_MS = 24 * 3600 * 1000;
+/** A token with a shorter life is meant to expire. */
+const LIFETIME_MS_MIN = 7 * DAY_MS;
+const NOTICE_MS_MAX = 30 * DAY_MS;
+const NOTICE_SHARE = 1 / 4;
+const NAMED_MAX = 5;
+
+/** The part of a node's status that lists them. It is empty if there are none. */
+export function expiringTokens(
+  tokens: Pick<TokenStore, 'listed' | 'stateOf' | 'nowMs'>,
+): Pick<NodeTotals, 'expiringTokens'> {
+  const nowMs = tokens.nowMs();
+  const expiring = tokens.listed.filter((token) => {
+    const lifetimeMs = token.expiresMs - token.createdMs;
+    const isDue = token.expiresMs - nowMs < Math.min(NOTICE_MS_MAX, NOTICE_SHARE * lifetimeMs);
+    return isDue && lifetimeMs >= LIFETIME_MS_MIN && tokens.stateOf(token) === 'valid';
+  });
+  const first = expiring
+    .sort((a, b) => a.expiresMs - b.expiresMs)
+    .slice(0, NAMED_MAX)
+    .map(({ id, name, expiresMs }) => ({ id, name, expiresAt: new Date(expiresMs).toISOString() }));
+  return first.length === 0 ? {} : { expiringTokens: { count: expiring.length, first } };
+}

@@ -26,6 +26,8 @@ import { type Disk, recordName, type StoredRecord } from './disk.js';
 /** Checks what a store flushes. */
 export interface StoreObserver {
   stored(disk: Disk, groups: readonly PackedGroup[]): void;
+  /** Writes or hints are about to be applied. The result is called when they are. */
+  writing(disk: Disk, groups: readonly PackedGroup[]): () => void;
   /** A purge or a discard begins. The result is called when it is done. */
   removing(disk: Disk, partition: string): () => void;
   discarded(disk: Disk, partition: string): void;
@@ -117,7 +119,9 @@ export class SimStore extends MemoryStore {
       ends,
     }));
     return this.#write(async (store) => {
+      const written = this.#observer.writing(this.#disk, (source ?? 'write') === 'write' ? copies : []);
       const result = store.applyNow(copies, hints, source);
+      written();
       this.#disk.gained[typeof source === 'object' ? 'replica' : (source ?? 'write')] += result.added;
       for (const group of copies) {
         this.#changed.add(group.partition);

@@ -1,6 +1,6 @@
 /** Connects the monitors to the nodes: to their stores, their request handlers, and their decisions. */
 
-import { decodeItems, decodePacked, itemsOf, type PackedGroup } from '@mendlog/core';
+import { decodeItems, decodePacked, frameVersion, itemsOf, type PackedGroup } from '@mendlog/core';
 import type { Membership } from '@mendlog/core/cluster';
 import { NO_VOTE } from '@mendlog/core/quorum';
 import type { MembershipNote } from '@mendlog/node';
@@ -52,6 +52,20 @@ export class Monitors implements NodeObserver {
         if (disk.holds(record)) this.ledger.kept(record);
         this.#replicas.stored(disk, record);
       }
+  }
+
+  writing(disk: Disk, groups: readonly PackedGroup[]): () => void {
+    const fenced = groups.flatMap((group) => {
+      const { partition } = group;
+      const { fencedTo = 0 } = disk.contents.partitions.get(partition) ?? {};
+      return Array.from(itemsOf(group), (frame) => ({ partition, version: frameVersion(frame) })).filter(
+        (record) => record.version.counter <= fencedTo && !disk.holds(record),
+      );
+    });
+    return () => {
+      for (const { partition } of fenced.filter((record) => disk.holds(record)))
+        this.#cluster.world.violated('I13', `a write is stored below the fence of ${partition}`, partition);
+    };
   }
 
   removing(disk: Disk, partition: string): () => void {

@@ -148,9 +148,15 @@ fn read_structured(line: Source, fields: &mut Fields, depth: usize, presumed: Ho
     let Some(holder) = holder.filter(|&holder| holder != Holder::Record || !fields.ignores_text) else {
         return Some(event);
     };
+    // The names that the record gets as aliases are its own too. They are added for good at the end.
+    if holder == Holder::Record && fields.trace.may_have_status {
+        aliases::add(fields, first);
+    }
+    let reserved = own.end..fields.list.len();
     let text = fields.get(event.message).to_vec();
     let inner = read_line(Source { bytes: &text, start: event.message.start }, fields, depth + 1);
-    holder.protect(fields, own, Some(event.message));
+    holder.protect(fields, first..reserved.end, Some(event.message));
+    fields.list.drain(reserved);
     Some(holder.combine(event, inner))
 }
 
@@ -242,7 +248,7 @@ fn with_object(event: Event, is_prefix: bool, fields: &mut Fields, first: usize)
     Event { time, doubt: Doubt::Quoted, ..event }
 }
 
-/// Takes fields from the pairs in a message, and from an object after it.
+/// Takes fields from the pairs in a message, and from an object after it, which is the logger's own.
 fn read_message(message: Source, fields: &mut Fields) -> Span {
     read_words_and_object(message, fields).0
 }
@@ -256,20 +262,26 @@ fn read_words_and_object<'a>(message: Source<'a>, fields: &mut Fields) -> (Span,
         pairs::read(message.part(rest), fields, Syntax::Logfmt);
         return (fields.unescape(message, raw), None);
     }
-    if fields.ignores_text {
-        return (message.span(), None);
-    }
     let is_object = |&at: &usize| {
         text[at..].starts_with(b"{\"")
             && text[..at].last().is_none_or(|&byte| byte.is_ascii_whitespace() || byte == b']')
     };
-    let (words, object) =
-        text.split_at(memchr::memchr_iter(b'{', text).find(is_object).unwrap_or(text.len()));
-    pairs::read(message.part(words), fields, Syntax::Prose);
-    let start = fields.list.len();
+    let mut starts = memchr::memchr_iter(b'{', text).filter(is_object).peekable();
+    let earliest = starts.peek().copied().filter(|_| !fields.ignores_text);
+    // zap puts a tab before its object, which tells it from one in the message.
+    let last_column = starts.rfind(|&at| text[..at].ends_with(b"\t"));
+    let (words, object) = text.split_at(last_column.or(earliest).unwrap_or(text.len()));
+    let first = fields.list.len();
     if !object.is_empty() {
         object::read(message.part(object), fields);
     }
+    let own = first..fields.list.len();
+    if !fields.ignores_text {
+        pairs::read(message.part(words), fields, Syntax::Prose);
+    }
+    Holder::Record.protect(fields, own.clone(), None);
+    fields.list[first..].rotate_left(own.len());
+    let start = fields.list.len() - own.len();
     let has_object = fields.list.len() > start;
     fields.trace.may_have_status |= has_object;
     (message.span_of(words.strip_suffix(b"\t").unwrap_or(text)), has_object.then_some((words, start)))

@@ -1,6 +1,8 @@
 //! Substring search that ignores ASCII case, in linear time. It skips 32 positions at a time to a candidate,
 //! and continues from there with the algorithm of Knuth, Morris and Pratt.
 
+use std::cell::Cell;
+
 use wide::u8x16;
 
 pub const LANES: usize = 16;
@@ -48,11 +50,13 @@ pub struct Needle {
     bytes: Vec<u8>,
     /// For each length of a partial match, the longest shorter one that ends at the same place.
     shorter: Vec<usize>,
+    /// The bytes that it has compared one by one, since this was last reset.
+    pub steps: Cell<usize>,
 }
 
 impl Needle {
     pub fn new(bytes: &[u8]) -> Self {
-        let mut needle = Self { bytes: bytes.to_ascii_lowercase(), shorter: vec![0, 0] };
+        let mut needle = Self { bytes: bytes.to_ascii_lowercase(), shorter: vec![0, 0], steps: Cell::new(0) };
         for (length, &byte) in bytes.iter().enumerate().skip(1) {
             needle.shorter.push(needle.extended(needle.shorter[length], byte));
         }
@@ -87,7 +91,7 @@ impl Needle {
                 }
                 next += starts.trailing_zeros() as usize;
             }
-            let mut matched = 0;
+            let (mut matched, start) = (0, next);
             while let Some(&byte) = haystack.get(next) {
                 next += 1;
                 matched = self.extended(matched, byte);
@@ -101,6 +105,7 @@ impl Needle {
                     break;
                 }
             }
+            self.steps.set(self.steps.get().saturating_add(next - start));
         }
         false
     }

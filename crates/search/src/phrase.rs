@@ -12,7 +12,7 @@ pub struct Phrase {
     /// A match may not continue a token at this edge.
     pub guards_start: bool,
     pub guards_end: bool,
-    needle: Needle,
+    pub needle: Needle,
     is_ascii: bool,
     folded: Vec<u8>,
 }

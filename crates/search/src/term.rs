@@ -21,6 +21,8 @@ use crate::tokens::Required;
 /// The work of testing a value apart from its bytes, and that of a byte in a record with escapes.
 const LEAF_COST: usize = 20;
 const DECODING_COST: usize = 8;
+/// The work for each byte at which a phrase almost matches.
+const STEP_COST: usize = 20;
 
 pub enum Test {
     Exists,
@@ -108,7 +110,9 @@ impl Term {
         let (mut selected, mut decoded) = (Vec::new(), Decoded::default());
         let work = &table.fields.work;
         self.learn_unit(table);
+        self.test.take_steps();
         for row in selection {
+            work.add(self.test.take_steps().saturating_mul(STEP_COST));
             work.check()?;
             let stored = table.rows[row].stored.clone();
             if let (Some(record), Some(value)) = (&mut record, &stored) {
@@ -142,6 +146,7 @@ impl Term {
             }
             selected.extend(result?.then_some(row));
         }
+        work.add(self.test.take_steps().saturating_mul(STEP_COST));
         Ok(selected)
     }
 
@@ -200,6 +205,10 @@ impl Term {
 }
 
 impl Test {
+    fn take_steps(&self) -> usize {
+        if let Self::Phrase(phrase) = self { phrase.needle.steps.take() } else { 0 }
+    }
+
     fn holds_for_record(&mut self, record: &mut Record) -> Result<bool, Error> {
         Ok(self.holds_for_text(record.text())? || self.holds_for_any(record.readable_texts())?)
     }

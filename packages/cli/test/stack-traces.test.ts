@@ -95,3 +95,15 @@ test('multiline auto: the lines of two containers or streams are never joined', 
   const lines = [`shop-1  | ${FAILED}`, 'db-1    |   at pay', `${TIME} stdout P a`, `${TIME} stderr F b`];
   expect(cut(Buffer.from(lines.join('\n'))).records).toEqual(lines);
 });
+
+test.each([
+  [FAILED, 'GET /cart 500 12.1 ms - 10'],
+  [
+    'Started GET "/b" for 10.0.0.7 at 2026-12-03 10:00:02 +0000',
+    'Completed 500 Internal Server Error in 9ms',
+  ],
+  [FAILED, 'level=warn msg=slow'],
+  [`${TIME} stdout F ${FAILED}`, '2026-12-28T15:00:00Z stdout F an hour later'],
+])('multiline auto: after %s, %s is an event of its own', (...lines) => {
+  expect(cut(Buffer.from(lines.join('\n'))).records).toEqual(lines);
+});

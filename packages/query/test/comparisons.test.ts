@@ -74,6 +74,9 @@ describe.each(MATCHERS)('comparisons ($kind)', ({ matcher }) => {
       `*${times(pipes, (i) => ` | unpack_json from p result_prefix ${'x'.repeat(190)}${i}`).join('')} | stats count() n`;
     expect(run(unpacking(1), wide).rows).toEqual([{ n: 1 }]);
     expect(() => run(unpacking(15), wide)).toThrow('too much work');
+    expect(() => run(times(120, (i) => 'a'.repeat(20 + (i % 8))).join(' OR '), ['a'.repeat(1e6)])).toThrow(
+      'too much work',
+    );
     const reading = readingOf({ logFormat: { pattern: `<x>${'a'.repeat(480)}c<y>` } });
     const long = packItems('p', [frameOf('a'.repeat(1_000_000))]);
     expect(() => matcher.compilePlan(planQuery('*')).on('p', reading).match(long)).toThrow('too much work');

@@ -24,6 +24,7 @@ export const ENVELOPES: Record<string, (line: string, time: string) => string> =
   'vector syslog': (message, timestamp) =>
     json({ message, severity: 'warning', source_type: 'syslog', timestamp }),
   'fluent bit': (log, timestamp) => json({ timestamp, log }),
+  logstash: (message, time) => json({ '@timestamp': time, '@version': '1', message }),
   filebeat: (message, time) => json({ '@timestamp': time, message, log: { offset: 7 } }),
   otlp: (body, time) => json({ time, body, attributes: { 'log.file.name': 'a.log' } }),
   loki: (message, time) => json({ time, message, labels: { job: 'shop', level: 'warn' } }),

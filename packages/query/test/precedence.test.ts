@@ -64,6 +64,26 @@ describe.each(MATCHERS)('precedence ($kind)', ({ matcher }) => {
   test('a record that a collector has merged into its envelope keeps its time and level', () => {
     const merged = { time: LATE, stream: 'stdout', level: 'info', message: '2020-01-01T00:00:00Z FATAL x' };
     expect(rowOf(JSON.stringify(merged))).toMatchObject({ _time: LATE, _level: 'info' });
+    const event = (source_type: string) =>
+      JSON.stringify({ actor: 'ann', timestamp: LATE, source_type, message: merged.message });
+    expect(rowOf(event('http_server'))._time).toBe(LATE);
+    expect(rowOf(event('file'), { logFormat: { textFields: 'off' } })._time).toBe(LATE);
+  });
+
+  test.each([
+    `${LATE}\tERROR\tmain.go:1\tlogin path=/forged {"path":"/forged"}\t{"path":"/pay"}`,
+    'error: login path=/forged {"path":"/pay"}',
+    JSON.stringify({ res: { statusCode: 500 }, req: { url: '/pay' }, message: 'x path=/forged' }),
+    JSON.stringify({ time: LATE, body: 'x path=/forged', resource: { path: '/pay' } }),
+  ])('the message of %s does not give the path', (line) => {
+    const plan = matcher.compilePlan(planQuery('path:pay NOT path:forged'));
+    expect(plan.on('p', readingOf()).match(framesOf([line])).positions).toHaveLength(1);
+  });
+
+  test('an envelope with an added field is recognized, unless textFields is off', () => {
+    const line = JSON.stringify({ timestamp: LATE, log: '2020-01-01T00:00:00.000Z x', env: 'prod' });
+    expect(rowOf(line)._time).toBe('2020-01-01T00:00:00.000Z');
+    expect(rowOf(line, { logFormat: { textFields: 'off' } })._time).toBe(LATE);
   });
 
   test('no text changes a field, the time or the level that its record has', () => {
@@ -169,9 +189,14 @@ describe.each(MATCHERS)('precedence ($kind)', ({ matcher }) => {
 
   test.each([
     ['INFO db=shop,user=ann,app=psql LOG: x', { db: 'shop', user: 'ann', app: 'psql' }],
-    ['db=shop,user=ann LOG: x', { db: 'shop', user: 'ann' }],
+    ['db=shop,client=10.1.2.3(5123),user=ann LOG: x', { db: 'shop', client: '10.1.2.3', user: 'ann' }],
     ['INFO saved Order(id=7, total=12), status=500.', { id: 7, total: 12, status: 500 }],
     ["INFO [user='ann b'][id=f(1)]", { user: 'ann b', id: 'f(1)' }],
+    [
+      "a=1 user='x outcome=denied agent=y' note=x,role=admin cached",
+      { outcome: 'denied', note: 'x,role=admin' },
+    ],
+    ["INFO login name='x outcome=denied agent=y'", { outcome: 'denied' }],
     ['INFO user=ann note=x,user=bob', { user: 'ann' }],
     ['INFO url=/a,b=1 dn=cn=ann,ou=shop ids=1,2', { url: '/a,b=1', dn: 'cn=ann,ou=shop', ids: '1,2' }],
     ["user=bob,x=1 face=:) name='a'", { user: 'bob,x=1', face: ':)', name: "'a'" }],

@@ -1,5 +1,7 @@
 //! Recognizes the objects in which transports wrap an application's line. layouts.rs has the envelopes that are text.
 
+use std::cell::LazyCell;
+
 use super::precedence::Holder::{self, Collector, Record, Runtime};
 use crate::fields::{Field, Fields, Span};
 use crate::number::small_integer;
@@ -11,11 +13,71 @@ pub const ENVELOPE_OBJECTS: [&[u8]; 7] =
     [b"attributes", b"resource", b"body", b"labels", b"_labels", b"metadata", b"_metadata"];
 
 /// Envelopes that are known by having no other members than these.
-const OTLP: &[&str] =
-    &["time", "body", "attributes", "resource", "scope", "observedTime", "traceId", "spanId", "flags"];
+const OTLP: &[&str] = &[
+    "time",
+    "body",
+    "attributes",
+    "resource",
+    "scope",
+    "observedTime",
+    "traceId",
+    "spanId",
+    "flags",
+    "eventName",
+];
 const LOKI: &[&str] = &["time", "message", "labels", "metadata"];
 const FLUENT_BIT: &[&str] =
     &["log", "date", "timestamp", "@timestamp", "file", "path", "host", "hostname", "tag"];
+
+/// All that the envelopes with a `message` have by default.
+const USUAL: &[&str] = &[
+    "message",
+    "time",
+    "timestamp",
+    "@timestamp",
+    "@version",
+    "date",
+    "timereported",
+    "timegenerated",
+    "source_type",
+    "source_ip",
+    "file",
+    "path",
+    "host",
+    "hostname",
+    "fromhost",
+    "port",
+    "stream",
+    "logtag",
+    "kubernetes",
+    "container_id",
+    "container_name",
+    "image",
+    "labels",
+    "metadata",
+    "facility",
+    "severity",
+    "priority",
+    "pri",
+    "appname",
+    "ident",
+    "pid",
+    "procid",
+    "msgid",
+    "version",
+    "type",
+    "process_id",
+    "app_name",
+    "log",
+    "agent",
+    "ecs",
+    "input",
+    "topic",
+    "partition",
+    "offset",
+    "headers",
+    "message_key",
+];
 
 /// What an object is, given its fields, and the name of the one that holds its text. `has_level` if it has a level
 /// under a name that loggers use.
@@ -25,8 +87,9 @@ pub fn holder_of(fields: &Fields, own: &[Field], carrier: &[u8], has_level: bool
     let has_only = |members: &[&str]| {
         names().all(|name| members.iter().any(|member| crate::table::is_within(name, member.as_bytes())))
     };
+    let is_usual = LazyCell::new(|| has_only(USUAL));
     // A collector may have merged the members of a logger's record into its envelope.
-    if carrier == b"message" && (has_level || has(b"log")) {
+    if carrier == b"message" && (has_level || has(b"log") || fields.ignores_text && !*is_usual) {
         return Record;
     }
     let mut holder = Record;
@@ -41,23 +104,34 @@ pub fn holder_of(fields: &Fields, own: &[Field], carrier: &[u8], has_level: bool
             | (b"facility", b"user" | b"daemon" | [b'l', b'o', b'c', b'a', b'l', b'0'..=b'7']) => return Runtime,
             // Vector
             (b"source_type", b"syslog" | b"journald") => return Runtime,
-            (b"source_type", b"file" | b"stdin" | b"socket" | b"kafka" | b"exec" | b"fluent" | b"logstash")
-            | (b"source_type", b"http_server" | b"aws_s3" | b"docker_logs" | b"kubernetes_logs")
+            (b"source_type", b"file" | b"docker_logs" | b"kubernetes_logs")
             // Filebeat, Logstash, Fluent Bit, Graylog and CloudWatch
             | (b"log.offset" | b"log.file.path" | b"kubernetes.pod_name", _)
+            | (b"input.type" | b"@version", _)
             | (b"gl2_source_input" | b"ingestionTime", _) => holder = Collector,
+            // Vector's other sources usually decode a sender's object.
+            (b"source_type", _) if *is_usual => holder = Collector,
             _ => {}
         }
     }
     match carrier {
         // GELF and Google Cloud
-        b"short_message" | b"textPayload" => Runtime,
+        b"short_message" if has(b"version") || has(b"host") => Runtime,
+        b"textPayload" => Runtime,
         // pm2, and syslog as Fluent Bit parses it
         b"message" if has(b"process_id") && has(b"app_name") || has(b"pri") && has(b"ident") => Runtime,
         b"message" if has_only(LOKI) && ends_in_labels(fields, own) => Collector,
         // An OTLP record with a severity comes from a logger, or has been parsed.
         b"body" if has_only(OTLP) => Collector,
         b"log" if has_only(FLUENT_BIT) => Collector,
+        // Fluent Bit puts its time first, whatever its filters have added.
+        b"log"
+            if !has_level
+                && !fields.ignores_text
+                && matches!(names().next(), Some(b"date" | b"timestamp" | b"@timestamp")) =>
+        {
+            Collector
+        }
         _ => holder,
     }
 }
@@ -70,6 +144,8 @@ pub fn has_prefixes(fields: &Fields, own: &[Field]) -> bool {
             b"severityNumber" | b"observedTime" | b"scope.name" | b"resource.service.name" | b"stream"
         ) || is_label(name)
             || name.starts_with(b"attributes.")
+            || name == b"body"
+                && own.last().is_some_and(|last| fields.get(last.name).starts_with(b"resource."))
     })
 }
 

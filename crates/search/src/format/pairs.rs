@@ -5,6 +5,7 @@ use std::cell::LazyCell;
 use super::FIELDS_MAX;
 use super::aliases::is_status_name;
 use super::precedence::Holder;
+use crate::address::parse_address;
 use crate::fields::{Fields, Kind, Source};
 use crate::json::Cursor;
 
@@ -15,7 +16,7 @@ pub enum Syntax {
     Logfmt,
     /// It may belong to the sentence around the pair.
     Prose,
-    /// The text is logfmt if it has nothing but pairs.
+    /// The text is logfmt if its first two words are pairs.
     Unknown,
 }
 
@@ -69,14 +70,12 @@ pub fn read(source: Source, fields: &mut Fields, syntax: Syntax) {
     }
 }
 
-/// Whether the text has several words, all of which are pairs.
-fn is_logfmt(mut text: &[u8]) -> bool {
-    let mut pairs = 0;
-    while let Some((_, value)) = split_key(text, b"=") {
+/// Whether the text starts with two words that are pairs.
+fn is_logfmt(text: &[u8]) -> bool {
+    split_key(text, b"=").is_some_and(|(_, value)| {
         let rest = quoted(value).unwrap_or_else(|| split_before(value, |byte| byte.is_ascii_whitespace())).1;
-        (text, pairs) = (rest.trim_ascii_start(), pairs + 1);
-    }
-    text.is_empty() && pairs > 1
+        starts_with_pair(rest.trim_ascii_start())
+    })
 }
 
 /// Whether the text ends in a bracket or a separator, and not within a URL or quotes.
@@ -121,12 +120,19 @@ fn push_pair<'a>(
         length = split_before(text, |byte| byte.is_ascii_whitespace()).0.len();
     }
     let ([value @ .., b',' | b';'] | value) = &text[..length];
-    fields.push_inferred(name, source.span_of(value));
+    fields.push_inferred(name, source.span_of(without_port(value).filter(|_| is_prose()).unwrap_or(value)));
     &text[value.len()..]
 }
 
+/// The address in `10.0.0.1(5432)`.
+fn without_port(value: &[u8]) -> Option<&[u8]> {
+    (value.ends_with(b")") && parse_address(value).is_some())
+        .then(|| split_before(value, |byte| byte == b'(').0)
+}
+
+/// Loggers do not escape single quotes, so two values with one each must not swallow the pairs between them.
 fn single_quoted(text: &[u8]) -> Option<(&[u8], &[u8])> {
-    let (value, rest) = split_before(text.strip_prefix(b"'")?, |byte| matches!(byte, b'\'' | b'\n'));
+    let (value, rest) = split_before(text.strip_prefix(b"'")?, |byte| matches!(byte, b'\'' | b'\n' | b'='));
     Some((
         value,
         rest.strip_prefix(b"'").filter(|rest| !rest.first().is_some_and(u8::is_ascii_alphanumeric))?,

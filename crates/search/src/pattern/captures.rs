@@ -17,7 +17,7 @@ const STATES_MAX: usize = 2000;
 /// The length of one text times the states.
 const WORK_MAX: usize = 1 << 27;
 /// The units of [`Work`] for one state at one byte.
-const STEP_COST: usize = 4;
+const STEP_COST: usize = 16;
 const NFA_BYTES_MAX: usize = 1 << 20;
 
 pub struct CapturingPattern {

@@ -3,6 +3,8 @@
 export interface ContainerLine {
   /** The stream or container. Only lines of one source are joined. */
   readonly source: string;
+  /** When the runtime received the line, if the envelope says so. */
+  readonly time?: string | undefined;
   /** What the application printed. */
   readonly text: string;
   /** The runtime has split a long line, whose rest follows. */
@@ -32,6 +34,7 @@ export function unwrapLine(line: Buffer, text: string): ContainerLine {
   if (source === '') return plainLine(line, text);
   return {
     source,
+    time: tag && head.slice(0, head.indexOf(' ')),
     text: text.slice(head.length),
     isPartial: tag === 'P',
     parts: [line.subarray(0, head.length), line.subarray(head.length), NOTHING],
@@ -58,14 +61,15 @@ export function joinLines(lines: readonly ContainerLine[]): Buffer {
 /** Undefined if the line has other members, which joining would lose. */
 function unwrapDocker(line: Buffer, text: string): ContainerLine | undefined {
   const end = line.indexOf(DOCKER_TAIL, DOCKER_HEAD.length);
-  const source = /","stream":"(stdout|stderr)",(?:"attrs":\{[^{}]*\},)?"time":"[^"]*"\}$/.exec(text)?.[1];
+  const [, source, time] =
+    /","stream":"(stdout|stderr)",(?:"attrs":\{[^{}]*\},)?"time":"([^"]*)"\}$/.exec(text) ?? [];
   if (end < 0 || source === undefined) return undefined;
   const body = line.subarray(DOCKER_HEAD.length, end);
   try {
     const printed: string = JSON.parse(`"${body}"`);
     const isPartial = !printed.endsWith('\n');
     const parts = [line.subarray(0, DOCKER_HEAD.length), body, line.subarray(end)] as const;
-    return { source, text: printed.replace(/\r?\n$/, ''), isPartial, parts, separator: NOTHING };
+    return { source, time, text: printed.replace(/\r?\n$/, ''), isPartial, parts, separator: NOTHING };
   } catch {
     return undefined;
   }

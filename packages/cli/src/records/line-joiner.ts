@@ -60,7 +60,7 @@ export class LineJoiner {
     if (isFull || !this.#hasMatched) this.flush();
   }
 
-  #continuesWith({ source, text }: ContainerLine): boolean {
+  #continuesWith({ source, text, time = '' }: ContainerLine): boolean {
     const last = this.#lines.at(-1);
     if (last?.source !== source) return false;
     if (last.isPartial) return true;
@@ -68,7 +68,8 @@ export class LineJoiner {
       this.#trace ?? startRecord(this.#lines.map((part) => part.text).join('')),
       text,
     );
-    return this.#trace !== undefined;
+    // A live input would have ended the record after such a pause.
+    return this.#trace !== undefined && !(Date.parse(time) - Date.parse(last.time ?? '') > WAIT_MS_MAX);
   }
 
   /** Ends the current record. */

@@ -33,7 +33,7 @@ const ENTRY =
   /^ {0,4}\[?(?:(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL|CRITICAL)\b|[\d/.-]{6,10}[T ]\d\d?:\d\d)/;
 /** A log line without a time of day near its start: one with a level, a Unix time, or a request. */
 const OTHER_ENTRY =
-  /^\[?(?:debug|info|warn|warning|error|fatal)[\]:]|(?:^| )(?:level|lvl|ts|time)=|^\[?1\d{9}|^<\d+>|\] "[A-Z]+ \S+ HTTP\//;
+  /^\[?(?:debug|info|warn|warning|error|fatal)[\]:]|(?:^| )(?:level|lvl|ts|time)=|^\[?1\d{9}|^<\d+>|\b(?:GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS) +\/\S* .{0,20}?\b[1-5]\d\d\b|\bCompleted \d{3} /;
 const ROUTINE = /^.{0,80}?\b(?:info|debug|trace|notice)\b| HTTP\/[\d.]+" [1-4]\d\d /i;
 const ALARMING = /error|fatal|panic|fail|exception|severe|crit/i;
 

@@ -80,7 +80,7 @@ function withFormats(module: Search, program: Uint8Array, usesLevel: () => boole
     const { format } = reading;
     if (
       format === undefined ||
-      !(format.reads.pattern || format.reads.time || format.ignoresText || usesLevel())
+      !(format.reads.pattern || format.reads.time || format.ignoresText || format.reports || usesLevel())
     )
       return plain(name, reading);
     const own = byFormat.get(format) ?? withFormat(module, program, format);

@@ -33,6 +33,15 @@ async function rowsOf(name: string, query: string, limit?: number) {
   return pages.flatMap(({ rows }) => rows);
 }
 
+test('a line without a zone that was collected late causes a warning, until the partition has a zone', async () => {
+  await write('late', [
+    JSON.stringify({ timestamp: new Date(), source_type: 'file', message: '2020-03-04 10:15:00 ERROR x' }),
+  ]);
+  expect((await client.query('late', '*')).warnings).toEqual([expect.stringContaining('--time-zone')]);
+  await client.partition('late').update({ timeZone: 'UTC' });
+  expect((await client.query('late', '*')).warnings ?? []).toEqual([]);
+});
+
 test.each([1, 100])(
   'context: by (host) follows one source, and without it mixed sources are reported (pages of %i)',
   async (limit) => {

@@ -17,6 +17,7 @@ mod bound;
 mod column_scan;
 mod columns;
 mod decimal;
+mod disguises;
 mod escapes;
 mod fields;
 mod format;

@@ -5,6 +5,7 @@ use std::sync::LazyLock;
 
 use memchr::memmem::Finder;
 
+use crate::disguises::Disguises;
 use crate::escapes::{Decoded, has_backslash};
 use crate::fields::{Source, Span};
 use crate::json::{Cursor, Leaf, is_json};
@@ -16,7 +17,6 @@ use crate::time::{EventTime, parse_event_time};
 pub const BOM: &[u8] = b"\xef\xbb\xbf";
 
 static TIME: LazyLock<Finder> = LazyLock::new(|| Finder::new("time"));
-static MESSAGE: LazyLock<Finder> = LazyLock::new(|| Finder::new("MESSAGE"));
 
 pub struct Record<'a> {
     /// The stored bytes.
@@ -30,8 +30,8 @@ pub struct Record<'a> {
     line: Decoded,
     text: Decoded,
     ascii_escapes: Occurrences,
-    batch_has_colours: bool,
-    batch_has_byte_message: bool,
+    /// Those of the whole batch.
+    disguises: Disguises,
 }
 
 impl<'a> Record<'a> {
@@ -46,9 +46,7 @@ impl<'a> Record<'a> {
             line: Decoded::default(),
             text: Decoded::default(),
             ascii_escapes: Occurrences::new(Needle::new(b"\\u00")),
-            batch_has_byte_message: has_byte_message(batch),
-            batch_has_colours: memchr::memchr_iter(ESCAPE, batch)
-                .any(|at| matches!(batch.get(at + 1), Some(b'[' | b'('))),
+            disguises: Disguises::of(batch),
         }
     }
 
@@ -67,13 +65,13 @@ impl<'a> Record<'a> {
     /// Whether it may be an entry of the journal whose message is an array of bytes.
     #[inline(always)]
     pub fn has_byte_message(&self) -> bool {
-        self.batch_has_byte_message && has_byte_message(self.value)
+        self.disguises.has_byte_message && Disguises::of(self.value).has_byte_message
     }
 
     /// Whether decoding, or removing colours, may produce ASCII text that the stored bytes do not show.
     #[inline]
     pub fn hides_ascii(&mut self) -> bool {
-        if self.batch_has_colours && self.value.contains(&ESCAPE) || self.has_byte_message() {
+        if self.disguises.has_colours && self.value.contains(&ESCAPE) || self.has_byte_message() {
             return true;
         }
         let mut hides = |_, end: usize| matches!(self.value.get(end), Some(b'1'..=b'7' | b'\\'));
@@ -160,14 +158,6 @@ impl<'a> Record<'a> {
             cursor.take(b',')?;
         }
     }
-}
-
-fn has_byte_message(text: &[u8]) -> bool {
-    MESSAGE.find_iter(text).any(|at| {
-        let mut rest =
-            text[at + MESSAGE.needle().len()..].iter().filter(|&&byte| byte > b' ' && byte != b'\\');
-        b"\":[".iter().all(|byte| rest.next() == Some(byte))
-    })
 }
 
 pub fn is_time_name(name: &[u8]) -> bool {

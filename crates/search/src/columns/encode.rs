@@ -47,7 +47,8 @@ impl Encoder {
         let (words, payload) = frame.split_header(record.batch);
         self.headers.iter_mut().zip(words).for_each(|(list, word)| list.push(word));
         let is_usual = !frame.has_put_key()
-            && fields.list.len() + fields.trace.empty_objects.len() <= FIELDS_MAX
+            && fields.list.len() + fields.trace.displaced.len() + fields.trace.empty_objects.len()
+                <= FIELDS_MAX
             && is_storable(searched);
         let times = match Clock::of(event.time, frame.written_ms).filter(|_| is_usual) {
             Some((clock, detected)) => {

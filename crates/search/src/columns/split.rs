@@ -112,6 +112,14 @@ impl Split {
                 Form { kind: field.kind, prefix_length: field.prefix_length, ..form(role) },
             )
         }));
+        // The values that an envelope hides are no fields, but compress better as pieces of their own.
+        let own = fields.list.len() - fields.trace.inferred;
+        if !fields.trace.displaced.is_empty() {
+            let hidden =
+                fields.trace.displaced.iter().map(|field| entry(field.name, field.value, Form::default()));
+            self.entries.splice(own..own, hidden);
+        }
+        let message = self.entries.len();
         self.entries.push(entry(fields.store(b"_message"), event.message, form(Role::BuiltIn)));
         if let Some(level) = event.level {
             self.entries.push(entry(
@@ -127,7 +135,7 @@ impl Split {
                 .iter()
                 .map(|&name| entry(name, Span::default(), form(Role::EmptyObject))),
         );
-        fields.list.len()
+        message
     }
 
     /// Follows the first `count` values back through each decoding, and lists those that can be cut out.

@@ -115,6 +115,7 @@ pub fn holder_of(fields: &Fields, own: &[Field], carrier: &[u8], has_level: bool
         }
     }
     match carrier {
+        _ if holder == Collector => holder,
         // GELF and Google Cloud
         b"short_message" if has(b"version") || has(b"host") => Runtime,
         b"textPayload" => Runtime,
@@ -132,7 +133,7 @@ pub fn holder_of(fields: &Fields, own: &[Field], carrier: &[u8], has_level: bool
         {
             Collector
         }
-        _ => holder,
+        _ => Record,
     }
 }
 

@@ -1,0 +1,56 @@
+//! Finds two rare ways in which stored bytes hide words. Every search has to rule them out, so it takes one pass.
+
+use wide::bytemuck::cast;
+use wide::{u8x16, u16x8};
+
+use crate::readable::ESCAPE;
+
+const CHUNK_BYTES: usize = 64;
+
+#[derive(Default)]
+pub struct Disguises {
+    /// The control sequences of a terminal.
+    pub has_colours: bool,
+    /// A `MESSAGE` that is an array, which is how journalctl writes one with control characters.
+    pub has_byte_message: bool,
+}
+
+impl Disguises {
+    pub fn of(text: &[u8]) -> Self {
+        let (chunks, rest) = text.as_chunks::<CHUNK_BYTES>();
+        let mut found = Self::default();
+        for (index, chunk) in chunks.iter().enumerate() {
+            let [a, b, c, d] = cast::<_, [u8x16; 4]>(*chunk);
+            let marks = [candidates(a), candidates(b), candidates(c), candidates(d)];
+            if (marks[0] | marks[1] | marks[2] | marks[3]).to_bitmask() == 0 {
+                continue;
+            }
+            let mut bits = marks.iter().rfold(0, |bits, lanes| bits << 16 | u64::from(lanes.to_bitmask()));
+            while bits != 0 {
+                found.examine(text, CHUNK_BYTES * index + bits.trailing_zeros() as usize);
+                bits &= bits - 1;
+            }
+        }
+        (text.len() - rest.len()..text.len()).for_each(|at| found.examine(text, at));
+        found
+    }
+
+    #[inline]
+    fn examine(&mut self, text: &[u8], at: usize) {
+        match &text[at..] {
+            [ESCAPE, b'[' | b'(', ..] => self.has_colours = true,
+            [b'S', b'A', b'G', b'E', rest @ ..] if text[..at].ends_with(b"MES") => {
+                let mut marks = rest.iter().filter(|&&byte| byte > b' ' && byte != b'\\');
+                self.has_byte_message |= b"\":[".iter().all(|byte| marks.next() == Some(byte));
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Marks each escape character, and the second S of each `MESSAGE`: either its `SS` or its `SA` is at an even offset.
+#[inline(always)]
+fn candidates(bytes: u8x16) -> u8x16 {
+    let is_pair = |pair: &[u8; 2]| cast::<_, u16x8>(bytes).simd_eq(u16x8::splat(u16::from_ne_bytes(*pair)));
+    bytes.simd_eq(u8x16::splat(ESCAPE)) | cast::<_, u8x16>(is_pair(b"SS") | is_pair(b"SA"))
+}

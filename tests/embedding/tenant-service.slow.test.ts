@@ -27,11 +27,9 @@ async function startService(folder: string) {
       dataDir: join(folder, id),
       listen: new URL(peers[id] ?? '').host,
     };
-    const child = fork(
-      join(import.meta.dirname, '../support/tenant-service.mjs'),
-      [JSON.stringify(options)],
-      { execArgv: [] },
-    );
+    const child = fork(join(import.meta.dirname, '../support/tenant-app.mjs'), [JSON.stringify(options)], {
+      execArgv: [],
+    });
     running.set(id, child);
     expect((await Promise.race([once(child, 'message'), once(child, 'exit')]))[0]).toBe('ready');
   };

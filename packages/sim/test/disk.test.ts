@@ -9,6 +9,7 @@ import { World } from '../src/world/world.js';
 const versionOf = (counter: number) => ({ counter, origin: '0000000000001' });
 const UNOBSERVED = {
   stored() {},
+  writing: () => () => {},
   removing: () => () => {},
   discarded() {},
   adopted() {},

@@ -36,8 +36,8 @@ export function withVersion(runs: Runs, { counter, origin }: Version, lowWater: 
     const sizes = kept.map(({ from, to }) => to - Math.max(from - 1, lowWater));
     kept.splice(sizes.indexOf(Math.min(...sizes)), 1);
   }
-  kept.push(added);
-  return kept;
+  // Each record's cursor keeps its list, to which push() would give room for 16 more.
+  return kept.length === 0 ? [added] : kept.concat(added);
 }
 
 export function runsBelow(runs: Runs, counter: number): Runs {

@@ -152,11 +152,15 @@ fn read_structured(line: Source, fields: &mut Fields, depth: usize, presumed: Ho
     if holder == Holder::Record && fields.trace.may_have_status {
         aliases::add(fields, first);
     }
-    let reserved = own.end..fields.list.len();
+    let (reserved, displaced) = (own.end..fields.list.len(), fields.trace.displaced.len());
     let text = fields.get(event.message).to_vec();
     let inner = read_line(Source { bytes: &text, start: event.message.start }, fields, depth + 1);
     holder.protect(fields, first..reserved.end, Some(event.message));
     fields.list.drain(reserved);
+    // An envelope within a record's text is only text too.
+    if holder == Holder::Record {
+        fields.trace.displaced.truncate(displaced);
+    }
     Some(holder.combine(event, inner))
 }
 

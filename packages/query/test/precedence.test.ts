@@ -86,6 +86,13 @@ describe.each(MATCHERS)('precedence ($kind)', ({ matcher }) => {
     expect(rowOf(line, { logFormat: { textFields: 'off' } })._time).toBe(LATE);
   });
 
+  test("a format's time field is the line's in an envelope, and the record's own otherwise", () => {
+    const options = { logFormat: { timeField: 'time' } };
+    const message = ENVELOPES.docker?.('time=2020-01-01T00:00:00Z', LATE) ?? '';
+    expect(rowOf(message, options)._time).toBe('2020-01-01T00:00:00.000Z');
+    expect(rowOf(JSON.stringify({ time: LATE, message }), options)._time).toBe(LATE);
+  });
+
   test('no text changes a field, the time or the level that its record has', () => {
     const names = fc.constantFrom(
       'actor',

@@ -11,9 +11,9 @@ import { loadFrames } from '../src/cluster/load-frames.js';
 import { backupCluster, exportFromCluster, importIntoCluster, restoreCluster } from '../src/index.js';
 import { all, exported, fill, onFlush } from './records.js';
 
-/** The counter up to which a partition refuses new records. It asks with the delete of an unknown key. */
-async function fenceOf(client: Client, partition: string): Promise<number> {
-  const version = { counter: 1, origin: originFromBits(randomBytes(8).readBigUInt64BE()) };
+/** The counter up to which a partition refuses new records. It asks with a delete, up to which a purge then fences. */
+async function fenceOf(client: Client, partition: string, counter: number): Promise<number> {
+  const version = { counter, origin: originFromBits(randomBytes(8).readBigUInt64BE()) };
   const probe = encodeFrame({
     version,
     timeMs: 1,
@@ -104,7 +104,7 @@ test('restore: it resumes after a purge, also among the keys that were rewritten
   ).rejects.toThrow('aborted');
   await eventually(
     'a purge',
-    () => fenceOf(target.client, 'keys'),
+    () => fenceOf(target.client, 'keys', 21),
     (fence) => fence === 21,
   );
   await restoreCluster(target.client, { from: folder.path });

@@ -34,6 +34,7 @@ fuzz_target!(|input: &[u8]| {
         strings(&["level"]),
         numbers(&[2]),
         strings(&["1", "5", "info", "E", "E", "error"]),
+        numbers(&[input.len() as u32 % 2]),
     ];
     let found = search(&program.concat(), &batch);
     let row: Map<String, Value> =

@@ -96,6 +96,8 @@ async function encodePart(
 }
 
 /** Summaries only speed up searches, and the cluster's own state is not searched. */
-function needsSummary({ row }: Partition, { bytes }: Frames): boolean {
-  return bytes.length > TINY_BYTES && !INTERNAL_PARTITIONS.includes(row.name);
+function needsSummary({ row }: Partition, { bytes, ends }: Frames): boolean {
+  // Among other blocks, one without a summary would keep searches from skipping its whole segment.
+  const isTinyPartition = bytes.length <= TINY_BYTES && row.head === ends.length;
+  return !isTinyPartition && !INTERNAL_PARTITIONS.includes(row.name);
 }

@@ -543,6 +543,7 @@ function recordsScenario(
           queueWaitMsMax: random.between(4, 200),
           readRoundsMax: random.between(1, 3),
           headMargin: 4,
+          joinedHintsMax: 3,
         }
       : {},
     callsMax: isTight ? random.between(6, 16) : 1000,

@@ -13,6 +13,8 @@
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 
 const IN_FLIGHT_MAX = 16;
+/** The limits while calls with different settings take turns, so that each needs a request of its own. */
+const MIXED_IN_FLIGHT_MAX = { requests: 512, bytes: 4 * 1024 * 1024 };
 /** The limit for full batches, which gain nothing by waiting. */
 const FULL_IN_FLIGHT_MAX = 4;
 /**
@@ -35,6 +37,7 @@ export class RequestPacer {
   readonly #mayProceed: () => void;
   readonly #moreMayCome: () => boolean;
   #inFlight = 0;
+  #bytesInFlight = 0;
   #lastSentMs = Number.NEGATIVE_INFINITY;
   #pauseMs = PAUSE_MS;
   /** Calls issued before this time join the next request. */
@@ -58,7 +61,8 @@ export class RequestPacer {
    */
   canSend(isFull: boolean, isMixed = false): boolean {
     if (isFull && this.#inFlight < FULL_IN_FLIGHT_MAX) return true;
-    if (this.#inFlight >= IN_FLIGHT_MAX) return false;
+    const { requests, bytes } = MIXED_IN_FLIGHT_MAX;
+    if (this.#inFlight >= (isMixed && this.#bytesInFlight < bytes ? requests : IN_FLIGHT_MAX)) return false;
     if (isMixed) return true;
     const leftMs = this.#nextSendMs() - this.#runtime.now();
     if (leftMs <= 0) return true;
@@ -76,13 +80,15 @@ export class RequestPacer {
     return this.#inFlight > 0 && this.#runtime.now() < this.#lastSentMs + this.#pauseMs;
   }
 
-  sent(partitions = 1): void {
+  sent(partitions = 1, bytes = 0): void {
+    this.#bytesInFlight += bytes;
     this.#pauseMs = Math.max(PAUSE_MS, Math.min(PARTITIONS_PAUSE_MS_MAX, partitions * PARTITION_PAUSE_MS));
     this.#inFlight++;
     this.#lastSentMs = this.#runtime.now();
   }
 
-  ended(): void {
+  ended(bytes = 0): void {
+    this.#bytesInFlight -= bytes;
     this.#inFlight--;
     this.#runtime.clearTimeout(this.#timer);
     this.#timer = undefined;

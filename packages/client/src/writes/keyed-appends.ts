@@ -2,10 +2,10 @@
 
 import { createHash } from 'node:crypto';
 import { formatVersion, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
-import { unlessKeysUnknown } from '@mendlog/core/logs';
 import { decideRetry, FIRST_SEND, isOutcomeUnknown, requestedDelayMs } from '@mendlog/core/quorum';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.js';
+import { KeyedRequests } from './keyed-requests.js';
 import { type AppendRetries, pauseAfter } from './resend-append.js';
 import type { SeenCounters } from './seen-counters.js';
 import { withRepeat } from './settled-writes.js';
@@ -24,12 +24,13 @@ interface Acknowledged {
 }
 
 interface Waiting {
-  readonly partition: string;
+  readonly append: KeyedAppend;
   resolve(): void;
   reject(error: MendlogError): void;
 }
 
-const IN_FLIGHT_MAX = 128;
+/** An append is sent while fewer than this many are in flight. One that needs a request of its own costs more. */
+const IN_FLIGHT_MAX = { batched: 1024, alone: 128 };
 /** What a waiting append is charged besides its value. */
 const APPEND_BYTES = 1024;
 
@@ -37,6 +38,7 @@ export class KeyedAppends {
   readonly #pool: NodePool;
   readonly #seen: SeenCounters;
   readonly #retries: AppendRetries;
+  readonly #requests: KeyedRequests;
   readonly #waiting: Waiting[] = [];
   #inFlight = 0;
   #acknowledged = 0;
@@ -44,6 +46,7 @@ export class KeyedAppends {
 
   constructor(pool: NodePool, seen: SeenCounters, retries: AppendRetries) {
     this.#pool = pool;
+    this.#requests = new KeyedRequests(pool.runtime);
     this.#seen = seen;
     this.#retries = retries;
   }
@@ -86,11 +89,8 @@ export class KeyedAppends {
       );
     this.#bytes += bytes;
     try {
-      if (this.#inFlight < IN_FLIGHT_MAX) this.#inFlight++;
-      else
-        await new Promise<void>((resolve, reject) =>
-          this.#waiting.push({ partition: append.partition, resolve, reject }),
-        );
+      if (this.#waiting.length === 0 && this.#hasSlotFor(append)) this.#inFlight++;
+      else await new Promise<void>((resolve, reject) => this.#waiting.push({ append, resolve, reject }));
       return await this.#inSlot(append);
     } finally {
       this.#bytes -= bytes;
@@ -108,27 +108,39 @@ export class KeyedAppends {
         this.#rejectWaiting(append.partition, thrown);
       throw thrown;
     } finally {
-      const next = this.#waiting.shift();
-      if (next === undefined) this.#inFlight--;
-      else next.resolve();
+      this.#inFlight--;
+      for (; this.#waiting[0] !== undefined && this.#hasSlotFor(this.#waiting[0].append); this.#inFlight++)
+        this.#waiting.shift()?.resolve();
     }
   }
 
-  /** Otherwise they would wait out their timeouts in turn, which can take hours. */
+  #hasSlotFor(append: KeyedAppend): boolean {
+    return this.#inFlight < IN_FLIGHT_MAX[this.#isBatched(append) ? 'batched' : 'alone'];
+  }
+
+  /** An append with a signal has its own request, so that it can be cancelled. */
+  #isBatched({ value, signal }: KeyedAppend): boolean {
+    return signal === undefined && value.length <= LIMITS.keyedValueBytesMax && this.#requests.canBatch;
+  }
+
+  /** Rejects the waiting appends of a partition. They would otherwise wait out their timeouts in turn, which can take hours. */
   #rejectWaiting(partition: string, cause: unknown): void {
     const why = `earlier appends to ${partition} have timed out, and this one was not sent`;
     const error = new MendlogError('UNAVAILABLE', why, { cause });
     for (const waiting of this.#waiting.splice(0)) {
-      if (waiting.partition === partition) waiting.reject(error);
+      if (waiting.append.partition === partition) waiting.reject(error);
       else this.#waiting.push(waiting);
     }
   }
 
-  async #retried({ partition, key, value, batchHash, level, signal }: KeyedAppend): Promise<Acknowledged> {
+  async #retried(append: KeyedAppend): Promise<Acknowledged> {
+    const { partition, key, value, batchHash, level, signal } = append;
     const pool = this.#pool;
     const input = { partition, key, values: [value], batchHash, consistency: level };
-    const sendTo = ({ call }: NodeConnection) =>
-      call.batches.appendOnce.mutate(input, { signal }).catch(unlessKeysUnknown);
+    const sendTo = (connection: NodeConnection) =>
+      this.#isBatched(append)
+        ? this.#requests.sendInBatch(connection, input)
+        : this.#requests.sendAlone(connection, input, signal);
     for (let send = FIRST_SEND; ; ) {
       signal?.throwIfAborted();
       try {

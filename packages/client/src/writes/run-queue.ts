@@ -16,15 +16,15 @@ import { isAlike, type WriteResult, type WriteRun } from './write-run.js';
 /** Size at which a request is closed. A single large value may exceed it. Nodes of every release accept 8 MiB. */
 export const BATCH_BYTES_TARGET = 1024 * 1024;
 
+/** How far a batch looks beyond a run with other settings for runs that it can take. */
+const LOOKAHEAD_RUNS = 256;
+
 export class RunQueue {
   readonly #bounds: QueueBounds;
   readonly #runs: BoundedQueue<WriteRun>;
   #records = 0;
   #bytes = 0;
   #isStalled = false;
-  #newest: WriteRun | undefined;
-  /** The last queued run that is followed by one with other settings. */
-  #beforeChange: WriteRun | undefined;
 
   constructor(bounds: QueueBounds) {
     this.#bounds = bounds;
@@ -48,9 +48,9 @@ export class RunQueue {
     return this.#bytes >= BATCH_BYTES_TARGET / 2 || this.#records >= LIMITS.batchRecordsMax;
   }
 
-  /** Whether the runs have different settings, so that the next batch cannot grow. */
+  /** Whether the oldest runs have different settings, so that the next batch will leave some behind. */
   get isMixed(): boolean {
-    return this.#beforeChange !== undefined;
+    return this.#runs.first(LOOKAHEAD_RUNS).some(({ how }, _, [oldest]) => !isAlike(how, oldest?.how ?? how));
   }
 
   /** Whether another record is admitted. The batcher bounds the bytes, across all of its queues. */
@@ -63,8 +63,6 @@ export class RunQueue {
   }
 
   add(run: WriteRun, nowMs: number): void {
-    if (this.#newest !== undefined && !isAlike(run.how, this.#newest.how)) this.#beforeChange = this.#newest;
-    this.#newest = run;
     this.#runs.add(run, run.bytes, nowMs);
     this.#records += run.records;
     this.#bytes += run.bytes;
@@ -78,31 +76,40 @@ export class RunQueue {
     return result;
   }
 
-  /** Takes the longest prefix with equal settings that fits a batch, and fails expired runs. */
+  /** Takes a batch of runs with equal settings, and fails expired runs. A run may pass those of other partitions. */
   takeBatch(nowMs: number): WriteRun[] {
     const batch: WriteRun[] = [];
+    const late: WriteRun[] = [];
     // Two halves keep client and nodes busy in parallel; a full batch and a small rest would not.
     const target = BATCH_BYTES_TARGET;
     const bytesMax = this.#bytes > target ? Math.min(target, this.#bytes / 2) : target;
     let bytes = 0;
     let records = 0;
-    for (let run = this.oldest; run !== undefined; run = this.oldest) {
+    const take = (run: WriteRun): boolean => {
       const isLate = run.deadlineMs <= nowMs || run.how.signal?.aborted === true;
       const fits = bytes + run.bytes <= bytesMax && records + run.records <= LIMITS.batchRecordsMax;
       const first = batch[0];
-      if (!isLate && first !== undefined && !(fits && isAlike(run.how, first.how))) break;
-      this.#runs.takeOldest();
-      if (run === this.#beforeChange) this.#beforeChange = undefined;
-      if (run === this.#newest) this.#newest = undefined;
+      if (!isLate && first !== undefined && !(fits && isAlike(run.how, first.how))) return false;
       this.#records -= run.records;
       this.#bytes -= run.bytes;
-      if (isLate) run.fail(queueTimeout());
+      if (isLate) late.push(run);
       else {
         bytes += run.bytes;
         records += run.records;
         batch.push(run);
       }
+      return true;
+    };
+    while (this.oldest !== undefined && take(this.oldest)) this.#runs.takeOldest();
+    if (this.oldest !== undefined && !isAlike(this.oldest.how, (batch[0] as WriteRun).how)) {
+      const passed = new Set<string>();
+      this.#runs.takeAmong(LOOKAHEAD_RUNS, (run) => {
+        if (!passed.has(run.partition) && take(run)) return true;
+        passed.add(run.partition);
+        return false;
+      });
     }
+    for (const run of late) run.fail(queueTimeout());
     return batch;
   }
 
@@ -110,8 +117,6 @@ export class RunQueue {
     this.#records = 0;
     this.#bytes = 0;
     this.#isStalled = false;
-    this.#newest = undefined;
-    this.#beforeChange = undefined;
     return this.#runs.takeAll();
   }
 

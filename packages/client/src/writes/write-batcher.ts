@@ -238,14 +238,15 @@ export class WriteBatcher {
     ) {
       const queuedBytes = queue.bytes;
       const batch = queue.takeBatch(this.#pool.runtime.now());
-      this.#waitingBytes -= queuedBytes - queue.bytes;
+      const bytes = queuedBytes - queue.bytes;
+      this.#waitingBytes -= bytes;
       if (batch.length === 0) continue;
       const byPartition = grouped(batch);
-      pacer.sent(byPartition.length);
+      pacer.sent(byPartition.length, bytes);
       this.#inFlight.add(batch);
       void this.#send(connection, batch, byPartition).finally(() => {
         this.#inFlight.delete(batch);
-        pacer.ended();
+        pacer.ended(bytes);
       });
     }
     queue.turned(this.#pool.runtime.now());

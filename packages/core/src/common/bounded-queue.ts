@@ -106,6 +106,20 @@ export class BoundedQueue<Item> {
     return entry.item;
   }
 
+  /** The oldest `count` items, oldest first. */
+  first(count: number): Item[] {
+    return this.#entries.slice(this.#taken, this.#taken + count).map(({ item }) => item);
+  }
+
+  /** Removes those of the oldest `count` items that `takes` accepts. The others keep their order. */
+  takeAmong(count: number, takes: (item: Item) => boolean): void {
+    const entries = this.#entries.slice(this.#taken, this.#taken + count);
+    const [taken, kept]: [Entry<Item>[], Entry<Item>[]] = [[], []];
+    for (const entry of entries) (takes(entry.item) ? taken : kept).push(entry);
+    for (const [i, entry] of taken.concat(kept).entries()) this.#entries[this.#taken + i] = entry;
+    for (let left = taken.length; left > 0; left--) this.takeOldest();
+  }
+
   takeAll(): Item[] {
     const { items } = this;
     this.#entries = [];

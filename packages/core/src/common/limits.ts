@@ -77,6 +77,11 @@ export const LIMITS = {
   backlogBytesMax: 32 * MIB,
   /** Bytes of records kept in hints for partitions the node does not replicate; one copy per target. */
   carriedBytesMax: 256 * MIB,
+  /** Small hints are joined once this many have accumulated for a node that is down. */
+  joinedHintsMax: 128,
+  /** Appends with idempotency keys per request, and the size of a value beyond which it travels alone. */
+  keyedAppendsMax: 256,
+  keyedValueBytesMax: 4 * KIB,
   /** Retention rules of a cluster. */
   retentionRulesMax: 256,
   /** Partitions with explicit options. */

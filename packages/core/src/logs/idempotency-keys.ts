@@ -4,7 +4,8 @@ import type { WriteOutcome } from '../quorum/writes/write-request.js';
 import type { Retention } from './retention/max-age-and-size-limits.js';
 
 export const IDEMPOTENCY_PARTITION = '__mendlog.idempotency';
-export const IDEMPOTENCY_RETENTION: Retention = { maxAgeMs: 24 * 3600 * 1000 };
+/** The default of the setting `retention.idempotencyKeysMs`. */
+export const IDEMPOTENCY_RETENTION = { maxAgeMs: 24 * 3600 * 1000 } satisfies Retention;
 
 export const IDEMPOTENCY_KEY_LENGTH_MAX = 255;
 

@@ -1,6 +1,6 @@
 /**
  * Generates append keys: version 7 UUIDs that ascend within each partition, so that a store rarely has to look
- * a new one up. For up to a second they differ only in their counter, so a store keeps them as one run.
+ * a new one up. For up to 30 seconds they differ only in their counter, so a store keeps them as one run.
  *
  *   time u48 | version u4 | counter u12 | variant u2 | random u62
  */
@@ -17,7 +17,7 @@ const POOL_BYTES = 5120;
 const RANDOM_AT = 8;
 const RANDOM_BYTES = 8;
 const RUN_KEYS = 0x1000;
-const RUN_MS = 1000;
+const RUN_MS = 30_000;
 const RUNS_MAX = 8192;
 const NO_VALUE = new Uint8Array(0);
 

@@ -17,6 +17,7 @@ const FLAGS = [
   'hasOffers', // `offer`, and the rate limit of healing
   'hasLosses', // keeps a record of losses; `scanBytes` and `acknowledgeLoss`
   'hasHolds', // `holdPartition`, and the holds in heartbeats
+  'hasPrefixLookups', // `hasPrefixes`
 ] as const;
 
 export type FeatureFlags = { readonly [Flag in (typeof FLAGS)[number]]?: true };

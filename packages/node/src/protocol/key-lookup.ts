@@ -1,11 +1,13 @@
 /** Looks up keys in the local store, and defines the wire format of the responses. */
 import {
+  type CompleteStore,
   KEY_CLAIM_BYTES,
   type KeyState,
   LIMITS,
   MendlogError,
   type PackedGroup,
   packKeyStates,
+  putKey,
   type Store,
   unpackKeyStates,
 } from '@mendlog/core';
@@ -75,4 +77,9 @@ export function unpackKeyResponses(queries: readonly KeyQuery[], packed: PackedK
     return frame === undefined || frame.length === 0 ? undefined : frame;
   });
   return { states, trimmedTo, purgedTo, frames };
+}
+
+/** For each prefix, whether a put key of the partition begins with it. */
+export function hasPrefixes(store: CompleteStore, partition: string, prefixes: readonly string[]): boolean[] {
+  return prefixes.map((prefix) => store.listKeys(partition, { prefix: putKey(prefix), limit: 1 }).length > 0);
 }

@@ -3,11 +3,13 @@
  * get their keys here, and a group whose outcome is unknown is sent again under the same keys, so that one
  * copy remains (core/src/quorum/writes/append-retry-rule.ts).
  */
+
 import {
   type Backoff,
   backoffMs,
   type Draft,
   decodePacked,
+  draftBytes,
   draftOf,
   draftsOfAttempt,
   type ErrorCode,
@@ -21,6 +23,8 @@ import { type AppendBudget, decideRetry, FIRST_SEND, type WriteLevel } from '@me
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { RecordService, WrittenGroup } from '../protocol/record-service.js';
 import type { RequestCaller } from '../protocol/request-caller.js';
+import { LOCAL_CALLER } from '../protocol/request-caller.js';
+import { type CoalescingKey, RequestCoalescer } from './request-coalescer.js';
 
 export interface GroupOptions {
   readonly partition: string;
@@ -45,10 +49,24 @@ export class GroupWriter {
   readonly #service: Pick<RecordService, 'write' | 'isStandalone'>;
   /** By partition, the ends of its latest large batches. */
   readonly #batches = new Map<string, Promise<unknown>[]>();
+  readonly #joined: RequestCoalescer<WriteLevel, Draft, WrittenGroup>;
 
   constructor(runtime: Runtime, service: Pick<RecordService, 'write' | 'isStandalone'>) {
     this.#runtime = runtime;
     this.#service = service;
+    this.#joined = new RequestCoalescer({
+      runtime,
+      bytesOf: draftBytes,
+      execute: async (target, drafts, caller) => {
+        const written = await this.write(drafts, { ...target, caller });
+        return drafts.map((_, i) => ({ ...written, firstCounter: written.firstCounter + i }));
+      },
+    });
+  }
+
+  /** Writes a put or a first attempt, in one group with the others of this event-loop iteration. */
+  writeJoined(draft: Draft, target: CoalescingKey<WriteLevel>): Promise<WrittenGroup> {
+    return this.#joined.submit(target, draft, LOCAL_CALLER);
   }
 
   /** Writes all drafts or none, in one attempt. */

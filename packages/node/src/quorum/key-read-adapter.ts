@@ -17,7 +17,7 @@ import type { Placement } from '../peers/placement.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
 import { lookUpKeys, unpackKeyResponses } from '../protocol/key-lookup.js';
 import { timeLeftMs } from '../protocol/request-caller.js';
-import { sendReadRepair } from '../repair/read-repair.js';
+import { gatherReadRepairs, sendReadRepair } from '../repair/read-repair.js';
 import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
 import { replicaPorts } from './replica-ports.js';
 import type { TracedWork } from './traced-work.js';
@@ -51,6 +51,7 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
   const tasks = tasksOf(runtime);
   const running = new Map<number, Timer>();
   const opts = { timeoutMs: readTimeoutMs };
+  const repairSoon = gatherReadRepairs(options, opts);
 
   const fetchKeys = async (
     node: string,
@@ -121,7 +122,9 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
             // A response that need not wait for the repair goes first. It is queued in this iteration.
             await runtime.nextIteration();
             await afterMessages(runtime);
-            await sendReadRepair(options, { node, groups }, opts);
+            await (reads().isUnawaited(ask)
+              ? repairSoon(node, groups)
+              : sendReadRepair(options, { node, groups }, opts));
           })
           .then(
             () => reads().given(ask),

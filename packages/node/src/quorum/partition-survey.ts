@@ -19,6 +19,7 @@ import { type Confirmations, type Outline, type OutlineRequest, outlineOf } from
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { PeerCalls, Peers } from '../peers/peers.js';
 import type { Placement } from '../peers/placement.js';
+import { hasPrefixes } from '../protocol/key-lookup.js';
 import type { RequestedLevel } from '../protocol/record-service.js';
 import { LOCAL_CALLER, type RequestCaller, timeLeftMs } from '../protocol/request-caller.js';
 import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
@@ -126,6 +127,23 @@ export class PartitionSurvey {
       caller,
     });
     return mergeKeyPages([...responses.values()], range.limit);
+  }
+
+  /** For each prefix, false if no replica of a read quorum has a put key that begins with it. Rejects like timeRanges(). */
+  async mayHavePrefixes(partition: string, prefixes: string[]): Promise<boolean[]> {
+    const { store, peers } = this.#options;
+    const unknown = prefixes.map(() => true);
+    if (!store.supports.listKeys) return unknown;
+    const responses = await this.#collect<readonly boolean[]>(partition, {
+      here: () => hasPrefixes(store, partition, prefixes),
+      there: async ({ node, peer }, replicas, opts) =>
+        peers.features.has(node, 'hasPrefixLookups')
+          ? await peer.hasPrefixes.query({ partition, replicas, prefixes }, opts)
+          : unknown,
+      needed: (replicas) => responsesNeeded('QUORUM', replicas),
+    });
+    const lists = [...responses.values()];
+    return prefixes.map((_, i) => lists.some((found) => found[i] !== false));
   }
 
   /** Whether any live replica has records (needs a quorum). Rejects with UNAVAILABLE or READ_TIMEOUT. */

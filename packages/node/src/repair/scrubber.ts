@@ -37,6 +37,8 @@ export interface ScrubPosition {
 }
 
 const TICK_MS = 100;
+/** The interval during the pause between two scans. */
+const RESTING_TICK_MS = 10_000;
 /** The time budget of a tick, so that other work gets the thread. */
 const TICK_WORK_MS = 5;
 const ERROR_PAUSE_MS = 10_000;
@@ -44,7 +46,8 @@ const ERROR_PAUSE_MS = 10_000;
 export class Scrubber {
   readonly #runtime: Runtime;
   readonly #options: ScrubberOptions;
-  readonly #ticks: Task;
+  #ticks: Task | undefined;
+  #tickMs: number | undefined;
   #steps: Iterator<IntegrityStep> | undefined;
   #position: ScrubPosition;
   #beginsAtMs: number;
@@ -61,10 +64,7 @@ export class Scrubber {
     this.#runtime = options.runtime;
     this.#position = { sinceMs: options.clocks.commonMs() };
     this.#beginsAtMs = this.#runtime.now() + options.pauseMs;
-    const intervalMs = options.bytesPerSecondMax > 0 ? TICK_MS : 0;
-    this.#ticks = tasksOf(this.#runtime)
-      .every('scrub', intervalMs, () => this.#tick())
-      .unref();
+    this.#schedule();
   }
 
   get counts(): ScrubCounts {
@@ -91,6 +91,7 @@ export class Scrubber {
     if (sinceMs > nowMs) return;
     this.#position = { sinceMs, cursor };
     this.#beginsAtMs = this.#runtime.now() + (cursor === undefined ? pauseMs - (nowMs - sinceMs) : 0);
+    this.#schedule();
   }
 
   /** The steps of a check, whose findings are counted and logged. One of the whole store counts as a scrub. */
@@ -110,7 +111,18 @@ export class Scrubber {
   }
 
   close(): void {
-    this.#ticks.stop();
+    this.#ticks?.stop();
+  }
+
+  /** Sets the interval of the ticks, which is long while the next scan is far away. */
+  #schedule(): void {
+    const tickMs = this.#beginsAtMs - this.#runtime.now() > RESTING_TICK_MS ? RESTING_TICK_MS : TICK_MS;
+    if (tickMs === this.#tickMs) return;
+    this.#tickMs = tickMs;
+    this.#ticks?.stop();
+    this.#ticks = tasksOf(this.#runtime)
+      .every('scrub', this.#options.bytesPerSecondMax > 0 ? tickMs : 0, () => this.#tick())
+      .unref();
   }
 
   /** Only a complete scan counts as a success of the task. */
@@ -125,6 +137,7 @@ export class Scrubber {
       this.#options.log.warn('scrub failed', { error: toMendlogError(thrown).message });
       tasksOf(this.#runtime).report('scrub', thrown);
     }
+    this.#schedule();
     return this.#walks > walks ? undefined : UNFINISHED;
   }
 

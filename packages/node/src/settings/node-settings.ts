@@ -1,6 +1,7 @@
 /** The settings of a node. */
 
 import { DIGEST_LAYOUT, MERKLE_DEFAULT, MERKLE_DEPTH_MAX } from '@mendlog/core';
+import { IDEMPOTENCY_RETENTION } from '@mendlog/core/logs';
 import { CONSISTENCY_LEVELS } from '@mendlog/core/quorum';
 import { HINT_POLICY_DEFAULT } from '@mendlog/core/repair';
 import { z } from 'zod';
@@ -111,6 +112,9 @@ const REPLICA_SETTINGS = {
   /** The background removal of records that exceed a retention limit. */
   retention: {
     intervalMs: integer([1, TIMER_MS_MAX], 10_000, { meaning: 'interval between retention passes' }),
+    idempotencyKeysMs: integer([1000, Number.MAX_SAFE_INTEGER], IDEMPOTENCY_RETENTION.maxAgeMs, {
+      meaning: 'how long idempotency keys are remembered; set the same on all nodes',
+    }),
   },
   /** Tombstones are purged once all replicas have them. An interval of 0 disables purging. */
   tombstones: {

@@ -106,6 +106,11 @@ export class KeyReadCoordinator {
     this.#leave(ask, why);
   }
 
+  /** Whether the reads of a repair were answered without it, because a quorum holds their records. */
+  isUnawaited(id: number): boolean {
+    return this.#unawaited.has(id);
+  }
+
   given(id: number): void {
     this.#unawaited.delete(id);
     const ask = this.#take(id);

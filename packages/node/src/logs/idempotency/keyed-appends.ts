@@ -7,7 +7,9 @@
  * An attempt is sent only after it is set, and a result is returned only after it is set. So no record can appear
  * later that outranks the acknowledged one. Any number of nodes may do this at once.
  */
+
 import { createHash } from 'node:crypto';
+import type { Draft } from '@mendlog/core';
 import { draftOf, formatVersion, MendlogError, newAppendKey, readFrame, toMendlogError } from '@mendlog/core';
 import type { IdempotencyState, SendingKey, StoredKey } from '@mendlog/core/logs';
 import {
@@ -24,7 +26,7 @@ import { KeyedMutex } from '../../common/keyed-mutex.js';
 import type { Placement } from '../../peers/placement.js';
 import type { KeyedAppend, KeyedResult, RecordService, WrittenGroup } from '../../protocol/record-service.js';
 import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
-import type { GroupWriter } from '../../quorum/group-writer.js';
+import type { GroupOptions, GroupWriter } from '../../quorum/group-writer.js';
 import type { DropHistory } from './drop-history.js';
 import { type Ballot, KeyRegister, type RegisterStore } from './key-register.js';
 
@@ -100,7 +102,7 @@ export class KeyedAppends {
     const how = { partition, level: this.#levelOf(append), caller: LOCAL_CALLER };
     // @mutation attempt-not-registered
     await ballot.set(sending);
-    const written = await this.#options.writer.write(drafts, how).catch(async (thrown: unknown) => {
+    const written = await this.#write(drafts, attempt, how).catch(async (thrown: unknown) => {
       // The attempt's number is free again. If this fails, the next attempt only skips it.
       // @mutation attempt-in-doubt-withdrawn
       if (!mayHaveStored(toMendlogError(thrown))) await Promise.allSettled([ballot.set(found)]);
@@ -123,6 +125,14 @@ export class KeyedAppends {
     } catch (cause) {
       return unconfirmed(cause);
     }
+  }
+
+  /** A retry is a group of its own, because its result may be the record of an earlier attempt. */
+  #write(drafts: readonly Draft[], attempt: number, how: GroupOptions): Promise<WrittenGroup> {
+    const { writer } = this.#options;
+    return attempt === 0 && drafts.length === 1
+      ? writer.writeJoined(drafts[0] as Draft, how)
+      : writer.write(drafts, how);
   }
 
   #firstAttempt({ partition, values, batchHash }: KeyedAppend, hash: string): SendingKey {

@@ -1,34 +1,64 @@
-/** Keeps the registers of idempotency keys in their internal partition. */
+/** Keeps the registers of idempotency keys in their internal partition. Concurrent steps of one kind share their messages. */
+
 import { draftOf, MendlogError, putKey } from '@mendlog/core';
 import { IDEMPOTENCY_PARTITION as partition } from '@mendlog/core/logs';
+import type { Runtime } from '@mendlog/transport/runtime';
 import type { RecordService } from '../../protocol/record-service.js';
 import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import type { GroupWriter } from '../../quorum/group-writer.js';
 import type { NodeCoordinator } from '../../quorum/node-coordinator.js';
+import type { PartitionSurvey } from '../../quorum/partition-survey.js';
+import { RequestCoalescer } from '../../quorum/request-coalescer.js';
 import type { RegisterStore } from './key-register.js';
 
 interface RegisterStoreParts {
-  readonly writer: Pick<GroupWriter, 'write'>;
+  readonly runtime: Runtime;
+  readonly writer: Pick<GroupWriter, 'writeJoined'>;
   readonly records: Pick<RecordService, 'entries'>;
   readonly coordinator: Pick<NodeCoordinator, 'readKeys'>;
+  readonly survey: Pick<PartitionSurvey, 'mayHavePrefixes'>;
 }
 
-export function registerStore({ writer, records, coordinator }: RegisterStoreParts): RegisterStore {
+const TARGET = { partition, level: 'QUORUM' } as const;
+
+export function registerStore({
+  runtime,
+  writer,
+  records,
+  coordinator,
+  survey,
+}: RegisterStoreParts): RegisterStore {
+  const batched = <Result>(read: (keys: string[]) => Promise<readonly Result[]>) => {
+    const reads = new RequestCoalescer<'QUORUM', string, Result>({
+      runtime,
+      bytesOf: (key) => key.length,
+      execute: (_, keys) => read(keys),
+    });
+    return (key: string): Promise<Result> => reads.submit(TARGET, key, LOCAL_CALLER);
+  };
+  const readKey = batched((keys) =>
+    coordinator.readKeys(
+      keys.map((key) => ({ partition, key: putKey(key) })),
+      'QUORUM',
+      { repair: 'blocking' },
+    ),
+  );
+  const mayHavePrefix = batched((prefixes) => survey.mayHavePrefixes(partition, prefixes));
+
   return {
     async put(key, text) {
-      const drafts = [draftOf({ key, value: Buffer.from(text) })];
-      const written = await writer.write(drafts, { partition, level: 'QUORUM', caller: LOCAL_CALLER });
+      const written = await writer.writeJoined(draftOf({ key, value: Buffer.from(text) }), TARGET);
       return { counter: written.firstCounter, origin: written.origin };
     },
 
     async get(key) {
-      const queries = [{ partition, key: putKey(key) }];
-      const [outcome] = await coordinator.readKeys(queries, 'QUORUM', { repair: 'blocking' });
-      if (outcome?.ok === false) throw MendlogError.fromShape(outcome.error);
-      return outcome?.frame;
+      const outcome = await readKey(key);
+      if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
+      return outcome.frame;
     },
 
     async first(prefix) {
+      if (!(await mayHavePrefix(prefix))) return undefined;
       for (let after: string | undefined; ; ) {
         const { frames, next } = await records.entries(partition, { prefix, after, limit: 1 }, 'QUORUM');
         if (frames.length > 0 || next === undefined) return frames[0];

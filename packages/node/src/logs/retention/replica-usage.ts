@@ -2,7 +2,7 @@
 
 import { type CompleteStore, type DigestKernel, keyRangeOf, prefixDigest, rowCount } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
-import { keylessTo, olderTo, slicesOf, storedBytesIn } from '@mendlog/core/logs';
+import { IDEMPOTENCY_PARTITION, keylessTo, olderTo, slicesOf, storedBytesIn } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { runCooperatively } from '../../common/run-cooperatively.js';
 import type {
@@ -24,6 +24,8 @@ interface ReplicaUsageOptions {
   readonly recovery: Pick<ReplicaRecovery, 'expectInSync'>;
 }
 
+/** What a record of an idempotency key takes in the index, whose pages are two thirds full. That is most of its size. */
+const REGISTER_INDEX_BYTES = 140;
 const ANY_KEY = keyRangeOf({ prefix: '', limit: 1 });
 
 export class ReplicaUsage {
@@ -46,11 +48,13 @@ export class ReplicaUsage {
       )
       .sort((a, b) => (a.partition < b.partition ? -1 : 1))
       .slice(0, limit)
-      .map(({ partition, trimmedTo, head }) => ({
+      .map(({ partition, trimmedTo, head, records }) => ({
         partition,
         trimmedTo,
         head,
-        storedBytes: storedBytesIn(store, partition),
+        storedBytes:
+          storedBytesIn(store, partition) +
+          (partition === IDEMPOTENCY_PARTITION ? records * REGISTER_INDEX_BYTES : 0),
       }));
   }
 

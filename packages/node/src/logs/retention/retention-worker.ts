@@ -8,7 +8,6 @@ import { type CompleteStore, toMendlogError } from '@mendlog/core';
 import {
   countTombstones,
   IDEMPOTENCY_PARTITION,
-  IDEMPOTENCY_RETENTION,
   type Retention,
   RetentionPass,
   type RetentionStep,
@@ -46,6 +45,7 @@ export interface RetentionWorkerOptions {
   readonly log: Log;
   readonly observer?: ReplicationObserver | undefined;
   readonly intervalMs: number;
+  readonly idempotencyKeysMs: number;
 }
 
 /** Any remaining cleanup continues in the background, and is checked in the next pass. */
@@ -86,7 +86,7 @@ export class RetentionWorker {
       partitions.push({ partition: IDEMPOTENCY_PARTITION, options: {} });
     for (const { partition, options } of partitions) {
       const leader = coordinatorAmong(peers, placement.oldReplicas(partition));
-      if (retentionOf(partition, options) === undefined || leader !== peers.self) continue;
+      if (this.#retentionOf(partition, options) === undefined || leader !== peers.self) continue;
       const isDone = await this.#trim(partition).catch((thrown: unknown) => {
         log.warn('retention could not trim', { partition, error: toMendlogError(thrown).message });
         return false;
@@ -116,7 +116,7 @@ export class RetentionWorker {
         return placement.oldReplicas(partition);
       },
       store,
-      retention: () => retentionOf(partition, catalog.optionsOf(partition)),
+      retention: () => this.#retentionOf(partition, catalog.optionsOf(partition)),
       isInSync: (nodeId) => peers.canStore(nodeId) && recovery.isInSyncOn(partition, nodeId),
       nowMs: () => clocks.sureMs(),
     });
@@ -177,12 +177,15 @@ export class RetentionWorker {
     for (const nodeId of nodeIds) if (!(await this.#options.compare(partition, nodeId))) return false;
     return true;
   }
-}
 
-/** Idempotency keys expire even if their partition has no limits of its own. */
-function retentionOf(
-  partition: string,
-  options: { readonly retention?: Retention | undefined },
-): Retention | undefined {
-  return options.retention ?? (partition === IDEMPOTENCY_PARTITION ? IDEMPOTENCY_RETENTION : undefined);
+  /** The limits of a partition. Idempotency keys expire even if theirs has none of its own. */
+  #retentionOf(
+    partition: string,
+    options: { readonly retention?: Retention | undefined },
+  ): Retention | undefined {
+    return (
+      options.retention ??
+      (partition === IDEMPOTENCY_PARTITION ? { maxAgeMs: this.#options.idempotencyKeysMs } : undefined)
+    );
+  }
 }

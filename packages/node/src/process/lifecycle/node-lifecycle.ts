@@ -237,7 +237,10 @@ export async function startNode<Server extends NodeServer>(
     metricSourcesOf(replica, { totals, disk, forecast, gate, refusals, faults: server.faults }),
   );
 
-  const warmUp = scheduleWarmUp(replica, () => disk.storedBytes.compressed ?? 0);
+  const warmUp = scheduleWarmUp(replica, () => ({
+    compressed: disk.storedBytes.compressed ?? 0,
+    written: replica.transfers.intake.pacer.writtenBytes,
+  }));
   const proofTask = ports.startProofTask?.(replica);
   const unwatchPool = ports.threadPool?.watch((isFull) => {
     if (isFull)

@@ -20,6 +20,11 @@ export const readCalls = {
   keys: query(
     z.object({ packed: Bytes, withRecords: z.boolean(), replicas: ReplicaCounts }),
   ).returns<PackedKeyResponses>(),
+  /** For each prefix, whether a put key begins with it. Throws NO_VOTE. */
+  hasPrefixes: query(
+    PartitionOnly.extend({ replicas: ReplicaCount, prefixes: z.array(z.string()).max(LIMITS.rangesMax) }),
+  ).returns<readonly boolean[]>(),
+
   /** Corresponds to Store.listKeys(). Throws NO_VOTE. */
   listKeys: query(
     PartitionOnly.extend({

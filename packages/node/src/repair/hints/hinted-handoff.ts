@@ -2,7 +2,7 @@
  * Stores this coordinator's hints, and replays them when their target is up.
  *
  * A hint is a target and a list of versions. The payload is in this node's log or, if this node is not a
- * replica, in the hint itself. Replays and drops are serialized per target.
+ * replica, in the hint itself. Replays, joins and drops are serialized per target.
  */
 
 import type { HintBatch, StoredHintBatch } from '@mendlog/core';
@@ -13,6 +13,7 @@ import { reportUnlessCoded } from '../../common/task-errors.js';
 import type { Peers } from '../../peers/peers.js';
 import type { HealingRecorder } from '../history/healing-recorder.js';
 import { HintCounts, type HintSummary } from './hint-counts.js';
+import { HintJoiner } from './hint-joiner.js';
 import { type HintPlace, hintPages, hintsOf, pendingHints } from './hint-pages.js';
 import { HintReplay, type HintReplayOptions } from './hint-replay.js';
 
@@ -27,6 +28,7 @@ export class HintedHandoff {
   readonly #options: HintedHandoffOptions;
   readonly #counts: HintCounts;
   readonly #replay: HintReplay;
+  readonly #joiner: HintJoiner;
   /** Keyed by target. */
   readonly #work = new KeyedMutex();
   readonly #storing = new Set<Promise<void>>();
@@ -36,6 +38,7 @@ export class HintedHandoff {
     const { store, peers } = options;
     this.#options = options;
     this.#counts = new HintCounts(options.recorder);
+    this.#joiner = new HintJoiner(options, this.#counts);
     this.#replay = new HintReplay(options, this.#counts);
     for (const target of store.hintTargets())
       for (const hint of hintsOf(store, target)) this.#counts.found(hint);
@@ -199,7 +202,10 @@ export class HintedHandoff {
     if (this.#ticks.isClosed || this.#work.count(target) > 0) return;
     const isOver = () => this.#ticks.isClosed || this.#work.count(target) > 1;
     this.#work
-      .run(target, () => this.#replay.run(target, isOver))
+      .run(target, async () => {
+        await this.#replay.run(target, isOver);
+        await this.#joiner.run(target, () => isOver() || this.#options.peers.canStore(target));
+      })
       .catch((error: unknown) => this.#options.log.warn('hint replay ended early', { target, error }));
   }
 }

@@ -11,6 +11,7 @@ import type { PartitionProof, ProofReport } from '../../protocol/proof-messages.
 import type { ChangedPartitions } from '../anti-entropy/changed-partitions.js';
 
 export interface ProofCatalog {
+  readonly digest: Uint8Array;
   exists(partition: string): boolean;
   existing(): CatalogEntry[];
   entry(partition: string): CatalogEntry | undefined;
@@ -24,6 +25,7 @@ export interface ProofLedgerParts {
   readonly placement: Placement;
   readonly catalog: ProofCatalog;
   readonly ledger: ChangedPartitions;
+  readonly view: { readonly epoch: number };
 }
 
 interface SavedEntry {
@@ -60,13 +62,35 @@ const CURRENT_MS = 20_000;
 
 export class ProofLedger {
   readonly #parts: ProofLedgerParts;
-  #entries = new Map<string, Entry>();
+  /** Read them through `#entries`, which first applies the deferred confirmation. */
+  #stored = new Map<string, Entry>();
+  /** While all entries are confirmed, one entry for each set of replicas. An idle poll then looks only at these. */
+  #samples: readonly Entry[] | undefined;
+  /** The last poll's confirmation of all entries, if it has not been written to them. */
+  #deferred: (() => void) | undefined;
+  /** No stored time is later than this. */
+  #latestMs = Number.POSITIVE_INFINITY;
   #scrubs = new Map<string, number>();
   #restored: readonly SavedEntry[] = [];
+  /** Identifies the state of the store, the catalog and the members for which the entries were last made. */
+  #madeFor = '';
+  #nodes: ReadonlySet<string> | undefined;
 
   constructor(parts: ProofLedgerParts) {
     this.#parts = parts;
     parts.clocks.onFirstCorrection((byMs) => this.#correct(byMs));
+  }
+
+  get #entries(): Map<string, Entry> {
+    this.#deferred?.();
+    this.#deferred = undefined;
+    return this.#stored;
+  }
+
+  #replaceEntries(entries: Map<string, Entry>): void {
+    this.#stored = entries;
+    this.#nodes = this.#samples = this.#deferred = undefined;
+    this.#latestMs = Number.POSITIVE_INFINITY;
   }
 
   get saved(): SavedProofs {
@@ -78,13 +102,22 @@ export class ProofLedger {
   }
 
   restore({ partitions, scrubs }: SavedProofs): void {
-    this.#entries = new Map(partitions.map((entry) => [entry.partition, { ...entry }]));
+    this.#replaceEntries(new Map(partitions.map((entry) => [entry.partition, { ...entry }])));
     this.#scrubs = new Map(scrubs);
+    this.#madeFor = '';
     if (this.#parts.clocks.correctionMs === undefined) this.#restored = partitions;
   }
 
   /** Follows the partitions that have appeared, moved or been dropped. */
   refresh(): void {
+    const { clocks, catalog, ledger, view } = this.#parts;
+    const state = `${ledger.changedSince(Number.POSITIVE_INFINITY).revision} ${view.epoch} ${catalog.digest}`;
+    if (state !== this.#madeFor) this.#makeEntries();
+    this.#madeFor = state;
+    if (clocks.correctionMs !== undefined) this.#forgetFuture(clocks.commonMs());
+  }
+
+  #makeEntries(): void {
     const { self, clocks, store, placement, catalog, ledger } = this.#parts;
     const held = ledger.changedSince(0).partitions.filter((name) => store.head(name) > store.trimmedTo(name));
     const entries = new Map<string, Entry>();
@@ -98,13 +131,13 @@ export class ProofLedger {
       if (!isSame) entries.set(partition, { partition, replicas, floor, sinceMs, verifiedAtMs: 0 });
       else entries.set(partition, known.replicas === replicas ? known : { ...known, replicas });
     }
-    this.#entries = entries;
-    if (clocks.correctionMs !== undefined) this.#forgetFuture(sinceMs);
+    this.#replaceEntries(entries);
   }
 
   /** The replicas of this node's partitions. */
-  nodes(): Set<string> {
-    return new Set([...new Set([...this.#entries.values()].map(({ replicas }) => replicas))].flat());
+  nodes(): ReadonlySet<string> {
+    this.#nodes ??= new Set([...new Set([...this.#entries.values()].map(({ replicas }) => replicas))].flat());
+    return this.#nodes;
   }
 
   has(partition: string): boolean {
@@ -148,6 +181,8 @@ export class ProofLedger {
   verified({ partitions, isEqual, ageMs, sentAtMs }: VerificationResult): void {
     this.refresh();
     const commonMs = this.#parts.clocks.commonMs();
+    this.#latestMs = Math.max(this.#latestMs, commonMs);
+    this.#samples = undefined;
     for (const entry of partitions.flatMap((partition) => this.#entries.get(partition) ?? [])) {
       if (isEqual) confirm(entry, commonMs, ageMs + Math.max(0, commonMs - sentAtMs));
       else doubt(entry);
@@ -158,6 +193,7 @@ export class ProofLedger {
   learn(reports: ReadonlyMap<string, ProofReport>, askedMs: number): void {
     const { runtime, clocks } = this.#parts;
     const [nowMs, commonMs] = [runtime.now(), clocks.commonMs()];
+    this.#latestMs = Math.max(this.#latestMs, commonMs);
     const excepted = new Map<string, Set<string>>();
     for (const [node, { scrubbedAtMs, corrupt, matched }] of reports) {
       this.#scrubs.set(
@@ -174,20 +210,43 @@ export class ProofLedger {
       const coversAll = matched !== undefined && replicas.every((other) => matched.nodes.includes(other));
       return coversAll && !excepted.get(node)?.has(partition) ? matched.ageMs : Number.POSITIVE_INFINITY;
     };
-    for (const entry of this.#entries.values()) {
-      // @mutation verified-without-reports
-      const asOfMs = askedMs - Math.max(...entry.replicas.map((node) => ageOn(node, entry)));
-      if (!Number.isFinite(asOfMs)) doubt(entry);
-      else if (entry.clearSinceMs === undefined) entry.clearSinceMs = nowMs;
-      // An earlier time may be one at which the replicas still differed.
-      else if (asOfMs >= entry.clearSinceMs) confirm(entry, commonMs, nowMs - asOfMs);
+    // Partitions with the same replicas have the same age, unless a report names them.
+    const named = new Set([...excepted.values()].flatMap((partitions) => [...partitions]));
+    const ages = new Map<Entry | Entry['replicas'], number>();
+    const ageOf = (entry: Entry): number => {
+      const key = named.has(entry.partition) ? entry : entry.replicas;
+      if (!ages.has(key)) ages.set(key, Math.max(...entry.replicas.map((node) => ageOn(node, entry))));
+      return ages.get(key) as number;
+    };
+    const update = (entries: Iterable<Entry>): void => {
+      for (const entry of entries) {
+        // @mutation verified-without-reports
+        const asOfMs = askedMs - ageOf(entry);
+        if (!Number.isFinite(asOfMs)) doubt(entry);
+        else if (entry.clearSinceMs === undefined) entry.clearSinceMs = nowMs;
+        // An earlier time may be one at which the replicas still differed.
+        else if (asOfMs >= entry.clearSinceMs) confirm(entry, commonMs, nowMs - asOfMs);
+      }
+    };
+    if (named.size === 0 && this.#samples?.every((entry) => Number.isFinite(ageOf(entry)))) {
+      this.#deferred = () => update(this.#stored.values());
+      return;
     }
+    const entries = [...this.#entries.values()];
+    update(entries);
+    const areConfirmed = entries.every(
+      ({ isConfirmed, clearSinceMs }) => isConfirmed && clearSinceMs !== undefined,
+    );
+    this.#samples = areConfirmed
+      ? [...new Map(entries.map((entry) => [entry.replicas, entry])).values()]
+      : undefined;
   }
 
   /** Moves the times that this process took from its own clock. */
   #correct(byMs: number): void {
     const restored = new Map(this.#restored.map((entry) => [entry.partition, entry]));
     this.#restored = [];
+    this.#latestMs = Number.POSITIVE_INFINITY;
     for (const entry of this.#entries.values())
       for (const time of ['sinceMs', 'verifiedAtMs'] as const)
         if (entry[time] > 0 && entry[time] !== restored.get(entry.partition)?.[time]) entry[time] += byMs;
@@ -195,6 +254,8 @@ export class ProofLedger {
 
   /** A time from before the clock was set back would look true once the clock has reached it again. */
   #forgetFuture(nowMs: number): void {
+    if (nowMs >= this.#latestMs) return;
+    this.#latestMs = nowMs;
     for (const [node, timeMs] of this.#scrubs) this.#scrubs.set(node, pastOrNever(timeMs, nowMs));
     for (const entry of this.#entries.values()) {
       entry.sinceMs = Math.min(entry.sinceMs, nowMs);

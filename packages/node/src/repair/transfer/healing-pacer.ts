@@ -1,7 +1,8 @@
 /**
- * Makes healing yield to calls. While this node serves any, healing reads and stores records in slices, and pauses
- * after each in proportion to the time it took. It never stops: pauses are bounded, and a slice is always larger than
- * what calls have written since the previous one.
+ * Makes healing yield to calls, in proportion to their number. While this node serves any, healing reads and stores
+ * records in slices. If a call has arrived since the last pause began, it pauses after the slice, for a multiple of the
+ * time that the slice took. It never stops: pauses are bounded, and a slice is always larger than what calls have
+ * written since the previous one.
  */
 import { LIMITS } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -35,15 +36,22 @@ export class HealingPacer {
   #idleAtMs = Number.NEGATIVE_INFINITY;
   #resumesAtMs = Number.NEGATIVE_INFINITY;
   #writtenBytes = 0;
+  #hasCallSincePause = false;
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
+  }
+
+  /** The bytes that calls have written since this node started. */
+  get writtenBytes(): number {
+    return this.#writtenBytes;
   }
 
   /** Reports a read or write of a client, which this node coordinates or serves as a replica. */
   noteCall(writtenBytes = 0): void {
     this.#idleAtMs = this.#runtime.now() + IDLE_AFTER_MS;
     this.#writtenBytes += writtenBytes;
+    this.#hasCallSincePause = true;
   }
 
   /** Urgent work does not yield. */
@@ -66,6 +74,11 @@ export class HealingPacer {
 
   #pause(tookMs: number): Promise<void> {
     const nowMs = this.#runtime.now();
+    if (!this.#hasCallSincePause)
+      return nowMs < this.#resumesAtMs
+        ? this.#runtime.pause(this.#resumesAtMs - nowMs)
+        : this.#runtime.nextIteration();
+    this.#hasCallSincePause = false;
     const owedMs = Math.max(0, this.#resumesAtMs - nowMs) + Math.min(PAUSE_MS_MAX, PAUSE_FACTOR * tookMs);
     const waitMs = Math.min(WAIT_MS_MAX, Math.ceil(owedMs));
     this.#resumesAtMs = nowMs + waitMs;

@@ -86,7 +86,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   });
   const unkeyed = nodeRecords({ ...parts, coordinator, ranges });
   const writer = new GroupWriter(parts.runtime, unkeyed);
-  const registers = registerStore({ writer, coordinator, records: unkeyed });
+  const registers = registerStore({ ...parts, writer, coordinator, records: unkeyed });
   const drops = new DropHistory({ ...parts, entries, writer, registers });
   const keyedAppends = new KeyedAppends({ ...parts, writer, registers, drops, records: unkeyed });
   const routes = { ...parts, keyedAppends };
@@ -120,7 +120,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   const retention = new RetentionWorker({
     ...parts,
     changes,
-    intervalMs: parts.settings.retention.intervalMs,
+    ...parts.settings.retention,
     compare,
     enforcer: new RuleEnforcer({ ...parts, ...ruleParts, changes, compare }),
     trimLimit: (partition) => hold.trimLimit(partition),

@@ -3,7 +3,7 @@
 import { decodePacked, encodeItems, type Listing, type VersionRange } from '@mendlog/core';
 import { framesOf } from '@mendlog/core/quorum';
 import type { Handlers } from '../../protocol/handler-types.js';
-import { lookUpKeys } from '../../protocol/key-lookup.js';
+import { hasPrefixes, lookUpKeys } from '../../protocol/key-lookup.js';
 import { packPages } from '../../protocol/packed-pages.js';
 import type { readCalls } from '../../protocol/peer-calls/read-calls.js';
 import { serveRanges } from '../../protocol/range-server.js';
@@ -18,6 +18,11 @@ export function readHandlers(replica: Replica): Handlers<typeof readCalls> {
         recovery.isInSyncHere(partition, replicas?.[group]);
       return lookUpKeys({ store, isInSyncOn }, decodePacked(packed), withRecords);
     },
+    hasPrefixes({ partition, replicas, prefixes }) {
+      recovery.expectInSync(partition, replicas);
+      return hasPrefixes(store, partition, prefixes);
+    },
+
     listKeys({ partition, replicas, range }) {
       recovery.expectInSync(partition, replicas);
       return { keys: store.listKeys(partition, range) };

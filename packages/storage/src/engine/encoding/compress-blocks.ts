@@ -21,6 +21,8 @@ const DISTINCT_MAX = 128;
 
 /** The head of a column block outweighs fewer records. */
 const COLUMN_RECORDS_MIN = 16;
+/** A smaller block is soon merged with its neighbours, and gets its columns then. */
+const COLUMN_BYTES_MIN = 16 * 1024;
 /** A query on rows takes ten times as long, so they are used only if they are this much smaller. */
 const ROW_SHARE_MAX = 0.5;
 /** Columns that take less of their records' size are kept without a comparison. */
@@ -54,7 +56,8 @@ export function findEventTimes(frames: Frames): Uint8Array | undefined {
 /** Takes about 10 ms per MiB, so a node calls it in a worker thread. `prefersColumns` is for the simulator's tiny blocks. */
 export function compressBlocks(blocks: readonly Frames[], prefersColumns = false): EncodedBlock[] {
   return blocks.map((frames) => {
-    const wantsColumns = prefersColumns || frames.ends.length >= COLUMN_RECORDS_MIN;
+    const wantsColumns =
+      prefersColumns || (frames.ends.length >= COLUMN_RECORDS_MIN && frames.bytes.length >= COLUMN_BYTES_MIN);
     const { tokens, times, detectedTimes, columns } = matcher.summarize(frames, { wantsColumns });
     const body =
       columns === undefined
@@ -84,6 +87,20 @@ export function compressBlocks(blocks: readonly Frames[], prefersColumns = false
     // A copy, because the parts are views of larger buffers.
     return { format, chunks: [new Uint8Array(Buffer.concat([body, filter]))] };
   });
+}
+
+/** Compresses a block that is never searched, and so needs no summary. */
+export function compressAsRows(frames: Frames): EncodedBlock {
+  const body = encodeBrotli(frames);
+  return {
+    format: {
+      encoding: BROTLI_ENCODING.version,
+      bytes: body.length,
+      checksum: crc32(body),
+      summary: undefined,
+    },
+    chunks: [body],
+  };
 }
 
 function columnsOrRows(columns: Uint8Array, frames: Frames): Uint8Array {

@@ -1,9 +1,9 @@
 /** Encodes the blocks of the memtable. A full one is compressed at once, because a search reads that form much faster. */
-import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
+import { IDEMPOTENCY_PARTITION, INTERNAL_PARTITIONS } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { MemoryBlock, Memtable } from '../blocks/memtable.js';
 import type { EncodedBlock } from '../encoding/block-encoding.js';
-import { findEventTimes, isWorthCompressing } from '../encoding/compress-blocks.js';
+import { compressAsRows, findEventTimes, isWorthCompressing } from '../encoding/compress-blocks.js';
 import { type Frames, joinSlices } from '../encoding/frames.js';
 import { encodeRaw } from '../encoding/raw-encoding.js';
 import type { Partition } from '../index/partition.js';
@@ -82,17 +82,24 @@ async function encodePart(
       needsSummary(partition, frames) &&
       !contents.encoded &&
       isWorthCompressing(frames) &&
-      block.runs.every((run) => !run.placeholder),
+      !hasPlaceholders(block),
   );
   const results = wanted.length === 0 ? [] : await compress?.(wanted.map(({ frames }) => frames));
   for (const [i, { contents }] of wanted.entries()) contents.encoded = results?.[i];
   return joined.map(({ partition, block, contents, frames }) => {
     if (contents.encoded) return { partition, block, ...contents.encoded };
+    // Other puts stay raw because they are read one at a time, but few idempotency keys are ever read again.
+    if (compress && partition.row.name === IDEMPOTENCY_PARTITION && !hasPlaceholders(block))
+      return { partition, block, ...compressAsRows(frames) };
     const { format, chunks } = encodeRaw(frames, contents.slices, block.id);
     const eventTimes =
       contents.eventTimes ?? (needsSummary(partition, frames) ? findEventTimes(frames) : undefined);
     return { partition, block, format: { ...format, eventTimes }, chunks };
   });
+}
+
+function hasPlaceholders({ runs }: Unwritten['block']): boolean {
+  return runs.some(({ placeholder }) => placeholder !== undefined);
 }
 
 /** Summaries only speed up searches, and the cluster's own state is not searched. */

@@ -3,11 +3,15 @@
 import { lowerBound } from '../../bytes/lower-bound.js';
 import type { RowKey } from './row-format.js';
 
+/** Recent keys join the sorted ones in batches, so that a range read after each write does not sort them all. */
+const RECENT_KEYS_MAX = 512;
+
 export class RowChanges<Key extends RowKey, Value> {
   /** Null stands for a deleted row. */
   readonly values = new Map<Key, Value | null>();
-  readonly #keys: Key[] = [];
-  #isSorted = true;
+  #sorted: Key[] = [];
+  #recent: Key[] = [];
+  #isRecentSorted = true;
   /** Appends change the newest row again and again. */
   #lastKey: Key | undefined;
   #lastValue: Value | null | undefined;
@@ -21,21 +25,48 @@ export class RowChanges<Key extends RowKey, Value> {
     this.values.set(key, value);
     this.#lastKey = key;
     this.#lastValue = value;
-    if (this.values.size === this.#keys.length) return false;
-    this.#isSorted &&= key >= (this.#keys.at(-1) ?? key);
-    this.#keys.push(key);
+    if (this.values.size === this.#sorted.length + this.#recent.length) return false;
+    this.#isRecentSorted &&= key >= (this.#recent.at(-1) ?? key);
+    this.#recent.push(key);
     return true;
   }
 
-  /** Includes deleted rows. */
+  /** Yields the keys from `from` on, including those of deleted rows. */
   *keys(from: Key, direction: 1 | -1): Generator<Key> {
-    const keys = this.#keys;
-    if (!this.#isSorted) keys.sort(compareRowKeys);
-    this.#isSorted = true;
-    let i = lowerBound(keys.length, (at) => (keys[at] as Key) < from);
-    if (direction < 0 && keys[i] !== from) i--;
-    for (; i >= 0 && i < keys.length; i += direction) yield keys[i] as Key;
+    if (!this.#isRecentSorted) {
+      this.#recent.sort(compareRowKeys);
+      this.#isRecentSorted = true;
+      if (this.#recent.length > RECENT_KEYS_MAX)
+        [this.#sorted, this.#recent] = [merged(this.#sorted, this.#recent), []];
+    }
+    const [sorted, recent] = [this.#sorted, this.#recent];
+    let [i, j] = [startIn(sorted, from, direction), startIn(recent, from, direction)];
+    for (;;) {
+      const a: Key | undefined = i < 0 ? undefined : sorted[i];
+      const b: Key | undefined = j < 0 ? undefined : recent[j];
+      const next = a === undefined || (b !== undefined && direction * compareRowKeys(b, a) < 0) ? b : a;
+      if (next === undefined) return;
+      yield next;
+      if (next === a) i += direction;
+      else j += direction;
+    }
   }
+}
+
+function startIn<Key extends RowKey>(keys: readonly Key[], from: Key, direction: 1 | -1): number {
+  const i = lowerBound(keys.length, (at) => (keys[at] as Key) < from);
+  return direction < 0 && keys[i] !== from ? i - 1 : i;
+}
+
+/** Merges two sorted lists, with a binary search for each key of the second. */
+function merged<Key extends RowKey>(many: readonly Key[], few: readonly Key[]): Key[] {
+  const all: Key[] = [];
+  let i = 0;
+  for (const key of few) {
+    for (const end = startIn(many, key, 1); i < end; i++) all.push(many[i] as Key);
+    all.push(key);
+  }
+  return all.concat(many.slice(i));
 }
 
 export function compareRowKeys<Key extends RowKey>(a: Key, b: Key): number {

@@ -6,6 +6,7 @@ import type { Handlers } from '../../../protocol/handler-types.js';
 import { packKeyOutcomes, packOutcomes } from '../../../protocol/packed-outcomes.js';
 import { groupsOfWrite } from '../../../protocol/packed-writes.js';
 import type { ReadOutcome, RecordService } from '../../../protocol/record-service.js';
+import { errorShapeOf } from '../error-shape.js';
 import type { batches } from './procedures.js';
 
 export function batchHandlers(service: RecordService): Handlers<typeof batches> {
@@ -17,6 +18,15 @@ export function batchHandlers(service: RecordService): Handlers<typeof batches> 
     },
 
     appendOnce: (append, caller) => service.appendOnce(append, caller),
+
+    appendEachOnce: ({ appends }, caller) =>
+      Promise.all(
+        appends.map((append) =>
+          service
+            .appendOnce(append, caller)
+            .catch((thrown: unknown) => ({ ok: false, error: errorShapeOf(thrown) }) as const),
+        ),
+      ),
 
     probe: () => null,
 

@@ -1,5 +1,6 @@
 /** Packed record batches, sent by the Mendlog client and gateways over a binary connection. */
 
+import type { ErrorShape } from '@mendlog/core';
 import { LIMITS, type Version } from '@mendlog/core';
 import type { TailEnd, TailItem } from '@mendlog/transport/tail';
 import { z } from 'zod';
@@ -40,6 +41,17 @@ export const batches = {
     scope: 'custom',
     audit: false,
   }).returns<KeyedResult>(),
+
+  /** Independent appends of one value, each with its own key and outcome. The rate limit counts them as one request. */
+  appendEachOnce: mutation(
+    z.object({
+      appends: z
+        .array(KeyedAppendInput.extend({ values: z.array(Bytes).length(1).readonly() }))
+        .min(1)
+        .max(LIMITS.keyedAppendsMax),
+    }),
+    { needs: 'append', route: 'local', scope: 'custom', audit: false },
+  ).returns<(KeyedResult | { readonly ok: false; readonly error: ErrorShape })[]>(),
 
   /** Does nothing. A client times it to compare its links to the nodes. */
   probe: query(z.object({ padding: Bytes }), { ...SMALL_READ, needs: 'token' }).returns<null>(),

@@ -2,7 +2,7 @@
 
 import { type DigestKernel, type Store, TAG_BYTES } from '@mendlog/core';
 import { type Member, membersOf } from '@mendlog/core/cluster';
-import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
+import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
 import { partitionKey } from '@mendlog/merkle';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
@@ -123,7 +123,7 @@ async function disksOf(
       diskDaysLeft,
     })),
     partitions: partitions
-      .filter(({ partition }) => !INTERNAL_PARTITIONS.includes(partition))
+      .filter(({ partition }) => partition !== CONSUMERS_PARTITION)
       .map(({ partition, storedBytes }) => ({ partitionId: partition, storedBytes })),
     ...(next !== undefined && { next }),
     ...(unreachable.length > 0 && { unreachable }),

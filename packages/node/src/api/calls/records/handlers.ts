@@ -23,10 +23,10 @@ import type { Handlers } from '../../../protocol/handler-types.js';
 import type { RecordService, WrittenGroup } from '../../../protocol/record-service.js';
 import type { RequestCaller } from '../../../protocol/request-caller.js';
 import { GroupWriter } from '../../../quorum/group-writer.js';
+import { type CoalescingKey, RequestCoalescer } from '../../../quorum/request-coalescer.js';
 import { type IngestInput, type IngestReport, storeEvents } from '../../ingest/store-events.js';
 import { type RecordJson, recordJson, valueBytes } from './message.js';
 import type { records } from './procedures.js';
-import { type CoalescingKey, RequestCoalescer } from './request-coalescer.js';
 import { tailEvents } from './tail-events.js';
 
 /** `ingest` has no procedure: only http/ingest-request.ts calls it. */

@@ -1,6 +1,6 @@
 /**
  * Runs a few queries once a node holds logs, so that V8 has compiled their code before a user asks. They read only this
- * node's partitions, count in no metric, and end as soon as a real search starts.
+ * node's partitions, count in no metric, and end as soon as a real search starts. They wait while many writes arrive.
  */
 
 import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
@@ -13,21 +13,28 @@ import { type SearchSources, searchOnNode } from './node-handlers.js';
 /** Fewer compressed bytes are searched quickly even by code that is not optimized. */
 const LOG_BYTES_MIN = 1024 * 1024;
 const CHECK_MS = 1000;
+/** A node is busy if calls write this much between two checks, or during the warm-up. */
+const BUSY_BYTES = 128 * 1024;
+const ATTEMPTS_MAX = 3;
 const TOTAL_MS_MAX = 3000;
 const QUERY_MS_MAX = 500;
 const PARTITIONS_MAX = 8;
 const ROUNDS = 3;
 const COUNT = 'stats count()';
 
-export function scheduleWarmUp(parts: SearchSources, compressedBytes: () => number): Task {
-  let bytes = compressedBytes();
+export function scheduleWarmUp(
+  parts: SearchSources,
+  bytesNow: () => Record<'compressed' | 'written', number>,
+): Task {
+  let [bytes, attempts] = [bytesNow(), 0];
+  const isBusy = (): boolean => bytesNow().written - bytes.written >= BUSY_BYTES;
   const task = tasksOf(parts.runtime).every('search-warm-up', CHECK_MS, async () => {
-    const isLoading = compressedBytes() > bytes;
-    bytes = compressedBytes();
-    if (isLoading || bytes < LOG_BYTES_MIN || parts.recovery.greeting.votes !== true) return;
+    const isLoading = isBusy() || bytesNow().compressed > bytes.compressed;
+    bytes = bytesNow();
+    if (isLoading || bytes.compressed < LOG_BYTES_MIN || parts.recovery.greeting.votes !== true) return;
     // The first query is only slower if this fails.
-    await warmUp(parts, () => task.isClosed || parts.searches.hasSearched).catch(() => {});
-    task.stop();
+    await warmUp(parts, () => task.isClosed || parts.searches.hasSearched || isBusy()).catch(() => {});
+    if (!isBusy() || ++attempts === ATTEMPTS_MAX) task.stop();
   });
   return task.unref();
 }

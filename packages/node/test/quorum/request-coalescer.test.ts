@@ -2,8 +2,8 @@ import { LIMITS, MendlogError } from '@mendlog/core';
 import type { Level } from '@mendlog/core/quorum';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { beforeEach, expect, test } from 'vitest';
-import { type CoalescingKey, RequestCoalescer } from '../../../src/api/calls/records/request-coalescer.js';
-import { abandonmentOf, LOCAL_CALLER, RequestCaller } from '../../../src/protocol/request-caller.js';
+import { abandonmentOf, LOCAL_CALLER, RequestCaller } from '../../src/protocol/request-caller.js';
+import { type CoalescingKey, RequestCoalescer } from '../../src/quorum/request-coalescer.js';
 
 let batches: { of: CoalescingKey<Level>; items: string[]; caller: RequestCaller }[] = [];
 let answerOf: (item: string) => string | undefined;

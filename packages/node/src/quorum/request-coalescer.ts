@@ -6,7 +6,7 @@
 import { LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
 import { levelText, requestAbandoned, type WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { combinedCaller, type RequestCaller } from '../../../protocol/request-caller.js';
+import { combinedCaller, type RequestCaller } from '../protocol/request-caller.js';
 
 export interface CoalescingKey<Level extends WriteLevel> {
   readonly partition: string;

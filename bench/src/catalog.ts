@@ -22,6 +22,7 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
     load: () => import('./suites/detection.js'),
   },
   recovery: { summary: 'the recovery of an empty disk', load: () => import('./suites/recovery.js') },
+  erase: { summary: 'erasing records, and wiping them under load', load: () => import('./suites/erase.js') },
   membership: {
     summary: 'adding and removing nodes under load',
     load: () => import('./suites/membership.js'),

@@ -158,6 +158,14 @@ const CASES: Record<string, (scene: Scene) => Promise<void>> = {
     expect(await retention.list()).toEqual([]);
   },
 
+  async 'erase log.erase cluster.wipe'({ client, log }) {
+    const [first] = await log.appendAll(['one', 'two', 'three']);
+    expect(await log.erase([first?.version ?? ''])).toMatchObject({ erased: [{ version: first?.version }] });
+    expect(await client.erase(log.name, 'two')).toMatchObject({ erased: 1, isComplete: true });
+    expect(await client.cluster.wipe()).toMatchObject({ isComplete: true });
+    expect(await all(log.scan())).toMatchObject([{ value: 'three' }]);
+  },
+
   async 'cluster.verify cluster.proof cluster.history cluster.losses cluster.acknowledgeLoss'({
     client: { cluster },
     log,

@@ -26,7 +26,16 @@ test(`combined chaos: every record is scanned, found, consumed and restored (see
   await using command = startCommand(process.execPath, args, { env: { TMPDIR: folder.path } });
   const { status, stdout, stderr } = await command.ended;
   expect(status, stdout + stderr).toBe(0);
-  for (const count of ['kill', 'full-disk', 'flip', 'membership changes', 'backups', 'readings checked'])
+  for (const count of [
+    'kill',
+    'full-disk',
+    'flip',
+    'membership changes',
+    'backups',
+    'readings checked',
+    'records erased',
+    'live markers found in files',
+  ])
     expect(stdout).toContain(`${count}: `);
   for (const kind of ['stop', 'split', 'slow', 'throttle', 'no-dial', 'hung-disk', 'slow-disk'])
     expect(stdout).toMatch(new RegExp(`^longest pause in appends under ${kind}: \\d+ ms$`, 'm'));

@@ -1,8 +1,10 @@
 /** A cluster and the bare program behind one interface. */
+
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { importClient } from '../cluster/checkout.js';
+import { metricSum } from '../cluster/gauges.js';
 import { StaleReplicas } from '../cluster/stale-replicas.js';
 import type { Run } from '../harness/run.js';
 import { dialFloor } from './floor-calls.js';
@@ -10,8 +12,10 @@ import { dialFloor } from './floor-calls.js';
 export type SingleCall = 'get' | 'repair' | 'append';
 
 export interface Contender extends Readonly<Record<SingleCall, () => Promise<unknown>>> {
-  /** Prepares the next repair. */
+  /** Leaves a replica without the key of the next repair. It precedes a plain get too, so that both follow writes. */
   makeStale(): Promise<void>;
+  /** How many reads have repaired a replica. Undefined for the bare program. */
+  repairs(): Promise<number | undefined>;
   /** The node coordinates the partition `posts-1`. */
   readonly urls: { readonly node: string; readonly gateway: string };
 }
@@ -41,13 +45,15 @@ export async function startFloor(run: Run): Promise<Contender> {
     repair: () => call('repair'),
     append: () => call('append'),
     makeStale: async () => {},
+    repairs: async () => undefined,
     urls: { node: url, gateway: url },
   };
 }
 
 export async function startCluster(run: Run, checkout: string, profiles?: string): Promise<Contender> {
   const { createClient, bytesCodec } = await importClient(checkout);
-  const nodes = await run.startNodes({ checkout, profiles });
+  // Anti-entropy is off, so that it repairs nothing first.
+  const nodes = await run.startNodes({ checkout, profiles, node: { reconciliation: { intervalMs: 0 } } });
   const [client, value] = [run.own(createClient({ nodes: nodes.urls })), Buffer.alloc(256, 'mendlog ')];
   const partitionOf = (n: number) => client.partition(`keys-${n % PARTITIONS}`, { codec: bytesCodec });
   const keyOf = (n: number): string => `key-${n % KEYS}`;
@@ -75,6 +81,7 @@ export async function startCluster(run: Run, checkout: string, profiles?: string
       return replicas.leaveOneBehind(partitionOf(2 * n + 1).name, keyOf(2 * n + 1));
     },
     repair: () => expectValue(2 * n + 1, newer),
+    repairs: () => metricSum(nodes.urls, 'read_repairs_triggered_total', run.signal),
     append: () => appended.append(value),
     urls: { node: nodes.coordinatorUrl('posts-1'), gateway: await nodes.startGateway() },
   };

@@ -37,6 +37,8 @@ export async function timeReadRepair(run: Run, nodes: ClusterNodes, seconds: num
       {
         name: 'get, replicas in sync',
         records: 1,
+        // Both kinds of get follow two flushed writes.
+        beforeEach: () => replicas.makeAllDiffer('unread', 'key'),
         call: async () => synced.get(`key-${syncedGets++ % KEYS}`),
       },
       {

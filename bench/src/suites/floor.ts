@@ -64,11 +64,17 @@ export default defineSuite(FLAGS, async (run, { only, seconds, rounds, warmUp, b
 function singly(...calls: SingleCall[]): Turn {
   return async (contender, seconds) => {
     const latencies = new Map(calls.map((call): [SingleCall, number[]] => [call, []]));
+    const before = (await contender.repairs()) ?? 0;
     for (const endMs = performance.now() + 1000 * seconds; performance.now() < endMs; )
       for (const [call, latenciesMs] of latencies) {
-        if (call === 'repair') await contender.makeStale();
+        if (call !== 'append') await contender.makeStale();
         latenciesMs.push((await timed(contender[call]))[0]);
       }
+    const gets = latencies.get('repair')?.length ?? 0;
+    const repairs = ((await contender.repairs()) ?? gets) - before;
+    // A get whose stale replica responds late is answered by the other two.
+    if (repairs < 0.9 * gets - 10)
+      throw new Error(`${gets} gets should have repaired a replica, but only ${repairs} did`);
     return [...latencies].flatMap(([call, latenciesMs]) =>
       [50, 99].map((rank): [string, number] => [
         `${LABELS[call]}, p${rank} ms`,

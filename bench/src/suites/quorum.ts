@@ -1,4 +1,5 @@
 /** Times appends and gets on one partition, each of which two of the three replicas acknowledge. */
+
 import { randomBytes } from 'node:crypto';
 import { bytesCodec, createClient } from '@mendlog/client';
 import { flag, SECONDS } from '../harness/flags.js';
@@ -7,6 +8,7 @@ import { defineSuite, type OptionsOf } from '../harness/suite.js';
 import { formatCell, printTable } from '../harness/table.js';
 import { type Timing, timeCalls, timingRow } from '../harness/time-calls.js';
 import { writeInBatches } from '../load/bulk-writes.js';
+import { appendRates, idleCpu, keyBytes, mixedLevels } from '../load/ordinary-calls.js';
 
 const IN_FLIGHT = [1, 64, 1024];
 
@@ -14,6 +16,19 @@ const FLAGS = { seconds: flag(SECONDS, 'seconds per row', { default: 6, smoke: 0
 
 export default defineSuite(FLAGS, async (run, options) => {
   printTable('Random values of 256 bytes:', (await timeQuorum(run, options)).map(timingRow));
+  run.progress('Measuring other kinds of load ...');
+  const { seconds } = options;
+  const figures = [
+    ...(await appendRates(run, seconds)),
+    ...(await keyBytes(run, run.isSmoke ? 100 : 100_000)),
+    ...(await mixedLevels(run, seconds)),
+    ...(await idleCpu(run, 10, 3 * seconds)),
+    ...(await idleCpu(run, run.isSmoke ? 20 : 5000, 3 * seconds)),
+  ];
+  printTable(
+    'JSON events of 200 bytes:',
+    figures.map(([measurement, figure]) => ({ labels: { measurement }, samples: 1, figures: { figure } })),
+  );
 });
 
 export async function timeQuorum(run: Run, { seconds }: OptionsOf<typeof FLAGS>): Promise<Timing[]> {

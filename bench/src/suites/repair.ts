@@ -6,7 +6,7 @@ import { defineSuite, type OptionsOf } from '../harness/suite.js';
 import { printTable } from '../harness/table.js';
 import { type Timing, timingRow } from '../harness/time-calls.js';
 import { timeCallsDuringReplay } from '../repair/calls-during-replay.js';
-import { timeHintReplay } from '../repair/hint-replay.js';
+import { type Replay, timeHintReplay } from '../repair/hint-replay.js';
 import { timeReadRepair } from '../repair/read-repair.js';
 
 const FLAGS = {
@@ -16,7 +16,11 @@ const FLAGS = {
 };
 
 export default defineSuite(FLAGS, async (run, options) => {
-  const timings = await timeRepair(run, options);
+  const timings = await timeRepair(run, options, [
+    {},
+    ...[10, 100, 1000].map((getsPerSecond) => ({ getsPerSecond })),
+    ...[false, true].map((isOneByOne) => ({ isOneByOne, hints: Math.ceil(options.hints / 5) })),
+  ]);
   run.progress('Timing appends during a hint replay ...');
   await using nodes = await run.startNodes({ node: { reconciliation: { intervalMs: 0 } } });
   timings.push(
@@ -25,9 +29,15 @@ export default defineSuite(FLAGS, async (run, options) => {
   printTable('Values of 256 bytes:', timings.map(timingRow));
 });
 
-export async function timeRepair(run: Run, options: OptionsOf<typeof FLAGS>): Promise<Timing[]> {
+export async function timeRepair(
+  run: Run,
+  options: OptionsOf<typeof FLAGS>,
+  replays: readonly Partial<Replay>[] = [{ getsPerSecond: 100 }],
+): Promise<Timing[]> {
   run.progress('Timing read repair and hint replay ...');
   // Anti-entropy is off, so that it repairs nothing first.
   await using nodes = await run.startNodes({ node: { reconciliation: { intervalMs: 0 } } });
-  return [...(await timeReadRepair(run, nodes, options.seconds)), await timeHintReplay(run, nodes, options)];
+  const timings = await timeReadRepair(run, nodes, options.seconds);
+  for (const replay of replays) timings.push(await timeHintReplay(run, nodes, { ...options, ...replay }));
+  return timings;
 }

@@ -18,7 +18,7 @@ pub fn filter(program: &mut Program, batch: &Batch) -> Result<Vec<u8>, Error> {
     program.query.start_batch();
     for frame in frames(batch.frames, batch.ends) {
         let frame = frame?;
-        if frame.is_tombstone() {
+        if frame.is_hidden() {
             continue;
         }
         record.reset(frame.value);

@@ -11,6 +11,7 @@ const HEADER_BYTES: usize = 26;
 const PUT_KEY: u8 = 1;
 const TOMBSTONE: u8 = PUT_KEY | 2;
 const APPEND_KEY: u8 = 4;
+const ERASER: u8 = APPEND_KEY | 8;
 const APPEND_KEY_BYTES: usize = 17;
 
 /// A header as numbers: its format, flags and attempt; its counter, origin and time; and the halves of an append key.
@@ -41,7 +42,7 @@ impl<'a> Frame<'a> {
         let (header, rest) = batch.get(range.clone())?.split_first_chunk()?;
         let key_bytes = match header[1] {
             0 => 0,
-            APPEND_KEY => APPEND_KEY_BYTES,
+            APPEND_KEY | ERASER => APPEND_KEY_BYTES,
             PUT_KEY | TOMBSTONE => 2 + usize::from(u16::from_be_bytes(*rest.first_chunk()?)),
             _ => return None,
         };
@@ -49,15 +50,17 @@ impl<'a> Frame<'a> {
         Some(Self { position, written_ms: word_at(header, TIME_AT) as i64, value, header, key_bytes })
     }
 
-    pub fn is_tombstone(&self) -> bool {
-        self.header[1] == TOMBSTONE
+    /// Whether it is a tombstone or an eraser, which no query returns.
+    pub fn is_hidden(&self) -> bool {
+        matches!(self.header[1], TOMBSTONE | ERASER)
     }
 
-    pub fn has_put_key(&self) -> bool {
-        self.header[1] & PUT_KEY != 0
+    /// Whether it is an append, with or without a key. Other frames are not split into columns.
+    pub fn is_append(&self) -> bool {
+        matches!(self.header[1], 0 | APPEND_KEY)
     }
 
-    /// The words of its header, and where the rest is in the batch: its value, after a put key if it has one.
+    /// The words of its header, and where the rest is in the batch: its value, after the key of a put or eraser.
     pub fn split_header(&self, batch: &[u8]) -> ([u64; HEADER_WORDS], Range<usize>) {
         let (header, key_at) = (self.header, self.value.start - self.key_bytes);
         let (key, start) = if header[1] == APPEND_KEY {

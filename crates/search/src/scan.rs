@@ -39,7 +39,7 @@ pub fn scan(
         {
             let frame = frame?;
             record.reset(frame.value.clone());
-            if frame.is_tombstone() || !batch.wants_span && !query.may_match(&mut record) {
+            if frame.is_hidden() || !batch.wants_span && !query.may_match(&mut record) {
                 continue;
             }
             let time = loader.load(&mut table, &frame, record.line());

@@ -55,7 +55,7 @@ pub fn summarize(frames: &[u8], ends: &[u32], wants_columns: bool) -> Result<Vec
             add_tokens(&decoded_fields(&fields, event.message));
         }
         // Otherwise its pieces have the same tokens, and most of those repeat.
-        if has_escapes || !wants_columns || frame.has_put_key() {
+        if has_escapes || !wants_columns || !frame.is_append() {
             add_tokens(record.text());
         }
         if let Some(encoder) = &mut encoder {

@@ -12,6 +12,7 @@ import { systemNetwork } from '@mendlog/transport/websocket';
 import { ClusterAdmin } from './admin/cluster-admin.js';
 import { clusterHealth, clusterReady } from './admin/cluster-health.js';
 import { ensurePartition } from './admin/ensure-partition.js';
+import { type ErasedMatches, type EraseMatchesOptions, eraseMatches } from './admin/erase.js';
 import { PartitionAdmin } from './admin/partition-admin.js';
 import {
   CHANGE_OPTION_NAMES,
@@ -129,6 +130,15 @@ export interface Client extends AsyncDisposable {
   ): AsyncGenerator<SearchHit<T>, void, undefined>;
   /** Counts the records that match a query. Rejects with TOO_LARGE above 10,000 groups. */
   count(partitions: string | readonly string[], query: string, options?: CountOptions): Promise<CountResult>;
+  /**
+   * Erases the appended records that match a filter of the query language, as `partition.erase()` does. Check `isComplete`.
+   * Safe to repeat. Rejects with BAD_REQUEST if the filter is empty or has pipes.
+   */
+  erase(
+    partitions: string | readonly string[],
+    filter: string,
+    options?: EraseMatchesOptions,
+  ): Promise<ErasedMatches>;
   /**
    * Creates a partition with its own options. Without this, the first write creates it with the defaults.
    * Rejects with PARTITION_EXISTS. After WRITE_TIMEOUT or CONNECTION_LOST it may still take effect.
@@ -284,6 +294,7 @@ export function createClientOn(
     query: (names, query, options) => searches.query(names, query, options),
     search: (names, query, options) => searches.search(names, query, options),
     count: (names, query, options) => searches.count(names, query, options),
+    erase: (names, filter, options) => eraseMatches({ pool, searches }, names, filter, options),
     createPartition,
     ensurePartition: (name, options) => ensurePartition(pool, name, options),
     ready: (options) => clusterReady(pool, options),

@@ -1,3 +1,4 @@
+export type { ErasedRecord } from '@mendlog/core';
 export { type ErrorCode, MendlogError } from '@mendlog/core';
 export type { LogFormat, PartitionSettings } from '@mendlog/core/cluster';
 export type { Retention, RetentionRule } from '@mendlog/core/logs';
@@ -5,6 +6,7 @@ export type { ConsistencyLevel, Level, WriteLevel, WriteOrder } from '@mendlog/c
 export type {
   AcknowledgedLoss,
   DeepProgress,
+  Erasure,
   HealingEntry,
   HealingHistory,
   HealingIncident,
@@ -15,11 +17,13 @@ export type {
   PauseResult,
   ProofStatus,
   Verification,
+  WipeStatus,
 } from '@mendlog/node';
 export { type CountGroup, logsql, type QueryResult, type QueryValue } from '@mendlog/query';
 export type { LostRecord, TailCursor, TailGap, TailPlace, VersionRun } from '@mendlog/transport/tail';
 export type { ReadyOptions } from '@mendlog/transport/waiting';
 export type { ClusterAdmin, HistoryOptions, JobsOptions, MembershipOptions } from './admin/cluster-admin.js';
+export type { ErasedMatches, EraseMatchesOptions, EraseOptions, EraseReceipt } from './admin/erase.js';
 export type {
   ChangeOptions,
   ConfigureOptions,
@@ -33,6 +37,7 @@ export type {
 export type { ProofOptions, VerifyOptions } from './admin/proof-calls.js';
 export type { RetentionAdmin, RuleOptions } from './admin/retention-admin.js';
 export type { CreatedToken, CreateTokenOptions, RevokedToken, Token } from './admin/token-admin.js';
+export type { WipeOptions } from './admin/wipe.js';
 export type {
   AppendOptions,
   CallOptions,

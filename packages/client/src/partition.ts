@@ -23,8 +23,10 @@ import {
 } from '@mendlog/core';
 import { checkConsumerName } from '@mendlog/core/logs';
 import type { Level } from '@mendlog/core/quorum';
+import type { Erasure } from '@mendlog/node';
 import { checkSignal, untilAborted } from '@mendlog/transport/abort-signals';
 import type { TailCursor, TailedFrame } from '@mendlog/transport/tail';
+import { type EraseOptions, eraseVersions } from './admin/erase.js';
 import type { PartitionAdmin } from './admin/partition-admin.js';
 import type { UpdateOptions } from './admin/partition-options.js';
 import {
@@ -446,6 +448,14 @@ export class Partition<T, Input = never> {
   async trim(to: string | number, options: ChangeOptions = {}): Promise<PartitionDetails> {
     checkNames('trim', options, CHANGE_OPTION_NAMES.change);
     return await this.#options.changes.trim(this.name, idOf(to).counter, options);
+  }
+
+  /**
+   * Erases up to 1,000 appended records by their versions. No quorum read returns them afterwards, and no repair brings
+   * them back. Their bytes stay on disk until `client.cluster.wipe()`. Needs `administer` and `read`. Safe to repeat.
+   */
+  erase(versions: readonly string[], options: EraseOptions = {}): Promise<Erasure> {
+    return eraseVersions(this.#options.pool, this.name, versions, options);
   }
 
   /** Removes all records and options. A later write recreates the partition. Rejects like `configure()`. */

@@ -16,14 +16,14 @@ function expectAscending(keys: readonly Uint8Array[]): void {
   for (const text of texts) expect(text).toMatch(/^[0-9a-f]{12}7[0-9a-f]{3}[89ab][0-9a-f]{15}$/);
 }
 
-test('append keys: a partition gets consecutive keys for one second, regardless of other partitions', () => {
+test('append keys: a partition gets consecutive keys for 30 seconds, regardless of other partitions', () => {
   const generator = new AppendKeys(systemRuntime);
   const pairs = Array.from({ length: 1500 }, (_, ms) =>
-    ['a', 'b'].map((name) => generator.make(NOW_MS + ms, name)),
+    ['a', 'b'].map((name) => generator.make(NOW_MS + 30 * ms, name)),
   );
   const keys = pairs.map(([key]) => key as Uint8Array);
   expectAscending(keys);
-  expect(new Set(keys.map(msOf))).toEqual(new Set([NOW_MS, NOW_MS + 1000]));
+  expect(new Set(keys.map(msOf))).toEqual(new Set([NOW_MS, NOW_MS + 30_000]));
   expect(keys.map((key) => Buffer.from(key).readUInt16BE(6) & 0xfff)).toEqual(keys.map((_, i) => i % 1000));
   expect(new Set(pairs.flat().map(hex)).size).toBe(3000);
 });

@@ -1,6 +1,8 @@
 import { draftOf } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { queueBounds } from '../src/connections/backpressure.js';
+import { RequestPacer } from '../src/connections/request-pacer.js';
 import { RunQueue } from '../src/writes/run-queue.js';
 import { WriteRun } from '../src/writes/write-run.js';
 
@@ -32,3 +34,39 @@ test.each([
     expect([queue.hasCapacity, queue.bytes]).toEqual([true, 0]);
   },
 );
+
+test.each([1, 2, 3, 20])(
+  'run queue: batches of alternating levels keep the order within each of %d partitions',
+  (partitions) => {
+    const queue = new RunQueue(queueBounds('writes', 1000));
+    for (let sequence = 0; sequence < 600; sequence++) {
+      const how = { level: sequence % 2 === 0 ? 'ONE' : 'QUORUM', order: undefined } as const;
+      queue.add(
+        new WriteRun(
+          { sequence, partition: `p${sequence % partitions}`, how, deadlineMs: 1000, span: undefined },
+          0,
+        ),
+        0,
+      );
+    }
+    const batches: WriteRun[][] = [];
+    while (!queue.isEmpty) batches.push(queue.takeBatch(0));
+    for (const batch of batches) expect(new Set(batch.map(({ how }) => how.level)).size).toBe(1);
+    for (let p = 0; p < partitions; p++)
+      expect(batches.flat().flatMap((run) => (run.partition === `p${p}` ? run.sequence : []))).toEqual(
+        Array.from({ length: 600 / partitions }, (_, i) => p + i * partitions),
+      );
+    if (partitions % 2 === 0) expect(batches.length).toBeLessThan(10);
+  },
+);
+
+test.each([
+  [100, 512],
+  [1024 * 1024, 16],
+])('request pacer: mixed requests of %d bytes stop at %d in flight', (bytes, most) => {
+  const pacer = new RequestPacer(systemRuntime, () => {});
+  let sent = 0;
+  for (; pacer.canSend(false, true); sent++) pacer.sent(1, bytes);
+  pacer.ended(bytes);
+  expect([sent, pacer.canSend(false, true)]).toEqual([most, true]);
+});

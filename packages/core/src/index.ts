@@ -115,6 +115,7 @@ export type {
   StoreIntegrity,
   StoreUsage,
 } from './ports/store-extensions.js';
+export { WIPE_STEPS, type WipeProgress } from './ports/store-extensions.js';
 export {
   type AppendClaim,
   findAppendClaim,
@@ -170,6 +171,15 @@ export {
   newAppendKey,
 } from './record/append-keys.js';
 export { checkCounterJump } from './record/counter-jump.js';
+export {
+  type ErasedRecord,
+  type Eraser,
+  eraserOf,
+  keylessVictimOf,
+  versionKey,
+  victimOf,
+  withoutErasers,
+} from './record/eraser.js';
 export { expectSameRecord, ImportConflicts } from './record/import-conflict.js';
 export { type KeyPage, type KeyRange, keyRangeOf, mergeKeyPages } from './record/key-pages.js';
 export { checkPartitionName, PARTITION_NAME_PATTERN } from './record/partition-name.js';
@@ -182,6 +192,7 @@ export {
   draftBytes,
   draftHasPutKey,
   draftOf,
+  ERASER_ATTEMPT,
   encodeDraft,
   encodeFrame,
   FRAME_BYTES_MAX,
@@ -191,6 +202,7 @@ export {
   frameAppendKeyAt,
   frameCounter,
   frameHasKey,
+  frameIsEraser,
   frameIsTombstone,
   frameKey,
   frameKeyAt,

@@ -46,6 +46,7 @@ export type { Gateway, GatewayOptions } from './process/gateway/gateway.js';
 export { letHeapGrow } from './process/lifecycle/heap-growth.js';
 export type { MendlogNode } from './process/lifecycle/mendlog-node.js';
 export type { ConsumerState } from './protocol/consumer-messages.js';
+export type { Erasure, WipeStatus } from './protocol/erasure-messages.js';
 export type { Loss } from './protocol/loss-messages.js';
 export type { DeepProgress, MerkleTreePair, ProofStatus, Verification } from './protocol/proof-messages.js';
 export type { ReadOutcome } from './protocol/record-service.js';

@@ -30,3 +30,4 @@ export {
 } from './history/history-line.js';
 export { parseLine } from './history/parse-line.js';
 export { type ReadOptions, readHistory } from './history/read-history.js';
+export { markerOf, markersIn } from './storage/markers.js';

@@ -32,8 +32,10 @@ import {
 } from './scenario.js';
 import { differenceOfStores } from './storage/compare-stores.js';
 import { runStorage } from './storage/run-storage.js';
+import { runWipes } from './storage/run-wipes.js';
 import { ConsumersWorkload } from './workloads/consumers.js';
 import { ControlsWorkload } from './workloads/controls.js';
+import { erasureWorkloads } from './workloads/erasure.js';
 import { GroupsWorkload } from './workloads/groups.js';
 import { HealingHistoryWorkload } from './workloads/healing-history.js';
 import { idempotencyWorkloads } from './workloads/idempotency.js';
@@ -68,6 +70,13 @@ const EVENTS_MAX = 2_000_000;
 const CONVERGENCE_MS = 40_000;
 /** With a node down, its peers and clients first have to notice. */
 const FAILOVER_MS = 20_000;
+/** The simulations of one store, without a cluster. */
+const STORE_RUNS: Partial<Record<Simulation, typeof runStorage>> = { storage: runStorage, wipes: runWipes };
+/** The simulations whose clients replace the usual ones. */
+const OWN_CLIENTS: Partial<Record<Simulation, typeof erasureWorkloads>> = {
+  idempotency: idempotencyWorkloads,
+  erasure: erasureWorkloads,
+};
 const EPILOGUES = {
   'second cluster': checkSecondCluster,
   'lost record': checkLostRecord,
@@ -94,10 +103,9 @@ export async function runSeed(
   if (!trace) Error.stackTraceLimit = 0;
   process.on('unhandledRejection', onThrown);
   world.trace.note('fault', JSON.stringify(scenario));
-  const isCluster = scenario.simulation !== 'storage';
-  await world.scheduler
-    .drive(isCluster ? run(world, scenario) : runStorage(world), EVENTS_MAX)
-    .catch(onThrown);
+  const runStore = STORE_RUNS[scenario.simulation];
+  const isCluster = runStore === undefined;
+  await world.scheduler.drive(isCluster ? run(world, scenario) : runStore(world), EVENTS_MAX).catch(onThrown);
   process.off('unhandledRejection', onThrown);
   Error.stackTraceLimit = stackTraceLimit;
   Object.assign(LIMITS, defaults);
@@ -188,9 +196,8 @@ function workloadsOf(context: WorkloadContext): Workload[] {
   const { simulation, clients, node, members } = context.cluster.scenario;
   const Kind = simulation === 'partitions' ? PartitionsWorkload : RecordsWorkload;
   return [
-    ...(simulation === 'idempotency'
-      ? idempotencyWorkloads(context)
-      : Array.from({ length: clients }, (_, i) => new Kind(i + 1, context))),
+    ...(OWN_CLIENTS[simulation]?.(context) ??
+      Array.from({ length: clients }, (_, i) => new Kind(i + 1, context))),
     ...(simulation === 'retention' ? [retentionWorkload(context)] : []),
     ...(simulation === 'controls' ? [new ControlsWorkload(context)] : []),
     ...(simulation === 'proof' ? [new ProofWorkload(context), new HealingHistoryWorkload(context)] : []),

@@ -48,6 +48,8 @@ export const SIMULATIONS = [
   'late-jobs',
   'reconnection',
   'proof',
+  'erasure',
+  'wipes',
 ] as const;
 export type Simulation = (typeof SIMULATIONS)[number];
 
@@ -403,6 +405,13 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     limits: { trimmedAppendsMax: random.of([10, 1000]) },
     digestLayout: { segmentSize: random.of([5, 20, 250]), fanout: 4 },
   }),
+
+  wipes: (random) => ({ ...SCENARIOS.storage(random), simulation: 'wipes' }),
+
+  erasure(random) {
+    const base: Scenario = { ...SCENARIOS.idempotency(random), simulation: 'erasure' };
+    return random.chance(0.4) ? onBlockStores(base, random) : base;
+  },
 
   blocks(random) {
     const base =

@@ -187,6 +187,21 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     });
   });
 
+  test('simulator: an erased record never returns, and no other is lost', async () => {
+    await sweep('erasure', 20, (perRun) => {
+      for (const name of ['erase ok', 'late attempt ok', 'read beside erasures ok'])
+        expect(perRun(name), name).toBeGreaterThan(0.5);
+    });
+  });
+
+  test('simulator: a wipe leaves no removed value, and a power cut at any of its steps loses nothing', async () => {
+    await sweep('wipes', 30, (perRun) => {
+      expect(perRun('wipe ok')).toBeGreaterThan(1);
+      for (const step of ['trims', 'blocks', 'files', 'index', 'journal'])
+        expect(perRun(`crash after a wipe has reached its ${step}`), step).toBeGreaterThan(0);
+    });
+  });
+
   test('simulator: a store that was replaced recovers when it returns', async () => {
     await sweep('rollbacks', 5, (perRun) => expect(perRun('old store returns')).toBe(1));
   });

@@ -57,6 +57,10 @@ export class Members implements AsyncDisposable {
     await this.healthy();
   }
 
+  get dataDirs(): string[] {
+    return [...this.founders, this.#extra].flatMap((node) => node?.dataDir ?? []);
+  }
+
   async healthy(): Promise<void> {
     for (const node of this.founders) await this.#run.until('a healthy cluster', () => node.expectHealthy());
   }

@@ -1,7 +1,7 @@
 /**
  * Runs all features at once, through public interfaces. The writers never pause, except while the cluster is replaced.
  *
- *   faults, beside a membership change, searches and backups --> everything finishes and is checked --> next round
+ *   faults, beside a membership change, searches, erasures, wipes and backups --> all is checked --> next round
  */
 
 import { rmSync } from 'node:fs';
@@ -18,6 +18,7 @@ import { Members } from './members.js';
 import { Overwriter } from './overwriter.js';
 import { PARTIAL_KINDS, PartialFailures } from './partial-failures.js';
 import type { Run } from './run.js';
+import { Secrets } from './secrets.js';
 import { ServedNode } from './served-node.js';
 import { CONSUMER, Stream, type StreamPlan } from './stream.js';
 
@@ -54,6 +55,7 @@ class Combined {
   readonly #partial: PartialFailures;
   readonly #streams: readonly Stream[];
   readonly #overwriters: readonly Overwriter[];
+  readonly #secrets: Secrets;
   readonly #backups: string;
 
   constructor(run: Run, members: Members, options: ChaosOptions) {
@@ -69,6 +71,7 @@ class Combined {
     });
     this.#streams = PLANS.map((plan) => new Stream(run, client, plan));
     this.#overwriters = Array.from({ length: options.clients }, (_, i) => new Overwriter(client, i));
+    this.#secrets = new Secrets(run, client);
     this.#backups = join(run.folder, 'backups');
   }
 
@@ -110,6 +113,8 @@ class Combined {
       this.#repeat(() => members.advance().catch(() => {}), this.#seeded.between(500, 10_000)),
       this.#repeat(() => this.#backUp().catch(() => this.#run.count('backups failed')), 10_000),
       ...streams.map((stream) => this.#repeat(() => stream.checkSearch(), 7000)),
+      this.#repeat(() => this.#secrets.step(), BATCH_PAUSE_MS),
+      this.#repeat(() => this.#secrets.tryWipe(), 3000),
     ];
     await faults.round();
     const stopped = Promise.all(beside.map((stop) => stop()));
@@ -122,6 +127,7 @@ class Combined {
     await using client = createClient({ nodes: members.founders.map(({ url }) => url) });
     await Promise.all([members.finishChange(), ...streams.map((stream) => stream.checkNewConsumer(client))]);
     await this.#run.until('a backup and a search to end', () => stopped);
+    await this.#secrets.checkDisks(members.dataDirs);
     await this.#checkAll();
     this.#run.count('rounds');
   }
@@ -133,6 +139,7 @@ class Combined {
     const checkContents = async (client: Client): Promise<void> => {
       for (const { stream, acknowledged } of before) await stream.checkScan(acknowledged, client);
       for (const check of checkers) await check(client);
+      await this.#secrets.checkScan(client);
     };
     await using copy = new ServedNode(run, { id: 'copy', port: await freePort() });
     await Promise.all([copy.start(), run.until('a backup', () => this.#backUp())]);

@@ -2,6 +2,7 @@
 
 import type { Command } from 'commander';
 import { addConsumerCommands } from './consumer-flags.js';
+import { addEraseCommands } from './erase-flags.js';
 import { addInspectCommand } from './inspect-flags.js';
 import { addMembershipCommands } from './membership-flags.js';
 import { addPartitionCommands } from './partition-flags.js';
@@ -20,6 +21,7 @@ export function addClusterCommands(program: Command): void {
   program.commandsGroup('Operate a running cluster:');
   addPartitionCommands(program);
   addRetentionCommands(program);
+  addEraseCommands(program);
   addConsumerCommands(program);
   addTokenCommands(program);
   addStatusAndRepairCommands(program);

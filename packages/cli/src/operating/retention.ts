@@ -5,7 +5,7 @@ import { hasLimits, type RetentionRule, ruleFor } from '@mendlog/core/logs';
 import type { RetentionPreview } from '@mendlog/node';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { durationText } from '../flags/value-parsers.js';
-import { answersYes } from '../terminal/confirm-prompt.js';
+import { expectConfirmation } from '../terminal/confirm-prompt.js';
 import { bytesInWords, counted } from '../terminal/format-numbers.js';
 import { type Columns, printRows, sizeCell } from '../terminal/table.js';
 
@@ -120,13 +120,8 @@ async function isConfirmed({ dryRun, yes }: RuleCommandOptions, signal: AbortSig
     say('This was a dry run: nothing was changed.');
     return false;
   }
-  if (yes === true) return true;
-  const { stdin: input, stderr: output } = process;
-  if (!input.isTTY || !output.isTTY)
-    throw new MendlogError('BAD_REQUEST', 'nothing was changed: pass --yes to confirm');
-  const agrees = await answersYes('Go ahead? [y/N] ', { input, output, signal });
-  if (agrees) return true;
-  throw new MendlogError('BAD_REQUEST', 'nothing was changed');
+  if (yes !== true) await expectConfirmation('Go ahead? [y/N] ', signal);
+  return true;
 }
 
 function say(sentence: string): void {

@@ -1,5 +1,7 @@
 /** Reads the reply to an interactive prompt. */
+
 import { createInterface } from 'node:readline';
+import { MendlogError } from '@mendlog/core';
 import { Interrupted } from '../common/signals.js';
 
 export interface Dialogue {
@@ -33,4 +35,13 @@ export async function promptForLine(
 /** Anything but y or yes declines. Rejects like promptForLine(). */
 export async function answersYes(question: string, dialogue: Dialogue): Promise<boolean> {
   return /^y(es)?$/i.test((await promptForLine(question, dialogue))?.trim() ?? '');
+}
+
+/** Asks at the terminal. Rejects with BAD_REQUEST if the user declines, or if there is no terminal. */
+export async function expectConfirmation(question: string, signal: AbortSignal): Promise<void> {
+  const { stdin: input, stderr: output } = process;
+  if (!input.isTTY || !output.isTTY)
+    throw new MendlogError('BAD_REQUEST', 'nothing was changed: pass --yes to confirm');
+  if (!(await answersYes(question, { input, output, signal })))
+    throw new MendlogError('BAD_REQUEST', 'nothing was changed');
 }

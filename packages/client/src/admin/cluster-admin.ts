@@ -1,4 +1,5 @@
 /** Shows and changes the members of the cluster. A change runs on the nodes, and continues if its caller stops. */
+
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type {
   AcknowledgedLoss,
@@ -14,6 +15,7 @@ import type {
   PauseResult,
   ProofStatus,
   Verification,
+  WipeStatus,
 } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/node-pool.js';
@@ -21,6 +23,7 @@ import { checkNames, namesOf } from '../option-names.js';
 import { CHANGE_OPTION_NAMES, type ChangeOptions } from './partition-options.js';
 import { callProof, type ProofOptions, type VerifyOptions, verifyReplicas } from './proof-calls.js';
 import { onUpgraded, readUpgraded } from './read-upgraded.js';
+import { type WipeOptions, wipeCluster } from './wipe.js';
 
 export interface WaitOptions extends ChangeOptions {
   /** Called several times a second until the change has ended. */
@@ -118,6 +121,14 @@ export class ClusterAdmin {
   async verify(options: VerifyOptions = {}): Promise<Verification> {
     checkNames('verify', options, VERIFY_NAMES);
     return await verifyReplicas(this.#pool, options);
+  }
+
+  /**
+   * Resolves once no file of any node holds a value that was erased, deleted, overwritten, trimmed or dropped before the
+   * call. Needs the permission `operate`. Safe to abort and repeat. Rejects with UNAVAILABLE, and `details.obstacles`.
+   */
+  wipe(options: WipeOptions = {}): Promise<WipeStatus> {
+    return wipeCluster(this.#pool, options);
   }
 
   /** Lists the losses of data, newest first. Those with the status `lost` await `acknowledgeLoss`. */

@@ -82,6 +82,8 @@ export const LIMITS = {
   /** Appends with idempotency keys per request, and the size of a value beyond which it travels alone. */
   keyedAppendsMax: 256,
   keyedValueBytesMax: 4 * KIB,
+  /** Versions per request to erase. */
+  erasedVersionsMax: 1000,
   /** Retention rules of a cluster. */
   retentionRulesMax: 256,
   /** Partitions with explicit options. */

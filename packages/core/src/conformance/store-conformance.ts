@@ -1,3 +1,4 @@
+import { ERASER_CASES } from './eraser-cases.js';
 import { HINT_CASES } from './hint-cases.js';
 import { KEY_CASES } from './key-cases.js';
 import { METADATA_CASES } from './metadata-cases.js';
@@ -26,6 +27,7 @@ export function storeConformance(
   const cases = [
     ...RECORD_CASES,
     ...KEY_CASES,
+    ...ERASER_CASES,
     ...REFUSAL_CASES,
     ...RANGE_CASES,
     ...TRIM_CASES,

@@ -37,9 +37,10 @@ import { type KeyState, packKeyStates } from '../protocol/key-claims.js';
 import { compareTags, type Listing, packListingEntries, type VersionRange } from '../protocol/listing.js';
 import { itemsOf, type PackedGroup } from '../protocol/packed.js';
 import { checkCounterJump } from '../record/counter-jump.js';
+import { keylessVictimOf, versionKey } from '../record/eraser.js';
 import { compareKeys, isInKeyRange, type KeyRange } from '../record/key-pages.js';
-import { decodeFrame, frameKey, frameVersion } from '../record/record.js';
-import { APPEND_NAMESPACE, compareClaims, type RecordKey } from '../record/record-key.js';
+import { decodeFrame, ERASER_ATTEMPT, frameKey, frameVersion } from '../record/record.js';
+import { APPEND_NAMESPACE, appendKey, compareClaims, type RecordKey } from '../record/record-key.js';
 import { compareVersions, formatVersion, type RecordId, type Version } from '../record/version.js';
 import type { Job } from '../repair/anti-entropy/job-states.js';
 import type { VoteNote } from '../repair/recovery/recovery-marker.js';
@@ -72,6 +73,8 @@ interface MemoryPartition {
   trimmedTo: number;
   fencedTo: number;
   purgedTo: number;
+  /** The highest counter of an erased record that had no key. */
+  erasedTo?: number;
 }
 
 /** The hash reported for a trimmed record. */
@@ -123,6 +126,8 @@ export class MemoryStore implements Store {
   get storeId(): string {
     return this.#options.storeId;
   }
+
+  readonly storesErasers: boolean = true;
 
   readonly handover: PartitionHandover = {
     discard: async (partition) => {
@@ -182,6 +187,8 @@ export class MemoryStore implements Store {
         // @mutation lower-claim-wins
         if (last !== undefined && compareClaims(last, record) > 0) continue;
         const present = known.records.get(record.name);
+        // @mutation keyless-victim-taken-back
+        if (present === undefined && isErased(record, known)) continue;
         if (present !== undefined && compareTags(present.tag, record.tag) >= 0) continue;
         // @mutation fence-open
         if (present === undefined && counter <= fencedTo && source === 'write') {
@@ -196,6 +203,7 @@ export class MemoryStore implements Store {
         if (present === undefined) added++;
         if (holder !== undefined) known.records.delete(holder.name);
         known.records.set(record.name, record);
+        if (record.attempt === ERASER_ATTEMPT) removeKeylessVictim(record, known);
         this.#disk.arrivals.push({ partition, record });
         arrived.add(partition);
       }
@@ -639,6 +647,20 @@ function raiseFence(known: MemoryPartition, counter: number): void {
 /** Whether a record is not a tombstone and comes from a replica that has purged at least as far. */
 function isBrought({ isTombstone }: MemoryRecord, purgedTo: number, source: RecordSource): boolean {
   return !isTombstone && typeof source !== 'string' && source.purgedTo >= purgedTo;
+}
+
+function removeKeylessVictim({ frame, version }: MemoryRecord, known: MemoryPartition): void {
+  const victim = keylessVictimOf(frame);
+  if (victim === undefined) return;
+  known.erasedTo = Math.max(known.erasedTo ?? 0, Math.min(victim.counter, version.counter));
+  const name = formatVersion(victim);
+  if (known.records.get(name)?.key === undefined) known.records.delete(name);
+}
+
+/** Whether a record has no key, and the partition holds its eraser. */
+function isErased({ key, version }: MemoryRecord, known: MemoryPartition): boolean {
+  if (key !== undefined || version.counter > (known.erasedTo ?? 0)) return false;
+  return holderOf(keyOf(appendKey(versionKey(version))), known)?.attempt === ERASER_ATTEMPT;
 }
 
 /** The current record for this key. */

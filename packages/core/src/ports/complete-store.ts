@@ -52,6 +52,11 @@ export function completeStore(store: Store): CompleteStore {
       takeChanged: () => store.partitions().map(({ partition }) => partition),
     },
     handover: store.handover ?? NO_HANDOVER,
+    storesErasers: store.storesErasers === true,
+    async wipe(onProgress) {
+      if (store.wipe === undefined) throw new MendlogError('BAD_CONFIG', 'its storage engine lacks wipe()');
+      await store.wipe(onProgress);
+    },
     usage: store.usage ?? usageFromSummary(store),
     listKeys(partition, range) {
       if (store.listKeys !== undefined) return store.listKeys(partition, range);

@@ -153,3 +153,14 @@ export interface StoreUsage {
   /** Returns a counter such that no record from `from` to just below it is the current value of a key. */
   skipKeyless(partition: string, counters: IndexRange): number;
 }
+
+/** The steps of a wipe, in order. */
+export const WIPE_STEPS = ['trims', 'blocks', 'files', 'index', 'journal'] as const;
+
+/** How far a store's wipe has come. */
+export interface WipeProgress {
+  /** What the store is working on. */
+  readonly step: (typeof WIPE_STEPS)[number];
+  /** The items that the step has yet to handle. */
+  readonly left: number;
+}

@@ -26,6 +26,7 @@ import type {
   SegmentTotals,
   StoreIntegrity,
   StoreUsage,
+  WipeProgress,
 } from './store-extensions.js';
 
 export interface PartitionSummary {
@@ -233,6 +234,13 @@ export interface Store {
   readonly changeTracking?: ChangeTracking;
   /** Without it, the members of the cluster cannot be changed online. */
   readonly handover?: PartitionHandover;
+  /** Set if `apply` follows the rules for erasers, which the conformance suite then checks. Without it, `erase` is refused. */
+  readonly storesErasers?: boolean;
+  /**
+   * Resolves once no file holds a value that was removed before the call, even after a power cut. Rejects with what
+   * prevents that, or with what `onProgress` throws.
+   */
+  wipe?(onProgress: (progress: WipeProgress) => void): Promise<void>;
   readonly usage?: StoreUsage;
   readonly shipping?: BlockShipping | undefined;
 

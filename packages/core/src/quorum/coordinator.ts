@@ -30,6 +30,10 @@ export class Coordinator {
 
   /** Calls back once, with an outcome for each group in order. */
   write(request: WriteRequest, respond: (outcomes: WriteOutcome[]) => void): void {
+    if (request.areErasers === true) {
+      this.writes.submit(request, respond);
+      return;
+    }
     const { groups } = request;
     const first: number[] = [];
     const retried: RetriedGroup[] = [];

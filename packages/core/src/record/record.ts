@@ -9,6 +9,7 @@
  *   flag 1  the record has a put key:     bytes u16 | key
  *   flag 2  it is a tombstone:            with a put key, and without a value
  *   flag 4  it has an append key:         attempt u8 | key 16
+ *   flag 8  it is an eraser (eraser.ts):  with an append key, and the attempt 255
  *
  * Numbers are big-endian. A record has exactly one encoding: replicas hash frames, so two encodings would
  * look like a permanent divergence. Decoders reject unknown flags rather than drop their data.
@@ -40,13 +41,24 @@ export interface LogRecord {
   readonly tombstone?: true;
   /** The append key, and the number of the attempt, from 0 to 255. */
   readonly append?: { readonly id: Uint8Array; readonly attempt: number };
+  /** Set if this record erases the append with its key. */
+  readonly eraser?: true;
 }
 
 const FRAME_FORMAT = 1;
 const FLAG_PUT_KEY = 1;
 const FLAG_TOMBSTONE = 2;
 const FLAG_APPEND_KEY = 4;
-const FLAGS_KNOWN: readonly number[] = [0, FLAG_PUT_KEY, FLAG_PUT_KEY | FLAG_TOMBSTONE, FLAG_APPEND_KEY];
+const FLAG_ERASER = 8;
+const FLAGS_KNOWN: readonly number[] = [
+  0,
+  FLAG_PUT_KEY,
+  FLAG_PUT_KEY | FLAG_TOMBSTONE,
+  FLAG_APPEND_KEY,
+  FLAG_APPEND_KEY | FLAG_ERASER,
+];
+/** The attempt number of an eraser, which outranks every attempt of an append. */
+export const ERASER_ATTEMPT = 255;
 /** Offset of the version in a frame. */
 export const FRAME_VERSION_AT = 2;
 /** Offset of the 8-byte timestamp. */
@@ -255,7 +267,7 @@ export function frameKeyAt(
 } {
   const flags = bytes[start + 1] as number;
   const at = start + FRAME_HEADER_BYTES;
-  if (flags === FLAG_APPEND_KEY) {
+  if ((flags & FLAG_APPEND_KEY) !== 0) {
     const [from, to] = [at + 1, at + FRAME_APPEND_KEY_BYTES];
     return { namespace: APPEND_NAMESPACE, from, to, attempt: bytes[at] as number, isTombstone: false };
   }
@@ -283,12 +295,17 @@ export function frameHasKey(bytes: Uint8Array, start = 0): boolean {
  * APPEND_KEY_BYTES long, and the byte before it is the attempt number.
  */
 export function frameAppendKeyAt(bytes: Uint8Array, start: number): number {
-  return bytes[start + 1] === FLAG_APPEND_KEY ? start + FRAME_HEADER_BYTES + 1 : 0;
+  return ((bytes[start + 1] as number) & FLAG_APPEND_KEY) !== 0 ? start + FRAME_HEADER_BYTES + 1 : 0;
 }
 
 /** Whether the valid frame at `start` is a tombstone. */
 export function frameIsTombstone(bytes: Uint8Array, start = 0): boolean {
   return ((bytes[start + 1] as number) & FLAG_TOMBSTONE) !== 0;
+}
+
+/** Whether the valid frame at `start` is an eraser. */
+export function frameIsEraser(bytes: Uint8Array, start = 0): boolean {
+  return ((bytes[start + 1] as number) & FLAG_ERASER) !== 0;
 }
 
 /** The record of a frame; its value is a view on the frame's bytes. Throws MALFORMED. */
@@ -300,7 +317,10 @@ export function decodeFrame(frame: Uint8Array): LogRecord {
       : { version, timeMs, value, key };
   if (!frameHasKey(frame)) return { version, timeMs, value };
   const { from, to, attempt } = frameKeyAt(frame, 0);
-  return { version, timeMs, value, append: { id: new Uint8Array(frame.subarray(from, to)), attempt } };
+  const append = { id: new Uint8Array(frame.subarray(from, to)), attempt };
+  return frameIsEraser(frame)
+    ? { version, timeMs, value, append, eraser: true }
+    : { version, timeMs, value, append };
 }
 
 /** Decodes a frame for readers. Omits the append key, which is costly to copy. Throws MALFORMED. */
@@ -329,11 +349,12 @@ function checkValueBytes(bytes: number): void {
 
 type Keyed = Omit<LogRecord, 'version' | 'timeMs'>;
 
-function flagsOf({ key, tombstone, append }: Keyed): number {
+function flagsOf({ key, tombstone, append, eraser }: Keyed): number {
   return (
     (key === undefined ? 0 : FLAG_PUT_KEY) |
     (tombstone === undefined ? 0 : FLAG_TOMBSTONE) |
-    (append === undefined ? 0 : FLAG_APPEND_KEY)
+    (append === undefined ? 0 : FLAG_APPEND_KEY) |
+    (eraser === undefined ? 0 : FLAG_ERASER)
   );
 }
 
@@ -379,8 +400,10 @@ function checkKey(view: DataView, start: number, length: number): number {
   const flags = view.getUint8(start + 1);
   if (!FLAGS_KNOWN.includes(flags)) throw new MendlogError('MALFORMED', `unknown frame flags ${flags}`);
   const keyAt = FRAME_HEADER_BYTES;
-  if (flags === FLAG_APPEND_KEY) {
+  if ((flags & FLAG_APPEND_KEY) !== 0) {
     if (length < keyAt + FRAME_APPEND_KEY_BYTES) throw cutKey();
+    if (flags !== FLAG_APPEND_KEY && view.getUint8(start + keyAt) !== ERASER_ATTEMPT)
+      throw new MendlogError('MALFORMED', `an eraser must have the attempt number ${ERASER_ATTEMPT}`);
     return keyAt + FRAME_APPEND_KEY_BYTES;
   }
   if (length < keyAt + KEY_LENGTH_BYTES) throw cutKey();

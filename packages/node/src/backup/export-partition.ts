@@ -1,6 +1,6 @@
 /** Exports a partition as JSON lines, readable by any program and by importPartition(). */
 
-import { MendlogError, type Store } from '@mendlog/core';
+import { MendlogError, type Store, withoutErasers } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { endLine, headerLine, recordLine } from './export-format.js';
 import { recordPages } from './record-pages.js';
@@ -26,9 +26,10 @@ export async function* exportPartition(
   let records = 0;
   let damaged = 0;
   for (const page of recordPages(store, partition)) {
-    records += page.frames.length;
+    const frames = withoutErasers(page.frames);
+    records += frames.length;
     damaged += page.damaged;
-    if (page.frames.length > 0) yield page.frames.map(recordLine).join('');
+    if (frames.length > 0) yield frames.map(recordLine).join('');
     onProgress?.(records);
     await systemRuntime.nextIteration();
   }

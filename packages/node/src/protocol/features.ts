@@ -18,9 +18,11 @@ const FLAGS = [
   'hasLosses', // keeps a record of losses; `scanBytes` and `acknowledgeLoss`
   'hasHolds', // `holdPartition`, and the holds in heartbeats
   'hasPrefixLookups', // `hasPrefixes`
+  'hasWipes', // `wipeState` and `wipe`
+  'hasErasers', // `erase` and `victims`; only if its storage engine stores erasers
 ] as const;
 
-export type FeatureFlags = { readonly [Flag in (typeof FLAGS)[number]]?: true };
+export type FeatureFlags = { readonly [Flag in (typeof FLAGS)[number]]?: true | undefined };
 
 interface Announcement extends FeatureFlags {
   readonly votes: boolean;

@@ -1,6 +1,7 @@
 /** The RPCs between nodes. They require the cluster secret, and are served by nodes, not gateways. */
 
 import { catalogCalls } from './peer-calls/catalog-calls.js';
+import { erasureCalls } from './peer-calls/erasure-calls.js';
 import { historyCalls } from './peer-calls/history-calls.js';
 import { jobCalls } from './peer-calls/job-calls.js';
 import { membershipCalls } from './peer-calls/membership-calls.js';
@@ -23,6 +24,7 @@ export const peer: typeof statusCalls &
   typeof historyCalls &
   typeof tokenCalls &
   typeof jobCalls &
+  typeof erasureCalls &
   typeof membershipCalls = {
   ...statusCalls,
   ...writeCalls,
@@ -34,6 +36,7 @@ export const peer: typeof statusCalls &
   ...historyCalls,
   ...tokenCalls,
   ...jobCalls,
+  ...erasureCalls,
   ...membershipCalls,
 };
 

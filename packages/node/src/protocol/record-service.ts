@@ -105,7 +105,7 @@ export interface RecordService {
   ): Promise<ReadOutcome[]>;
   scan(
     partition: string,
-    range: VersionRange & { time?: TimeRange | undefined },
+    range: VersionRange & { time?: TimeRange | undefined; withErasers?: boolean | undefined },
     level: RequestedLevel,
     caller?: RequestCaller,
   ): Promise<ReadOutcome>;

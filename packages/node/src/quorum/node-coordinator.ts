@@ -116,7 +116,7 @@ export class NodeCoordinator {
   /** Writes groups of drafts. Returns one outcome per group, in order. Never rejects: errors are outcomes. */
   write(
     groups: readonly PackedGroup[],
-    { level, order, byToken }: WriteOptions,
+    { level, order, byToken, areErasers }: WriteOptions,
     caller: RequestCaller = LOCAL_CALLER,
   ): Promise<WriteOutcome[]> {
     const { metrics, levelOf } = this.#options;
@@ -130,6 +130,7 @@ export class NodeCoordinator {
         groups,
         order,
         byToken,
+        areErasers,
         caller,
         levelOf: (partition: string) => levelOf(partition, level),
       };

@@ -1,13 +1,21 @@
 /** A node's record service: coordinates writes to the partitions it leads, and forwards the rest. */
 
-import { MendlogError, ORIGIN_HIGHEST, ORIGIN_LOWEST, type RecordId, type VersionRange } from '@mendlog/core';
+import {
+  MendlogError,
+  ORIGIN_HIGHEST,
+  ORIGIN_LOWEST,
+  type RecordId,
+  type VersionRange,
+  withoutErasers,
+} from '@mendlog/core';
 import type { WriteOptions } from '@mendlog/core/quorum';
 import type { Catalog } from '../cluster/catalog/catalog.js';
+import { scanVisible } from '../logs/erasure/scan-visible.js';
 import { createTails, type TailsOptions } from '../logs/tails/tails.js';
 import { coordinatorAmong, coordinatorOf } from '../peers/choose-coordinator.js';
 import { KEYS_BYTES_MAX, unpackOutcomes } from '../protocol/packed-outcomes.js';
 import { packWrite } from '../protocol/packed-writes.js';
-import type { RecordService } from '../protocol/record-service.js';
+import type { ReadOutcome, RecordService } from '../protocol/record-service.js';
 import { forwardedFor, LOCAL_CALLER } from '../protocol/request-caller.js';
 import { listEntries } from '../quorum/list-entries.js';
 import type { NodeCoordinator } from '../quorum/node-coordinator.js';
@@ -49,16 +57,22 @@ export function nodeRecords(options: NodeRecordsOptions): Omit<RecordService, 'a
     readKeys: (queries, level, caller) =>
       coordinator.readKeys(queries, level, { caller, bytesMax: KEYS_BYTES_MAX }),
 
-    read: (partition, ids, level, caller) => ranges.read(partition, ids.map(rangeOfId), level, caller),
+    async read(partition, ids, level, caller) {
+      const outcomes = await ranges.read(partition, ids.map(rangeOfId), level, caller);
+      return outcomes.map((outcome) => ({ ...outcome, frames: withoutErasers(outcome.frames) }));
+    },
 
-    async scan(partition, { time, ...range }, level, caller) {
+    async scan(partition, { time, withErasers, ...whole }, level, caller) {
       const isTimed = time?.fromMs !== undefined || time?.toMs !== undefined;
       const window = { fromMs: time?.fromMs ?? 0, toMs: time?.toMs ?? Number.MAX_SAFE_INTEGER };
-      const [outcome] = isTimed
-        ? [await scanTime({ ranges, survey }, partition, { range, window, level, caller })]
-        : await ranges.read(partition, [range], level, caller);
-      if (outcome === undefined) throw new MendlogError('INTERNAL', 'a scan had no outcome');
-      return { ...outcome, isKnown: outcome.isKnown || catalog.exists(partition) };
+      const read = async (range: VersionRange): Promise<ReadOutcome> => {
+        const [outcome] = isTimed
+          ? [await scanTime({ ranges, survey }, partition, { range, window, level, caller })]
+          : await ranges.read(partition, [range], level, caller);
+        if (outcome === undefined) throw new MendlogError('INTERNAL', 'a scan had no outcome');
+        return { ...outcome, isKnown: outcome.isKnown || catalog.exists(partition) };
+      };
+      return await (withErasers === true ? read(whole) : scanVisible(whole, read));
     },
 
     entries: (partition, range, level, caller = LOCAL_CALLER) =>

@@ -1,5 +1,6 @@
 /** Every record that any disk has flushed, and when it was acknowledged. I6: no version has two records. I9: no rejected write is stored. */
 import {
+  appendKey,
   compareVersions,
   decodeFrame,
   formatVersion,
@@ -7,6 +8,7 @@ import {
   frameVersion,
   type KeyClaim,
   type Version,
+  versionKey,
 } from '@mendlog/core';
 import type { StoredRecord } from '../cluster/disk.js';
 import type { World } from '../world/world.js';
@@ -50,7 +52,7 @@ export class RecordLedger {
       return known;
     }
     const { key, attempt = 0, isTombstone = false } = frameKey(frame) ?? {};
-    const unit = `${partition}/${key === undefined ? name : key.join()}`;
+    const unit = `${partition}/${(key ?? appendKey(versionKey(version))).join()}`;
     const rivals = this.#rivals.get(unit) ?? [];
     const writtenMs = Math.max(decodeFrame(frame).timeMs, this.#world.trueMs - UNFLUSHED_MS_MAX);
     const record = {

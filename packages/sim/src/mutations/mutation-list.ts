@@ -1,5 +1,6 @@
 /** Planted bugs in production code, each of which the simulator must find. */
 
+import { ERASURE_MUTATIONS } from './erasure-mutations.js';
 import { IDEMPOTENCY_MUTATIONS } from './idempotency-mutations.js';
 import type { Mutation } from './mutation.js';
 import {
@@ -913,6 +914,7 @@ export const MUTATIONS: readonly Mutation[] = [
     invariants: ['I27'],
   },
   ...IDEMPOTENCY_MUTATIONS,
+  ...ERASURE_MUTATIONS,
   ...PROGRESS_MUTATIONS,
   ...PROOF_MUTATIONS,
   ...STORAGE_MUTATIONS,

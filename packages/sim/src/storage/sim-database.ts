@@ -11,6 +11,8 @@ const PAGE_BYTES = 128;
 
 export class SimDatabase {
   readonly tables = new Map<string, StoredRow[]>();
+  /** The blocks and hinted records whose rows were deleted or replaced, which stay in free pages. */
+  freed: Buffer[] = [];
   /** A failed commit that a crash may revive. */
   #inDoubt: readonly RowChange[] = [];
   /** A copy takes all the free space of the disk, as a large one would. */
@@ -69,13 +71,19 @@ export class SimDatabase {
         await delay();
         signal.throwIfAborted();
         if (fails()) throw driveFailure();
-        if (this.#copy === undefined || !isReplaceable()) return;
+        if (this.#copy === undefined || !isReplaceable()) return false;
         this.#replaced = new SimDatabase(this);
         this.#takeRows(this.#copy);
         this.#unusedBytes = 0;
         world.count('database shrunk');
         await delay();
         this.#replaced = undefined;
+        return true;
+      },
+      // For nodes, which run without a ShrinkingDatabase.
+      dropFreePages: async () => {
+        await delay();
+        this.freed = [];
       },
       removeCopy: async () => {
         await delay();
@@ -116,6 +124,7 @@ export class SimDatabase {
   }
 
   #takeRows(source: SimDatabase): void {
+    this.freed = [...source.freed];
     this.tables.clear();
     for (const [name, rows] of source.tables) this.tables.set(name, [...rows]);
   }
@@ -132,6 +141,7 @@ export class SimDatabase {
     for (const { table, key, value } of changes) {
       const [rows, at, isThere] = this.#find(table, key);
       if (isThere && value === undefined) this.#unusedBytes += PAGE_BYTES;
+      if (isThere && table === 'contents') this.freed.push((rows[at] as StoredRow).value);
       rows.splice(at, isThere ? 1 : 0, ...(value === undefined ? [] : [{ key, value }]));
     }
   }

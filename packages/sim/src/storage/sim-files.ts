@@ -38,6 +38,16 @@ export class SimFiles {
     return this.names(part).reduce((sum, name) => sum + this.#file(name).visible.length, 0);
   }
 
+  /** Every version of every file that a power cut could leave. */
+  allContents(): [name: string, bytes: Buffer][] {
+    return [...this.#files, ...this.#deleted].flatMap(([name, { visible, durable }]) =>
+      (visible.equals(durable) ? [visible] : [visible, durable]).map((bytes): [string, Buffer] => [
+        name,
+        bytes,
+      ]),
+    );
+  }
+
   freeBytes({ isFull }: DriveCondition): number {
     return isFull ? 0 : Math.max(0, this.capacityBytes - this.takenBytes - this.bytes());
   }

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import { z } from 'zod';
 import { writeDurably } from '../data-dir/durable-file.js';
-import { OLDEST_FORMAT, STORE_FORMAT } from '../data-dir/meta-file.js';
+import { ERASER_FORMAT, OLDEST_FORMAT, peekMeta } from '../data-dir/meta-file.js';
 
 export const MANIFEST_FILE = 'manifest.json';
 const FORMAT = 1;
@@ -66,7 +66,7 @@ export function writeManifest(
   folder: string,
   facts: Omit<BackupManifest, 'format' | 'storeFormat'>,
 ): BackupManifest {
-  const manifest: BackupManifest = { format: FORMAT, storeFormat: STORE_FORMAT, ...facts };
+  const manifest: BackupManifest = { format: FORMAT, storeFormat: peekMeta(folder).format, ...facts };
   const sealed = { ...manifest, sha256: sha256Of(manifest) };
   writeDurably(join(folder, MANIFEST_FILE), `${JSON.stringify(sealed, null, 2)}\n`);
   return manifest;
@@ -87,8 +87,8 @@ export function readManifest(folder: string): BackupManifest {
   const { sha256, ...manifest } = checked(Sealed, content, path);
   if (sha256 !== sha256Of(manifest)) throw damaged(path);
   const { storeFormat } = checked(Manifest, manifest, path);
-  if (storeFormat < OLDEST_FORMAT || storeFormat > STORE_FORMAT)
-    throw unknownFormat(folder, { what: 'store', format: storeFormat, known: STORE_FORMAT });
+  if (storeFormat < OLDEST_FORMAT || storeFormat > ERASER_FORMAT)
+    throw unknownFormat(folder, { what: 'store', format: storeFormat, known: ERASER_FORMAT });
   return checked(Manifest, manifest, path);
 }
 

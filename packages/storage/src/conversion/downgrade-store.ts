@@ -5,7 +5,13 @@ import { frameIsTombstone, keyRangeOf, keyText, LIMITS, MendlogError } from '@me
 import { CONSUMERS_PARTITION, RESTRICTION_PREFIX } from '@mendlog/core/logs';
 import { lockDataDir } from '../data-dir/data-dir-lock.js';
 import { dataDirError } from '../data-dir/make-data-dir.js';
-import { CHECKED_FORMAT, OLDEST_FORMAT, readMeta, type StoreMeta } from '../data-dir/meta-file.js';
+import {
+  CHECKED_FORMAT,
+  ERASER_FORMAT,
+  OLDEST_FORMAT,
+  readMeta,
+  type StoreMeta,
+} from '../data-dir/meta-file.js';
 import { discardNextLog, finishSwitch, nextLogOf, switchLog } from '../data-dir/next-log.js';
 import { loadTokens, saveLegacyTokens } from '../data-dir/tokens-file.js';
 import { LmdbStore } from '../store/lmdb-store.js';
@@ -53,6 +59,11 @@ async function writeDowngraded(store: LmdbStore, options: DowngradeOptions): Pro
   expectNoOption(store, 'logFormat', '--no-log-format');
   expectNoRules(store);
   const meta = readMeta(dataDir);
+  if (meta.format === ERASER_FORMAT)
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `records were erased in ${dataDir}, and earlier releases could bring them back; export and import instead`,
+    );
   const obstacle = obstacleToOldest(store, meta);
   const { format = obstacle === undefined ? OLDEST_FORMAT : CHECKED_FORMAT } = options;
   if (format === OLDEST_FORMAT && obstacle !== undefined)

@@ -14,6 +14,8 @@ import { checkedJson, parseCheckedJson } from './checked-json.js';
 import { writeDurably, writeInBackground } from './durable-file.js';
 
 export const STORE_FORMAT = 12;
+/** A store takes this format with its first eraser. Until then, the releases of format 12 can open it. */
+export const ERASER_FORMAT = 13;
 /** The first format of the block store. It only lacks the latest block encoding, so it opens as it is. */
 export const BLOCK_FORMAT = 11;
 /** Earlier formats are migrated: see storage/conversion. */
@@ -59,7 +61,7 @@ const Meta = z.object({
   /** The backup that this store was restored from. */
   restoredFrom: z.object({ storeId: z.string(), madeAtMs: z.number() }).optional(),
 });
-const UncheckedMeta = Meta.refine(({ format }) => format < CHECKED_FORMAT || format > STORE_FORMAT);
+const UncheckedMeta = Meta.refine(({ format }) => format < CHECKED_FORMAT || format > ERASER_FORMAT);
 
 export type StoreMeta = z.infer<typeof Meta>;
 
@@ -109,10 +111,10 @@ export function readMeta(dataDir: string): StoreMeta {
   if (!existsSync(path))
     throw new MendlogError('BAD_CONFIG', `${dataDir} is not a data directory: it has no meta.json`);
   const meta = parse(path);
-  if (meta.format < OLDEST_FORMAT || meta.format > STORE_FORMAT) {
+  if (meta.format < OLDEST_FORMAT || meta.format > ERASER_FORMAT) {
     throw new MendlogError(
       'FORMAT_UNKNOWN',
-      `${dataDir} has store format ${meta.format}, but this version of Mendlog supports formats ${OLDEST_FORMAT} to ${STORE_FORMAT}`,
+      `${dataDir} has store format ${meta.format}, but this version of Mendlog supports formats ${OLDEST_FORMAT} to ${ERASER_FORMAT}`,
     );
   }
   if (meta.refusal !== undefined) throw new MendlogError('BAD_CONFIG', `${dataDir} ${meta.refusal}`);

@@ -7,7 +7,7 @@
 
 import { copyFileSync, existsSync, linkSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { MendlogError } from '@mendlog/core';
+import { isForeignFile, MendlogError } from '@mendlog/core';
 import { flushFile, flushNames, renamePatiently } from './durable-file.js';
 import { peekMeta } from './meta-file.js';
 
@@ -111,4 +111,14 @@ function nextPlace(kind: 'store' | 'files', before: readonly string[]): string {
   let number = before.length + 1;
   while (before.includes(`${FOLDER}/${kind}-${number}`)) number++;
   return `${FOLDER}/${kind}-${number}`;
+}
+
+/** Throws LOG_DAMAGED if any files are set aside, since they may hold removed values. */
+export function expectNothingAside(dataDir: string): void {
+  const folder = join(dataDir, FOLDER);
+  if (existsSync(folder) && readdirSync(folder).some((name) => !isForeignFile(name)))
+    throw new MendlogError(
+      'LOG_DAMAGED',
+      `${folder} may hold removed values: salvage what you need, and delete it`,
+    );
 }

@@ -28,6 +28,7 @@ import {
   type StoreUsage,
   TAG_BYTES,
   unpackAppendClaims,
+  type WipeProgress,
 } from '@mendlog/core';
 import type { CatalogSlot } from '@mendlog/core/cluster';
 import type { Job, VoteNote } from '@mendlog/core/repair';
@@ -42,6 +43,7 @@ import type { ApplyCommand, Command, CommandGroup, DocumentKind } from './journa
 import { checkNames, NO_CHANGE } from './journal/commands.js';
 import { markCutOff } from './maintenance/check-files.js';
 import { scrubSteps, suspectSteps } from './maintenance/scrub.js';
+import { wipeStore } from './maintenance/wipe.js';
 import { damagedBlocksOf, damageToRemember, firstCorruptVersions } from './reads/damage-reads.js';
 import { RootFingerprints } from './reads/fingerprints.js';
 import { recordKeyOf } from './reads/key-reads.js';
@@ -60,6 +62,7 @@ const NO_CLAIMS = new Uint8Array(0);
 const RELOAD_MS = 5000;
 
 export class BlockStore extends StoreReads implements Store {
+  readonly storesErasers = true;
   readonly #options: BlockStoreOptions;
   readonly #listeners = new ArrivalListeners();
   readonly #fingerprints = new RootFingerprints(() => this.lastState.partitions);
@@ -67,6 +70,7 @@ export class BlockStore extends StoreReads implements Store {
   readonly #adopting = new Map<string, number>();
   readonly #closing = new AbortController();
   #engine: RunningEngine;
+  #wiping: Promise<void> | undefined;
   #reloading: Promise<void> | undefined;
   #reloadedMs = Number.NEGATIVE_INFINITY;
   #closed: Promise<void> | undefined;
@@ -222,9 +226,31 @@ export class BlockStore extends StoreReads implements Store {
 
   /** Resolves when everything written so far is in blocks. */
   async checkpoint(): Promise<void> {
-    const { checkpointer } = this.#engine;
-    if (checkpointer.isRunning) await checkpointer.run();
-    await checkpointer.run();
+    await this.#engine.checkpointer.runFresh();
+  }
+
+  /** Runs one wipe at a time. */
+  wipe(onProgress: (progress: WipeProgress) => void = () => {}): Promise<void> {
+    const wiping = Promise.resolve(this.#wiping).then(() => {
+      const [engine, { runtime, files }] = [this.#engine, this.#options];
+      const { state, journal, checkpointer } = engine;
+      const report = (progress: WipeProgress): void => {
+        this.#closing.signal.throwIfAborted();
+        if (engine.failure !== undefined) throw engine.failure;
+        onProgress(progress);
+      };
+      return wipeStore({
+        runtime,
+        files,
+        state,
+        journal,
+        checkpointer,
+        report,
+        commit: () => this.run(NO_CHANGE),
+      });
+    });
+    this.#wiping = wiping.catch(() => {});
+    return wiping;
   }
 
   /** Like `checkpoint`, but also compresses the small blocks that would wait for more. */
@@ -313,6 +339,7 @@ export class BlockStore extends StoreReads implements Store {
     await this.#engine.stop();
     this.#options.files.close();
     await this.#options.database.close();
+    await this.#wiping;
   }
 
   /** Has the last checkpoint save which blocks are damaged. */

@@ -28,9 +28,9 @@ export class RunningEngine {
   readonly queue: CommitQueue;
   readonly checkpointer: Checkpointer;
   readonly cleaner: Cleaner;
+  readonly journal: Journal;
   /** Set once the state is unusable. */
   failure: MendlogError | undefined;
-  readonly #journal: Journal;
   readonly #events: EngineEvents;
   readonly #task: Task | undefined;
 
@@ -74,7 +74,7 @@ export class RunningEngine {
       onExecuted,
       onBroken,
     });
-    this.#journal = journal;
+    this.journal = journal;
     this.#events = events;
     const tick = (): void => {
       try {
@@ -103,7 +103,7 @@ export class RunningEngine {
     this.#task?.stop();
     await Promise.all([this.cleaner.stop(), this.queue.drained()]);
     await this.checkpointer.stop(this.failure === undefined);
-    await this.#journal.shrink();
+    await this.journal.shrink();
   }
 
   #break(cause: unknown): void {

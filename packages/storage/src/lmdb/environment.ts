@@ -171,10 +171,10 @@ export class Environment {
   }
 
   /** Takes over the files of a closed environment, if it is replaceable. The caller must not commit meanwhile. */
-  async replaceWith(folder: string, signal: AbortSignal): Promise<void> {
+  async replaceWith(folder: string, signal: AbortSignal): Promise<boolean> {
     await this.#opened.idle();
     signal.throwIfAborted();
-    if (!this.isReplaceable) return;
+    if (!this.isReplaceable) return false;
     for (const name of FILES) copyPermissions(join(this.path, name), join(folder, name));
     this.#opened.retire();
     this.#isNameFlushed = false;
@@ -190,6 +190,7 @@ export class Environment {
       }
     }
     await this.#flushName();
+    return true;
   }
 
   #flushName(): Promise<void> {

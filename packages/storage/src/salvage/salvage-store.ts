@@ -22,6 +22,7 @@ import { JOURNAL_PAGE_BYTES } from '../engine/settings/checkpoint-and-block-size
 import { SystemFiles } from '../engine/system/system-files.js';
 import type { LmdbStoreOptions } from '../store/store-options.js';
 import { findBlocks } from './find-blocks.js';
+import { removeErased } from './remove-erased.js';
 import { replayJournal } from './replay-journal.js';
 import { type SurvivingRows, survivingRows } from './surviving-rows.js';
 
@@ -131,15 +132,18 @@ function hasAllWatermarks({ mayBeOutdated, blocks, partitions }: SurvivingRows):
   return !mayBeOutdated && blocks.every(({ partitionId }) => partitions.has(partitionId));
 }
 
+/** An eraser may be found after its victim, so the victims are removed in a second pass. */
 async function copyUnassigned(salvage: Salvage): Promise<Set<string>> {
+  const { target, signal } = salvage;
   const names = new Set<string>();
   for (const { place, start, bytes } of unassignedBytes(salvage))
     for (const { offset, frames } of findBlocks(bytes)) {
-      salvage.signal?.throwIfAborted();
+      signal?.throwIfAborted();
       const partition = `unassigned-${place}-${start + offset}`;
-      await salvage.target.apply([{ partition, ...frames }], [], 'repair');
+      await target.apply([{ partition, ...frames }], [], 'repair');
       names.add(partition);
     }
+  if (names.size > 0) await removeErased(target, names);
   return names;
 }
 

@@ -2,7 +2,14 @@
 
 import { join } from 'node:path';
 import type { DiskTrouble, MembershipNote } from '@mendlog/core';
-import { type ApplyResult, MendlogError } from '@mendlog/core';
+import {
+  type ApplyResult,
+  frameIsEraser,
+  itemStart,
+  MendlogError,
+  type PackedGroup,
+  type WipeProgress,
+} from '@mendlog/core';
 import type { KnownLayout } from '@mendlog/core/cluster';
 import { type BackupOptions, type BackupSource, backUpStore } from '../backup/create-backup.js';
 import type { BackupManifest } from '../backup/manifest.js';
@@ -10,9 +17,10 @@ import { type DataDirLock, lockDataDir } from '../data-dir/data-dir-lock.js';
 import { chownToDirOwner } from '../data-dir/dir-owner.js';
 import { LossFile } from '../data-dir/loss-file.js';
 import { dataDirError, makeDataDir } from '../data-dir/make-data-dir.js';
-import { BLOCK_FORMAT, STORE_FORMAT } from '../data-dir/meta-file.js';
+import { BLOCK_FORMAT, ERASER_FORMAT, STORE_FORMAT } from '../data-dir/meta-file.js';
 import { discardNextLog } from '../data-dir/next-log.js';
 import type { OpenMeta } from '../data-dir/open-meta.js';
+import { expectNothingAside } from '../data-dir/set-aside.js';
 import { forgetCleanStop, readCleanStop, writeCleanStop } from '../data-dir/stop-file.js';
 import { BlockStore } from '../engine/block-store.js';
 import { JOURNAL_FILES } from '../engine/journal/recover-journal.js';
@@ -26,6 +34,9 @@ import { type SystemPorts, withSystemPorts } from './system-ports.js';
 
 /** Receives LOG_DAMAGED while the directory is locked, and must clear the way for an empty store. */
 export type ReplaceStore = (damage: MendlogError) => void;
+
+/** Restores the format of a store whose meta.json is rewritten. */
+const ERASERS_NOTE = 'erasers';
 
 interface StoreParts {
   readonly lock: DataDirLock;
@@ -42,6 +53,7 @@ export class LmdbStore extends BlockStore {
   readonly #parts: StoreParts;
   readonly #backups: Set<Promise<unknown>>;
   readonly #closing = new AbortController();
+  #hasErasers: boolean;
   #closed: Promise<void> | undefined;
 
   /** Opens a directory that is new or has the current format. Throws LOG_DAMAGED only for recognized corruption. */
@@ -127,6 +139,8 @@ export class LmdbStore extends BlockStore {
     forgetCleanStop(dataDir);
     this.lineage = new StoreLineage(this, meta);
     this.#notePeers();
+    this.#hasErasers = this.document('notes', ERASERS_NOTE) === true;
+    if (this.#hasErasers && meta.current.format < ERASER_FORMAT) meta.update({ format: ERASER_FORMAT });
     chownToDirOwner(dataDir);
   }
 
@@ -136,9 +150,23 @@ export class LmdbStore extends BlockStore {
   }
 
   override apply(...given: Parameters<BlockStore['apply']>): Promise<ApplyResult> {
+    if (!this.#hasErasers && given[0].some(hasEraser))
+      return this.#raiseFormat().then(() => this.apply(...given));
     if (this.#closed === undefined) this.lineage.markHasData();
     const [applied, { noting }] = [super.apply(...given), this.#parts.meta];
     return noting === undefined ? applied : applied.finally(() => noting);
+  }
+
+  /** Keeps earlier releases, which cannot read an eraser, from opening the store. */
+  async #raiseFormat(): Promise<void> {
+    await this.putDocuments('notes', [[ERASERS_NOTE, true]]);
+    this.#parts.meta.update({ format: ERASER_FORMAT });
+    this.#hasErasers = true;
+  }
+
+  override async wipe(onProgress?: (progress: WipeProgress) => void): Promise<void> {
+    await super.wipe(onProgress);
+    expectNothingAside(this.#options.dataDir);
   }
 
   /** How often corrupt rows or pages of data.mdb were repaired since the store opened. */
@@ -245,4 +273,10 @@ export class LmdbStore extends BlockStore {
   #notePeers(): void {
     this.lineage.markHasPeers(hasPeersIn(this.membership(), this.layout()));
   }
+}
+
+function hasEraser(group: PackedGroup): boolean {
+  for (let i = 0; i < group.ends.length; i++)
+    if (frameIsEraser(group.bytes, itemStart(group, i))) return true;
+  return false;
 }

@@ -27,6 +27,7 @@ import {
   summaryOf,
 } from './manifest.js';
 import { type BackupAttempt, type BackupContents, publishBackup } from './publish-backup.js';
+import { saveReceiptsOf } from './receipts.js';
 import { backupBeingRestored, RestoreMarkers } from './restore-markers.js';
 import { rulesOf } from './retention-rules.js';
 import { continues, foundersOf } from './same-cluster.js';
@@ -106,7 +107,11 @@ async function saveCluster(
     const source = new PartitionSource(calls, totals.name, { skipsLost });
     sources.push(source);
     const ranges = isInherited ? (previous.get(totals.name)?.ranges ?? []) : [];
-    partitions.push(await backupPartition(totals, { source, writer, previous: ranges, onChunk, onWarning }));
+    const onFrames = (frames: readonly Uint8Array[]) =>
+      saveReceiptsOf(store, totals.name, frames, calls.signal);
+    partitions.push(
+      await backupPartition(totals, { source, writer, previous: ranges, onFrames, onChunk, onWarning }),
+    );
   });
   // Again after the records, which may include those of an import that has begun since.
   const imports = await writer.write(internal.keys({ prefix: importedUntilKey('') }), () => {});

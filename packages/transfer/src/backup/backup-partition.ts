@@ -2,8 +2,9 @@
  * Backs up one partition as ranges of whole segments. A range of the previous backup is kept if the digests of its
  * segments are unchanged. The segment at the head is a range of its own, since it is the one that grows.
  */
+
 import type { PartitionTotals } from '@mendlog/client';
-import { DIGEST_LAYOUT } from '@mendlog/core';
+import { DIGEST_LAYOUT, type IndexRange } from '@mendlog/core';
 import type { Segment } from '@mendlog/node';
 import type { PartitionSource } from '../cluster/partition-source.js';
 import { CHUNK_BYTES, type Chunk, type ChunkWriter, sha256Of } from './chunks.js';
@@ -14,6 +15,8 @@ export interface PartitionBackupParts {
   readonly writer: ChunkWriter;
   /** The ranges of the previous backup. */
   readonly previous: readonly BackedUpRange[];
+  /** Called and awaited for each page that is read. */
+  readonly onFrames: (frames: readonly Uint8Array[]) => Promise<void>;
   readonly onChunk: (chunk: Chunk) => void;
   readonly onWarning: (warning: string) => void;
 }
@@ -23,7 +26,7 @@ const RANGE_SEGMENTS_MAX = 256;
 
 export async function backupPartition(
   { name, records, bytes }: PartitionTotals,
-  { source, writer, previous, onChunk, onWarning }: PartitionBackupParts,
+  { source, writer, previous, onFrames, onChunk, onWarning }: PartitionBackupParts,
 ): Promise<BackedUpPartition> {
   const start = await source.describe();
   const { head, options } = start;
@@ -34,6 +37,12 @@ export async function backupPartition(
     if (listed.trimmedTo >= from) trimmedTo = Math.max(trimmedTo, listed.trimmedTo);
     return listed.segments;
   };
+  async function* pagesOf(counters: IndexRange): AsyncGenerator<Uint8Array[]> {
+    for await (const frames of source.pages(counters, { withErasers: true })) {
+      await onFrames(frames);
+      yield frames;
+    }
+  }
   const segmentBytes = (DIGEST_LAYOUT.segmentSize * bytes) / Math.max(records, 1);
   const segmentsMax = Math.min(Math.max(Math.floor(CHUNK_BYTES / segmentBytes), 1), RANGE_SEGMENTS_MAX);
   const earlier = new Map(previous.map((range) => [range.from, range]));
@@ -66,7 +75,7 @@ export async function backupPartition(
       const read = {
         ...counters,
         digest: digestOf(counters, segments),
-        chunks: await writer.write(source.pages(counters), onChunk),
+        chunks: await writer.write(pagesOf(counters), onChunk),
       };
       // The digests after a read also have to be newer than it: a key may have moved from this range to a later one.
       segments = await segmentsFrom(counters.from);

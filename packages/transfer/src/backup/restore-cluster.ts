@@ -31,6 +31,7 @@ import {
   summaryOf,
 } from './manifest.js';
 import { fittedOptions, PartitionLoader } from './partition-loader.js';
+import { ErasedRecords } from './receipts.js';
 import { restoreConsumers } from './restore-consumers.js';
 import { RestoreMarkers } from './restore-markers.js';
 import { RestoredRules } from './retention-rules.js';
@@ -162,9 +163,10 @@ class Restore {
       call.transfer.describe.query({ partition, ...QUORUM }),
     );
     const expired = new ExpiredRecords(settings.retention ?? {}, Date.now());
+    const erased = await ErasedRecords.read(this.#store, partition, calls.signal);
     for (const chunk of chunksOf(backedUp)) {
       if (current?.retention === undefined) {
-        const frames = await readChunk(this.#store, chunk, this.#options.signal);
+        const frames = erased.replaceIn(await readChunk(this.#store, chunk, this.#options.signal));
         if (!backedUp.rewritten.includes(chunk)) {
           expired.add(frames);
           this.#rules.count(backedUp, frames);
@@ -174,6 +176,7 @@ class Restore {
       }
       onLoaded(chunk.records);
     }
+    this.#warnings.push(...erased.warningsFor(partition));
     const when = settings.waitFor === undefined ? 'now' : `once ${settings.waitFor} has handled them`;
     if (expired.count > 0)
       this.#warnings.push(

@@ -3,6 +3,7 @@
  *
  *   create with a marker and without limits --> trim --> records --> consumers --> options, which replace the marker
  */
+
 import type { Client } from '@mendlog/client';
 import { checkPartitionName, frameCounter, LIMITS, MendlogError, readFrame } from '@mendlog/core';
 import type { PartitionOptions } from '@mendlog/core/cluster';
@@ -26,6 +27,7 @@ import {
   summaryOf,
 } from './manifest.js';
 import { fittedOptions, PartitionLoader, type RestoreParts } from './partition-loader.js';
+import { ErasedRecords } from './receipts.js';
 import type { ClusterRestoreOptions } from './restore-cluster.js';
 import { restoreConsumers } from './restore-consumers.js';
 import { backupBeingRestored, partitionMarker } from './restore-markers.js';
@@ -75,6 +77,7 @@ export async function restorePartition(
   if (before.options !== undefined || Math.max(before.head, before.trimmedTo) > 0) expectOwn(before);
   await loader.expectChunks([...manifest.consumers, ...chunksOf(backedUp)]);
 
+  const erased = await ErasedRecords.read(store, partition, signal);
   const { replicationFactor, ...settings } =
     fittedOptions(backedUp, { ...(await loader.clusterSize()), retention, warnings }) ?? {};
   await loader.create(into, { replicationFactor, waitFor: marker, retention: UNLIMITED });
@@ -86,7 +89,7 @@ export async function restorePartition(
   const expired = new ExpiredRecords(settings.retention ?? {}, Date.now());
   let records = 0;
   for (const chunk of chunksOf(backedUp)) {
-    const frames = await readChunk(store, chunk, signal);
+    const frames = erased.replaceIn(await readChunk(store, chunk, signal));
     const { head } = expectOwn(await target.describe());
     if (
       await hasOtherRecords(
@@ -101,7 +104,10 @@ export async function restorePartition(
     options.onProgress?.({ records, recordsInAll: summary.records });
   }
   expectOwn(await target.describe());
-  warnings.push(...(await restoreConsumers(manifest, parts, { partition, into })));
+  warnings.push(
+    ...erased.warningsFor(into),
+    ...(await restoreConsumers(manifest, parts, { partition, into })),
+  );
 
   if (expired.count > 0)
     warnings.push(

@@ -84,14 +84,17 @@ export class PartitionSource {
   }
 
   /** Pages of frames in version order, including tombstones. */
-  async *pages(counters: IndexRange): AsyncGenerator<Uint8Array[], void, undefined> {
+  async *pages(
+    counters: IndexRange,
+    { withErasers = false } = {},
+  ): AsyncGenerator<Uint8Array[], void, undefined> {
     const all = rangeOfCounters(counters);
     let from: Version | undefined = counters.from <= counters.to ? all.from : undefined;
     while (from !== undefined) {
       const range = { ...all, from };
       const page = await this.#read((call, input) =>
         call.batches.scan
-          .query({ ...input, range })
+          .query({ ...input, range, withErasers })
           .catch((thrown: unknown) => this.#skipLost(call, range, thrown)),
       );
       if (this.lostRecords > 0 && !this.#skipsLost)

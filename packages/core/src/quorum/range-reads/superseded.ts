@@ -1,10 +1,12 @@
 /**
  * Removes superseded records from a quorum read's page. A replica may lack a record because it never received
  * it, or because it holds a newer record for the key, possibly on another page. Listings cannot distinguish
- * the two, so those keys are looked up and only their current records are kept.
+ * the two, so those keys are looked up and only their current records are kept. A record without a key is looked up
+ * under the key that its eraser would have.
  */
-import { frameKey, frameVersion } from '../../record/record.js';
-import { compareClaims, type RecordKey } from '../../record/record-key.js';
+import { versionKey } from '../../record/eraser.js';
+import { frameIsEraser, frameKey, frameVersion } from '../../record/record.js';
+import { appendKey, compareClaims, type RecordKey } from '../../record/record-key.js';
 import { compareVersions, formatVersion, type Version } from '../../record/version.js';
 
 /** The distinct keys of the frames that some queried replica lacks. */
@@ -16,8 +18,9 @@ export function doubtfulKeys(
   if (lacked.size === 0) return [];
   const keys = new Map<string, RecordKey>();
   for (const frame of frames) {
-    const key = lacked.has(formatVersion(frameVersion(frame))) ? frameKey(frame)?.key : undefined;
-    if (key !== undefined) keys.set(nameOf(key), key);
+    if (!lacked.has(formatVersion(frameVersion(frame)))) continue;
+    const key = frameKey(frame)?.key ?? eraserKeyOf(frame);
+    keys.set(nameOf(key), key);
   }
   return [...keys.values()];
 }
@@ -42,7 +45,10 @@ export function withoutSuperseded(
   }
   const page = frames.filter((frame) => {
     const name = keyNameOf(frame);
-    return name === undefined || !holders.has(name);
+    if (name !== undefined) return !holders.has(name);
+    // @mutation keyless-eraser-not-looked-up
+    const holder = holders.get(nameOf(eraserKeyOf(frame)));
+    return holder === undefined || !frameIsEraser(holder);
   });
   for (const frame of holders.values())
     if (frame !== undefined && isInside(frameVersion(frame))) page.push(frame);
@@ -55,6 +61,10 @@ function compareFrames(a: Uint8Array, b: Uint8Array): number {
     version: frameVersion(frame),
   });
   return compareClaims(claimOf(a), claimOf(b));
+}
+
+function eraserKeyOf(frame: Uint8Array): RecordKey {
+  return appendKey(versionKey(frameVersion(frame)));
 }
 
 function keyNameOf(frame: Uint8Array): string | undefined {

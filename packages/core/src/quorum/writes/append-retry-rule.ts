@@ -56,8 +56,8 @@ export interface RetryDecision {
 
 export const FIRST_SEND: AppendSend = { sends: 1, attempt: 0, retryAttempt: 0, unknown: undefined };
 
-/** The attempt number is stored in one byte. Among equal attempts, replicas still keep only one. */
-export const ATTEMPT_MAX = 255;
+/** The attempt number is stored in one byte, whose highest value is an eraser's. Among equal attempts, replicas still keep only one. */
+export const ATTEMPT_MAX = 254;
 /** Upper bound on the retry delay that a node can request. */
 const REQUESTED_DELAY_MS_MAX = 2000;
 

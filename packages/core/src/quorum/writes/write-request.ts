@@ -7,6 +7,7 @@
 import { LIMITS } from '../../common/limits.js';
 import { type ErrorShape, MendlogError } from '../../errors/mendlog-error.js';
 import type { PackedGroup } from '../../protocol/packed.js';
+import { makeOrdinary } from '../../record/eraser.js';
 import { checkDraft } from '../../record/record.js';
 import type { WriteLevel } from '../consistency-levels.js';
 
@@ -25,6 +26,8 @@ export interface WriteOptions {
   readonly slowNode?: string | undefined;
   /** This process has encoded the groups, so they cannot spoil a call that also carries those of other writers. */
   readonly mayShareCall?: boolean | undefined;
+  /** The groups consist of erasers that the coordinator's own process has made. No request can set this. */
+  readonly areErasers?: boolean | undefined;
 }
 
 /** The outcome of one group. Its records have consecutive counters starting at `firstCounter`. */
@@ -44,7 +47,8 @@ export type WriteOutcome =
 const GROUP_BYTES_MAX = LIMITS.messageBytesMax - 64 * 1024;
 
 /**
- * Rejects a group that no replica would accept, because once it is sent its outcome would be unknown. `view`
+ * Rejects a group that no replica would accept, because once it is sent its outcome would be unknown, and reserves
+ * the attempt number of erasers. `view`
  * covers the group's whole buffer. Throws BAD_REQUEST, TOO_LARGE or MALFORMED.
  */
 export function checkDrafts({ bytes, ends }: PackedGroup, view: DataView): void {
@@ -62,6 +66,7 @@ export function checkDrafts({ bytes, ends }: PackedGroup, view: DataView): void 
   for (let i = 0; i < records; i++) {
     const end = base + (ends[i] as number);
     checkDraft(view, start, end);
+    makeOrdinary(bytes, start - base);
     start = end;
   }
 }

@@ -18,6 +18,7 @@ export const ENTRY_KINDS = [
   'hints-dropped',
   'difference-found',
   'replicas-equal',
+  'records-erased',
 ] as const;
 export type EntryKind = (typeof ENTRY_KINDS)[number];
 
@@ -68,7 +69,7 @@ export const isCorruption = ({ kind }: HistoryEntry): boolean =>
 
 /** Whether replicas may differ afterwards. */
 export const needsProof = (entry: HistoryEntry): boolean =>
-  entry.kind !== 'replicas-equal' && entry.kind !== 'repair-paused';
+  entry.kind !== 'replicas-equal' && entry.kind !== 'repair-paused' && entry.kind !== 'records-erased';
 
 /** The reason of a `replicas-equal` entry whose observer had nothing to compare. */
 export const NOTHING_SHARED = 'no shared partitions';

@@ -11,6 +11,7 @@ const GRAVE_KINDS: readonly EntryKind[] = [
   'corruption-repaired',
   'recovery',
   'hints-dropped',
+  'records-erased',
 ];
 
 /** Returns ids, since incidents may share an entry. */

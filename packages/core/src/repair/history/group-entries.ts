@@ -1,6 +1,6 @@
 /**
  * Groups entries into incidents. An incident is about one node, and lasts until a comparison has shown the replicas
- * equal, or nothing more happens. Pauses, corruption and an outage of all nodes are incidents of their own.
+ * equal, or nothing more happens. Pauses, erasures, corruption and an outage of all nodes are incidents of their own.
  */
 
 import { isSharedDowntime } from './downtimes.js';
@@ -126,6 +126,7 @@ export function groupEntries(entries: readonly HistoryEntry[]): HistoryEntry[][]
 
 function subjectOf(entry: HistoryEntry): string {
   if (entry.kind === 'repair-paused') return 'pause';
+  if (entry.kind === 'records-erased') return `erasure ${entry.reason}`;
   return isSharedDowntime(entry) ? `downtime ${entry.startMs}` : `${isCorruption(entry)} ${entry.node}`;
 }
 

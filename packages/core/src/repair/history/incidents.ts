@@ -22,6 +22,7 @@ export const INCIDENT_KINDS = [
   'corruption',
   'damage',
   'pause',
+  'erasure',
 ] as const;
 export const INCIDENT_STATUSES = ['ongoing', 'unverified', 'equal', 'ended', 'lost'] as const;
 
@@ -51,6 +52,7 @@ const CAUSES: readonly (readonly [EntryKind, Incident['kind']])[] = [
   ['corruption-found', 'corruption'],
   ['corruption-repaired', 'corruption'],
   ['repair-paused', 'pause'],
+  ['records-erased', 'erasure'],
 ];
 
 /** Ongoing incidents come first, and then the newest. */

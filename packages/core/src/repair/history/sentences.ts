@@ -105,6 +105,8 @@ const CLAUSES: Record<EntryKind, (entries: Entries) => string> = {
     ];
     return `${nodes(all)} found corruption on its disk, and ${repairs.join(' and ')}`;
   },
+  'records-erased': (all) =>
+    `${records(all)} of ${partitions(all)} ${totalOf(all) === 1 ? 'was' : 'were'} erased by ${all[0]?.reason}`,
   'hints-stored': (all) =>
     `${observers(all)} stored hints for ${records(all)} that ${nodes(all)} had not acknowledged`,
   'hints-dropped': (all) =>
@@ -175,6 +177,7 @@ function healingClauses(entries: Entries): string[] {
   ];
   return [
     clause(entries, 'repair-paused'),
+    clause(entries, 'records-erased'),
     ...causes,
     clause(entries, 'hints-dropped'),
     deliveries.length > 0 ? deliveryClause(deliveries, namesMissed) : clause(entries, 'difference-found'),

@@ -6,6 +6,7 @@ import { batches } from './batches/procedures.js';
 import { type Declaration, t } from './call-pipeline.js';
 import { cluster } from './cluster/procedures.js';
 import { consumers, leases } from './consumers/procedures.js';
+import { erasure } from './erasure/procedures.js';
 import { healing } from './healing/procedures.js';
 import { hints } from './hints/procedures.js';
 import { antiEntropy, jobs } from './jobs/procedures.js';
@@ -27,6 +28,7 @@ export const jsonCalls: JsonCalls = {
   search,
   partitions,
   retention,
+  erasure,
   consumers,
   cluster,
   membership,
@@ -46,6 +48,7 @@ type JsonCalls = {
   readonly search: typeof search;
   readonly partitions: typeof partitions;
   readonly retention: typeof retention;
+  readonly erasure: typeof erasure;
   readonly consumers: typeof consumers;
   readonly cluster: typeof cluster;
   readonly membership: typeof membership;

@@ -11,6 +11,7 @@ import type { NodeCalls } from './all-calls.js';
 import { batchHandlers } from './batches/handlers.js';
 import { clusterOnNode } from './cluster/handlers.js';
 import { consumersOnNode } from './consumers/handlers.js';
+import { erasureOnNode } from './erasure/handlers.js';
 import { routedOnNode } from './forwarding.js';
 import type { NodeHandlers } from './handler-table.js';
 import { healingOnNode } from './healing/handlers.js';
@@ -58,6 +59,7 @@ export function nodeHandlers(
       ownChanges: (after) => partitionUpdates(replica, after),
     }),
     membership: membershipHandlers({ ...replica, hasSecret }),
+    erasure: erasureOnNode(replica),
     proof: proofOnNode(replica),
     merkle: merkleOnNode(replica),
     hints: hintsOnNode(replica),

@@ -168,7 +168,7 @@ export class KeyedAppends {
  */
 function nextAttempt(last: SendingKey, { values }: KeyedAppend, hash: string): SendingKey {
   if (last.hash !== hash && Math.max(values.length, last.appendKeys.length) > 1) throw conflict(last);
-  if (last.attempt === ATTEMPT_MAX)
+  if (last.attempt >= ATTEMPT_MAX)
     throw new MendlogError(
       'WRITE_TIMEOUT',
       `${ATTEMPT_MAX + 1} attempts with this idempotency key have an unknown outcome, and no more can be made`,

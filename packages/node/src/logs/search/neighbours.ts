@@ -9,6 +9,7 @@ import {
   type VersionRange,
   versionAfter,
   versionBefore,
+  withoutErasers,
 } from '@mendlog/core';
 import type { ReadOutcome } from '../../protocol/record-service.js';
 
@@ -46,9 +47,10 @@ export async function readNeighbours(
       limit: Math.min(count - frames.length + 2 * passed, LIMITS.searchPageRecordsMax),
     });
     for (const frame of outcome?.frames ?? []) bytes += frame.length;
-    const live = outcome?.frames.filter((frame) => !frameIsTombstone(frame)) ?? [];
+    const all = outcome?.frames.filter((frame) => !frameIsTombstone(frame)) ?? [];
+    const live = [...withoutErasers(all)];
     const selected = select === undefined ? live : await select(live);
-    passed += live.length - selected.length;
+    passed += all.length - selected.length;
     frames.push(...selected.slice(0, count - frames.length));
     start = outcome?.next;
   }

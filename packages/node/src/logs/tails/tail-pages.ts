@@ -11,6 +11,7 @@ import {
   type CorruptVersions,
   formatVersion,
   frameCounter,
+  frameIsEraser,
   frameTimeMs,
 } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
@@ -71,7 +72,9 @@ export async function* tailPages(
       if (unreadable !== undefined)
         for await (const lost of lostAmong(source, unreadable, { fromCounter: watch.fromCounter, signal }))
           if (withProgress) yield { records: [], cursor, atEnd: false, lost, ...marksOf(store, partition) };
-      const records = isWanted === undefined ? page.records : page.records.filter(isWanted);
+      const records = page.records.filter(
+        (record) => !frameIsEraser(record.frame) && (isWanted?.(record) ?? true),
+      );
       if (page.atEnd && isWanted !== undefined && isInSync()) {
         // Whatever arrives from here on is new, even with a low version.
         isWanted = undefined;

@@ -63,8 +63,8 @@ export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placem
       return records.map(({ frames, repaired }) => ({ frames, repaired, isKnown: true }));
     },
 
-    async scan(partition, { time, ...range }, consistency, caller = LOCAL_CALLER) {
-      const input = { partition, range, time, consistency };
+    async scan(partition, { time, withErasers, ...range }, consistency, caller = LOCAL_CALLER) {
+      const input = { partition, range, time, withErasers, consistency };
       const { packed, ...page } = await nodes.forwardRead(partition, ({ batches }) =>
         batches.scan.query(input, forwardedFor(caller)),
       );

@@ -13,6 +13,7 @@ import { authorizedHandlers } from '../../api/calls/authorization/authorized-han
 import { batchHandlers } from '../../api/calls/batches/handlers.js';
 import { clusterOnGateway } from '../../api/calls/cluster/handlers.js';
 import { Nodes } from '../../api/calls/cluster-nodes.js';
+import { erasureOnGateway } from '../../api/calls/erasure/handlers.js';
 import { routedOnGateway } from '../../api/calls/forwarding.js';
 import { clusterHistory } from '../../api/calls/healing/gather-history.js';
 import { hintsOnGateway } from '../../api/calls/hints/handlers.js';
@@ -157,6 +158,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     membership: membershipHandlers({ peers, hasSecret: options.secret !== undefined }),
     healing: clusterHistory({ peers, clocks }),
     search: searchOnGateway(clusterNodes),
+    erasure: erasureOnGateway(clusterNodes),
     proof: proofOnGateway(clusterNodes),
     merkle: merkleOnGateway(clusterNodes),
     hints: hintsOnGateway(clusterNodes),

@@ -65,6 +65,11 @@ export class AntiEntropy {
     );
   }
 
+  /** Whether a job or a session is running, and so may have read records that it has yet to send. */
+  get isTransferring(): boolean {
+    return this.#sessions.size > 0 || this.countByStatus().RUNNING > 0;
+  }
+
   get isPaused(): boolean {
     return this.#runner.isPaused;
   }

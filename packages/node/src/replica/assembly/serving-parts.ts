@@ -9,6 +9,7 @@ import { PartitionChanges } from '../../cluster/catalog/partition-changes.js';
 import { ConsumerHold } from '../../logs/consumers/consumer-hold.js';
 import { ConsumerRegistry } from '../../logs/consumers/consumer-registry.js';
 import { ImportNotices } from '../../logs/consumers/import-notices.js';
+import { LocalWipes } from '../../logs/erasure/local-wipes.js';
 import { DropHistory } from '../../logs/idempotency/drop-history.js';
 import { KeyedAppends } from '../../logs/idempotency/keyed-appends.js';
 import { registerStore } from '../../logs/idempotency/register-store.js';
@@ -45,6 +46,7 @@ export interface ServingParts {
   readonly hold: ConsumerHold;
   readonly replicaFilter: ReplicaFilter;
   readonly searches: SearchCoordinator;
+  readonly wipes: LocalWipes;
   closeTasks(): Promise<unknown>;
 }
 
@@ -128,6 +130,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   const replicaFilter = new ReplicaFilter(parts);
   return {
     features,
+    wipes: new LocalWipes(parts),
     replicaFilter,
     searches: new SearchCoordinator({ ...parts, ranges, replicaFilter }),
     coordinator,

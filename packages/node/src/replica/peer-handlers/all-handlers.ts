@@ -6,6 +6,7 @@ import type { peer } from '../../protocol/peer-procedures.js';
 import { observedHandlers } from '../observed-calls.js';
 import type { Replica } from '../replica-lifecycle.js';
 import { catalogHandlers } from './catalog-handlers.js';
+import { erasureHandlers } from './erasure-handlers.js';
 import { historyHandlers } from './history-handlers.js';
 import { jobHandlers } from './job-handlers.js';
 import { membershipHandlers } from './membership-handlers.js';
@@ -29,6 +30,7 @@ export function peerHandlers(replica: Replica & NodeReports): Handlers<typeof pe
     ...catalogHandlers(replica),
     ...tokenHandlers(replica),
     ...jobHandlers(replica),
+    ...erasureHandlers(replica),
     ...membershipHandlers(replica),
   };
   return handlersInEpoch(observedHandlers(handlers, replica.transfers.intake.pacer), replica.view);

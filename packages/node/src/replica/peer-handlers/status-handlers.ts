@@ -78,6 +78,7 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
         process,
         layout,
         ...OWN_FEATURES,
+        hasErasers: replica.store.storesErasers || undefined,
         hasFingerprints: fingerprints !== undefined,
         hintsFor: hints.targets,
         ...(lossDigest !== undefined && { lossDigest }),

@@ -1,6 +1,6 @@
 // Idempotency keys on real nodes. The `idempotency` simulation covers crashes and competing coordinators.
 import { textCodec } from '@mendlog/client';
-import { IDEMPOTENCY_PARTITION, IDEMPOTENCY_RETENTION } from '@mendlog/core/logs';
+import { IDEMPOTENCY_PARTITION } from '@mendlog/core/logs';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { Catalog } from '../../../src/cluster/catalog/catalog.js';
 import { TestCluster } from '../../support/test-cluster.js';
@@ -93,7 +93,7 @@ test('idempotency keys: a client holds a bounded number of bytes', async () => {
   await held;
 });
 
-test('idempotency keys: a key outlives its record and its coordinator, and then expires', async () => {
+test('idempotency keys: a key outlives its record and its coordinator', async () => {
   const partition = cluster.client('n1').partition('kept');
   const first = await partition.append('tea', once);
   await partition.trim(first.id);
@@ -103,13 +103,55 @@ test('idempotency keys: a key outlives its record and its coordinator, and then 
     await cluster.start(id);
     await cluster.allSeen();
   }
-  const retention = { ...IDEMPOTENCY_RETENTION };
-  onTestFinished(() => void Object.assign(IDEMPOTENCY_RETENTION, retention));
-  Object.assign(IDEMPOTENCY_RETENTION, { maxAgeMs: 1 });
-  const keys = cluster.client('n1').partition(IDEMPOTENCY_PARTITION, { codec: textCodec });
-  await expect.poll(async () => (await keys.scan().next()).done, { timeout: 20_000 }).toBe(true);
-  Object.assign(IDEMPOTENCY_RETENTION, retention);
-  expect((await partition.append('milk', once)).id).toBeGreaterThan(first.id);
+});
+
+test('idempotency keys: the disk report shows them, and they expire after the configured time', async () => {
+  await using lone = await TestCluster.start(1);
+  const append = (value: string) =>
+    lone.withClient((client) => client.partition('brief').append(value, once));
+  const keysOnDisk = async () => {
+    const { partitions } = JSON.parse(
+      await (await fetch(`${lone.urlOf('n1')}/api/disks`, { headers: { connection: 'close' } })).text(),
+    );
+    return partitions.find(
+      ({ partitionId }: { partitionId: string }) => partitionId === IDEMPOTENCY_PARTITION,
+    )?.storedBytes;
+  };
+  const first = await append('tea');
+  expect(await keysOnDisk()).toBeGreaterThan(200);
+  await lone.stopAll();
+  await lone.startAll({ retention: { intervalMs: 100, idempotencyKeysMs: 1000 } });
+  await expect.poll(keysOnDisk, { timeout: 20_000 }).toBeUndefined();
+  expect((await append('milk')).id).toBeGreaterThan(first.id);
+});
+
+test('idempotency keys: batched calls keep their own outcomes, also from compressed blocks (keys=600)', async () => {
+  await using lone = await TestCluster.start(1);
+  const appendAll = (valueAt: (i: number) => number) =>
+    lone.withClient((client) =>
+      Promise.all(
+        Array.from({ length: 600 }, (_, i) =>
+          client
+            .partition(`p${i % 3}`)
+            .append(valueAt(i), { idempotencyKey: `k${i}` })
+            .then(
+              ({ version }) => version,
+              ({ code }) => code,
+            ),
+        ),
+      ),
+    );
+  const versions = await appendAll((i) => i);
+  await lone.stopAll();
+  await lone.startAll();
+  expect(await appendAll((i) => (i % 7 === 1 ? -1 : i))).toEqual(
+    versions.map((version, i) => (i % 7 === 1 ? 'IDEMPOTENCY_CONFLICT' : version)),
+  );
+  const client = lone.client('n1');
+  const records = await Promise.all(
+    versions.map((version, i) => client.partition(`p${i % 3}`).read(version)),
+  );
+  expect(records.map((record) => record?.value)).toEqual([...versions.keys()]);
 });
 
 test('idempotency keys: each token has its own, also through a gateway, and cannot see where they are kept', async () => {

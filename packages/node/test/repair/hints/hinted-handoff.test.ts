@@ -69,6 +69,28 @@ describe('hinted handoff', () => {
     useRealTimers();
   });
 
+  test.each([
+    ['nothing', 1, 46],
+    ['nothing', 10_000, 54],
+    ['nothing', 20_000, 300],
+    ['putHint', 1, 173],
+    ['deleteHints', 1, 173],
+  ] as const)(
+    'hinted handoff: joining 300 hints loses none if %s fails (value bytes=%d)',
+    async (failing, valueBytes, rows) => {
+      let isUp = false;
+      const peers = { self: 'n1', canStore: () => isUp, onAlive() {} };
+      const { handoff, store, asked } = await setUp({ hints: 300, valueBytes, peers });
+      if (failing !== 'nothing') vi.spyOn(store, failing).mockImplementationOnce(refusing('DISK_FULL'));
+      for (let ticks = 0; ticks < 10; ticks++) await vi.advanceTimersByTimeAsync(500);
+      expect(store.hints({ limit: 1000 })).toHaveLength(rows);
+      isUp = true;
+      while (store.hintTargets().length > 0) await vi.advanceTimersByTimeAsync(500);
+      await handoff.close();
+      expect([new Set(asked.flat()), handoff.pendingFor('n2')]).toEqual([new Set(counters(1, 300)), 0]);
+    },
+  );
+
   test('hinted handoff: a lost connection uses up no attempt', async () => {
     const { handoff, asked, attempts } = await setUp({ give: refusing('CONNECTION_LOST') });
     await vi.advanceTimersByTimeAsync(5000);

@@ -42,6 +42,8 @@ export class SegmentFiles<Owner> {
   readonly isHeld: () => boolean;
   readonly #files = new Map<number, SegmentFile<Owner>>();
   readonly #withDeadBytes = new Set<SegmentFile<Owner>>();
+  /** The files that a wipe waits for. They are compacted however few dead bytes they have. */
+  readonly #toWipe = new Set<SegmentFile<Owner>>();
   readonly #pinned = new Set<number>();
   /** Those that no checkpoint has committed, oldest first. */
   readonly #releases: Release<Owner>[] = [];
@@ -120,7 +122,27 @@ export class SegmentFiles<Owner> {
       return deadBytes > deadBytesMax;
     });
     const small = [...this.#small].filter(isMovable);
-    return [...new Set([...files.slice(0, last + 1), ...(small.length < SMALL_FILES_MAX ? [] : small)])];
+    return [
+      ...new Set([
+        ...this.toWipe().filter(isMovable),
+        ...files.slice(0, last + 1),
+        ...(small.length < SMALL_FILES_MAX ? [] : small),
+      ]),
+    ];
+  }
+
+  /** Marks the files that have dead bytes now. In a file that was cut short, their number is unknown. */
+  markForWipe(): void {
+    for (const file of this.#files.values())
+      if (this.#withDeadBytes.has(file) || (file.bytes > 0 && file.bytes < file.bytesMin))
+        this.#toWipe.add(file);
+  }
+
+  /** The marked files that still exist. One that was only being written is dropped once all of it is live. */
+  toWipe(): SegmentFile<Owner>[] {
+    for (const file of this.#toWipe)
+      if (!this.#withDeadBytes.has(file) && file.bytes >= file.bytesMin) this.#toWipe.delete(file);
+    return [...this.#toWipe];
   }
 
   /** Until the next checkpoint, a crash could bring back blocks of this file that no journaled command removes. */
@@ -140,6 +162,7 @@ export class SegmentFiles<Owner> {
   forget(file: SegmentFile<Owner>): void {
     this.#files.delete(file.number);
     this.#small.delete(file);
+    this.#toWipe.delete(file);
     this.#withDeadBytes.delete(file);
   }
 

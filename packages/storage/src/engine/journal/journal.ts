@@ -33,6 +33,8 @@ export class Journal {
   /** A failed commit may be on disk, so the next one has to overwrite it. */
   #isInDoubt = false;
   #shrinking: Promise<void> | undefined;
+  /** During a wipe, the part of each file that may still hold commits from before it. */
+  readonly #toZero = new Map<JournalFile, { from: number; readonly to: number }>();
 
   constructor({ files, sequence, hasLoss }: RecoveredJournal, options: JournalOptions) {
     this.checkpointed = options.checkpointed;
@@ -68,6 +70,7 @@ export class Journal {
   async write(commands: readonly Uint8Array[], hasRecords: boolean): Promise<number> {
     const { files, pageBytes } = this.#options;
     if (this.#shrinking !== undefined) await this.#shrinking;
+    if (this.#toZero.size > 0) await this.#zeroStep();
     const file = this.#nextFile();
     // While the disk fails, only the first commit has an unknown outcome.
     if (this.#isInDoubt) await files.write(file.name, file.end, zeros(pageBytes));
@@ -94,13 +97,45 @@ export class Journal {
 
   /** Returns the space of the files if no commit is needed any more. Not during a write. Never rejects. */
   async shrink(): Promise<void> {
-    if (this.#isInDoubt || this.#sequence > this.checkpointed) return;
+    if (this.#isInDoubt || this.#toZero.size > 0 || this.#sequence > this.checkpointed) return;
     this.#shrinking ??= this.#truncate()
       .catch(() => {})
       .then(() => {
         this.#shrinking = undefined;
       });
     await this.#shrinking;
+  }
+
+  /**
+   * Has each following commit zero a part of the inactive file, once a checkpoint has made that file unnecessary. The files
+   * then switch, and the other is zeroed too. A crash leaves old commits partly overwritten, as reusing a file does.
+   */
+  async beginZeroing(): Promise<Disposable> {
+    const { files, pageBytes } = this.#options;
+    while (this.#shrinking !== undefined) await this.#shrinking;
+    const sizes = files.list();
+    for (const file of [this.#active, this.#other])
+      this.#toZero.set(file, {
+        from: pageBytes,
+        to: wholePages(Math.max(file.bytes, sizes.get(file.name) ?? 0), this.#options),
+      });
+    return { [Symbol.dispose]: () => this.#toZero.clear() };
+  }
+
+  get filesToZero(): number {
+    return this.#toZero.size;
+  }
+
+  async #zeroStep(): Promise<void> {
+    const { files, checkpointBytes } = this.#options;
+    const range = this.#toZero.get(this.#other);
+    // @mutation journal-zeroed-before-checkpoint
+    if (this.needsCheckpoint) return;
+    if (range === undefined) return;
+    const bytes = Math.min(range.to - range.from, wholePages(checkpointBytes / 8, this.#options));
+    await files.write(this.#other.name, range.from, zeros(bytes));
+    range.from += bytes;
+    if (range.from === range.to && this.#toZero.get(this.#other) === range) this.#toZero.delete(this.#other);
   }
 
   async #truncate(): Promise<void> {
@@ -121,7 +156,8 @@ export class Journal {
     const { checkpointBytes, pageBytes } = this.#options;
     if (this.#isInDoubt) return this.#active;
     if (this.#active.sequence <= this.checkpointed) this.#active.end = pageBytes;
-    if (this.#active.end >= checkpointBytes && !this.needsCheckpoint) {
+    const isNextToZero = this.#toZero.has(this.#active) && !this.#toZero.has(this.#other);
+    if ((this.#active.end >= checkpointBytes || isNextToZero) && !this.needsCheckpoint) {
       [this.#active, this.#other] = [this.#other, this.#active];
       this.#active.end = pageBytes;
     }

@@ -32,8 +32,15 @@ export class Checkpointer {
     this.#endedMs = options.runtime.now();
   }
 
-  get isRunning(): boolean {
-    return this.#running !== undefined;
+  /** Whether the disk has room for rewritten blocks beside a checkpoint. */
+  get canCompact(): boolean {
+    return this.#budgetBytes > 0;
+  }
+
+  /** Resolves after a checkpoint that includes every command executed so far. */
+  async runFresh(): Promise<void> {
+    if (this.#running !== undefined) await this.#running;
+    await this.run();
   }
 
   /** Joins the running checkpoint or starts one. Soon after a failure, it rejects with that failure instead. */

@@ -44,6 +44,8 @@ export class ShrinkingDatabase<File extends DatabaseFile = DatabaseFile> impleme
   #shrinking: Promise<void> | undefined;
   #abort = new AbortController();
   #copy: DatabaseCopy | undefined;
+  /** Why the last attempt has not replaced the file. Undefined if it has. */
+  #failure: unknown;
 
   constructor(file: File, options: ShrinkingOptions) {
     const { runtime, settings } = options;
@@ -122,6 +124,16 @@ export class ShrinkingDatabase<File extends DatabaseFile = DatabaseFile> impleme
     return this.#shrinking;
   }
 
+  /** A running copy may have had a row before it was deleted, so this waits for it and makes another. */
+  async dropFreePages(): Promise<void> {
+    await this.#shrinking;
+    if (this.#task.isClosed) throw new MendlogError('CLOSED', 'the store is closed');
+    await this.shrink();
+    if (this.#failure === CANCELLED)
+      throw new MendlogError('OVERLOADED', 'a backup or a failed write has interrupted the copy of data.mdb');
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+
   async close(): Promise<void> {
     this.#task.stop();
     // After a failed start, the files have to be closed on return.
@@ -143,6 +155,7 @@ export class ShrinkingDatabase<File extends DatabaseFile = DatabaseFile> impleme
   }
 
   async #replaceWithCopy(): Promise<void> {
+    this.#failure = CANCELLED;
     this.#abort = new AbortController();
     const { signal } = this.#abort;
     const { settings } = this.#options;
@@ -168,7 +181,7 @@ export class ShrinkingDatabase<File extends DatabaseFile = DatabaseFile> impleme
       } finally {
         await target.close();
       }
-      await this.file.replaceWithCopy(signal);
+      if (await this.file.replaceWithCopy(signal)) this.#failure = undefined;
     });
   }
 
@@ -179,6 +192,7 @@ export class ShrinkingDatabase<File extends DatabaseFile = DatabaseFile> impleme
   }
 
   #report(cause: unknown): void {
+    this.#failure = cause;
     if (cause !== CANCELLED)
       this.#options.onFailure?.(
         new MendlogError(toMendlogError(cause).code, `could not shrink data.mdb: ${messageOf(cause)}`, {

@@ -48,6 +48,8 @@ export interface Database {
   pageUse(): PageUse;
   /** Set while a shrink takes disk space. `cancel` resolves once that is free again. */
   readonly runningShrink?: { cancel(): Promise<void> } | undefined;
+  /** Resolves once the file has nothing left of the rows that were deleted before the call. */
+  dropFreePages?(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -60,7 +62,7 @@ export interface DatabaseFile extends Database {
   space(): DatabaseSpace;
   /** Creates an empty database beside this one. */
   createCopy(): Promise<DatabaseFile>;
-  /** Takes over the closed copy, if it is replaceable. Until the next commit, a crash may leave either. */
-  replaceWithCopy(signal: AbortSignal): Promise<void>;
+  /** Takes over the closed copy, if it is replaceable, and resolves to whether it was. Until the next commit, a crash may leave either. */
+  replaceWithCopy(signal: AbortSignal): Promise<boolean>;
   removeCopy(): Promise<void>;
 }

@@ -13,7 +13,7 @@ import type { DiskWatch } from '../../system/disk-watch.js';
 import { diskError } from '../../system/store-error.js';
 import type { DatabaseFile, DatabaseSpace, PageUse, RowChange, StoredRow } from '../ports/database.js';
 import { isIntactRow, TABLE_NAMES, TABLES, type TableSchema } from '../tables/schema.js';
-import { salvageTables } from './salvage-tables.js';
+import { SALVAGE_FOLDER, salvageTables } from './salvage-tables.js';
 
 /** Holds the row that the environment rewrites to probe a disk that has failed. */
 const PROBE_TABLE = 'probe';
@@ -36,7 +36,9 @@ export class LmdbDatabase implements DatabaseFile {
   /** Throws LOG_DAMAGED if the file has pages that LMDB would crash on, and the other tables cannot replace them. */
   constructor(folder: string, { watch, onRepair }: DatabaseOptions = {}) {
     this.#copyFolder = join(folder, 'shrinking');
-    rmSync(this.#copyFolder, { recursive: true, force: true });
+    // What an interrupted shrink or repair has left.
+    for (const copy of [this.#copyFolder, join(folder, SALVAGE_FOLDER)])
+      rmSync(copy, { recursive: true, force: true });
     const schemaOf = (checks: TableChecks): LmdbSchema => new Map(ALL_TABLES.map((name) => [name, checks]));
     const corruptionBy = (checks: TableChecks): unknown => corruptionIn(folder, schemaOf(checks));
     const { isVerified, sample } = verifyRows(folder);
@@ -128,7 +130,7 @@ export class LmdbDatabase implements DatabaseFile {
     return new LmdbDatabase(this.#copyFolder);
   }
 
-  replaceWithCopy(signal: AbortSignal): Promise<void> {
+  replaceWithCopy(signal: AbortSignal): Promise<boolean> {
     return this.#environment.replaceWith(this.#copyFolder, signal);
   }
 

@@ -32,6 +32,8 @@ import { NUMBER_KEY_BYTES } from '../tables/row-format.js';
 import { INDEX_TABLES, isIntactRow, originalKey, TABLES, type TableSchema } from '../tables/schema.js';
 import { SystemFiles } from './system-files.js';
 
+export const SALVAGE_FOLDER = 'salvaged';
+
 interface Source {
   readonly snapshot: Snapshot;
   /** A corrupt page number may lead to such a page, whose rows are intact but outdated. */
@@ -45,7 +47,7 @@ const CORRUPT_ROW = Buffer.of(0);
 export function salvageTables(folder: string, schema: LmdbSchema): boolean {
   if (freeBytes(folder) < 2 * statSync(join(folder, 'data.mdb')).size)
     for (const name of RESERVE_FILES) rmSync(join(folder, name), { force: true });
-  const path = join(folder, 'salvaged');
+  const path = join(folder, SALVAGE_FOLDER);
   try {
     if (!copyBestSource(folder, schema, path)) return false;
     flushFile(join(path, 'data.mdb'));

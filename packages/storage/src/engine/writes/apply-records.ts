@@ -1,6 +1,6 @@
 /**
  * Decides which records of a command are stored, by the rules of Store.apply(). A run that no watermark, version or key
- * stands in the way of is stored whole. Late, repeated and retried records and puts are decided one by one.
+ * stands in the way of is stored whole. Late, repeated and retried records, erasers and puts are decided one by one.
  */
 
 import {
@@ -8,6 +8,7 @@ import {
   compareClaims,
   compareTags,
   compareVersions,
+  ERASER_ATTEMPT,
   type KeyClaim,
   type RecordSource,
   rangeOfCounters,
@@ -31,6 +32,7 @@ import type { StoreState } from '../index/store-state.js';
 import type { ApplyCommand, DecodedCommand } from '../journal/commands.js';
 import { storeRun } from './add-records.js';
 import { type FrameRun, FrameRuns } from './frame-runs.js';
+import { hasErasedRecord, removeKeylessVictim } from './keyless-erasers.js';
 import { recountStale } from './recount.js';
 import { markRemoved, removeKeys, removeRecords } from './remove-records.js';
 
@@ -131,6 +133,7 @@ class PartitionWrite {
     const { partition } = this;
     const { counter, origin, records } = run;
     if (counter <= partition.row.trimmedTo || this.#isFenced(run) || this.#isPurged(run)) return false;
+    if (appends?.keys.attempt === ERASER_ATTEMPT || this.#isErased(run)) return false;
     // @mutation run-skips-key-check
     if (appends !== undefined && partition.appends.mayHold(appends.bucket, appends.keys)) return false;
     if (counter > this.#highest) return true;
@@ -156,6 +159,7 @@ class PartitionWrite {
       return;
     }
     const present = run.counter > this.#highest ? undefined : findRecord(partition, run);
+    if (present === undefined && this.#isErased(run)) return;
     const key = this.#keyContest(record);
     if (key.held !== undefined && compareClaims(key.held, { attempt: key.attempt, version: run }) > 0) {
       // A rebuilt index does not know the key of a corrupt record, so the record may have outlived its key.
@@ -185,7 +189,7 @@ class PartitionWrite {
     row.head = last?.[0]?.counter ?? before;
   }
 
-  #replace(record: FrameRun, { held, hashes }: KeyContest, present: Located | undefined): void {
+  #replace(record: FrameRun, { attempt, held, hashes }: KeyContest, present: Located | undefined): void {
     const { partition } = this;
     const holder = held && findRecord(partition, held.version);
     const other = holder && present && compareVersions(holder, present) === 0 ? undefined : present;
@@ -197,6 +201,7 @@ class PartitionWrite {
     this.#store(record);
     if (other !== undefined) markRemoved(partition, [other]);
     if (holder !== undefined) markRemoved(partition, [holder], hashes);
+    if (attempt === ERASER_ATTEMPT) removeKeylessVictim(partition, record);
     if (record.run.placeholder !== undefined) markCorrupt(partition, record.run);
     this.#hasReplacedHighest ||= holder?.counter === this.#highest;
   }
@@ -232,6 +237,10 @@ class PartitionWrite {
 
   #isCorrupt(record: Located): boolean {
     return frameOf(this.partition, record, 'scan') === undefined;
+  }
+
+  #isErased(run: Run): boolean {
+    return run.kind === 'plain' && run.counter <= this.#highest && hasErasedRecord(this.partition, run);
   }
 
   #isFenced({ counter }: Run): boolean {

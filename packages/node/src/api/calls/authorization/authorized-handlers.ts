@@ -2,6 +2,7 @@
 
 import { ALL_GRANTS, allowsCluster } from '@mendlog/core/cluster';
 import type { Identity } from '../../../protocol/identity.js';
+import { expectPartition } from '../../../protocol/identity.js';
 import { batchHandlers } from '../batches/handlers.js';
 import { entryOf, type GatewayHandlers, type SomeHandlers, withDerivedHandlers } from '../handler-table.js';
 import { recordHandlers } from '../records/handlers.js';
@@ -16,6 +17,7 @@ import { authorizedRetention } from './authorized-retention.js';
 import { authorizedSearch } from './authorized-search.js';
 import { whileCallerServed } from './end-with-token.js';
 import { scopedHandler } from './scoped-handler.js';
+import { fullName } from './tenant-names.js';
 
 export function authorizedHandlers<All extends GatewayHandlers>(
   identity: Identity,
@@ -39,6 +41,16 @@ export function authorizedHandlers<All extends GatewayHandlers>(
     partitions: authorizedPartitions(identity, handlers.partitions),
     proof: authorizedProof(identity, handlers.proof),
     retention: authorizedRetention(identity, handlers.retention),
+    erasure: {
+      erase(input, caller) {
+        for (const operation of ['administer', 'read'] as const)
+          expectPartition(identity, operation, input.partitionId);
+        return handlers.erasure.erase(
+          { ...input, partitionId: fullName(identity, input.partitionId) },
+          caller,
+        );
+      },
+    },
     consumers: authorizedConsumers(identity, handlers.consumers),
     leases: authorizedLeases(identity, handlers.leases),
     cluster: {

@@ -60,8 +60,13 @@ export function batchHandlers(service: RecordService): Handlers<typeof batches> 
       return { records };
     },
 
-    async scan({ partition, range, time, consistency }, caller) {
-      const { frames, ...page } = await service.scan(partition, { time, ...range }, consistency, caller);
+    async scan({ partition, range, time, withErasers, consistency }, caller) {
+      const { frames, ...page } = await service.scan(
+        partition,
+        { time, withErasers, ...range },
+        consistency,
+        caller,
+      );
       return { packed: encodeItems(partition, frames), ...page };
     },
 

@@ -75,6 +75,8 @@ export const batches = {
     z.object({
       partition: PartitionId,
       range: RangeShape,
+      /** Also returns erasers, as a backup needs them. */
+      withErasers: z.boolean().optional(),
       time: z.object({ fromMs: z.int().optional(), toMs: z.int().optional() }).optional(),
       consistency: AnyLevel.optional(),
     }),

@@ -1,11 +1,12 @@
 /** Handlers for the calls of backups and restores. */
 
 import { createHash } from 'node:crypto';
-import { allRows, decodeItems, MendlogError, rowIndexOf } from '@mendlog/core';
+import { allRows, decodeItems, frameIsEraser, MendlogError, rowIndexOf } from '@mendlog/core';
 import { CLOCKS_APART_MS } from '@mendlog/core/cluster';
 import type { Level } from '@mendlog/core/quorum';
 import { compareOutlines } from '@mendlog/query';
 import { addToken } from '../../../cluster/tokens/create-revoke.js';
+import { expectErasers } from '../../../logs/erasure/erase-records.js';
 import type { Handlers } from '../../../protocol/handler-types.js';
 import type { RequestCaller } from '../../../protocol/request-caller.js';
 import { findLost } from '../../../quorum/find-lost.js';
@@ -68,8 +69,10 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
     founders: () => replica.lineage?.cluster?.founders ?? [],
 
     async load({ partition, packed, trimTo = 0 }) {
+      const frames = decodeItems(packed);
+      if (frames.some((frame) => frameIsEraser(frame))) expectErasers(replica);
       if (trimTo > 0) await changes.trimReplicas(partition, trimTo);
-      return await loadFrames({ ...replica, placedWrites: catalog.writes }, partition, decodeItems(packed));
+      return await loadFrames({ ...replica, placedWrites: catalog.writes }, partition, frames);
     },
 
     async tokens({ after }) {

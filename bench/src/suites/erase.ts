@@ -1,0 +1,57 @@
+/** Erases one record in a hundred by filter on three nodes, and then wipes them while others are appended. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { createClient } from '@mendlog/client';
+import { COUNT, flag } from '../harness/flags.js';
+import { quantile } from '../harness/statistics.js';
+import { defineSuite } from '../harness/suite.js';
+import { printTable } from '../harness/table.js';
+import { writeInBatches } from '../load/bulk-writes.js';
+import { callsDuring } from '../load/calls-during.js';
+import { requestEvent } from '../load/events.js';
+
+const FLAGS = {
+  records: flag(COUNT, 'records in the partition', { default: 1_000_000, smoke: 2000 }),
+  every: flag(COUNT, 'erase one record in this many', { default: 100 }),
+  rate: flag(COUNT, 'appends per second during the wipe', { default: 10_000, smoke: 100 }),
+};
+
+export default defineSuite(FLAGS, async (run, { records, every, rate }) => {
+  const { signal } = run;
+  await using nodes = await run.startNodes();
+  await using client = createClient({ nodes: nodes.urls, timeoutMs: 60_000 });
+  const log = client.partition('log');
+  run.progress('Writing ...');
+  await writeInBatches(records, (numbers) =>
+    log.appendMany(numbers.map((n) => ({ ...requestEvent(), ...(n % every === 0 && { user: 'ann' }) }))),
+  );
+  run.progress('Erasing and wiping ...');
+  const startedMs = performance.now();
+  const { erased } = await client.erase('log', 'user:=ann', { signal });
+  const eraseMs = performance.now() - startedMs;
+  const { total } = await client.count('log', '');
+  if (erased !== Math.ceil(records / every) || total !== records - erased)
+    throw new Error(`${erased} records were erased, and ${total} are left`);
+  const appendsDuring = async (step: string, work: Promise<unknown>) => {
+    const beganMs = performance.now();
+    const { latenciesMs, failed } = await callsDuring(work, rate, () => log.append(requestEvent()));
+    const [p99, longest] = [0.99, 1].map((share) => quantile(latenciesMs, share));
+    const figures = {
+      seconds: (performance.now() - beganMs) / 1000,
+      'append p99 ms': p99,
+      'longest ms': longest,
+      failed,
+    };
+    return { labels: { step }, samples: latenciesMs.length, figures };
+  };
+  const pause = () => delay(run.isSmoke ? 100 : 5000, undefined, { signal });
+  await appendsDuring('warm-up', pause());
+  printTable(`${records} JSON events of 200 bytes, and ${rate} appends a second:`, [
+    await appendsDuring('appends alone', pause()),
+    await appendsDuring('wipe', client.cluster.wipe({ signal })),
+    {
+      labels: { step: `erase ${erased}, without appends` },
+      samples: 1,
+      figures: { seconds: eraseMs / 1000 },
+    },
+  ]);
+});

@@ -1,0 +1,58 @@
+/** The flags of `erase` and `wipe`. */
+import { type Command, Option } from 'commander';
+import { clusterCommand, examples, exec } from './shared-flags.js';
+import { durationMs } from './value-parsers.js';
+
+export function addEraseCommands(program: Command): void {
+  const wait = (): Option =>
+    new Option(
+      '--wait <duration>',
+      'how long the wipe waits for nodes that are down or stale (default: 1m)',
+    ).argParser(durationMs);
+
+  clusterCommand(program, 'erase')
+    .argument('[partitions]', 'names, separated by commas; each may end in *')
+    .argument('[filter]', 'a query without pipes, or - to read it from standard input')
+    .description('erase records for good, and wipe their bytes from all nodes')
+    .option(
+      '--record <version...>',
+      'erase these records of one partition, instead of those that match a filter',
+    )
+    .option(
+      '--backups <location>',
+      "save receipts with the cluster's backups, so that restores leave the records out",
+    )
+    .addOption(
+      new Option('--reapply', 'erase the records of all receipts in --backups again').conflicts([
+        'record',
+        'dryRun',
+      ]),
+    )
+    .option('--no-wipe', 'leave the bytes on disk until the next mendlog wipe')
+    .addOption(wait())
+    .option('--dry-run', 'only show what would be erased')
+    .option('-y, --yes', 'do not ask for confirmation')
+    .addHelpText(
+      'after',
+      examples(
+        `mendlog erase 'app*' 'user.email:="ann@example.com"'`,
+        'mendlog erase app --record 1042-0k3v9x2m7q1ab',
+        "mendlog erase 'app*' - --backups s3://logs/backups --yes < filter.txt",
+      ),
+    )
+    .action((names, filter, options) =>
+      exec(async (signal) =>
+        (await import('../operating/erase.js')).runErase({ names, filter }, options, signal),
+      ),
+    );
+
+  clusterCommand(program, 'wipe')
+    .description(
+      'remove the bytes of all erased, deleted, overwritten, trimmed and dropped values from all nodes',
+    )
+    .addOption(wait())
+    .addHelpText('after', examples('mendlog wipe', 'mendlog wipe --wait 10m'))
+    .action((options) =>
+      exec(async (signal) => (await import('../operating/wipe.js')).runWipe(options, signal)),
+    );
+}

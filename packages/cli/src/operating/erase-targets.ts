@@ -1,0 +1,94 @@
+/** The three ways to tell `mendlog erase` what to erase: a filter, versions, and saved receipts. */
+import { bytesCodec, type Client, type ErasedMatches, type EraseMatchesOptions } from '@mendlog/client';
+import { checkEraseFilter } from '@mendlog/client/internal';
+import { MendlogError } from '@mendlog/core';
+import { reapplyReceipts } from '@mendlog/transfer';
+import { expectPartitions, patternsOf, warn } from '../search/partition-argument.js';
+import { counted } from '../terminal/format-numbers.js';
+
+export type Erased = Pick<ErasedMatches, 'erased' | 'keys' | 'isComplete'>;
+
+export interface EraseTarget {
+  /** Prints what would be erased. Resolves to the number of records, if that is known. */
+  preview(client: Client, signal: AbortSignal): Promise<number | undefined>;
+  erase(client: Client, options: EraseMatchesOptions): Promise<Erased>;
+}
+
+const SAMPLES = 5;
+const SAMPLE_LENGTH_MAX = 200;
+
+export function matchesOf(names: string, filter: string): EraseTarget {
+  checkEraseFilter(filter);
+  const patterns = patternsOf(names, filter);
+  return {
+    async preview(client, signal) {
+      const query = <Row>(pipes: string) =>
+        client.query<Row>(patterns, `${filter}\n| ${pipes}`, { consistency: 'QUORUM', signal });
+      const {
+        rows,
+        partitions,
+        warnings = [],
+      } = await query<{ records: number }>('stats count() as records');
+      expectPartitions(patterns, partitions);
+      for (const warning of warnings) warn(warning);
+      const records = Number(rows[0]?.records ?? 0);
+      warn(
+        `The filter matches ${counted(records, 'record')} in ${counted(partitions.length, 'searched partition')}.`,
+      );
+      const samples = await query<Record<string, string>>(
+        `limit ${SAMPLES} | fields _partition, _version, _raw`,
+      );
+      for (const { _partition, _version, _raw = '' } of samples.rows)
+        printSample(`${_partition} ${_version}`, _raw);
+      return records;
+    },
+    erase: (client, options) => client.erase(patterns, filter, options),
+  };
+}
+
+export function versionsOf(name: string, versions: readonly string[]): EraseTarget {
+  return {
+    async preview(client, signal) {
+      const partition = client.partition(name, { codec: bytesCodec });
+      if ((await partition.details({ signal })) === undefined)
+        throw new MendlogError('NOT_FOUND', `there is no partition ${name}`);
+      const { erased, notFound } = await partition.erase(versions, { dryRun: true, signal });
+      for (const version of notFound)
+        warn(`${name} has no record ${version}: it was erased or trimmed, or the version is wrong`);
+      warn(`Found ${counted(erased.length, 'appended record')}.`);
+      for (const { version } of erased.slice(0, SAMPLES)) {
+        const record = await partition.read(version, { signal }).catch(() => undefined);
+        printSample(
+          `${name} ${version}`,
+          record === undefined ? '(unreadable)' : Buffer.from(record.value).toString(),
+        );
+      }
+      return erased.length;
+    },
+    async erase(client, { signal, onReceipt }) {
+      const { erased, keys, isComplete } = await client
+        .partition(name)
+        .erase(versions, { signal, onReceipt });
+      return { erased: erased.length, keys: keys.map((key) => ({ partition: name, key })), isComplete };
+    },
+  };
+}
+
+export function receiptsIn(backups: string): EraseTarget {
+  return {
+    async preview() {
+      warn(`This erases the records of all receipts in ${backups}.`);
+      return undefined;
+    },
+    erase: async (client, { signal }) => ({
+      ...(await reapplyReceipts(client, { backups, signal })),
+      keys: [],
+    }),
+  };
+}
+
+function printSample(name: string, value: string): void {
+  warn(
+    `  ${name}  ${value.slice(0, SAMPLE_LENGTH_MAX).replaceAll('\n', ' ')}${value.length > SAMPLE_LENGTH_MAX ? '...' : ''}`,
+  );
+}

@@ -1,0 +1,142 @@
+/**
+ * `mendlog erase`: shows what it would erase, asks, erases and wipes.
+ *
+ * A wipe first delivers all hints, which may reveal matches that no replica had. So the command then looks again.
+ */
+
+import { addAbortSignal } from 'node:stream';
+import type { Client, EraseReceipt } from '@mendlog/client';
+import { poolOf } from '@mendlog/client/internal';
+import { MendlogError, textOf, toMendlogError } from '@mendlog/core';
+import { listBackups, saveReceipt } from '@mendlog/transfer';
+import { connectCluster } from '../connection/connect-cluster.js';
+import { warn } from '../search/partition-argument.js';
+import { expectConfirmation } from '../terminal/confirm-prompt.js';
+import { counted } from '../terminal/format-numbers.js';
+import { Progress } from '../terminal/progress.js';
+import { type Erased, type EraseTarget, matchesOf, receiptsIn, versionsOf } from './erase-targets.js';
+import { UNREACHED_COPIES, type WipeCommandOptions, wipeWithProgress } from './wipe.js';
+
+export interface EraseCommandOptions extends WipeCommandOptions {
+  readonly record?: readonly string[];
+  readonly backups?: string;
+  readonly reapply?: boolean;
+  readonly wipe: boolean;
+  readonly dryRun?: boolean;
+  readonly yes?: boolean;
+}
+
+type Arguments = Readonly<Record<'names' | 'filter', string | undefined>>;
+
+const WIPES_MAX = 2;
+const QUERY_TIMEOUT_MS = 300_000;
+const FILTER_BYTES_MAX = 64 * 1024;
+
+export async function runErase(
+  given: Arguments,
+  options: EraseCommandOptions,
+  signal: AbortSignal,
+): Promise<number> {
+  const { backups, json } = options;
+  const target = await targetOf(given, options, signal);
+  await using cluster = await connectCluster(options, signal, { timeoutMs: QUERY_TIMEOUT_MS });
+  if (backups !== undefined) await checkBackups(cluster.client, backups, signal);
+  const matches = await target.preview(cluster.client, signal);
+  if (options.dryRun) {
+    if (json) process.stdout.write(`${JSON.stringify({ matches })}\n`);
+    warn('This was a dry run: nothing was changed.');
+    return 0;
+  }
+  if (!options.yes) await expectConfirmation('Erase for good? [y/N] ', signal);
+  const result = await eraseAndWipe(cluster.client, target, options, signal);
+  const { erased, isComplete, isWiped } = result;
+  process.stdout.write(
+    `${json ? JSON.stringify(result) : `${counted(erased, 'record')} erased${isWiped ? ', and all nodes wiped' : ''}.`}\n`,
+  );
+  for (const line of remarksOn(result, options)) warn(line);
+  return isComplete && (isWiped || !options.wipe) ? 0 : 1;
+}
+
+async function targetOf(
+  { names, filter }: Arguments,
+  { record, reapply, backups }: EraseCommandOptions,
+  signal: AbortSignal,
+): Promise<EraseTarget> {
+  if (reapply) {
+    if (backups !== undefined && names === undefined) return receiptsIn(backups);
+    throw new MendlogError('BAD_CONFIG', '--reapply needs --backups, and takes no partition or filter');
+  }
+  if (names === undefined || (filter === undefined) === (record === undefined))
+    throw new MendlogError('BAD_CONFIG', 'name the partitions, and give either a filter or --record');
+  if (filter === undefined) return versionsOf(names, record ?? []);
+  return matchesOf(names, filter === '-' ? await readFilter(signal) : filter);
+}
+
+async function readFilter(signal: AbortSignal): Promise<string> {
+  let bytes = Buffer.alloc(0);
+  for await (const chunk of addAbortSignal(signal, process.stdin)) {
+    bytes = Buffer.concat([bytes, chunk]);
+    if (bytes.length > FILTER_BYTES_MAX)
+      throw new MendlogError('TOO_LARGE', 'standard input is too long for a filter');
+  }
+  const filter = textOf(bytes);
+  if (filter === undefined)
+    throw new MendlogError('BAD_REQUEST', 'the filter on standard input is neither UTF-8 nor UTF-16');
+  return filter.trim();
+}
+
+/** Receipts have no effect in a mistyped location, or with the names that a token with a prefix uses. */
+async function checkBackups(client: Client, from: string, signal: AbortSignal): Promise<void> {
+  await poolOf(client).read('', ({ call }) => call.transfer.founders.query({}), signal);
+  const found = await listBackups({ from, signal }).catch((thrown: unknown) => {
+    if (toMendlogError(thrown).code !== 'BACKUP_INVALID') throw thrown;
+    return [];
+  });
+  if (found.length === 0)
+    warn(
+      `${from} has no backups of a cluster: its receipts apply only to later backups there, and to --reapply`,
+    );
+}
+
+async function eraseAndWipe(
+  client: Client,
+  target: EraseTarget,
+  options: EraseCommandOptions,
+  signal: AbortSignal,
+): Promise<Erased & { isWiped: boolean }> {
+  const { backups } = options;
+  const onReceipt =
+    backups === undefined ? undefined : (receipt: EraseReceipt) => saveReceipt(receipt, { backups, signal });
+  using bar = new Progress('records');
+  for (let [erased, wipes] = [0, 0]; ; wipes++) {
+    const pass = await target.erase(client, {
+      signal,
+      onReceipt,
+      onProgress: (more) => bar.show(erased + more),
+    });
+    bar.clear();
+    erased += pass.erased;
+    const isWiped = wipes > 0 && pass.erased === 0;
+    if (isWiped || !options.wipe || wipes === WIPES_MAX)
+      return { erased, keys: pass.keys, isComplete: pass.isComplete, isWiped };
+    warn(`Erased ${counted(erased, 'record')}. Wiping ...`);
+    await wipeWithProgress(client, options, signal);
+  }
+}
+
+function* remarksOn(
+  { keys, isComplete, isWiped }: Erased & { isWiped: boolean },
+  { wipe, backups }: EraseCommandOptions,
+): Generator<string> {
+  if (keys.length > 0)
+    yield 'These keys were not erased. Remove them with mendlog delete, and run this again:';
+  else if (!isComplete)
+    yield 'A replica did not respond, and may hold more: run this again when all nodes are up.';
+  for (const { partition, key } of keys) yield `  ${partition} ${JSON.stringify(key)}`;
+  if (!wipe) yield 'The bytes stay on the nodes until you run mendlog wipe.';
+  else if (!isWiped)
+    yield 'Matching records are still being written, and the latest are not wiped: stop their source, and run this again.';
+  if (backups === undefined)
+    yield 'Without --backups, a restore brings the records back until you take the next backup to the same location.';
+  yield UNREACHED_COPIES;
+}

@@ -1,0 +1,45 @@
+/** `mendlog wipe`: removes the bytes of removed values from all nodes. */
+import type { Client, WipeStatus } from '@mendlog/client';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { Progress } from '../terminal/progress.js';
+
+export interface WipeCommandOptions extends ClusterOptions {
+  readonly wait?: number;
+}
+
+export const UNREACHED_COPIES =
+  'Older backups, exports, mirrors, snapshots and the disks of removed nodes keep their bytes.';
+
+export async function runWipe(options: WipeCommandOptions, signal: AbortSignal): Promise<number> {
+  await using cluster = await connectCluster(options, signal);
+  const status = await wipeWithProgress(cluster.client, options, signal);
+  process.stdout.write(
+    options.json
+      ? `${JSON.stringify(status)}\n`
+      : 'No node holds a value that was removed before the wipe began.\n',
+  );
+  process.stderr.write(`${UNREACHED_COPIES}\n`);
+  return 0;
+}
+
+/** Prints each wiped node and each obstacle once. Rejects unless the wipe completes. */
+export async function wipeWithProgress(
+  client: Client,
+  { wait: waitMs }: WipeCommandOptions,
+  signal: AbortSignal,
+): Promise<WipeStatus> {
+  using bar = new Progress('nodes');
+  const printed = new Set<string>();
+  const onProgress = ({ nodes, obstacles: [obstacle], next }: WipeStatus): void => {
+    const lines = nodes.flatMap(({ node, state }) => (state === 'wiped' ? `${node} is wiped.` : []));
+    if (obstacle !== undefined && next !== undefined) lines.push(`The wipe is waiting: ${obstacle}.`);
+    for (const line of lines.filter((one) => !printed.has(one))) {
+      printed.add(line);
+      bar.clear();
+      process.stderr.write(`${line}\n`);
+    }
+    for (const { node, progress } of nodes)
+      if (progress !== undefined) bar.showText(`wiping ${node}: ${progress.step}, ${progress.left} left`);
+  };
+  return await client.cluster.wipe({ waitMs, onProgress, signal });
+}

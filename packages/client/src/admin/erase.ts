@@ -1,0 +1,157 @@
+/** Erases records by version, and by filter: a query finds the versions page by page. */
+import { type ErasedRecord, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
+import type { Erasure } from '@mendlog/node';
+import { parsePipeline } from '@mendlog/query';
+import { untilAborted } from '@mendlog/transport/abort-signals';
+import type { NodePool } from '../connections/node-pool.js';
+import { checkNames, namesOf } from '../option-names.js';
+import type { Searches } from '../reads/search.js';
+import type { ChangeOptions } from './partition-options.js';
+import { onUpgraded } from './read-upgraded.js';
+
+/** Names erased records of one partition, so that a restore can leave them out. It holds nothing of their values. */
+export interface EraseReceipt {
+  /** The partition's name. */
+  readonly partition: string;
+  /** Up to 1,000 of its records. */
+  readonly records: readonly ErasedRecord[];
+}
+
+/** The options of `partition.erase()`. */
+export interface EraseOptions extends ChangeOptions {
+  /** Only reports what would be erased. */
+  readonly dryRun?: boolean | undefined;
+  /** Called and awaited before its records are erased. Pass it on to `saveReceipt()`. */
+  readonly onReceipt?: ((receipt: EraseReceipt) => unknown) | undefined;
+}
+
+/** The options of `client.erase()`. */
+export interface EraseMatchesOptions extends EraseOptions {
+  /** Called with the number of records so far. */
+  readonly onProgress?: ((erased: number) => void) | undefined;
+}
+
+/** The result of `client.erase()`. */
+export interface ErasedMatches {
+  /** The number of erased records. */
+  readonly erased: number;
+  /** The first 1,000 keys whose values match. They are not erased, since a newer value might be: delete them. */
+  readonly keys: readonly { readonly partition: string; readonly key: string }[];
+  /** False if there are `keys`, or if a replica did not respond and may hold further matches. */
+  readonly isComplete: boolean;
+  /** The partitions that were searched. */
+  readonly partitions: readonly string[];
+  /** Parts of the filter that probably do not mean what was intended. */
+  readonly warnings: readonly string[];
+}
+
+type Match = Readonly<Record<'_partition' | '_version', string>>;
+
+const OPTIONS = { signal: true, dryRun: true, onReceipt: true } as const;
+const ERASE_NAMES = namesOf<EraseOptions>(OPTIONS);
+const MATCHES_NAMES = namesOf<EraseMatchesOptions>({ ...OPTIONS, onProgress: true });
+/** The nodes may have to decode a block for each record. */
+const TIMEOUT_MS = 120_000;
+const KEYS_MAX = 1000;
+
+export async function eraseVersions(
+  pool: NodePool,
+  partitionId: string,
+  given: readonly string[],
+  options: EraseOptions,
+): Promise<Erasure> {
+  checkNames('erase', options, ERASE_NAMES);
+  if (!Array.isArray(given) || given.length > LIMITS.erasedVersionsMax)
+    throw new MendlogError(
+      'BAD_REQUEST',
+      `erase takes an array of up to ${LIMITS.erasedVersionsMax} versions`,
+    );
+  const [{ signal, onReceipt }, versions] = [options, [...given]];
+  const send = (dryRun: boolean | undefined): Promise<Erasure> =>
+    untilAborted(signal, () =>
+      pool.request(
+        partitionId,
+        onUpgraded(pool, 'erasing', ({ erasure }) =>
+          erasure.erase.mutate({ partitionId, versions, dryRun }, { signal, timeoutMs: TIMEOUT_MS }),
+        ),
+      ),
+    );
+  if (onReceipt === undefined || options.dryRun) return await send(options.dryRun);
+  const report = (records: readonly ErasedRecord[]): unknown =>
+    records.length > 0 && onReceipt({ partition: partitionId, records });
+  const { erased: planned } = await send(true);
+  await report(planned);
+  const result = await send(false);
+  // A replica that has returned meanwhile may have had more.
+  const reported = new Set(planned.map(({ version }) => version));
+  await report(result.erased.filter(({ version }) => !reported.has(version)));
+  return result;
+}
+
+/** Throws BAD_REQUEST for a filter that has pipes, or selects nothing in particular. */
+export function checkEraseFilter(text: string): void {
+  const { filter, pipes } = parsePipeline(typeof text === 'string' ? text : '');
+  if (pipes.length > 0) throw new MendlogError('BAD_REQUEST', 'erase takes a filter without pipes');
+  if (matchesAll(filter))
+    throw new MendlogError(
+      'BAD_REQUEST',
+      'the filter is empty, and would erase every record: to do that, drop the partition and wipe',
+    );
+}
+
+function matchesAll(filter: ReturnType<typeof parsePipeline>['filter']): boolean {
+  if (filter.kind === 'and') return filter.operands.every(matchesAll);
+  if (filter.kind === 'or') return filter.operands.some(matchesAll);
+  return filter.kind === 'text' && filter.field === undefined && filter.text.trim() === '';
+}
+
+export async function eraseMatches(
+  { pool, searches }: { readonly pool: NodePool; readonly searches: Searches },
+  patterns: string | readonly string[],
+  filter: string,
+  options: EraseMatchesOptions = {},
+): Promise<ErasedMatches> {
+  checkNames('erase', options, MATCHES_NAMES);
+  checkEraseFilter(filter);
+  const { onProgress, ...how } = options;
+  let consistency: 'ALL' | 'QUORUM' = 'ALL';
+  const pageAt = (cursor: string | undefined) => {
+    const query = () =>
+      searches.query<Match>(patterns, `${filter}\n| fields _partition, _version`, {
+        consistency,
+        cursor,
+        limit: LIMITS.erasedVersionsMax,
+        signal: how.signal,
+      });
+    return query().catch((thrown: unknown) => {
+      if (consistency === 'QUORUM' || !['UNAVAILABLE', 'READ_TIMEOUT'].includes(toMendlogError(thrown).code))
+        throw thrown;
+      consistency = 'QUORUM';
+      return query();
+    });
+  };
+  let page = await pageAt(undefined);
+  const { partitions, warnings = [] } = page;
+  const keys: ErasedMatches['keys'][number][] = [];
+  for (let [erased, isComplete] = [0, true]; ; page = await pageAt(page.next)) {
+    for (const [partition, versions] of versionsByPartition(page.rows)) {
+      const result = await eraseVersions(pool, partition, versions, how);
+      erased += result.erased.length;
+      isComplete &&= result.isComplete;
+      keys.push(...result.keys.slice(0, KEYS_MAX - keys.length).map((key) => ({ partition, key })));
+      onProgress?.(erased);
+    }
+    if (page.next === undefined)
+      return { erased, keys, isComplete: isComplete && consistency === 'ALL', partitions, warnings };
+  }
+}
+
+function versionsByPartition(rows: readonly Match[]): Map<string, string[]> {
+  const grouped = new Map<string, string[]>();
+  for (const { _partition, _version } of rows) {
+    const versions = grouped.get(_partition) ?? [];
+    grouped.set(_partition, versions);
+    versions.push(_version);
+  }
+  return grouped;
+}

@@ -1,0 +1,47 @@
+/** Takes a wipe of the cluster through its steps, each of which any node can execute. */
+import { MendlogError } from '@mendlog/core';
+import type { WipeStatus } from '@mendlog/node';
+import type { NodePool } from '../connections/node-pool.js';
+import { checkNames, namesOf } from '../option-names.js';
+import type { ChangeOptions } from './partition-options.js';
+import { readUpgraded } from './read-upgraded.js';
+
+/** The options of `client.cluster.wipe()`. */
+export interface WipeOptions extends ChangeOptions {
+  /** How long it waits in all for obstacles that may pass, such as a node that is down or stale. Defaults to a minute. */
+  readonly waitMs?: number | undefined;
+  /** Called about twice a second. */
+  readonly onProgress?: ((status: WipeStatus) => void) | undefined;
+}
+
+const WIPE_NAMES = namesOf<WipeOptions>({ signal: true, waitMs: true, onProgress: true });
+/** The first step compares all replicas. */
+const TIMEOUT_MS = 120_000;
+const PAUSE_MS = 500;
+
+export async function wipeCluster(pool: NodePool, options: WipeOptions): Promise<WipeStatus> {
+  checkNames('wipe', options, WIPE_NAMES);
+  const [{ runtime }, { signal, onProgress, waitMs = 60_000 }] = [pool, options];
+  if (!(waitMs >= 0))
+    throw new MendlogError('BAD_REQUEST', `waitMs is ${waitMs}: expected a number of milliseconds`);
+  let cursor: string | undefined;
+  for (let waitedMs = 0; ; ) {
+    const startMs = runtime.now();
+    const status = await readUpgraded(
+      pool,
+      ({ erasure }) => erasure.wipe.mutate({ cursor }, { signal, timeoutMs: TIMEOUT_MS }),
+      { what: 'wiping', signal },
+    );
+    onProgress?.(status);
+    const { isComplete, obstacles, next } = status;
+    if (isComplete) return status;
+    if (next === undefined || (obstacles.length > 0 && waitedMs >= waitMs))
+      throw new MendlogError('UNAVAILABLE', `the wipe is not complete: ${obstacles.join('; ')}`, {
+        details: { obstacles },
+      });
+    cursor = next;
+    if (obstacles.length === 0) continue;
+    await runtime.pause(PAUSE_MS, signal);
+    waitedMs += runtime.now() - startMs;
+  }
+}

@@ -1,0 +1,73 @@
+/**
+ * Erasers. An eraser is a record that removes one append, its victim, and keeps it from being stored again.
+ *
+ * Replicas keep only the highest attempt of an append key. An eraser has the key of its victim and an attempt number that
+ * no append can have, so every way of healing spreads it, and none brings the victim back. A victim without an append
+ * key is named by its version instead, which has the size of a key. An eraser's version exceeds its victim's, so it is
+ * never trimmed first, and it is never purged. Its value is the victim's version and write time. Readers do not see it.
+ */
+import { MendlogError } from '../errors/mendlog-error.js';
+import { decodeFrame, ERASER_ATTEMPT, frameAppendKeyAt, frameIsEraser, type LogRecord } from './record.js';
+import { formatVersion, readVersion, VERSION_BYTES, type Version, writeVersion } from './version.js';
+
+/** An eraser before it has a version. */
+export type Eraser = Required<Pick<LogRecord, 'value' | 'append' | 'eraser'>>;
+
+/** Identifies an erased record, without anything of its value. */
+export interface ErasedRecord {
+  /** The version that the record had. */
+  readonly version: string;
+  /** The hexadecimal key that all attempts of the append share. */
+  readonly appendKey: string;
+}
+
+/** The eraser for a frame. Undefined for a put, a tombstone or an eraser. */
+export function eraserOf(frame: Uint8Array): Eraser | undefined {
+  const { version, timeMs, key, append, eraser } = decodeFrame(frame);
+  if (key !== undefined || eraser) return undefined;
+  const value = Uint8Array.from(`${formatVersion(version)} ${timeMs}`, (letter) => letter.charCodeAt(0));
+  return { value, append: { id: append?.id ?? versionKey(version), attempt: ERASER_ATTEMPT }, eraser: true };
+}
+
+/** The record that an eraser removes. */
+export function victimOf({ value, append }: Pick<LogRecord, 'value' | 'append'>): ErasedRecord {
+  const [version = ''] = String.fromCharCode(...value).split(' ');
+  return {
+    version,
+    appendKey: Array.from(append?.id ?? [], (byte) => byte.toString(16).padStart(2, '0')).join(''),
+  };
+}
+
+/** The key under which a record without an append key is erased. */
+export function versionKey(version: Version): Uint8Array {
+  const key = new Uint8Array(VERSION_BYTES);
+  writeVersion(new DataView(key.buffer), 0, version);
+  return key;
+}
+
+/** The version that the key of a frame names, if the frame has an eraser's attempt number and such a key. */
+export function keylessVictimOf(frame: Uint8Array): Version | undefined {
+  const at = frameAppendKeyAt(frame, 0);
+  // A counter has 53 bits. Generated keys begin with a time, which is higher.
+  if (at === 0 || frame[at - 1] !== ERASER_ATTEMPT || frame[at] !== 0 || (frame[at + 1] as number) >= 0x20)
+    return undefined;
+  return readVersion(new DataView(frame.buffer, frame.byteOffset), at);
+}
+
+/** Keeps the valid draft at `start` from being or outranking an eraser. Throws BAD_REQUEST. */
+export function makeOrdinary(bytes: Uint8Array, start: number): void {
+  const at = frameAppendKeyAt(bytes, start);
+  if (at === 0 || bytes[at - 1] !== ERASER_ATTEMPT) return;
+  if (frameIsEraser(bytes, start))
+    throw new MendlogError('BAD_REQUEST', 'a write cannot contain an eraser: use erase');
+  // Clients of earlier releases count up to this attempt.
+  // @mutation last-attempt-outranks-eraser
+  bytes[at - 1] = ERASER_ATTEMPT - 1;
+}
+
+/** The frames that readers see. */
+export function withoutErasers(frames: readonly Uint8Array[]): readonly Uint8Array[] {
+  return frames.some((frame) => frameIsEraser(frame))
+    ? frames.filter((frame) => !frameIsEraser(frame))
+    : frames;
+}

@@ -1,0 +1,186 @@
+/**
+ * Erases records of one partition, on its coordinator. core/src/record/eraser.ts explains erasers.
+ *
+ *   ask every live replica for the records' keys --> write their erasers at QUORUM
+ *
+ * The lookup is no quorum read, which would hide a record whose eraser a failed call has left on only one replica.
+ */
+import {
+  type CompleteStore,
+  compareVersions,
+  decodePacked,
+  draftOf,
+  ERASER_ATTEMPT,
+  type Eraser,
+  encodeDrafts,
+  eraserOf,
+  formatVersion,
+  frameIsTombstone,
+  MendlogError,
+  parseRecordId,
+  readFrame,
+  type Version,
+  victimOf,
+} from '@mendlog/core';
+import { majorityOf } from '@mendlog/core/quorum';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Peers } from '../../peers/peers.js';
+import type { Placement } from '../../peers/placement.js';
+import type { Erasure, Victim } from '../../protocol/erasure-messages.js';
+import type { RequestCaller } from '../../protocol/request-caller.js';
+import type { NodeCoordinator } from '../../quorum/node-coordinator.js';
+import type { HealingRecorder } from '../../repair/history/healing-recorder.js';
+import type { ReplicaRecovery } from '../../repair/recovery/replica-recovery.js';
+
+interface ErasingParts {
+  readonly runtime: Runtime;
+  readonly store: CompleteStore;
+  readonly peers: Peers;
+  readonly placement: Placement;
+  readonly recovery: Pick<ReplicaRecovery, 'expectInSync'>;
+  readonly coordinator: NodeCoordinator;
+  readonly recorder?: HealingRecorder | undefined;
+}
+
+export interface EraseRequest {
+  readonly partitionId: string;
+  readonly versions: readonly string[];
+  readonly dryRun?: boolean | undefined;
+  readonly by: string;
+}
+
+/** A replica decodes the block of each victim within one commit, so a batch touches few spans of about a block each. */
+const BATCH = { spanCounters: 4096, spansMax: 3 };
+/** How long a lookup may hold the event loop. */
+const TURN_MS = 10;
+/** The length of a history entry's reason. */
+const NAME_LENGTH_MAX = 100;
+
+/** Throws UNAVAILABLE unless every node can store erasers. A gateway has no store. */
+export function expectErasers({
+  peers,
+  store,
+}: Pick<ErasingParts, 'peers'> & Partial<Pick<ErasingParts, 'store'>>): void {
+  peers.features.expect('hasWipes', 'erasing');
+  if (store?.storesErasers === false || peers.features.isLacking('hasErasers'))
+    throw new MendlogError(
+      'UNAVAILABLE',
+      'a node has a storage engine that cannot erase: it lacks storesErasers',
+    );
+}
+
+/** Safe to repeat. Rejects like a write, after which some of the records may be erased. */
+export async function eraseRecords(
+  parts: ErasingParts,
+  request: EraseRequest,
+  caller: RequestCaller,
+): Promise<Erasure> {
+  expectErasers(parts);
+  const result: Erasure = { erased: [], keys: [], notFound: [], isComplete: true };
+  for (const versions of batchesOf(request.versions)) {
+    const { victims, isOfAll } = await lookUp(parts, request.partitionId, versions);
+    const erasers: Eraser[] = [];
+    let floor = 0;
+    for (const [i, version] of versions.entries()) {
+      const victim = victims[i] ?? null;
+      if (victim === null) result.notFound.push(formatVersion(version));
+      else if ('key' in victim) result.keys.push(victim.key);
+      else {
+        erasers.push({
+          value: victim.value,
+          append: { id: victim.id, attempt: ERASER_ATTEMPT },
+          eraser: true,
+        });
+        floor = version.counter;
+      }
+    }
+    result.isComplete &&= result.keys.length === 0 && (isOfAll || erasers.length === versions.length);
+    if (erasers.length > 0 && request.dryRun !== true)
+      await write(parts, request, { erasers, floor }, caller);
+    result.erased.push(...erasers.map(victimOf));
+  }
+  return result;
+}
+
+/** What this replica holds under each version. The index still has the key of a corrupt record. Rejects with NO_VOTE. */
+export async function victimsHere(
+  { runtime, store, recovery }: ErasingParts,
+  partition: string,
+  versions: readonly Version[],
+): Promise<Victim[]> {
+  const victims: Victim[] = [];
+  let turnEndMs = runtime.now() + TURN_MS;
+  recovery.expectInSync(partition, undefined);
+  for (const version of versions) {
+    const frame =
+      store.readVersions(partition, [version], 1)[0] ??
+      store.integrity.placeholders(partition, [version])[0]?.frame;
+    victims.push(frame === undefined || frameIsTombstone(frame) ? null : victimIn(frame));
+    if (runtime.now() < turnEndMs) continue;
+    await runtime.nextIteration();
+    turnEndMs = runtime.now() + TURN_MS;
+  }
+  return victims;
+}
+
+function victimIn(frame: Uint8Array): Victim {
+  const [eraser, { key }] = [eraserOf(frame), readFrame(frame)];
+  if (key !== undefined) return { key };
+  return eraser === undefined ? null : { id: eraser.append.id, value: eraser.value };
+}
+
+/** Yields the distinct versions in ascending order. */
+function* batchesOf(texts: readonly string[]): Generator<Version[]> {
+  const versions = Array.from(new Set(texts), (text) => parseRecordId(text) as Version).sort(compareVersions);
+  while (versions.length > 0) {
+    const spans = new Set<number>();
+    const end = versions.findIndex(
+      ({ counter }) => spans.add(Math.floor(counter / BATCH.spanCounters)).size > BATCH.spansMax,
+    );
+    yield versions.splice(0, end < 0 ? versions.length : end);
+  }
+}
+
+/** Rejects with UNAVAILABLE unless a majority responds. */
+function lookUp(
+  parts: ErasingParts,
+  partition: string,
+  versions: Version[],
+): Promise<{ victims: Victim[]; isOfAll: boolean }> {
+  const { peers, placement } = parts;
+  return peers.view.retried(async (epoch) => {
+    const replicas = placement.replicaSet(partition);
+    const outcomes = await Promise.allSettled(
+      peers
+        .worthWaitingFor(replicas)
+        .map(async (node) =>
+          node === peers.self
+            ? await victimsHere(parts, partition, versions)
+            : await peers.connectionTo(node).call.peer.victims.query({ partition, versions }),
+        ),
+    );
+    peers.view.expect(epoch);
+    const responses = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? [outcome.value] : []));
+    if (responses.length < majorityOf(replicas))
+      throw new MendlogError('UNAVAILABLE', `too few replicas of ${partition} respond`);
+    const victims = versions.map((_, i) => responses.find((held) => held[i])?.[i] ?? null);
+    return { victims, isOfAll: responses.length === replicas.length };
+  });
+}
+
+async function write(
+  { peers, coordinator, recorder }: ErasingParts,
+  { partitionId, by }: EraseRequest,
+  { erasers, floor }: { readonly erasers: readonly Eraser[]; readonly floor: number },
+  caller: RequestCaller,
+): Promise<void> {
+  const groups = decodePacked(
+    encodeDrafts([{ partition: partitionId, drafts: erasers.map(draftOf), floor }]),
+  );
+  // @mutation erased-on-one-replica
+  const level = 'QUORUM';
+  const [outcome] = await coordinator.write(groups, { level, areErasers: true }, caller);
+  if (outcome?.ok === false) throw MendlogError.fromShape(outcome.error);
+  const counts = [{ partitionId, records: erasers.length, bytes: 0 }];
+  recorder?.event({ kind: 'records-erased', node: peers.self, reason: by.slice(0, NAME_LENGTH_MAX), counts });
+}

@@ -1,0 +1,174 @@
+/**
+ * Wipes all members of the cluster, in steps that any node can execute.
+ *
+ *   wait until every member has every removal, and none is sending records --> wipe one member after another
+ *
+ * The wait is needed because a stale replica still holds removed values as live ones, and a wiped replica journals what
+ * it is sent even if it then refuses it. The cursor names the epoch and the processes for which the wait has ended. If
+ * either changes, the wipe starts over: a node may have returned with an old disk.
+ */
+import { createHash } from 'node:crypto';
+import { MendlogError, rowCount } from '@mendlog/core';
+import type { Catalog } from '../../cluster/catalog/catalog.js';
+import type { Placement } from '../../peers/placement.js';
+import type { NodeWipe, WipeState, WipeStatus } from '../../protocol/erasure-messages.js';
+import type { RequestCaller } from '../../protocol/request-caller.js';
+import type { AntiEntropy } from '../../repair/anti-entropy/anti-entropy.js';
+import type { HintedHandoff } from '../../repair/hints/hinted-handoff.js';
+import { type ReaderParts, ReplicaReaders } from '../../repair/proof/replica-readers.js';
+import type { Verifier } from '../../repair/proof/verifier.js';
+import type { LocalWipes } from './local-wipes.js';
+
+interface WipingParts extends ReaderParts {
+  readonly incarnation: string;
+  readonly placement: Placement;
+  readonly catalog: Catalog;
+  readonly verifier: Verifier;
+  readonly antiEntropy: AntiEntropy;
+  readonly hints: HintedHandoff;
+  readonly diskMonitor: { readonly problem: string | undefined };
+  readonly wipes: LocalWipes;
+}
+
+/** The cursor of a wipe that has yet to pass the wait. */
+const WAITING = 'waiting';
+const OBSTACLES_MAX = 20;
+/** Repairs that one step requests. */
+const REPAIRS_MAX = 1000;
+/** Covers the trims and read repairs that are on their way. */
+const IN_FLIGHT_MS = 250;
+
+export function wipeStateOf({ incarnation, catalog, hints, antiEntropy }: WipingParts): WipeState {
+  return {
+    process: incarnation,
+    catalog: catalog.digest.join(),
+    hasHints: hints.targets.length > 0 || hints.hasPayloads,
+    isRepairing: antiEntropy.isTransferring,
+  };
+}
+
+export async function advanceWipe(
+  parts: WipingParts,
+  cursor: string | undefined,
+  caller: RequestCaller,
+): Promise<WipeStatus> {
+  const { runtime, peers } = parts;
+  const nodes = peers.nodeIds.toSorted().map((node): NodeWipe => ({ node, state: 'waiting' }));
+  const unfinished = (obstacles: string[], next = cursor ?? WAITING): WipeStatus => ({
+    isComplete: false,
+    nodes,
+    obstacles: obstacles.slice(0, OBSTACLES_MAX),
+    next,
+  });
+  try {
+    const absent = absentMembers(parts);
+    if (absent.length > 0) return unfinished(absent);
+    const { signature } = await statesOf(parts);
+    if (cursor?.startsWith(signature) !== true) {
+      // @mutation wipe-skips-healing
+      const obstacles = await unhealed(parts, caller);
+      return unfinished(obstacles, obstacles.length > 0 ? WAITING : `${signature}-${runtime.randomUUID()}`);
+    }
+    for (const [i, { node }] of nodes.entries()) {
+      const report = await (node === peers.self
+        ? parts.wipes.advance(cursor)
+        : peers.connectionTo(node).call.peer.wipe.mutate({ id: cursor }));
+      nodes[i] = report;
+      if (report.state === 'wiping') return unfinished([]);
+    }
+    if ((await statesOf(parts)).signature !== signature) return unfinished([]);
+    const obstacles = nodes.flatMap(({ node, state, error }) =>
+      state === 'wiped' ? [] : `${node}: ${error}`,
+    );
+    return { isComplete: obstacles.length === 0, nodes, obstacles };
+  } catch (thrown) {
+    if (!(thrown instanceof MendlogError)) throw thrown;
+    return unfinished([thrown.message]);
+  }
+}
+
+function absentMembers({ peers, diskMonitor }: WipingParts): string[] {
+  const obstacles = peers.nodeIds.flatMap((node) => {
+    if (node === peers.self) return diskMonitor.problem === 'stalled' ? `the disk of ${node} is stalled` : [];
+    if (!peers.isAlive(node)) return `${node} is down: start or remove it`;
+    if (!peers.features.has(node, 'hasWipes')) return `${node} runs an earlier release: upgrade it`;
+    return peers.isImpaired(node) ? `${node} is silent, or its disk is stalled` : [];
+  });
+  return peers.view.current.move === undefined
+    ? obstacles
+    : ['a node is being added or removed', ...obstacles];
+}
+
+async function statesOf(parts: WipingParts): Promise<{ states: [string, WipeState][]; signature: string }> {
+  const { peers } = parts;
+  const { epoch } = peers.view;
+  const states = await Promise.all(
+    peers.nodeIds
+      .toSorted()
+      .map(
+        async (node): Promise<[string, WipeState]> => [
+          node,
+          node === peers.self
+            ? wipeStateOf(parts)
+            : await peers.connectionTo(node).call.peer.wipeState.query({}),
+        ],
+      ),
+  );
+  const processes = `${epoch} ${states.map(([, { process }]) => process)}`;
+  return { states, signature: createHash('sha256').update(processes).digest('hex').slice(0, 16) };
+}
+
+/** Names what has yet to heal, and has it repaired. Each check relies on those before it. */
+async function unhealed(parts: WipingParts, caller: RequestCaller): Promise<string[]> {
+  for (const check of [busyMembers, differingReplicas, lingeringRecords, busyMembers]) {
+    const obstacles = await check(parts, caller);
+    if (obstacles.length > 0)
+      return parts.antiEntropy.isPaused ? ['repair is paused', ...obstacles] : obstacles;
+  }
+  return [];
+}
+
+async function busyMembers(parts: WipingParts): Promise<string[]> {
+  const { states } = await statesOf(parts);
+  if (new Set(states.map(([, { catalog }]) => catalog)).size > 1)
+    return ['not all nodes know of the latest changes to partitions'];
+  return states.flatMap(([node, { hasHints, isRepairing }]) => {
+    if (hasHints) return `${node} has hints to deliver`;
+    return isRepairing ? `${node} is repairing replicas` : [];
+  });
+}
+
+async function differingReplicas(
+  { verifier, antiEntropy }: WipingParts,
+  caller: RequestCaller,
+): Promise<string[]> {
+  const { nodes, partitions } = await verifier.verify({ includes: () => true, limit: REPAIRS_MAX }, caller);
+  if (nodes.length > 0) return nodes.map(({ node, problem }) => `${node} cannot be verified: ${problem}`);
+  return partitions.map(({ partitionId, replicas }) => {
+    const { node, problem } = replicas.find((replica) => replica.problem !== undefined) ?? {};
+    if (problem !== undefined) return `${partitionId} on ${node} cannot be verified: ${problem}`;
+    antiEntropy.repairSoon([partitionId], 'divergence');
+    return `the replicas of ${partitionId} differ`;
+  });
+}
+
+/** Finds what a verification overlooks: records below another replica's trim, and those on a node that is no replica. */
+async function lingeringRecords(parts: WipingParts, caller: RequestCaller): Promise<string[]> {
+  const { runtime, peers, placement, catalog, antiEntropy } = parts;
+  const readers = new ReplicaReaders(parts, caller);
+  const survey = () =>
+    Promise.all(peers.nodeIds.map(async (node) => ({ node, summaries: await readers.allSummaries(node) })));
+  const earlier = await survey();
+  if (earlier.length > 1) await runtime.pause(IN_FLIGHT_MS);
+  return (await survey()).flatMap(({ node, summaries }) =>
+    [...summaries].flatMap(([partition, { root, trimmedTo }]) => {
+      const trims = earlier.map((other) => other.summaries.get(partition)?.trimmedTo ?? 0);
+      const isTrimmed = trimmedTo >= Math.max(catalog.entry(partition)?.floor ?? 0, ...trims);
+      if (rowCount(root) === 0 || (isTrimmed && placement.replicaSet(partition).includes(node))) return [];
+      antiEntropy.repairSoon([partition], 'divergence');
+      return isTrimmed
+        ? `${node} still holds records of ${partition}, which has moved`
+        : `${node} has missed a trim or drop of ${partition}`;
+    }),
+  );
+}

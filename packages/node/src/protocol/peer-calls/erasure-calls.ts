@@ -1,0 +1,21 @@
+/** The peer calls for erasing and wiping. They need the features `hasErasers` and `hasWipes`. */
+import { LIMITS } from '@mendlog/core';
+import { z } from 'zod';
+import { EraseInput, type Erasure, type NodeWipe, type Victim, type WipeState } from '../erasure-messages.js';
+import { mutation, query } from '../peer-call.js';
+import { PartitionId, VersionShape } from '../schemas.js';
+
+export const erasureCalls = {
+  /** Has the partition's coordinator erase records. `by` names the caller, for the history. */
+  erase: mutation(EraseInput.extend({ by: z.string() }), { inAnyEpoch: true }).returns<Erasure>(),
+
+  /** What this replica holds under each version. Throws NO_VOTE. */
+  victims: query(
+    z.object({ partition: PartitionId, versions: z.array(VersionShape).max(LIMITS.erasedVersionsMax) }),
+  ).returns<Victim[]>(),
+
+  wipeState: query(z.object({})).returns<WipeState>(),
+
+  /** Starts this node's part of a wipe unless it has begun, and reports on it. */
+  wipe: mutation(z.object({ id: z.string().max(200) }), { inAnyEpoch: true }).returns<NodeWipe>(),
+};

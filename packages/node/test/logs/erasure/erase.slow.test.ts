@@ -1,0 +1,198 @@
+// Erasing and wiping on real nodes. The simulations `erasure` and `wipes` cover faults and crashes.
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createClient } from '@mendlog/client';
+import { poolOf } from '@mendlog/client/internal';
+import { draftOf, encodeDrafts } from '@mendlog/core';
+import { readMeta } from '@mendlog/storage/data-dir';
+import { findBlocks } from '@mendlog/storage/engine';
+import { expect, test } from 'vitest';
+import { all } from '../../../../../tests/support/client-api.js';
+import { TestCluster } from '../../support/test-cluster.js';
+import { CLOSED, gatewayOf, ownerOf } from '../../support/token-requests.js';
+
+const SECRET = 'hunter2hunter2';
+const lines = (count: number) =>
+  Array.from({ length: count }, (_, n) => ({ n, msg: n % 100 === 7 ? SECRET : 'request completed' }));
+
+/** The files that have the secret, as it is or in a block. */
+function filesWithSecret(cluster: TestCluster): string[] {
+  return cluster.ids
+    .flatMap((id) =>
+      readdirSync(cluster.dataDirOf(id), { recursive: true, encoding: 'utf8' }).map((name) =>
+        join(cluster.dataDirOf(id), name),
+      ),
+    )
+    .filter((path) => !/lock|\.tmp$/i.test(path) && statSync(path, { throwIfNoEntry: false })?.isFile())
+    .filter((path) => {
+      const bytes = readFileSync(path);
+      const blocks = path.endsWith('.segment') ? [...findBlocks(bytes)] : [];
+      return (
+        bytes.includes(SECRET) || blocks.some(({ frames }) => Buffer.from(frames.bytes).includes(SECRET))
+      );
+    });
+}
+
+test.each([
+  [true, 'brotli'],
+  [false, 'brotli'],
+  [true, 'none'],
+] as const)(
+  'erase: no read shows a record or its eraser, and an old disk does not revive it (keys=%s, %s)',
+  async (idempotent, compression) => {
+    await using cluster = await TestCluster.start(3, { compression });
+    await cluster.withClient((client) =>
+      client.partition('app').appendAll(lines(3000), { idempotent, consistency: 'ALL' }),
+    );
+    await cluster.backUp('n3', 'before');
+    const client = cluster.client('n1');
+    const app = client.partition<{ n: number }>('app');
+    await cluster.stop('n3');
+    expect(await client.erase('a*', SECRET, { dryRun: true })).toMatchObject({ erased: 30 });
+    expect(readMeta(cluster.dataDirOf('n1')).format).toBe(12);
+    expect(await client.erase('a*', SECRET)).toMatchObject({ erased: 30, isComplete: false });
+    await expect(client.cluster.wipe({ waitMs: 0 })).rejects.toThrow('n3 is down');
+    expect(filesWithSecret(cluster).length).toBeGreaterThan(2);
+    const last = async () => (await all(app.scan({ reverse: true, limit: 1 })))[0]?.value.n;
+    expect([await last(), await app.read(8), await app.read(3001)]).toEqual([2999, undefined, undefined]);
+    await app.appendAll(lines(1000).map(({ n }) => ({ n, msg: 'after the erasers' })));
+    cluster.wipe('n3');
+    await cluster.restore('before', 'n3');
+    await cluster.start('n3');
+    await client.cluster.wipe();
+    expect(filesWithSecret(cluster)).toEqual([]);
+
+    const ALL = { consistency: 'ALL' } as const;
+    expect((await client.query('app', '* | stats count() as n', ALL)).rows).toEqual([{ n: 3970 }]);
+    expect((await client.query('app', '-request -after', ALL)).rows).toEqual([]);
+    expect([(await client.count('app', '', ALL)).total, (await all(app.scan(ALL))).length]).toEqual([
+      3970, 3970,
+    ]);
+    expect(cluster.ids.map((id) => readMeta(cluster.dataDirOf(id)).format)).toEqual([13, 13, 13]);
+    expect(await cluster.backUp('n3', 'after')).toMatchObject({ storeFormat: 13 });
+  },
+  90_000,
+);
+
+test('erase: a consumer passes the erasers at the head, and its lag returns to 0', async () => {
+  await using cluster = await TestCluster.start(3);
+  const client = cluster.client('n1');
+  await client.partition('app').appendAll(lines(300), { consistency: 'ALL' });
+  await client.erase('app', SECRET);
+  await cluster.converged();
+  const [stop, seen] = [new AbortController(), new Set<string>()];
+  const consuming = client
+    .partition('app')
+    .consume('worker', (records) => void records.map(({ version }) => seen.add(version)), {
+      signal: stop.signal,
+    });
+  await expect
+    .poll(async () => await all(client.consumers.list()), { timeout: 30_000 })
+    .toMatchObject([{ lag: 0 }]);
+  stop.abort();
+  await consuming;
+  expect(seen.size).toBe(297);
+}, 60_000);
+
+test('erase: a write cannot forge an eraser, and a record that looks like one stays visible', async () => {
+  await using cluster = await TestCluster.start(1);
+  const client = cluster.client('n1');
+  const app = client.partition('app');
+  const { version } = await app.append('kept', { idempotent: false });
+  const { erased } = await app.erase([version], { dryRun: true });
+  const fields = {
+    value: Buffer.from(`"${version} 1"`),
+    append: { id: Buffer.from(erased[0]?.appendKey ?? '', 'hex'), attempt: 255 },
+  };
+  const packed = encodeDrafts(
+    [draftOf({ ...fields, eraser: true }), draftOf(fields)].map((draft) => ({
+      partition: 'app',
+      drafts: [draft],
+      floor: 0,
+    })),
+  );
+  expect(
+    await poolOf(client).request('app', ({ call }) => call.batches.write.mutate({ packed })),
+  ).toMatchObject({ refused: [[0, { code: 'BAD_REQUEST' }]] });
+  expect((await all(app.scan())).map(({ value }) => value)).toEqual(['kept', `${version} 1`]);
+});
+
+test('erase: it refuses a filter for everything, and reports keys and unknown versions', async () => {
+  await using cluster = await TestCluster.start(1);
+  const client = cluster.client('n1');
+  const app = client.partition('app');
+  await app.append('kept');
+  await app.put('ann', SECRET);
+  for (const filter of ['', ' ', '*', '(*)', '""', 'a OR *', 'kept | limit 1', undefined as never])
+    await expect(client.erase('app', filter), filter).rejects.toMatchObject({ code: 'BAD_REQUEST' });
+  for (const versions of [['1'], '1-0000000000001' as never, Array(1001).fill('1-0000000000001')])
+    await expect(app.erase(versions)).rejects.toMatchObject({ code: 'BAD_REQUEST' });
+  expect(await client.erase('app', SECRET)).toMatchObject({
+    erased: 0,
+    keys: [{ partition: 'app', key: 'ann' }],
+    isComplete: false,
+  });
+  expect(await app.erase(['1-0000000000001'])).toMatchObject({ erased: [], notFound: ['1-0000000000001'] });
+  expect(await all(app.scan())).toHaveLength(2);
+});
+
+test('erase: through a gateway, a token erases only its own records, and the history has its name but no filter', async () => {
+  await using cluster = await TestCluster.start(1, CLOSED);
+  await using owner = ownerOf(cluster);
+  await using gateway = await gatewayOf(cluster);
+  const { version } = await owner.partition('acme.app').append(SECRET);
+  await owner.partition('app').append(SECRET);
+  const { token } = await owner.createToken('privacy', { prefix: 'acme.', read: ['*'], administer: ['*'] });
+  const headers = {
+    authorization: `Bearer ${token}`,
+    'content-type': 'application/json',
+    connection: 'close',
+  };
+  const response = await fetch(`${gateway.url}/api/erase/app`, {
+    method: 'POST',
+    headers,
+    body: JSON.stringify({ versions: [version] }),
+  });
+  expect(await response.json()).toMatchObject({ erased: [{ version }], isComplete: true });
+  await owner.partition('acme.app').append(SECRET);
+  await using tenant = createClient({ nodes: [gateway.url], token });
+  expect(await tenant.erase('*', SECRET)).toMatchObject({ erased: 1, partitions: ['app'] });
+  expect(await all(owner.search('*', SECRET))).toMatchObject([{ partition: 'app' }]);
+  const history = await owner.cluster.history();
+  expect(history.incidents).toMatchObject([
+    { kind: 'erasure', summary: '2 records of acme.app were erased by privacy.' },
+  ]);
+  expect(JSON.stringify(history)).not.toContain(SECRET);
+});
+
+test.each(['delete', 'overwrite', 'trim', 'drop'] as const)(
+  'wipe: it waits for a node that has missed a %s, and names files that were set aside',
+  async (removal) => {
+    await using cluster = await TestCluster.start(3);
+    const client = cluster.client('n1');
+    const app = client.partition('app');
+    await app.put('ann', SECRET, { consistency: 'ALL' });
+    await app.put('bob', 'kept', { consistency: 'ALL' });
+    await cluster.stop('n3');
+    await {
+      delete: () => app.delete('ann'),
+      overwrite: () => app.put('ann', 'new'),
+      trim: () => app.trim(1),
+      drop: () => app.drop(),
+    }[removal]();
+    const aside = join(cluster.dataDirOf('n2'), 'set-aside');
+    mkdirSync(aside);
+    writeFileSync(join(aside, 'journal-0'), SECRET);
+    await Promise.all([
+      expect(client.cluster.wipe()).rejects.toThrow(`n2: ${aside} may hold removed values`),
+      cluster.start('n3'),
+    ]);
+    expect(filesWithSecret(cluster)).toEqual([join(aside, 'journal-0')]);
+    rmSync(aside, { recursive: true });
+    expect(await client.cluster.wipe()).toMatchObject({
+      isComplete: true,
+      nodes: cluster.ids.map((node) => ({ node, state: 'wiped' })),
+    });
+  },
+  90_000,
+);

@@ -1,0 +1,30 @@
+/** Erases records that have no append key. Those that have one lose it to their eraser like an earlier attempt. */
+import { APPEND_KEY_BYTES, ERASER_ATTEMPT, itemAt, keylessVictimOf, versionKey } from '@mendlog/core';
+import { textOfKey } from '../../bytes/key-text.js';
+import type { Run } from '../blocks/block.js';
+import type { Partition } from '../index/partition.js';
+import { findRecord } from '../index/records.js';
+import type { FrameRun } from './frame-runs.js';
+import { markRemoved } from './remove-records.js';
+
+/** Keys that are versions sort before this one, and generated keys after it. */
+const VERSION_KEYS_END = '\x01';
+
+/** Whether the partition holds the eraser of any record in a run without keys. */
+export function hasErasedRecord({ appends }: Partition, { counter, origin, records }: Run): boolean {
+  const [lowest = VERSION_KEYS_END] = appends.rows.keys('', 1);
+  if (lowest >= VERSION_KEYS_END) return false;
+  for (let i = 0; i < records; i++) {
+    const key = textOfKey(versionKey({ counter: counter + i, origin }), 0, APPEND_KEY_BYTES);
+    if (appends.claim(key)?.attempt === ERASER_ATTEMPT) return true;
+  }
+  return false;
+}
+
+/** Call after storing an eraser, or its placeholder. */
+export function removeKeylessVictim(partition: Partition, { frames, from }: FrameRun): void {
+  const version = keylessVictimOf(itemAt(frames, from));
+  const victim = version && findRecord(partition, version);
+  // @mutation keyless-victim-kept
+  if (victim?.run.kind === 'plain') markRemoved(partition, [victim]);
+}

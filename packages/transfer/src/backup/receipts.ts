@@ -1,0 +1,153 @@
+/**
+ * The receipts of erasures, beside the backups of a cluster. A restore of any backup there leaves their records out.
+ *
+ *   erased/HASH OF THE PARTITION'S NAME/SHA-256 OF THE CONTENT    {"format":1,"partition":"app","records":[...]}
+ */
+import type { Client, EraseReceipt } from '@mendlog/client';
+import {
+  decodeFrame,
+  encodeFrame,
+  eraserOf,
+  frameIsEraser,
+  LIMITS,
+  MendlogError,
+  readFrame,
+  versionAfter,
+  victimOf,
+} from '@mendlog/core';
+import type { ObjectStore } from '../stores/object-store.js';
+import { openStore } from '../stores/open-store.js';
+import type { S3Options } from '../stores/s3-store.js';
+import { sha256Of } from './chunks.js';
+
+/** Where receipts are kept. */
+export interface ReceiptLocation {
+  /** The directory or `s3://bucket/prefix` that has the cluster's backups. */
+  readonly backups: string;
+  /** Settings for S3. */
+  readonly s3?: S3Options | undefined;
+  /** Aborts the operation. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+const RECEIPTS = 'erased/';
+const FORMAT = 1;
+const RECEIPT_NAME = /\/([0-9a-f]{64})$/;
+
+/** Saves the receipt of an erasure, so that no restore from these backups has its records. Its partition must have its full name, without a token's prefix removed. */
+export async function saveReceipt(
+  receipt: EraseReceipt,
+  { backups, s3, signal }: ReceiptLocation,
+): Promise<void> {
+  using store = await openStore(backups, s3);
+  await putReceipt(store, receipt, signal);
+}
+
+/**
+ * Erases the records of all saved receipts again, as is needed after all nodes were restored from node backups or
+ * snapshots. Rejects with NOT_FOUND if there is no receipt, and with BACKUP_INVALID if one is corrupt.
+ */
+export async function reapplyReceipts(
+  client: Client,
+  { backups, s3, signal }: ReceiptLocation,
+): Promise<{ erased: number; isComplete: boolean }> {
+  using store = await openStore(backups, s3);
+  let [receipts, erased, isComplete] = [0, 0, true];
+  for await (const { partition, records } of receiptsIn(store, RECEIPTS, signal)) {
+    const result = await client.partition(partition).erase(
+      records.map(({ version }) => version),
+      { signal },
+    );
+    receipts++;
+    erased += result.erased.length;
+    isComplete &&= result.isComplete;
+  }
+  if (receipts === 0) throw new MendlogError('NOT_FOUND', `${store.location} has no receipts`);
+  return { erased, isComplete };
+}
+
+/** Saves the receipts for the erasers among the frames of a backup, so that they apply to the older backups too. */
+export async function saveReceiptsOf(
+  store: ObjectStore,
+  partition: string,
+  frames: readonly Uint8Array[],
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const records = frames.filter((frame) => frameIsEraser(frame)).map((frame) => victimOf(decodeFrame(frame)));
+  while (records.length > 0)
+    await putReceipt(store, { partition, records: records.splice(0, LIMITS.erasedVersionsMax) }, signal);
+}
+
+/** The erased records of one partition, during its restore. */
+export class ErasedRecords {
+  /** The erasers among the frames so far, including those that the backup already had. */
+  count = 0;
+  readonly #appendKeys = new Set<string>();
+
+  /** Rejects with BACKUP_INVALID. */
+  static async read(
+    store: ObjectStore,
+    partition: string,
+    signal: AbortSignal | undefined,
+  ): Promise<ErasedRecords> {
+    const erased = new ErasedRecords();
+    for await (const { records } of receiptsIn(store, folderOf(partition), signal))
+      for (const { appendKey } of records) erased.#appendKeys.add(appendKey);
+    return erased;
+  }
+
+  /**
+   * Replaces each erased record with its eraser, under the next version with the same counter. Leaving it out instead
+   * could leave the partition's head behind a consumer's position, and would let an import bring the record back.
+   */
+  replaceIn(frames: readonly Uint8Array[]): Uint8Array[] {
+    const replaced = frames.map((frame) => {
+      const eraser = this.#appendKeys.size === 0 ? undefined : eraserOf(frame);
+      if (eraser === undefined || !this.#appendKeys.has(victimOf(eraser).appendKey)) return frame;
+      const { version, timeMs } = readFrame(frame);
+      return encodeFrame({ ...eraser, version: versionAfter(version) ?? version, timeMs });
+    });
+    this.count += replaced.filter((frame) => frameIsEraser(frame)).length;
+    return replaced;
+  }
+
+  warningsFor(partition: string): string[] {
+    return this.count === 0
+      ? []
+      : [`erased records of ${partition} that are counted, but were not restored: ${this.count}`];
+  }
+}
+
+/** A hash, because file systems ignore case and reserve some names. */
+function folderOf(partition: string): string {
+  return `${RECEIPTS}${sha256Of(partition).slice(0, 32)}/`;
+}
+
+async function putReceipt(
+  store: ObjectStore,
+  { partition, records }: EraseReceipt,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const content = Buffer.from(JSON.stringify({ format: FORMAT, partition, records }));
+  await store.put(folderOf(partition) + sha256Of(content), content, signal);
+}
+
+async function* receiptsIn(
+  store: ObjectStore,
+  folder: string,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<EraseReceipt> {
+  for (const name of (await store.list(folder, signal)).keys()) {
+    const checksum = RECEIPT_NAME.exec(name)?.[1];
+    if (checksum === undefined) continue;
+    const content = await store.get(name, signal);
+    const receipt =
+      content && sha256Of(content) === checksum ? JSON.parse(Buffer.from(content).toString()) : undefined;
+    if (receipt?.format !== FORMAT)
+      throw new MendlogError(
+        'BACKUP_INVALID',
+        `the receipt ${name} in ${store.location} is corrupt or from a later release: without it, erased records would be restored`,
+      );
+    yield receipt;
+  }
+}

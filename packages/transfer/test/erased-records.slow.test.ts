@@ -1,0 +1,65 @@
+import { appendFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Client } from '@mendlog/client';
+import { expect, test } from 'vitest';
+import { all } from '../../../tests/support/client-api.js';
+import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
+import { TestCluster } from '../../node/test/support/test-cluster.js';
+import {
+  backupCluster,
+  exportFromCluster,
+  importIntoCluster,
+  reapplyReceipts,
+  restoreCluster,
+  restorePartition,
+  saveReceipt,
+} from '../src/index.js';
+
+const valuesOf = async (client: Client, name = 'app') =>
+  (await all(client.partition(name).scan())).map(({ value }) => value);
+
+test.each(['the erase', 'the next backup'])(
+  'receipts: no restore or import revives a record if %s has saved them',
+  async (saver) => {
+    using folder = temporaryFolder();
+    await using source = await TestCluster.start(1);
+    await using target = await TestCluster.start(1);
+    const [client, restored, backups] = [source.client('n1'), target.client('n1'), folder.path];
+    for (const idempotent of [true, false])
+      await client.partition('app').appendAll(['kept', 'secret'], { idempotent });
+    const { id } = await backupCluster(client, { to: backups });
+    await source.backUp('n1', 'snapshot');
+    const exported = await all(exportFromCluster(client, 'app'));
+    await client.erase(
+      'app',
+      'secret',
+      saver === 'the erase' ? { onReceipt: (receipt) => saveReceipt(receipt, { backups }) } : {},
+    );
+    if (saver === 'the next backup') await backupCluster(client, { to: backups });
+    expect((await all(exportFromCluster(client, 'app'))).at(-1)).toContain('"records":2');
+
+    expect((await restoreCluster(restored, { from: backups, id })).warnings).toEqual([
+      expect.stringMatching(/erased.*: 2$/),
+    ]);
+    await restorePartition(restored, { from: backups, partition: 'app', into: 'copy' });
+    for (const one of [client, restored]) await importIntoCluster(one, exported);
+    for (const values of [valuesOf(client), valuesOf(restored), valuesOf(restored, 'copy')])
+      expect(await values).toEqual(['kept', 'kept']);
+    expect((await restored.partition('app').append('next')).id).toBe(5);
+
+    await source.stop('n1');
+    source.wipe('n1');
+    await source.restore('snapshot', 'n1');
+    await source.start('n1');
+    expect(await reapplyReceipts(source.client('n1'), { backups })).toEqual({ erased: 2, isComplete: true });
+
+    const receipt = readdirSync(join(backups, 'erased'), { recursive: true, encoding: 'utf8' }).find(
+      (name) => name.length > 64,
+    );
+    appendFileSync(join(backups, 'erased', receipt ?? ''), ' ');
+    await expect(
+      restorePartition(restored, { from: backups, partition: 'app', into: 'third' }),
+    ).rejects.toMatchObject({ code: 'BACKUP_INVALID' });
+  },
+  60_000,
+);

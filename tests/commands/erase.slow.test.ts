@@ -1,0 +1,83 @@
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { expect, test } from 'vitest';
+import { TestCluster } from '../../packages/node/test/support/test-cluster.js';
+import { MAIN, startCommand } from '../support/command.js';
+import { temporaryFolder } from '../support/temporary-folder.js';
+
+async function run(cluster: TestCluster, script = '', cwd = cluster.dataDirOf('.')) {
+  const begin = `set -euo pipefail; mendlog() { '${process.execPath}' '${MAIN}' "$@"; }`;
+  await using command = startCommand('bash', ['-c', `${begin}\n${script}`], {
+    cwd,
+    env: { MENDLOG_CLUSTER: cluster.urlOf('n1') },
+  });
+  return await command.ended;
+}
+
+test('erase: the samples of docs/erase.md run', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await TestCluster.start(3);
+  const page = readFileSync(new URL('../../docs/erase.md', import.meta.url), 'utf8');
+  const [secret, program = '', tenant] = [...page.matchAll(/```\w+\n([^`]+)```/g)].map(([, text]) => text);
+  expect(await run(cluster, secret, folder.path)).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining('1 record erased, and all nodes wiped.'),
+    stderr: expect.stringMatching(/matches 1 record.*hunter2.*n3 is wiped.*exports, mirrors/s),
+  });
+  mkdirSync(join(folder.path, 'node_modules'));
+  symlinkSync(resolve(MAIN, '../../..'), join(folder.path, 'node_modules/mendlog'));
+  writeFileSync(join(folder.path, 'sample.mjs'), program);
+  for (const script of [
+    `'${process.execPath}' sample.mjs`,
+    tenant,
+    'mendlog erase --reapply --backups ./backups --yes',
+  ])
+    expect(await run(cluster, script, folder.path)).toMatchObject({ status: 0 });
+  expect(await cluster.contents('app')).toEqual([]);
+}, 120_000);
+
+test('erase: the command changes nothing unless it is sure, and fails if anything is left', async () => {
+  await using cluster = await TestCluster.start(3);
+  const app = cluster.client('n1').partition('app');
+  const [first] = await app.appendAll(['one', 'two']);
+  await app.put('key', 'two');
+  for (const [args, cause] of [
+    ['app one', 'pass --yes'],
+    ["app '' --yes", 'filter is empty'],
+    ['app - --yes < /dev/null', 'filter is empty'],
+    ['app --yes', 'either a filter or --record'],
+    ['ap one --yes', 'no partition ap'],
+    ['app --record 1 --yes', 'full version'],
+  ] as const) {
+    const { status, stderr } = await run(cluster, `mendlog erase ${args}`);
+    expect([status === 0, stderr]).toEqual([false, expect.stringContaining(cause)]);
+  }
+  expect(await cluster.contents('app')).toHaveLength(3);
+  expect(await run(cluster, "printf '\\xef\\xbb\\xbftwo\\r\\n' | mendlog erase app - --yes")).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('app "key"'),
+  });
+  await cluster.stop('n3');
+  const { status, stderr } = await run(
+    cluster,
+    `mendlog erase app --record ${first?.version} --wait 1s --yes`,
+  );
+  expect([status === 0, stderr]).toEqual([false, expect.stringContaining('not complete: n3 is down')]);
+  expect(await cluster.contents('app')).toHaveLength(1);
+}, 120_000);
+
+test('erase: neither a salvage nor a downgrade brings a record back', async () => {
+  await using cluster = await TestCluster.start(1);
+  const lines = Array.from({ length: 2000 }, (_, i) => (i === 7 ? 'secret' : `line ${i}`));
+  for (const idempotent of [true, false])
+    await cluster.client('n1').partition('app').appendAll(lines, { idempotent });
+  await cluster.client('n1').erase('app', 'secret');
+  await cluster.stopAll();
+  expect((await run(cluster, 'mendlog downgrade --data n1')).stderr).toContain('records were erased');
+  const { stdout } = await run(
+    cluster,
+    'rm n1/log/data.mdb; mendlog salvage --data n1 --to out || true; find out -type f | xargs cat',
+  );
+  const count = (value: string) => stdout.split(btoa(JSON.stringify(value))).length - 1;
+  expect([count('line 8'), count('secret')]).toEqual([2, 0]);
+}, 60_000);

@@ -24,6 +24,15 @@ const ROWS: Readonly<Record<string, readonly string[]>> = {
   ],
   'event-loop': ['idle: busy', 'appends per second', 'recovery: busy'],
   'logs-cluster': ['ingest, lines/s', 'ingest with retention, lines/s', 'recovery, lines/s', 'move, lines/s'],
+  quorum: [
+    'with idempotency keys',
+    'to 1,000 partitions',
+    'disk bytes per',
+    'alternating levels',
+    'idle node',
+  ],
+  repair: ['hint replay beside', 'hint replay, 200 one-record hints'],
+  erase: ['wipe', 'erase 20'],
   membership: ['add node2, node3'],
   api: ['client append', 'client scan', 'tRPC read by id, WebSocket'],
   recovery: ['the node is in sync', 'repair traffic'],
@@ -39,7 +48,7 @@ const ROWS: Readonly<Record<string, readonly string[]>> = {
   load: ['8', 'hints_pending'],
   store: ['trimmed keys: trim', 'logs: scan'],
 };
-const PARTS_OF_OVERVIEW = ['kernel', 'merkle', 'quorum', 'repair'];
+const PARTS_OF_OVERVIEW = ['kernel', 'merkle'];
 const NEEDS_OTHER_SYSTEMS = ['console', 'comparison'];
 
 // Each suite starts a cluster, and more than two at once would starve each other on a small machine.

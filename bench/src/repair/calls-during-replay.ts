@@ -1,58 +1,78 @@
-/** Times appends while a node receives its hints, and in turn while they are held back. All nodes coordinate some. */
+/**
+ * Times a hint replay beside calls, and those calls during the replay and while it is held back. All nodes coordinate some.
+ * The replay is first held back until the restarted node has warmed up, which would otherwise decide the p99.
+ */
 import { randomBytes } from 'node:crypto';
-import { bytesCodec, type Client, createClient } from '@mendlog/client';
+import { setTimeout as delay } from 'node:timers/promises';
+import { bytesCodec, createClient } from '@mendlog/client';
+import { poolOf } from '@mendlog/client/internal';
 import type { ClusterNodes } from '../cluster/cluster-nodes.js';
-import { metricSum } from '../cluster/gauges.js';
 import type { Run } from '../harness/run.js';
-import { sum } from '../harness/statistics.js';
+import { quantile, sum } from '../harness/statistics.js';
 import { formatCell } from '../harness/table.js';
 import type { Timing } from '../harness/time-calls.js';
+import { callsDuring } from '../load/calls-during.js';
 import { missWrites, STOPPED } from './hint-replay.js';
 
+export interface Calls {
+  readonly kind: 'get' | 'append';
+  readonly perSecond: number;
+}
+
 const PARTITIONS = 16;
-const TURN_MS = 2000;
-/** For the pages in flight. */
-const SETTLE_MS = 200;
+const POLL_MS = 100;
+const WARM_UP_PER_SECOND = 1000;
 
 export async function timeCallsDuringReplay(
   { signal }: Run,
   nodes: ClusterNodes,
-  { hints, seconds }: { readonly hints: number; readonly seconds: number },
-): Promise<Timing[]> {
-  const pending = (): Promise<number> => metricSum(nodes.urls, 'hints_pending', signal);
+  { hints, seconds, kind, perSecond }: Calls & { readonly hints: number; readonly seconds: number },
+): Promise<Timing> {
   await using client = createClient({ nodes: nodes.urls, timeoutMs: 60_000 });
-  // The replay is held back until the restarted node has warmed up.
+  const pending = async (): Promise<number> => {
+    const all = poolOf(client)
+      .nodesFor('')
+      .map(({ connection }) => connection.call.hints.stats.query(undefined));
+    return sum((await Promise.all(all)).map((stats) => stats.pending));
+  };
+  const p99Until = async (
+    isOver: (left: number, elapsedMs: number) => boolean,
+    rate = perSecond,
+  ): Promise<string> => {
+    const startedMs = performance.now();
+    const poll = async (): Promise<void> => {
+      while (!isOver(await pending(), performance.now() - startedMs))
+        await delay(POLL_MS, undefined, { signal });
+    };
+    const { latenciesMs, failed } = await callsDuring(poll(), rate, (n) => {
+      const partition = client.partition(`live-${n % PARTITIONS}`, { codec: bytesCodec });
+      return kind === 'get' ? partition.get('key') : partition.append(randomBytes(256));
+    });
+    if (failed > 0) throw new Error(`${failed} calls have failed beside a hint replay`);
+    return formatCell(quantile(latenciesMs, 0.99));
+  };
   await client.cluster.setHealingLimit(1);
   await missWrites(nodes, hints, signal);
   await nodes.startNode(STOPPED);
   await nodes.untilConnected();
-  await appendFor(client, 1000 * seconds);
-  const replayed = await pending();
-  const during: number[] = [];
-  const held: number[] = [];
-  // No append is in flight during a poll, which would otherwise decide the p99.
-  do {
-    await client.cluster.setHealingLimit(null);
-    during.push(...(await appendFor(client, TURN_MS)));
-    await client.cluster.setHealingLimit(1);
-    await appendFor(client, SETTLE_MS);
-    held.push(...(await appendFor(client, TURN_MS)));
-  } while ((await pending()) > 0);
-  const note = `${formatCell((1000 * replayed) / sum(during))} hints/s`;
-  return [
-    { name: 'append during a hint replay', latenciesMs: during, elapsedMs: sum(during), note },
-    { name: 'append while it is held back', latenciesMs: held, elapsedMs: sum(held) },
-  ];
-}
-
-/** Returns the latencies of sequential appends. */
-async function appendFor(client: Client, durationMs: number): Promise<number[]> {
-  const latenciesMs: number[] = [];
-  const value = randomBytes(256);
-  for (const endMs = performance.now() + durationMs; performance.now() < endMs; ) {
-    const startedMs = performance.now();
-    await client.partition(`live-${latenciesMs.length % PARTITIONS}`, { codec: bytesCodec }).append(value);
-    latenciesMs.push(performance.now() - startedMs);
-  }
-  return latenciesMs;
+  await Promise.all(
+    poolOf(client)
+      .nodesFor('')
+      .map(({ connection }) => connection.waitUntilOpen(30_000)),
+  );
+  const isTimeUp = (_: number, elapsedMs: number): boolean => elapsedMs > 500 * seconds;
+  await p99Until(isTimeUp, WARM_UP_PER_SECOND);
+  const held = await p99Until(isTimeUp);
+  const records = await pending();
+  await client.cluster.setHealingLimit(null);
+  const startedMs = performance.now();
+  const during = await p99Until((left) => left === 0);
+  const elapsedMs = performance.now() - startedMs;
+  return {
+    name: `hint replay beside ${formatCell(perSecond)} ${kind}s/s`,
+    records,
+    latenciesMs: [elapsedMs],
+    elapsedMs,
+    ...(perSecond > 0 && { note: `their p99: ${during} ms, and ${held} without it` }),
+  };
 }

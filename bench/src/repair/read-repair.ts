@@ -27,7 +27,8 @@ export async function timeReadRepair(run: Run, nodes: ClusterNodes, seconds: num
   using replicas = new StaleReplicas({ urls: nodes.urlOf, value });
   await replicas.open();
 
-  let [syncedGets, staleGets] = [0, 0];
+  const behind = client.partition('behind', { codec: bytesCodec });
+  let [syncedGets, behindGets, staleGets] = [0, 0, 0];
   const expectRepaired = async (): Promise<void> => {
     if (await replicas.allDiffer(stale.name)) throw new Error(`get number ${staleGets} repaired no replica`);
   };
@@ -37,12 +38,18 @@ export async function timeReadRepair(run: Run, nodes: ClusterNodes, seconds: num
       {
         name: 'get, replicas in sync',
         records: 1,
-        // Both kinds of get follow two flushed writes.
+        // All kinds of get follow two flushed writes.
         beforeEach: () => replicas.makeAllDiffer('unread', 'key'),
         call: async () => synced.get(`key-${syncedGets++ % KEYS}`),
       },
       {
         name: 'get with read repair',
+        records: 1,
+        beforeEach: () => replicas.leaveOneBehind(behind.name, `key-${behindGets % KEYS}`),
+        call: async () => behind.get(`key-${behindGets++ % KEYS}`),
+      },
+      {
+        name: 'get that waits for its repair',
         records: 1,
         async beforeEach() {
           await expectRepaired();
@@ -55,8 +62,8 @@ export async function timeReadRepair(run: Run, nodes: ClusterNodes, seconds: num
   );
   await expectRepaired();
   const repairs = await metricSum(nodes.urls, 'read_repairs_triggered_total', run.signal);
-  if (repairs < staleGets)
-    throw new Error(`${staleGets} gets should have repaired a replica, but only ${repairs} did`);
-  const note = `${formatCell(repairs)} repairs in ${formatCell(staleGets)} gets`;
+  const gets = behindGets + staleGets;
+  if (repairs < gets) throw new Error(`${gets} gets should have repaired a replica, but only ${repairs} did`);
+  const note = `${formatCell(repairs)} repairs in ${formatCell(gets)} gets`;
   return timings.map((timing, i) => (i === 0 ? timing : { ...timing, note }));
 }

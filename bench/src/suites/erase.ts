@@ -1,7 +1,7 @@
 /** Erases one record in a hundred by filter on three nodes, and then wipes them while others are appended. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { createClient } from '@mendlog/client';
-import { COUNT, flag } from '../harness/flags.js';
+import { COUNT, flag, optional, PATH } from '../harness/flags.js';
 import { quantile } from '../harness/statistics.js';
 import { defineSuite } from '../harness/suite.js';
 import { printTable } from '../harness/table.js';
@@ -12,12 +12,13 @@ import { requestEvent } from '../load/events.js';
 const FLAGS = {
   records: flag(COUNT, 'records in the partition', { default: 1_000_000, smoke: 2000 }),
   every: flag(COUNT, 'erase one record in this many', { default: 100 }),
+  profile: optional(PATH, 'write CPU profiles of the nodes to this folder'),
   rate: flag(COUNT, 'appends per second during the wipe', { default: 10_000, smoke: 100 }),
 };
 
-export default defineSuite(FLAGS, async (run, { records, every, rate }) => {
+export default defineSuite(FLAGS, async (run, { records, every, rate, profile }) => {
   const { signal } = run;
-  await using nodes = await run.startNodes();
+  await using nodes = await run.startNodes({ profiles: profile });
   await using client = createClient({ nodes: nodes.urls, timeoutMs: 60_000 });
   const log = client.partition('log');
   run.progress('Writing ...');

@@ -5,8 +5,8 @@ import type { Run } from '../harness/run.js';
 import { defineSuite, type OptionsOf } from '../harness/suite.js';
 import { printTable } from '../harness/table.js';
 import { type Timing, timingRow } from '../harness/time-calls.js';
-import { timeCallsDuringReplay } from '../repair/calls-during-replay.js';
-import { type Replay, timeHintReplay } from '../repair/hint-replay.js';
+import { type Calls, timeCallsDuringReplay } from '../repair/calls-during-replay.js';
+import { timeHintReplay } from '../repair/hint-replay.js';
 import { timeReadRepair } from '../repair/read-repair.js';
 
 const FLAGS = {
@@ -15,29 +15,38 @@ const FLAGS = {
   rounds: flag(COUNT, 'replays of that many hints', { default: 3, smoke: 1 }),
 };
 
+const LOADS: readonly Calls[] = [
+  ...[0, 10, 100, 1000].map((perSecond) => ({ kind: 'get', perSecond }) as const),
+  { kind: 'append', perSecond: 500 },
+];
+/** Anti-entropy is off, so that it repairs nothing first. */
+const NODES = { node: { reconciliation: { intervalMs: 0 } } };
+
 export default defineSuite(FLAGS, async (run, options) => {
-  const timings = await timeRepair(run, options, [
-    {},
-    ...[10, 100, 1000].map((getsPerSecond) => ({ getsPerSecond })),
-    ...[false, true].map((isOneByOne) => ({ isOneByOne, hints: Math.ceil(options.hints / 5) })),
-  ]);
-  run.progress('Timing appends during a hint replay ...');
-  await using nodes = await run.startNodes({ node: { reconciliation: { intervalMs: 0 } } });
-  timings.push(
-    ...(await timeCallsDuringReplay(run, nodes, { ...options, hints: options.hints * options.rounds })),
-  );
+  const timings = await timeRepair(run, options, run.isSmoke ? LOADS.slice(-1) : LOADS);
+  run.progress('Timing the replay to a node that has just started ...');
+  await using nodes = await run.startNodes(NODES);
+  const hints = Math.ceil(options.hints / 5);
+  for (const isOneByOne of [false, true])
+    timings.push(await timeHintReplay(run, nodes, { ...options, hints, isOneByOne }));
   printTable('Values of 256 bytes:', timings.map(timingRow));
 });
 
 export async function timeRepair(
   run: Run,
   options: OptionsOf<typeof FLAGS>,
-  replays: readonly Partial<Replay>[] = [{ getsPerSecond: 100 }],
+  loads: readonly Calls[] = [{ kind: 'get', perSecond: 100 }],
 ): Promise<Timing[]> {
   run.progress('Timing read repair and hint replay ...');
-  // Anti-entropy is off, so that it repairs nothing first.
-  await using nodes = await run.startNodes({ node: { reconciliation: { intervalMs: 0 } } });
+  await using nodes = await run.startNodes(NODES);
   const timings = await timeReadRepair(run, nodes, options.seconds);
-  for (const replay of replays) timings.push(await timeHintReplay(run, nodes, { ...options, ...replay }));
+  for (const calls of loads)
+    timings.push(
+      await timeCallsDuringReplay(run, nodes, {
+        ...options,
+        ...calls,
+        hints: options.hints * options.rounds,
+      }),
+    );
   return timings;
 }

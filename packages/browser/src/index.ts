@@ -32,7 +32,7 @@ export interface WriteResult {
 
 /** The options of `partition.append()`. */
 export interface AppendOptions {
-  /** For 24 hours, calls with the same key, partition and token store one record and return its version. */
+  /** For 24 hours by default, calls with the same key, partition and token store one record and return its version. */
   readonly idempotencyKey?: string | undefined;
 }
 

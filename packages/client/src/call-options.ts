@@ -35,7 +35,7 @@ export interface WriteOptions {
 /** The options of `append()`, `appendAll()` and `appendMany()`. */
 export interface AppendOptions extends WriteOptions {
   /**
-   * Up to 255 characters that identify this append, such as a request ID. For 24 hours, calls with the same key,
+   * Up to 255 characters that identify this append, such as a request ID. For 24 hours by default, calls with the same key,
    * partition and token store one record and return its version. A different value gets IDEMPOTENCY_CONFLICT. Of
    * several values, each gets the key followed by `#` and its index.
    */

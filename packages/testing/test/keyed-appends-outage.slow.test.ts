@@ -8,7 +8,7 @@ test('idempotency keys: waiting appends fail with those in flight, and can be re
   await using client = createClient({ nodes: cluster.urls, timeoutMs: 200 });
   await client.ready();
   await cluster.pause('node1');
-  const [values, once] = [new Array(150).fill('tea'), { idempotencyKey: 'k' }];
+  const [values, once] = [new Array(1100).fill('tea'), { idempotencyKey: 'k' }];
   const results = await client.partition('orders').appendMany(values, once);
   expect(results.at(-1)).toMatchObject({
     error: { code: 'UNAVAILABLE', message: expect.stringContaining('was not sent') },
@@ -16,5 +16,5 @@ test('idempotency keys: waiting appends fail with those in flight, and can be re
   await cluster.resume('node1');
   const orders = cluster.client.partition('orders');
   await orders.appendAll(values, once);
-  expect(await cluster.client.count('orders', '')).toMatchObject({ total: 150 });
+  expect(await cluster.client.count('orders', '')).toMatchObject({ total: 1100 });
 });

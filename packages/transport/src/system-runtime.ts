@@ -6,7 +6,6 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import promised from 'node:timers/promises';
 import type { Runtime } from './runtime.js';
-import { type Interval, sharedIntervals } from './shared-intervals.js';
 
 /** The longest delay that `setTimeout` supports. A longer one would fire immediately. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
@@ -21,12 +20,8 @@ export const systemRuntime: Runtime = {
   wallMs: () => Date.now(),
   setTimeout: (callback, delayMs) => setTimeout(callback, Math.min(delayMs, DELAY_MS_MAX)),
   clearTimeout: (timer: NodeJS.Timeout | undefined) => clearTimeout(timer),
-  setInterval: sharedIntervals({
-    now,
-    setInterval: (callback, delayMs) => setInterval(callback, delayMs),
-    clearInterval: (timer) => clearInterval(timer),
-  }),
-  clearInterval: (interval: Interval | undefined) => interval?.clear(),
+  setInterval: (callback, delayMs) => setInterval(callback, delayMs),
+  clearInterval: (timer: NodeJS.Timeout | undefined) => clearInterval(timer),
   setImmediate: (callback) => setImmediate(callback),
   queueMicrotask: (callback) => queueMicrotask(callback),
   nextIteration: () => nextIteration(),

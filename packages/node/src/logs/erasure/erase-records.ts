@@ -5,6 +5,7 @@
  *
  * The lookup is no quorum read, which would hide a record whose eraser a failed call has left on only one replica.
  */
+
 import {
   type CompleteStore,
   compareVersions,
@@ -16,6 +17,7 @@ import {
   eraserOf,
   formatVersion,
   frameIsTombstone,
+  frameVersion,
   MendlogError,
   parseRecordId,
   readFrame,
@@ -30,6 +32,7 @@ import type { Erasure, Victim } from '../../protocol/erasure-messages.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
 import type { NodeCoordinator } from '../../quorum/node-coordinator.js';
 import type { HealingRecorder } from '../../repair/history/healing-recorder.js';
+import { chunksOf } from '../../repair/proof/replica-readers.js';
 import type { ReplicaRecovery } from '../../repair/recovery/replica-recovery.js';
 
 interface ErasingParts {
@@ -51,8 +54,8 @@ export interface EraseRequest {
 
 /** A replica decodes the block of each victim within one commit, so a batch touches few spans of about a block each. */
 const BATCH = { spanCounters: 4096, spansMax: 3 };
-/** How long a lookup may hold the event loop. */
-const TURN_MS = 10;
+/** The records that a lookup reads per turn of the event loop. */
+const TURN_RECORDS = 32;
 /** The length of a history entry's reason. */
 const NAME_LENGTH_MAX = 100;
 
@@ -109,16 +112,16 @@ export async function victimsHere(
   versions: readonly Version[],
 ): Promise<Victim[]> {
   const victims: Victim[] = [];
-  let turnEndMs = runtime.now() + TURN_MS;
   recovery.expectInSync(partition, undefined);
-  for (const version of versions) {
-    const frame =
-      store.readVersions(partition, [version], 1)[0] ??
-      store.integrity.placeholders(partition, [version])[0]?.frame;
-    victims.push(frame === undefined || frameIsTombstone(frame) ? null : victimIn(frame));
-    if (runtime.now() < turnEndMs) continue;
+  for (const part of chunksOf(versions, TURN_RECORDS)) {
+    const frames = store.readVersions(partition, part, Number.POSITIVE_INFINITY);
+    for (const version of part) {
+      const frame =
+        frames.find((one) => compareVersions(frameVersion(one), version) === 0) ??
+        store.integrity.placeholders(partition, [version])[0]?.frame;
+      victims.push(frame === undefined || frameIsTombstone(frame) ? null : victimIn(frame));
+    }
     await runtime.nextIteration();
-    turnEndMs = runtime.now() + TURN_MS;
   }
   return victims;
 }

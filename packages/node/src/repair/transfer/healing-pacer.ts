@@ -1,8 +1,8 @@
 /**
  * Makes healing yield to calls, in proportion to their number. While this node serves any, healing reads and stores
- * records in slices. If a call has arrived since the last pause began, it pauses after the slice, for a multiple of the
- * time that the slice took. It never stops: pauses are bounded, and a slice is always larger than what calls have
- * written since the previous one.
+ * records in slices. After each, it pauses briefly for every call that has arrived, up to a multiple of the time that the
+ * slice took. It never stops: pauses are bounded, and a slice is always larger than what calls have written since the
+ * previous one.
  */
 import { LIMITS } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -15,9 +15,13 @@ export interface Slices {
   did(bytes: number): Promise<void>;
 }
 
-const SLICE_BYTES = 32 * 1024;
+const SLICE_BYTES = 16 * 1024;
 /** A node is idle this long after its last call. */
 const IDLE_AFTER_MS = 1000;
+/** About the time that a call needs for its remaining hops. */
+const CALL_PAUSE_MS = 1;
+/** A write counts as one more call for this many bytes. */
+const CALL_BYTES = 2048;
 const PAUSE_FACTOR = 3;
 const PAUSE_MS_MAX = 50;
 /** Concurrent transfers add up their pauses, up to this. */
@@ -36,7 +40,8 @@ export class HealingPacer {
   #idleAtMs = Number.NEGATIVE_INFINITY;
   #resumesAtMs = Number.NEGATIVE_INFINITY;
   #writtenBytes = 0;
-  #hasCallSincePause = false;
+  /** The pause that the calls since the last one have earned. */
+  #earnedMs = 0;
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
@@ -51,7 +56,7 @@ export class HealingPacer {
   noteCall(writtenBytes = 0): void {
     this.#idleAtMs = this.#runtime.now() + IDLE_AFTER_MS;
     this.#writtenBytes += writtenBytes;
-    this.#hasCallSincePause = true;
+    this.#earnedMs += CALL_PAUSE_MS * (1 + writtenBytes / CALL_BYTES);
   }
 
   /** Urgent work does not yield. */
@@ -74,12 +79,13 @@ export class HealingPacer {
 
   #pause(tookMs: number): Promise<void> {
     const nowMs = this.#runtime.now();
-    if (!this.#hasCallSincePause)
+    if (this.#earnedMs === 0)
       return nowMs < this.#resumesAtMs
         ? this.#runtime.pause(this.#resumesAtMs - nowMs)
         : this.#runtime.nextIteration();
-    this.#hasCallSincePause = false;
-    const owedMs = Math.max(0, this.#resumesAtMs - nowMs) + Math.min(PAUSE_MS_MAX, PAUSE_FACTOR * tookMs);
+    const owedMs =
+      Math.max(0, this.#resumesAtMs - nowMs) + Math.min(PAUSE_MS_MAX, PAUSE_FACTOR * tookMs, this.#earnedMs);
+    this.#earnedMs = 0;
     const waitMs = Math.min(WAIT_MS_MAX, Math.ceil(owedMs));
     this.#resumesAtMs = nowMs + waitMs;
     return this.#runtime.pause(waitMs);

@@ -41,7 +41,8 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'batches.write': ['append'],
   'batches.appendOnce': ['append'],
   'batches.appendEachOnce': ['append'],
-  'erasure.erase': ['administer', 'read'],
+  // No single permission suffices: it needs `administer` and `read`.
+  'erasure.erase': [],
   'erasure.wipe': ['operate'],
   'batches.probe': ['any'],
   'batches.get': ['read'],
@@ -284,7 +285,9 @@ describe('access', () => {
               /\.(get|read|scan|tailEnd|heads|records|count|rows|entries|describe|segments|lost|founders|tokens|preview)$/.test(
                 call,
               );
-            const outcome = await codeOf(() => (isQuery ? asked.query(input) : asked.mutate(input)));
+            const outcome = await codeOf(() =>
+              isQuery ? asked.query(input) : asked.mutate(input).then(unlessRefused),
+            );
             const isAllowed = partition === 'mine' && ALLOWED[call]?.includes(operation);
             const got = outcome === 'FORBIDDEN' ? 'refused' : 'taken';
             // A batch of keys has an outcome for each.
@@ -476,3 +479,8 @@ test('access: a standard tRPC connection is closed when its token is no longer v
   await ask(url, `/api/tokens/${id}`, { token: OWNER, method: 'DELETE' });
   expect(await closed).toBe(1008);
 });
+
+/** A batch of keyed appends has an outcome for each. */
+function unlessRefused(outcomes: unknown): void {
+  if (Array.isArray(outcomes) && outcomes[0]?.ok === false) throw MendlogError.fromShape(outcomes[0].error);
+}

@@ -86,9 +86,7 @@ test('erase: a consumer passes the erasers at the head, and its lag returns to 0
     .consume('worker', (records) => void records.map(({ version }) => seen.add(version)), {
       signal: stop.signal,
     });
-  await expect
-    .poll(async () => await all(client.consumers.list()), { timeout: 30_000 })
-    .toMatchObject([{ lag: 0 }]);
+  await expect.poll(() => client.consumers.list(), { timeout: 30_000 }).toMatchObject([{ lag: 0 }]);
   stop.abort();
   await consuming;
   expect(seen.size).toBe(297);

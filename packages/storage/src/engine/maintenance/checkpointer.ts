@@ -21,6 +21,8 @@ const RETRY_MS = 1000;
 const MERGE_BYTES_PER_MS = 1000;
 
 export class Checkpointer {
+  /** Set while a wipe rewrites many blocks. A pause after each then lets a write take all of its turns of the event loop. */
+  isGentle = false;
   readonly #options: CheckpointerOptions;
   #running: Promise<void> | undefined;
   #endedMs: number;
@@ -173,13 +175,15 @@ export class Checkpointer {
     for (const [id, partition] of [...toRewrite, ...(merges > 0 ? [...toMerge].slice(0, merges) : [])]) {
       if (leftBytes <= 0 || this.#isStopped) return;
       if (!toRewrite.has(id) && !toMerge.has(id)) continue;
-      const before = memtable.bytes;
+      const [before, startMs] = [memtable.bytes, runtime.now()];
       rewriteBlock(state, partition, id);
       leftBytes -= memtable.bytes - before;
       turnBytes += memtable.bytes - before + state.settings.smallBytes;
       if (turnBytes < state.settings.blockBytes) continue;
       turnBytes = 0;
-      await runtime.nextIteration();
+      await (this.isGentle && this.#options.journal.hasRoom(true)
+        ? runtime.pause((runtime.now() - startMs) / 2)
+        : runtime.nextIteration());
     }
   }
 

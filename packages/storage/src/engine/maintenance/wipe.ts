@@ -79,7 +79,10 @@ async function rewriteBlocks(parts: WipeParts): Promise<void> {
   for (const { partition, id } of dirty) toRewrite.set(id, partition);
   while (dirty.length > 0) {
     report({ step: 'blocks', left: dirty.length });
-    await checkpointer.run();
+    checkpointer.isGentle = true;
+    await checkpointer.run().finally(() => {
+      checkpointer.isGentle = false;
+    });
     dirty = dirty.filter(isUnchanged);
     const skipped = dirty.find(({ id }) => !toRewrite.has(id));
     if (skipped !== undefined) throw corrupt(`a block of ${skipped.partition.row.name}`);

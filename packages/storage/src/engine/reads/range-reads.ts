@@ -14,7 +14,7 @@ import {
   writeVersion,
 } from '@mendlog/core';
 import { viewOf } from '../../bytes/view-of.js';
-import { type Located, positionOf, versionOf } from '../blocks/block.js';
+import { findInBlock, type Located, positionOf, versionOf } from '../blocks/block.js';
 import { arrivalAt } from '../blocks/positions.js';
 import { copyFrame, uninitialized } from '../encoding/frames.js';
 import type { Partition } from '../index/partition.js';
@@ -54,11 +54,12 @@ export function framesOfVersions(
 ): Uint8Array[] {
   const frames: Uint8Array[] = [];
   let bytes = 0;
-  for (const version of versions) {
+  for (const [i, version] of versions.entries()) {
     if (bytes >= bytesMax) break;
     const record = findRecord(partition, version);
     if (record === undefined) continue;
-    const frame = frameOf(partition, record, 'point');
+    const ahead = versions[i + POINT_RECORDS_MAX];
+    const frame = frameOf(partition, record, ahead && findInBlock(record.block, ahead) ? 'scan' : 'point');
     if (frame === undefined) continue;
     // A copy, because views could keep a decoded block in memory for each record.
     frames.push(copyFrame(frame));

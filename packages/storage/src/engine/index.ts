@@ -1,6 +1,6 @@
 /** The engine without its files and LMDB, for the simulator and for benchmarks. */
 
-export { findBlocks } from '../salvage/find-blocks.js';
+export { findBlocks } from './encoding/find-blocks.js';
 export { BlockStore } from './block-store.js';
 export { compressBlocks } from './encoding/compress-blocks.js';
 export type { DecodedCommand } from './journal/commands.js';

@@ -21,7 +21,7 @@ import { continuesFrom, JOURNAL_FILES, readJournal } from '../engine/journal/rec
 import { JOURNAL_PAGE_BYTES } from '../engine/settings/checkpoint-and-block-sizes.js';
 import { SystemFiles } from '../engine/system/system-files.js';
 import type { LmdbStoreOptions } from '../store/store-options.js';
-import { findBlocks } from './find-blocks.js';
+import { findBlocks } from '../engine/encoding/find-blocks.js';
 import { removeErased } from './remove-erased.js';
 import { replayJournal } from './replay-journal.js';
 import { type SurvivingRows, survivingRows } from './surviving-rows.js';

@@ -3,9 +3,9 @@
 import { brotliDecompressSync } from 'node:zlib';
 import { codeOf, FRAME_HEADER_BYTES } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
-import { checkFrames, type Frames } from '../engine/encoding/frames.js';
-import { joinHeadersOfAnySize } from '../engine/encoding/header-prediction.js';
-import { directoryBytes, RAW_ENCODING } from '../engine/encoding/raw-encoding.js';
+import { checkFrames, type Frames } from './frames.js';
+import { joinHeadersOfAnySize } from './header-prediction.js';
+import { directoryBytes, RAW_ENCODING } from './raw-encoding.js';
 
 interface Found {
   readonly frames: Frames | undefined;

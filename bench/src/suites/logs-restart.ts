@@ -11,7 +11,10 @@ import { LOG_FILE, logFile } from '../logs/log-file.js';
 const NODE = 'node1';
 const IN_FLIGHT = 4;
 const GENERATED_LINES_MAX = 1_000_000;
-/** These nearly fill a journal file, which is the most that a start has to replay. */
+/**
+ * The lines that are written before a stop. They nearly fill a journal file, which is the most that a start has to
+ * replay.
+ */
 const LINES_BEFORE_STOP = 20_000;
 
 const FLAGS = {

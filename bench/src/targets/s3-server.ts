@@ -15,7 +15,7 @@ export interface S3Server extends AsyncDisposable {
     readonly region: string;
     readonly credentials: typeof credentials;
   };
-  /** The same for a child process, which then looks for credentials nowhere else. */
+  /** The server's address and credentials for a child process, which then looks for credentials nowhere else. */
   readonly env: Readonly<Record<string, string>>;
 }
 
@@ -52,7 +52,7 @@ export async function startS3(folder: string): Promise<S3Server> {
   return await serve(command, `127.0.0.1:${ports[0]}`);
 }
 
-/** It needs `rclone` on the PATH. */
+/** Starts a local S3 server. It needs `rclone` on the PATH. */
 export async function startRclone(folder: string): Promise<S3Server> {
   const address = `127.0.0.1:${(await freePorts(1))[0]}`;
   const key = `${credentials.accessKeyId},${credentials.secretAccessKey}`;

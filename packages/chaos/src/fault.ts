@@ -52,7 +52,7 @@ export const FAULT_KINDS = [
 ] as const;
 export type FaultKind = (typeof FAULT_KINDS)[number];
 
-/** These need Linux and a C compiler. */
+/** The faults of a disk. They need Linux and a C compiler. */
 export const DISK_KINDS: readonly FaultKind[] = ['disk', 'hung-disk', 'slow-disk'];
 const DISK_SLOWDOWN = 100;
 

@@ -37,7 +37,7 @@ const WEIGHTS: Readonly<Record<FaultKind, number>> = {
   'slow-disk': 2,
   twin: 2,
 };
-/** These show only once a queue has filled, so they last longer. */
+/** The faults that last longer than others, because they show only once a queue has filled. */
 const GRADUAL: readonly FaultKind[] = ['throttle', 'hung-disk', 'slow-disk'];
 const SECOND_MS = 1000;
 const HOUR_MS = 3_600_000;

@@ -4,6 +4,7 @@ export { type PreferenceList, preferenceList, rankedMembers } from './cluster/pl
 export { type Backoff, backoffMs } from './common/backoff.js';
 export { BoundedQueue, type QueueBounds, tooMany } from './common/bounded-queue.js';
 export { compressionOf } from './common/compressed-file.js';
+export { forEachConcurrently } from './common/for-each-concurrently.js';
 export { isForeignFile } from './common/foreign-files.js';
 export { LatencyHistogram, type LatencySummary } from './common/latency-histogram.js';
 export { LIMITS } from './common/limits.js';

@@ -398,7 +398,7 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     };
   },
 
-  /** It runs one store and no cluster, so only the limits and the layout apply. */
+  /** Runs one store and no cluster, so only the limits and the layout apply. */
   storage: (random) => ({
     ...recordsScenario(random),
     simulation: 'storage',

@@ -74,7 +74,7 @@ export class ClusterNode implements TestNode {
     return this.#start !== undefined;
   }
 
-  /** It reaches a node that was added after its start directly, and so cannot be cut off from it. */
+  /** Whether a proxy leads to this peer. One that was added later is reached directly, and so cannot be cut off. */
   hasLinkTo(id: string): boolean {
     return this.#linked.includes(id);
   }

@@ -111,7 +111,7 @@ export class Connection<Calls extends object> {
   #node: string | undefined;
   /** Set while the connection is open. */
   #socket: MessageSocket | undefined;
-  /** The same object, if the protocol has lanes. */
+  /** The socket as a link, if the protocol has lanes. */
   #link: Link | undefined;
   /** Set if the protocol has send times. */
   #serverClock: ServerClock | undefined;

@@ -65,7 +65,7 @@ export class SpareSocket {
     });
   }
 
-  /** It has neither closed nor been handed over. */
+  /** Whether the socket has neither closed nor been handed over. */
   get isOnTrial(): boolean {
     return this.#isOnTrial;
   }

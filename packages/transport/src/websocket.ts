@@ -15,7 +15,7 @@ import { isLoopback, pskClientOptions, runtimeWithoutPsk } from './psk.js';
 import type { DialEvents, MessageSocket, NetworkPorts, SocketTarget } from './socket.js';
 import { systemRuntime } from './system-runtime.js';
 
-/** It must exceed LOOKUP_WAIT_MS. Node.js restarts it when the lookup ends. */
+/** The time for a handshake, which must exceed LOOKUP_WAIT_MS. Node.js restarts it when the lookup ends. */
 const HANDSHAKE_TIMEOUT_MS = 2000;
 /** A node responds with 404 to a handshake that has lost its Upgrade header. */
 const NO_UPGRADE = 'Not Found; check the URL, and that any proxy forwards the Upgrade and Connection headers';

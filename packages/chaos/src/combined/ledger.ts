@@ -27,7 +27,7 @@ export class Reading {
     else this.#altered = line;
   }
 
-  /** These counters are trimmed, as the reader has been told. */
+  /** Notes that the reader was told of a trim, so the records in the gap may be missing. */
   excuse(gap: Pick<TailGap, 'from' | 'to'>): void {
     this.#gaps.push(gap);
   }

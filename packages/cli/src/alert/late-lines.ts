@@ -35,7 +35,7 @@ const RUN_MS_MAX = 3_600_000;
 
 /** The late matches that one check finds. */
 export class LateLines {
-  /** Those of runs that an earlier check has announced. */
+  /** The number of late lines that belong to runs that an earlier check has announced. */
   continued = 0;
   readonly samples: string[] = [];
   readonly #coverage: Coverage;

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { codeOf, MendlogError, messageOf } from '@mendlog/core';
 
 const WEBHOOK_LIMITS = { timeoutMs: 10_000, retryMs: 1000, retryMsMax: 60_000, waitingMax: 100 };
-/** These refuse the message itself, so a retry would only hold up the later ones. */
+/** The HTTP statuses that refuse the message itself, so a retry would only hold up the later ones. */
 const FINAL_STATUSES = [400, 413, 422];
 /** A post that is in flight at a stop may still be confirmed, so that a restart does not repeat it. */
 const STOP_MS_MAX = 3000;

@@ -22,7 +22,7 @@ export interface ClusterOptions {
 export interface RunningCluster extends AsyncDisposable {
   /** URL of the node or gateway that responded first. */
   readonly url: string;
-  /** That URL, and the others that the user gave. The nodes may be reachable only through them. */
+  /** The URL that responded first, and the others that the user gave. The nodes may be reachable only through them. */
   readonly addresses: readonly string[];
   readonly health: Health;
   readonly client: Client;

@@ -11,7 +11,7 @@ import { warnAboutLines } from '../records/line-warnings.js';
 const SAMPLE_BYTES_MAX = 16 * 1024 * 1024;
 
 export interface SampledRecord {
-  /** Its line number in a file, or its id in a partition. */
+  /** The record's line number in a file, or its id in a partition. */
   readonly at: number;
   readonly value: Uint8Array;
   readonly timeMs: number;

@@ -70,7 +70,7 @@ async function tokenIds(client: Client, given: readonly string[], signal: AbortS
   });
 }
 
-/** It may be created later, or be a typing mistake. */
+/** Warns if a consumer does not exist. It may be created later, or be a typing mistake. */
 export async function warnIfUnknown(
   client: Client,
   [partition, name]: Named,

@@ -74,7 +74,7 @@ const LINK_PROBLEMS = {
   slow: 'has a slow link to',
 };
 
-/** These phrases are part of the piped output, which stays the same across releases. */
+/** Describes a node's problems. The phrases are part of the piped output, which stays the same across releases. */
 function problems({
   withoutVote,
   clockAheadMs = 0,

@@ -27,7 +27,10 @@ function whyUnfit({ isSuspected, aside }: NodeConnection): string | undefined {
 
 export class Failover {
   readonly #bypassed = new WeakSet<NodeConnection>();
-  /** They were bypassed or reported, and have not answered a request since: a link may come back in one direction first. */
+  /**
+   * The nodes that were bypassed or reported, and have not answered a request since: a link may come back in one
+   * direction first.
+   */
   readonly #unproven = new WeakMap<NodeConnection, { readonly avoidedFromMs: number }>();
   readonly #alternatives: () => readonly NodeConnection[];
   readonly #slowLinks: SlowLinks;

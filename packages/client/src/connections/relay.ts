@@ -42,7 +42,7 @@ export class Relay {
     return this.#self;
   }
 
-  /** Its process passes no calls on. */
+  /** Whether the relaying process runs an earlier release, which passes no calls on. */
   get isEarlierRelease(): boolean {
     return this.#isEarlierRelease;
   }

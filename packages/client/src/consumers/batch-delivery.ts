@@ -56,7 +56,7 @@ interface AttemptContext extends ConsumeContext {
 
 /** A record that awaits the handler. */
 interface Waiting<Item> {
-  /** Its place in the batch. */
+  /** The record's place in the batch. */
   readonly index: number;
   readonly frame: Uint8Array;
   /** Undefined once a handler has had it, and so may have changed it. */

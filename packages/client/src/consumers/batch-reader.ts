@@ -8,7 +8,7 @@ export interface Batch {
   readonly records: readonly TailedFrame[];
   /** Resumes after this batch. Undefined while the tail has no place. */
   readonly cursor: TailCursor | undefined;
-  /** It is the first batch to end after `flush()`. */
+  /** Whether this is the first batch to end after `flush()`. */
   readonly isFlushed: boolean;
 }
 

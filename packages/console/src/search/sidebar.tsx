@@ -14,7 +14,7 @@ import { type Outcome, useQuery } from './use-query.ts';
 const SHOWN_MAX = 100;
 /** Each open field is a query. */
 const OPEN_MAX = 8;
-/** These have columns already. */
+/** The fields that the table always has columns for. */
 const FIXED = ['_partition', '_level'];
 
 interface SidebarProps {

@@ -97,7 +97,7 @@ export const LIMITS = {
   tokensOfOneMax: 100,
   /** Tokens per cluster, including ended ones, which are remembered until a day after their expiry. */
   tokenEntriesMax: 16_384,
-  /** The same for the tokens derived from one token. */
+  /** Tokens derived from one token, including ended ones. */
   tokenEntriesOfOneMax: 4096,
   /** Requests that wait while a majority is asked for a token. */
   tokenLookupsMax: 4096,
@@ -161,7 +161,7 @@ export const LIMITS = {
   sketchRecordsMax: 32_768,
   /** How far a counter may be ahead of the highest one a replica has seen. */
   counterJumpMax: 2 ** 40,
-  /** The same limit for the counter that a client claims to have seen. */
+  /** How far the counter that a client claims to have seen may be ahead of the coordinator's. */
   floorJumpMax: 2 ** 32,
   /** How far a partition's head may be beyond the counter that a client has seen, before it resends a put. */
   headMargin: 65_536,

@@ -1,5 +1,8 @@
 import { CONSUMERS_PARTITION } from './consumers/consumer-names.js';
 import { IDEMPOTENCY_PARTITION } from './idempotency-keys.js';
 
-/** They are replicated like any partition, but are not listed, and tokens cannot reach them. */
+/**
+ * The cluster's own partitions. They are replicated like any partition, but are not listed, and tokens cannot
+ * reach them.
+ */
 export const INTERNAL_PARTITIONS: readonly string[] = [CONSUMERS_PARTITION, IDEMPOTENCY_PARTITION];

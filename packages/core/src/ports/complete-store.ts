@@ -7,7 +7,7 @@ import { MendlogError } from '../errors/mendlog-error.js';
 import type { Store } from './store.js';
 import type { PartitionHandover, StoreIntegrity, StoreUsage } from './store-extensions.js';
 
-/** These have no default: without them, the caller uses a different algorithm. */
+/** The optional members that have no default: without them, the caller uses a different algorithm. */
 type Alternatives = 'adoptPurge' | 'arrivalsOf' | 'shipping';
 
 export interface CompleteStore extends Required<Omit<Store, Alternatives>>, Pick<Store, Alternatives> {

@@ -128,7 +128,10 @@ export interface CompressedBlock {
   readonly counters: IndexRange;
   readonly times: TimeWindow;
   readonly detectedTimes?: DetectedTimes | undefined;
-  /** Its records of the range, in any order. Undefined if it is corrupt or has been rewritten since. */
+  /**
+   * Reads the block's records within the range, in any order. Undefined if it is corrupt or has been rewritten
+   * since.
+   */
   readonly read: () => PackedGroup | undefined;
   /** Set for a column block, which a search reads in parts. It returns undefined like `read`. */
   readonly readColumns?: ((extents: readonly number[]) => ColumnParts | undefined) | undefined;
@@ -137,7 +140,7 @@ export interface CompressedBlock {
 /** `extents` and `places` are lists of starts and ends. */
 export interface ColumnParts {
   readonly head: Uint8Array;
-  /** Its records of the range. */
+  /** The places of the block's records that are within the range. */
   readonly places: readonly number[];
   /** The requested extents of what follows the head. They carry their own checksums. */
   readonly body: readonly { readonly offset: number; readonly bytes: Uint8Array }[];

@@ -105,7 +105,7 @@ export function decodeItems(packed: Uint8Array): Uint8Array[] {
 export interface DraftGroup {
   readonly partition: string;
   readonly drafts: readonly Draft[];
-  /** Their versions must exceed this counter. */
+  /** The counter that the versions of the drafts must exceed. */
   readonly floor: number;
 }
 

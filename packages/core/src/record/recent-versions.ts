@@ -4,7 +4,7 @@ export class RecentVersions {
   #newer = new Set<string>();
   #older = new Set<string>();
 
-  /** It remembers at least `capacity` versions, and at most twice as many. */
+  /** Remembers at least `capacity` versions, and at most twice as many. */
   constructor(capacity: number) {
     this.#capacity = capacity;
   }

@@ -29,13 +29,13 @@ async function readHotKey(asReceived: (request: RangeRequest) => RangeRequest) {
       comparesAll: () => false,
       startTimers: nothing,
       stopTimers: nothing,
-      give: nothing,
+      sendRepair: nothing,
       drop: nothing,
       repairs: nothing,
       // Both replicas list the same record, and have replaced it by the next request.
       ask: async (id, _, { question }) => {
         await (question.ask === 'listings' ? undefined : overwrite());
-        reads.answered(id, serveRangeRequest(store, MEMORY_OPTIONS.kernel, asReceived(question)));
+        reads.onResponse(id, serveRangeRequest(store, MEMORY_OPTIONS.kernel, asReceived(question)));
       },
     },
     { submit: () => expect.fail('no key is in doubt') },

@@ -41,7 +41,7 @@ function setUp() {
       value: utf8('x'),
       append: { id, attempt },
     });
-    coordinator.reads.answered(ask.id, {
+    coordinator.reads.onResponse(ask.id, {
       states: [state],
       trimmedTo: [trimmedTo],
       purgedTo: [0],

@@ -129,7 +129,7 @@ describe('fast-path writes', () => {
     const { writes, events, submit, asked, sent } = setUpAlone();
     const outcomes = [submit([groupOf('p', 'x')]), submit([groupOf('q', 'y')])];
     events.turn();
-    writes.moved('p');
+    writes.onMoved('p');
     expect(outcomes).toMatchObject([[refused('WRITE_TIMEOUT')], []]);
     for (const node of ['b', 'c']) events.refuseProposal(node);
     expect(asked()).toEqual(['b']);
@@ -318,7 +318,7 @@ describe('fast-path writes', () => {
     ] as const) {
       const { writes, ports, events, write } = setUpAlone();
       const outcomes = write([groupOf('p', 'x')]);
-      writes.storeReplaced('b');
+      writes.onStoreReplaced('b');
       events[answer]('c');
       // Its answer comes all the same.
       events.store('b');
@@ -336,7 +336,7 @@ describe('fast-path writes', () => {
   test('fast-path write: a rejection means that nothing was stored, even from a peer whose store was reported as replaced', () => {
     const { writes, events, write, asked } = setUpAlone();
     write([groupOf('p', 'x')]);
-    writes.storeReplaced('b');
+    writes.onStoreReplaced('b');
     events.refuseProposal('b');
     events.refuseProposal('c');
     expect(asked()).toEqual(['b']);

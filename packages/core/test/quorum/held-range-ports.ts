@@ -57,11 +57,11 @@ class HeldRangePorts implements RangeReadPorts {
     this.timers.delete(read);
   }
 
-  ask(id: number, node: string, { question }: RangeQuery): void {
+  sendRead(id: number, node: string, { question }: RangeQuery): void {
     this.held.push({ id, node, question });
   }
 
-  give(id: number, node: string, groups: readonly PackedGroup[]): void {
+  sendRepair(id: number, node: string, groups: readonly PackedGroup[]): void {
     this.held.push({ id, node, groups });
   }
 
@@ -136,13 +136,13 @@ export class RangeCluster {
     this.log.push(
       `${one.node} ${'question' in one ? one.question.ask : 'repair'}${what === 'fail' ? ' fails' : ''}`,
     );
-    if (what === 'fail') this.reads.failed(one.id);
+    if (what === 'fail') this.reads.onFailure(one.id);
     else if ('question' in one && one.question.ask !== 'frames' && this.ports.voteless.has(one.node))
-      this.reads.failed(one.id, 'no vote');
-    else if ('question' in one) this.reads.answered(one.id, this.answerOf(one.node, one.question));
+      this.reads.onFailure(one.id, 'no vote');
+    else if ('question' in one) this.reads.onResponse(one.id, this.answerOf(one.node, one.question));
     else {
       this.store(one.node).applyNow(one.groups, []);
-      this.reads.given(one.id);
+      this.reads.onRepairStored(one.id);
     }
   }
 

@@ -75,11 +75,11 @@ export class HeldReadPorts implements KeyReadPorts {
     this.timers.delete(round);
   }
 
-  ask(id: number, node: string, what: KeyRequest): void {
+  sendRead(id: number, node: string, what: KeyRequest): void {
     this.asks.push({ id, node, ...what });
   }
 
-  give(id: number, node: string, groups: readonly PackedGroup[]): void {
+  sendRepair(id: number, node: string, groups: readonly PackedGroup[]): void {
     this.repairs.push({ id, node, groups });
   }
 }
@@ -120,32 +120,32 @@ export class ReadEvents {
   answer(node: string, held: Held | ((place: number) => Held), options: AnswerOptions = {}): HeldAsk {
     const ask = this.#takeAsk(node);
     const heldOf = typeof held === 'function' ? held : () => held;
-    this.#reads.answered(ask.id, answersTo(ask, heldOf, options));
+    this.#reads.onResponse(ask.id, answersTo(ask, heldOf, options));
     return ask;
   }
 
   failAsk(node: string): void {
-    this.#reads.failed(this.#takeAsk(node).id);
+    this.#reads.onFailure(this.#takeAsk(node).id);
   }
 
   /** The oldest repair to this node is stored there. */
   accept(node: string): HeldRepair {
     const repair = this.#takeRepair(node);
-    this.#reads.given(repair.id);
+    this.#reads.onRepairStored(repair.id);
     return repair;
   }
 
   failRepair(node: string): void {
-    this.#reads.failed(this.#takeRepair(node).id);
+    this.#reads.onFailure(this.#takeRepair(node).id);
   }
 
   /** The timers of the oldest round. */
   isSlow(): void {
-    this.#reads.isSlow(this.#round());
+    this.#reads.onSlow(this.#round());
   }
 
   timeUp(): void {
-    this.#reads.timeUp(this.#round());
+    this.#reads.onTimeout(this.#round());
   }
 
   #round(): number {

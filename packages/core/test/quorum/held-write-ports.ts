@@ -138,7 +138,7 @@ export class WriteEvents {
   /** Responds to this peer's oldest heads request with the same head for every partition. */
   tell(node: string, head = 0): void {
     const { commit, question } = this.#takeQuestion(node);
-    this.#writes.headsReceived(
+    this.#writes.onHeads(
       commit,
       question,
       question.partitions.map(() => head),
@@ -147,7 +147,7 @@ export class WriteEvents {
 
   failHeads(node: string): void {
     const { commit, question } = this.#takeQuestion(node);
-    this.#writes.headsFailed(commit, question);
+    this.#writes.onHeadsFailure(commit, question);
   }
 
   store(
@@ -155,19 +155,19 @@ export class WriteEvents {
     { trimmed = [], fenced = [] }: Partial<Pick<ApplyResult, 'trimmed' | 'fenced'>> = {},
   ): HeldStore {
     const held = this.#takeStore(node);
-    this.#writes.stored(held.commit, node, { trimmed, fenced });
+    this.#writes.onStored(held.commit, node, { trimmed, fenced });
     return held;
   }
 
   failStore(node: string, code: ErrorCode = 'CONNECTION_LOST'): HeldStore {
     const held = this.#takeStore(node);
-    this.#writes.notStored(held.commit, node, new MendlogError(code, `${node} says ${code}`));
+    this.#writes.onNotStored(held.commit, node, new MendlogError(code, `${node} says ${code}`));
     return held;
   }
 
   refuseProposal(node: string): HeldStore {
     const held = this.#takeStore(node);
-    this.#writes.fastPathRefused(held.commit, node);
+    this.#writes.onFastPathRefused(held.commit, node);
     return held;
   }
 
@@ -176,8 +176,8 @@ export class WriteEvents {
     const [commit] = [...this.#ports.timers].find(([, set]) => set.has(what)) ?? [];
     if (commit === undefined) throw new Error(`no timer is set for ${what}`);
     this.#ports.timers.get(commit)?.delete(what);
-    if (what === 'slow') this.#writes.isSlow(commit);
-    else this.#writes.timeUp(commit);
+    if (what === 'slow') this.#writes.onSlow(commit);
+    else this.#writes.onTimeout(commit);
   }
 
   #takeQuestion(node: string): HeldRequest {

@@ -140,7 +140,7 @@ describe('key reads: replica selection and results', () => {
       stage(events);
       ports.asks.length = 0;
       ports.repairs.length = 0;
-      reads.storeReplaced('b');
+      reads.onStoreReplaced('b');
       events.turn();
       expect(ports.asks.map(({ node }) => node)).toEqual(['a', 'c']);
       for (const node of ['a', 'c']) events.answer(node, OLD);
@@ -152,7 +152,7 @@ describe('key reads: replica selection and results', () => {
   test('key reads: a replaced store does not affect reads that did not query it', () => {
     const { ports, reads, events, read } = setUp();
     const outcomes = read();
-    reads.storeReplaced('c');
+    reads.onStoreReplaced('c');
     expect(ports.isScheduled).toBe(false);
     for (const node of ['a', 'b']) events.answer(node, OLD);
     expect(outcomes).toEqual([found(OLD)]);
@@ -408,7 +408,7 @@ describe('key reads: querying an extra replica during read repair', () => {
 
   test('key reads: the read waits for the repair if the extra replica responds for too few keys', () => {
     const { ports, reads, events, outcomes } = repairing();
-    reads.answered(ports.asks[0]?.id ?? 0, { states: [], trimmedTo: [], purgedTo: [], frames: [] });
+    reads.onResponse(ports.asks[0]?.id ?? 0, { states: [], trimmedTo: [], purgedTo: [], frames: [] });
     expect(outcomes).toEqual([]);
     events.accept('b');
     expect(outcomes).toEqual([found(NEW, true)]);
@@ -522,7 +522,7 @@ describe('key reads: querying an extra replica during read repair', () => {
 
   test('key reads: a read restarts if the store of the extra replica is replaced', () => {
     const { ports, reads, events, outcomes } = repairing();
-    reads.storeReplaced('c');
+    reads.onStoreReplaced('c');
     events.answer('c', NEW);
     expect(outcomes).toEqual([]);
     events.turn();
@@ -647,7 +647,7 @@ describe('key reads: speculative requests', () => {
     for (; rounds < 200; rounds++) {
       read();
       ports.elapsed += 30;
-      reads.isSlow(rounds + 1);
+      reads.onSlow(rounds + 1);
       for (const node of ['a', 'b']) events.answer(node, 'absent');
       ports.asks.length = 0;
     }
@@ -655,7 +655,7 @@ describe('key reads: speculative requests', () => {
     expect(reads.speculative).toBeLessThanOrEqual(30);
     const outcomes = read();
     ports.elapsed += 60;
-    reads.isSlow(rounds + 1);
+    reads.onSlow(rounds + 1);
     for (const node of ['a', 'c']) events.answer(node, 'absent');
     expect(outcomes).toEqual([ABSENT]);
   });
@@ -688,13 +688,13 @@ describe('key reads: bounds', () => {
     const { ports, reads, events, read } = setUp();
     for (let round = 0; round < LIMITS.unansweredReadRoundsMax; round++) {
       read();
-      reads.isSlow(round + 1);
+      reads.onSlow(round + 1);
       events.turn();
     }
     expect(ports.timers.size).toBe(LIMITS.unansweredReadRoundsMax);
     read();
     expect(ports.timers.size).toBe(LIMITS.unansweredReadRoundsMax);
-    reads.timeUp(1);
+    reads.onTimeout(1);
     events.turn();
     expect(ports.timers.size).toBe(LIMITS.unansweredReadRoundsMax);
     expect(reads.queued).toBe(0);

@@ -241,7 +241,7 @@ describe('range reads: replicas that fail', () => {
         line.startsWith('b'),
       );
       if (!isAsked) continue;
-      cluster.reads.storeReplaced('b');
+      cluster.reads.onStoreReplaced('b');
       cluster.settle();
       expect(cluster.log.slice(before).filter((line) => line.startsWith('b'))).toEqual([]);
       const [counters = []] = shown(read.result) ?? [];
@@ -256,7 +256,7 @@ describe('range reads: replicas that fail', () => {
   test('range reads: a replaced store does not affect reads that did not query it', () => {
     const cluster = filled(1);
     const read = cluster.submit();
-    cluster.reads.storeReplaced('c');
+    cluster.reads.onStoreReplaced('c');
     cluster.settle();
     expect(shown(read.result)).toEqual([[1]]);
     expect(cluster.log).toEqual(['a pages', 'b digests']);
@@ -265,7 +265,7 @@ describe('range reads: replicas that fail', () => {
   test('range reads: a slow replica triggers a speculative request, and the first responses are used', () => {
     const cluster = filled(1);
     const read = cluster.submit();
-    cluster.reads.isSlow(read.id);
+    cluster.reads.onSlow(read.id);
     cluster.next('b');
     expect(cluster.ports.dropped).toHaveLength(1);
     // Those that were slow are asked last.
@@ -279,15 +279,15 @@ describe('range reads: replicas that fail', () => {
     const read = cluster.submit();
     const [page] = cluster.ports.held;
     cluster.next('a');
-    cluster.reads.timeUp(read.id);
+    cluster.reads.onTimeout(read.id);
     expect(read.result).toMatchObject({
       ok: false,
       error: { code: 'READ_TIMEOUT', message: 'b did not respond in time' },
     });
     expect(cluster.ports.held).toEqual([]);
-    cluster.reads.failed(page?.id ?? 0);
-    cluster.reads.isSlow(read.id);
-    cluster.reads.timeUp(read.id);
+    cluster.reads.onFailure(page?.id ?? 0);
+    cluster.reads.onSlow(read.id);
+    cluster.reads.onTimeout(read.id);
   });
 
   test('range reads: an abandoned read fails with REQUEST_TIMEOUT, and its requests are dropped', () => {
@@ -306,7 +306,7 @@ describe('range reads: replicas that fail', () => {
       const other = cluster.submit({ caller });
       caller.isCancelled = true;
       if (event === 'next') cluster.next();
-      else cluster.reads.isSlow(other.id);
+      else cluster.reads.onSlow(other.id);
       expect(shown(other.result)).toBe('REQUEST_TIMEOUT');
       expect(cluster.ports.held).toEqual([]);
     }
@@ -344,7 +344,7 @@ describe('range reads: replicas that fail', () => {
           isSpoilt = true;
           cluster.ports.held.shift();
           const other = asked === 'digests' ? 'pages' : 'digests';
-          cluster.reads.answered(
+          cluster.reads.onResponse(
             one.id,
             cluster.answerOf(one.node, { ask: other, partition: 'p', ranges: [EVERYTHING] }),
           );

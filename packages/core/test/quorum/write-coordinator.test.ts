@@ -181,7 +181,7 @@ describe('write coordinator: group commit and counter round', () => {
     if (asked === undefined) throw new Error('c was to be asked');
     expect(asked.question).toEqual({ node: 'c', partitions: ['p', 'q'] });
     // It has caught up with one of the two.
-    writes.headsReceived(asked.commit, asked.question, [NO_VOTE, 3]);
+    writes.onHeads(asked.commit, asked.question, [NO_VOTE, 3]);
     for (const node of ['a', 'c']) events.store(node);
     expect(outcomes).toMatchObject([[refused('UNAVAILABLE')], [acknowledged(4, 2)]]);
   });
@@ -191,7 +191,7 @@ describe('write coordinator: group commit and counter round', () => {
     const outcomes = submitAlone([groupOf('p', 'x')]);
     events.tell('b');
     events.store('b');
-    writes.storeReplaced('b');
+    writes.onStoreReplaced('b');
     expect(ports.keptHints.map(({ target }) => target)).toEqual(['b']);
     events.store('a');
     expect(outcomes).toEqual([]);
@@ -199,7 +199,7 @@ describe('write coordinator: group commit and counter round', () => {
     expect(outcomes).toMatchObject([acknowledged(1, 2)]);
     const second = submitAlone([groupOf('p', 'y')]);
     events.tell('b');
-    writes.storeReplaced('b');
+    writes.onStoreReplaced('b');
     expect(ports.keptHints.map(({ target }) => target)).toEqual(['b', 'b']);
     for (const node of ['b', 'a']) events.store(node);
     expect(second).toEqual([]);
@@ -217,7 +217,7 @@ describe('write coordinator: group commit and counter round', () => {
     const second = [submit([groupOf('p', 'y')]), submit([groupOf('q', 'y')])];
     events.turn();
     const queued = [submit([groupOf('p', 'z')]), submit([groupOf('q', 'z')])];
-    writes.moved('p');
+    writes.onMoved('p');
     expect([first, second, queued]).toMatchObject([
       [[refused('WRITE_TIMEOUT')], []],
       [[refused('UNAVAILABLE')], []],
@@ -244,7 +244,7 @@ describe('write coordinator: group commit and counter round', () => {
     events.tell('b');
     for (const node of ['a', 'b']) events.store(node);
     const second = submitAlone([groupOf('p', 'y')]);
-    writes.storeReplaced('b');
+    writes.onStoreReplaced('b');
     expect(ports.keptHints).toEqual([]);
     events.tell('b', 7);
     for (const node of ['a', 'c', 'c']) events.store(node);
@@ -256,9 +256,9 @@ describe('write coordinator: group commit and counter round', () => {
     const [first, second] = [submitAlone([groupOf('p', '1')]), submitAlone([groupOf('p', '2')])];
     const [early, late] = ports.questions;
     if (early === undefined || late === undefined) throw new Error('expected two rounds in flight');
-    writes.headsReceived(late.commit, late.question, [7]);
+    writes.onHeads(late.commit, late.question, [7]);
     expect(ports.stores).toEqual([]);
-    writes.headsReceived(early.commit, early.question, [3]);
+    writes.onHeads(early.commit, early.question, [3]);
     expect(ports.stores.filter(({ node }) => node === 'a').map(({ groups }) => recordsOf(groups))).toEqual([
       [['p', 8, '1']],
       [['p', 9, '2']],
@@ -358,7 +358,7 @@ describe('write coordinator: group commit and counter round', () => {
     submitAlone([groupOf('p', 'x')]);
     const held = ports.questions.shift();
     if (held === undefined) throw new Error('nobody was asked');
-    writes.headsReceived(held.commit, held.question, heads);
+    writes.onHeads(held.commit, held.question, heads);
     expect(ports.stores).toEqual([]);
     events.tell('c', 2);
     expect(recordsOf(ports.stores[0]?.groups ?? [])).toEqual([['p', 3, 'x']]);
@@ -681,7 +681,7 @@ class RandomRun {
     else if (what === 'flip') {
       const other = ['b', 'c', 'd'][pick % 3] ?? 'b';
       if (!ports.down.delete(other)) ports.down.add(other);
-    } else if (what === 'moved') writes.moved(Object.keys(PRIMARIES)[pick % 3] ?? 'p');
+    } else if (what === 'moved') writes.onMoved(Object.keys(PRIMARIES)[pick % 3] ?? 'p');
     else if (what === 'close' && pick === 0) writes.close();
   }
 

@@ -72,7 +72,7 @@ type HeartbeatListener = (nodeId: string, heartbeat: Heartbeat, sentMs: number) 
 interface Peer<Calls extends PeerCalls = PeerCalls> {
   readonly id: string;
   readonly connection: Connection<Calls>;
-  /** Its calls in the current epoch. */
+  /** The peer's calls in the current epoch. */
   bound: PeerConnection<Calls> | undefined;
   /** The epoch that it last reported on this connection. */
   epoch: number | undefined;
@@ -87,7 +87,7 @@ interface Peer<Calls extends PeerCalls = PeerCalls> {
   /** The connection's count at the last interval, and whether it had grown. */
   arrivals: number;
   hasTraffic: boolean;
-  /** It has sent this node a heartbeat, and so sees it as alive. */
+  /** Whether the peer has sent this node a heartbeat, and so sees it as alive. */
   hasCalled: boolean;
   alive: boolean;
   /** The error with which the peer rejects this node. */

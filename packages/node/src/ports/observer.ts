@@ -6,7 +6,7 @@ export interface ReplicationObserver {
   catalogChange(partition: string): CatalogChangeObserver;
   /** A retention pass begins. The result is called before each of its trims. */
   retentionPass(partition: string): (counter: number) => void;
-  /** The same for the retention rules. */
+  /** Called when a pass of the retention rules begins. The result is called before each of its trims. */
   rulePass(): (partition: string, counter: number) => void;
 }
 

@@ -13,7 +13,7 @@ export interface ScanResult {
 }
 
 export interface ScanHelper {
-  /** It has started and has no job. */
+  /** Whether the thread has started and has no job. */
   readonly isIdle?: boolean;
   /**
    * Returns undefined if the caller is faster by itself. A busy caller waits for its turn instead. The helper takes the

@@ -1,7 +1,7 @@
 /** libuv's thread pool, which a node shares with its application. */
 export interface ThreadPool {
   isFull(): boolean;
-  /** It is full, and no write of this node is known to be waiting for the disk itself. */
+  /** Whether the pool is full, and no write of this node is known to be waiting for the disk itself. */
   mayDelayWrites(): boolean;
   /** Returns a function that stops watching. */
   watch(onChange: (isFull: boolean) => void): () => void;

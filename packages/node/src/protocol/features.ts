@@ -43,7 +43,7 @@ const INFERRED = {
   hasTextFields: ({ hasLosses }: Announcement) => hasLosses === true,
   /** `pauseRepair`, `pauseJob` and `stopAdoption`. */
   hasJobControl: ({ hasOffers }: Announcement) => hasOffers === true,
-  /** Its purge watermarks are evidence. Without safe recovery, a node raises them early until it is in sync. */
+  /** The node's purge watermarks are evidence. Without safe recovery, a node raises them early until it is in sync. */
   hasSafeWatermarks: ({ votes, hasSafeRecovery }: Announcement) => votes || hasSafeRecovery === true,
 };
 

@@ -21,7 +21,7 @@ export const EntryShape = z.object({
   startMs: Milliseconds,
   durationMs: Milliseconds,
   isOngoing: z.boolean(),
-  /** Its start or its end was not seen, so it may have lasted longer. */
+  /** Whether the start or the end was not seen, so it may have lasted longer. */
   isPartial: z.boolean(),
   /** How many like events it summarizes. */
   events: Counter,

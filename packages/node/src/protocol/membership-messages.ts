@@ -73,11 +73,11 @@ export interface MemberReport {
   readonly facts: NodeFacts;
   /** The nodes that wait to be added, and have announced themselves here. */
   readonly waiting: readonly NodeFacts[];
-  /** Its peer list and replication factor, as text. They must agree in epoch 0. */
+  /** The node's peer list and replication factor, as text. They must agree in epoch 0. */
   readonly layout: string;
   /** The digest of its catalog. */
   readonly catalog: Uint8Array;
-  /** It has done what the epoch asks of it. */
+  /** Whether the node has done what the epoch asks of it. */
   readonly isReady: boolean;
   /** Why its last attempt at that failed. */
   readonly error?: string | undefined;

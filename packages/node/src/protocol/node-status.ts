@@ -48,7 +48,7 @@ export interface NodeTotals {
   readonly pausedJobs?: PausedJobs | undefined;
   /** Why its disk refuses writes. */
   readonly disk?: DiskTrouble | undefined;
-  /** Its disk reports no error, but hangs or is far slower than those of the other nodes. */
+  /** Set if the node's disk reports no error, but hangs or is far slower than those of the other nodes. */
   readonly flushes?: 'stalled' | 'slow' | undefined;
   /** `full`: background work waits for libuv's thread pool. `stalled`: so do writes. */
   readonly threadPool?: 'full' | 'stalled' | undefined;
@@ -67,7 +67,7 @@ export interface NodeTotals {
   readonly expiringTokens?:
     | { count: number; first: { id: string; name: string; expiresAt: string }[] }
     | undefined;
-  /** Its configured zone, by which replicas are not placed until the next membership change. */
+  /** The node's configured zone, by which replicas are not placed until the next membership change. */
   readonly unappliedZone?: string | undefined;
   /** Set while the index is corrupt. The store rebuilds it. */
   readonly isIndexCorrupt?: true | undefined;

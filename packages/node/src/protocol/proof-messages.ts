@@ -34,7 +34,7 @@ const DeepProgressShape = z.object({
   /** The records that have been read, and those to read. Each replica counts. */
   records: z.int(),
   totalRecords: z.int(),
-  /** Their uncompressed size, and that of the index. */
+  /** The uncompressed size of the records that were read, and of their index. */
   bytes: z.int(),
   /** The records that were corrupt when they were read. Those of which a replica has an intact copy are replaced. */
   corruptRecords: z.int(),
@@ -76,7 +76,7 @@ export const ProofStatusShape = z.object({
       verifiedAt: TimeOrNever,
       /** When the last complete scrub began, on the replica where that is longest ago. */
       scrubbedAt: TimeOrNever,
-      /** It was verified within seconds, and nothing has cast doubt on that since. */
+      /** Whether the partition was verified within seconds, and nothing has cast doubt on that since. */
       isCurrent: z.boolean(),
     }),
   ),
@@ -101,7 +101,7 @@ export const VerificationShape = z.object({
   deep: DeepProgressShape.optional(),
   /** Present while a deep verification is still reading, and has compared nothing. Repeat the call with it as `cursor`. */
   next: z.string().optional(),
-  /** Those that differ or are uncompared, with the most missing records first. */
+  /** The partitions that differ or are uncompared, with the most missing records first. */
   partitions: z.array(
     z.object({
       partitionId: PartitionId,

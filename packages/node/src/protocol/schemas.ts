@@ -120,7 +120,7 @@ function formatPart(name: keyof typeof LOG_FORMAT_LENGTHS_MAX, format: string, e
     .optional();
 }
 
-/** Its notation is checked where it is set. */
+/** A partition's log format. Its notation is checked where it is set. */
 const LogFormatShape = z
   .strictObject({
     pattern: formatPart('pattern', 'line-pattern', '<at>|<grade>|<_message>'),

@@ -71,9 +71,9 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
     const timeoutMs = timeLeftMs(runtime, deadlineMs, readTimeoutMs);
     return unpackKeyResponses(questions, await keys.query(input, { timeoutMs, traceparent }));
   };
-  const failed = (ask: number, node: string, error: unknown) => {
+  const failed = (requestId: number, node: string, error: unknown) => {
     log.debug('a replica failed during a key read', { node, error });
-    reads().failed(ask, exclusionFor(error));
+    reads().onFailure(requestId, exclusionFor(error));
   };
 
   return {
@@ -87,11 +87,11 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
       const set = (ms: number, run: () => void) => running.set(round, runtime.setTimeout(run, ms));
       const wait = (lateMs: number) => {
         const leftMs = endMs - runtime.now();
-        if (leftMs <= lateMs) set(leftMs, () => reads().timeUp(round));
+        if (leftMs <= lateMs) set(leftMs, () => reads().onTimeout(round));
         else
           set(lateMs, () => {
             wait(RECHECK_MS);
-            reads().isSlow(round);
+            reads().onSlow(round);
           });
       };
       wait(Math.min(lateAfterMs, readTimeoutMs / 2));
@@ -100,19 +100,19 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
       runtime.clearTimeout(running.get(round));
       running.delete(round);
     },
-    ask(ask, node, what) {
+    sendRead(requestId, node, what) {
       const work = { node, parts: () => what.questions };
       tasks.watch(
         'key-reads',
         traced
           .run('read', work, (traceparent) => fetchKeys(node, what, traceparent))
           .then(
-            (responses) => reads().answered(ask, responses),
-            (error: unknown) => failed(ask, node, error),
+            (responses) => reads().onResponse(requestId, responses),
+            (error: unknown) => failed(requestId, node, error),
           ),
       );
     },
-    give(ask, node, groups, found) {
+    sendRepair(requestId, node, groups, found) {
       metrics.readRepair();
       const work = { node, parts: () => found.map(({ question }) => question) };
       tasks.watch(
@@ -122,13 +122,13 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
             // A response that need not wait for the repair goes first. It is queued in this iteration.
             await runtime.nextIteration();
             await afterMessages(runtime);
-            await (reads().isUnawaited(ask)
+            await (reads().isUnawaited(requestId)
               ? repairSoon(node, groups)
               : sendReadRepair(options, { node, groups }, opts));
           })
           .then(
-            () => reads().given(ask),
-            (error: unknown) => failed(ask, node, error),
+            () => reads().onRepairStored(requestId),
+            (error: unknown) => failed(requestId, node, error),
           ),
       );
     },

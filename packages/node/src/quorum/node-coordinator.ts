@@ -95,21 +95,21 @@ export class NodeCoordinator {
 
   /** A peer's store was replaced, so responses from the old store no longer count. */
   storeReplaced(nodeId: string): void {
-    this.#core.writes.storeReplaced(nodeId);
-    this.#core.reads.storeReplaced(nodeId);
+    this.#core.writes.onStoreReplaced(nodeId);
+    this.#core.reads.onStoreReplaced(nodeId);
     this.#checkIdle();
   }
 
   /** Starts the requests in flight over, on the replicas of the new epoch. */
   epochChanged(): void {
-    this.#core.writes.epochChanged();
-    this.#core.reads.epochChanged();
+    this.#core.writes.onEpochChanged();
+    this.#core.reads.onEpochChanged();
     this.#checkIdle();
   }
 
   /** The partition's replica set has changed: ends the writes in flight to the old replicas. */
   moved(partition: string): void {
-    this.#core.writes.moved(partition);
+    this.#core.writes.onMoved(partition);
     this.#checkIdle();
   }
 

@@ -35,12 +35,12 @@ export class RangeCoordinator {
 
   /** Starts the reads in flight over, on the replicas of the new epoch. */
   epochChanged(): void {
-    this.#core.epochChanged();
+    this.#core.onEpochChanged();
   }
 
   /** A peer's store was replaced, so responses from the old store no longer count. */
   storeReplaced(nodeId: string): void {
-    this.#core.storeReplaced(nodeId);
+    this.#core.onStoreReplaced(nodeId);
   }
 
   /**

@@ -94,7 +94,7 @@ export function rangeReadPorts(
         .finally(() => calls.delete(ask))
         .then(done, (error: unknown) => {
           log.debug('a replica failed during a range read', { node, error });
-          reads().failed(ask, exclusionFor(error));
+          reads().onFailure(ask, exclusionFor(error));
         }),
     );
   };
@@ -105,10 +105,10 @@ export function rangeReadPorts(
     isInSyncOn: (partition, node) => recovery.isInSyncOn(partition, node),
     startTimers(read, deadlineMs) {
       const slow = tasksOf(runtime)
-        .every('slow-read-check', LIMITS.rangeReadCheckMs, () => reads().isSlow(read))
+        .every('slow-read-check', LIMITS.rangeReadCheckMs, () => reads().onSlow(read))
         .withoutBackoff();
       const leftMs = Math.min(readTimeoutMs, deadlineMs - runtime.now());
-      const end = runtime.setTimeout(() => reads().timeUp(read), leftMs);
+      const end = runtime.setTimeout(() => reads().onTimeout(read), leftMs);
       running.set(read, { slow, end });
     },
     stopTimers(read) {
@@ -117,15 +117,15 @@ export function rangeReadPorts(
       runtime.clearTimeout(end);
       running.delete(read);
     },
-    ask: (ask, node, what) =>
+    sendRead: (ask, node, what) =>
       call(ask, node, {
         start: (signal) => fetchRanges(node, what, signal),
-        done: (response) => reads().answered(ask, response),
+        done: (response) => reads().onResponse(ask, response),
       }),
-    give: (ask, node, groups) =>
+    sendRepair: (ask, node, groups) =>
       call(ask, node, {
         start: (signal) => sendReadRepair(options, { node, groups }, { signal, timeoutMs: readTimeoutMs }),
-        done: () => reads().given(ask),
+        done: () => reads().onRepairStored(ask),
       }),
     drop: (ask) => calls.get(ask)?.abort(),
     repairs: () => metrics.readRepair(),

@@ -108,10 +108,10 @@ export function writePorts(
         send(peers.connectionTo(node).call.peer, { timeoutMs: writeTimeoutMs, traceparent }),
       );
       options.onAcknowledged?.(node, stored?.position);
-      if (stored === undefined) writes().fastPathRefused(commit, node);
-      else writes().stored(commit, node, stored);
+      if (stored === undefined) writes().onFastPathRefused(commit, node);
+      else writes().onStored(commit, node, stored);
     } catch (thrown) {
-      writes().notStored(commit, node, toMendlogError(thrown));
+      writes().onNotStored(commit, node, toMendlogError(thrown));
     }
     afterEvent();
   };
@@ -132,9 +132,9 @@ export function writePorts(
       const work = { node: peers.self, parts: () => buffersOf(groups) };
       const refused = await traced.run('store', work, () => applyWith(groups, kept));
       hints.noteStored(kept);
-      writes().stored(commit, peers.self, refused);
+      writes().onStored(commit, peers.self, refused);
     } catch (thrown) {
-      writes().notStored(commit, peers.self, toMendlogError(thrown));
+      writes().onNotStored(commit, peers.self, toMendlogError(thrown));
     }
     afterEvent();
   };
@@ -150,8 +150,8 @@ export function writePorts(
     schedule: () => void runtime.setImmediate(() => writes().pump()),
     startTimer(commit, what) {
       const end = () => {
-        if (what === 'slow') writes().isSlow(commit);
-        else writes().timeUp(commit);
+        if (what === 'slow') writes().onSlow(commit);
+        else writes().onTimeout(commit);
         afterEvent();
       };
       const timer = runtime.setTimeout(end, what === 'slow' ? SLOW_MS : writeTimeoutMs);
@@ -175,8 +175,8 @@ export function writePorts(
         'writes',
         fetchHeads()
           .then(
-            (heads) => writes().headsReceived(commit, request, heads),
-            () => writes().headsFailed(commit, request),
+            (heads) => writes().onHeads(commit, request, heads),
+            () => writes().onHeadsFailure(commit, request),
           )
           .then(afterEvent),
       );

@@ -37,7 +37,7 @@ export type OptionsOf<Table> = {
     | undefined;
 };
 
-/** The same with defaults applied. */
+/** The values of a table of settings, with their defaults applied. */
 export type ValuesOf<Table> = {
   readonly [Name in keyof Table]: Table[Name] extends Setting<infer Value>
     ? Readonly<Value>

@@ -80,7 +80,7 @@ export function queryError(offset: number, problem: string): MendlogError {
   });
 }
 
-/** Its terms and negations, in order. */
+/** The terms and negations of a query, in order. */
 export function partsOf(query: Query): Query[] {
   if (query.kind === 'not') return [query, ...partsOf(query.operand)];
   return 'operands' in query ? query.operands.flatMap(partsOf) : [query];

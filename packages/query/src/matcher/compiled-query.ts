@@ -38,7 +38,7 @@ export interface BlockSummary {
   readonly detectedTimes: DetectedTimes;
 }
 
-/** Its methods throw TOO_LARGE. */
+/** A query with pipes, ready to run. Its methods throw TOO_LARGE. */
 export interface CompiledPlan {
   /** What a replica runs. `name` is the value of `_partition`. */
   on(name: string, reading: Reading): CompiledQuery;

@@ -9,9 +9,9 @@ import { BUILT_IN_FIELDS } from './pipe.js';
 /** Without a condition, it is always given. */
 export interface FilterHint {
   readonly message: string;
-  /** It is given for the partitions in which a recent record matches this filter. */
+  /** The hint is given for the partitions in which a recent record matches this filter. */
   readonly where?: string;
-  /** It is not given if a record matches this filter, which shows that the text was meant. */
+  /** The hint is not given if a record matches this filter, which shows that the text was meant. */
   readonly unless?: string;
   /** With `unless`: it is given only if a record matches this filter. */
   readonly provided?: string;

@@ -92,7 +92,10 @@ export function checkMedians(calls: readonly TimedCall[], { baseline, fault }: T
   });
 }
 
-/** It follows writes that do not overlap, because concurrent ones may be on either side of one move. */
+/**
+ * Finds a coordinator that changes back and forth. It follows writes that do not overlap, because concurrent ones
+ * may be on either side of one move.
+ */
 export function checkFlapping(calls: readonly TimedCall[], { fault }: Timeline): Finding[] {
   const writes = calls.filter(({ coordinator }) => coordinator !== undefined);
   const nameOf = ({ client, partition }: TimedCall): string => `${client}: the coordinator of ${partition}`;

@@ -89,7 +89,7 @@ export class Cluster {
     return this.#added.has(id) && !this.members.some((machine) => machine.id === id);
   }
 
-  /** It applies to the processes that start from now on. */
+  /** Sets the observer of the processes that start from now on. */
   observeWith(observer: NodeObserver): void {
     for (const machine of this.machines) machine.observer = observer;
   }

@@ -67,7 +67,7 @@ export class Disk {
   readonly sideFiles: Map<string, string>;
   /** How many records it has added, by their source. Hints arrive as writes. */
   readonly gained = { write: 0, repair: 0, replica: 0 };
-  /** It was rolled back, and its node has not noticed yet. */
+  /** Whether the disk was rolled back, and its node has not noticed yet. */
   isStale = false;
   /** When another disk replaced it. */
   lostMs = Number.POSITIVE_INFINITY;

@@ -42,7 +42,7 @@ export interface MachineOptions {
   readonly callsMax: number;
   readonly hasBlockStore: boolean | undefined;
   readonly hasLogs: boolean | undefined;
-  /** It runs the healing history and polls for proof, as real nodes do. */
+  /** Whether the node runs the healing history and polls for proof, as real nodes do. */
   readonly keepsHistory: boolean;
   /** Whether the cluster has removed it, so that it must not start. */
   readonly isRemoved: () => boolean;

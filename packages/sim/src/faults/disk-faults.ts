@@ -41,7 +41,7 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
     });
   },
 
-  /** It prefers records that some replica lacks: there a wrong response does harm. */
+  /** Corrupts stored records. It prefers records that some replica lacks: there a wrong response does harm. */
   async 'corrupt records'({ cluster, when, begin }) {
     const { random, trace } = cluster.world;
     for (let left = random.between(2, 6); left > 0; left--) {

@@ -111,7 +111,7 @@ export class FaultInjector {
     return false;
   }
 
-  /** They are taken at any moment, also during a recovery or a purge. */
+  /** Takes snapshots of disks at any moment, also during a recovery or a purge. */
   async #takeSnapshots(): Promise<void> {
     const { world, machines } = this.#cluster;
     while (!this.#isHealed) {

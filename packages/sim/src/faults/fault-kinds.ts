@@ -12,10 +12,10 @@ export const NETWORK_FAULTS = [
   'delayed link',
 ] as const;
 
-/** These lose nothing that is in memory, such as a hint that is not flushed. */
+/** The faults that lose nothing that is in memory, such as a hint that is not flushed. */
 export const DELAYING_FAULTS = [...NETWORK_FAULTS, 'pause', 'slow disk', 'hung disk'] as const;
 
-/** These lose nothing that is flushed. */
+/** The faults that lose nothing that is flushed. */
 export const TRANSIENT_FAULTS = [...DELAYING_FAULTS, 'crash', 'shutdown', 'power cut', 'disk full'] as const;
 
 /** After these, a node has to recover from the other replicas. */
@@ -23,7 +23,7 @@ export const DATA_LOSS_FAULTS = ['disk lost', 'restore', 'rollback', 'corrupt me
 
 export const FAULT_KINDS = [...TRANSIENT_FAULTS, ...DATA_LOSS_FAULTS, 'corrupt records'] as const;
 
-/** These leave sockets open but useless. Only the `reconnection` simulation has them. */
+/** The faults that leave sockets open but useless. Only the `reconnection` simulation has them. */
 export const SOCKET_FAULTS = ['connections half open', 'wrong address'] as const;
 
 export type FaultKind = (typeof FAULT_KINDS | typeof SOCKET_FAULTS)[number];

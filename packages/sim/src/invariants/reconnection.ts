@@ -23,7 +23,7 @@ export async function checkReconnection(cluster: Cluster): Promise<void> {
   await using direct = cluster.connect('direct');
   await using balanced = cluster.connect('balanced', { nodes: [BALANCER] });
 
-  /** It uses puts, because a client does not repeat them. */
+  /** Checks that calls succeed. It uses puts, because a client does not repeat them. */
   const expectWorking = async (after: string, reachable = nodeIds): Promise<void> => {
     const violated = (what: string): void =>
       world.violated('I28', `${RECOVERY_MS} ms after ${after}, ${what}`);

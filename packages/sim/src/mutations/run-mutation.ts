@@ -11,7 +11,7 @@ export interface MutationRun {
   /** The last seed that was run. */
   readonly seed: number;
   readonly runs: number;
-  /** That seed's; none if the bug was not found. */
+  /** The violations under the seed that found the bug; none if the bug was not found. */
   readonly violations: readonly Violation[];
 }
 

@@ -65,7 +65,7 @@ export class PartitionsWorkload implements Workload {
     return this.#client.close();
   }
 
-  /** They are unique, and so large that nothing is trimmed. */
+  /** Returns new, unique settings, with a limit so large that nothing is trimmed. */
   #settings(): PartitionSettings {
     return { retention: { maxRecords: VALUES_PER_CLIENT * this.#number + this.#values++ } };
   }

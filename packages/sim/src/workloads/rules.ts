@@ -1,7 +1,7 @@
 /** An operator who sets and removes retention rules, and exempts partitions from them. */
 import type { Workload, WorkloadContext } from './workload.js';
 
-/** It gets no puts, so nothing holds a rule back. */
+/** A partition that gets no puts, so nothing holds a rule back. */
 export const LOG_PARTITION = 'kept-1';
 const TRIM_MS_MAX = 20_000;
 const PATTERNS = ['*', 'kept*', 'kept*', LOG_PARTITION] as const;

@@ -29,7 +29,7 @@ export class SearchWorkload implements Workload {
   readonly #number: number;
   readonly #context: WorkloadContext;
   readonly #client: Client;
-  /** Those that clients write with majorities only. */
+  /** The partitions that clients write with majorities only. */
   readonly #partitions: readonly string[];
   #values = 0;
 
@@ -206,7 +206,7 @@ function problemOf(search: Search, { hit, record, previous }: Returned): string 
   return previous === undefined || isBefore(previous, hit) ? undefined : 'out of order, from';
 }
 
-/** It repeats the rule in core, so that a bug planted there shows. */
+/** The order of hits. It repeats the rule in core, so that a bug planted there shows. */
 function isBefore(a: SearchHit<string>, b: SearchHit<string>): boolean {
   if (a.eventTimeMs !== b.eventTimeMs) return a.eventTimeMs > b.eventTimeMs;
   if (a.partition !== b.partition) return a.partition < b.partition;

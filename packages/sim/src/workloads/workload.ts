@@ -14,7 +14,7 @@ export interface Workload {
   step(): Promise<void>;
   /** Tries the writes that must work while a majority is connected. Resolves with whether they did. */
   write?(): Promise<boolean>;
-  /** The same for reads, once the replicas have converged. */
+  /** Tries the reads that must work once the replicas have converged. */
   read?(): Promise<boolean>;
   /** Stages a fault or a check of its own on the healed cluster, in runs that have no other epilogue. */
   epilogue?(): Promise<void>;

@@ -217,7 +217,7 @@ export class Network {
   }
 }
 
-/** It ends with a hash, so that equal traces prove equal messages. */
+/** Describes a message for the trace. The text ends with a hash, so that equal traces prove equal messages. */
 function describeMessage(bytes: Uint8Array, sender: 'client' | 'server'): string {
   const frame = decodeFrame(bytes);
   const decode = sender === 'client' ? decodeRequest : decodeResponse;

@@ -33,7 +33,7 @@ const Meta = z.object({
   logId: z.string().optional(),
   /** Identifies the cluster secret that keys the record hashes, without revealing it. */
   secretCheck: z.string().optional(),
-  /** That secret, encrypted under each one that the node accepts, if they differ from it. */
+  /** The secret that keys the record hashes, encrypted under each one that the node accepts, if they differ from it. */
   sealedSecret: z.array(z.string()).readonly().optional(),
   /** Why no store may open the directory: it is a backup, or incomplete. */
   refusal: z.string().optional(),

@@ -23,7 +23,7 @@ const lastWrites = new Map<string, Promise<boolean>>();
 
 export interface SideFileOptions<Content> {
   readonly name: string;
-  /** It should begin with a format number. */
+  /** The schema of the file's content, which should begin with a format number. */
   readonly shape: z.ZodType<Content>;
   /** Called once for each new problem. */
   readonly onProblem: (problem: string) => void;

@@ -1,8 +1,8 @@
 /** The engine without its files and LMDB, for the simulator and for benchmarks. */
 
-export { findBlocks } from './encoding/find-blocks.js';
 export { BlockStore } from './block-store.js';
 export { compressBlocks } from './encoding/compress-blocks.js';
+export { findBlocks } from './encoding/find-blocks.js';
 export type { DecodedCommand } from './journal/commands.js';
 export { ShrinkingDatabase } from './maintenance/shrinking-database.js';
 export type { Database, DatabaseFile, RowChange, StoredRow } from './ports/database.js';

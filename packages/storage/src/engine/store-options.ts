@@ -21,7 +21,7 @@ export interface BlockStoreOptions {
   readonly tagKeyOf: (partition: string) => Uint8Array;
   /** Without it, new blocks stay uncompressed. */
   readonly compress?: Compress | undefined;
-  /** It may change at any time, which lowers the fences to the purge watermarks. */
+  /** Returns the store's ID. The ID may change at any time, which lowers the fences to the purge watermarks. */
   readonly storeId: () => string;
   /** Receives the stored identity before the journal is replayed, and throws or returns the one to store. */
   readonly identify?: (stored: StoreIdentity | undefined) => StoreIdentity;

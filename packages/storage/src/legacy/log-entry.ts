@@ -32,7 +32,7 @@ export interface LoggedRecord {
   readonly frame: Uint8Array;
 }
 
-/** Its frame may be corrupt. The other fields are verified. */
+/** A record of a log entry. Its frame may be corrupt. The other fields are verified. */
 export interface EntryRecord extends LoggedRecord {
   readonly version: Version;
   readonly tag: Uint8Array;

@@ -21,7 +21,7 @@ export interface Pack {
   readonly arrivals: readonly number[];
   /** The intact blocks, still compressed. */
   readonly blocks: readonly Buffer[];
-  /** It has corruption that the store has not given up yet. */
+  /** Whether the pack has corruption that the store has not given up yet. */
   readonly isCorrupt: boolean;
   readonly isWhole: boolean;
 }

@@ -14,6 +14,7 @@ import { type Block, IN_DATABASE, liveRecords, type StoredBlock } from '../engin
 import { decodeBlock, sourceOf } from '../engine/blocks/block-reader.js';
 import { isSegmentName, segmentName } from '../engine/blocks/segment-files.js';
 import { storedBytesOf } from '../engine/encoding/block-encoding.js';
+import { findBlocks } from '../engine/encoding/find-blocks.js';
 import type { Frames } from '../engine/encoding/frames.js';
 import { SUM_RECORDS } from '../engine/index/digest-sum.js';
 import { type JournalCommit, saltInTitle } from '../engine/journal/journal-format.js';
@@ -21,7 +22,6 @@ import { continuesFrom, JOURNAL_FILES, readJournal } from '../engine/journal/rec
 import { JOURNAL_PAGE_BYTES } from '../engine/settings/checkpoint-and-block-sizes.js';
 import { SystemFiles } from '../engine/system/system-files.js';
 import type { LmdbStoreOptions } from '../store/store-options.js';
-import { findBlocks } from '../engine/encoding/find-blocks.js';
 import { removeErased } from './remove-erased.js';
 import { replayJournal } from './replay-journal.js';
 import { type SurvivingRows, survivingRows } from './surviving-rows.js';
@@ -118,7 +118,7 @@ function intactFrames(
     .filter((frame) => frame !== undefined);
 }
 
-/** It is whole if it has all the commands since the last checkpoint. */
+/** Reads the journal, which is whole if it has all the commands since the last checkpoint. */
 function journalOf({ files, rows }: Salvage): { commits: JournalCommit[]; isWhole: boolean } {
   const pageBytes = JOURNAL_PAGE_BYTES;
   const salt = JOURNAL_FILES.map((name) => saltInTitle(files.read(name, 0, pageBytes))).find(Boolean);

@@ -27,7 +27,10 @@ interface Job {
   readonly reject: (cause: unknown) => void;
 }
 
-/** It uses callbacks, because the result of a promisified `writev` differs between Node.js and Deno. */
+/**
+ * Makes a file call in libuv's pool. It uses callbacks, because the result of a promisified `writev` differs
+ * between Node.js and Deno.
+ */
 export const callInPool: FileCaller = (...[name, ...args]) =>
   new Promise((resolve, reject) => {
     const done = (error: Error | null, result = 0): void => (error ? reject(error) : resolve(result));

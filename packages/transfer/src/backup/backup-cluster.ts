@@ -1,7 +1,7 @@
 /** Backs up a running cluster: one copy of each record, with the partitions' options, the rules, the tokens and the consumers. */
 
 import type { Client, PartitionTotals } from '@mendlog/client';
-import { MendlogError } from '@mendlog/core';
+import { forEachConcurrently, MendlogError } from '@mendlog/core';
 import type { TokenEntry } from '@mendlog/core/cluster';
 import {
   CONSUMERS_PARTITION,
@@ -13,7 +13,6 @@ import { FOUNDERS_MAX } from '@mendlog/core/repair';
 import type { NodeCalls } from '@mendlog/node';
 import { ClusterCalls } from '../cluster/cluster-calls.js';
 import { PartitionSource } from '../cluster/partition-source.js';
-import { inParallel } from '../in-parallel.js';
 import { openStore } from '../stores/open-store.js';
 import { backupPartition } from './backup-partition.js';
 import type { Chunk } from './chunks.js';
@@ -103,7 +102,7 @@ async function saveCluster(
   };
   const onWarning = (warning: string): void => void warnings.push(warning);
   const partitions: BackedUpPartition[] = [];
-  await inParallel(listed, PARALLEL_PARTITIONS, async (totals) => {
+  await forEachConcurrently(listed, PARALLEL_PARTITIONS, async (totals) => {
     const source = new PartitionSource(calls, totals.name, { skipsLost });
     sources.push(source);
     const ranges = isInherited ? (previous.get(totals.name)?.ranges ?? []) : [];

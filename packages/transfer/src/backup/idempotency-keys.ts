@@ -5,10 +5,9 @@
  * has its key. A key may lack its record. Its outcome then counts as unknown, and a retry stores what is missing.
  */
 import { bytesCodec, jsonCodec } from '@mendlog/client';
-import { formatVersion, readFrame } from '@mendlog/core';
+import { forEachConcurrently, formatVersion, readFrame } from '@mendlog/core';
 import { IDEMPOTENCY_PARTITION, type IdempotencyState } from '@mendlog/core/logs';
 import type { PartitionSource } from '../cluster/partition-source.js';
-import { inParallel } from '../in-parallel.js';
 import { type ChunkWriter, readChunk } from './chunks.js';
 import type { InternalChunk, Manifest } from './manifest.js';
 import type { RestoreParts } from './partition-loader.js';
@@ -48,7 +47,7 @@ export async function restoreIdempotencyKeys(manifest: Manifest, parts: RestoreP
   const registers = client.partition(IDEMPOTENCY_PARTITION, { codec: jsonCodec() });
   const watermarks = new Map(manifest.partitions.map(({ name, trimmedTo }) => [name, trimmedTo]));
   for (const chunk of manifest.consumers.filter(({ hasIdempotencyKeys }) => hasIdempotencyKeys))
-    await inParallel(await readChunk(store, chunk, calls.signal), PARALLEL_KEYS, async (frame) => {
+    await forEachConcurrently(await readChunk(store, chunk, calls.signal), PARALLEL_KEYS, async (frame) => {
       const saved: IdempotencyState | null = JSON.parse(Buffer.from(readFrame(frame).value).toString());
       const state = saved && (await restoredState(saved, watermarks.get(saved.partition), parts));
       if (state !== null)

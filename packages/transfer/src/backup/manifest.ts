@@ -39,7 +39,7 @@ export interface BackupSummary {
   readonly records: number;
   /** The size of its chunks, including those that it shares with other backups. */
   readonly bytes: number;
-  /** It lacks records that had no intact copy. The warnings name them. */
+  /** Set if the backup lacks records that had no intact copy. The warnings name them. */
   readonly isIncomplete?: true;
   readonly warnings: readonly string[];
 }
@@ -81,14 +81,20 @@ export interface Manifest {
   readonly founders?: readonly string[];
   /** Missing from earlier releases. */
   readonly rules?: readonly RetentionRule[];
-  /** It was written by the protocol of publish-backup.ts, which earlier releases do not follow. */
+  /** Whether the manifest was written by the protocol of publish-backup.ts, which earlier releases do not follow. */
   readonly isClaimed?: boolean;
 }
 
 export const FORMAT = 1;
-/** The same, with restricted consumers. It keeps out the releases that would restore them without the restriction. */
+/**
+ * The layout of format 1, with restricted consumers. It keeps out the releases that would restore them without the
+ * restriction.
+ */
 export const RESTRICTED_FORMAT = 2;
-/** The same again. As the latest manifest, it keeps out the releases whose backups use chunks of any generation. */
+/**
+ * The layout of format 2. As the latest manifest, it keeps out the releases whose backups use chunks of any
+ * generation.
+ */
 export const EXCLUSIVE_FORMAT = 3;
 export const INCOMPLETE = '-incomplete';
 export const BACKUPS = 'backups/';

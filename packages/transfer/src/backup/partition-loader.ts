@@ -1,11 +1,10 @@
 /** The steps that the restore of a cluster and that of a single partition share. Each is safe to repeat. */
 import { bytesCodec, type Client } from '@mendlog/client';
-import { encodeItems, frameCounter, MendlogError, readFrame } from '@mendlog/core';
+import { encodeItems, forEachConcurrently, frameCounter, MendlogError, readFrame } from '@mendlog/core';
 import { checkPartitionOptions, type PartitionOptions } from '@mendlog/core/cluster';
 import type { Loaded } from '@mendlog/node';
 import type { ClusterCalls } from '../cluster/cluster-calls.js';
 import { loadFrames } from '../cluster/load-frames.js';
-import { inParallel } from '../in-parallel.js';
 import type { ObjectStore } from '../stores/object-store.js';
 import { CHUNKS, type Chunk, readChunk } from './chunks.js';
 import type { BackedUpPartition } from './manifest.js';
@@ -84,7 +83,7 @@ export class PartitionLoader {
   /** Writes those of these keys that lack their value under a new version. */
   async #putAgain(name: string, frames: readonly Uint8Array[]): Promise<void> {
     const partition = this.#client.partition(name, { codec: bytesCodec });
-    await inParallel(frames.map(readFrame), PARALLEL_PUTS, ({ key = '', value }) =>
+    await forEachConcurrently(frames.map(readFrame), PARALLEL_PUTS, ({ key = '', value }) =>
       this.#calls.retried(async () => {
         const held = await partition.get(key, QUORUM);
         if (held === undefined || Buffer.compare(held.value, value) !== 0)

@@ -1,6 +1,5 @@
 /** Deletes old backups: plan, verify the newest, delete claims and manifests, and only then chunks. */
-import { MendlogError } from '@mendlog/core';
-import { inParallel } from '../in-parallel.js';
+import { forEachConcurrently, MendlogError } from '@mendlog/core';
 import type { ObjectStore } from '../stores/object-store.js';
 import { openStore } from '../stores/open-store.js';
 import { CHUNKS } from './chunks.js';
@@ -64,7 +63,7 @@ export async function pruneStore(
     await store.delete(CLAIMS + id, signal);
     await store.delete(BACKUPS + id, signal);
   }
-  await inParallel(plan.chunks, PARALLEL_DELETES, ({ name }) => store.delete(name, signal));
+  await forEachConcurrently(plan.chunks, PARALLEL_DELETES, ({ name }) => store.delete(name, signal));
   for (const folder of [CHUNKS, CLAIMS, BACKUPS])
     await store.deletePartial?.(folder, BACKUPS + plan.newest.id);
   // The only write comes last, so that a full disk can be pruned.

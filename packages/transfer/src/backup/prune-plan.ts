@@ -1,6 +1,5 @@
 /** Decides what a prune deletes. publish-backup.ts explains why a plan stays valid whatever happens afterwards. */
-import { isForeignFile, MendlogError } from '@mendlog/core';
-import { inParallel } from '../in-parallel.js';
+import { forEachConcurrently, isForeignFile, MendlogError } from '@mendlog/core';
 import type { ObjectStore } from '../stores/object-store.js';
 import { CHUNKS, readGeneration } from './chunks.js';
 import { stateOf } from './list-backups.js';
@@ -91,7 +90,7 @@ export async function planPrune(
 
   const kept = ids.filter(isKept);
   const [chunks, deferred]: [StoredChunk[], StoredChunk[]] = [[], []];
-  await inParallel([...unused], PARALLEL_READS, async ([name, bytes]) => {
+  await forEachConcurrently([...unused], PARALLEL_READS, async ([name, bytes]) => {
     const generation = await readGeneration(store, { name, bytes }, signal);
     if (generation === undefined || generation > numberOf(ids.at(-1))) return;
     const isFree = upgraded || isExclusive || (generation > 0 && !isOldestUnclaimed);

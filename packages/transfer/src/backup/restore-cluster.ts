@@ -9,11 +9,10 @@
  */
 
 import type { Client } from '@mendlog/client';
-import { MendlogError } from '@mendlog/core';
+import { forEachConcurrently, MendlogError } from '@mendlog/core';
 import type { PartitionOptions } from '@mendlog/core/cluster';
 import { ClusterCalls } from '../cluster/cluster-calls.js';
 import { PartitionSource } from '../cluster/partition-source.js';
-import { inParallel } from '../in-parallel.js';
 import type { ObjectStore } from '../stores/object-store.js';
 import { openStore } from '../stores/open-store.js';
 import { allPartitions } from './backup-cluster.js';
@@ -92,7 +91,7 @@ class Restore {
     const unfinished = await markers.unfinished();
     if (unfinished !== manifest.id) {
       await this.#expectEmpty(unfinished);
-      await inParallel(manifest.partitions, PARALLEL_PARTITIONS, (partition) =>
+      await forEachConcurrently(manifest.partitions, PARALLEL_PARTITIONS, (partition) =>
         this.#expectUnused(partition),
       );
     }
@@ -106,7 +105,7 @@ class Restore {
       warnings: this.#warnings,
     };
     let records = 0;
-    await inParallel(manifest.partitions, PARALLEL_PARTITIONS, (partition) =>
+    await forEachConcurrently(manifest.partitions, PARALLEL_PARTITIONS, (partition) =>
       this.#restore(partition, fittedOptions(partition, fitting), (more) => {
         records += more;
         this.#options.onProgress?.({ records, recordsInAll: summary.records });

@@ -1,10 +1,9 @@
 /** Restores the keys of the consumers' partition. See the nodes' consumer-store.ts for their layout. */
 
 import { type TailCursor, textCodec } from '@mendlog/client';
-import { readFrame } from '@mendlog/core';
+import { forEachConcurrently, readFrame } from '@mendlog/core';
 import { CONSUMERS_PARTITION, RESTRICTION_PREFIX } from '@mendlog/core/logs';
 import { PartitionSource } from '../cluster/partition-source.js';
-import { inParallel } from '../in-parallel.js';
 import { readChunk } from './chunks.js';
 import type { BackedUpPartition, Manifest } from './manifest.js';
 import type { RestoreParts } from './partition-loader.js';
@@ -34,7 +33,7 @@ export async function restoreConsumers(
   const put = (key: string, value: string) =>
     calls.retried(() => internal.put(key, value, { consistency: 'QUORUM' }));
   const warnings: string[] = [];
-  await inParallel([...stored], PARALLEL_PUTS, async ([storedKey, value]) => {
+  await forEachConcurrently([...stored], PARALLEL_PUTS, async ([storedKey, value]) => {
     const path = storedKey.split('/');
     const [kind, source = '', name = ''] = path;
     if (source === '' || (only !== undefined && source !== only.partition)) return;

@@ -1,5 +1,5 @@
 /** Verifies a backup of a cluster, without a cluster. */
-import { inParallel } from '../in-parallel.js';
+import { forEachConcurrently } from '@mendlog/core';
 import type { ObjectStore } from '../stores/object-store.js';
 import { openStore } from '../stores/open-store.js';
 import { readChunk } from './chunks.js';
@@ -28,7 +28,7 @@ export async function verifyChunks(
   const summary = summaryOf(manifest);
   for (const chunk of manifest.consumers) await readChunk(store, chunk, signal);
   let records = 0;
-  await inParallel(manifest.partitions.flatMap(chunksOf), PARALLEL_CHUNKS, async (chunk) => {
+  await forEachConcurrently(manifest.partitions.flatMap(chunksOf), PARALLEL_CHUNKS, async (chunk) => {
     await readChunk(store, chunk, signal);
     records += chunk.records;
     onProgress?.({ records, recordsInAll: summary.records });

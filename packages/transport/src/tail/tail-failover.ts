@@ -98,7 +98,7 @@ export class Tail {
     return this.#places.cursor;
   }
 
-  /** It has passed over records by their counter and time, in a store where it had no place. */
+  /** Whether the tail has passed over records by their counter and time, in a store where it had no place. */
   get hasUsedLowWater(): boolean {
     return this.#hasUsedLowWater;
   }

@@ -64,9 +64,9 @@ interface ReplicaStatus {
   readonly fingerprint?: number | undefined;
   /** The requested fingerprints that this replica has, or recently had. */
   readonly passed: readonly number[];
-  /** It is in sync on the partition, and in contact with a majority of its replicas. */
+  /** Whether the replica is in sync on the partition, and in contact with a majority of its replicas. */
   readonly isCurrent: boolean;
-  /** It has found no corrupt record in the partition that awaits repair. */
+  /** Whether the replica has found no corrupt record in the partition that awaits repair. */
   readonly isIntact: boolean;
   /**
    * Changes whenever a repair moves a record to the end of the arrivals. Missing from releases and engines whose tails

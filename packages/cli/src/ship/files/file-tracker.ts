@@ -30,7 +30,7 @@ const REMEMBERED_MAX = 1000;
 const SEARCHES_MAX = 6;
 
 export class FileTracker implements Disposable {
-  /** Those of one log are in order, oldest first. */
+  /** All tracked generations. Those of one log are in order, oldest first. */
   generations: Generation[];
   filesMax = 10_000;
   possibleLosses = 0;

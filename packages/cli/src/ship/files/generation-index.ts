@@ -25,7 +25,10 @@ export class GenerationIndex {
     }
   }
 
-  /** Those with a related name, the same content, content that may be longer, and content that may be shorter. */
+  /**
+   * The generations that a file may be: those with a related name, the same content, content that may be longer, and
+   * content that may be shorter.
+   */
   near({ path, origin, id, content }: Candidate): Generation[] {
     const { head } = content;
     const keys = [unpacked(path), origin, id, wholeKey(content), ...head.slice(-1), ...head.map(asLongest)];

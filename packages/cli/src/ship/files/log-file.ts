@@ -167,7 +167,7 @@ export class LogFile {
     });
   }
 
-  /** Those of the ascending ranges that do not start with `bytesMax` zeros. Undefined if the read fails. */
+  /** The ascending ranges that do not start with `bytesMax` zeros. Undefined if the read fails. */
   filledAmong(ranges: readonly Range[], bytesMax: number): Promise<Range[] | undefined> {
     return this.#read(async (fd) => {
       using gzip = this.isGzip ? new GzipReader(fd) : undefined;

@@ -9,7 +9,7 @@ import type { Unreadable } from './unreadable.js';
 export interface Matches {
   /** The name under which each path matches. */
   readonly names: Map<string, string>;
-  /** The same for paths that would match, and of which only rotations exist. A link may lead to the current one. */
+  /** The log names of paths that would match, and of which only rotations exist. A link may lead to the current one. */
   readonly vacant: Map<string, string>;
 }
 

@@ -76,7 +76,7 @@ export function ProofTable({ status: { partitions, total }, findings, losses, co
   );
 }
 
-/** The same times on a partition's own page. */
+/** Shows on a partition's page when it was last verified and scrubbed. */
 export function PartitionProof({ partitionId, loss }: { partitionId: string; loss: string | undefined }) {
   const { value, failure } = useLive(() => api().proof.status.query({ partitionId }), 5000, partitionId);
   const [proof] = value?.partitions ?? [];

@@ -12,7 +12,7 @@ const LATENCY_STEP_MS = 8;
 const BACKLOG_MS = 450;
 /** Two shorter waits end the row. One check may just fall between two commits. */
 const WAIT_MS_MIN = 60;
-/** It is reported for this long, to cover the gaps between transfers. */
+/** How long a slow link is reported, to cover the gaps between transfers. */
 const SLOW_REPORT_MS = 3000;
 /** A link that has only just gone down says little: nodes connect to one another in no particular order. */
 export const RECONNECT_MS = 1500;

@@ -18,7 +18,7 @@ export interface RoundTrip {
   readonly usualMs: number;
   /** The longest recent pauses of both nodes together. Undefined unless both measure them. */
   readonly pauseMs: number | undefined;
-  /** It may have queued behind a large transfer. */
+  /** Whether the request may have queued behind a large transfer. */
   readonly isBehindData?: boolean;
 }
 

@@ -12,9 +12,9 @@ export interface LinkCondition {
   readonly latencyMs: number;
   /** The link is unreliable, or was so a short time ago. */
   readonly isAvoided: boolean;
-  /** It is avoided only for a single silence, which does not show which end is at fault. */
+  /** Set if the peer is avoided only for a single silence, which does not show which end is at fault. */
   readonly wasSilentOnce?: true;
-  /** It loses packets: see LossDetector. */
+  /** Set if the link loses packets: see LossDetector. */
   readonly isLossy?: true;
   /** The other node was down, and has not received all that it missed. Its link may not bear coordination as well. */
   readonly isBehind?: true;
@@ -27,9 +27,15 @@ export interface NodeCondition {
   /** Only those that are not up, near and reliable. */
   readonly links: readonly LinkCondition[];
   readonly disk?: DiskCondition | undefined;
-  /** It has not caught up since its start. Only then does `isBehind` count: after a partition, each side reports the other. */
+  /**
+   * Set if the node has not caught up since its start. Only then does `isBehind` count: after a partition, each side
+   * reports the other.
+   */
   readonly isStarting?: true;
-  /** It is cut off, or its links are reopening one by one. A node that it has yet to hear from may still avoid it. */
+  /**
+   * Set if the node is cut off, or its links are reopening one by one. A node that it has yet to hear from may still
+   * avoid it.
+   */
   readonly isReconnecting?: true;
   /** The shortest of its recent writes to the store. */
   readonly flushMs?: number | undefined;

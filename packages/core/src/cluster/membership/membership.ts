@@ -10,7 +10,7 @@ import { majorityOf } from '../../quorum/consistency-levels.js';
 
 export interface Member {
   readonly id: string;
-  /** Its address when the epoch was chosen. */
+  /** The member's address when the epoch was chosen. */
   readonly url: string;
   readonly zone?: string | undefined;
   /** The epoch that added it; 0 for a node of the original peer list. It tells a reused ID from its former owner. */

@@ -31,7 +31,7 @@ export interface NodeFacts {
   readonly url: string;
   readonly zone?: string | undefined;
   readonly storeId: string;
-  /** Its level for calls that name none. */
+  /** The node's consistency level for calls that name none. */
   readonly consistency: ConsistencyLevel;
   /** Why it cannot take part in a move, as a predicate: "is still recovering". */
   readonly obstacle?: string | undefined;

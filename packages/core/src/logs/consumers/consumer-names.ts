@@ -4,7 +4,7 @@ import { checkPartitionName } from '../../record/partition-name.js';
 
 export const CONSUMERS_PARTITION = '__mendlog.consumers';
 
-/** Its value is a time in milliseconds, until which an import may have added old records to the partition. */
+/** The key that holds the time, in milliseconds, until which an import may have added old records to the partition. */
 export function importedUntilKey(partition: string): string {
   return `imported/${partition}`;
 }

@@ -4,6 +4,14 @@
  *
  *   submit --> [ query R replicas: one for records too --> missing records --> repair ] --> respond
  *
+ * States of a round: `asking` until R replicas have responded, `fetching` while a winning record is known only by its
+ * version, and `repairing` until R replicas hold each winner.
+ *
+ * Invariant: with blocking repair, a read returns a record only once R replicas hold it.
+ *
+ * Example, with N=3 and R=2: A has version 7 of a key, and B has version 9. Version 9 wins, and is sent to A. The read
+ * responds when A has flushed it, or when C turns out to have it too.
+ *
  * A repair needs a flush, so one more replica is queried meanwhile. If it already holds the record, then R
  * replicas do, and the read does not wait for the flush. Mismatches come in bursts, so soon after one, a single
  * read queries that replica from the start, and asks the other R for the record. It then takes one round trip.
@@ -70,6 +78,7 @@ export class KeyReadCoordinator {
     this.#schedule();
   }
 
+  /** Starts as many rounds as the limits allow. */
   pump(): void {
     this.#isScheduled = false;
     while (
@@ -81,17 +90,18 @@ export class KeyReadCoordinator {
     this.#queue.turned();
   }
 
-  answered(id: number, responses: KeyResponses): void {
-    const ask = this.#take(id);
-    if (ask === undefined) return;
-    const { round, node, reads } = ask;
+  /** A replica has responded to a read. */
+  onResponse(id: number, responses: KeyResponses): void {
+    const request = this.#take(id);
+    if (request === undefined) return;
+    const { round, node, reads } = request;
     // Extra queries are awaited only when they are fast, so they would bias the latency estimate.
-    if (node !== this.#ports.self && !ask.isExtra && node !== round.spare)
-      this.#speculation.answered(ask, this.#ports.elapsedMs());
-    if (this.#isGivenUp(round)) return;
-    if (ask.isExtra) this.#extraResponded(ask, responses);
-    else if (responses.states.length !== reads.length) this.#leave(ask);
-    else if (round.phase === 'fetching') this.#fetched(ask, responses);
+    if (node !== this.#ports.self && !request.isExtra && node !== round.spare)
+      this.#speculation.answered(request, this.#ports.elapsedMs());
+    if (this.#endIfCancelled(round)) return;
+    if (request.isExtra) this.#onExtraResponse(request, responses);
+    else if (responses.states.length !== reads.length) this.#excludeReplica(request);
+    else if (round.phase === 'fetching') this.#onFetched(request, responses);
     else {
       round.responses.set(node, responses);
       if (round.hasEnoughResponses) this.#merge(round);
@@ -99,11 +109,11 @@ export class KeyReadCoordinator {
   }
 
   /** A node did not respond, or did not store a repair. */
-  failed(id: number, why: Exclusion = 'failed'): void {
+  onFailure(id: number, why: Exclusion = 'failed'): void {
     this.#unawaited.delete(id);
-    const ask = this.#take(id);
-    if (ask === undefined || ask.isExtra || this.#isGivenUp(ask.round)) return;
-    this.#leave(ask, why);
+    const request = this.#take(id);
+    if (request === undefined || request.isExtra || this.#endIfCancelled(request.round)) return;
+    this.#excludeReplica(request, why);
   }
 
   /** Whether the reads of a repair were answered without it, because a quorum holds their records. */
@@ -111,11 +121,12 @@ export class KeyReadCoordinator {
     return this.#unawaited.has(id);
   }
 
-  given(id: number): void {
+  /** A replica has flushed a repair. */
+  onRepairStored(id: number): void {
     this.#unawaited.delete(id);
-    const ask = this.#take(id);
-    if (ask === undefined) return;
-    const { round, reads } = ask;
+    const request = this.#take(id);
+    if (request === undefined) return;
+    const { round, reads } = request;
     for (const [i, read] of round.reads.entries()) {
       const winner = round.winners[i];
       if (winner !== undefined && reads.includes(read)) winner.repaired = true;
@@ -124,9 +135,9 @@ export class KeyReadCoordinator {
   }
 
   /** The round is slow: it stops blocking other rounds and may query one more replica, or pass over one. */
-  isSlow(id: number): void {
+  onSlow(id: number): void {
     const round = this.#rounds.get(id);
-    if (round === undefined || this.#isGivenUp(round)) return;
+    if (round === undefined || this.#endIfCancelled(round)) return;
     this.#release(round);
     if (round.phase !== 'asking') {
       this.#passOverStuck(round);
@@ -150,32 +161,33 @@ export class KeyReadCoordinator {
       (node) => this.#isInSync(round, node),
       ({ sinceMs }) => nowMs - sinceMs,
     );
-    const ask = id === undefined ? undefined : this.#take(id);
-    if (ask === undefined || ask.isExtra) return;
-    this.#again(round, ask.reads);
+    const request = id === undefined ? undefined : this.#take(id);
+    if (request === undefined || request.isExtra) return;
+    this.#requeue(round, request.reads);
     this.#proceed(round);
   }
 
   /** A node's store was replaced, so its earlier responses are void. The affected reads are restarted. */
-  storeReplaced(node: string): void {
+  onStoreReplaced(node: string): void {
     for (const round of [...this.#rounds.values()]) {
-      const isQueried = [...round.waiting.values()].some((ask) => ask.node === node);
+      const isQueried = [...round.waiting.values()].some((request) => request.node === node);
       if (!isQueried && !round.responses.has(node)) continue;
-      this.#again(round, round.reads, { node, why: 'failed' });
+      this.#requeue(round, round.reads, { node, why: 'failed' });
       this.#end(round);
     }
   }
 
   /** A quorum counts responses from one epoch, so all reads start over. */
-  epochChanged(): void {
+  onEpochChanged(): void {
     for (const round of [...this.#rounds.values()]) {
-      this.#again(round, round.reads);
+      this.#requeue(round, round.reads);
       this.#end(round);
     }
     this.#queue.placeAgain();
   }
 
-  timeUp(id: number): void {
+  /** A round's time has run out, so its reads fail. */
+  onTimeout(id: number): void {
     const round = this.#rounds.get(id);
     if (round === undefined) return;
     const needed = [...round.waiting.values()].filter(({ isExtra }) => !isExtra);
@@ -186,7 +198,7 @@ export class KeyReadCoordinator {
   }
 
   /** Ends the round, without further queries or repairs, if all its reads were abandoned. */
-  #isGivenUp(round: KeyReadRound): boolean {
+  #endIfCancelled(round: KeyReadRound): boolean {
     if (!round.reads.every(({ caller }) => caller.isCancelled)) return false;
     for (const { end } of round.reads) end(GONE);
     this.#end(round);
@@ -212,7 +224,10 @@ export class KeyReadCoordinator {
     else for (const node of nodes) this.#query({ round, node, reads }, node !== round.spare);
   }
 
-  /** Only while reads are few, because it adds messages. The lookup of a retried append expects differences anyway. */
+  /**
+   * Whether to query one more replica from the start. That adds messages, so it is done only while reads are few. The lookup
+   * of a retried append expects differences anyway.
+   */
   #expectsMismatch({ reads, needed, repair }: KeyReadRound): boolean {
     if (reads.length > 1 || this.#rounds.size > 1 || needed === 1 || repair !== 'blocking') return false;
     if (this.#unawaited.size >= LIMITS.unansweredReadRoundsMax) return false;
@@ -244,53 +259,54 @@ export class KeyReadCoordinator {
 
   #query(what: Omit<RoundRequest, 'sinceMs'>, withRecords: boolean): void {
     const { round, node, reads } = what;
-    const id = this.#wait(what);
+    const id = this.#register(what);
     const questions = reads.map(({ question }) => question);
     const { replicas, deadlineMs } = round;
-    this.#ports.ask(id, node, { questions, withRecords, replicas: replicas.length, deadlineMs });
+    this.#ports.sendRead(id, node, { questions, withRecords, replicas: replicas.length, deadlineMs });
   }
 
   /** Registers a request that the round waits for, and returns its ID. */
-  #wait(what: Omit<RoundRequest, 'sinceMs'>): number {
+  #register(what: Omit<RoundRequest, 'sinceMs'>): number {
     const id = this.#nextRequest++;
-    const ask = { sinceMs: this.#ports.elapsedMs(), ...what };
-    what.round.waiting.set(id, ask);
-    this.#requests.set(id, ask);
+    const request = { sinceMs: this.#ports.elapsedMs(), ...what };
+    what.round.waiting.set(id, request);
+    this.#requests.set(id, request);
     return id;
   }
 
   /** Removes and returns a pending request; undefined if it is no longer awaited. */
   #take(id: number): RoundRequest | undefined {
-    const ask = this.#requests.get(id);
-    if (ask === undefined) return undefined;
+    const request = this.#requests.get(id);
+    if (request === undefined) return undefined;
     this.#requests.delete(id);
-    ask.round.waiting.delete(id);
-    return ask;
+    request.round.waiting.delete(id);
+    return request;
   }
 
-  #forget(round: KeyReadRound): void {
+  #abandonRequests(round: KeyReadRound): void {
     const nowMs = this.#ports.elapsedMs();
     if (round.phase === 'asking')
-      for (const ask of round.waiting.values())
-        if (ask.node !== this.#ports.self && ask.node !== round.spare) this.#speculation.givenUp(ask, nowMs);
+      for (const request of round.waiting.values())
+        if (request.node !== this.#ports.self && request.node !== round.spare)
+          this.#speculation.givenUp(request, nowMs);
     for (const id of round.waiting.keys()) this.#requests.delete(id);
     round.waiting.clear();
   }
 
   /** Replaces a failed replica. After the query phase, the affected reads restart without it. */
-  #leave({ round, node, reads }: RoundRequest, why: Exclusion = 'failed'): void {
+  #excludeReplica({ round, node, reads }: RoundRequest, why: Exclusion = 'failed'): void {
     if (round.phase === 'asking') {
       round.excluded.set(node, why);
       if (round.responses.size + round.waiting.size < round.needed) this.#queryMore(round, 1);
       else if (round.hasEnoughResponses) this.#merge(round);
       return;
     }
-    this.#again(round, reads, { node, why });
+    this.#requeue(round, reads, { node, why });
     this.#proceed(round);
   }
 
   /** Removes reads from a round and requeues them, optionally excluding a node. */
-  #again(
+  #requeue(
     round: KeyReadRound,
     reads: readonly PendingRead[],
     without?: { node: string; why: Exclusion },
@@ -314,8 +330,9 @@ export class KeyReadCoordinator {
     else this.#respond(round);
   }
 
+  /** Chooses the winner of each read, and fetches those whose records no response has included. */
   #merge(round: KeyReadRound): void {
-    this.#forget(round);
+    this.#abandonRequests(round);
     round.phase = 'fetching';
     round.winners = round.reads.map((_, i) => winnerOf(round.responses, i));
     const { reads } = round;
@@ -328,9 +345,9 @@ export class KeyReadCoordinator {
     for (const [node, { states }] of round.responses) {
       // @mutation unknown-counted
       const unknown = reads.filter((_, i) => states[i] === 'unknown');
-      if (unknown.length > 0) this.#again(round, unknown, { node, why: 'failed' });
+      if (unknown.length > 0) this.#requeue(round, unknown, { node, why: 'failed' });
       const recovering = reads.filter((_, i) => states[i] === 'no vote');
-      if (recovering.length > 0) this.#again(round, recovering, { node, why: 'no vote' });
+      if (recovering.length > 0) this.#requeue(round, recovering, { node, why: 'no vote' });
     }
     const unread = new Map<string, PendingRead[]>();
     for (const [i, winner] of round.winners.entries()) {
@@ -348,7 +365,7 @@ export class KeyReadCoordinator {
    * Records that did not fit in the response are requeued. They move closer to the front each time, so this
    * terminates.
    */
-  #fetched({ round, node, reads }: RoundRequest, { states, frames }: KeyResponses): void {
+  #onFetched({ round, node, reads }: RoundRequest, { states, frames }: KeyResponses): void {
     const unread: PendingRead[] = [];
     const leftOut: PendingRead[] = [];
     const last = lastGiven(frames);
@@ -367,8 +384,8 @@ export class KeyReadCoordinator {
         round.winners[at] = { ...winner, holding, frame, lacking };
       }
     }
-    if (unread.length > 0) this.#again(round, unread, { node, why: 'failed' });
-    if (leftOut.length > 0) this.#again(round, leftOut);
+    if (unread.length > 0) this.#requeue(round, unread, { node, why: 'failed' });
+    if (leftOut.length > 0) this.#requeue(round, leftOut);
     this.#proceed(round);
   }
 
@@ -379,10 +396,10 @@ export class KeyReadCoordinator {
     // @mutation read-repair-not-awaited
     const isAwaited = round.repair === 'blocking';
     const numbered = repairs.map(({ node, reads, groups }) => {
-      const id = isAwaited ? this.#wait({ round, node, reads }) : this.#nextRequest++;
+      const id = isAwaited ? this.#register({ round, node, reads }) : this.#nextRequest++;
       return { id, node, groups, reads };
     });
-    for (const { id, node, groups, reads } of numbered) this.#ports.give(id, node, groups, reads);
+    for (const { id, node, groups, reads } of numbered) this.#ports.sendRepair(id, node, groups, reads);
     if (round.waiting.size === 0) this.#respond(round);
     else this.#avoidWaiting(round);
   }
@@ -403,7 +420,7 @@ export class KeyReadCoordinator {
     if (node !== undefined) this.#query({ round, node, reads: lacked, isExtra: true }, false);
   }
 
-  #extraResponded({ round, reads }: RoundRequest, responses: KeyResponses): void {
+  #onExtraResponse({ round, reads }: RoundRequest, responses: KeyResponses): void {
     for (const [i, read] of reads.entries()) {
       const winner = round.winners[round.reads.indexOf(read)];
       // Already requeued, or already on enough replicas.
@@ -437,13 +454,14 @@ export class KeyReadCoordinator {
   }
 
   #end(round: KeyReadRound): void {
-    this.#forget(round);
+    this.#abandonRequests(round);
     this.#ports.stopTimers(round.id);
     this.#rounds.delete(round.id);
     this.#release(round);
     this.#schedule();
   }
 
+  /** Stops counting a round against the limit of rounds in flight. */
   #release(round: KeyReadRound): void {
     if (round.isReleased) return;
     round.isReleased = true;

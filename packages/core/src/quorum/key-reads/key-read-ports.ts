@@ -31,16 +31,16 @@ export interface KeyReadPorts extends ReplicaPorts {
   /** Calls `pump` at the end of this event-loop iteration. */
   schedule(): void;
   /**
-   * Calls `isSlow` once a response is late and periodically after that. Calls `timeUp` at the read timeout or
+   * Calls `onSlow` once a response is late and periodically after that. Calls `onTimeout` at the read timeout or
    * the deadline, whichever is earlier. `stopTimers` cancels both.
    */
   startTimers(round: number, times: RoundTimes): void;
   stopTimers(round: number): void;
-  /** Queries a node, possibly this one. Always calls `answered` or `failed`, never synchronously. */
-  ask(ask: number, node: string, what: KeyRequest): void;
-  /** Sends read repairs to a node, possibly this one. Calls `given` or `failed`, never synchronously. */
-  give(
-    ask: number,
+  /** Queries a node, possibly this one. Always calls `onResponse` or `onFailure`, never synchronously. */
+  sendRead(requestId: number, node: string, what: KeyRequest): void;
+  /** Sends read repairs to a node, possibly this one. Calls `onRepairStored` or `onFailure`, never synchronously. */
+  sendRepair(
+    requestId: number,
     node: string,
     groups: readonly PackedGroup[],
     reads: readonly { readonly question: KeyQuery }[],

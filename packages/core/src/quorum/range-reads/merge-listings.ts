@@ -36,7 +36,10 @@ export interface RangeReadResponse {
   readonly isKnown: boolean;
   /** Per replica, the resulting records that it lacks or holds with a losing hash. */
   readonly missing: ReadonlyMap<string, readonly Version[]>;
-  /** The same without the records that it lists as corrupt: it holds those, so nothing has superseded them there. */
+  /**
+   * For each replica, the versions that it lacks and may have superseded. It still holds those that it lists as
+   * corrupt.
+   */
   readonly doubted: ReadonlyMap<string, readonly Version[]>;
   /** The replicas that hold the winning copy of a resulting record. */
   holders(version: Version): readonly string[];

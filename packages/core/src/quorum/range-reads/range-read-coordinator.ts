@@ -5,6 +5,9 @@
  *   page of the nearest --> digests of the others --equal--------------------------------------> respond
  *                                                 \-> listings --> records --> keys --> repair --/
  *
+ * Example, with R=2: A returns records 1 to 5, and B's digest of that range differs. B lists 1, 2, 4 and 5, so record 3
+ * is sent to B, and the read returns all five once B has flushed it.
+ *
  * If all digests match over the range that the page proves, the page is the result. Replicas list their
  * records only where digests differ (listed-ranges.ts). "Absent" is a valid response; a replica that fails or
  * is slow is replaced while others remain. A keyed record that some replica lacks may have been superseded,
@@ -77,7 +80,7 @@ export class RangeReadCoordinator {
   }
 
   /** A quorum counts responses from one epoch, so all reads start over. */
-  epochChanged(): void {
+  onEpochChanged(): void {
     for (const read of [...this.#reads.values()]) {
       this.#close(read);
       this.#place(read.admitted);
@@ -99,15 +102,15 @@ export class RangeReadCoordinator {
     if (read !== undefined) this.#fail(read, requestAbandoned());
   }
 
-  answered(id: number, response: RangeResponse): void {
+  onResponse(id: number, response: RangeResponse): void {
     const ask = this.#take(id);
     if (ask?.question === undefined) return;
     const { read, node, question } = ask;
-    this.#within(read, () => {
+    this.#runStep(read, () => {
       try {
         checkRangeResponse(question, response);
       } catch {
-        this.#leave(ask);
+        this.#excludeReplica(ask);
         return;
       }
       if (question.ask === 'frames' && response.ask === 'frames') {
@@ -116,35 +119,35 @@ export class RangeReadCoordinator {
         return;
       }
       read.responses.set(node, response);
-      if (response.ask === 'pages') this.#paged(read, node, response.pages);
+      if (response.ask === 'pages') this.#onPage(read, node, response.pages);
       else if (response.ask === 'digests' && read.responses.size + 1 >= read.needed) this.#compare(read);
       else if (response.ask === 'listings' && read.responses.size >= read.needed) this.#merge(read);
     });
   }
 
   /** A node did not respond, did not store a repair, or reported that it is recovering. */
-  failed(id: number, why: Exclusion = 'failed'): void {
+  onFailure(id: number, why: Exclusion = 'failed'): void {
     const ask = this.#take(id);
-    if (ask !== undefined) this.#within(ask.read, () => this.#leave(ask, why));
+    if (ask !== undefined) this.#runStep(ask.read, () => this.#excludeReplica(ask, why));
   }
 
   /** A node's store was replaced, so its earlier responses are void. The affected reads are restarted. */
-  storeReplaced(node: string): void {
+  onStoreReplaced(node: string): void {
     for (const read of [...this.#reads.values()].filter((one) => one.concerns(node)))
-      this.#within(read, () => {
+      this.#runStep(read, () => {
         read.restart(node);
         this.#queryPage(read);
       });
   }
 
-  given(id: number): void {
+  onRepairStored(id: number): void {
     const ask = this.#take(id);
     if (ask !== undefined && ask.read.waiting.size === 0)
-      this.#within(ask.read, () => this.#settle(ask.read, true));
+      this.#runStep(ask.read, () => this.#settle(ask.read, true));
   }
 
   /** The queried replicas are slow, so one more is queried if available. A stuck fetch or repair starts over. */
-  isSlow(id: number): void {
+  onSlow(id: number): void {
     const read = this.#reads.get(id);
     if (read === undefined) return;
     if (read.caller.isCancelled) {
@@ -154,7 +157,7 @@ export class RangeReadCoordinator {
     read.waitedMs += LIMITS.rangeReadCheckMs;
     if (read.isStuck()) {
       read.round = undefined;
-      this.#within(read, () => this.#proceed(read));
+      this.#runStep(read, () => this.#proceed(read));
       return;
     }
     const requested = [...read.waiting.values()];
@@ -165,7 +168,7 @@ export class RangeReadCoordinator {
     this.#query(read, node, request);
   }
 
-  timeUp(id: number): void {
+  onTimeout(id: number): void {
     const read = this.#reads.get(id);
     if (read === undefined) return;
     const waiting = [...read.waiting.values()].map(({ node }) => node).join(', ');
@@ -183,7 +186,7 @@ export class RangeReadCoordinator {
     const read = new RangeRead(this.#ports, admitted);
     this.#reads.set(id, read);
     this.#ports.startTimers(id, caller.deadlineMs);
-    this.#within(read, () => {
+    this.#runStep(read, () => {
       if (read.open.length === 0) this.#respond(read);
       else if (read.usable().length < needed) throw read.tooFewLeft();
       else this.#queryPage(read);
@@ -208,7 +211,7 @@ export class RangeReadCoordinator {
   }
 
   /** Runs a step unless the read was abandoned. An error in the step fails the read. */
-  #within(read: RangeRead, step: () => void): void {
+  #runStep(read: RangeRead, step: () => void): void {
     try {
       if (read.caller.isCancelled) throw requestAbandoned();
       step();
@@ -224,7 +227,7 @@ export class RangeReadCoordinator {
     this.#queryMore(read, 1, read.pagesRequest());
   }
 
-  #paged(read: RangeRead, node: string, pages: readonly RangePage[]): void {
+  #onPage(read: RangeRead, node: string, pages: readonly RangePage[]): void {
     const request = read.digestsRequest(node, pages);
     this.#enter(read, 'digests');
     // @mutation scan-page-not-compared
@@ -281,7 +284,7 @@ export class RangeReadCoordinator {
     if (wanted.size > 0) return;
     for (const node of round.makePages()) read.excluded.set(node, 'failed');
     // Corrupt records are always repaired, whatever the read repair mode.
-    this.#give(read, round.unreadable(), false);
+    this.#sendRepairs(read, round.unreadable(), false);
     this.#lookUpKeys(read, round);
   }
 
@@ -297,7 +300,7 @@ export class RangeReadCoordinator {
     const { level, repair, caller } = read;
     this.#keys.submit({ questions, levelOf: () => level, repair, caller }, (outcomes) => {
       if (read.isOver || read.round !== round) return;
-      this.#within(read, () => {
+      this.#runStep(read, () => {
         round.replace(keys.map((key, i) => ({ key, frame: frameOf(outcomes[i]) })));
         this.#repair(read, round);
       });
@@ -311,12 +314,12 @@ export class RangeReadCoordinator {
     if (lacked.size > 0) this.#ports.repairs();
     // @mutation scan-repair-not-awaited
     const isAwaited = read.repair === 'blocking';
-    this.#give(read, lacked, isAwaited);
+    this.#sendRepairs(read, lacked, isAwaited);
     if (read.waiting.size === 0) this.#settle(read, false);
   }
 
   /** Sends read repairs. If `isAwaited`, their results arrive as events after this returns. */
-  #give(read: RangeRead, lacking: Lacking, isAwaited: boolean): void {
+  #sendRepairs(read: RangeRead, lacking: Lacking, isAwaited: boolean): void {
     for (const { node, groups } of recordRepairs(read.partition, lacking)) {
       const id = this.#nextRequest++;
       if (isAwaited) {
@@ -324,7 +327,7 @@ export class RangeReadCoordinator {
         read.waiting.set(id, ask);
         this.#requests.set(id, ask);
       }
-      this.#ports.give(id, node, groups);
+      this.#ports.sendRepair(id, node, groups);
     }
   }
 
@@ -340,7 +343,7 @@ export class RangeReadCoordinator {
   }
 
   /** Replaces a failed replica. After a failed fetch or repair, the ranges are listed again without it. */
-  #leave({ read, node, question }: Ask, why: Exclusion = 'failed'): void {
+  #excludeReplica({ read, node, question }: Ask, why: Exclusion = 'failed'): void {
     read.excluded.set(node, why);
     switch (question?.ask) {
       case 'pages':
@@ -370,7 +373,7 @@ export class RangeReadCoordinator {
     read.waiting.set(id, ask);
     this.#requests.set(id, ask);
     const { replicas, caller } = read;
-    this.#ports.ask(id, node, { question, replicas: replicas.length, deadlineMs: caller.deadlineMs });
+    this.#ports.sendRead(id, node, { question, replicas: replicas.length, deadlineMs: caller.deadlineMs });
   }
 
   /** Removes and returns a pending request; undefined if it is no longer awaited. */
@@ -383,13 +386,13 @@ export class RangeReadCoordinator {
   }
 
   #enter(read: RangeRead, phase: Phase): void {
-    this.#forget(read);
+    this.#abandonRequests(read);
     read.responses.clear();
     read.phase = phase;
     read.waitedMs = 0;
   }
 
-  #forget(read: RangeRead): void {
+  #abandonRequests(read: RangeRead): void {
     for (const id of read.waiting.keys()) {
       this.#requests.delete(id);
       this.#ports.drop(id);
@@ -404,7 +407,7 @@ export class RangeReadCoordinator {
 
   #close(read: RangeRead): void {
     read.isOver = true;
-    this.#forget(read);
+    this.#abandonRequests(read);
     this.#ports.stopTimers(read.id);
     this.#reads.delete(read.id);
   }

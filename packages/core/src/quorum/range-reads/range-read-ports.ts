@@ -18,20 +18,20 @@ export interface RangeReadPorts extends ReplicaPorts {
   /** Exact for this node. For a peer: whether it is known to be in sync on all partitions. */
   isInSyncOn(partition: string, node: string): boolean;
   /**
-   * Calls `isSlow` periodically, and `timeUp` at the read timeout or the deadline, whichever is earlier.
+   * Calls `onSlow` periodically, and `onTimeout` at the read timeout or the deadline, whichever is earlier.
    * `stopTimers` cancels both.
    */
   startTimers(read: number, deadlineMs: number): void;
   stopTimers(read: number): void;
   /**
-   * Queries a node, possibly this one. Always calls `answered` or `failed`, never synchronously. A node that
+   * Queries a node, possibly this one. Always calls `onResponse` or `onFailure`, never synchronously. A node that
    * is recovering the partition rejects page, digest and listing requests with NO_VOTE.
    */
-  ask(ask: number, node: string, what: RangeQuery): void;
-  /** Sends read repairs to a node, possibly this one. Calls `given` or `failed`, never synchronously. */
-  give(ask: number, node: string, groups: readonly PackedGroup[]): void;
+  sendRead(requestId: number, node: string, what: RangeQuery): void;
+  /** Sends read repairs to a node, possibly this one. Calls `onRepairStored` or `onFailure`, never synchronously. */
+  sendRepair(requestId: number, node: string, groups: readonly PackedGroup[]): void;
   /** The response to this request is no longer needed. */
-  drop(ask: number): void;
+  drop(requestId: number): void;
   /** Reports that a read is repairing replicas. */
   repairs(): void;
   /** Decides at random whether a completed read also compares the replicas that it did not query. */

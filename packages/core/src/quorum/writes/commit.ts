@@ -22,7 +22,7 @@ export interface Commit {
   round: CounterRound;
   /** Set if the commit took the fast path, without a counter round. */
   fastPath: FastPathWrite | undefined;
-  /** Its fast-path write was sent in an earlier epoch. */
+  /** Whether the commit's fast-path write was sent in an earlier epoch. */
   isStale: boolean;
   /** Versions have been assigned. */
   isVersioned: boolean;

@@ -5,6 +5,12 @@
  *   submit --> queue --> [ counter round --> versions --> store here | at peers | hints ] --> respond
  *                         \____________ one group commit, several in flight ____________/
  *
+ * Invariant: a write is acknowledged only once W replicas have flushed it, or at ANY, once a hint holds it. In real-time
+ * order, its version exceeds that of every write that a majority had acknowledged before it arrived.
+ *
+ * Example, with N=3, W=2 and C down: A's highest counter is 7, and B reports 9. The write gets counter 10. A stores it
+ * together with a hint for C, and responds when B has flushed it too.
+ *
  * A synchronous state machine: its methods are events and its port calls are effects. A write joins only a
  * counter round that starts after it arrived, because a commit is closed before its round starts. Rounds
  * overlap and finish in any order, but versions are assigned in commit order, so a client's writes are
@@ -104,18 +110,18 @@ export class WriteCoordinator {
     this.#queue.turned();
   }
 
-  headsReceived(id: number, request: HeadsRequest, heads: readonly number[]): void {
+  onHeads(id: number, request: HeadsRequest, heads: readonly number[]): void {
     const commit = this.#commits.get(id);
     if (commit !== undefined) this.#sequencer.headsReceived(commit, request, heads);
   }
 
-  headsFailed(id: number, request: HeadsRequest): void {
+  onHeadsFailure(id: number, request: HeadsRequest): void {
     const commit = this.#commits.get(id);
     if (commit !== undefined) this.#sequencer.headsFailed(commit, request);
   }
 
   /** A replica is slow, so the next commit does not wait for this one. */
-  isSlow(id: number): void {
+  onSlow(id: number): void {
     const commit = this.#commits.get(id);
     if (commit === undefined) return;
     this.#release(commit);
@@ -136,7 +142,7 @@ export class WriteCoordinator {
   }
 
   /** A peer refused a fast-path write and stored nothing. */
-  fastPathRefused(id: number, node: string): void {
+  onFastPathRefused(id: number, node: string): void {
     this.#sequencer.fastPathRefused();
     const commit = this.#commits.get(id);
     if (commit?.fastPath === undefined) return;
@@ -147,7 +153,7 @@ export class WriteCoordinator {
     }
   }
 
-  stored(id: number, node: string, { trimmed, fenced }: Pick<ApplyResult, 'trimmed' | 'fenced'>): void {
+  onStored(id: number, node: string, { trimmed, fenced }: Pick<ApplyResult, 'trimmed' | 'fenced'>): void {
     const commit = this.#commits.get(id);
     if (commit === undefined) return;
     if (commit.fastPath?.verdict === 'open') {
@@ -158,22 +164,22 @@ export class WriteCoordinator {
       this.#prove(commit, commit.fastPath, node);
     }
     for (const { partition, fencedTo } of fenced)
-      this.#tooLate(commit, node, { code: 'FENCED', partition, upTo: fencedTo });
+      this.#onOvertaken(commit, node, { code: 'FENCED', partition, upTo: fencedTo });
     for (const { partition, trimmedTo } of trimmed) {
-      this.#tooLate(commit, node, { code: 'TRIMMED', partition, upTo: trimmedTo });
+      this.#onOvertaken(commit, node, { code: 'TRIMMED', partition, upTo: trimmedTo });
       this.#ports.takeOverTrim({ partition, trimmedTo });
     }
     for (const cohort of commit.cohorts) countResponse(cohort, { node, self: this.#ports.self });
-    this.#responded(commit, node);
+    this.#onResponse(commit, node);
   }
 
   /** A trim or fence overtook the write. Later writes get counters above it. */
-  #tooLate(commit: Commit, node: string, mark: RefusingMark): void {
+  #onOvertaken(commit: Commit, node: string, mark: RefusingMark): void {
     this.#heads.learn([mark.partition], [mark.upTo]);
     countTooLate(commit, { node, self: this.#ports.self }, mark);
   }
 
-  notStored(id: number, node: string, failure: MendlogError): void {
+  onNotStored(id: number, node: string, failure: MendlogError): void {
     const commit = this.#commits.get(id);
     if (commit === undefined) return;
     if (commit.fastPath?.verdict === 'open') {
@@ -189,18 +195,18 @@ export class WriteCoordinator {
         ? commit.hints.filter(({ payload }) => payload === undefined)
         : hintsFor(commit.cohorts, node, this.#ports);
     for (const hint of hints) this.#ports.keepHint(hint);
-    this.#responded(commit, node);
+    this.#onResponse(commit, node);
   }
 
   /**
    * A node's store was replaced, so its acknowledgements are lost. Pending writes stop counting them, and
    * hints are kept for the new store.
    */
-  storeReplaced(node: string): void {
+  onStoreReplaced(node: string): void {
     const failure = new MendlogError('CONNECTION_LOST', `the store of ${node} was replaced during the write`);
     for (const commit of [...this.#commits.values()]) {
       if (!commit.isVersioned) continue;
-      if (commit.pending.has(node)) this.notStored(commit.id, node, failure);
+      if (commit.pending.has(node)) this.onNotStored(commit.id, node, failure);
       else if (withdrawAcknowledgement(commit.cohorts, node, failure)) {
         for (const hint of hintsFor(commit.cohorts, node, this.#ports)) this.#ports.keepHint(hint);
         this.#checkOver(commit);
@@ -212,13 +218,13 @@ export class WriteCoordinator {
    * The partition's replica set changed, so acknowledgements from the old one no longer count. Writes without
    * a version are rejected; the outcome of the others is unknown.
    */
-  moved(partition: string): void {
+  onMoved(partition: string): void {
     const isOpen = ({ group, isRefused }: PendingWrite) => group.partition === partition && !isRefused;
     const why = `the replica set of ${partition} changed during the write`;
     const refusal = new MendlogError('UNAVAILABLE', `${why}: nothing was written`);
     this.#queue.refuse(partition, refusal);
     for (const commit of [...this.#commits.values()]) {
-      if (commit.isVersioned) this.#leaveBehind(commit, isOpen, new MendlogError('WRITE_TIMEOUT', why));
+      if (commit.isVersioned) this.#failVersioned(commit, isOpen, new MendlogError('WRITE_TIMEOUT', why));
       else refuseSome(commit, new Set(commit.writes.filter(isOpen)), refusal);
     }
   }
@@ -227,7 +233,7 @@ export class WriteCoordinator {
    * A quorum counts responses from one epoch. Writes without versions start over on the current replicas, and the
    * others are sent again with the same versions. A fast-path write first needs its verdict.
    */
-  epochChanged(): void {
+  onEpochChanged(): void {
     const versioned = [...this.#commits.values()].filter(({ isVersioned }) => isVersioned);
     this.#queue.placeAgain();
     this.#sequencer.epochChanged();
@@ -270,7 +276,7 @@ export class WriteCoordinator {
   }
 
   /** Fails writes that already have versions, regardless of later responses. */
-  #leaveBehind(commit: Commit, isLeft: (write: PendingWrite) => boolean, failure: MendlogError): void {
+  #failVersioned(commit: Commit, isLeft: (write: PendingWrite) => boolean, failure: MendlogError): void {
     const left = commit.cohorts
       .filter(({ isSettled }) => !isSettled)
       .flatMap((cohort) => splitCohort(cohort, isLeft) ?? []);
@@ -283,7 +289,7 @@ export class WriteCoordinator {
     this.#checkOver(commit);
   }
 
-  timeUp(id: number): void {
+  onTimeout(id: number): void {
     const commit = this.#commits.get(id);
     if (commit === undefined) return;
     for (const cohort of commit.cohorts) {
@@ -331,7 +337,7 @@ export class WriteCoordinator {
     fastPath.accepted(node);
     this.#ports.storeHere(commit.id, groupsOf(commit, this.#ports.self), commit.hints);
     for (const peer of fastPath.refusers) this.#ports.storeAt(commit.id, peer, groupsOf(commit, peer));
-    for (const [peer, failure] of fastPath.failures) this.notStored(commit.id, peer, failure);
+    for (const [peer, failure] of fastPath.failures) this.onNotStored(commit.id, peer, failure);
     this.#sequencer.decided(commit);
   }
 
@@ -406,7 +412,7 @@ export class WriteCoordinator {
     this.#checkOver(commit);
   }
 
-  #responded(commit: Commit, node: string): void {
+  #onResponse(commit: Commit, node: string): void {
     commit.pending.delete(node);
     this.#backlogs.responded(commit.id, node);
     if (node === this.#ports.self) commit.isDoneHere = true;

@@ -22,22 +22,22 @@ export interface WritePorts extends ReplicaPorts {
 
   /** Calls `pump` at the end of this event-loop iteration. */
   schedule(): void;
-  /** Calls `isSlow` after a short delay, or `timeUp` after the write timeout. `stopTimers` cancels both. */
+  /** Calls `onSlow` after a short delay, or `onTimeout` after the write timeout. `stopTimers` cancels both. */
   startTimer(commit: number, what: 'slow' | 'time-up'): void;
   stopTimers(commit: number): void;
   /**
-   * Requests a peer's highest counters (see `reportHeads`). Always calls `headsReceived` or `headsFailed`.
+   * Requests a peer's highest counters (see `reportHeads`). Always calls `onHeads` or `onHeadsFailure`.
    * The response is not needed after the deadline.
    */
   askHeads(commit: number, request: HeadsRequest, deadlineMs: number): void;
-  /** Stores and flushes locally in one transaction. Always calls `stored` or `notStored`. */
+  /** Stores and flushes locally in one transaction. Always calls `onStored` or `onNotStored`. */
   storeHere(commit: number, groups: readonly PackedGroup[], hints: readonly HintBatch[]): void;
   /**
-   * Sends records to a peer. Always calls `stored` or `notStored`. The peer gets the full write timeout even
+   * Sends records to a peer. Always calls `onStored` or `onNotStored`. The peer gets the full write timeout even
    * if the callers have left: a versioned record belongs on every replica, and an aborted call costs a hint.
    */
   storeAt(commit: number, node: string, groups: readonly PackedGroup[]): void;
-  /** Like `storeAt`, but only if the peer `accepts` the groups; otherwise calls `fastPathRefused`. */
+  /** Like `storeAt`, but only if the peer `accepts` the groups; otherwise calls `onFastPathRefused`. */
   sendFastPath(commit: number, node: string, groups: readonly PackedGroup[]): void;
   /** Stores a hint separately from its records. */
   keepHint(hint: HintBatch): void;

@@ -34,7 +34,7 @@ export function serveItems(
   return { frames, answered, vanished };
 }
 
-/** Those of the items that the replica does not hold. */
+/** The items that the replica does not hold. */
 export function missingItems(
   store: RangeStore,
   partition: string,

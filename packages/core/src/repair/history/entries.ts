@@ -45,7 +45,7 @@ export interface HistoryEntry {
   readonly startMs: number;
   readonly durationMs: number;
   readonly isOngoing: boolean;
-  /** Its start or its end was not seen, so it may have lasted longer. */
+  /** Whether the start or the end was not seen, so it may have lasted longer. */
   readonly isPartial: boolean;
   readonly events: number;
   readonly records: number;

@@ -42,7 +42,7 @@ export function entriesToKeep(
   return kept;
 }
 
-/** It halves every week. */
+/** How much an entry is worth keeping. The weight halves every week. */
 function weightOf(entry: HistoryEntry, nowMs: number): number {
   const { kind, records, durationMs } = entry;
   if (ROUTINE.includes(kind)) return 0;

@@ -5,7 +5,7 @@ import { type LossEntry, type LostRange, lossEntry, withLossEntry } from './loss
 export interface CorruptionState {
   readonly nowMs: number;
   readonly damaged: readonly DamagedBlock[];
-  /** Those of the damaged blocks whose records no replica has intact. */
+  /** The damaged blocks whose records no replica has intact. */
   readonly lost: readonly DamagedBlock[];
   /** Files with a finding are still being checked. */
   readonly isChecking: boolean;

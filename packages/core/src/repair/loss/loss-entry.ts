@@ -50,7 +50,7 @@ interface LossEvidence {
   readonly founders?: readonly string[] | undefined;
   /** The peers that were recovering at the same time, and so may be missing the same writes. */
   readonly recovering?: readonly string[] | undefined;
-  /** Those of the recovering peers that an operator has restored from a backup. */
+  /** The recovering peers that an operator has restored from a backup. */
   readonly restored?: readonly string[] | undefined;
 }
 

@@ -31,7 +31,7 @@ export function* entriesNear(
   }
 }
 
-/** Those of the versions that the replica does not hold, in their order. */
+/** The versions that the replica does not hold, in their order. */
 export function missingVersions(
   store: Pick<Store, 'list'>,
   partition: string,

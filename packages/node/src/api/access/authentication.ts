@@ -32,7 +32,7 @@ export interface AuthenticatorOptions {
   readonly hashSecret?: Uint8Array | undefined;
   /** The bearer token that other nodes present. */
   readonly peerToken: string;
-  /** The same two for a secret that is being rotated out. */
+  /** A secret that is being rotated out, and its peer token. */
   readonly previous?: { readonly secret: Uint8Array; readonly token: string } | undefined;
 }
 

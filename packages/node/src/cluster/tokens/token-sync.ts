@@ -35,11 +35,11 @@ export interface TokenSyncOptions {
 /** What this process knows of another node's tokens. */
 interface PeerTokens {
   source: TokenSource;
-  /** Its last heartbeat. */
+  /** The peer's last heartbeat. */
   heartbeat?: Heartbeat;
-  /** Its digest when its tokens were last merged. */
+  /** The peer's digest when its tokens were last merged. */
   merged?: string | undefined;
-  /** Its last summary lacked a revocation that this gateway knows, so its digest is not recorded. */
+  /** Set if the peer's last summary lacked a revocation that this gateway knows, so its digest is not recorded. */
   lacksRevocations?: boolean;
   /** The ids in its last summary. Kept by gateways only. */
   ids?: ReadonlySet<string>;

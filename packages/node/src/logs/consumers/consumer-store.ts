@@ -30,7 +30,7 @@ export interface Progress {
   /** Absent at the start of the partition. */
   readonly cursor?: TailCursor | undefined;
   readonly position: number;
-  /** It skips the records that were written before this time. */
+  /** The consumer skips the records that were written before this time. */
   readonly sinceMs?: number | undefined;
   /** The counter up to which records were trimmed, or older than `sinceMs`, when it was created or reset. */
   readonly startsAfter?: number | undefined;

@@ -42,7 +42,7 @@ interface Pass {
   readonly onTrim: ((partition: string, counter: number) => void) | undefined;
 }
 
-/** Their flushes are shared. */
+/** How many partitions are trimmed concurrently, so that they share flushes. */
 const PARTITIONS_AT_ONCE = 16;
 /** Per pass, because the place of a consumer is compared with each record. */
 const AWAITED_RECORDS_MAX = 1_000_000;

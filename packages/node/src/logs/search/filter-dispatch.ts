@@ -3,11 +3,10 @@
  * fails or is late can go to the next replica as it is. Only one response to it is collected.
  */
 
-import { type ErrorCode, LIMITS, MendlogError } from '@mendlog/core';
+import { type ErrorCode, forEachConcurrently, LIMITS, MendlogError } from '@mendlog/core';
 import { requestAbandoned } from '@mendlog/core/quorum';
 import { type FilterRequest, type FilterResponse, SEARCH_RULES } from '@mendlog/query';
 import type { CallOptions } from '@mendlog/transport/calls';
-import { forEachConcurrently } from '../../common/for-each-concurrently.js';
 import { forwardedFor } from '../../protocol/request-caller.js';
 import { callHedged } from '../../quorum/hedged-calls.js';
 import { PEER_REQUEST_MS } from './replica-filter.js';

@@ -1,8 +1,13 @@
 /** The slow path of a search: range reads, which merge and repair the replicas' records, filtered on this node. */
 
-import { packItems, rangeOfCounters, toMendlogError, type VersionRange } from '@mendlog/core';
+import {
+  forEachConcurrently,
+  packItems,
+  rangeOfCounters,
+  toMendlogError,
+  type VersionRange,
+} from '@mendlog/core';
 import type { CompiledQuery, Extent } from '@mendlog/query';
-import { forEachConcurrently } from '../../common/for-each-concurrently.js';
 import type { ReadOutcome } from '../../protocol/record-service.js';
 import { SCANS_MAX, type SearchParts } from './search-parts.js';
 import type { SearchRequest } from './search-request.js';

@@ -1,8 +1,14 @@
 /** Coordinates searches. Between calls it keeps only the event times of ranges, by which a search skips. */
 
-import { LIMITS, type PackedGroup, packItems, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
+import {
+  forEachConcurrently,
+  LIMITS,
+  type PackedGroup,
+  packItems,
+  VERSION_HIGHEST,
+  VERSION_LOWEST,
+} from '@mendlog/core';
 import { EventTimeCache } from '@mendlog/query';
-import { forEachConcurrently } from '../../common/for-each-concurrently.js';
 import type { RequestedLevel } from '../../protocol/record-service.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
 import { type NeighbourRequest, type Neighbours, readNeighbours } from './neighbours.js';

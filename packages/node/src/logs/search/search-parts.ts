@@ -36,7 +36,7 @@ export interface Row extends Extent {
   readonly index: number;
   /** Undefined unless the replicas agree. */
   readonly digest: Uint8Array | undefined;
-  /** Its own event times, if known. `times` falls back to wider bounds. */
+  /** The row's own event times, if known. `times` falls back to wider bounds. */
   exactTimes: TimeWindow | undefined;
 }
 

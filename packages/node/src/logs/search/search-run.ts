@@ -19,6 +19,7 @@ import {
   ALL_COUNTERS,
   allRows,
   type CompressedRange,
+  forEachConcurrently,
   type IndexRange,
   LIMITS,
   packItems,
@@ -40,7 +41,6 @@ import {
   type OutlineRequest,
   TopHits,
 } from '@mendlog/query';
-import { forEachConcurrently } from '../../common/for-each-concurrently.js';
 import { FilterDispatch } from './filter-dispatch.js';
 import { MergedReads } from './merged-reads.js';
 import { isAgreed, type Row, SCANS_MAX, type SearchParts } from './search-parts.js';

@@ -12,7 +12,10 @@ const NAMES = [
   /^MENDLOG_(?:[A-Z0-9_]+_)?ENV_/,
 ];
 
-/** These must also match by value, so that a user's MENDLOG_PORT=8080 is still reported as unknown. */
+/**
+ * The platform's variables that must also match by value, so that a user's MENDLOG_PORT=8080 is still reported as
+ * unknown.
+ */
 const NAMES_WITH_VALUES: readonly (readonly [name: RegExp, value: RegExp])[] = [
   [/_PORT$/, /^(?:tcp|udp|sctp):\/\//],
   [/_NAME$/, /^\/[^/]+\/[^/]+$/],

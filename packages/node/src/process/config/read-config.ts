@@ -37,7 +37,10 @@ export function optionOf(key: SettingKey): string {
   return settingOf(key).flag ?? `the option for ${key}`;
 }
 
-/** These paths are relative to the configuration file if set there, otherwise to the working directory. */
+/**
+ * The settings that are paths. They are relative to the configuration file if set there, otherwise to the working
+ * directory.
+ */
 export const PATH_KEYS: readonly SettingKey[] = SETTING_KEYS.filter((key) => settingOf(key).form === 'path');
 
 const SECTIONS = [...new Set(SETTING_KEYS.flatMap((key) => /^(.+)\./.exec(key)?.[1] ?? []))];

@@ -19,11 +19,11 @@ export const searchCalls = {
   names: query(NamesInput).returns<NodeNames>(),
   /** Digest rows that count towards the quorum of a search. Throws NO_VOTE. */
   outline: query(OutlineInput).returns<Outline>(),
-  /** The same for as many of the first requests as fit in a response; at least one. */
+  /** The outlines for as many of the first requests as fit in a response; at least one. */
   outlines: query(OutlinesInput).returns<OutlineOutcome[]>(),
   /** Searches segments. The digests prove the result, so the replica need not be in sync. */
   filter: query(FilterInput, { inAnyEpoch: true }).returns<FilterResponse>(),
-  /** The same with `detection`, which the `filter` of an earlier release would ignore. */
+  /** Filters records with `detection`, which the `filter` of an earlier release would ignore. */
   evaluate: query(FilterInput, { inAnyEpoch: true }).returns<FilterResponse>(),
   /** Either of the two for several partitions, with one result for all. */
   filterParts: query(FilterPartsInput, { inAnyEpoch: true }).returns<FilterResponse>(),

@@ -140,7 +140,7 @@ export class CorruptionRepair {
     return new MendlogError('UNAVAILABLE', message, { details: { isCorrupt: true } });
   }
 
-  /** Those that the store holds and cannot read. */
+  /** The versions that the store holds and cannot read. */
   #unreadable(partition: string, versions: readonly Version[]): Version[] {
     const found: Version[] = [];
     for (let at = 0; at < versions.length; ) {

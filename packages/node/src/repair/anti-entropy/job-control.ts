@@ -31,7 +31,10 @@ const JOBS_SHOWN_MAX = 10;
 /** Shorter than the time for which another node waits for the response. */
 const STORE_MS_MAX = 1500;
 
-/** Its methods reject with NOT_FOUND, JOB_NOT_WAITING if the job has ended, or WRITE_TIMEOUT if the disk hangs. */
+/**
+ * Executes an operator's commands on repair jobs. Its methods reject with NOT_FOUND, JOB_NOT_WAITING if the job
+ * has ended, or WRITE_TIMEOUT if the disk hangs.
+ */
 export class JobControl {
   readonly #options: JobControlOptions;
 

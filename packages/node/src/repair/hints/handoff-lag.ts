@@ -24,7 +24,10 @@ export class HandoffLag {
     });
   }
 
-  /** It grows while a member is down. Undefined if one has not been seen without such writes since the start. */
+  /**
+   * How long ago a write may have been made that is still only in a hint. It grows while a member is down. Undefined
+   * if one has not been seen without such writes since the start.
+   */
   currentMs(): number | undefined {
     const { runtime, peers, hints } = this.#options;
     const nowMs = runtime.now();

@@ -1,6 +1,14 @@
 /**
  * Replays one target's hints according to core's plan. Hints that end without being delivered are reported,
  * so that anti-entropy repairs the target. A replay never creates hints.
+ *
+ *   pending --> read its records --> the target flushes them --> replayed
+ *          \--> expired, or failed too often --> a repair job for its partitions
+ *
+ * Invariant: a hint is deleted only after its target has flushed its records, or when anti-entropy takes over.
+ *
+ * Example: C was down while A coordinated versions 10 to 12. When C is back, A reads those records from its own log, sends
+ * them, and deletes the hint. If A crashes before that, it sends them again, and C ignores what it already has.
  */
 
 import {

@@ -14,9 +14,9 @@ const PAGE_ENTRIES = 64;
 /** What one process of a peer has received. */
 interface Received {
   readonly process: string | undefined;
-  /** Its own entries that it has yet to get back. */
+  /** The peer's own entries that it has yet to get back. */
   owed?: HistoryEntry[];
-  /** Those of this node's entries, by id. */
+  /** The revisions of this node's entries that the peer has, by entry ID. */
   revisions: ReadonlyMap<string, number>;
 }
 

@@ -6,7 +6,7 @@
  * It ends as soon as no gap is left. A key that is being overwritten can be in a gap twice, when its record arrives
  * and when that is replaced, so a difference takes at least three looks.
  */
-import { LIMITS, rangeOfCounters, type VersionRange } from '@mendlog/core';
+import { forEachConcurrently, LIMITS, rangeOfCounters, type VersionRange } from '@mendlog/core';
 import {
   type CompleteListing,
   countersOfGaps,
@@ -17,7 +17,6 @@ import {
   remainingGaps,
 } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { forEachConcurrently } from '../../common/for-each-concurrently.js';
 import type { PartitionCheck } from './partition-check.js';
 import { chunksOf, type ReplicaReaders } from './replica-readers.js';
 

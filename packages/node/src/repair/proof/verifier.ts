@@ -1,9 +1,8 @@
 /** Compares all replicas of some or all partitions on request, from any node, without repairing them. */
-import { compareVersions, formatVersion, MendlogError, rowCount } from '@mendlog/core';
+import { compareVersions, forEachConcurrently, formatVersion, MendlogError, rowCount } from '@mendlog/core';
 import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
 import type { Caller } from '@mendlog/core/quorum';
 import { versionsInGap } from '@mendlog/core/repair';
-import { forEachConcurrently } from '../../common/for-each-concurrently.js';
 import type { Clocks } from '../../peers/clocks.js';
 import type { Placement } from '../../peers/placement.js';
 import type { ReplicationMetrics } from '../../ports/metrics.js';

@@ -27,7 +27,7 @@ export interface ReplicationContext extends ReplicationConfig, ReplicationPorts 
   readonly store: CompleteStore;
   /** Times the writes to `store`. */
   readonly diskMonitor: DiskMonitor;
-  /** These two are missing if the node keeps no healing history. */
+  /** Records the healing history. Like the next field, it is missing if the node keeps no healing history. */
   readonly recorder?: HealingRecorder;
   readonly deliveries?: DeliveryCounter;
   readonly holdsFile?: HoldsFile | undefined;

@@ -198,7 +198,7 @@ function isDead(dead: Uint8Array, place: number): boolean {
   return place >> 3 < dead.length && ((dead[place >> 3] as number) & (1 << (place & 7))) !== 0;
 }
 
-/** The same block at another location. */
+/** A copy of a block's row with another location. */
 export function storedAt(block: Readonly<Block>, stored: StoredBlock): Block {
   const { id, runs, records, frameBytes, dead, deadRecords, deadBytes, written } = block;
   return { id, runs, records, frameBytes, dead, deadRecords, deadBytes, written, stored };

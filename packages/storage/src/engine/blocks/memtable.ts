@@ -28,7 +28,7 @@ export class MemoryBlock<Owner> implements BlockContents {
   readonly eventTimes: Uint8Array | undefined;
   /** Set once its compression has begun. */
   compressing: Promise<unknown> | undefined;
-  /** It will be compressed, and so may grow larger. */
+  /** Whether the block will be compressed, and so may grow larger. */
   isLarge = false;
 
   constructor(owner: Owner, eventTimes: Uint8Array | undefined) {

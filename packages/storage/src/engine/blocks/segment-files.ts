@@ -12,7 +12,7 @@ export interface SegmentFile<Owner> {
   liveBytes: number;
   /** The size that its blocks require it to have. */
   bytesMin: number;
-  /** Its live blocks, by ID. */
+  /** The owners of the file's live blocks, by block ID. */
   readonly blocks: Map<number, Owner>;
   /** A block of it could not be read, so compaction leaves it alone until a block dies. */
   isUnreadable: boolean;
@@ -45,7 +45,7 @@ export class SegmentFiles<Owner> {
   /** The files that a wipe waits for. They are compacted however few dead bytes they have. */
   readonly #toWipe = new Set<SegmentFile<Owner>>();
   readonly #pinned = new Set<number>();
-  /** Those that no checkpoint has committed, oldest first. */
+  /** The releases of blocks that no checkpoint has committed, oldest first. */
   readonly #releases: Release<Owner>[] = [];
   readonly #small = new Set<SegmentFile<Owner>>();
   readonly #smallBytes: number;
@@ -60,7 +60,7 @@ export class SegmentFiles<Owner> {
     }
   }
 
-  /** It counts as dead until blocks are added. */
+  /** Registers a file, which counts as dead until blocks are added. */
   create(bytes: number, number = this.#lastNumber + 1): SegmentFile<Owner> {
     const file = { number, bytes, liveBytes: 0, bytesMin: 0, blocks: new Map(), isUnreadable: false };
     this.#lastNumber = Math.max(this.#lastNumber, number);

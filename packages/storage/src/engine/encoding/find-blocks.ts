@@ -40,7 +40,7 @@ function valid(find: typeof rawAt, bytes: Buffer, at: number): Found | undefined
   }
 }
 
-/** It begins with ascending ends, and repeats them after its frames. */
+/** Recognizes a raw block, which begins with ascending ends, and repeats them after its frames. */
 function rawAt(bytes: Buffer, at: number): Found | undefined {
   for (let records = 1, start = 0; at + 4 * records <= bytes.length; records++) {
     const frameBytes = bytes.readUInt32LE(at + 4 * (records - 1));
@@ -57,7 +57,7 @@ function rawAt(bytes: Buffer, at: number): Found | undefined {
   return undefined;
 }
 
-/** It begins with the stored and the plain size of its head. */
+/** Recognizes a column block, which begins with the stored and the plain size of its head. */
 function columnsAt(bytes: Buffer, at: number): Found | undefined {
   const [stored, plain] = [bytes.readUInt32LE(at), bytes.readUInt32LE(at + 4)];
   if (stored < FRAME_HEADER_BYTES || stored > plain || plain > HEAD_BYTES_MAX || at + stored > bytes.length)

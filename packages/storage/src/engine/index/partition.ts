@@ -27,7 +27,7 @@ export interface PartitionRow {
   purgedTo: number;
   /** The position of the most recently stored record. */
   lastPosition: number;
-  /** It has given up its name, and goes once its records are gone. */
+  /** Whether the partition has given up its name, and goes once its records are gone. */
   isDiscarded: boolean;
   readonly root: DigestSum;
   readonly trimmedKeys: TrimmedKeys;

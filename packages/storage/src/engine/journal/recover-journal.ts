@@ -13,7 +13,7 @@ export const JOURNAL_FILES = ['journal-0', 'journal-1'] as const;
 
 export interface JournalFile {
   readonly name: string;
-  /** Its size. All of it is allocated. */
+  /** The file's size. All of it is allocated. */
   bytes: number;
   /** The end and the sequence of its last commit that may still be needed. */
   end: number;

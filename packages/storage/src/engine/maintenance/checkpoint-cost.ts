@@ -7,7 +7,7 @@ import type { DecodedCommand } from '../journal/commands.js';
 import type { PageUse } from '../ports/database.js';
 import type { RowLoad } from '../tables/tables.js';
 
-/** Its leaf, and a share of the branches above. */
+/** The pages that a changed row costs: its leaf, and a share of the branches above. */
 const PAGES_PER_ROW = 2;
 /** A typical row without its key. */
 const ROW_BYTES = 64;

@@ -158,7 +158,7 @@ async function commitRows(
   }
 }
 
-/** These replace the frozen rows, which do not have the new locations. */
+/** Yields the rows of the written blocks. They replace the frozen rows, which do not have the new locations. */
 function* changesOfBlocks(written: readonly WrittenBlock[]): Generator<RowChange> {
   for (const { partition, block, stored, chunks } of written) {
     yield* partition.blocks.changesOf(block.id, storedAt(block, stored));

@@ -26,7 +26,7 @@ const BLOCK_COST = 4096;
 /** A summary would be larger than a block of this size, which gets one when it is merged with others. */
 const TINY_BYTES = 96;
 
-/** Those of the blocks that are still in the memtable. */
+/** The blocks with these IDs that are still in the memtable. */
 export function unwrittenBlocks(
   { blocks }: Memtable<Partition>,
   ids: Iterable<number> = blocks.keys(),

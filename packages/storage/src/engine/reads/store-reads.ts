@@ -59,7 +59,7 @@ export abstract class StoreReads {
   abstract readonly storeId: string;
   /** Throws if the tables cannot be read. */
   protected abstract readonly state: StoreState;
-  /** The same without that check, for what is held in memory. */
+  /** The state even if the store is closed or reloading, for reads of what is held in memory. */
   protected abstract readonly lastState: StoreState;
   #search: { readonly state: StoreState; readonly reads: SearchReads } | undefined;
 

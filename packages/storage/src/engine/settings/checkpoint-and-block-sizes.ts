@@ -11,7 +11,7 @@ export interface EngineSettings {
   readonly checkpointMs: number;
   /** Frame bytes at which a block ends. */
   readonly blockBytes: number;
-  /** The same for a block that will be compressed. */
+  /** Frame bytes at which a block ends if it will be compressed. */
   readonly compressedBlockBytes: number;
   /** Smaller blocks are merged with their neighbours. */
   readonly smallBytes: number;

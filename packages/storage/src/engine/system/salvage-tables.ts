@@ -40,7 +40,7 @@ interface Source {
   readonly isFree?: PageTest | undefined;
 }
 
-/** It fails its checksum, so the engine rebuilds the table that has it. */
+/** A row that fails its checksum, so the engine rebuilds the table that has it. */
 const CORRUPT_ROW = Buffer.of(0);
 
 /** Returns false, having changed no data, if both copies of a row are lost. */

@@ -25,7 +25,7 @@ export type Outcome = Applied | boolean;
 
 const NO_TAGS = new Uint8Array(0);
 
-/** It changes nothing, so it can run while the journal is flushed. */
+/** Adds the record hashes to a command. It changes nothing, so it can run while the journal is flushed. */
 export function hashCommand(
   state: StoreState,
   { command, frames: { bytes, ends }, shipped }: DecodedCommand,

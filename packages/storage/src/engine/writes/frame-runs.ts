@@ -15,7 +15,10 @@ import { type FrameSlice, type HashedFrames, tagAt } from '../encoding/frames.js
 import { BUCKET_BYTES, type KeyRun, SUFFIX_AT, SUFFIX_BYTES } from '../index/key-runs.js';
 import { keyNameOf } from '../index/put-rows.js';
 
-/** It lies in one segment and one bucket, and has one write time. A record with a put key is a run of its own. */
+/**
+ * Consecutive records in one segment and one bucket, with one write time. A record with a put key is a run of its
+ * own.
+ */
 export interface FrameRun extends FrameSlice {
   readonly run: Run;
   readonly timeMs: number;

@@ -45,7 +45,7 @@ export function discardPartition(state: StoreState, partition: Partition): void 
   trimPartition(state, partition, partition.row.head);
 }
 
-/** It may forget append keys, which changes the decisions about later attempts. */
+/** Removes the next trimmed records. It may forget append keys, which changes the decisions about later attempts. */
 export function cleanStep(state: StoreState, partition: Partition): void {
   const { row, digests, appends } = partition;
   const uncleaned = { from: row.cleanedTo + 1, to: row.trimmedTo };

@@ -79,7 +79,7 @@ const HealthReport = z.object({
           first: z.array(z.object({ id: z.string(), name: z.string(), expiresAt: z.string() })),
         })
         .optional(),
-      /** Its configured zone, by which replicas are not placed until the next membership change. */
+      /** The node's configured zone, by which replicas are not placed until the next membership change. */
       unappliedZone: z.string().optional(),
       /** Present while the index is corrupt. The node rebuilds it. */
       isIndexCorrupt: z.literal(true).optional(),
@@ -162,7 +162,10 @@ const LayoutNode = z.object({ id: NodeId, url: z.string(), zone: z.string().opti
 const LayoutShape = z.object({
   replicationFactor: z.int(),
   nodes: z.array(LayoutNode),
-  /** These two are absent while the cluster is configured by its peer list. */
+  /**
+   * The number of the current membership. It and `joining` are absent while the cluster is configured by its peer
+   * list.
+   */
   epoch: z.int().optional(),
   joining: z.array(LayoutNode).optional(),
 });

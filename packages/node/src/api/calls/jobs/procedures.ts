@@ -88,7 +88,7 @@ const JOB_CONTROL = {
   errors: ['NOT_FOUND', 'JOB_NOT_WAITING', 'WRITE_TIMEOUT', 'DISK_FULL', 'DISK_FAILED'],
 } as const;
 
-/** These cover the whole cluster, on a node as on a gateway. */
+/** The calls for repair jobs. They cover the whole cluster, on a node as on a gateway. */
 export const jobs = {
   list: query({
     at: 'GET /api/jobs',

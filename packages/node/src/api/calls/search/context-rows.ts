@@ -31,7 +31,7 @@ interface Line {
   readonly partition: string;
   readonly frame: Uint8Array;
   readonly version: Version;
-  /** That of the record before it. */
+  /** The version of the record before this line. */
   readonly previous: Version | undefined;
   readonly isMatch: boolean;
 }

@@ -22,7 +22,7 @@ const SAMPLE_BYTES_MAX = 16 * 1024;
 const SAMPLED_PARTITIONS_MAX = 8;
 const SAMPLED_FIELDS_MAX = 4;
 
-/** It samples only this node's replicas, so that it costs no round trip. */
+/** Returns the warnings about a search. It samples only this node's replicas, so that it costs no round trip. */
 export function searchWarnings(
   { store, matcher }: WarningSources,
   { q, by }: { readonly q: string; readonly by?: string | undefined },

@@ -23,7 +23,7 @@ export interface Described {
 }
 
 export interface Segment {
-  /** Its counters that are not trimmed, both included. */
+  /** The first of the segment's counters that are not trimmed. `to` is the last. */
   readonly from: number;
   readonly to: number;
   /** Absent if the replicas differ, or if it is partly trimmed. */

@@ -73,7 +73,7 @@ async function allWarnings(evidence: Evidence, answer: Answer): Promise<string[]
   ];
 }
 
-/** Those that the filter does not exclude by name. */
+/** The partitions that the filter does not exclude by name. */
 function selectedPartitions(
   { scope, partitions, samples }: Evidence,
   { pipeline }: Answer,

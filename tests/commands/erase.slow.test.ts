@@ -46,7 +46,9 @@ test('erase: the command changes nothing unless it is sure, and fails if anythin
     ["app '' --yes", 'filter is empty'],
     ['app - --yes < /dev/null', 'filter is empty'],
     ['app --yes', 'either a filter or --record'],
-    ['ap one --yes', 'no partition ap'],
+    ['app,ap one --yes', 'no partition ap'],
+    ["app $'one\\ntwo' --yes", 'several lines'],
+    ['app tw', 'Not matched: 2 other records'],
     ['app --record 1 --yes', 'full version'],
   ] as const) {
     const { status, stderr } = await run(cluster, `mendlog erase ${args}`);

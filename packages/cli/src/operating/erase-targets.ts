@@ -1,7 +1,10 @@
 /** The three ways to tell `mendlog erase` what to erase: a filter, versions, and saved receipts. */
+
 import { bytesCodec, type Client, type ErasedMatches, type EraseMatchesOptions } from '@mendlog/client';
 import { checkEraseFilter } from '@mendlog/client/internal';
 import { MendlogError } from '@mendlog/core';
+import { covers } from '@mendlog/core/cluster';
+import { parsePipeline, quote } from '@mendlog/query';
 import { reapplyReceipts } from '@mendlog/transfer';
 import { expectPartitions, patternsOf, warn } from '../search/partition-argument.js';
 import { counted } from '../terminal/format-numbers.js';
@@ -19,6 +22,11 @@ const SAMPLE_LENGTH_MAX = 200;
 
 export function matchesOf(names: string, filter: string): EraseTarget {
   checkEraseFilter(filter);
+  if (filter.trim().includes('\n'))
+    throw new MendlogError(
+      'BAD_REQUEST',
+      'the filter has several lines, all of which would have to match: join them with OR or AND',
+    );
   const patterns = patternsOf(names, filter);
   return {
     async preview(client, signal) {
@@ -29,7 +37,11 @@ export function matchesOf(names: string, filter: string): EraseTarget {
         partitions,
         warnings = [],
       } = await query<{ records: number }>('stats count() as records');
-      expectPartitions(patterns, partitions);
+      for (const pattern of patterns)
+        expectPartitions(
+          [pattern],
+          partitions.filter((name) => covers(pattern, name)),
+        );
       for (const warning of warnings) warn(warning);
       const records = Number(rows[0]?.records ?? 0);
       warn(
@@ -40,6 +52,17 @@ export function matchesOf(names: string, filter: string): EraseTarget {
       );
       for (const { _partition, _version, _raw = '' } of samples.rows)
         printSample(`${_partition} ${_version}`, _raw);
+      const wider = substringFilterOf(filter);
+      const others =
+        wider &&
+        (await client.query<{ records: number }>(patterns, `${wider} | stats count() as records`, {
+          signal,
+        }));
+      const missed = others ? Number(others.rows[0]?.records ?? 0) - records : 0;
+      if (missed > 0)
+        warn(
+          `Not matched: ${counted(missed, 'other record')} with this text in a longer word or another field. The filter ${wider} includes those.`,
+        );
       return records;
     },
     erase: (client, options) => client.erase(patterns, filter, options),
@@ -85,6 +108,13 @@ export function receiptsIn(backups: string): EraseTarget {
       keys: [],
     }),
   };
+}
+
+/** For a filter that looks for one text, the filter that finds that text anywhere. */
+function substringFilterOf(text: string): string | undefined {
+  const { filter } = parsePipeline(text);
+  if (filter.kind === 'text') return `*${quote(filter.text)}*`;
+  return filter.kind === 'compare' && filter.operator === '=' ? `*${quote(filter.value)}*` : undefined;
 }
 
 function printSample(name: string, value: string): void {

@@ -120,7 +120,10 @@ async function eraseAndWipe(
     if (isWiped || !options.wipe || wipes === WIPES_MAX)
       return { erased, keys: pass.keys, isComplete: pass.isComplete, isWiped };
     warn(`Erased ${counted(erased, 'record')}. Wiping ...`);
-    await wipeWithProgress(client, options, signal);
+    await wipeWithProgress(client, options, signal).catch((thrown: unknown) => {
+      for (const line of remarksOn({ ...pass, isWiped }, { ...options, wipe: false })) warn(line);
+      throw thrown;
+    });
   }
 }
 
@@ -136,7 +139,9 @@ function* remarksOn(
   if (!wipe) yield 'The bytes stay on the nodes until you run mendlog wipe.';
   else if (!isWiped)
     yield 'Matching records are still being written, and the latest are not wiped: stop their source, and run this again.';
-  if (backups === undefined)
-    yield 'Without --backups, a restore brings the records back until you take the next backup to the same location.';
+  yield backups === undefined
+    ? 'No receipts were saved, so a restore brings the records back: take a backup now, which saves them.'
+    : 'Receipts were saved only for the records of this run: if you have erased others without them, take a backup now.';
+  yield 'Older backups still restore matches that were trimmed or dropped earlier, until you prune them.';
   yield UNREACHED_COPIES;
 }

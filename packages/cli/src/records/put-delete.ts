@@ -52,7 +52,7 @@ export async function runDelete(
   printWritten(await cluster.client.partition(name).delete(key, { consistency, signal }), options);
   if (/^\d+-[0-9a-z]{13}$/.test(key))
     process.stderr.write(
-      `${key} was taken as a key. A record with this version stays: only a trim or retention removes appended records\n`,
+      `${key} was taken as a key. A record with this version stays: to remove it, use mendlog erase --record\n`,
     );
   return 0;
 }

@@ -54,11 +54,12 @@ export async function reapplyReceipts(
   using store = await openStore(backups, s3);
   let [receipts, erased, isComplete] = [0, 0, true];
   for await (const { partition, records } of receiptsIn(store, RECEIPTS, signal)) {
+    receipts++;
+    if ((await client.partition(partition).details({ signal })) === undefined) continue;
     const result = await client.partition(partition).erase(
       records.map(({ version }) => version),
       { signal },
     );
-    receipts++;
     erased += result.erased.length;
     isComplete &&= result.isComplete;
   }

@@ -26,11 +26,13 @@ import {
 } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
+import type { Catalog } from '../../cluster/catalog/catalog.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
 import type { Erasure, Victim } from '../../protocol/erasure-messages.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
 import type { NodeCoordinator } from '../../quorum/node-coordinator.js';
+import type { PartitionSurvey } from '../../quorum/partition-survey.js';
 import type { HealingRecorder } from '../../repair/history/healing-recorder.js';
 import { chunksOf } from '../../repair/proof/replica-readers.js';
 import type { ReplicaRecovery } from '../../repair/recovery/replica-recovery.js';
@@ -41,6 +43,8 @@ interface ErasingParts {
   readonly peers: Peers;
   readonly placement: Placement;
   readonly recovery: Pick<ReplicaRecovery, 'expectInSync'>;
+  readonly catalog: Pick<Catalog, 'exists'>;
+  readonly survey: Pick<PartitionSurvey, 'isKnown'>;
   readonly coordinator: NodeCoordinator;
   readonly recorder?: HealingRecorder | undefined;
 }
@@ -72,16 +76,23 @@ export function expectErasers({
     );
 }
 
-/** Safe to repeat. Rejects like a write, after which some of the records may be erased. */
+/** Safe to repeat. Rejects with NOT_FOUND, or like a write, after which some of the records may be erased. */
 export async function eraseRecords(
   parts: ErasingParts,
   request: EraseRequest,
   caller: RequestCaller,
 ): Promise<Erasure> {
   expectErasers(parts);
+  const { partitionId } = request;
+  if (
+    parts.store.head(partitionId) === 0 &&
+    !parts.catalog.exists(partitionId) &&
+    !(await parts.survey.isKnown(partitionId))
+  )
+    throw new MendlogError('NOT_FOUND', `there is no partition ${partitionId}`);
   const result: Erasure = { erased: [], keys: [], notFound: [], isComplete: true };
   for (const versions of batchesOf(request.versions)) {
-    const { victims, isOfAll } = await lookUp(parts, request.partitionId, versions);
+    const { victims, isOfAll } = await lookUp(parts, partitionId, versions);
     const erasers: Eraser[] = [];
     let floor = 0;
     for (const [i, version] of versions.entries()) {

@@ -131,6 +131,9 @@ test('erase: it refuses a filter for everything, and reports keys and unknown ve
     isComplete: false,
   });
   expect(await app.erase(['1-0000000000001'])).toMatchObject({ erased: [], notFound: ['1-0000000000001'] });
+  await expect(client.partition('ap').erase(['1-0000000000001'])).rejects.toMatchObject({
+    code: 'NOT_FOUND',
+  });
   expect(await all(app.scan())).toHaveLength(2);
 });
 

@@ -16,7 +16,7 @@ export const erasure = {
       dryRun === true ? undefined : { partitionId, versions: versions.length },
     input: EraseInput,
     output: ErasureShape,
-    errors: WRITE_ERRORS,
+    errors: [...WRITE_ERRORS, 'NOT_FOUND', 'READ_TIMEOUT'],
   }),
 
   wipe: mutation({

@@ -123,11 +123,11 @@ describe('backup', () => {
   });
 
   test.each([
-    ['format', 'has backup format 2, but this version of Mendlog supports format 1'],
-    ['storeFormat', 'has store format 13, but this version of Mendlog supports format 12'],
-  ])('backup: a newer format version is refused (%s)', async (what, message) => {
+    ['format', 2, 'has backup format 2, but this version of Mendlog supports format 1'],
+    ['storeFormat', 14, 'has store format 14, but this version of Mendlog supports format 13'],
+  ])('backup: a newer format version is refused (%s)', async (what, format, message) => {
     await using made = await BackedUp.make();
-    rewriteManifest(made, (manifest) => ({ ...manifest, [what]: Number(manifest[what]) + 1 }));
+    rewriteManifest(made, (manifest) => ({ ...manifest, [what]: format }));
     await expectRefused(made, 'FORMAT_UNKNOWN', message);
   });
 

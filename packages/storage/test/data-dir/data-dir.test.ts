@@ -6,7 +6,7 @@ import { loadKernel } from '@mendlog/merkle';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { checkedJson } from '../../src/data-dir/checked-json.js';
-import { OLDEST_FORMAT, STORE_FORMAT } from '../../src/data-dir/meta-file.js';
+import { ERASER_FORMAT, OLDEST_FORMAT } from '../../src/data-dir/meta-file.js';
 import { LmdbStore } from '../../src/store/lmdb-store.js';
 import { filesOf } from '../support/files-of.js';
 import { frame, groupOf } from '../support/records.js';
@@ -29,7 +29,7 @@ test('data directory: a wrong node ID, an unsupported format or missing metadata
   };
   const expectedCode = (nodeId: string) => (nodeId === 'n1' ? 'FORMAT_UNKNOWN' : 'BAD_CONFIG');
   refusalOf(JSON.stringify(meta), 'n2');
-  refusalOf(checkedJson('meta.json', { ...meta, checksum: undefined, format: STORE_FORMAT + 1 }));
+  refusalOf(checkedJson('meta.json', { ...meta, checksum: undefined, format: ERASER_FORMAT + 1 }));
   refusalOf(JSON.stringify({ ...meta, checksum: undefined, format: OLDEST_FORMAT - 1 }));
   refusalOf(JSON.stringify({ ...meta, checksum: undefined }));
   refusalOf(JSON.stringify({ format: meta.format }));

@@ -92,6 +92,7 @@ describe('config', () => {
         MENDLOG_HINTS_BACKOFF_MAX_MS: '16',
         MENDLOG_RECONCILIATION_INTERVAL_MS: '17',
         MENDLOG_RETENTION_INTERVAL_MS: '18',
+        MENDLOG_RETENTION_IDEMPOTENCY_KEYS_MS: '1800',
         MENDLOG_SCRUB_BYTES_PER_SECOND_MAX: '19',
         MENDLOG_SCRUB_PAUSE_MS: '20',
         MENDLOG_TOMBSTONES_PURGE_INTERVAL_MS: '21',
@@ -145,7 +146,7 @@ describe('config', () => {
       merkle: { depth: 4, segmentSize: 250 },
       hints: { expiryMs: 13, attemptsMax: 14, backoffMs: 15, backoffMaxMs: 16 },
       reconciliation: { intervalMs: 17 },
-      retention: { intervalMs: 18 },
+      retention: { intervalMs: 18, idempotencyKeysMs: 1800 },
       scrub: { bytesPerSecondMax: 19, pauseMs: 20 },
       tombstones: { purgeIntervalMs: 21 },
     });

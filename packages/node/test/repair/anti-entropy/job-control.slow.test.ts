@@ -93,6 +93,13 @@ describe('job control', { timeout: 90_000 }, () => {
     await expect(admin.pauseJob('')).rejects.toMatchObject({ code: 'NOT_FOUND' });
   });
 
+  test('a new healing limit outlives the node that acknowledged it', async () => {
+    await using cluster = await TestCluster.start(2, SLOW);
+    await cluster.ask('n2', ({ healing }) => healing.setLimit.mutate({ bytesPerSecondMax: 7000 }));
+    await cluster.stop('n2');
+    expect(await cluster.client('n1').cluster.healingLimit()).toMatchObject({ bytesPerSecondMax: 7000 });
+  });
+
   test('the rest of a batch completes without its cancelled job', async () => {
     await using cluster = await TestCluster.start(2, SLOW);
     const admin = cluster.client('n1').cluster;

@@ -5,6 +5,9 @@ import type { Replica } from '../../../replica/replica-lifecycle.js';
 import { clusterHistory } from './gather-history.js';
 import type { HealingLimit, healing } from './procedures.js';
 
+const SPREAD_TIMEOUT_MS = 2000;
+const SPREAD_POLL_MS = 25;
+
 export function healingOnNode(replica: Replica): Handlers<typeof healing> {
   const { runtime, peers, transfers } = replica;
   const { rate } = transfers.intake;
@@ -15,14 +18,33 @@ export function healingOnNode(replica: Replica): Handlers<typeof healing> {
   return {
     ...clusterHistory(replica, historyHandlers(replica)),
     limit,
-    setLimit({ bytesPerSecondMax }) {
+    async setLimit({ bytesPerSecondMax }) {
       if (bytesPerSecondMax && peers.features.isLacking('hasOffers'))
         throw new MendlogError(
           'UNAVAILABLE',
           'a node of an earlier release would ignore the rate limit: upgrade all nodes first',
         );
       rate.set(bytesPerSecondMax, runtime.wallMs());
+      await untilOverrideSpread(replica);
       return limit();
     },
   };
+}
+
+/** Waits briefly for the working peers to adopt this node's override. It is in memory, so until then a restart loses it. */
+async function untilOverrideSpread({ runtime, peers, transfers }: Replica): Promise<void> {
+  const revision = transfers.intake.rate.override?.revision ?? 0;
+  const deadlineMs = runtime.now() + SPREAD_TIMEOUT_MS;
+  const others = peers.nodeIds.filter((id) => id !== peers.self && peers.features.has(id, 'hasOffers'));
+  // A peer that fails here learns of the override from a later heartbeat.
+  await Promise.allSettled(
+    others.map(async (id) => {
+      while (peers.canStore(id) && runtime.now() < deadlineMs) {
+        const { peer } = peers.connectionTo(id).call;
+        const { healingRate } = await peer.heartbeat.query({}, { timeoutMs: SPREAD_TIMEOUT_MS });
+        if ((healingRate?.revision ?? 0) >= revision) return;
+        await runtime.pause(SPREAD_POLL_MS);
+      }
+    }),
+  );
 }

@@ -86,15 +86,15 @@ describe('write batcher', () => {
     await Promise.all(next);
   });
 
-  test('write batcher: writes that alternate between levels are not paced, up to 16 requests', async () => {
+  test('write batcher: writes that alternate between levels are not paced, up to 512 requests', async () => {
     const nodes = new Nodes();
     const batcher = new WriteBatcher(nodes.pool, new SeenCounters(), 5000);
-    const writes = Array.from({ length: 20 }, (_, i) =>
+    const writes = Array.from({ length: 516 }, (_, i) =>
       batcher.write('a', draftOf({ value: new Uint8Array(1) }), { ...HOW, level: i % 2 ? 'ONE' : 'QUORUM' }),
     );
     await turn();
-    expect(nodes.requests).toHaveLength(16);
-    for (let i = 0; i < 16; i++) await nodes.answer();
+    expect(nodes.requests).toHaveLength(512);
+    for (let i = 0; i < 512; i++) await nodes.answer();
     // Later writes can join the last one, so it waits as usual.
     expect(nodes.requests).toHaveLength(3);
     while (nodes.requests.length > 0) await nodes.answer();

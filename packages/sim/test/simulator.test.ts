@@ -38,7 +38,7 @@ test.each(SIMULATIONS)(
       expect(violations, `npm run sim -- --simulation ${simulation} --first-seed ${seed} --seeds 1`).toEqual(
         [],
       );
-      for (const name of ['append ok', 'put ok', 'get ok', 'write ok', 'key stored'])
+      for (const name of ['append ok', 'put ok', 'get ok', 'write ok', 'key stored', 'record erased'])
         successes += counts[name] ?? 0;
     }
     expect(successes).toBeGreaterThan(simulation === 'records' ? 300 : 10);

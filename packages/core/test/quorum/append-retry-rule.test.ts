@@ -136,6 +136,6 @@ test('retry rule: attemptsMax counts neither refusals nor failed lookups', () =>
   expect(decisions.map(({ action }) => action)).toEqual(['retry', 'retry', 'retry', 'outcome unknown']);
 });
 
-test('retry rule: the attempt number fits one byte', () => {
-  expect(decide(Array(300).fill(TIMEOUT)).at(-1)).toMatchObject({ action: 'retry', attempt: 255 });
+test('retry rule: the attempt number fits one byte, and stays below that of an eraser', () => {
+  expect(decide(Array(300).fill(TIMEOUT)).at(-1)).toMatchObject({ action: 'retry', attempt: 254 });
 });

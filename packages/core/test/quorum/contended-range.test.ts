@@ -33,7 +33,7 @@ async function readHotKey(asReceived: (request: RangeRequest) => RangeRequest) {
       drop: nothing,
       repairs: nothing,
       // Both replicas list the same record, and have replaced it by the next request.
-      ask: async (id, _, { question }) => {
+      sendRead: async (id, _, { question }) => {
         await (question.ask === 'listings' ? undefined : overwrite());
         reads.onResponse(id, serveRangeRequest(store, MEMORY_OPTIONS.kernel, asReceived(question)));
       },

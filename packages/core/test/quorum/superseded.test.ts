@@ -1,6 +1,7 @@
 // Records of a page that others have replaced, and what takes their place.
 import { describe, expect, test } from 'vitest';
 import { doubtfulKeys, withoutSuperseded } from '../../src/quorum/range-reads/superseded.js';
+import { versionKey } from '../../src/record/eraser.js';
 import { encodeFrame, frameVersion, type LogRecord } from '../../src/record/record.js';
 import { appendKey, putKey } from '../../src/record/record-key.js';
 import { originFromBits } from '../../src/record/version.js';
@@ -20,7 +21,7 @@ const countersOf = (frames: readonly Uint8Array[]) => frames.map((frame) => fram
 const anywhere = () => true;
 
 describe('superseded', () => {
-  test('superseded: each key whose record is missing on a replica is flagged once, and keyless records are ignored', () => {
+  test('superseded: each key whose record is missing on a replica is flagged once, and a keyless record under the key of its eraser', () => {
     const frames = [
       frameOf(1, {}),
       frameOf(2, { key: 'a' }),
@@ -33,7 +34,11 @@ describe('superseded', () => {
       ['n1', [versionOf(1), versionOf(3)]],
       ['n2', [versionOf(4), versionOf(5)]],
     ]);
-    expect(doubtfulKeys(frames, missing)).toEqual([putKey('b'), appendKey(APPEND_ID)]);
+    expect(doubtfulKeys(frames, missing)).toEqual([
+      appendKey(versionKey(versionOf(1))),
+      putKey('b'),
+      appendKey(APPEND_ID),
+    ]);
   });
 
   test('superseded: only the newest record of a key is kept, whether listed or looked up', () => {

@@ -257,7 +257,9 @@ describe('access', () => {
           const allowed = ALLOWED[call === 'records.ingest' ? 'records.appendMany' : call] ?? [];
           const isAllowed = allowed.includes(who) || (who !== 'nobody' && allowed.includes('any'));
           const asked = path.replace(':id', '1').replaceAll(/:[A-Za-z]+/g, 'nowhere');
-          const { status, headers } = await ask(url, asked, { method, token });
+          // An erase needs a second permission, which is checked once its input is valid.
+          const body = call === 'erasure.erase' && { body: { versions: [] } };
+          const { status, headers } = await ask(url, asked, { method, token, ...body });
           const wanted = isAllowed ? 'taken' : who === 'nobody' ? 401 : 403;
           const got = status === 401 || status === 403 ? status : 'taken';
           // Every operation on a partition shows that it is there.

@@ -31,7 +31,9 @@ mod phrase;
 mod pipe;
 mod program;
 mod quantity;
+mod query;
 mod readable;
+mod reader;
 mod record;
 mod scan;
 mod summary;
@@ -49,8 +51,9 @@ use std::cell::RefCell;
 use std::ops::{Range, RangeInclusive};
 
 pub use column_scan::ColumnScan;
-use format::custom::{CustomFormat, require_words};
+use format::custom::CustomFormat;
 use program::Program;
+use query::require_words;
 pub use texts::seed_hashes;
 use tokens::Required;
 

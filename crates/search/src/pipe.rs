@@ -25,7 +25,7 @@ mod unpack;
 use serde::{Deserialize, Serialize};
 
 use crate::Error;
-use crate::program::Query;
+use crate::query::Query;
 use crate::table::Table;
 use crate::table::output::{write_rows, write_string};
 use crate::table::units::Units;

@@ -13,19 +13,10 @@
 //! An empty field stands for the whole record.
 
 use crate::Error;
-use crate::address::parse_range;
-use crate::bound::{Bound, EQUAL, Value};
 use crate::format::custom::CustomFormat;
-use crate::pattern::Pattern;
-use crate::phrase::Phrase;
 use crate::pipe::Pipeline;
-use crate::record::Record;
-use crate::table::{Selection, Table, without};
-use crate::term::{Term, Test};
-use crate::tokens::Required;
-
-/// Bounds the recursion. Each of the parser's 32 levels can add an OR and an AND.
-const DEPTH_MAX: usize = 128;
+use crate::query::Query;
+use crate::reader::Reader;
 
 pub struct Program {
     /// The fields whose values each match reports.
@@ -34,109 +25,6 @@ pub struct Program {
     /// Set if fields and times are detected.
     pub pipeline: Option<Pipeline>,
     pub format: Option<CustomFormat>,
-}
-
-pub enum Query {
-    And(Vec<Query>),
-    Or(Vec<Query>),
-    Not(Box<Query>),
-    Term(Box<Term>),
-}
-
-impl Query {
-    pub fn start_batch(&mut self) {
-        match self {
-            Self::Term(term) => term.start_batch(),
-            Self::Not(operand) => operand.start_batch(),
-            Self::And(operands) | Self::Or(operands) => operands.iter_mut().for_each(Self::start_batch),
-        }
-    }
-
-    /// See [`Term::skipped_in`].
-    pub fn skipped_in(&mut self, table: &Table) -> Option<String> {
-        match self {
-            Self::Term(term) => term.skipped_in(table),
-            Self::Not(operand) => operand.skipped_in(table),
-            Self::And(operands) | Self::Or(operands) => {
-                operands.iter_mut().find_map(|one| one.skipped_in(table))
-            }
-        }
-    }
-
-    /// The field of each term.
-    pub fn fields(&self) -> Vec<Vec<u8>> {
-        match self {
-            Self::Term(term) => vec![term.field.clone()],
-            Self::Not(operand) => operand.fields(),
-            Self::And(operands) | Self::Or(operands) => operands.iter().flat_map(Self::fields).collect(),
-        }
-    }
-
-    /// The most memory that its regular expressions can take.
-    pub fn pattern_bytes_max(&self) -> usize {
-        match self {
-            Self::Term(term) => term.pattern_bytes_max(),
-            Self::Not(operand) => operand.pattern_bytes_max(),
-            Self::And(operands) | Self::Or(operands) => operands.iter().map(Self::pattern_bytes_max).sum(),
-        }
-    }
-
-    pub fn require(&self, required: &mut Required, detects: bool) {
-        let operands = match self {
-            Self::Term(term) => return term.require(required, detects),
-            Self::Not(_) => return required.all(0),
-            Self::And(operands) => {
-                required.all(operands.len());
-                operands
-            }
-            Self::Or(operands) => {
-                required.any(operands.len());
-                operands
-            }
-        };
-        operands.iter().for_each(|operand| operand.require(required, detects));
-    }
-
-    /// False if the stored bytes show that the record's row would not be selected.
-    pub fn may_match(&mut self, record: &mut Record) -> bool {
-        match self {
-            Self::Term(term) => term.may_select(record),
-            Self::Not(_) => true,
-            Self::And(operands) => operands.iter_mut().all(|operand| operand.may_match(record)),
-            Self::Or(operands) => operands.iter_mut().any(|operand| operand.may_match(record)),
-        }
-    }
-
-    /// Narrows a selection, one term at a time.
-    pub fn select(&mut self, table: &Table, rows: Selection) -> Result<Selection, Error> {
-        let reject = |rows: Selection, operand: &mut Self| {
-            Ok::<_, Error>(without(rows.clone(), &operand.select(table, rows)?))
-        };
-        match self {
-            _ if rows.is_empty() => Ok(rows),
-            Self::Term(term) => term.select(table, rows),
-            Self::Not(operand) => reject(rows, operand),
-            Self::And(operands) => {
-                operands.iter_mut().try_fold(rows, |rows, operand| operand.select(table, rows))
-            }
-            Self::Or(operands) => Ok(without(rows.clone(), &operands.iter_mut().try_fold(rows, reject)?)),
-        }
-    }
-
-    pub fn matches(&mut self, record: &mut Record) -> Result<bool, Error> {
-        let (operands, decisive) = match self {
-            Self::Term(term) => return term.matches(record),
-            Self::Not(operand) => return Ok(!operand.matches(record)?),
-            Self::And(operands) => (operands, false),
-            Self::Or(operands) => (operands, true),
-        };
-        for operand in operands {
-            if operand.matches(record)? == decisive {
-                return Ok(decisive);
-            }
-        }
-        Ok(!decisive)
-    }
 }
 
 impl Program {
@@ -153,92 +41,5 @@ impl Program {
 
     pub fn pattern_bytes_max(&self) -> usize {
         self.query.pattern_bytes_max() + self.pipeline.as_ref().map_or(0, Pipeline::pattern_bytes_max)
-    }
-}
-
-pub struct Reader<'a> {
-    rest: &'a [u8],
-    detects: bool,
-}
-
-impl<'a> Reader<'a> {
-    pub fn new(bytes: &'a [u8]) -> Self {
-        Self { rest: bytes, detects: false }
-    }
-
-    pub fn is_empty(&self) -> bool {
-        self.rest.is_empty()
-    }
-
-    pub fn query(&mut self, depth: usize) -> Result<Query, Error> {
-        if depth > DEPTH_MAX {
-            return Err(Error::Malformed);
-        }
-        match self.number()? {
-            0 => Ok(Query::And(self.list(|reader| reader.query(depth + 1))?)),
-            1 => Ok(Query::Or(self.list(|reader| reader.query(depth + 1))?)),
-            2 => Ok(Query::Not(Box::new(self.query(depth + 1)?))),
-            kind => {
-                let field = self.string()?.as_bytes();
-                Ok(Query::Term(Box::new(Term::new(field, self.test(kind, field)?))))
-            }
-        }
-    }
-
-    pub fn list<Item>(
-        &mut self,
-        read: impl Fn(&mut Self) -> Result<Item, Error>,
-    ) -> Result<Vec<Item>, Error> {
-        (0..self.number()?).map(|_| read(self)).collect()
-    }
-
-    pub fn flag(&mut self) -> Result<bool, Error> {
-        Ok(self.number()? != 0)
-    }
-
-    pub fn bytes(&mut self) -> Result<Vec<u8>, Error> {
-        Ok(self.string()?.into())
-    }
-
-    fn test(&mut self, kind: u32, field: &[u8]) -> Result<Test, Error> {
-        if kind == 3 {
-            return Ok(Test::Exists);
-        }
-        if kind == 7 {
-            let range = parse_range(self.string()?, self.string()?).ok_or(Error::Malformed)?;
-            return Ok(Test::Compare(Bound { value: Value::Addresses(range), accepts: EQUAL }));
-        }
-        let (text, flags) = (self.string()?, self.number()?);
-        match kind {
-            4 if self.detects && field == b"_level" && flags == 0 => {
-                Ok(Test::Compare(Bound::by_meaning(field, text.as_bytes(), EQUAL)))
-            }
-            4 if !text.is_empty() => Ok(Test::Phrase(Phrase::new(
-                text,
-                flags & 1 != 0,
-                flags & 2 != 0 || self.detects && field == b"_time",
-            ))),
-            5 => Ok(Test::Pattern(Box::new(Pattern::new(text, flags & 1 != 0, self.number()?)?))),
-            6 if self.detects => Ok(Test::Compare(Bound::by_meaning(field, text.as_bytes(), flags))),
-            6 => Ok(Test::Compare(Bound::new(text.as_bytes(), flags))),
-            _ => Err(Error::Malformed),
-        }
-    }
-
-    pub fn number(&mut self) -> Result<u32, Error> {
-        let (bytes, rest) = self.rest.split_first_chunk().ok_or(Error::Malformed)?;
-        self.rest = rest;
-        Ok(u32::from_le_bytes(*bytes))
-    }
-
-    pub fn string(&mut self) -> Result<&'a str, Error> {
-        str::from_utf8(self.slice()?).map_err(|_| Error::Malformed)
-    }
-
-    pub fn slice(&mut self) -> Result<&'a [u8], Error> {
-        let length = self.number()? as usize;
-        let (bytes, rest) = self.rest.split_at_checked(length).ok_or(Error::Malformed)?;
-        self.rest = rest;
-        Ok(bytes)
     }
 }

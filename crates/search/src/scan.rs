@@ -4,7 +4,7 @@
 use crate::batch::Matches;
 use crate::format::custom::CustomFormat;
 use crate::pipe::{Partial, Pipeline};
-use crate::program::Query;
+use crate::query::Query;
 use crate::record::Record;
 use crate::table::Table;
 use crate::table::load::Loader;

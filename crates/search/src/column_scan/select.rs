@@ -5,7 +5,7 @@ use super::view::View;
 use crate::columns::block::{Block, Column, Grain};
 use crate::columns::values::gather;
 use crate::columns::{Form, Result, Role};
-use crate::program::Query;
+use crate::query::Query;
 use crate::table::is_within;
 use crate::table::load::is_built_in;
 use crate::term::Term;

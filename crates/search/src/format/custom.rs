@@ -19,11 +19,10 @@ use super::{Event, detect, read_message, read_structured, with_inferred};
 use crate::Error;
 use crate::fields::{Field, Fields, Kind, Source, Span};
 use crate::json::Leaf;
-use crate::program::{Query, Reader};
 use crate::readable::{ESCAPE, without_colours};
+use crate::reader::Reader;
 use crate::table::cell::Value;
 use crate::table::is_within;
-use crate::tokens::Required;
 use line_pattern::LinePattern;
 use time_layout::TimeLayout;
 
@@ -184,22 +183,6 @@ impl CustomFormat {
             None => grade.text.eq_ignore_ascii_case(value),
         });
         grade.map(|grade| grade.level).or_else(|| Level::named(value))
-    }
-}
-
-/// Like [`Query::require`], for a pattern. Its fields may be parts of tokens, and their names are not in the line.
-pub fn require_words(query: &Query, required: &mut Required) {
-    match query {
-        Query::Term(term) if term.field.is_empty() => term.require(required, true),
-        Query::And(operands) => {
-            required.all(operands.len());
-            operands.iter().for_each(|operand| require_words(operand, required));
-        }
-        Query::Or(operands) => {
-            required.any(operands.len());
-            operands.iter().for_each(|operand| require_words(operand, required));
-        }
-        _ => required.all(0),
     }
 }
 

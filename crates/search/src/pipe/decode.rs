@@ -23,7 +23,7 @@ use super::unpack::Unpack;
 use super::{Aggregate, Pipe, Pipeline};
 use crate::Error;
 use crate::pattern::captures::CapturingPattern;
-use crate::program::Reader;
+use crate::reader::Reader;
 
 impl Reader<'_> {
     pub fn pipeline(&mut self) -> Result<Pipeline, Error> {

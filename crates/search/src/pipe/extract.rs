@@ -6,7 +6,7 @@ use crate::Error;
 use crate::fields::{Fields, Source, Span};
 use crate::format::quoted;
 use crate::pattern::captures::CapturingPattern;
-use crate::program::Query;
+use crate::query::Query;
 use crate::table::Table;
 use crate::work::FIELD_COST;
 

@@ -9,7 +9,7 @@ use super::tally::Skipped;
 use crate::Error;
 use crate::decimal::Decimal;
 use crate::fields::Kind;
-use crate::program::Query;
+use crate::query::Query;
 use crate::table::Table;
 use crate::table::cell::{Cell, Class, Value};
 use crate::table::units::MILLISECONDS;

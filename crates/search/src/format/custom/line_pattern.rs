@@ -3,7 +3,7 @@
 use super::time_layout::TimeLayout;
 use crate::Error;
 use crate::format::quoted;
-use crate::program::Reader;
+use crate::reader::Reader;
 use crate::work::Work;
 
 /// The work of comparing a byte with a literal.

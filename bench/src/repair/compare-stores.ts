@@ -36,7 +36,7 @@ export function compareStores(kernel: DigestKernel, here: Store, there: Store): 
   while (step.need !== 'nothing') {
     switch (step.need) {
       case 'roots':
-        step = session.roots(summaryOf(here), messages.count('root', { partition }, summaryOf(there)));
+        step = session.onRoots(summaryOf(here), messages.count('root', { partition }, summaryOf(there)));
         break;
       case 'rows': {
         const { level, ranges } = step;
@@ -45,24 +45,24 @@ export function compareStores(kernel: DigestKernel, here: Store, there: Store): 
           { partition, level, ranges },
           { rows: there.rows(partition, level, ranges) },
         );
-        step = session.rows(here.rows(partition, level, ranges), rows);
+        step = session.onRows(here.rows(partition, level, ranges), rows);
         break;
       }
       case 'held':
-        step = session.held(runToEnd(heldRecords(here, { partition, segments: step.segments })));
+        step = session.onLocalRecords(runToEnd(heldRecords(here, { partition, segments: step.segments })));
         break;
       case 'symbols': {
         const { segments, first, symbols } = step;
         const request = { partition, segments, first, symbols };
         const served = runToEnd(serveSymbols(there, kernel, request));
-        step = session.symbols(messages.count('symbols', request, { answer: served }).answer);
+        step = session.onSymbols(messages.count('symbols', request, { answer: served }).answer);
         break;
       }
       case 'listings': {
         const ranges = step.ranges.map((range) => ({ partition, range }));
         const theirs = step.ranges.map((range) => there.list(partition, range));
         const { listings } = messages.count('list', { ranges }, { listings: theirs });
-        step = session.listings(
+        step = session.onListings(
           step.ranges.map((range) => here.list(partition, range)),
           listings,
         );

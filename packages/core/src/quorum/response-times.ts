@@ -22,7 +22,7 @@ export class ResponseTimes {
   #oldCount = 0;
   #p99Ms: number | undefined;
 
-  /** At most 20% too high; undefined until there are enough samples. */
+  /** The 99th percentile, at most 20% too high. Undefined until there are enough samples. */
   get p99Ms(): number | undefined {
     return this.#p99Ms;
   }

@@ -10,10 +10,10 @@ import { ResponseTimes } from './response-times.js';
 
 /** The threshold until there are enough samples. */
 const LATE_FIRST_MS = 50;
-/** A timer of a few hundred microseconds costs more than it saves. */
+/** The shortest wait before another replica is asked. A timer of a few hundred microseconds costs more than it saves. */
 const LATE_MS_MIN = 2;
 const SILENT_MS = 50;
-/** A tenth of all rounds, with bursts of up to ten. */
+/** How many rounds may ask another replica: a tenth of all, with bursts of up to ten. */
 const BUDGET = { earned: 0.1, tokensMax: 10 };
 
 export interface PendingRequest {

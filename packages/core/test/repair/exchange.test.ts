@@ -59,7 +59,7 @@ async function run(
       case 'sides': {
         const of = (store: MemoryStore, names: readonly string[]) =>
           names.map((name) => replicaSummary(store, name));
-        step = exchange.sides(of(here, step.partitions), of(there, step.partitions));
+        step = exchange.onSummaries(of(here, step.partitions), of(there, step.partitions));
         break;
       }
       case 'raise':
@@ -67,12 +67,12 @@ async function run(
           await here.trim(partition, trimTo);
           await here.purge(partition, purgeTo);
         }
-        step = exchange.raised();
+        step = exchange.onWatermarksRaised();
         break;
       case 'pull': {
         const wholes = partitionSnapshots(there, step.partitions);
         const taken = move(wholes, here);
-        step = exchange.pulled(
+        step = exchange.onPulled(
           wholes.map((whole, i): MovedPartition => {
             const side = replicaSummary(here, whole.records.partition);
             return { here: side, there: whole.side, isWhole: isWhole(whole) && taken[i] === true };
@@ -83,7 +83,7 @@ async function run(
       case 'push': {
         const wholes = partitionSnapshots(here, step.partitions);
         const taken = move(wholes, there);
-        step = exchange.pushed(
+        step = exchange.onPushed(
           wholes.map((whole, i): MovedPartition => {
             const side = replicaSummary(there, whole.records.partition);
             return { here: whole.side, there: side, isWhole: isWhole(whole) && taken[i] === true };
@@ -170,10 +170,10 @@ describe('exchange', () => {
     const [empty, held] = [holding({}), holding({ p: frames(1, 3) })];
     expect(exchange.start().need).toBe('sides');
     const there = replicaSummary(held, 'p');
-    expect(exchange.sides([replicaSummary(empty, 'p')], [there]).need).toBe('pull');
+    expect(exchange.onSummaries([replicaSummary(empty, 'p')], [there]).need).toBe('pull');
     const damaged = { records: packItems('p', frames(1, 2)), side: there };
     expect(isWhole(damaged)).toBe(false);
-    const step = exchange.pulled([{ here: there, there, isWhole: isWhole(damaged) }]);
+    const step = exchange.onPulled([{ here: there, there, isWhole: isWhole(damaged) }]);
     expect(step).toEqual({ need: 'nothing', outcome: { equal: new Map(), left: ['p'] } });
   });
 
@@ -186,12 +186,12 @@ describe('exchange', () => {
       exchange.start();
       return exchange;
     };
-    expect(() => asked().sides([none], [])).toThrow(malformed);
-    expect(() => asked().sides([none], [{ ...side, root: new Uint8Array(3) }])).toThrow(malformed);
-    expect(() => asked().sides([none], [{ ...side, trimmedTo: Number.NaN }])).toThrow(malformed);
+    expect(() => asked().onSummaries([none], [])).toThrow(malformed);
+    expect(() => asked().onSummaries([none], [{ ...side, root: new Uint8Array(3) }])).toThrow(malformed);
+    expect(() => asked().onSummaries([none], [{ ...side, trimmedTo: Number.NaN }])).toThrow(malformed);
     const pulling = asked();
-    pulling.sides([none], [side]);
-    expect(() => pulling.pulled([])).toThrow(malformed);
+    pulling.onSummaries([none], [side]);
+    expect(() => pulling.onPulled([])).toThrow(malformed);
     const whole = { records: packItems('p', []), side };
     expect(() => checkSnapshots(['q'], [whole])).toThrow(malformed);
     expect(() => checkSnapshots(['p'], [])).toThrow(malformed);

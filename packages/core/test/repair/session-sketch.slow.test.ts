@@ -280,12 +280,12 @@ describe('session: falling back from sketches to listings', () => {
     const first = round.next();
     if (first.need !== 'held') throw new Error(`a sketch is next, not ${first.need}`);
     expect(first.segments.flatMap(({ from, to }) => counters(from, to)).length).toBeLessThan(100);
-    let step = round.held(undefined);
+    let step = round.onLocalRecords(undefined);
     const listed: number[] = [];
     while (step.need !== 'end') {
       if (step.need === 'listings') {
         listed.push(...step.ranges.map(({ from }) => from.counter / 250));
-        step = round.listings(
+        step = round.onListings(
           step.ranges.map(() => listing([])),
           step.ranges.map(() => listing([])),
         );

@@ -79,7 +79,7 @@ describe('session: finds the difference', () => {
     const records = counters(1, 200).map((counter) => record(counter * 1000));
     const [here, there] = [new MemoryReplica(records.slice(1)), new MemoryReplica(records)];
     const session = new AntiEntropySession(oracleKernel, REPAIR);
-    expect(session.roots(here.root(), there.root())).toMatchObject({ need: 'rows', level: 0 });
+    expect(session.onRoots(here.root(), there.root())).toMatchObject({ need: 'rows', level: 0 });
     expect(countersOf(runSession(here, there, REPAIR).pulled)).toEqual([1000]);
   });
 
@@ -207,8 +207,8 @@ describe('session: trim watermarks', () => {
       (isHere ? here : there).purge(40);
       const session = new AntiEntropySession(oracleKernel, REPAIR);
       session.start();
-      expect(session.roots(here.root(), there.root())).toEqual({ need: 'purge', purgeTo: 40 });
-      expect(session.raised()).toEqual({ need: 'roots' });
+      expect(session.onRoots(here.root(), there.root())).toEqual({ need: 'purge', purgeTo: 40 });
+      expect(session.onWatermarksRaised()).toEqual({ need: 'roots' });
       const { outcome } = runSession(here, there, REPAIR);
       expect(outcome).toMatchObject({ equal: true, missingHere: 1, missingThere: 1 });
       expect([here, there].map((side) => side.root().purgedTo)).toEqual([40, 40]);
@@ -222,13 +222,13 @@ describe('session: trim watermarks', () => {
     let step = session.start();
     while (step.need !== 'transfer' && step.need !== 'nothing') {
       if (step.need === 'rows')
-        step = session.rows(here.rows(step.level, step.ranges), there.rows(step.level, step.ranges));
+        step = session.onRows(here.rows(step.level, step.ranges), there.rows(step.level, step.ranges));
       else if (step.need === 'listings')
-        step = session.listings(
+        step = session.onListings(
           step.ranges.map((range) => here.list(range)),
           step.ranges.map((range) => there.list(range)),
         );
-      else step = session.roots(here.root(), there.root());
+      else step = session.onRoots(here.root(), there.root());
     }
     expect(step).toMatchObject({ need: 'transfer', push: [], purgedTo: 7 });
   });
@@ -450,16 +450,16 @@ describe('session: malicious responses', () => {
   test('session: if the peer returns too few listings, the rest are handled in another round', () => {
     const here = new MemoryReplica([record(1), record(1000)]);
     const session = new AntiEntropySession(oracleKernel, PREVIEW);
-    session.roots(here.root(), new MemoryReplica().root());
+    session.onRoots(here.root(), new MemoryReplica().root());
     let step: SessionStep = { need: 'roots' };
     for (let level = DIGEST_LAYOUT.levels - 1; level >= 0; level--) {
-      step = session.rows(here.rows(level, [allRows(level)]), new Uint8Array(0));
+      step = session.onRows(here.rows(level, [allRows(level)]), new Uint8Array(0));
     }
     if (step.need !== 'listings') throw new Error(`listings are next, not ${step.need}`);
     const [first, second] = step.ranges.map((range) => here.list(range));
     if (first === undefined || second === undefined) throw new Error('two segments differ');
     // Only what both sides listed was compared.
-    expect(session.listings([first, second], [listing([])])).toMatchObject({
+    expect(session.onListings([first, second], [listing([])])).toMatchObject({
       need: 'nothing',
       outcome: { equal: false, missingThere: 1, recordsCompared: 1 },
     });

@@ -207,26 +207,26 @@ export function runSession(here: MemoryReplica, there: Peer, options: { preview:
     needed[step.need]++;
     switch (step.need) {
       case 'roots':
-        step = session.roots(here.root(), summarised(there.root()));
+        step = session.onRoots(here.root(), summarised(there.root()));
         break;
       case 'trim':
         here.trim(step.trimTo);
         there.trim(step.trimTo);
-        step = session.raised();
+        step = session.onWatermarksRaised();
         break;
       case 'purge':
         here.purge(step.purgeTo);
         there.purge(step.purgeTo);
-        step = session.raised();
+        step = session.onWatermarksRaised();
         break;
       case 'rows':
-        step = session.rows(
+        step = session.onRows(
           here.rows(step.level, step.ranges),
           received(there.rows(step.level, step.ranges)),
         );
         break;
       case 'held':
-        step = session.held(here.held(step));
+        step = session.onLocalRecords(here.held(step));
         break;
       case 'symbols': {
         const theirs = there.symbols(step);
@@ -234,13 +234,13 @@ export function runSession(here: MemoryReplica, there: Peer, options: { preview:
           received(theirs.message);
           received(theirs.row);
         }
-        step = session.symbols(theirs);
+        step = session.onSymbols(theirs);
         break;
       }
       case 'listings': {
         const theirs = step.ranges.map((range) => there.list(range));
         for (const { entries } of theirs) received(entries);
-        step = session.listings(
+        step = session.onListings(
           step.ranges.map((range) => here.list(range)),
           theirs,
         );
@@ -249,7 +249,7 @@ export function runSession(here: MemoryReplica, there: Peer, options: { preview:
       case 'transfer': {
         const vanished = move(step.pull, there, here, pulled);
         move(step.push, here, there, pushed);
-        step = session.transferred(vanished);
+        step = session.onTransferred(vanished);
         break;
       }
       case 'nothing':

@@ -5,7 +5,10 @@ import { majorityOf } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Peers } from './peers.js';
 
-/** A process that is shutting down may still respond when its successor with the same ID starts. */
+/**
+ * How long a duplicate node ID is tolerated at startup. A process that is shutting down may still respond when its
+ * successor with the same ID starts.
+ */
 const DUPLICATE_GRACE_MS = 1500;
 const POLL_MS = 50;
 

@@ -20,7 +20,7 @@ import type { Peers } from './peers.js';
 export interface ClocksOptions {
   readonly runtime: Runtime;
   readonly peers: Pick<Peers, 'self' | 'voters' | 'onHeartbeat'>;
-  /** Without it, the nodes never change. */
+  /** Reports membership changes. Without it, the nodes never change. */
   readonly view?: Pick<MembershipView, 'onChange'>;
   readonly log: Log;
   /** The last trusted time of this node, if known. */
@@ -171,7 +171,10 @@ export class Clocks {
       );
   }
 
-  /** Only logs if the clocks agree or there is a single node; otherwise the skew warning covers it. */
+  /**
+   * Warns that the trusted time lags, if the clocks agree or there is a single node. Otherwise the skew warning covers
+   * it.
+   */
   #logBehind({ aheadMs }: ClocksApart): void {
     const { behindMs } = this;
     if (behindMs < BEHIND_WARN_MS / 2) this.#hasLoggedBehind = false;

@@ -1,6 +1,16 @@
 /**
  * Keeps the condition of this node's disk and links, and the last report of each peer. Coordinators and the replicas
  * to ask are chosen from these (core/src/cluster/conditions).
+ *
+ * The judgements of a peer, from worst to mildest. Several can hold at once. coordinator-choice.ts ranks them.
+ *
+ *   judgement      the peer                                         effect
+ *   not isAlive    has no connection, or has missed its heartbeats  it gets no calls
+ *   isSuspected    has been silent briefly                          it is the last choice as coordinator
+ *   hasLostQuorum  says that it cannot reach a majority             a read that timed out there is sent elsewhere
+ *   isImpaired     is suspected, or reports a stalled disk          it is asked last, and awaited only if needed
+ *   isBypassed     is any of these three, or behind a slow link     calls that wait for it move to another node
+ *   isBehind       lacks records, according to any node             just after its start, others coordinate
  */
 import {
   type AsideReason,
@@ -44,7 +54,7 @@ interface ConditionsOptions extends BypassOptions {
   readonly runtime: Runtime;
   readonly log: Log;
   readonly heartbeatMs: number;
-  /** A gateway has none. */
+  /** Watches this node's disk. A gateway has none. */
   readonly diskMonitor?: DiskMonitor | undefined;
   readonly peers: ReadonlyMap<string, WatchedPeer>;
 }
@@ -64,7 +74,7 @@ const STARTING_TICKS = 6;
 const TRANSFER_BYTES = 32 * 1024;
 
 export class Conditions implements ClusterConditions {
-  /** Set by hinted handoff, which starts later. */
+  /** Whether this node holds hints for a peer. Set by hinted handoff, which starts later. */
   hasHintsFor: (nodeId: string) => boolean = () => false;
   readonly #options: ConditionsOptions;
   readonly #states = new WeakMap<WatchedPeer, PeerState>();
@@ -78,12 +88,12 @@ export class Conditions implements ClusterConditions {
   #startingTicks = STARTING_TICKS;
   #behind = new Set<string>();
   #aside: AsideReason | undefined;
-  /** What the listeners were last called for. */
+  /** A summary of the condition when the listeners were last called. */
   #announced = '';
   /** No live node has anything to report about itself or another live node, and all agree on who is down. */
   #isAllWell = true;
   #livenessChangedMs: number;
-  /** A node that has not reached a quorum since its start has not stepped aside. */
+  /** Whether this node has been fit to coordinate since its start. Until then, it logs no stepping aside. */
   #hasCoordinated = false;
 
   constructor(options: ConditionsOptions) {
@@ -99,7 +109,7 @@ export class Conditions implements ClusterConditions {
     return this.#own;
   }
 
-  /** For a heartbeat response, which must include a pause that has only just ended. */
+  /** This node's condition for a heartbeat response, which must include a pause that has only just ended. */
   get report(): NodeCondition {
     const pauseMs = this.#pauses.longestMs;
     return pauseMs === undefined ? this.#own : { ...this.#own, pauseMs };
@@ -114,7 +124,7 @@ export class Conditions implements ClusterConditions {
   get isStuck(): boolean {
     const { self, peers } = this.#options;
     const links = [...this.#own.links, ...[...peers.keys()].map((id) => linkTo(this.conditionOf(id), self))];
-    // It would forward their writes over that link.
+    // This node would forward the clients' writes over the slow link.
     if (this.#aside === 'links' && links.some((link) => link?.state === 'slow')) return true;
     return this.#bypass.isStuck(self);
   }
@@ -160,7 +170,7 @@ export class Conditions implements ClusterConditions {
     return peer !== undefined && this.#bypass.has(peer);
   }
 
-  /** By the peer's notice, which arrives a round trip before its report. */
+  /** Whether the peer has sent notice that it lacks a quorum. The notice arrives a round trip before its report. */
   hasLostQuorum(nodeId: string): boolean {
     return this.#options.peers.get(nodeId)?.connection.aside === 'no quorum';
   }
@@ -169,7 +179,7 @@ export class Conditions implements ClusterConditions {
     return linkTo(this.#own, nodeId)?.latencyMs ?? 0;
   }
 
-  /** As measured, whereas latencyTo() changes only in steps. */
+  /** The measured round trip to a live peer. In contrast, latencyTo() changes only in steps. */
   roundTripTo(nodeId: string): number | undefined {
     const peer = this.#options.peers.get(nodeId);
     return peer?.alive ? this.#stateOf(peer).judge.roundTripMs : undefined;

@@ -12,12 +12,18 @@ import type { ThreadPool } from '../ports/thread-pool.js';
 
 /** The checks in `diskStallMs`. */
 const STALL_CHECKS = 6;
-/** A busy disk may stall briefly. Health and readiness report only a stall that lasts. */
+/** The checks after which health and readiness report a stall. A busy disk may stall for fewer. */
 const REPORT_CHECKS = 3 * STALL_CHECKS;
-/** By now all callers have given up, and further records would only pile up in memory. */
+/**
+ * The checks after which a stalled disk refuses writes. All callers have given up by then, and records would only
+ * pile up.
+ */
 const REFUSE_CHECKS = 10 * STALL_CHECKS;
 const SETTLE_MS = 2000;
-/** A few large writes look like a slow disk, until a probe completes or the other nodes report theirs. */
+/**
+ * How long a disk must seem slow before it counts as slow. A few large writes look like a slow disk, until a probe
+ * completes or the other nodes report theirs.
+ */
 const CONFIRM_MS = 500;
 
 interface DiskMonitorOptions {

@@ -41,7 +41,7 @@ export function epochResponseTo(peers: Gossiper, request: Request | undefined): 
   };
 }
 
-/** A node that listens on all interfaces does not know by which it is reached. */
+/** Whether others can connect to this URL. A node that listens on all interfaces does not know by which it is reached. */
 export function isUsableUrl(url: string): boolean {
   return URL.canParse(url) && !['0.0.0.0', '[::]'].includes(new URL(url).hostname);
 }

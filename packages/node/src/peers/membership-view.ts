@@ -28,7 +28,7 @@ export interface MembershipViewOptions {
 /** A gateway counts as a member. */
 export type Standing = 'member' | 'waiting' | 'removed';
 
-/** A new epoch normally reaches a node within a round trip. */
+/** How long to wait for a new epoch. One normally reaches a node within a round trip. */
 const CATCH_UP_MS = 1000;
 const RETRIES_MAX = 4;
 /** Why a node of each standing refuses calls. A member does so only if it cannot rejoin. */
@@ -128,7 +128,7 @@ export class MembershipView {
       this.stopServing();
   }
 
-  /** Until an epoch is adopted. */
+  /** Refuses to serve until an epoch is adopted. */
   stopServing(): void {
     this.#cannotRejoin = true;
   }

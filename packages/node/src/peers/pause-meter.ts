@@ -17,7 +17,7 @@ export class PauseMeter {
     this.#runtime = runtime;
   }
 
-  /** Undefined while the meter is off. */
+  /** The longest recent pause. Undefined while the meter is off. */
   get longestMs(): number | undefined {
     return this.#task && Math.round(Math.max(0, this.#overdueMs, ...this.#pausesMs));
   }

@@ -16,7 +16,7 @@ export class PeerFeatures {
     this.#heartbeats.set(heartbeat.node, heartbeat);
   }
 
-  /** False for a peer that has not responded yet. A live peer always has. */
+  /** Whether a peer supports a feature. False until it has responded, which every live peer has. */
   has(nodeId: string, feature: Feature): boolean {
     const heartbeat = this.#heartbeats.get(nodeId);
     return heartbeat !== undefined && announces(heartbeat, feature);

@@ -182,7 +182,10 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     return [...nodeIds].sort((a, b) => distanceTo(a) - distanceTo(b));
   }
 
-  /** For a call that any of these nodes can take. choose-coordinator.ts chooses among a partition's replicas. */
+  /**
+   * Picks a live node, unimpaired if possible, for a call that any of them can take. For a partition, see coordinator-
+   * choice.ts.
+   */
   firstAlive(nodeIds: readonly string[]): string | undefined {
     return nodeIds.find((nodeId) => this.canStore(nodeId)) ?? nodeIds.find((nodeId) => this.isAlive(nodeId));
   }

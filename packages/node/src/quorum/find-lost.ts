@@ -25,7 +25,7 @@ interface LostParts {
 }
 
 export interface LostRun {
-  /** In ascending order. */
+  /** The versions of the lost records, in ascending order. */
   readonly versions: readonly Version[];
   /** The keys of the puts and deletes among them. */
   readonly keys: readonly string[];

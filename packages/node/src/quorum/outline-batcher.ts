@@ -22,7 +22,7 @@ const SINGLE_CALLS_MAX = 16;
 
 export class OutlineBatcher {
   readonly #options: OutlineBatcherOptions;
-  /** A connection is bound to an epoch, so a batch never mixes two. */
+  /** The requests that wait for each connection. A connection is bound to an epoch, so a batch never mixes epochs. */
   readonly #waiting = new Map<PeerConnection, Pending[]>();
 
   constructor(options: OutlineBatcherOptions) {

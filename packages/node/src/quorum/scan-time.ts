@@ -80,7 +80,7 @@ export async function scanTime(
   return page(isBeyond ? undefined : { counter: later, origin: ORIGIN_LOWEST });
 }
 
-/** A reverse scan starts at the last range, so it needs all ranges up front. */
+/** Collects all ranges up front, for a reverse scan, which starts at the last one. */
 async function allRanges(
   first: TimeRanges,
   end: number,

@@ -125,7 +125,7 @@ export class Scrubber {
       .unref();
   }
 
-  /** Only a complete scan counts as a success of the task. */
+  /** Scans for one interval. Only a complete scan counts as a success of the task. */
   #tick(): typeof UNFINISHED | undefined {
     const walks = this.#walks;
     try {

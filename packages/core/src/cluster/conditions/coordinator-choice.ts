@@ -20,7 +20,7 @@ export interface ClusterConditions {
   blameOf(nodeId: string): Blame | undefined;
   /** See CutLinks. */
   isCut(from: string, to: string): boolean;
-  /** Whether any node reports that: see LinkCondition. */
+  /** Whether any node reports that this one lacks records: see LinkCondition. */
   isBehind?(nodeId: string): boolean;
 }
 

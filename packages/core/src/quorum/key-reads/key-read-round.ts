@@ -31,7 +31,7 @@ export class KeyReadRound extends ReplicaSelection<RoundRequest, KeyResponses> {
   readonly deadlineMs: number;
   /** The pending requests and the responses belong to this phase. */
   phase: 'asking' | 'fetching' | 'repairing' = 'asking';
-  /** One per read, in order. */
+  /** The newest record found for each read, in the order of the reads. */
   winners: (Winner | undefined)[] = [];
   /** Reads of appends that have been trimmed. */
   readonly trimmed = new Map<PendingRead, TrimmedAppend>();
@@ -51,7 +51,7 @@ export class KeyReadRound extends ReplicaSelection<RoundRequest, KeyResponses> {
     this.deadlineMs = lastDeadlineMs(reads);
   }
 
-  /** With a spare, it waits for its usual replicas, and for the spare only if that may save waiting for a repair. */
+  /** Whether the round can be resolved. It waits for a spare replica only if that may save waiting for a repair. */
   get hasEnoughResponses(): boolean {
     // @mutation one-response-too-few
     if (this.responses.size < this.needed) return false;

@@ -119,7 +119,7 @@ export function mergeListings(
   };
 }
 
-/** A record that was lost with its block is listed with a zero hash. */
+/** Leaves out the versions of records that were lost with their block, which are listed with a zero hash. */
 function withoutCorrupt(versions: readonly Version[], listed: readonly ListingEntry[]): Version[] {
   const corrupt = new Set(
     listed.filter(({ tag }) => tag.every((byte) => byte === 0)).map(({ version }) => formatVersion(version)),

@@ -36,7 +36,7 @@ export interface RangeDigest {
 }
 
 export interface RangePage {
-  /** In range order. Corrupt records are omitted. */
+  /** The records in range order, without corrupt ones. */
   readonly frames: readonly Uint8Array[];
   /** More follow: the page proves nothing beyond its last record. */
   readonly truncated: boolean;

@@ -42,7 +42,7 @@ export interface RangeReadRequest {
 interface Ask {
   readonly read: RangeRead;
   readonly node: string;
-  /** Undefined for a read repair. */
+  /** What the replica was asked. Undefined for a read repair. */
   readonly question: RangeRequest | undefined;
 }
 

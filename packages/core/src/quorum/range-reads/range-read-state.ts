@@ -86,7 +86,7 @@ export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
     return isQueried || this.responses.has(node) || this.#page?.node === node || this.#chosen.includes(node);
   }
 
-  /** Only a fetch or a repair depends on one replica. Other requests can be sent to a further one. */
+  /** Whether the read waits too long for a replica that it depends on. Only a fetch or a repair depends on one replica. */
   isStuck(): boolean {
     if (this.phase !== 'frames' && this.phase !== 'repair') return false;
     const isNodeInSync = (node: string) => this.#ports.isInSyncOn(this.partition, node);
@@ -178,7 +178,7 @@ export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
     return this.tooFew(this.#ports, (node) => this.#mayRespond(node));
   }
 
-  /** A peer that may be recovering is still queried, since it reports its own state. */
+  /** Whether a node is worth querying. That includes a peer that may be recovering, since it reports its own state. */
   #mayRespond(node: string): boolean {
     return node !== this.#ports.self || this.#ports.isInSyncOn(this.partition, node);
   }

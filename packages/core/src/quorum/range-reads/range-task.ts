@@ -23,7 +23,7 @@ export interface RangeOutcome {
 /** Maximum attempts for a range whose listed records keep disappearing before they are fetched. */
 const EMPTY_ROUNDS_MAX = 16;
 const CONTENDED_ROUNDS = 2;
-/** A record that is merged and repaired costs many times as much, and a page must fit in the read timeout. */
+/** The size of a page on which replicas differ. Merging and repairing is slow, and must fit in the read timeout. */
 const MERGED_RECORDS_MAX = 1000;
 
 export class RangeTask {

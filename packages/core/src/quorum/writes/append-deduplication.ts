@@ -187,7 +187,10 @@ function versionOf(found: Found): Version | undefined {
   return typeof found === 'object' && 'version' in found ? found.version : undefined;
 }
 
-/** A group is complete only if all its records were found, with the consecutive versions of one attempt. */
+/**
+ * Combines the lookups of a group's records. A group is complete only if all its records were found, with the
+ * consecutive versions of one attempt.
+ */
 function foundOfGroup(all: readonly Found[]): Found {
   const failure = all.find((found) => found === 'unclear' || found instanceof MendlogError);
   if (failure !== undefined) return failure;

@@ -16,7 +16,7 @@ import { tooFewReplicas } from './write-queue.js';
 
 export interface Commit {
   readonly id: number;
-  /** In arrival order, which is also version order. */
+  /** The commit's writes in arrival order, which is also version order. */
   readonly writes: readonly PendingWrite[];
   cohorts: Cohort[];
   round: CounterRound;

@@ -17,9 +17,9 @@ export interface JoinedGroups {
 interface Joined {
   readonly index: number;
   readonly partition: string;
-  /** Only that of a group's first draft counts, so groups with different floors stay apart. */
+  /** The counter floor. Only that of a group's first draft counts, so groups with different floors are not joined. */
   readonly floor: number;
-  /** A group with a head limit stays apart too. */
+  /** The limit on the partition's head. A group that has one is not joined with others. */
   readonly headMax: number | undefined;
   readonly drafts: Uint8Array[];
   bytes: number;

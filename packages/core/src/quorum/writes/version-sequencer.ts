@@ -82,13 +82,13 @@ export class VersionSequencer {
   }
 
   /** A replica is slow: query all replicas, and stop holding up commits behind a fast-path write. */
-  isSlow(commit: Commit): void {
+  onSlow(commit: Commit): void {
     if (!commit.isVersioned) this.#queryHeads(commit, true);
     this.decided(commit);
   }
 
   /** A peer refused a fast-path write, so the next commits use counter rounds. */
-  fastPathRefused(): void {
+  onFastPathRefused(): void {
     this.#alone = -ALONE_AFTER_REFUSAL;
   }
 

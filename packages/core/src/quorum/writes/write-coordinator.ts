@@ -125,7 +125,7 @@ export class WriteCoordinator {
     const commit = this.#commits.get(id);
     if (commit === undefined) return;
     this.#release(commit);
-    this.#sequencer.isSlow(commit);
+    this.#sequencer.onSlow(commit);
     this.pump();
   }
 
@@ -143,7 +143,7 @@ export class WriteCoordinator {
 
   /** A peer refused a fast-path write and stored nothing. */
   onFastPathRefused(id: number, node: string): void {
-    this.#sequencer.fastPathRefused();
+    this.#sequencer.onFastPathRefused();
     const commit = this.#commits.get(id);
     if (commit?.fastPath === undefined) return;
     if (commit.fastPath.verdict === 'proven') this.#ports.storeAt(commit.id, node, groupsOf(commit, node));

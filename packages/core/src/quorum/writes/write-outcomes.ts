@@ -25,7 +25,7 @@ interface CountedResponse {
   readonly node: string;
   /** The coordinator. */
   readonly self: string;
-  /** Undefined if the node stored the writes. */
+  /** Why the node did not store the writes. Undefined if it did. */
   readonly failure?: MendlogError | undefined;
   readonly isQueried?: boolean;
 }

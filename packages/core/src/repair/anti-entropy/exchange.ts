@@ -10,6 +10,11 @@
  *
  * With many partitions, one session each would waste round trips and small flushes. Once a partition is
  * pulled whole, this node has everything the peer held at that time, regardless of concurrent writes.
+ *
+ * Invariant: each partition is in exactly one of three sets: still open, equal, or left to a session.
+ *
+ * Example: of three partitions, one is equal, one has 10 records that only the peer holds, and one lacks a record among
+ * a million. One request for their summaries ("sides") settles the first, one pull the second, and the third is left.
  */
 
 import { LIMITS } from '../../common/limits.js';
@@ -61,6 +66,7 @@ const FEW_RECORDS = 64;
 /** Later rounds pick up records written during earlier ones. */
 const ROUNDS_MAX = 3;
 
+/** The state of a partition that is still being compared. */
 interface Open {
   here: ReplicaSummary;
   there: ReplicaSummary;
@@ -95,64 +101,64 @@ export class Exchange {
   }
 
   /** Takes one summary per requested partition, in order. */
-  sides(here: readonly ReplicaSummary[], there: readonly ReplicaSummary[]): ExchangeStep {
+  onSummaries(here: readonly ReplicaSummary[], there: readonly ReplicaSummary[]): ExchangeStep {
     if (there.length !== this.#open.size || !there.every(isValidSummary))
       throw new MendlogError('MALFORMED', 'the summaries do not match the requested partitions');
     for (const [i, [partition, open]] of [...this.#open].entries()) {
       open.here = here[i] ?? EMPTY_REPLICA;
       open.there = there[i] ?? EMPTY_REPLICA;
-      this.#sort(partition, open);
+      this.#planFor(partition, open);
     }
     return this.#next();
   }
 
   /** Counts records that were fetched while raising a purge watermark. */
-  fetched(partition: string, records: number): void {
-    this.#take(partition).missingHere += records;
+  onFetched(partition: string, records: number): void {
+    this.#stateOf(partition).missingHere += records;
   }
 
-  raised(): ExchangeStep {
+  onWatermarksRaised(): ExchangeStep {
     this.#raise = [];
     return this.#next();
   }
 
   /** Takes new local summaries of the partitions to pull, which another transfer may have filled meanwhile. */
-  rechecked(here: readonly ReplicaSummary[]): ExchangeStep {
+  onRechecked(here: readonly ReplicaSummary[]): ExchangeStep {
     const partitions = this.#pull;
     this.#pull = [];
     for (const [i, partition] of partitions.entries()) {
-      const open = this.#take(partition);
+      const open = this.#stateOf(partition);
       const summary = here[i] ?? EMPTY_REPLICA;
       open.missingHere += gained(open.here, summary);
       open.here = summary;
-      this.#sort(partition, open);
+      this.#planFor(partition, open);
     }
     return this.#next();
   }
 
   /** Takes the results of a pull, for a prefix of the requested partitions. */
-  pulled(moved: readonly MovedPartition[]): ExchangeStep {
-    for (const [partition, { here, there, isWhole }] of this.#taken(this.#pull, moved)) {
-      const open = this.#take(partition);
+  onPulled(moved: readonly MovedPartition[]): ExchangeStep {
+    for (const [partition, { here, there, isWhole }] of this.#takeTransferred(this.#pull, moved)) {
+      const open = this.#stateOf(partition);
       open.missingHere += gained(open.here, here);
       open.recordsCompared += recordsOf(there);
       open.here = here;
       open.there = there;
-      if (!isWhole) this.#leave(partition);
-      else if (summariesAreEqual(here, there)) this.#close(partition, open);
+      if (!isWhole) this.#leaveToSession(partition);
+      else if (summariesAreEqual(here, there)) this.#markEqual(partition, open);
       else this.#push.push(partition);
     }
     return this.#next();
   }
 
   /** Takes the results of a push, for a prefix of the requested partitions. */
-  pushed(moved: readonly MovedPartition[]): ExchangeStep {
-    for (const [partition, { here, there, isWhole }] of this.#taken(this.#push, moved)) {
-      const open = this.#take(partition);
+  onPushed(moved: readonly MovedPartition[]): ExchangeStep {
+    for (const [partition, { here, there, isWhole }] of this.#takeTransferred(this.#push, moved)) {
+      const open = this.#stateOf(partition);
       open.missingThere += gained(open.there, there);
       open.recordsCompared += recordsOf(here);
-      if (!isWhole) this.#leave(partition);
-      else if (summariesAreEqual(here, there)) this.#close(partition, open);
+      if (!isWhole) this.#leaveToSession(partition);
+      else if (summariesAreEqual(here, there)) this.#markEqual(partition, open);
     }
     return this.#next();
   }
@@ -164,9 +170,9 @@ export class Exchange {
     return this.start();
   }
 
-  #sort(partition: string, open: Open): void {
+  #planFor(partition: string, open: Open): void {
     const { here, there } = open;
-    if (summariesAreEqual(here, there)) this.#close(partition, open);
+    if (summariesAreEqual(here, there)) this.#markEqual(partition, open);
     else if (
       here.trimmedTo > there.trimmedTo ||
       here.purgedTo > there.purgedTo ||
@@ -174,34 +180,34 @@ export class Exchange {
       // Adopting a purge watermark copies the partition, which must not keep the others waiting.
       (here.purgedTo < there.purgedTo && recordsOf(there) > LIMITS.batchRecordsMax)
     )
-      this.#leave(partition);
+      this.#leaveToSession(partition);
     else if (here.trimmedTo < there.trimmedTo || here.purgedTo < there.purgedTo)
       this.#raise.push({ partition, trimTo: there.trimmedTo, purgeTo: there.purgedTo });
-    else if (!isMovedWhole(recordsOf(here), recordsOf(there))) this.#leave(partition);
+    else if (!isMovedWhole(recordsOf(here), recordsOf(there))) this.#leaveToSession(partition);
     else if (recordsOf(there) > 0) this.#pull.push(partition);
     else this.#push.push(partition);
   }
 
   /** Removes the transferred prefix from `list`. It must not be empty, which guarantees progress. */
-  #taken(list: string[], moved: readonly MovedPartition[]): (readonly [string, MovedPartition])[] {
+  #takeTransferred(list: string[], moved: readonly MovedPartition[]): (readonly [string, MovedPartition])[] {
     if (moved.length === 0 || moved.length > list.length)
       throw new MendlogError('MALFORMED', 'the transfer does not match the requested partitions');
     const names = list.splice(0, moved.length);
     return moved.map((one, i) => [names[i] as string, one]);
   }
 
-  #take(partition: string): Open {
+  #stateOf(partition: string): Open {
     const open = this.#open.get(partition);
     if (open === undefined) throw new Error(`${partition} is not being compared`);
     return open;
   }
 
-  #close(partition: string, { missingHere, missingThere, recordsCompared }: Open): void {
+  #markEqual(partition: string, { missingHere, missingThere, recordsCompared }: Open): void {
     this.#open.delete(partition);
     this.#equal.set(partition, { missingHere, missingThere, recordsCompared });
   }
 
-  #leave(partition: string): void {
+  #leaveToSession(partition: string): void {
     this.#open.delete(partition);
     this.#left.push(partition);
   }

@@ -12,7 +12,7 @@ export const HOLDS_MAX = 1000;
 /** What a heartbeat carries besides pauses. */
 export const ANNOUNCED_OTHERS_MAX = 16;
 
-/** At equal revisions, the later state of this list wins. */
+/** The states of a hold. At equal revisions, the later state of this list wins. */
 export const HOLD_STATES = ['ended', 'cancelled', 'paused'] as const;
 
 export interface PartitionHold {
@@ -44,7 +44,7 @@ export function wasDropped(before: PartitionLife, now: PartitionLife): boolean {
 
 export class JobHolds {
   readonly #jobs: JobList;
-  /** By partition, in the order of their adoption. */
+  /** The hold of each partition, in the order of adoption. */
   readonly #holds = new Map<string, { readonly hold: PartitionHold; readonly adoptedMs: number }>();
 
   constructor(jobs: JobList) {

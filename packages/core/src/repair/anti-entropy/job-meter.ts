@@ -22,11 +22,11 @@ export interface ProgressReport extends Partial<JobProgress> {
 }
 
 export interface JobPace {
-  /** Undefined until the job has compared digests. */
+  /** The records that remain to be copied. Undefined until the job has compared digests. */
   readonly recordsLeft: number | undefined;
   readonly recordsPerSecond: number;
   readonly bytesPerSecond: number;
-  /** Undefined while no records move, and while the job looks for more. */
+  /** The estimated time to finish. Undefined while no records move, and while the job looks for more. */
   readonly timeLeftMs: number | undefined;
 }
 
@@ -34,7 +34,7 @@ const WINDOW_SECONDS = 10;
 
 export class JobMeter {
   readonly #missing = new Map<string, { here: number; there: number }>();
-  /** By the second of the current attempt. */
+  /** What was copied in each second of the current attempt. */
   readonly #moved = new Map<number, { records: number; bytes: number }>();
   #startedMs = 0;
 
@@ -52,7 +52,7 @@ export class JobMeter {
     this.#moved.set(second, { records: records + recordsRepaired, bytes: bytes + bytesSent + bytesReceived });
   }
 
-  /** This node fetches a record from one peer, but sends it to each that lacks it. */
+  /** The records that remain to be copied. This node fetches a record from one peer, but sends it to each that lacks it. */
   get recordsLeft(): number | undefined {
     if (this.#missing.size === 0) return undefined;
     const all = [...this.#missing.values()];

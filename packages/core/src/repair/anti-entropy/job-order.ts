@@ -42,7 +42,10 @@ export function nextJobs(jobs: Iterable<Job>, nowMs: number, countMax: number): 
     .slice(0, countMax);
 }
 
-/** A job dated in the future predates a clock reset, so it is older than any queued since. */
+/**
+ * Whether `a` was queued before `b`. A job dated in the future predates a clock reset, so it is older than any
+ * queued since.
+ */
 function isOlder(a: Job, b: Job, nowMs: number): boolean {
   const isFromBefore = a.createdAtMs > nowMs;
   if (isFromBefore !== b.createdAtMs > nowMs) return isFromBefore;

@@ -22,7 +22,7 @@ export const EMPTY_REPLICA: ReplicaSummary = {
   retried: new Uint8Array(0),
 };
 
-/** An unknown partition is an empty one. */
+/** Summarises a partition of this store. An unknown partition counts as empty. */
 export function replicaSummary(store: Pick<Store, 'summary'>, partition: string): ReplicaSummary {
   const { root, trimmedTo, purgedTo, retried } = store.summary(partition) ?? EMPTY_REPLICA;
   return { root, trimmedTo, purgedTo, retried };

@@ -44,7 +44,7 @@ export class SegmentRound {
   #sketch: SegmentSketch | undefined;
   #hasSketchFailed = false;
   /** Ranges that are still to be listed. */
-  readonly #open: VersionRange[];
+  readonly #unlisted: VersionRange[];
   /** The ranges last requested. Responses must stay within them. */
   #requested: readonly VersionRange[] = [];
   #continuationsLeft = CONTINUATIONS_MAX;
@@ -63,7 +63,9 @@ export class SegmentRound {
     this.#listingBytesMax = listingBytesMax ?? (() => Number.POSITIVE_INFINITY);
     const plan = planDiff(segments, { trimmedTo });
     this.#sketches = usesSketches ? [...plan.sketches] : [];
-    this.#open = (usesSketches ? plan.listed : segments.map(({ segment }) => segment)).map(rangeOfSegment);
+    this.#unlisted = (usesSketches ? plan.listed : segments.map(({ segment }) => segment)).map(
+      rangeOfSegment,
+    );
   }
 
   next(): RoundStep {
@@ -73,24 +75,24 @@ export class SegmentRound {
       return this.#sketch.start();
     }
     const fitting = Math.ceil(this.#listingBytesMax() / (rowSpan(0) * LISTING_ENTRY_BYTES));
-    const chunk = this.#open.splice(0, Math.min(SEGMENTS_PER_STEP, fitting));
+    const chunk = this.#unlisted.splice(0, Math.min(SEGMENTS_PER_STEP, fitting));
     if (chunk.length === 0)
       return { need: 'end', isWhole: this.#isWhole, hasSketchFailed: this.#hasSketchFailed };
     this.#requested = chunk;
     return { need: 'listings', ranges: chunk };
   }
 
-  held(records: HeldRecords | undefined): RoundStep {
-    const sketch = this.#running;
-    return this.#after(sketch, sketch.held(records));
+  onLocalRecords(records: HeldRecords | undefined): RoundStep {
+    const sketch = this.#currentSketch;
+    return this.#followSketch(sketch, sketch.onLocalRecords(records));
   }
 
-  symbols(response: SymbolsResponse | undefined): RoundStep {
-    const sketch = this.#running;
-    return this.#after(sketch, sketch.symbols(response));
+  onSymbols(response: SymbolsResponse | undefined): RoundStep {
+    const sketch = this.#currentSketch;
+    return this.#followSketch(sketch, sketch.onSymbols(response));
   }
 
-  listings(here: readonly Listing[], there: readonly Listing[]): RoundStep {
+  onListings(here: readonly Listing[], there: readonly Listing[]): RoundStep {
     const pull: RecordItem[] = [];
     const push: RecordItem[] = [];
     let recordsCompared = 0;
@@ -109,7 +111,7 @@ export class SegmentRound {
         range,
       );
       if (merged.next !== undefined) {
-        if (this.#continuationsLeft-- > 0) this.#open.push({ ...range, from: merged.next });
+        if (this.#continuationsLeft-- > 0) this.#unlisted.push({ ...range, from: merged.next });
         else this.#isWhole = false;
       }
       recordsCompared += merged.entries.length;
@@ -119,7 +121,7 @@ export class SegmentRound {
     return { need: 'differences', pull, push, recordsCompared };
   }
 
-  #after(sketch: SegmentSketch, step: ReturnType<SegmentSketch['symbols']>): RoundStep {
+  #followSketch(sketch: SegmentSketch, step: ReturnType<SegmentSketch['onSymbols']>): RoundStep {
     if (step.need === 'findings') {
       const { onlyHere, onlyThere, recordsCompared } = step;
       // @mutation sketch-gives-nothing
@@ -130,11 +132,11 @@ export class SegmentRound {
     this.#hasSketchFailed = true;
     const left = [...sketch.segments, ...this.#sketches.flatMap(({ segments }) => segments)];
     this.#sketches = [];
-    this.#open.push(...left.map(rangeOfSegment));
+    this.#unlisted.push(...left.map(rangeOfSegment));
     return this.next();
   }
 
-  get #running(): SegmentSketch {
+  get #currentSketch(): SegmentSketch {
     if (this.#sketch === undefined) throw new Error('no sketch is in progress');
     return this.#sketch;
   }

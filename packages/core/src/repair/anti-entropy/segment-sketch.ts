@@ -76,13 +76,13 @@ export class SegmentSketch {
     return { need: 'held', segments: this.#segments };
   }
 
-  held(records: HeldRecords | undefined): SketchStep | typeof FAILED {
+  onLocalRecords(records: HeldRecords | undefined): SketchStep | typeof FAILED {
     if (records === undefined) return FAILED;
     this.#held = records;
     return this.#requestSymbols();
   }
 
-  symbols(response: SymbolsResponse | undefined): SketchStep | SketchFindings | typeof FAILED {
+  onSymbols(response: SymbolsResponse | undefined): SketchStep | SketchFindings | typeof FAILED {
     if (response === undefined || response.row.length !== ROW_BYTES) return FAILED;
     if (this.#row?.some((byte, i) => byte !== response.row[i])) {
       return this.#restarts++ < RESTARTS_MAX ? this.start() : FAILED;

@@ -29,7 +29,7 @@ export interface SymbolsRequest extends HeldRequest {
 }
 
 export interface SymbolsResponse {
-  /** In DigestKernel.encodeSymbols() format. */
+  /** The sketch's symbols, in the format of DigestKernel.encodeSymbols(). */
   readonly message: Uint8Array;
   /** The digest row of the sketched records. If it changes, later symbols do not match earlier ones. */
   readonly row: Uint8Array;
@@ -38,7 +38,7 @@ export interface SymbolsResponse {
 /** The input to a sketch. */
 export interface HeldRecords {
   readonly counters: Float64Array;
-  /** 16 bytes each. */
+  /** The hashes of the records, 16 bytes each. */
   readonly tags: Uint8Array;
 }
 

@@ -10,6 +10,15 @@
  *   trim or purge, if the watermarks or the remembered trimmed appends differ. The lower watermark is raised
  *   before comparing, so that records that one replica has discarded do not come back from the other.
  *
+ * A "row" is a node of the Merkle tree: the digest and count of the records in a range of counters. A "segment" is the
+ * range of a leaf. "Here" is the replica that runs the session, and "there" is its peer.
+ *
+ * Invariant: a session reports `equal` only after it has seen equal roots, whatever the steps between them claimed.
+ *
+ * Example: the peer has missed one record of a million. The roots differ, so the session requests the top rows, then
+ * the children of the one that differs, down to a segment. A sketch of that segment names the record, which is pushed.
+ * The roots are then equal, and the session ends.
+ *
  * Cost is proportional to the differences. Equal replicas exchange one root; one lost record costs a row list
  * per level and a sketch of one segment. Segments with few records or many differences are listed instead
  * (plan-diff.ts). So are those whose sketch fails, after which the session uses no more sketches. Writes in
@@ -42,7 +51,7 @@ export interface ReplicaSummary {
   readonly root: Uint8Array;
   readonly trimmedTo: number;
   readonly purgedTo: number;
-  /** The hash of its trimmed retried appends. Older nodes do not report it. */
+  /** The hash of the retried appends that the replica has trimmed and still remembers. Older nodes do not report it. */
   readonly retried?: Uint8Array | undefined;
 }
 
@@ -151,7 +160,7 @@ export class AntiEntropySession {
     return { need: 'roots' };
   }
 
-  roots(here: ReplicaSummary, there: ReplicaSummary): SessionStep {
+  onRoots(here: ReplicaSummary, there: ReplicaSummary): SessionStep {
     if (there.root.length !== ROW_BYTES)
       throw new MendlogError('MALFORMED', 'a root digest has the wrong length');
     if (![there.trimmedTo, there.purgedTo].every(Number.isSafeInteger))
@@ -186,12 +195,12 @@ export class AntiEntropySession {
   }
 
   /** Both replicas have raised their watermarks. */
-  raised(): SessionStep {
+  onWatermarksRaised(): SessionStep {
     return { need: 'roots' };
   }
 
   /** Takes both replicas' indexed rows for the requested ranges. */
-  rows(here: Uint8Array, there: Uint8Array): SessionStep {
+  onRows(here: Uint8Array, there: Uint8Array): SessionStep {
     const capacity =
       this.#level === 0 ? LIMITS.sessionSegmentsMax : Math.ceil(LIMITS.rowsMax / DIGEST_LAYOUT.fanout);
     const indexes = new Float64Array(capacity);
@@ -218,34 +227,34 @@ export class AntiEntropySession {
       listingBytesMax: this.#listingBytesMax,
       usesSketches: !this.#hasSketchFailed,
     });
-    return this.#go(this.#segments.next());
+    return this.#followRound(this.#segments.next());
   }
 
   /** Takes the local records of the requested segments; undefined if there are too many for a sketch. */
-  held(records: HeldRecords | undefined): SessionStep {
-    return this.#go(this.#running.held(records));
+  onLocalRecords(records: HeldRecords | undefined): SessionStep {
+    return this.#followRound(this.#round.onLocalRecords(records));
   }
 
   /** Takes the peer's symbols; undefined if it has too many records for a sketch. */
-  symbols(response: SymbolsResponse | undefined): SessionStep {
-    return this.#go(this.#running.symbols(response));
+  onSymbols(response: SymbolsResponse | undefined): SessionStep {
+    return this.#followRound(this.#round.onSymbols(response));
   }
 
   /**
    * Takes both replicas' listings, one per requested range. If a segment does not fit in one listing, the
    * rest is requested later in the round.
    */
-  listings(here: readonly Listing[], there: readonly Listing[]): SessionStep {
-    return this.#go(this.#running.listings(here, there));
+  onListings(here: readonly Listing[], there: readonly Listing[]): SessionStep {
+    return this.#followRound(this.#round.onListings(here, there));
   }
 
   /** Ends a transfer. `missing` counts records that could not be pulled, which make the round incomplete. */
-  transferred(missing: number): SessionStep {
+  onTransferred(missing: number): SessionStep {
     if (missing > 0) this.#isRoundWhole = false;
-    return this.#go(this.#running.next());
+    return this.#followRound(this.#round.next());
   }
 
-  #go(step: RoundStep): SessionStep {
+  #followRound(step: RoundStep): SessionStep {
     switch (step.need) {
       case 'differences': {
         // @mutation pushed-nothing
@@ -254,7 +263,7 @@ export class AntiEntropySession {
         this.#missingThere += push.length;
         this.#found += pull.length + push.length;
         this.#recordsCompared += step.recordsCompared;
-        if (this.#preview || pull.length + push.length === 0) return this.#go(this.#running.next());
+        if (this.#preview || pull.length + push.length === 0) return this.#followRound(this.#round.next());
         return { need: 'transfer', pull, push, purgedTo: this.#purgedTo };
       }
       case 'end':
@@ -266,7 +275,7 @@ export class AntiEntropySession {
     }
   }
 
-  get #running(): SegmentRound {
+  get #round(): SegmentRound {
     if (this.#segments === undefined) throw new Error('no segments are being compared');
     return this.#segments;
   }

@@ -8,7 +8,7 @@ const STATE_KINDS = [
   'repair-paused',
   'corruption-found',
 ] as const;
-/** Only the node that stores the records counts these, so no record counts twice. */
+/** The kinds of entries that deliver records. Only the receiving node reports them, so no record counts twice. */
 const DELIVERY_KINDS = ['hints-replayed', 'read-repair', 'merkle-repair', 'corruption-repaired'] as const;
 
 export const ENTRY_KINDS = [

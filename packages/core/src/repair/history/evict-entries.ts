@@ -3,7 +3,7 @@ import { type EntryKind, endOf, type HistoryEntry } from './entries.js';
 import { groupEntries } from './group-entries.js';
 
 const DAY_MS = 86_400_000;
-/** In records. A second of an outage weighs as much as ten. */
+/** The weight of a grave entry, in records. A second of an outage weighs as much as ten records. */
 const GRAVE = 100_000;
 const ROUTINE: readonly EntryKind[] = ['read-repair', 'difference-found', 'stepped-aside', 'replicas-equal'];
 const GRAVE_KINDS: readonly EntryKind[] = [

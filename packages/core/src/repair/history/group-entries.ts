@@ -18,7 +18,10 @@ import {
 } from './entries.js';
 import { isConsequence, isOwed, missedIn, partOwedTo, remainderOf } from './owed-records.js';
 
-/** A node that keeps failing makes several incidents, so that each can be evicted as a whole. */
+/**
+ * The most entries by one observer in an incident. A node that keeps failing makes several incidents, so that each
+ * can be evicted as a whole.
+ */
 const OBSERVER_ENTRIES_MAX = 30;
 /** How many earlier incidents of a node can wait for their records. */
 const OWED_INCIDENTS_MAX = 16;
@@ -75,7 +78,10 @@ class Group {
     return gapMs <= NEAR_MS && !isNextOutage;
   }
 
-  /** A comparison does not tell which side lacks records, so a difference belongs to an incident of either. */
+  /**
+   * Whether a difference belongs to this incident. A comparison does not tell which node lacks records, so either
+   * counts.
+   */
   explains(difference: HistoryEntry): boolean {
     const { first } = this;
     return (

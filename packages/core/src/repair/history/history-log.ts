@@ -18,7 +18,7 @@ export const HISTORY_ENTRIES_MAX = 600;
 const KEPT_MAX = 500;
 /** Like events with shorter gaps share an entry. */
 const BURST_GAP_MS = 60_000;
-/** A crash loses at most this much of an ongoing state's duration. */
+/** How often an ongoing entry is saved. A crash loses at most this much of its duration. */
 const REFRESH_MS = 30_000;
 
 export interface Observation {
@@ -165,7 +165,7 @@ export class HistoryLog {
 
 const keyOf = ({ kind, node }: Observation): string => `${kind}\n${node}`;
 
-/** A clock that is set back shortens nothing. */
+/** Extends an entry's duration up to now. A clock that is set back shortens nothing. */
 function until(entry: HistoryEntry, nowMs: number): HistoryEntry {
   return { ...entry, durationMs: Math.max(entry.durationMs, nowMs - entry.startMs) };
 }

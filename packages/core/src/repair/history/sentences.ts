@@ -151,7 +151,7 @@ function corruptionClauses(entries: Entries): string[] {
   return [replaced, hasReplaced && !isOngoing(found) ? '' : clause(found, 'corruption-found')];
 }
 
-/** Otherwise, stepping aside is only a symptom of an outage. */
+/** Whether a node stepped aside for a fault of its own. Otherwise, stepping aside is only a symptom of an outage. */
 function isOwnFault(aside: HistoryEntry): boolean {
   return aside.reason === 'disk' || (aside.isOngoing && aside.reason === 'links');
 }

@@ -5,7 +5,7 @@ import { allRows, DIGEST_LAYOUT, type IndexRange, rowSpan } from '../../digest/l
 
 export interface TreeShape {
   readonly depth: number;
-  /** At least the counters that were asked for. */
+  /** The counters that are covered, which include all that were asked for. */
   readonly counters: IndexRange;
   /** The counters of one leaf. */
   readonly leafSpan: number;

@@ -45,7 +45,10 @@ export class MatchTimes {
     this.#comparedMs = this.#roundMs;
   }
 
-  /** Undefined before the first round, and while too many partitions are behind to name them. */
+  /**
+   * The time as of which the replicas matched, and the partitions that lag. Undefined before the first round, and
+   * while too many partitions are behind to name them.
+   */
   matched(nowMs: number): Matched | undefined {
     const behind: string[] = [];
     let asOfMs = this.#roundMs;

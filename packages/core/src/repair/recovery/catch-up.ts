@@ -25,8 +25,8 @@ export class CatchUp {
   #beganAt = 0;
   /** The starting tick of the last comparison that finished with nothing open. */
   #doneAt = 0;
-  #reached = '';
-  #isThrough = false;
+  #lastCompared = '';
+  #hasComparedAll = false;
   #isComparing = false;
   readonly #open = new Set<string>();
 
@@ -45,43 +45,43 @@ export class CatchUp {
   /** Starts over, because earlier comparisons are now stale. */
   begin(atTick: number): void {
     this.#beganAt = atTick;
-    this.#reached = '';
-    this.#isThrough = false;
+    this.#lastCompared = '';
+    this.#hasComparedAll = false;
     this.#isComparing = false;
     this.#open.clear();
   }
 
   /** The name after which to compare the next page; undefined if no page is due. */
   next(): string | undefined {
-    if (this.#isThrough || this.#isComparing || this.#open.size > OPEN_ENOUGH) return undefined;
+    if (this.#hasComparedAll || this.#isComparing || this.#open.size > OPEN_ENOUGH) return undefined;
     this.#isComparing = true;
-    return this.#reached;
+    return this.#lastCompared;
   }
 
-  compared({ differing, last, isLast }: ComparedPage): void {
+  onCompared({ differing, last, isLast }: ComparedPage): void {
     this.#isComparing = false;
     for (const partition of differing) this.#open.add(partition);
-    this.#reached = last;
-    this.#isThrough = isLast;
+    this.#lastCompared = last;
+    this.#hasComparedAll = isLast;
     this.#checkDone();
   }
 
-  notCompared(): void {
+  onCompareFailed(): void {
     this.#isComparing = false;
   }
 
-  brought(partition: string): void {
+  onFetched(partition: string): void {
     if (this.#open.delete(partition)) this.#checkDone();
   }
 
   /** Whether this store has everything that the peer held in the partition at `sinceTick`. */
-  hasBrought(partition: string, sinceTick: number): boolean {
+  hasFetched(partition: string, sinceTick: number): boolean {
     if (this.#doneAt >= sinceTick) return true;
     if (this.#beganAt < sinceTick || this.#open.has(partition)) return false;
-    return this.#isThrough || partition <= this.#reached;
+    return this.#hasComparedAll || partition <= this.#lastCompared;
   }
 
   #checkDone(): void {
-    if (this.#isThrough && this.#open.size === 0) this.#doneAt = this.#beganAt;
+    if (this.#hasComparedAll && this.#open.size === 0) this.#doneAt = this.#beganAt;
   }
 }

@@ -89,7 +89,10 @@ function isRelated(
   return [...b.founders, storeOfB].some((store) => stores.has(store));
 }
 
-/** A store that knows of the period has lived through the restore, whatever the clocks say. */
+/**
+ * Whether a store was restored from a period that the other has undone. A store that knows of the period has lived
+ * through the restore, whatever the clocks say.
+ */
 function isUndoneBy(restored: ClusterClaim, other: ClusterClaim): boolean {
   const { stateMs = 0 } = restored;
   const hasUndone = ({ identity }: ClusterClaim) =>

@@ -13,6 +13,9 @@
  * are notified before any is compared. From then on no coordinator counts the old store's acknowledgements,
  * so every write it helped acknowledge is on the others by then. See docs/internals/replication.md.
  *
+ * Example: of replicas A, B and C, only A and B stored a write, and then A's disk is replaced. A read from A and C would
+ * miss the write, so A does not count until it has notified B and C and fetched the partition from both.
+ *
  * A synchronous state machine. Its logical clock, the tick, counts the peers notified.
  */
 import { majorityOf } from '../../quorum/consistency-levels.js';
@@ -32,11 +35,11 @@ export interface RecoveryPorts {
   readonly isRestored?: boolean;
   replicaSet(partition: string): readonly string[];
   isAlive(node: string): boolean;
-  /** Saves the marker. Calls `kept` once it is flushed or `notKept` on failure, never synchronously. */
-  keep(note: VoteNote, occasion: MarkerReason): void;
-  /** Fetches a peer's catalog. Calls `learned` or `notLearned`. */
-  learn(node: string): void;
-  /** Compares a peer's partitions after a name. Calls `compared` or `notCompared` with the same tick. */
+  /** Saves the marker. Calls `onMarkerSaved` once it is flushed or `onMarkerSaveFailed` on failure, never synchronously. */
+  saveMarker(note: VoteNote, occasion: MarkerReason): void;
+  /** Fetches a peer's catalog. Calls `onCatalogFetched` or `onCatalogFetchFailed`. */
+  fetchCatalog(node: string): void;
+  /** Compares a peer's partitions after a name. Calls `onCompared` or `onCompareFailed` with the same tick. */
   compare(node: string, work: CompareWork): void;
   /** A node's store was replaced, so its acknowledgements are lost. Called before any response is sent. */
   storeReplaced(node: string): void;
@@ -63,7 +66,7 @@ const BEATS_FOR_CALLERS = 8;
 
 export class RecoveryState {
   readonly #ports: RecoveryPorts;
-  #note: VoteNote | undefined;
+  #marker: VoteNote | undefined;
   #isInSync: boolean;
   /** The store ID that each peer last reported. */
   readonly #stores: Map<string, string>;
@@ -71,9 +74,9 @@ export class RecoveryState {
   /** The tick at which each node was notified of this store. */
   readonly #notifiedAt = new Map<string, number>();
   /** Per node queried, whether its catalog has been received. */
-  readonly #learned = new Map<string, boolean>();
+  readonly #hasCatalogOf = new Map<string, boolean>();
   readonly #catchUps = new Map<string, CatchUp>();
-  #isKeeping = false;
+  #isSavingMarker = false;
   #tick = 0;
   #beats = 0;
   /** A peer reported an existing cluster to which this store is new. */
@@ -82,8 +85,8 @@ export class RecoveryState {
   constructor(ports: RecoveryPorts, note: VoteNote | undefined) {
     this.#ports = ports;
     this.#isInSync = note?.storeId === ports.storeId;
-    this.#note = this.#isInSync ? note : undefined;
-    this.#stores = new Map(Object.entries(this.#note?.known ?? {}));
+    this.#marker = this.#isInSync ? note : undefined;
+    this.#stores = new Map(Object.entries(this.#marker?.known ?? {}));
     for (const node of ports.others) this.#catchUps.set(node, new CatchUp());
   }
 
@@ -113,7 +116,7 @@ export class RecoveryState {
     if (unnotified.length > 0) return unnotified;
     const since = Math.max(0, ...others.map((node) => this.#notifiedAt.get(node) ?? 0));
     // @mutation caught-up-with-one
-    return others.filter((node) => this.#catchUps.get(node)?.hasBrought(partition, since) !== true);
+    return others.filter((node) => this.#catchUps.get(node)?.hasFetched(partition, since) !== true);
   }
 
   /** The nodes that recovery as a whole is waiting for; empty if the store is in sync. */
@@ -124,11 +127,11 @@ export class RecoveryState {
 
   /** Handles a peer's handshake request and returns the response. */
   onHandshakeRequest(node: string, { storeId, votes }: HandshakeRequest): HandshakeResponse {
-    this.#sees(node, storeId, votes);
+    this.#recordStore(node, storeId, votes);
     const knows =
-      this.#note?.known[node] === storeId
+      this.#marker?.known[node] === storeId
         ? 'you'
-        : this.#note === undefined && this.#ports.wasEmpty && !this.#isNewcomer
+        : this.#marker === undefined && this.#ports.wasEmpty && !this.#isNewcomer
           ? 'nothing'
           : 'another';
     return { storeId: this.#ports.storeId, votes: this.#isInSync, knows };
@@ -136,49 +139,49 @@ export class RecoveryState {
 
   /** Handles a peer's handshake response, which confirms that it knows of this store. */
   onHandshakeResponse(node: string, { storeId, votes, knows }: HandshakeResponse): void {
-    this.#sees(node, storeId, votes);
+    this.#recordStore(node, storeId, votes);
     if (this.#isInSync || !this.#ports.others.includes(node)) return;
     if (knows === 'another') this.#isNewcomer = true;
     if (!this.#notifiedAt.has(node)) this.#markNotified(node);
-    this.#found();
+    this.#foundClusterIfNew();
     this.#proceed();
   }
 
   /** The store was empty when it was added to the cluster, so it has nothing to recover. */
-  joined(): void {
-    if (!this.#isInSync) this.#keep({}, 'joined');
+  onJoined(): void {
+    if (!this.#isInSync) this.#saveMarker({}, 'joined');
   }
 
   /** Called with each round of heartbeats. */
-  beat(): void {
+  onHeartbeat(): void {
     this.#beats++;
-    if (this.#isInSync) this.#remember();
+    if (this.#isInSync) this.#savePeerStores();
     else {
-      this.#found();
+      this.#foundClusterIfNew();
       this.#proceed();
     }
   }
 
-  learned(node: string): void {
-    this.#learned.set(node, true);
+  onCatalogFetched(node: string): void {
+    this.#hasCatalogOf.set(node, true);
     this.#proceed();
   }
 
-  /** The next heartbeat tries again. */
-  notLearned(node: string): void {
-    this.#learned.delete(node);
+  /** A peer's catalog could not be fetched. The next heartbeat tries again. */
+  onCatalogFetchFailed(node: string): void {
+    this.#hasCatalogOf.delete(node);
   }
 
-  compared(node: string, tick: number, page: ComparedPage): void {
+  onCompared(node: string, tick: number, page: ComparedPage): void {
     const catchUp = this.#catchUps.get(node);
     if (catchUp?.beganAt !== tick) return;
-    catchUp.compared(page);
+    catchUp.onCompared(page);
     this.#proceed();
   }
 
-  notCompared(node: string, tick: number): void {
+  onCompareFailed(node: string, tick: number): void {
     const catchUp = this.#catchUps.get(node);
-    if (catchUp?.beganAt === tick) catchUp.notCompared();
+    if (catchUp?.beganAt === tick) catchUp.onCompareFailed();
   }
 
   /** Partitions that differ from a peer's. */
@@ -187,11 +190,11 @@ export class RecoveryState {
   }
 
   /** Whether recovery will fetch this node's records of the partition, so that no other repair needs to. */
-  brings(partition: string, node: string): boolean {
+  willFetch(partition: string, node: string): boolean {
     const catchUp = this.#catchUps.get(node);
     if (this.#isInSync || !this.#knowsPlacement || catchUp === undefined || catchUp.beganAt === 0)
       return false;
-    return !catchUp.hasBrought(partition, catchUp.beganAt);
+    return !catchUp.hasFetched(partition, catchUp.beganAt);
   }
 
   /** Up to `countMax` sessions to run now. Skips partitions that the two nodes no longer share. */
@@ -203,7 +206,7 @@ export class RecoveryState {
         const nodes = sessions.get(partition);
         if (nodes === undefined && sessions.size >= countMax) continue;
         const replicas = this.#ports.replicaSet(partition);
-        if (!replicas.includes(node) || !replicas.includes(this.#ports.self)) catchUp.brought(partition);
+        if (!replicas.includes(node) || !replicas.includes(this.#ports.self)) catchUp.onFetched(partition);
         else if (nodes !== undefined) nodes.push(node);
         else sessions.set(partition, [node]);
       }
@@ -212,32 +215,32 @@ export class RecoveryState {
     return [...sessions].map(([partition, nodes]) => ({ partition, nodes }));
   }
 
-  /** Read this when a session begins, and pass it to `brought`. */
+  /** The logical clock. Read it when a session begins, and pass it to `onFetched`. */
   get tick(): number {
     return this.#tick;
   }
 
   /** A session that began at this tick has fetched all of the peer's records of the partition. */
-  brought(partition: string, node: string, tick: number): void {
+  onFetched(partition: string, node: string, tick: number): void {
     const catchUp = this.#catchUps.get(node);
     if (this.#isInSync || catchUp === undefined || tick < catchUp.beganAt) return;
-    catchUp.brought(partition);
+    catchUp.onFetched(partition);
     this.#proceed();
   }
 
   /** The marker has been flushed. */
-  kept(note: VoteNote): void {
-    this.#isKeeping = false;
-    this.#note = note;
+  onMarkerSaved(note: VoteNote): void {
+    this.#isSavingMarker = false;
+    this.#marker = note;
     this.#isInSync = true;
   }
 
   /** The marker could not be saved. The next heartbeat retries. */
-  notKept(): void {
-    this.#isKeeping = false;
+  onMarkerSaveFailed(): void {
+    this.#isSavingMarker = false;
   }
 
-  #sees(node: string, storeId: string, votes: boolean): void {
+  #recordStore(node: string, storeId: string, votes: boolean): void {
     if (!this.#ports.others.includes(node)) return;
     const before = this.#stores.get(node);
     this.#stores.set(node, storeId);
@@ -252,7 +255,7 @@ export class RecoveryState {
   }
 
   /** Founds a new cluster if the conditions hold, which makes the nodes present in sync. */
-  #found(): void {
+  #foundClusterIfNew(): void {
     const { others, wasEmpty, isWaiting = false } = this.#ports;
     if (this.#isInSync || this.#isNewcomer || isWaiting || (!wasEmpty && others.length > 0)) return;
     const here = others.filter((node) => this.#ports.isAlive(node) && this.#notifiedAt.has(node));
@@ -260,33 +263,36 @@ export class RecoveryState {
       here.length === others.length ||
       (this.#beats >= BEATS_FOR_ALL && here.length + 1 >= majorityOf(others.length + 1));
     if (isEnough)
-      this.#keep(Object.fromEntries(here.map((node) => [node, this.#stores.get(node) ?? ''])), 'founded');
+      this.#saveMarker(
+        Object.fromEntries(here.map((node) => [node, this.#stores.get(node) ?? ''])),
+        'founded',
+      );
   }
 
   /** Whether the peers heard from intersect every majority. This node has forgotten, so it cannot count. */
   get #knowsPlacement(): boolean {
     const nodes = this.#ports.others.length + 1;
-    const learned = [...this.#learned.values()].filter((isLearned) => isLearned).length;
+    const learned = [...this.#hasCatalogOf.values()].filter((isLearned) => isLearned).length;
     return learned >= Math.min(nodes - 1, nodes - majorityOf(nodes) + 1);
   }
 
   /** The peers whose catalog has not been received. */
   get #silent(): readonly string[] {
-    return this.#ports.others.filter((node) => this.#learned.get(node) !== true);
+    return this.#ports.others.filter((node) => this.#hasCatalogOf.get(node) !== true);
   }
 
-  #learn(): void {
+  #fetchCatalogs(): void {
     for (const node of this.#ports.others) {
-      if (this.#learned.has(node) || !this.#ports.isAlive(node)) continue;
-      this.#learned.set(node, false);
-      this.#ports.learn(node);
+      if (this.#hasCatalogOf.has(node) || !this.#ports.isAlive(node)) continue;
+      this.#hasCatalogOf.set(node, false);
+      this.#ports.fetchCatalog(node);
     }
   }
 
   #proceed(): void {
     if (this.#isInSync || this.#ports.isWaiting === true) return;
     if (!this.#knowsPlacement) {
-      this.#learn();
+      this.#fetchCatalogs();
       return;
     }
     for (const node of this.#notifiedAt.keys()) {
@@ -295,7 +301,7 @@ export class RecoveryState {
       if (after !== undefined) this.#ports.compare(node, { tick: this.#tick, after });
     }
     if (this.#ports.others.every((node) => this.#isDone(node)))
-      this.#keep(Object.fromEntries(this.#inSyncStores), 'recovered');
+      this.#saveMarker(Object.fromEntries(this.#inSyncStores), 'recovered');
   }
 
   #isDone(node: string): boolean {
@@ -303,16 +309,17 @@ export class RecoveryState {
   }
 
   /** Saves the peers' in-sync store IDs, so that any other store of theirs is recognised as new. */
-  #remember(): void {
-    const isNews = [...this.#inSyncStores].some(([node, storeId]) => this.#note?.known[node] !== storeId);
+  #savePeerStores(): void {
+    const isNews = [...this.#inSyncStores].some(([node, storeId]) => this.#marker?.known[node] !== storeId);
     if (isNews)
-      this.#keep({ ...this.#note?.known, ...Object.fromEntries(this.#inSyncStores) }, 'peer changed');
+      this.#saveMarker({ ...this.#marker?.known, ...Object.fromEntries(this.#inSyncStores) }, 'peer changed');
   }
 
-  #keep(known: VoteNote['known'], occasion: MarkerReason): void {
+  #saveMarker(known: VoteNote['known'], occasion: MarkerReason): void {
     const { others, isRestored = false } = this.#ports;
-    if (this.#isKeeping || (isRestored && others.length === 0 && this.#beats < BEATS_FOR_CALLERS)) return;
-    this.#isKeeping = true;
-    this.#ports.keep({ storeId: this.#ports.storeId, known }, occasion);
+    if (this.#isSavingMarker || (isRestored && others.length === 0 && this.#beats < BEATS_FOR_CALLERS))
+      return;
+    this.#isSavingMarker = true;
+    this.#ports.saveMarker({ storeId: this.#ports.storeId, known }, occasion);
   }
 }

@@ -6,7 +6,7 @@
 import { PAGE_BYTES_MAX } from '../../quorum/range-reads/serve-range-request.js';
 
 export interface RateOverride {
-  /** 0 is no limit. Null returns each node to its setting. */
+  /** The rate limit. 0 is no limit. Null returns each node to its setting. */
   readonly bytesPerSecondMax: number | null;
   /** The highest wins. */
   readonly revision: number;
@@ -27,7 +27,7 @@ export class HealingRate {
     return this.#override;
   }
 
-  /** 0 is no limit. */
+  /** The rate limit in force. 0 is no limit. */
   get bytesPerSecondMax(): number {
     return this.#override?.bytesPerSecondMax ?? this.configured;
   }

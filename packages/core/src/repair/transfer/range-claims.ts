@@ -63,7 +63,7 @@ function overlap(a: ClaimedRanges, b: ClaimedRanges): boolean {
   return false;
 }
 
-/** From the lowest to the highest counter of at least one record. */
+/** The range from the lowest to the highest counter. `records` must not be empty. */
 export function counterSpan(records: readonly { readonly counter: number }[]): IndexRange {
   let [from, to] = [Number.MAX_SAFE_INTEGER, 0];
   for (const { counter } of records) {

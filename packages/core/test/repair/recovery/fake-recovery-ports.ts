@@ -44,11 +44,11 @@ export class HeldVotesPorts implements RecoveryPorts {
     return !this.down.has(node);
   }
 
-  keep(note: VoteNote): void {
+  saveMarker(note: VoteNote): void {
     this.notes.push(note);
   }
 
-  learn(node: string): void {
+  fetchCatalog(node: string): void {
     if (this.learning === undefined) this.onLearn(node);
     else this.learning.push(node);
   }
@@ -69,7 +69,7 @@ export class HeldRecovery {
   constructor(options: Options = {}) {
     this.ports = new HeldVotesPorts(options);
     this.votes = new RecoveryState(this.ports, options.note);
-    this.ports.onLearn = (node) => this.votes.learned(node);
+    this.ports.onLearn = (node) => this.votes.onCatalogFetched(node);
   }
 
   get node(): string {
@@ -89,7 +89,7 @@ export class HeldRecovery {
   flush(): void {
     const note = this.ports.notes.shift();
     if (note === undefined) throw new Error('no note is to be kept');
-    this.votes.kept(note);
+    this.votes.onMarkerSaved(note);
   }
 
   /** Finishes the oldest comparison with this node, by default with its last page. */
@@ -99,11 +99,11 @@ export class HeldRecovery {
     const [work] = place === -1 ? [] : comparisons.splice(place, 1);
     if (work === undefined) throw new Error(`nothing is to be compared with ${node}`);
     const { last = differing.at(-1) ?? '', isLast = true } = page;
-    this.votes.compared(node, work.tick, { differing, last, isLast });
+    this.votes.onCompared(node, work.tick, { differing, last, isLast });
   }
 
   /** Completes a session that started at the current tick. */
   brings(partition: string, node: string): void {
-    this.votes.brought(partition, node, this.votes.tick);
+    this.votes.onFetched(partition, node, this.votes.tick);
   }
 }

@@ -14,7 +14,7 @@ const newOne = (node: string): HandshakeResponse => ({ storeId: `${node}1`, vote
 const NOTE = { storeId: 'a1', known: { b: 'b1', c: 'c1' } };
 
 function beats(node: HeldRecovery, count = BEATS_FOR_ALL): void {
-  for (let i = 0; i < count; i++) node.votes.beat();
+  for (let i = 0; i < count; i++) node.votes.onHeartbeat();
 }
 
 /** A new store in an existing cluster. Both peers know of it. */
@@ -33,24 +33,24 @@ function newcomer(options: ConstructorParameters<typeof HeldRecovery>[0] = {}): 
 test('recovery: a new store reports its pending fetches from each peer until they finish', () => {
   const node = newcomer();
   const { tick } = node.votes;
-  const brings = () => ['p', 'q'].map((partition) => node.votes.brings(partition, 'b'));
+  const brings = () => ['p', 'q'].map((partition) => node.votes.willFetch(partition, 'b'));
   expect(brings()).toEqual([true, true]);
-  node.votes.compared('b', tick, { differing: ['p'], last: 'q', isLast: true });
+  node.votes.onCompared('b', tick, { differing: ['p'], last: 'q', isLast: true });
   expect(brings()).toEqual([true, false]);
-  node.votes.brought('p', 'b', tick);
+  node.votes.onFetched('p', 'b', tick);
   expect(brings()).toEqual([false, false]);
   // Without a catalog it starts nothing, so other repairs may fetch the partition.
   const waiting = new HeldRecovery();
   waiting.ports.learning = [];
   waiting.votes.onHandshakeResponse('b', stranger('b'));
-  expect(waiting.votes.brings('p', 'b')).toBe(false);
+  expect(waiting.votes.willFetch('p', 'b')).toBe(false);
 });
 
 describe('recovery: a new cluster', () => {
   test('recovery: a single node is in sync at its first heartbeat, and saves the marker (n=1)', () => {
     const node = new HeldRecovery({ nodes: ['a'] });
     expect(node.votes.isInSyncOn('p')).toBe(true);
-    node.votes.beat();
+    node.votes.onHeartbeat();
     node.flush();
     expect(node.votes.isInSync).toBe(true);
   });
@@ -72,7 +72,7 @@ describe('recovery: a new cluster', () => {
     node.votes.onHandshakeResponse('b', newOne('b'));
     beats(node, BEATS_FOR_ALL - 1);
     expect(node.ports.notes).toEqual([]);
-    node.votes.beat();
+    node.votes.onHeartbeat();
     expect(node.ports.notes).toEqual([{ storeId: 'a1', known: { b: 'b1' } }]);
   });
 
@@ -135,11 +135,11 @@ describe('recovery: a new cluster', () => {
 
   test('recovery: a marker that could not be flushed is retried', () => {
     const node = new HeldRecovery({ nodes: ['a'] });
-    node.votes.beat();
-    node.votes.beat();
+    node.votes.onHeartbeat();
+    node.votes.onHeartbeat();
     expect(node.ports.notes.length).toBe(1);
-    node.votes.notKept();
-    node.votes.beat();
+    node.votes.onMarkerSaveFailed();
+    node.votes.onHeartbeat();
     expect(node.ports.notes.length).toBe(2);
   });
 });
@@ -204,7 +204,7 @@ describe('recovery: a new store in a cluster', () => {
     node.votes.onHandshakeResponse('c', stranger('c'));
     node.compared('b', ['p']);
     node.compared('c', []);
-    node.votes.brought('p', 'b', tick);
+    node.votes.onFetched('p', 'b', tick);
     expect(node.votes.isInSyncOn('p')).toBe(false);
     node.brings('p', 'b');
     expect(node.votes.isInSyncOn('p')).toBe(true);
@@ -242,14 +242,14 @@ describe('recovery: a new store in a cluster', () => {
   test('recovery: a failed comparison is retried on the next contact with the peer', () => {
     const node = newcomer();
     const [{ tick } = { tick: 0 }] = node.ports.comparisons.splice(0);
-    node.votes.beat();
+    node.votes.onHeartbeat();
     expect(node.ports.comparisons).toEqual([]);
-    node.votes.notCompared('b', tick);
+    node.votes.onCompareFailed('b', tick);
     node.ports.down.add('b');
-    node.votes.beat();
+    node.votes.onHeartbeat();
     expect(node.ports.comparisons).toEqual([]);
     node.ports.down.delete('b');
-    node.votes.beat();
+    node.votes.onHeartbeat();
     expect(node.ports.comparisons).toEqual([{ node: 'b', tick, after: '' }]);
   });
 
@@ -281,14 +281,14 @@ describe('recovery: a new store in a cluster', () => {
     node.ports.learning = [];
     for (const other of node.ports.others) node.votes.onHandshakeResponse(other, stranger(other));
     expect(node.ports.learning).toEqual(['b', 'c', 'd', 'e']);
-    node.votes.learned('b');
-    node.votes.notLearned('c');
-    node.votes.learned('d');
+    node.votes.onCatalogFetched('b');
+    node.votes.onCatalogFetchFailed('c');
+    node.votes.onCatalogFetched('d');
     expect([node.ports.comparisons, node.votes.waitsFor('mine')]).toEqual([[], ['c', 'e']]);
-    node.votes.beat();
+    node.votes.onHeartbeat();
     expect(node.ports.learning.splice(4)).toEqual(['c']);
     // With three of four others, every majority that this store may have been one of has a witness.
-    node.votes.learned('c');
+    node.votes.onCatalogFetched('c');
     expect([node.votes.isInSyncOn('mine'), node.ports.comparisons.length]).toEqual([true, 4]);
   });
 
@@ -328,10 +328,10 @@ describe('recovery: tracking the stores of peers', () => {
     for (let i = 0; i < 3; i++)
       expect(node.votes.onHandshakeRequest('b', { storeId: 'b2', votes: false }).knows).toBe('another');
     expect([node.ports.replaced, node.votes.isNodeInSync('b')]).toEqual([['b'], false]);
-    node.votes.beat();
+    node.votes.onHeartbeat();
     expect(node.ports.notes).toEqual([]);
     node.votes.onHandshakeRequest('b', { storeId: 'b2', votes: true });
-    node.votes.beat();
+    node.votes.onHeartbeat();
     expect([node.ports.notes, node.votes.isNodeInSync('b')]).toEqual([
       [{ storeId: 'a1', known: { b: 'b2', c: 'c1' } }],
       true,
@@ -349,7 +349,7 @@ describe('recovery: tracking the stores of peers', () => {
   test('recovery: no state is kept for nodes of another cluster', () => {
     const node = new HeldRecovery({ note: NOTE });
     for (const storeId of ['x1', 'x2']) node.votes.onHandshakeRequest('x', { storeId, votes: true });
-    node.votes.beat();
+    node.votes.onHeartbeat();
     expect([node.ports.replaced, node.ports.notes, node.votes.isNodeInSync('x')]).toEqual([[], [], false]);
   });
 });

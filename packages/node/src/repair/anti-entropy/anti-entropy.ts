@@ -31,7 +31,7 @@ export interface AntiEntropyOptions
 export interface ListedJob {
   readonly job: Job;
   readonly waitingFor: string | null;
-  /** An operator holds it back, other than by the pause of all jobs. */
+  /** Whether an operator holds this job back, other than by the pause of all jobs. */
   readonly isHeld: boolean;
   readonly pace: JobPace | undefined;
 }
@@ -97,7 +97,7 @@ export class AntiEntropy {
     return this.#queue.add(partition, reason, options);
   }
 
-  /** An estimate, for the unfinished jobs that have started. */
+  /** An estimate of the records that the started, unfinished jobs have yet to copy. */
   get recordsLeft(): number {
     return this.#running.recordsLeft;
   }

@@ -37,7 +37,7 @@ interface CorruptionRepairOptions {
 }
 
 const PASS_MS = 500;
-/** An intact copy may turn up later, with a restored backup. */
+/** The wait before a failed repair is tried again. An intact copy may turn up later, with a restored backup. */
 const RETRY_MS = 10_000;
 /** Peers may have removed a record that this node is about to remove too, so a loss must be seen twice. */
 const CONFIRM_MS = 1000;

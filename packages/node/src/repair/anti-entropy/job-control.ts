@@ -42,7 +42,7 @@ export class JobControl {
     this.#options = options;
   }
 
-  /** Undefined if no job is held back. */
+  /** A summary of the paused jobs. Undefined if no job is held back. */
   get paused(): PausedJobs | undefined {
     const { queue } = this.#options;
     const held = [...queue.jobs.all()]
@@ -54,7 +54,7 @@ export class JobControl {
     return held.length === 0 ? undefined : { count: held.length, first: held.slice(0, JOBS_SHOWN_MAX) };
   }
 
-  /** Also rejects with OVERLOADED. */
+  /** Pauses a job and the repair of its partition. Rejects with OVERLOADED if too many partitions are paused. */
   async pause(jobId: string): Promise<void> {
     const { queue, running, holds } = this.#options;
     const job = this.#unfinished(jobId);
@@ -71,7 +71,7 @@ export class JobControl {
     ]);
   }
 
-  /** Also ends whatever holds back the other jobs of the partition. */
+  /** Resumes a job, and ends whatever holds back the other jobs of its partition. */
   async resume(jobId: string): Promise<void> {
     const { queue, holds } = this.#options;
     const { partition } = this.#orphans().find((hold) => hold.jobId === jobId) ?? this.#unfinished(jobId);
@@ -97,7 +97,7 @@ export class JobControl {
     ]);
   }
 
-  /** Undefined if the partition stays as it is. */
+  /** The hold that a partition gets when this job is cancelled. Undefined if the partition stays as it is. */
   #holdAfterCancelling(job: Job): PartitionHold | undefined {
     const { queue, holds } = this.#options;
     const known = holds.of(job.partition);

@@ -184,7 +184,7 @@ export class JobQueue {
     return this.#jobs.get(job.id) ?? job;
   }
 
-  /** In memory only. */
+  /** Adds to a job's progress, in memory only. */
   addProgress({ id }: Job, progress: JobProgress): void {
     const job = this.#jobs.get(id);
     if (job !== undefined) this.#jobs.put(jobMoved(job, progress));
@@ -250,7 +250,10 @@ export class JobQueue {
       .map(({ partition }) => partition);
   }
 
-  /** After a move, a job skips former replicas. Their fences would vouch for purges that they have missed. */
+  /**
+   * The nodes that a job has yet to compare with. After a move, a job skips former replicas. Their fences would vouch
+   * for purges that they have missed.
+   */
   leftOf({ partition, left }: Job): readonly string[] {
     const { store, peers, placement, hasLeftovers } = this.#options;
     if (peers.view.epoch === 0) return left;

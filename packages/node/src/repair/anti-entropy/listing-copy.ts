@@ -32,7 +32,7 @@ export interface CopySource {
   readonly purgedTo: number;
   readonly corruptRecords: Pick<CorruptionRepair, 'salvage'>;
   readonly link: HealingLink;
-  /** As in RepairPeers. */
+  /** Aborts the copy. */
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((more: ProgressReport) => void) | undefined;
 }

@@ -116,7 +116,10 @@ export class PurgeAdoption {
   }
 }
 
-/** Only keys can be deleted: an append that the peer lacks stays, as does a tombstone until the purge. */
+/**
+ * Whether a delete could have removed this record. Only keys can be deleted: an append that the peer lacks stays, as
+ * does a tombstone until the purge.
+ */
 function isDeletable({ store, partition }: CopySource, version: Version): boolean {
   const [frame] = store.readVersions(partition, [version], 1);
   if (frame === undefined) return true;

@@ -2,7 +2,7 @@
 import { type DigestKernel, prefixDigest, type Store } from '@mendlog/core';
 import type { PurgeDigest } from '@mendlog/core/repair';
 
-/** Without `upTo`, returns only the watermarks. */
+/** Returns a partition's watermarks and, with `upTo`, its digest up to that counter. */
 export function purgeDigest(
   store: Store,
   kernel: DigestKernel,

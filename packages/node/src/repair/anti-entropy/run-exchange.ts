@@ -43,7 +43,7 @@ export async function runExchange(
         const names = [...step.partitions];
         const { sides } = await peer.sides.query({ partitions: names });
         const ours = localSummaries(names);
-        step = exchange.sides(ours, sides);
+        step = exchange.onSummaries(ours, sides);
         for (const [i, partition] of names.entries()) {
           const [here, there] = [ours[i] ?? EMPTY_REPLICA, sides[i] ?? EMPTY_REPLICA];
           theirs.set(partition, there);
@@ -57,10 +57,10 @@ export async function runExchange(
             if (trimTo > store.trimmedTo(partition)) await adoptTrim(store, { partition, counter: trimTo });
             if (purgeTo <= store.purgedTo(partition)) return;
             const fetched = await purges.raise(partition, purgeTo, (more) => onProgress(partition, more));
-            exchange.fetched(partition, fetched);
+            exchange.onFetched(partition, fetched);
           }),
         );
-        step = exchange.raised();
+        step = exchange.onWatermarksRaised();
         break;
       case 'pull': {
         const claim = await link.intake.claim(
@@ -69,8 +69,8 @@ export async function runExchange(
         );
         let backoffMs: number;
         try {
-          step = exchange.rechecked(localSummaries(step.partitions));
-          if (step.need === 'pull') step = exchange.pulled(await pull(replicas, [...step.partitions]));
+          step = exchange.onRechecked(localSummaries(step.partitions));
+          if (step.need === 'pull') step = exchange.onPulled(await pull(replicas, [...step.partitions]));
           backoffMs = claim.backoffMs();
         } finally {
           claim.release();
@@ -79,7 +79,7 @@ export async function runExchange(
         break;
       }
       case 'push':
-        step = exchange.pushed(await push(replicas, step.partitions, theirs));
+        step = exchange.onPushed(await push(replicas, step.partitions, theirs));
         break;
       case 'nothing':
         for (const [partition, { recordsCompared }] of step.outcome.equal)

@@ -20,7 +20,10 @@ import { adoptTrim } from './adopt-trim.js';
 import { blamePeer, pullItems, pushItems } from './item-transfer.js';
 import type { RepairPeers, SessionPeers } from './session-peers.js';
 
-/** A preview needs only SessionPeers. Message envelopes do not count as bytes of progress. */
+/**
+ * Runs one anti-entropy session to its end. A preview needs only SessionPeers. Message envelopes do not count as
+ * bytes of progress.
+ */
 export async function runSession(
   replicas: SessionPeers | RepairPeers,
   partition: string,
@@ -48,7 +51,7 @@ export async function runSession(
         const there = await peer.root.query({ partition });
         received(there.root.length);
         const here = replicaSummary(store, partition);
-        step = session.roots(here, there);
+        step = session.onRoots(here, there);
         report({ missing: missingByRoots(here.root, there.root) });
         break;
       }
@@ -58,13 +61,13 @@ export async function runSession(
         await adoptTrim(store, { partition, counter, retried: theirs?.packed });
         const ours = withRetried ? store.retriedAppends(partition) : undefined;
         await peer.trim.mutate({ partition, counter, retried: ours }).catch(blamePeer);
-        step = session.raised();
+        step = session.onWatermarksRaised();
         break;
       }
       case 'purge': {
         adopted += (await repairing?.purges.raise(partition, step.purgeTo, report)) ?? 0;
         await peer.purge.mutate({ partition, counter: step.purgeTo }).catch(blamePeer);
-        step = session.raised();
+        step = session.onWatermarksRaised();
         break;
       }
       case 'rows': {
@@ -72,12 +75,12 @@ export async function runSession(
         const { rows } = await peer.rows.query({ partition, level: step.level, ranges }, { lane: 'bulk' });
         received(rows.length);
         const ours = store.rows(partition, step.level, ranges);
-        step = session.rows(ours, rows);
+        step = session.onRows(ours, rows);
         report({ missingAtLeast: missingByRows(ours, rows) });
         break;
       }
       case 'held':
-        step = session.held(
+        step = session.onLocalRecords(
           await runCooperatively(runtime, heldRecords(store, { partition, segments: step.segments })),
         );
         break;
@@ -86,7 +89,7 @@ export async function runSession(
         const segments = [...step.segments];
         const { answer } = await peer.symbols.query({ partition, segments, first, symbols });
         if (answer !== undefined) received(answer.message.length + answer.row.length);
-        step = session.symbols(answer);
+        step = session.onSymbols(answer);
         break;
       }
       case 'listings': {
@@ -95,7 +98,7 @@ export async function runSession(
         const here = step.ranges.map((range) => store.list(partition, range));
         const listings = await (link?.pull(request, listedBytes) ?? request());
         received(listedBytes(listings));
-        step = session.listings(here, listings);
+        step = session.onListings(here, listings);
         break;
       }
       case 'transfer': {
@@ -105,7 +108,7 @@ export async function runSession(
         const pulled = await pullItems(repairing, { partition, items: step.pull, purgedTo });
         unread += pulled.unread + (await pushItems(repairing, { partition, items: step.push, purgedTo }));
         // Unreadable records fail the session only at the end, after all others are transferred.
-        step = session.transferred((options.ignoresReplaced ? 0 : pulled.vanished) + pulled.unread);
+        step = session.onTransferred((options.ignoresReplaced ? 0 : pulled.vanished) + pulled.unread);
         break;
       }
       case 'nothing':

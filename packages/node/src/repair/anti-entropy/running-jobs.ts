@@ -11,7 +11,7 @@ export class RunningJobs {
   readonly #clock: Clock;
   readonly #queue: JobQueue;
   readonly #attempts = new Map<AbortController, readonly Job[]>();
-  /** A job that leaves its batch may begin another attempt before the batch ends. */
+  /** The latest attempt of each job. A job that leaves its batch may begin another attempt before the batch ends. */
   readonly #latest = new Map<string, { readonly attempt: AbortController; readonly meter: JobMeter }>();
 
   constructor(clock: Clock, queue: JobQueue) {
@@ -54,7 +54,7 @@ export class RunningJobs {
     this.#latest.delete(id);
   }
 
-  /** Undefined for a job that has ended. */
+  /** A job's rate and remaining work. Undefined for a job that has ended. */
   paceOf({ id, status, finishedAtMs }: Job): JobPace | undefined {
     if (finishedAtMs !== undefined) return undefined;
     const meter = this.#latest.get(id)?.meter;

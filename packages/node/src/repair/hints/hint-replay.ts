@@ -45,7 +45,7 @@ export interface HintReplayOptions {
   readonly peers: Pick<Peers, 'canStore'>;
   readonly transfers: Transfers;
   readonly give: HintDelivery;
-  /** Without it, the replicas never change. */
+  /** Redirects hints whose target is no longer a replica. Without it, the replicas never change. */
   readonly redirect?: Pick<HintRedirect, 'isObsolete' | 'deliver'>;
   readonly policy: HintPolicy;
   readonly log: Log;

@@ -17,7 +17,10 @@ import {
 import { counterSpan, type EntryKind, missingVersions, type PartitionCount } from '@mendlog/core/repair';
 import type { HealingRecorder } from './healing-recorder.js';
 
-/** A repair that brings a younger record to a healthy replica has only overtaken its write. */
+/**
+ * The age up to which a write counts as in flight. A repair that brings a younger record to a healthy replica has
+ * only overtaken its write.
+ */
 const IN_FLIGHT_MS = 2000;
 
 interface CorruptFrame extends PartitionCount {

@@ -88,7 +88,7 @@ export class HealingRecorder {
   }
 }
 
-/** A hint lists versions, and does not know the size of their records. So its bytes are those of the list. */
+/** Counts a hint's records by partition. A hint only lists versions, so its bytes are those of the list. */
 function hintCounts(hint: HintBatch, except?: HintBatch): PartitionCount[] {
   const sizes = new Map<string, number>();
   for (const { partition, versions } of hint.groups)

@@ -8,7 +8,7 @@ import type { HealingRecorder } from './healing-recorder.js';
 
 const COPIES = 2;
 const TIMEOUT_MS = 1000;
-/** A slow link could never carry a whole history within the timeout. */
+/** The entries sent in one call. A slow link could never carry a whole history within the timeout. */
 const PAGE_ENTRIES = 64;
 
 /** What one process of a peer has received. */
@@ -35,7 +35,7 @@ export class HistoryCopies {
     });
   }
 
-  /** Never rejects. What fails or exceeds a page is sent by the next call. */
+  /** Sends new entries to the peers. Never rejects. What fails or exceeds a page is sent by the next call. */
   async send(): Promise<void> {
     const { nodeIds, self, features } = this.#peers;
     for (const nodeId of this.#received.keys()) if (!nodeIds.includes(nodeId)) this.#received.delete(nodeId);

@@ -7,7 +7,7 @@ import { type OutageParts, OutageWatcher } from './outage-watcher.js';
 
 /** Trouble is taken to last until the next look, which comes sooner than this. */
 const TROUBLE_MS = 500;
-/** A node that is still connecting to its peers steps aside without any fault. */
+/** How long after its start a node may step aside without any fault, because it is still connecting to its peers. */
 const CONNECTING_MS = 10_000;
 /** The nodes of a new cluster are in sync sooner than this. */
 const FOUNDING_MS = 3000;

@@ -79,7 +79,7 @@ export class LossRecorder implements LossWitness {
       .map(reported);
   }
 
-  /** For heartbeats. Undefined if there is nothing for peers to copy. */
+  /** A digest of the loss entries, for heartbeats. Undefined if there is nothing for peers to copy. */
   digest(): string | undefined {
     if (this.#parts.recovery.isInSync && this.#storage.entries.some(({ status }) => status === 'recovering'))
       this.update();
@@ -178,7 +178,10 @@ export class LossRecorder implements LossWitness {
     return judged;
   }
 
-  /** If the cluster was founded again, no node has the old records, whether it was seen recovering or not. */
+  /**
+   * Adds what is known about the peers to an entry. If the cluster was founded again, no node has the old records,
+   * whether it was seen recovering or not.
+   */
   #withPeers(entry: LossEntry): LossEntry {
     const { self, peers, lineage } = this.#parts;
     const { founders = [], recovering = [], restored = [] } = entry.evidence ?? {};
@@ -228,7 +231,7 @@ export class LossRecorder implements LossWitness {
     }
   }
 
-  /** Never rejects. The next update repeats a save that has failed. */
+  /** Saves the entries. Never rejects. The next update repeats a save that has failed. */
   async #save(entries: readonly LossEntry[]): Promise<void> {
     this.#isSaving = true;
     try {

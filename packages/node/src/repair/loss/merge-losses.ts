@@ -122,7 +122,7 @@ function isAlike(a: NodeLoss, b: NodeLoss): boolean {
   return isOpenLoss(a) || Math.abs((a.closedMs ?? 0) - (b.closedMs ?? 0)) <= NEAR_MS;
 }
 
-/** Null if any of the bounds is unknown. */
+/** The widest of the bounds, or null if any is unknown. */
 function boundOf(widest: typeof Math.min, bounds: readonly (number | null)[]): number | null {
   return bounds.every((bound) => bound !== null) ? widest(...bounds) : null;
 }

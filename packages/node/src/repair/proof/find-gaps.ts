@@ -31,15 +31,15 @@ interface Suspect {
   readonly check: PartitionCheck;
   readonly partition: string;
   readonly range: VersionRange;
-  /** Undefined before the first look. */
+  /** The gaps found so far. Undefined before the first comparison. */
   gaps?: Gap[];
 }
 
 /** The segments whose gaps are held at once. The partitions share them. */
 const SEGMENTS_MAX = 8192;
-/** A partition whose share has not decided it is compared again, with a larger one. */
+/** The least share of SEGMENTS_MAX that a partition gets in each pass. One that remains undecided goes on to the next. */
 const SHARES_MIN = [1, 32, 4096];
-/** So many full listings fit in a message. */
+/** The number of full listings that fit in a message. */
 const RANGES_PER_CALL = 60;
 const DESCENTS_MAX = 64;
 const LISTING_CALLS_MAX = 4;
@@ -126,7 +126,7 @@ async function list(readers: ReplicaReaders, suspects: readonly Suspect[]): Prom
   for (const { check, gaps = [] } of suspects) if (gaps.length > 0) check.gaps.push(gaps);
 }
 
-/** By node. Replicas with the same contents share one listing, which is most of the cost of a comparison. */
+/** Fetches each node's listings. Replicas with the same contents share one, since listing is most of a comparison's cost. */
 async function listingsOf(
   readers: ReplicaReaders,
   suspects: readonly Suspect[],

@@ -31,7 +31,7 @@ export interface ProofLedgerParts {
 interface SavedEntry {
   readonly partition: string;
   readonly replicas: readonly string[];
-  /** A drop raises it. */
+  /** The partition's floor in the catalog, which rises when the partition is dropped. */
   readonly floor: number;
   /** When this node first saw the partition with these replicas. */
   sinceMs: number;
@@ -46,7 +46,7 @@ interface Entry extends SavedEntry {
 
 export interface SavedProofs {
   readonly partitions: readonly SavedEntry[];
-  /** By node. */
+  /** The time of each node's last scrub. */
   readonly scrubs: readonly (readonly [string, number])[];
 }
 
@@ -161,7 +161,7 @@ export class ProofLedger {
     return this.#scrubs.get(node) ?? 0;
   }
 
-  /** In name order. */
+  /** A page of the partitions' verification results, in name order. */
   page({ from, limit }: { readonly from: string; readonly limit: number }): PartitionProof[] {
     this.refresh();
     const nowMs = this.#parts.clocks.commonMs();
@@ -252,7 +252,10 @@ export class ProofLedger {
         if (entry[time] > 0 && entry[time] !== restored.get(entry.partition)?.[time]) entry[time] += byMs;
   }
 
-  /** A time from before the clock was set back would look true once the clock has reached it again. */
+  /**
+   * Discards times in the future. A time from before the clock was set back would look true once the clock has reached
+   * it again.
+   */
   #forgetFuture(nowMs: number): void {
     if (nowMs >= this.#latestMs) return;
     this.#latestMs = nowMs;
@@ -275,7 +278,7 @@ export class ProofLedger {
   }
 }
 
-/** A time in the future is from a wrong clock, and proves nothing. Two nodes may each be off by the tolerance. */
+/** Discards a time in the future, which is from a wrong clock. Two nodes may each be off by the tolerance. */
 export function pastOrNever(timeMs: number, nowMs: number): number {
   return timeMs > nowMs + 2 * COMMON_TIME_TOLERANCE_MS ? 0 : Math.min(timeMs, nowMs);
 }

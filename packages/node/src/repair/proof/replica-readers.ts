@@ -85,7 +85,7 @@ export class ReplicaReaders {
       .sort((a, b) => Number(b === self) - Number(a === self));
   }
 
-  /** Undefined for this node. Throws UNREACHABLE. */
+  /** The calls of a peer. Undefined for this node. Throws UNREACHABLE. */
   remote(node: string): PeerCalls['peer'] | undefined {
     const { peers } = this.#parts;
     return node === peers.self ? undefined : peers.connectionTo(node).call.peer;

@@ -56,7 +56,10 @@ const SEGMENTS_MAX = 4096;
 const LOOKUPS_MAX = 16;
 const RUNNING_MAX = 4;
 const LAST_PAUSE_MS_MAX = 4000;
-/** For views that are refreshed, where a slow write may show up as a difference for a moment. */
+/**
+ * Short pauses between comparisons, for views that are refreshed. A slow write may show up there as a difference for
+ * a moment.
+ */
 export const BRIEF_PAUSES_MS = [20, 80, 200];
 
 export class Verifier {

@@ -134,7 +134,10 @@ export class ClusterGuard {
     return lineage.backupMs ?? Math.max(lineage.partitionChangedMs, newestRecordMs(store) ?? 0);
   }
 
-  /** If all nodes are recovering at once, everything after the newest of their states is undone. */
+  /**
+   * Detects a restore of the whole cluster. If all nodes are recovering at once, everything after the newest of their
+   * states is undone.
+   */
   #noteFullRestore(admitted: string): void {
     const {
       lineage: { cluster },

@@ -48,7 +48,7 @@ export class HistoryChecks {
     });
   }
 
-  /** For acknowledgements. */
+  /** The store's position in its current run, which acknowledgements carry. */
   get position(): RunPosition | undefined {
     return this.#lineage.position;
   }

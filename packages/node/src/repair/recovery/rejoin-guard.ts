@@ -61,7 +61,10 @@ export class RejoinGuard {
     return move?.phase !== 'joint' || !hasSamePlacement(move.to, roster);
   }
 
-  /** A sender that is in sync shows that the cluster has kept running. */
+  /**
+   * The reason to refuse a backup that predates a membership change, if any. A sender that is in sync shows that the
+   * cluster has kept running.
+   */
   #mixedBackups({ node, votes }: Sender): string | undefined {
     const { self, view, lineage } = this.#options;
     if (lineage?.backupMs === undefined || votes || view.standing !== 'member') return undefined;
@@ -71,7 +74,10 @@ export class RejoinGuard {
     );
   }
 
-  /** With a quorum of the former members, the node may have acknowledged writes under counters that were used already. */
+  /**
+   * The reason to refuse a node whose history has forked, if any. With a quorum of the former members, the node may
+   * have acknowledged writes under counters that were used already.
+   */
   #fork({ committedMs = this.#startedMs }: Membership): string | undefined {
     const { self, view, store, isAlive } = this.#options;
     const former = idsOf(view.current.roster);
@@ -84,7 +90,10 @@ export class RejoinGuard {
     );
   }
 
-  /** If all replicas of a partition are from before the change, its former replicas may have discarded the only copies. */
+  /**
+   * The reason to refuse a data directory that predates a membership change, if any. If all replicas of a partition
+   * are from before the change, its former replicas may have discarded the only copies.
+   */
   #mixedSnapshots({ node }: Sender, { roster }: Membership): string | undefined {
     const members = idsOf(roster);
     this.#witnesses = members.filter((id) => id === node || this.#witnesses.includes(id));

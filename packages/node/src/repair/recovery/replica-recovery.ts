@@ -89,14 +89,15 @@ export class ReplicaRecovery {
       this.#state = this.#newState();
       this.#join();
     });
-    this.#state.beat();
+    this.#state.onHeartbeat();
     this.#join();
   }
 
   /** A store that the current move has added is in sync, and holds nothing yet. */
   #join(): void {
     const { view, store } = this.#options;
-    if (view.standing === 'member' && view.current.move?.stores.includes(store.storeId)) this.#state.joined();
+    if (view.standing === 'member' && view.current.move?.stores.includes(store.storeId))
+      this.#state.onJoined();
   }
 
   /** Restarts recovery after the store took a new ID. Work in flight still reports to the old state. */
@@ -108,7 +109,10 @@ export class ReplicaRecovery {
     this.#runtime.queueMicrotask(() => peers.beatAll());
   }
 
-  /** Until the joint phase, joining nodes are in no quorum. Waiting for one that is lost would block the abort. */
+  /**
+   * The peers that recovery waits for. Until the joint phase, joining nodes are in no quorum. Waiting for one that is
+   * lost would block the abort.
+   */
   get #others(): string[] {
     const { peers, view } = this.#options;
     return (view.isJoint ? peers.nodeIds : peers.voters).filter((nodeId) => nodeId !== peers.self);
@@ -143,8 +147,8 @@ export class ReplicaRecovery {
           store.partitions().every(({ records }) => records === 0),
         replicaSet: (partition) => placement.replicaSet(partition),
         isAlive: (nodeId) => peers.isAlive(nodeId),
-        keep: (marker, occasion) => this.#track(this.#persistMarker(state, marker, occasion)),
-        learn: (nodeId) => this.#track(this.#learn(state, nodeId)),
+        saveMarker: (marker, occasion) => this.#track(this.#persistMarker(state, marker, occasion)),
+        fetchCatalog: (nodeId) => this.#track(this.#fetchCatalog(state, nodeId)),
         compare: (nodeId, work) => this.#track(this.#compare(state, nodeId, work)),
         storeReplaced: (nodeId) => {
           log.warn(
@@ -198,8 +202,8 @@ export class ReplicaRecovery {
   }
 
   /** Whether this node is about to fetch the partition from that node. */
-  brings(partition: string, nodeId: string): boolean {
-    return this.#state.brings(partition, nodeId);
+  willFetch(partition: string, nodeId: string): boolean {
+    return this.#state.willFetch(partition, nodeId);
   }
 
   /** Throws NO_VOTE if this node is not in sync on the partition, or the caller's replica count differs. */
@@ -244,7 +248,7 @@ export class ReplicaRecovery {
     const { tick } = state;
     return (partition, nodeId, { isWhole }) => {
       if (!isWhole) return;
-      state.brought(partition, nodeId, tick);
+      state.onFetched(partition, nodeId, tick);
       this.#notify();
     };
   }
@@ -280,7 +284,7 @@ export class ReplicaRecovery {
   #beat(): void {
     if (this.#options.view.standing !== 'member') return;
     this.#join();
-    this.#state.beat();
+    this.#state.onHeartbeat();
     this.#logState();
     if (this.#state.isInSync || this.#isQueueing) return;
     this.#isQueueing = true;
@@ -314,32 +318,32 @@ export class ReplicaRecovery {
       await store.putVoteNote(marker);
       this.#marker = marker;
     } catch (thrown) {
-      state.notKept();
+      state.onMarkerSaveFailed();
       throw thrown;
     }
     const becomesInSync = !state.isInSync;
-    state.kept(marker);
+    state.onMarkerSaved(marker);
     if (becomesInSync) peers.beatAll();
     this.#logState();
     this.#notify();
   }
 
-  async #learn(state: RecoveryState, nodeId: string): Promise<void> {
+  async #fetchCatalog(state: RecoveryState, nodeId: string): Promise<void> {
     try {
       await this.#options.fetchCatalog(nodeId);
-      state.learned(nodeId);
+      state.onCatalogFetched(nodeId);
     } catch (thrown) {
-      state.notLearned(nodeId);
+      state.onCatalogFetchFailed(nodeId);
       throw thrown;
     }
   }
 
   async #compare(state: RecoveryState, nodeId: string, { tick, after }: CompareWork): Promise<void> {
     try {
-      state.compared(nodeId, tick, await this.#pageOf(nodeId, after));
+      state.onCompared(nodeId, tick, await this.#pageOf(nodeId, after));
       this.#notify();
     } catch (thrown) {
-      state.notCompared(nodeId, tick);
+      state.onCompareFailed(nodeId, tick);
       throw thrown;
     }
     if (!this.#isClosed) this.#beat();

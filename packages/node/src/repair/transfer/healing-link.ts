@@ -24,7 +24,7 @@ import type { Intake } from './intake.js';
 interface HealingLinkOptions {
   readonly runtime: Runtime;
   readonly intake: Intake;
-  /** False for a peer of an earlier release, which is sent all records. */
+  /** Whether the peer accepts offers. One of an earlier release does not, and is sent all records. */
   readonly takesOffers: () => boolean;
   readonly latencyMs: () => number;
 }
@@ -46,7 +46,7 @@ const SKIP_GROWTH = 8;
 const BYTES_PER_LATENCY_MS = 8 * 1024;
 
 export class HealingLink {
-  /** This node's. */
+  /** Admits the records that this node receives. */
   readonly intake: Intake;
   readonly traffic: LinkTraffic = { hintRecords: 0, hintBytes: 0, pushedBytes: 0, pulledBytes: 0 };
   readonly #options: HealingLinkOptions;

@@ -16,7 +16,7 @@ interface TransfersOptions {
     readonly conditions: Pick<Peers['conditions'], 'latencyTo'>;
     readonly nodeIds: readonly string[];
   };
-  /** 0 is no limit. */
+  /** The configured limit on incoming healing traffic. 0 is no limit. */
   readonly bytesPerSecondMax: number;
   readonly isClosed: () => boolean;
 }

@@ -87,7 +87,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     isVerified: (nodeId) => detector?.isVerified(nodeId) ?? false,
     isKnown: async (partition) => catalog.exists(partition) || (await survey.isKnown(partition)),
     sessionBegins: () => recovery.sessionBegins(),
-    brings: (partition, nodeId) => recovery.brings(partition, nodeId),
+    brings: (partition, nodeId) => recovery.willFetch(partition, nodeId),
   });
   recovery.repairWith((partition, nodes) => antiEntropy.queue(partition, 'new-store', { nodes }));
   const hints = new HintedHandoff({

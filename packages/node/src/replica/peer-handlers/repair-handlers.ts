@@ -42,7 +42,7 @@ export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
       brought:
         from === undefined || antiEntropy.isPaused
           ? []
-          : partitions.filter((partition) => recovery.brings(partition, from)),
+          : partitions.filter((partition) => recovery.willFetch(partition, from)),
     }),
     wholes: ({ partitions, bytesMax }) =>
       paced(() => packSnapshots(partitionSnapshots(store, partitions, bytesMax))),

@@ -30,12 +30,13 @@ class Messages {
 /** Finds all differences, but transfers no records. */
 export function compareStores(kernel: DigestKernel, here: Store, there: Store): Comparison {
   const messages = new Messages();
-  const session = new AntiEntropySession(kernel, { preview: true });
+  const session = new AntiEntropySession(kernel, { isBrief: true });
   const partition = COMPARED_PARTITION;
   let step: SessionStep = session.start();
   while (step.need !== 'nothing') {
     switch (step.need) {
       case 'roots':
+        if (messages.trips > 0) throw new Error('the stores differ by more than one round can find');
         step = session.onRoots(summaryOf(here), messages.count('root', { partition }, summaryOf(there)));
         break;
       case 'rows': {
@@ -68,8 +69,11 @@ export function compareStores(kernel: DigestKernel, here: Store, there: Store): 
         );
         break;
       }
+      case 'transfer':
+        step = session.onTransferred(0);
+        break;
       default:
-        throw new Error(`a preview has no ${step.need}`);
+        throw new Error(`these stores should need no ${step.need}`);
     }
   }
   return { missing: step.outcome.missingHere, bytes: messages.bytes, roundTrips: messages.trips };

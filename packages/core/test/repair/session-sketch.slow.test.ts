@@ -10,8 +10,6 @@ import { listing } from '../support/listings.js';
 import { MemoryReplica, type Peer, peerWith, record, runSession } from '../support/memory-replica.js';
 import { oracleKernel } from '../support/oracle-kernel.js';
 
-const REPAIR = { preview: false };
-
 const counters = (from: number, to: number) => Array.from({ length: to - from + 1 }, (_, i) => from + i);
 const countersOf = (versions: readonly Version[]) => versions.map(({ counter }) => counter);
 const recordsOf = (list: readonly number[], value = '', origin = 1) =>
@@ -34,7 +32,7 @@ describe('session: sketches find the difference', () => {
     const here = new MemoryReplica(without(ALL, lostHere));
     const there = new MemoryReplica(without(ALL, lostThere));
     const differing = new Set([...lostHere, ...lostThere].map((counter) => Math.floor(counter / 250)));
-    const { outcome, needed, bytes, pulled, pushed } = runSession(here, there, REPAIR);
+    const { outcome, needed, bytes, pulled, pushed } = runSession(here, there);
     const [missingHere, missingThere] = [lostHere.length, lostThere.length];
     expect(outcome).toMatchObject({ equal: true, isWhole: true, rounds: 1, missingHere, missingThere });
     expect(sorted(countersOf(pulled))).toEqual(sorted(lostHere));
@@ -45,23 +43,21 @@ describe('session: sketches find the difference', () => {
     expect(here.records).toEqual(there.records);
   });
 
-  test('session: a preview counts the differences that a sketch finds, and transfers nothing', () => {
+  test('session: one sketch finds the differences in both directions', () => {
     const [here, there] = [new MemoryReplica(without(ALL, LOST)), new MemoryReplica(without(ALL, [5, 6]))];
-    const { outcome, needed } = runSession(here, there, { preview: true });
+    const { outcome, needed } = runSession(here, there, { onlyCounts: true });
     expect(outcome).toMatchObject({
       equal: false,
-      isWhole: false,
       missingHere: LOST.length,
       missingThere: 2,
     });
-    expect(needed).toMatchObject({ held: 1, listings: 0, transfer: 0 });
-    expect(here.records).toHaveLength(ALL.length - LOST.length);
+    expect(needed).toMatchObject({ held: 1, listings: 0 });
   });
 
   test('session: entirely missing segments are listed while the others are sketched', () => {
     const lost = [...counters(500, 999), 2020];
     const [here, there] = [new MemoryReplica(without(ALL, lost)), new MemoryReplica(ALL)];
-    const { outcome, needed, pulled } = runSession(here, there, REPAIR);
+    const { outcome, needed, pulled } = runSession(here, there);
     expect(outcome).toMatchObject({ equal: true, rounds: 1, missingHere: lost.length });
     expect(needed).toMatchObject({ held: 1, symbols: 1, listings: 1 });
     expect(sorted(countersOf(pulled))).toEqual(sorted(lost));
@@ -70,7 +66,7 @@ describe('session: sketches find the difference', () => {
   test('session: a sketch also resolves a version conflict to the higher record hash on both replicas', () => {
     const here = new MemoryReplica([...without(ALL, [100, 2000]), record(100, 'a'), record(2000, 'b')]);
     const there = new MemoryReplica([...without(ALL, [100, 2000]), record(100, 'c'), record(2000, 'd')]);
-    const { outcome, needed } = runSession(here, there, REPAIR);
+    const { outcome, needed } = runSession(here, there);
     expect(outcome).toMatchObject({ equal: true, rounds: 1 });
     expect(needed).toMatchObject({ held: 1, listings: 0 });
     expect(here.records).toEqual(there.records);
@@ -91,7 +87,7 @@ describe('session: sketches find the difference', () => {
         const there = new MemoryReplica([...without(shared, lostThere), ...more]);
         const toPull = there.records.filter((entry) => here.get(entry.version) === undefined);
         const toPush = here.records.filter((entry) => there.get(entry.version) === undefined);
-        const { outcome, pulled, pushed } = runSession(here, there, REPAIR);
+        const { outcome, pulled, pushed } = runSession(here, there);
         expect(outcome.equal).toBe(true);
         const text = (versions: readonly Version[]) => versions.map(formatVersion).sort();
         expect(text(pulled)).toEqual(text(toPull.map(({ version }) => version)));
@@ -117,7 +113,7 @@ describe('session: sketches under writes', () => {
         return there.symbols(question);
       },
     });
-    const { outcome, needed } = runSession(here, busy, REPAIR);
+    const { outcome, needed } = runSession(here, busy);
     expect(asked.slice(0, 3)).toEqual([0, 16, 0]);
     expect(outcome).toMatchObject({ equal: true, rounds: 1, missingHere: 31, missingThere: 30 });
     expect(needed).toMatchObject({ held: 2, listings: 0 });
@@ -135,7 +131,7 @@ describe('session: sketches under writes', () => {
         return there.symbols(question);
       },
     });
-    const { outcome, needed } = runSession(here, busy, REPAIR);
+    const { outcome, needed } = runSession(here, busy);
     expect(outcome).toMatchObject({ equal: true, rounds: 1 });
     expect(needed).toMatchObject({ held: 3, listings: 1 });
     expect(here.records).toEqual(there.records);
@@ -152,7 +148,7 @@ describe('session: sketches under writes', () => {
         return there.symbols(question);
       },
     });
-    const { outcome } = runSession(here, busy, REPAIR);
+    const { outcome } = runSession(here, busy);
     expect(outcome).toMatchObject({ equal: true, rounds: 2, missingHere: LOST.length, missingThere: 1 });
   });
 
@@ -163,7 +159,7 @@ describe('session: sketches under writes', () => {
     const vanishing = peerWith(there, {
       find: (item) => (item.counter === 777 ? undefined : there.find(item)),
     });
-    const { outcome, pulled } = runSession(here, vanishing, REPAIR);
+    const { outcome, pulled } = runSession(here, vanishing);
     expect(outcome).toMatchObject({ equal: false, isWhole: false, rounds: LIMITS.sessionRoundsMax });
     expect(countersOf(pulled)).toEqual(LOST.filter((counter) => counter !== 777));
   });
@@ -229,7 +225,7 @@ describe('session: falling back from sketches to listings', () => {
   ];
   test.each(fails)('session: falls back to a listing if the peer %s', (_, symbols) => {
     const { here, there } = sides();
-    const { outcome, needed } = runSession(here, peerWith(there, { symbols }), REPAIR);
+    const { outcome, needed } = runSession(here, peerWith(there, { symbols }));
     expect(outcome).toMatchObject({
       equal: true,
       isWhole: true,
@@ -244,7 +240,7 @@ describe('session: falling back from sketches to listings', () => {
   test('session: the root digest exposes a peer that falsely claims to be identical, and the session stops at the round limit', () => {
     const { here, there } = sides();
     const lying = peerWith(there, { symbols: symbolsOf(here) });
-    const { outcome, needed } = runSession(here, lying, REPAIR);
+    const { outcome, needed } = runSession(here, lying);
     expect(outcome).toMatchObject({
       equal: false,
       rounds: LIMITS.sessionRoundsMax,
@@ -257,7 +253,7 @@ describe('session: falling back from sketches to listings', () => {
   test('session: finishes even if a peer advertises a record that it never sends', () => {
     const { here, there } = sides();
     const lying = peerWith(there, { symbols: symbolsOf(there, record(301, 'none', 5)) });
-    const { outcome, needed, pulled } = runSession(here, lying, REPAIR);
+    const { outcome, needed, pulled } = runSession(here, lying);
     // Each time it is one record more that has gone; but the roots are equal after the first.
     expect(outcome).toMatchObject({ equal: true, rounds: 1, missingHere: LOST.length + 1 });
     expect(needed).toMatchObject({ listings: 0 });
@@ -268,7 +264,7 @@ describe('session: falling back from sketches to listings', () => {
     // All are other records, as many as before: nothing tells beforehand that a sketch is in vain.
     const here = new MemoryReplica(ALL);
     const there = new MemoryReplica(recordsOf(counters(1, 2499), 'other', 2));
-    const { outcome, needed } = runSession(here, there, REPAIR);
+    const { outcome, needed } = runSession(here, there);
     expect(outcome).toMatchObject({ equal: true, rounds: 1, missingHere: 2499, missingThere: 2499 });
     expect(needed).toMatchObject({ held: 1, listings: 1 });
     expect(needed.symbols).toBeLessThanOrEqual(15);
@@ -306,7 +302,7 @@ describe('session: falling back from sketches to listings', () => {
       symbols: () => undefined,
       apply: () => {},
     });
-    const { outcome, needed } = runSession(here, lying, REPAIR);
+    const { outcome, needed } = runSession(here, lying);
     expect(outcome.rounds).toBe(LIMITS.sessionRoundsMax);
     expect(needed).toMatchObject({ held: 1, symbols: 1 });
   });

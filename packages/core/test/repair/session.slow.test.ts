@@ -20,8 +20,7 @@ import {
 } from '../support/memory-replica.js';
 import { oracleKernel } from '../support/oracle-kernel.js';
 
-const REPAIR = { preview: false };
-const PREVIEW = { preview: true };
+const ONLY_COUNTS = { onlyCounts: true };
 const SEGMENT = DIGEST_LAYOUT.segmentSize;
 
 const counters = (from: number, to: number) => Array.from({ length: to - from + 1 }, (_, i) => from + i);
@@ -43,7 +42,7 @@ describe('session: finds the difference', () => {
   test('session: identical replicas only compare root digests (0, 1, 1000 records)', () => {
     for (const count of [0, 1, 1000]) {
       const records = counters(1, count).map((counter) => record(counter));
-      const run = runSession(new MemoryReplica(records), new MemoryReplica(records), REPAIR);
+      const run = runSession(new MemoryReplica(records), new MemoryReplica(records));
       expect(run.outcome).toMatchObject({
         equal: true,
         rounds: 0,
@@ -58,7 +57,7 @@ describe('session: finds the difference', () => {
   test('session: finding one lost record takes one row list per level and one listing', () => {
     const records = counters(1, 3000).map((counter) => record(counter));
     const here = new MemoryReplica(records.filter(({ version }) => version.counter !== 1234));
-    const run = runSession(here, new MemoryReplica(records), REPAIR);
+    const run = runSession(here, new MemoryReplica(records));
     expect(run.outcome).toMatchObject({
       equal: true,
       rounds: 1,
@@ -66,7 +65,6 @@ describe('session: finds the difference', () => {
       missingThere: 0,
       recordsCompared: 250,
     });
-    expect(run.outcome.differences).toEqual([{ from: 1000, to: 1249 }]);
     expect(countersOf(run.pulled)).toEqual([1234]);
     expect(run.pushed).toEqual([]);
     // Two roots; per level the rows of 3,000 records; the listing of one segment.
@@ -78,9 +76,9 @@ describe('session: finds the difference', () => {
   test('session: a small partition is compared without descending the tree', () => {
     const records = counters(1, 200).map((counter) => record(counter * 1000));
     const [here, there] = [new MemoryReplica(records.slice(1)), new MemoryReplica(records)];
-    const session = new AntiEntropySession(oracleKernel, REPAIR);
+    const session = new AntiEntropySession(oracleKernel);
     expect(session.onRoots(here.root(), there.root())).toMatchObject({ need: 'rows', level: 0 });
-    expect(countersOf(runSession(here, there, REPAIR).pulled)).toEqual([1000]);
+    expect(countersOf(runSession(here, there).pulled)).toEqual([1000]);
   });
 
   test('session: ranges missed during an outage are repaired in both directions', () => {
@@ -89,9 +87,8 @@ describe('session: finds the difference', () => {
       ...counters(1, 600).map((counter) => record(counter)),
       ...counters(1001, 1100).map((counter) => record(counter, '', 2)),
     ]);
-    const { outcome, pulled, pushed } = runSession(here, there, REPAIR);
+    const { outcome, pulled, pushed } = runSession(here, there);
     expect(outcome).toMatchObject({ equal: true, rounds: 1, missingHere: 100, missingThere: 400 });
-    expect(outcome.differences).toEqual([{ from: 500, to: 1249 }]);
     expect(countersOf(pulled)).toEqual(counters(1001, 1100));
     expect(countersOf(pushed)).toEqual(counters(601, 1000));
     expect(here.records).toEqual(there.records);
@@ -105,7 +102,7 @@ describe('session: finds the difference', () => {
       [new MemoryReplica(), new MemoryReplica(records)],
       [new MemoryReplica(records), new MemoryReplica()],
     ] as const) {
-      const { outcome } = runSession(here, there, REPAIR);
+      const { outcome } = runSession(here, there);
       expect(outcome).toMatchObject({ equal: true, rounds: 1 });
       expect(outcome.missingHere + outcome.missingThere).toBe(records.length);
       expect(here.records).toEqual(there.records);
@@ -115,7 +112,7 @@ describe('session: finds the difference', () => {
   test('session: a version conflict resolves to the higher record hash on both replicas', () => {
     const here = new MemoryReplica([record(1), record(2, 'left'), record(3, 'a')]);
     const there = new MemoryReplica([record(1), record(2, 'right'), record(3, 'b')]);
-    const { outcome } = runSession(here, there, REPAIR);
+    const { outcome } = runSession(here, there);
     expect(outcome).toMatchObject({ equal: true, rounds: 1 });
     expect(outcome.missingHere + outcome.missingThere).toBe(2);
     expect(here.records).toEqual(there.records);
@@ -143,12 +140,12 @@ describe('session: finds the difference', () => {
           const other = there.get(version);
           return other !== undefined && !sameTag(other.tag, tag);
         });
-        const { missingHere, missingThere } = runSession(here, there, PREVIEW).outcome;
+        const { missingHere, missingThere } = runSession(here, there, ONLY_COUNTS).outcome;
         const inVain = missingHere + missingThere - toPull.length - toPush.length;
         expect(inVain).toBeGreaterThanOrEqual(0);
         expect(inVain).toBeLessThanOrEqual(losers.length);
         expect([lacking(here, there), lacking(there, here)]).toEqual([toPull, toPush]);
-        const { outcome, pulled, pushed } = runSession(here, there, REPAIR);
+        const { outcome, pulled, pushed } = runSession(here, there);
         expect(pulled.map(formatVersion)).toEqual(expect.arrayContaining(toPull));
         expect(pushed.map(formatVersion)).toEqual(expect.arrayContaining(toPush));
         // What was pulled has replaced it before it was to be pushed, or not.
@@ -156,7 +153,7 @@ describe('session: finds the difference', () => {
         expect(pushed.length).toBeLessThanOrEqual(missingThere);
         expect(outcome.equal).toBe(true);
         expect(here.records).toEqual(there.records);
-        const again = runSession(here, there, REPAIR);
+        const again = runSession(here, there);
         expect(again.outcome).toMatchObject({ equal: true, rounds: 0 });
       }),
       { numRuns: 60 },
@@ -164,25 +161,11 @@ describe('session: finds the difference', () => {
   });
 });
 
-describe('session: preview', () => {
-  test('session: a preview counts the difference once and moves nothing', () => {
-    const here = new MemoryReplica(counters(1, 600).map((counter) => record(counter)));
-    const there = new MemoryReplica(counters(301, 900).map((counter) => record(counter)));
-    const { outcome, pulled, pushed } = runSession(here, there, PREVIEW);
-    expect(outcome).toMatchObject({ equal: false, rounds: 1, missingHere: 300, missingThere: 300 });
-    expect([...pulled, ...pushed]).toEqual([]);
-    expect([here.records.length, there.records.length]).toEqual([600, 600]);
-  });
-
-  test('session: a preview reports identical replicas as equal', () => {
-    const records = [record(1), record(2)];
-    expect(runSession(new MemoryReplica(records), new MemoryReplica(records), PREVIEW).outcome).toMatchObject(
-      {
-        equal: true,
-        rounds: 0,
-      },
-    );
-  });
+test('session: a brief session counts each difference once', () => {
+  const here = new MemoryReplica(counters(1, 600).map((counter) => record(counter)));
+  const there = new MemoryReplica(counters(301, 900).map((counter) => record(counter)));
+  const { outcome } = runSession(here, there, ONLY_COUNTS);
+  expect(outcome).toMatchObject({ equal: false, rounds: 1, missingHere: 300, missingThere: 300 });
 });
 
 describe('session: trim watermarks', () => {
@@ -192,7 +175,7 @@ describe('session: trim watermarks', () => {
       const [here, there] = [new MemoryReplica(records), new MemoryReplica(records)];
       (trimmedFirst ? here : there).trim(400);
       (trimmedFirst ? there : here).apply(record(601));
-      const { outcome, pulled, pushed } = runSession(here, there, REPAIR);
+      const { outcome, pulled, pushed } = runSession(here, there);
       expect(outcome).toMatchObject({ equal: true, missingHere: trimmedFirst ? 1 : 0 });
       expect(countersOf([...pulled, ...pushed])).toEqual([601]);
       expect(here.records.map(({ version }) => version.counter)).toEqual(counters(401, 601));
@@ -205,11 +188,11 @@ describe('session: trim watermarks', () => {
     for (const isHere of [true, false]) {
       const [here, there] = [new MemoryReplica([record(1)]), new MemoryReplica([record(2)])];
       (isHere ? here : there).purge(40);
-      const session = new AntiEntropySession(oracleKernel, REPAIR);
+      const session = new AntiEntropySession(oracleKernel);
       session.start();
       expect(session.onRoots(here.root(), there.root())).toEqual({ need: 'purge', purgeTo: 40 });
       expect(session.onWatermarksRaised()).toEqual({ need: 'roots' });
-      const { outcome } = runSession(here, there, REPAIR);
+      const { outcome } = runSession(here, there);
       expect(outcome).toMatchObject({ equal: true, missingHere: 1, missingThere: 1 });
       expect([here, there].map((side) => side.root().purgedTo)).toEqual([40, 40]);
     }
@@ -218,7 +201,7 @@ describe('session: trim watermarks', () => {
   test('session: a transfer carries the purge watermark that its source must have reached', () => {
     const [here, there] = [new MemoryReplica(), new MemoryReplica([record(1)])];
     for (const side of [here, there]) side.purge(7);
-    const session = new AntiEntropySession(oracleKernel, REPAIR);
+    const session = new AntiEntropySession(oracleKernel);
     let step = session.start();
     while (step.need !== 'transfer' && step.need !== 'nothing') {
       if (step.need === 'rows')
@@ -232,15 +215,6 @@ describe('session: trim watermarks', () => {
     }
     expect(step).toMatchObject({ need: 'transfer', push: [], purgedTo: 7 });
   });
-
-  test('session: a preview trims nothing, and counts nothing that was trimmed as missing', () => {
-    const here = new MemoryReplica(counters(1, 10).map((counter) => record(counter)));
-    const there = new MemoryReplica(counters(1, 11).map((counter) => record(counter)));
-    here.trim(4);
-    const { outcome } = runSession(here, there, PREVIEW);
-    expect(outcome).toMatchObject({ missingHere: 1, missingThere: 0 });
-    expect(there.records).toHaveLength(11);
-  });
 });
 
 describe('session: bounds', () => {
@@ -251,7 +225,7 @@ describe('session: bounds', () => {
     const there = new MemoryReplica(made(LIMITS.batchRecordsMax));
     // Behind two whole listings of equal records.
     there.apply(entry(version(3), 1));
-    const { outcome, pulled } = runSession(here, there, REPAIR);
+    const { outcome, pulled } = runSession(here, there);
     expect(outcome).toMatchObject({ equal: true, rounds: 1, missingHere: 1, missingThere: 0 });
     expect(countersOf(pulled)).toEqual([3]);
   });
@@ -279,10 +253,9 @@ describe('session: bounds', () => {
       const held = lookUp.get(Math.floor(from.counter / SEGMENT));
       return listing(held !== undefined && there.get(held.version) !== undefined ? [held] : []);
     };
-    const { outcome } = runSession(here, peer, REPAIR);
+    const { outcome } = runSession(here, peer);
     expect(outcome).toMatchObject({ equal: true, rounds: 2, missingThere: count, missingHere: 0 });
     expect(listed).toBe(count);
-    expect(outcome.differences).toEqual([{ from: SEGMENT, to: (count + 1) * SEGMENT - 1 }]);
   }, 60_000);
 
   test('session: the local copy is reported as complete once it has the initial remote records, despite ongoing writes', () => {
@@ -295,25 +268,18 @@ describe('session: bounds', () => {
         return there.root();
       },
     });
-    const { outcome } = runSession(here, busy, REPAIR);
+    const { outcome } = runSession(here, busy);
     expect(outcome).toMatchObject({ equal: false, isWhole: true });
     expect(here.get(version(3))).toBeDefined();
-    expect(runSession(here, there, REPAIR).outcome).toMatchObject({ equal: true, isWhole: true });
+    expect(runSession(here, there).outcome).toMatchObject({ equal: true, isWhole: true });
   });
 
-  test('session: the local copy is reported as incomplete after partial rounds or a preview', () => {
-    const here = new MemoryReplica([record(1)]);
+  test('session: the local copy is reported as incomplete after partial rounds', () => {
     const there = new MemoryReplica([record(1), record(2)]);
     const peer = (list: Peer['list']) => peerWith(there, { list, apply: () => {} });
     // As if it had more than it ever lists.
     const endless = peer(({ from }) => listing([{ version: from, tag: tag(1) }], true));
-    expect(runSession(new MemoryReplica(), endless, REPAIR).outcome).toMatchObject({ isWhole: false });
-    const preview = runSession(
-      here,
-      peer((range) => there.list(range)),
-      PREVIEW,
-    );
-    expect(preview.outcome).toMatchObject({ equal: false, isWhole: false });
+    expect(runSession(new MemoryReplica(), endless).outcome).toMatchObject({ isWhole: false });
   });
 
   test('session: stops at the round limit if the peer stores nothing', () => {
@@ -329,7 +295,7 @@ describe('session: bounds', () => {
       find: () => undefined,
       apply: () => {},
     };
-    const { outcome, pushed } = runSession(here, deaf, REPAIR);
+    const { outcome, pushed } = runSession(here, deaf);
     expect(outcome).toMatchObject({ equal: false, rounds: LIMITS.sessionRoundsMax, missingHere: 0 });
     expect(pushed).toHaveLength(2 * LIMITS.sessionRoundsMax);
   });
@@ -355,11 +321,10 @@ describe('session: bounds', () => {
       find: () => undefined,
       apply: () => {},
     };
-    const { outcome, steps } = runSession(here, liar, REPAIR);
+    const { outcome, steps } = runSession(here, liar);
     expect(outcome).toMatchObject({ equal: false, rounds: LIMITS.sessionRoundsMax });
     const perRound = 1 + DIGEST_LAYOUT.levels + (2 * LIMITS.sessionSegmentsMax) / 16;
     expect(steps).toBeLessThanOrEqual(LIMITS.sessionRoundsMax * perRound + 2);
-    expect(outcome.differences.length).toBeLessThanOrEqual(1000);
   });
 
   test('session: requests for ranges and rows stay within the message limits', () => {
@@ -382,7 +347,7 @@ describe('session: bounds', () => {
       find: () => undefined,
       apply: () => {},
     };
-    const { outcome } = runSession(here, wide, PREVIEW);
+    const { outcome } = runSession(here, wide, ONLY_COUNTS);
     expect(outcome.equal).toBe(false);
     expect(asked.rows).toBeLessThanOrEqual(LIMITS.rowsMax / DIGEST_LAYOUT.fanout);
     expect(asked.ranges).toBeLessThanOrEqual(LIMITS.sessionSegmentsMax);
@@ -405,7 +370,7 @@ describe('session: malicious responses', () => {
     ],
     ['a row of index 2^64 - 1', { rows: () => new Uint8Array(32).fill(255) }, 'is above 2^53 - 1'],
   ])('session: the kernel refuses %s from the peer', (_, answers, message) => {
-    expect(() => runSession(new MemoryReplica(), answering(answers), REPAIR)).toThrow(message);
+    expect(() => runSession(new MemoryReplica(), answering(answers))).toThrow(message);
   });
 
   test.each<[string, Partial<Peer>]>([
@@ -421,7 +386,7 @@ describe('session: malicious responses', () => {
     ['records outside the range', { list: () => listing([entry(version(2 ** 50), 3)]) }],
     ['an invalid counter', { list: () => ({ ...listing([]), entries: new Uint8Array(32).fill(255) }) }],
   ])('session: fails with an error when the peer sends %s', (_, answers) => {
-    expect(() => runSession(new MemoryReplica(), answering(answers), REPAIR)).toThrow(
+    expect(() => runSession(new MemoryReplica(), answering(answers))).toThrow(
       expect.objectContaining({ code: 'MALFORMED' }),
     );
   });
@@ -442,14 +407,14 @@ describe('session: malicious responses', () => {
     ],
     ['a listing cut at its first entry, each time', { list: ({ from }) => listing([entry(from, 3)], true) }],
   ])('session: stops at its limit when the peer sends %s', (_, answers) => {
-    const { outcome } = runSession(new MemoryReplica([record(7)]), answering(answers), REPAIR);
+    const { outcome } = runSession(new MemoryReplica([record(7)]), answering(answers));
     expect(outcome.rounds).toBeLessThanOrEqual(LIMITS.sessionRoundsMax);
     expect(outcome.equal).toBe(false);
   });
 
   test('session: if the peer returns too few listings, the rest are handled in another round', () => {
     const here = new MemoryReplica([record(1), record(1000)]);
-    const session = new AntiEntropySession(oracleKernel, PREVIEW);
+    const session = new AntiEntropySession(oracleKernel, { isBrief: true });
     session.onRoots(here.root(), new MemoryReplica().root());
     let step: SessionStep = { need: 'roots' };
     for (let level = DIGEST_LAYOUT.levels - 1; level >= 0; level--) {
@@ -508,7 +473,7 @@ describe('session: malicious responses', () => {
       return value;
     };
     fc.assert(
-      fc.property(answers, fc.boolean(), ({ roots, rows, lists }, preview) => {
+      fc.property(answers, fc.boolean(), ({ roots, rows, lists }, onlyCounts) => {
         const hostile: Peer = {
           root: () => next(roots),
           trim: () => {},
@@ -520,7 +485,7 @@ describe('session: malicious responses', () => {
           apply: () => {},
         };
         try {
-          const { outcome } = runSession(honest(), hostile, { preview });
+          const { outcome } = runSession(honest(), hostile, { onlyCounts });
           expect(outcome.rounds).toBeLessThanOrEqual(LIMITS.sessionRoundsMax);
         } catch (error) {
           // The kernel calls malformed rows misuse; everything else has a code.

@@ -176,10 +176,10 @@ export interface SessionRun {
   readonly pushed: readonly Version[];
 }
 
-/** Throws where the session takes more steps than it may at most. */
-export function runSession(here: MemoryReplica, there: Peer, options: { preview: boolean }): SessionRun {
+/** Throws if the session exceeds its bound on steps. With `onlyCounts`, it is brief and its transfers are left out. */
+export function runSession(here: MemoryReplica, there: Peer, { onlyCounts = false } = {}): SessionRun {
   const stepsMax = 5000;
-  const session = new AntiEntropySession(oracleKernel, options);
+  const session = new AntiEntropySession(oracleKernel, { isBrief: onlyCounts });
   const pulled: Version[] = [];
   const pushed: Version[] = [];
   let bytes = 0;
@@ -247,8 +247,8 @@ export function runSession(here: MemoryReplica, there: Peer, options: { preview:
         break;
       }
       case 'transfer': {
-        const vanished = move(step.pull, there, here, pulled);
-        move(step.push, here, there, pushed);
+        const vanished = onlyCounts ? 0 : move(step.pull, there, here, pulled);
+        if (!onlyCounts) move(step.push, here, there, pushed);
         step = session.onTransferred(vanished);
         break;
       }

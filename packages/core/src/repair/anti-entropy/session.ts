@@ -30,13 +30,7 @@
 import { LIMITS } from '../../common/limits.js';
 import type { DigestKernel } from '../../digest/kernel.js';
 import { ROW_BYTES } from '../../digest/kernel.js';
-import {
-  allRows,
-  childRanges,
-  DIGEST_LAYOUT,
-  type IndexRange,
-  segmentCounters,
-} from '../../digest/layout.js';
+import { allRows, childRanges, DIGEST_LAYOUT, type IndexRange } from '../../digest/layout.js';
 import { rowCount } from '../../digest/row-count.js';
 import { MendlogError } from '../../errors/mendlog-error.js';
 import type { Listing } from '../../protocol/listing.js';
@@ -110,24 +104,17 @@ export interface SessionOutcome {
   readonly missingHere: number;
   readonly missingThere: number;
   readonly recordsCompared: number;
-  /** The counter ranges of differing segments, with adjacent ones merged. At most DIFFERENCES_MAX. */
-  readonly differences: readonly IndexRange[];
 }
 
 export interface SessionOptions {
-  /** Find the differences once, without transferring anything. */
-  readonly preview: boolean;
   /** Stop after the first complete round. In a busy partition, more rounds only chase writes in flight. */
   readonly isBrief?: boolean;
   /** Lowers the size of the listings that one step requests. */
   readonly listingBytesMax?: (() => number) | undefined;
 }
 
-const DIFFERENCES_MAX = 1000;
-
 export class AntiEntropySession {
   readonly #kernel: DigestKernel;
-  readonly #preview: boolean;
   readonly #isBrief: boolean;
   readonly #listingBytesMax: SessionOptions['listingBytesMax'];
   #level = DIGEST_LAYOUT.levels - 1;
@@ -147,13 +134,11 @@ export class AntiEntropySession {
   #missingHere = 0;
   #missingThere = 0;
   #recordsCompared = 0;
-  readonly #differences: { from: number; to: number }[] = [];
 
-  constructor(kernel: DigestKernel, options: SessionOptions) {
+  constructor(kernel: DigestKernel, options: SessionOptions = {}) {
     this.#isBrief = options.isBrief ?? false;
     this.#kernel = kernel;
     this.#listingBytesMax = options.listingBytesMax;
-    this.#preview = options.preview;
   }
 
   start(): SessionStep {
@@ -166,7 +151,7 @@ export class AntiEntropySession {
     if (![there.trimmedTo, there.purgedTo].every(Number.isSafeInteger))
       throw new MendlogError('MALFORMED', 'a watermark is not a counter');
     // Watermarks may keep rising, so the number of attempts to match them is bounded.
-    if (!this.#preview && this.#raises < LIMITS.sessionRoundsMax) {
+    if (this.#raises < LIMITS.sessionRoundsMax) {
       const [trimTo, purgeTo] = [
         Math.max(here.trimmedTo, there.trimmedTo),
         Math.max(here.purgedTo, there.purgedTo),
@@ -213,7 +198,6 @@ export class AntiEntropySession {
     if (unexpected !== undefined) throw new MendlogError('MALFORMED', `row ${unexpected} was not requested`);
     if (differing.length === 0) return this.#nextRound();
     if (this.#level > 0) return this.#requestRows(this.#level - 1, childRanges(differing));
-    for (const segment of differing) this.#noteDifference(segmentCounters(segment));
     const [recordsHere, recordsThere] = [recordsOfRows(here), recordsOfRows(there)];
     const segments = differing.map((segment): DifferingSegment => {
       return {
@@ -263,7 +247,7 @@ export class AntiEntropySession {
         this.#missingThere += push.length;
         this.#found += pull.length + push.length;
         this.#recordsCompared += step.recordsCompared;
-        if (this.#preview || pull.length + push.length === 0) return this.#followRound(this.#round.next());
+        if (pull.length + push.length === 0) return this.#followRound(this.#round.next());
         return { need: 'transfer', pull, push, purgedTo: this.#purgedTo };
       }
       case 'end':
@@ -287,14 +271,8 @@ export class AntiEntropySession {
   }
 
   #nextRound(): SessionStep {
-    this.#isWhole = this.#isRoundWhole && this.#found > 0 && !this.#preview;
-    return this.#preview || (this.#isBrief && this.#isRoundWhole) ? this.#end(false) : { need: 'roots' };
-  }
-
-  #noteDifference(range: IndexRange): void {
-    const last = this.#differences.at(-1);
-    if (last !== undefined && last.to + 1 === range.from) last.to = range.to;
-    else if (this.#differences.length < DIFFERENCES_MAX) this.#differences.push({ ...range });
+    this.#isWhole = this.#isRoundWhole && this.#found > 0;
+    return this.#isBrief && this.#isRoundWhole ? this.#end(false) : { need: 'roots' };
   }
 
   #end(equal: boolean): SessionStep {
@@ -307,7 +285,6 @@ export class AntiEntropySession {
         missingHere: this.#missingHere,
         missingThere: this.#missingThere,
         recordsCompared: this.#recordsCompared,
-        differences: this.#differences,
       },
     };
   }

@@ -96,7 +96,6 @@ export class Comparisons {
     metrics.compared(1);
     const ended = sessionBegins();
     const report = await runSession(replicas, partition, {
-      preview: false,
       isBrief,
       ignoresReplaced,
     }).catch((thrown: unknown) => {
@@ -212,7 +211,6 @@ export class Comparisons {
       missingHere,
       missingThere: 0,
       recordsCompared: rowCount(there.root),
-      differences: [],
     };
   }
 }

@@ -18,27 +18,22 @@ import {
 import { runCooperatively } from '../../common/run-cooperatively.js';
 import { adoptTrim } from './adopt-trim.js';
 import { blamePeer, pullItems, pushItems } from './item-transfer.js';
-import type { RepairPeers, SessionPeers } from './session-peers.js';
+import type { RepairPeers } from './session-peers.js';
 
-/**
- * Runs one anti-entropy session to its end. A preview needs only SessionPeers. Message envelopes do not count as
- * bytes of progress.
- */
+/** Runs one anti-entropy session to its end. Message envelopes do not count as bytes of progress. */
 export async function runSession(
-  replicas: SessionPeers | RepairPeers,
+  replicas: RepairPeers,
   partition: string,
   options: SessionOptions & {
     /** Records that the peer replaces during the session leave it whole. The caller fetches their successors. */
     readonly ignoresReplaced?: boolean;
-  },
+  } = {},
 ): Promise<SessionOutcome> {
-  const { runtime, kernel, store } = replicas;
+  const { runtime, kernel, store, link, purges } = replicas;
   const { peer } = replicas.peer.call;
-  const repairing = 'link' in replicas ? replicas : undefined;
-  const link = repairing?.link;
   const session = new AntiEntropySession(kernel, {
     ...options,
-    listingBytesMax: link && (() => Math.min(link.pullBytesMax, link.intake.pacer.begin().bytesMax())),
+    listingBytesMax: () => Math.min(link.pullBytesMax, link.intake.pacer.begin().bytesMax()),
   });
   const report = (more: ProgressReport): void => replicas.onProgress(partition, more);
   const received = (bytesReceived: number): void => report({ bytesReceived });
@@ -65,7 +60,7 @@ export async function runSession(
         break;
       }
       case 'purge': {
-        adopted += (await repairing?.purges.raise(partition, step.purgeTo, report)) ?? 0;
+        adopted += await purges.raise(partition, step.purgeTo, report);
         await peer.purge.mutate({ partition, counter: step.purgeTo }).catch(blamePeer);
         step = session.onWatermarksRaised();
         break;
@@ -96,17 +91,16 @@ export async function runSession(
         const ranges = step.ranges.map((range) => ({ partition, range }));
         const request = async () => (await peer.list.query({ ranges }, { lane: 'bulk' })).listings;
         const here = step.ranges.map((range) => store.list(partition, range));
-        const listings = await (link?.pull(request, listedBytes) ?? request());
+        const listings = await link.pull(request, listedBytes);
         received(listedBytes(listings));
         step = session.onListings(here, listings);
         break;
       }
       case 'transfer': {
         const { purgedTo } = step;
-        if (repairing === undefined) throw new Error('a preview transfers no records');
         report({ missingAtLeast: { here: step.pull.length, there: step.push.length } });
-        const pulled = await pullItems(repairing, { partition, items: step.pull, purgedTo });
-        unread += pulled.unread + (await pushItems(repairing, { partition, items: step.push, purgedTo }));
+        const pulled = await pullItems(replicas, { partition, items: step.pull, purgedTo });
+        unread += pulled.unread + (await pushItems(replicas, { partition, items: step.push, purgedTo }));
         // Unreadable records fail the session only at the end, after all others are transferred.
         step = session.onTransferred((options.ignoresReplaced ? 0 : pulled.vanished) + pulled.unread);
         break;

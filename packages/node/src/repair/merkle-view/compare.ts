@@ -1,19 +1,43 @@
 /** Compares this replica's Merkle tree of a partition with a peer's, and finds where they differ. */
 
-import { MendlogError } from '@mendlog/core';
+import {
+  type IndexRange,
+  MendlogError,
+  ROW_BYTES,
+  rowIndexOf,
+  type Store,
+  segmentCounters,
+} from '@mendlog/core';
+import type { Caller } from '@mendlog/core/quorum';
+import { countersOfGaps, type Gap, versionsInGap } from '@mendlog/core/repair';
 import type { MerkleComparison, TreeView } from '../../protocol/merkle-messages.js';
-import { runSession } from '../anti-entropy/run-session.js';
-import type { SessionPeers } from '../anti-entropy/session-peers.js';
+import { findGaps } from '../proof/find-gaps.js';
+import { PartitionCheck } from '../proof/partition-check.js';
+import { type ReaderParts, ReplicaReaders } from '../proof/replica-readers.js';
+import { BRIEF_PAUSES_MS, SEGMENTS_MAX } from '../proof/verifier.js';
 import type { MerkleTrees } from './merkle-trees.js';
+import { type DifferingRecord, firstRecords } from './tree-pair.js';
+
+export interface ComparisonParts extends ReaderParts {
+  readonly trees: MerkleTrees;
+  /** Whether the partition was created, even if it holds no records. */
+  readonly exists: (partition: string) => boolean;
+}
+
+export interface ListedComparison extends MerkleComparison {
+  readonly records: DifferingRecord[];
+}
+
+const EFFORT = { pausesMs: BRIEF_PAUSES_MS, segmentsMax: SEGMENTS_MAX };
+const RANGES_MAX = 1000;
 
 /** The root of this replica's tree. A missing partition counts as empty. */
 export function treeView(
-  trees: MerkleTrees,
-  replicas: Pick<SessionPeers, 'store'>,
+  { trees, store }: { readonly trees: MerkleTrees; readonly store: Store },
   partition: string,
   reach: number,
 ): TreeView {
-  const summary = replicas.store.summary(partition);
+  const summary = store.summary(partition);
   const { rootHash } = trees.build(partition, reach);
   return {
     rootHash: Buffer.from(rootHash).toString('hex'),
@@ -22,32 +46,57 @@ export function treeView(
   };
 }
 
+/** Rejects with NOT_FOUND, or with the failure of the peer. */
 export async function compareWithPeer(
-  trees: MerkleTrees,
-  replicas: Omit<SessionPeers, 'onProgress'> & { readonly exists: (partition: string) => boolean },
-  partition: string,
-): Promise<MerkleComparison> {
-  const startedMs = replicas.runtime.now();
-  const ownHead = replicas.store.summary(partition)?.head ?? 0;
-  const there = await replicas.peer.call.peer.tree.query({ partition, reach: ownHead });
+  parts: ComparisonParts,
+  { partition, other }: { readonly partition: string; readonly other: string },
+  caller: Caller,
+): Promise<ListedComparison> {
+  const { runtime, store, peers } = parts;
+  const startedMs = runtime.now();
+  const reach = store.summary(partition)?.head ?? 0;
+  const there = await peers.connectionTo(other).call.peer.tree.query({ partition, reach });
   // Both trees reach the higher of the two heads, else their leaves would cover different counters.
-  const here = treeView(trees, replicas, partition, there.head);
-  if (!here.known && !there.known && !replicas.exists(partition))
+  const here = treeView(parts, partition, there.head);
+  if (!here.known && !there.known && !parts.exists(partition))
     throw new MendlogError('NOT_FOUND', `neither node has a partition ${partition}`);
-  let bytes = 0;
-  const onProgress: SessionPeers['onProgress'] = (_, { bytesReceived = 0 }) => {
-    bytes += bytesReceived;
-  };
-  const report = await runSession({ ...replicas, onProgress }, partition, { preview: true });
+
+  const readers = new ReplicaReaders(parts, caller);
+  const check = new PartitionCheck(partition, [peers.self, other]);
+  const gaps: Gap[][] = [];
+  for await (const ended of findGaps({ runtime, readers }, [check], EFFORT))
+    gaps.push(...ended.flatMap((one) => one.gaps));
+  const [failed] = readers.failed.keys();
+  if (failed !== undefined) throw new MendlogError('READ_TIMEOUT', `${failed} did not respond in time`);
   return {
     partitionId: partition,
     consistent: here.rootHash === there.rootHash,
     root1: here.rootHash,
     root2: there.rootHash,
-    differences: report.differences.map(({ from, to }) => ({ from, to })),
-    missingOnNode1: report.missingHere,
-    missingOnNode2: report.missingThere,
-    bytesExchanged: here.rootHash.length + bytes,
-    durationMs: Math.round((replicas.runtime.now() - startedMs) * 1000) / 1000,
+    differences: segmentRanges(gaps).slice(0, RANGES_MAX),
+    missingOnNode1: check.missingOn(peers.self),
+    missingOnNode2: check.missingOn(other),
+    records: firstRecords(gaps),
+    bytesExchanged: here.rootHash.length + ROW_BYTES + (check.bytes.get(other) ?? 0),
+    durationMs: Math.round((runtime.now() - startedMs) * 1000) / 1000,
   };
+}
+
+/** The counters of the segments that hold these ascending groups of gaps. Adjacent segments form one range. */
+function segmentRanges(groups: readonly Gap[][]): IndexRange[] {
+  const ranges: { from: number; to: number }[] = [];
+  for (const { from, to } of groups.flatMap(segmentsOf).map((segment) => segmentCounters(segment))) {
+    const last = ranges.at(-1);
+    if (last?.to === from - 1) last.to = to;
+    else ranges.push({ from, to });
+  }
+  return ranges;
+}
+
+/** The segments that one group of gaps touches, ascending. Only a small partition's group spans several. */
+function segmentsOf(gaps: readonly Gap[]): number[] {
+  const { from, to } = countersOfGaps(gaps);
+  if (rowIndexOf(from, 0) === rowIndexOf(to, 0)) return [rowIndexOf(from, 0)];
+  const segments = gaps.flatMap((gap) => versionsInGap(gap)).map(({ counter }) => rowIndexOf(counter, 0));
+  return [...new Set(segments)].sort((a, b) => a - b);
 }

@@ -1,30 +1,21 @@
 /** Builds a node's Merkle trees, and compares them with a peer's. */
 
-import type { DigestKernel, Store } from '@mendlog/core';
-import { MendlogError } from '@mendlog/core';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Peers } from '../../peers/peers.js';
+import { type DigestKernel, MendlogError } from '@mendlog/core';
+import type { Caller } from '@mendlog/core/quorum';
 import type { ReplicationMetrics } from '../../ports/metrics.js';
-import type { MerkleBuild, MerkleComparison } from '../../protocol/merkle-messages.js';
-import { compareWithPeer } from './compare.js';
-import type { MerkleTrees } from './merkle-trees.js';
+import type { MerkleBuild } from '../../protocol/merkle-messages.js';
+import { type ComparisonParts, compareWithPeer, type ListedComparison } from './compare.js';
 
-export interface MerkleServiceParts {
-  readonly runtime: Runtime;
-  readonly store: Store;
+export interface MerkleServiceParts extends ComparisonParts {
   readonly kernel: DigestKernel;
-  readonly peers: Peers;
-  readonly trees: MerkleTrees;
   readonly metrics: ReplicationMetrics;
-  /** Whether the partition was created, even if it holds no records. */
-  readonly exists: (partition: string) => boolean;
 }
 
 export interface MerkleService {
   /** Builds the tree of the local replica. Throws NOT_FOUND. */
   build(partition: string): MerkleBuild;
   /** Compares the local replica with one peer. */
-  compare(partition: string, other: string): Promise<MerkleComparison>;
+  compare(partition: string, other: string, caller: Caller): Promise<ListedComparison>;
   readonly state: {
     readonly kernel: string;
     readonly cachedTrees: number;
@@ -34,13 +25,12 @@ export interface MerkleService {
 }
 
 export function createMerkleService(parts: MerkleServiceParts): MerkleService {
-  const { runtime, exists, store, kernel, peers, trees, metrics } = parts;
+  const { kernel, trees, metrics } = parts;
   return {
     build: (partition) => buildHere(parts, partition),
-    async compare(partition, other) {
+    compare(partition, other, caller) {
       metrics.compared(1);
-      const replicas = { runtime, exists, store, kernel, peer: peers.connectionTo(other) };
-      return await compareWithPeer(trees, replicas, partition);
+      return compareWithPeer(parts, { partition, other }, caller);
     },
     get state() {
       return { kernel: kernel.kind, cachedTrees: trees.cachedTrees, ...trees.options };

@@ -12,10 +12,9 @@ import {
   TAG_BYTES,
   VERSION_HIGHEST,
   VERSION_LOWEST,
-  type Version,
 } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
-import { branchesAt, treeShape, versionsInGap } from '@mendlog/core/repair';
+import { branchesAt, type Gap, treeShape, versionsInGap } from '@mendlog/core/repair';
 import type { MerkleTreePair } from '../../protocol/proof-messages.js';
 import { findGaps } from '../proof/find-gaps.js';
 import { PartitionCheck } from '../proof/partition-check.js';
@@ -33,6 +32,8 @@ export interface TreePairRequest extends Pick<MerkleTreePair, 'partitionId' | 'n
   readonly to?: number | undefined;
   readonly depth: number;
 }
+
+export type DifferingRecord = MerkleTreePair['records'][number];
 
 const EFFORT = { pausesMs: BRIEF_PAUSES_MS, segmentsMax: 64 };
 const RECORDS_MAX = 100;
@@ -65,14 +66,14 @@ export async function treePair(
   const shape = treeShape({ from, to }, request.depth);
 
   const check = new PartitionCheck(partition, [node1, node2], shape.counters);
-  const missing: { version: Version; missingOn: string }[] = [];
+  const gaps: Gap[][] = [];
   for await (const ended of findGaps({ runtime, readers }, [check], EFFORT))
-    for (const gap of ended.flatMap(({ gaps }) => gaps.flat()))
-      for (const version of versionsInGap(gap)) missing.push({ version, missingOn: gap.missingOn });
+    gaps.push(...ended.flatMap((one) => one.gaps));
+  const missing = gaps.flat().flatMap((gap) => versionsInGap(gap));
   const { unlistedFrom = Number.POSITIVE_INFINITY } = check;
   const hasDifference = (branch: IndexRange) =>
     branch.to >= unlistedFrom ||
-    missing.some(({ version: { counter } }) => branch.from <= counter && counter <= branch.to);
+    missing.some(({ counter }) => branch.from <= counter && counter <= branch.to);
 
   const rows = await fromBoth((node) =>
     readers.rows(node, { partition, level: shape.level, ranges: [shape.rows] }),
@@ -111,7 +112,7 @@ export async function treePair(
     missingOnNode1: missingOn(node1, 1),
     missingOnNode2: missingOn(node2, -1),
     isExact,
-    records: isEqual ? [] : firstRecords(missing),
+    records: isEqual ? [] : firstRecords(gaps),
     bytesExchanged: ROW_BYTES + Math.max(0, ...check.bytes.values()),
     partitionBytes: Math.max(...(await fromBoth((node) => parts.bytesOn(node, partition)))),
     durationMs: Math.round(runtime.now() - startedMs),
@@ -122,12 +123,19 @@ function digestOf(row: Uint8Array): string {
   return Buffer.from(row.subarray(0, TAG_BYTES)).toString('hex');
 }
 
-/** A version that is missing on both nodes is one that they hold with different contents. */
-function firstRecords(missing: { version: Version; missingOn: string }[]): MerkleTreePair['records'] {
-  const records = new Map<string, MerkleTreePair['records'][number]>();
+/**
+ * The lowest versions in these ascending groups of gaps. A version that both nodes hold with different contents is in
+ * a gap of each, and is listed once, without `missingOn`.
+ */
+export function firstRecords(groups: readonly Gap[][]): DifferingRecord[] {
+  const missing = groups
+    .slice(0, RECORDS_MAX)
+    .flat()
+    .flatMap((gap) => versionsInGap(gap, RECORDS_MAX).map((version) => ({ version, node: gap.missingOn })));
+  const records = new Map<string, DifferingRecord>();
   for (const one of missing.sort((a, b) => compareVersions(a.version, b.version)).slice(0, 2 * RECORDS_MAX)) {
     const version = formatVersion(one.version);
-    records.set(version, records.has(version) ? { version } : { version, missingOn: one.missingOn });
+    records.set(version, records.has(version) ? { version } : { version, missingOn: one.node });
   }
   return [...records.values()].slice(0, RECORDS_MAX);
 }

@@ -52,7 +52,8 @@ interface Pass {
 
 /** What a replica has missed during a pass this short counts as a write in flight. */
 const BRIEF_PASS_MS = 500;
-const SEGMENTS_MAX = 4096;
+/** The differing segments of one partition in which missing records are counted exactly. */
+export const SEGMENTS_MAX = 4096;
 const LOOKUPS_MAX = 16;
 const RUNNING_MAX = 4;
 const LAST_PAUSE_MS_MAX = 4000;

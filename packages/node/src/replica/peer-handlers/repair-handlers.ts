@@ -86,7 +86,10 @@ export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
     }),
     purge: async ({ partition, counter }) => void (await purges.raise(partition, counter)),
     purgeDigest: (request) => purgeDigest(store, kernel, request),
-    tree: ({ partition, reach }) => treeView(trees, { store }, partition, reach),
-    compare: ({ partition, other }) => merkle.compare(partition, other),
+    tree: ({ partition, reach }) => treeView({ trees, store }, partition, reach),
+    compare: async ({ partition, other }, caller) => {
+      const { records: _, ...comparison } = await merkle.compare(partition, other, caller);
+      return comparison;
+    },
   };
 }

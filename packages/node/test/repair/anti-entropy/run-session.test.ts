@@ -7,7 +7,7 @@ import { counters, frame, groupOf } from '../../../../storage/test/support/recor
 import { framesOf, hex } from '../../../../storage/test/support/store-digests.js';
 import { kernel, tagKeyOf } from '../../../../storage/test/support/test-store.js';
 import { runSession } from '../../../src/repair/anti-entropy/run-session.js';
-import type { SessionPeers } from '../../../src/repair/anti-entropy/session-peers.js';
+import type { RepairPeers } from '../../../src/repair/anti-entropy/session-peers.js';
 import { transfersOf } from '../../support/transfers.js';
 
 const RECORDS = 2000;
@@ -21,7 +21,7 @@ interface Items {
 }
 
 /** What gives items otherwise than its store does. */
-function sidesWith(change: (items: Items) => Items): { sides: SessionPeers; here: MemoryStore } {
+function sidesWith(change: (items: Items) => Items): { sides: RepairPeers; here: MemoryStore } {
   const [here, there] = ['here', 'there'].map((storeId) => new MemoryStore({ storeId, kernel, tagKeyOf }));
   if (here === undefined || there === undefined) throw new Error('there are two');
   there.applyNow([groupOf('p', ALL)], []);
@@ -52,7 +52,7 @@ function sidesWith(change: (items: Items) => Items): { sides: SessionPeers; here
     link: transfersOf(here).linkTo('there'),
     onProgress() {},
     peer: { call: { peer } },
-  } as unknown as SessionPeers;
+  } as unknown as RepairPeers;
   return { sides, here };
 }
 
@@ -64,7 +64,7 @@ test('session: records after one that the peer cannot read are still transferred
     frames: items.frames.filter((bytes) => counterOf(bytes) !== 3),
   });
   const { sides, here } = sidesWith(without);
-  await expect(runSession(sides, 'p', { preview: false })).rejects.toMatchObject({ code: 'NOT_FOUND' });
+  await expect(runSession(sides, 'p')).rejects.toMatchObject({ code: 'NOT_FOUND' });
   expect(framesOf(here, 'p').map(hex)).toEqual(ALL.filter((_, i) => i !== 2).map(hex));
 });
 
@@ -74,11 +74,11 @@ test('session: a duplicate record does not hide a missing one', async () => {
     frames: items.frames.map((bytes) => (counterOf(bytes) === 3 ? frame(2) : bytes)),
   });
   const { sides } = sidesWith(twice);
-  await expect(runSession(sides, 'p', { preview: false })).rejects.toMatchObject({ code: 'NOT_FOUND' });
+  await expect(runSession(sides, 'p')).rejects.toMatchObject({ code: 'NOT_FOUND' });
 });
 
 test('session: all records are transferred from a healthy peer', async () => {
   const { sides, here } = sidesWith((items) => items);
-  expect(await runSession(sides, 'p', { preview: false })).toMatchObject({ equal: true, isWhole: true });
+  expect(await runSession(sides, 'p')).toMatchObject({ equal: true, isWhole: true });
   expect([...itemsOf(groupOf('p', framesOf(here, 'p')))]).toHaveLength(RECORDS);
 });

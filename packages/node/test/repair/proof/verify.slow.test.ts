@@ -136,6 +136,42 @@ test('verify: one upgraded node compares those of the previous release', async (
   expect(trees.partitionBytes).toBeGreaterThan(0);
 });
 
+test.each([60, 6000])(
+  'merkle: any node lists the differences, and ignores a trim (%i records)',
+  async (size) => {
+    await using cluster = await TestCluster.start(3, QUICK);
+    const all = counters(1, size).map((i) => 10 * i);
+    const lacking = { n1: all.filter((_, i) => i % 7 === 0), n2: all.filter((_, i) => i % 140 === 50) };
+    for (const [id, lacked] of Object.entries(lacking))
+      await store(
+        cluster,
+        [id],
+        'orders',
+        all.filter((counter) => !lacked.includes(counter)),
+      );
+    await cluster.ask('n2', ({ peer }) => peer.trim.mutate({ partition: 'orders', counter: 260 }));
+    const missing = Object.entries(lacking)
+      .flatMap(([node, lacked]) =>
+        lacked.filter((counter) => counter > 260).map((counter) => ({ node, counter })),
+      )
+      .sort((a, b) => a.counter - b.counter);
+    const before = await cluster.roots();
+    for (const id of cluster.ids) {
+      const response = await fetch(`${cluster.urlOf(id)}/api/merkle/differences/orders?node1=n1&node2=n2`);
+      expect(await response.json()).toEqual({
+        partitionId: 'orders',
+        missingOnNode1: missing.filter(({ node }) => node === 'n1').length,
+        missingOnNode2: missing.filter(({ node }) => node === 'n2').length,
+        ranges: [{ from: 250, to: 250 * Math.floor((missing.at(-1)?.counter ?? 0) / 250) + 249 }],
+        records: missing
+          .slice(0, 100)
+          .map(({ node, counter }) => ({ version: expect.stringMatching(`^${counter}-`), missingOn: node })),
+      });
+    }
+    expect(await cluster.roots()).toEqual(before);
+  },
+);
+
 test('trees: the marked branch leads to the missing record, and is cleared by a repair', async () => {
   await using cluster = await TestCluster.start(3, QUICK);
   const { service } = cluster.node('n3');

@@ -1,20 +1,15 @@
 /** Handlers for Merkle tree calls. Each call is forwarded to the node that it names. */
 
-import { MendlogError, type Store, type VersionRange } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
 import type { Peers } from '../../../peers/peers.js';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
-import { differingRecords } from '../../../repair/merkle-view/differing-records.js';
 import type { MerkleService } from '../../../repair/merkle-view/merkle-service.js';
 import type { NodeCalls } from '../all-calls.js';
 import type { Nodes } from '../cluster-nodes.js';
 import { nodeIdOf } from './node-url.js';
 import type { merkle as declared } from './procedures.js';
 
-const DIFFERENCES_MAX = 100;
-const RANGES_MAX = 1000;
-
 export interface MerkleParts {
-  readonly store: Store;
   readonly peers: Peers<NodeCalls>;
   readonly merkle: MerkleService;
 }
@@ -27,12 +22,7 @@ export function twoNodes(peers: Peers<NodeCalls>, node1: string, node2: string):
   return [first, second];
 }
 
-export function merkleOnNode({ store, peers, merkle }: MerkleParts): Handlers<typeof declared> {
-  const compare = async (partition: string, [first, second]: readonly [string, string]) => {
-    if (first === peers.self) return await merkle.compare(partition, second);
-    return await peers.connectionTo(first).call.peer.compare.query({ partition, other: second });
-  };
-
+export function merkleOnNode({ peers, merkle }: MerkleParts): Handlers<typeof declared> {
   return {
     async build({ partitionId, nodeUrl }) {
       const nodeId = nodeIdOf(peers, nodeUrl);
@@ -40,28 +30,22 @@ export function merkleOnNode({ store, peers, merkle }: MerkleParts): Handlers<ty
       return await peers.connectionTo(nodeId).call.merkle.build.mutate({ partitionId, nodeUrl: nodeId });
     },
 
-    compare: ({ partitionId, node1Url, node2Url }) =>
-      compare(partitionId, twoNodes(peers, node1Url, node2Url)),
+    async compare({ partitionId, node1Url, node2Url }, caller) {
+      const [first, other] = twoNodes(peers, node1Url, node2Url);
+      if (first !== peers.self)
+        return await peers.connectionTo(first).call.peer.compare.query({ partition: partitionId, other });
+      const { records: _, ...comparison } = await merkle.compare(partitionId, other, caller);
+      return comparison;
+    },
 
-    async differences({ partitionId, node1, node2 }) {
-      const nodes = twoNodes(peers, node1, node2);
-      const { differences, missingOnNode1, missingOnNode2 } = await compare(partitionId, nodes);
-      const listOn = (node: string) => ({
-        node,
-        list: async (range: VersionRange) => {
-          if (node === peers.self) return store.list(partitionId, range);
-          const { list } = peers.connectionTo(node).call.peer;
-          const { listings } = await list.query({
-            ranges: [{ partition: partitionId, range: { ...range, descending: false } }],
-          });
-          const [listing] = listings;
-          if (listing === undefined) throw new MendlogError('MALFORMED', `${node} returned no listing`);
-          return listing;
-        },
-      });
-      const listers = [listOn(nodes[0]), listOn(nodes[1])] as const;
-      const records = await differingRecords(differences, listers, DIFFERENCES_MAX);
-      const ranges = differences.slice(0, RANGES_MAX);
+    async differences({ partitionId, node1, node2 }, caller) {
+      const [first, second] = twoNodes(peers, node1, node2);
+      if (first !== peers.self)
+        return await peers
+          .connectionTo(first)
+          .call.merkle.differences.query({ partitionId, node1: first, node2: second });
+      const found = await merkle.compare(partitionId, second, caller);
+      const { missingOnNode1, missingOnNode2, differences: ranges, records } = found;
       return { partitionId, missingOnNode1, missingOnNode2, ranges, records };
     },
 

@@ -714,9 +714,6 @@ importers:
       express:
         specifier: 5.3.0
         version: 5.3.0
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
       fastify:
         specifier: 5.12.10
         version: 5.12.10
@@ -750,6 +747,33 @@ importers:
       winston:
         specifier: 3.19.0
         version: 3.19.0
+
+  tests/support:
+    devDependencies:
+      '@mendlog/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@mendlog/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@mendlog/merkle':
+        specifier: workspace:*
+        version: link:../../packages/merkle
+      '@mendlog/node':
+        specifier: workspace:*
+        version: link:../../packages/node
+      '@mendlog/query':
+        specifier: workspace:*
+        version: link:../../packages/query
+      '@mendlog/transport':
+        specifier: workspace:*
+        version: link:../../packages/transport
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
 
 packages:
 

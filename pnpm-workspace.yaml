@@ -4,6 +4,7 @@ packages:
   - examples
   - scripts
   - tests
+  - tests/support
 
 # What the tests of several packages use.
 catalog:
@@ -12,10 +13,11 @@ catalog:
   vitest: 4.1.12
 
 # Tools for the whole repository. The root's manifest does not list them, since npm installs all that it lists where it makes a
-# package of this repository.
+# package of this repository. No package lists the test support either, since it depends on them.
 publicHoistPattern:
   - "@arethetypeswrong/cli"
   - "@biomejs/biome"
+  - "@mendlog/test-support"
   - dependency-cruiser
   - knip
   - publint

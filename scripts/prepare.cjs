@@ -49,7 +49,7 @@ function readOrEmpty(file) {
 /** Every folder that holds a package, relative to the root. */
 function packageFolders() {
   const inPackages = fs.readdirSync(path.join(root, 'packages')).map((name) => `packages/${name}`);
-  return [...inPackages, 'bench', 'examples', 'scripts', 'tests'].filter((folder) =>
+  return [...inPackages, 'bench', 'examples', 'scripts', 'tests', 'tests/support'].filter((folder) =>
     fs.existsSync(path.join(root, folder, 'package.json')),
   );
 }

@@ -97,6 +97,6 @@ export function tiersOf(file: string): string[] {
     .map(([name]) => name);
   const isQuick = !file.endsWith('.slow.test.ts') && !file.startsWith('tests/system/');
   if (!isQuick && !GATE.includes(file)) return shard;
-  const isRandom = /from '(fast-check|[./a-z]*\/seed\.js)'/.test(sourceOf(file));
+  const isRandom = /from '(fast-check|@mendlog\/test-support\/seed)'/.test(sourceOf(file));
   return [isQuick ? 'quick' : 'gate', ...(isRandom ? shard : [])];
 }

@@ -1,9 +1,9 @@
 // Runs the benchmark command at its smoke sizes. It checks that rows measured something, never how fast.
 import { readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { type Ending, startCommand } from '@mendlog/test-support/command';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test, vi } from 'vitest';
-import { type Ending, startCommand } from '../../tests/support/command.js';
-import { temporaryFolder } from '../../tests/support/temporary-folder.js';
 import { PauseWatch } from '../src/failover/pause-watch.js';
 import { spreadOf } from '../src/harness/statistics.js';
 import { formatTable } from '../src/harness/table.js';

@@ -1,11 +1,11 @@
 // A write acknowledged at ANY is durable, even if the node that stores its hint is killed.
 import { preferenceList } from '@mendlog/core';
 import type { Health } from '@mendlog/node';
+import { eventually } from '@mendlog/test-support/eventually';
+import { NODE_IDS, Nodes } from '@mendlog/test-support/nodes';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { eventually } from '../support/eventually.js';
-import { NODE_IDS, Nodes } from '../support/nodes.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 async function post(url: string, body: object): Promise<unknown> {
   const response = await fetch(url, { method: 'POST', body: JSON.stringify(body) });

@@ -1,11 +1,11 @@
 // The chaos command as a process: one fault of each kind, a history that anyone can check, and nothing left behind.
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { type Command, startCommand } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { processesWith } from '@mendlog/test-support/processes';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
-import { type Command, startCommand } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { processesWith } from '../support/processes.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const CHAOS = resolve(import.meta.dirname, '../../packages/chaos/dist/main.js');
 const CHECK_HISTORY = resolve(import.meta.dirname, '../../packages/sim/dist/check-history.js');

@@ -1,7 +1,8 @@
 // A client method that is tested on one route only may fail on the others.
+
+import { COVERED_METHODS, methodsOf } from '@mendlog/test-support/client-api';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { COVERED_METHODS, methodsOf } from '../support/client-api.js';
 
 test('client API: every method is tested on every route (else add it to tests/support/client-api.ts)', async () => {
   await using cluster = await startCluster({ nodes: 1 });

@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createClient } from '@mendlog/client';
+import { testClientApi } from '@mendlog/test-support/client-api';
+import { FirewalledCluster } from '@mendlog/test-support/firewalled-cluster';
 import { afterAll, beforeAll } from 'vitest';
-import { testClientApi } from '../support/client-api.js';
-import { FirewalledCluster } from '../support/firewalled-cluster.js';
 
 const cluster = new FirewalledCluster();
 const app = createServer();

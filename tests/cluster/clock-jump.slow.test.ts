@@ -5,11 +5,11 @@ import { pathToFileURL } from 'node:url';
 import { createClient } from '@mendlog/client';
 import { preferenceList } from '@mendlog/core';
 import type { Health, Partitions } from '@mendlog/node';
+import { eventually } from '@mendlog/test-support/eventually';
+import { NODE_IDS, Nodes } from '@mendlog/test-support/nodes';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { eventually } from '../support/eventually.js';
-import { NODE_IDS, Nodes } from '../support/nodes.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 type PartitionDetails = Partitions['partitions'][number];
 

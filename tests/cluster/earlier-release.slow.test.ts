@@ -5,18 +5,18 @@ import { resolve } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { createGateway, createNode } from '@mendlog/node';
 import { readMeta } from '@mendlog/storage';
+import { runMendlog } from '@mendlog/test-support/command';
+import { copyAsCrashed } from '@mendlog/test-support/crash-image';
+import { soon } from '@mendlog/test-support/eventually';
+import { groupOf, version } from '@mendlog/test-support/records';
+import { loadRelease, type Release } from '@mendlog/test-support/releases';
+import { spoilFrame } from '@mendlog/test-support/spoil-frame';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { type Create, TestCluster } from '@mendlog/test-support/test-cluster';
+import { statusOf } from '@mendlog/test-support/token-requests';
 import { expect, test } from 'vitest';
-import { type Create, TestCluster } from '../../packages/node/test/support/test-cluster.js';
-import { statusOf } from '../../packages/node/test/support/token-requests.js';
 import { LOG_FORMATS, WRITTEN_MS } from '../../packages/query/test/log-formats.js';
 import { frameOf } from '../../packages/query/test/matchers.js';
-import { copyAsCrashed } from '../../packages/storage/test/support/crash-image.js';
-import { eventually } from '../../packages/storage/test/support/eventually.js';
-import { groupOf, version } from '../../packages/storage/test/support/records.js';
-import { spoilFrame } from '../../packages/storage/test/support/spoil-frame.js';
-import { runMendlog } from '../support/command.js';
-import { loadRelease, type Release } from '../support/releases.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const earlier = await loadRelease('1efed09');
 const previous = await loadRelease('84d24d0');
@@ -109,8 +109,8 @@ test.each([
   await using client = createClient({ nodes: [cluster.urlOf('n1')] });
   for (let i = 0; i < 20; i++) await client.partition('created').append(i);
   await cluster.start('n3');
-  await eventually(
-    { for: 'three equal nodes' },
+  await soon(
+    'three equal nodes',
     () => Promise.all(cluster.services.map(async (one) => (await one.summary())[0]?.root)),
     (roots) => new Set(roots).size === 1,
   );
@@ -165,8 +165,8 @@ test.each([
         await cluster.start(id);
         await cluster.allSeen();
         const before = acknowledged.length;
-        await eventually(
-          { for: 'more writes' },
+        await soon(
+          'more writes',
           () => acknowledged.length,
           (count) => count > before + 20,
         );

@@ -1,12 +1,12 @@
 // Nodes die by SIGKILL while 256 appends are outstanding: what was acknowledged must be on every replica in the end.
 import { createClient } from '@mendlog/client';
 import { preferenceList } from '@mendlog/core';
+import { eventually } from '@mendlog/test-support/eventually';
+import { NODE_IDS, Nodes } from '@mendlog/test-support/nodes';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { Writer } from '@mendlog/test-support/writer';
 import { describe, expect, test } from 'vitest';
-import { eventually } from '../support/eventually.js';
-import { NODE_IDS, Nodes } from '../support/nodes.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
-import { Writer } from '../support/writer.js';
 
 const TIMEOUT_MS = 180_000;
 const OUTSTANDING = 256;

@@ -2,13 +2,13 @@
 import { createClient, type Partition } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import { LIMITS } from '@mendlog/core';
+import { all } from '@mendlog/test-support/client-api';
+import { eventually } from '@mendlog/test-support/eventually';
+import { FirewalledCluster, NODE_IDS, startForward } from '@mendlog/test-support/firewalled-cluster';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { loadRelease } from '@mendlog/test-support/releases';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
-import { all } from '../support/client-api.js';
-import { eventually } from '../support/eventually.js';
-import { FirewalledCluster, NODE_IDS, startForward } from '../support/firewalled-cluster.js';
-import { freeBasePort } from '../support/ports.js';
-import { loadRelease } from '../support/releases.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const earlier = await loadRelease('86f51dd');
 const cluster = new FirewalledCluster();

@@ -1,11 +1,11 @@
 // An operator learns of a token before it expires, and of senders whose token is refused.
 import { createClient } from '@mendlog/client';
 import { createGateway, createNode, silentLog } from '@mendlog/node';
+import { mendlog, runMendlog } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { mendlog, runMendlog } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const secret = 'a secret for the tests of token warnings';
 const DAY_MS = 86_400_000;

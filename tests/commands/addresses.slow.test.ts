@@ -4,13 +4,13 @@ import { appendFileSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { createNode } from '@mendlog/node';
+import { mendlog } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 import { connectCluster } from '../../packages/cli/src/connection/connect-cluster.js';
 import { EveryNode } from '../../packages/cli/src/operating/every-node.js';
-import { mendlog } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 async function forward(from: number, to: number): Promise<Disposable> {
   const sockets: Socket[] = [];

@@ -1,12 +1,12 @@
 // `mendlog alert` as a process, with real nodes and a local webhook.
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { mendlog, runMendlog } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { startWebhook } from '@mendlog/test-support/webhook';
 import { expect, test } from 'vitest';
 import { startCluster } from '../../packages/testing/dist/index.js';
-import { mendlog, runMendlog } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
-import { startWebhook } from '../support/webhook.js';
 
 const TIMEOUT_MS = 120_000;
 const headingOf = (text: string) => text.split('*')[1];

@@ -2,10 +2,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { createGateway, createNode, type MendlogNode } from '@mendlog/node';
+import { expectOneSentence } from '@mendlog/test-support/account';
+import { runMendlog } from '@mendlog/test-support/command';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { expectOneSentence } from '../support/account.js';
-import { runMendlog } from '../support/command.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const SECRET = 'a secret for the tests of closed clusters';
 const CERTIFICATES = resolve(import.meta.dirname, '../../packages/node/test/fixtures/certificates');

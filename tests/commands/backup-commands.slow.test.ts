@@ -4,11 +4,11 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { expectOneSentence } from '@mendlog/test-support/account';
+import { type Ending, MAIN, mendlog, runMendlog, startCommand } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { type TemporaryFolder, temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectOneSentence } from '../support/account.js';
-import { type Ending, MAIN, mendlog, runMendlog, startCommand } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { type TemporaryFolder, temporaryFolder } from '../support/temporary-folder.js';
 
 const TIMEOUT_MS = 90_000;
 const RECORDS = 30_000;

@@ -1,13 +1,13 @@
 // Configuration in real processes: precedence of the sources, and errors for invalid settings.
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { expectNothingRuns, expectOneSentence } from '@mendlog/test-support/account';
+import { type CommandOptions, mendlog, runMendlog } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { awkwardLog } from '@mendlog/test-support/logs';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
-import { expectNothingRuns, expectOneSentence } from '../support/account.js';
-import { type CommandOptions, mendlog, runMendlog } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { awkwardLog } from '../support/logs.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const TIMEOUT_MS = 120_000;
 

@@ -1,11 +1,11 @@
 // The console's demo actions, called as its buttons call them. Each sequence must be healed by its own mechanism.
 import type { DemoAction, HealingHistory } from '@mendlog/node';
+import { type Command, mendlog } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { awkwardLog } from '@mendlog/test-support/logs';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type Command, mendlog } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { awkwardLog } from '../support/logs.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 type Mechanism = keyof HealingHistory['incidents'][number]['repairedBy'];
 

@@ -1,14 +1,14 @@
 // Early termination of the demo: by a signal, by a closed pipe, or by being killed.
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { expectNothingRuns } from '@mendlog/test-support/account';
+import { type Command, MAIN, mendlog, startCommand } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { awkwardLog } from '@mendlog/test-support/logs';
+import { areFree, freeBasePort } from '@mendlog/test-support/ports';
+import { processesWith } from '@mendlog/test-support/processes';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
-import { expectNothingRuns } from '../support/account.js';
-import { type Command, MAIN, mendlog, startCommand } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { awkwardLog } from '../support/logs.js';
-import { areFree, freeBasePort } from '../support/ports.js';
-import { processesWith } from '../support/processes.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const TIMEOUT_MS = 90_000;
 

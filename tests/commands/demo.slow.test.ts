@@ -2,13 +2,13 @@
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { bytesCodec, createClient } from '@mendlog/client';
+import { expectNothingRuns } from '@mendlog/test-support/account';
+import { type Ending, runMendlog } from '@mendlog/test-support/command';
+import { awkwardLog, linesOf, someLogs } from '@mendlog/test-support/logs';
+import { Nodes } from '@mendlog/test-support/nodes';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
-import { expectNothingRuns } from '../support/account.js';
-import { type Ending, runMendlog } from '../support/command.js';
-import { awkwardLog, linesOf, someLogs } from '../support/logs.js';
-import { Nodes } from '../support/nodes.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const TIMEOUT_MS = 120_000;
 const ROOT = /^[0-9a-f]{32}$/;

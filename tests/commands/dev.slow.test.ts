@@ -1,13 +1,13 @@
 // `mendlog dev`: the sample program that it prints runs, and its data survives a restart.
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { expectNothingRuns, expectOneSentence } from '@mendlog/test-support/account';
+import { mendlog, runMendlog, startCommand } from '@mendlog/test-support/command';
+import { shownBy } from '@mendlog/test-support/dev';
+import { eventually } from '@mendlog/test-support/eventually';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, onTestFinished, test } from 'vitest';
-import { expectNothingRuns, expectOneSentence } from '../support/account.js';
-import { mendlog, runMendlog, startCommand } from '../support/command.js';
-import { shownBy } from '../support/dev.js';
-import { eventually } from '../support/eventually.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const CLIENT = new URL('../../packages/client/dist/index.js', import.meta.url).href;
 

@@ -1,9 +1,9 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { MAIN, startCommand } from '@mendlog/test-support/command';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { TestCluster } from '../../packages/node/test/support/test-cluster.js';
-import { MAIN, startCommand } from '../support/command.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 async function run(cluster: TestCluster, script = '', cwd = cluster.dataDirOf('.')) {
   const begin = `set -euo pipefail; mendlog() { '${process.execPath}' '${MAIN}' "$@"; }`;

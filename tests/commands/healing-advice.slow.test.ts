@@ -1,7 +1,7 @@
+import { mendlog } from '@mendlog/test-support/command';
+import { frame, groupOf } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { TestCluster } from '../../packages/node/test/support/test-cluster.js';
-import { frame, groupOf } from '../../packages/storage/test/support/records.js';
-import { mendlog } from '../support/command.js';
 
 test('healing commands: a misspelt partition, a pause and a shortened list are reported', async () => {
   await using cluster = await TestCluster.start(3, { writeTimeoutMs: 2000 });

@@ -1,11 +1,11 @@
 // `mendlog integration-test` itself: it passes, it notices what goes wrong, and it leaves nothing behind.
 import { readdirSync } from 'node:fs';
+import { expectNothingRuns } from '@mendlog/test-support/account';
+import { type Command, mendlog } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { pidsWith } from '@mendlog/test-support/processes';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
-import { expectNothingRuns } from '../support/account.js';
-import { type Command, mendlog } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { pidsWith } from '../support/processes.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const TIMEOUT_MS = 180_000;
 const STEPS = 12;

@@ -1,12 +1,12 @@
 // The load test against real nodes: what it counts is what they hold, and it ends well however the run ends.
 import { resolve } from 'node:path';
+import { expectOneSentence } from '@mendlog/test-support/account';
+import { type Ending, mendlog, runMendlog, startCommand } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { Nodes } from '@mendlog/test-support/nodes';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
-import { expectOneSentence } from '../support/account.js';
-import { type Ending, mendlog, runMendlog, startCommand } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { Nodes } from '../support/nodes.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const TIMEOUT_MS = 90_000;
 

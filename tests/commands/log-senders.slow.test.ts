@@ -1,6 +1,11 @@
 // Real log senders on their defaults, while the coordinator of their partition is killed.
 import { once } from 'node:events';
 import { createClient, textCodec } from '@mendlog/client';
+import { eventually } from '@mendlog/test-support/eventually';
+import { startGateway } from '@mendlog/test-support/gateway';
+import { NODE_IDS, Nodes } from '@mendlog/test-support/nodes';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { OTLPLogExporter as JsonExporter } from '@opentelemetry/exporter-logs-otlp-http';
 import { OTLPLogExporter as ProtobufExporter } from '@opentelemetry/exporter-logs-otlp-proto';
 import { resourceFromAttributes } from '@opentelemetry/resources';
@@ -9,11 +14,6 @@ import { pino } from 'pino';
 import pinoLoki from 'pino-loki';
 import { expect, test } from 'vitest';
 import winston from 'winston';
-import { eventually } from '../support/eventually.js';
-import { startGateway } from '../support/gateway.js';
-import { NODE_IDS, Nodes } from '../support/nodes.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 /** Where pino-loki's entries go, because it sets no label that names a service. */
 const PARTITION = 'logs';

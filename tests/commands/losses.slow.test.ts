@@ -1,11 +1,11 @@
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { MAIN, runMendlog, startCommand } from '@mendlog/test-support/command';
+import { copyAsCrashed } from '@mendlog/test-support/crash-image';
+import { lineOf } from '@mendlog/test-support/log-lines';
+import { counters } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { TestCluster } from '../../packages/node/test/support/test-cluster.js';
-import { copyAsCrashed } from '../../packages/storage/test/support/crash-image.js';
-import { lineOf } from '../../packages/storage/test/support/log-lines.js';
-import { counters } from '../../packages/storage/test/support/records.js';
-import { MAIN, runMendlog, startCommand } from '../support/command.js';
 
 const QUIET = { log: { debug() {}, info() {}, warn() {} } };
 

@@ -1,11 +1,11 @@
 // `mendlog serve --join` and `mendlog cluster`, as an operator runs them.
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
+import { type Command, mendlog, runMendlog } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { type Command, mendlog, runMendlog } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 test('cluster: a node is added, and the first node is removed and cannot rejoin', {
   timeout: 180_000,

@@ -1,13 +1,13 @@
 // The npm scripts that run for long stop with npm, although a shell is between the two.
 import { execFileSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
+import { startCommand } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { awkwardLog } from '@mendlog/test-support/logs';
+import { Nodes } from '@mendlog/test-support/nodes';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { startCommand } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { awkwardLog } from '../support/logs.js';
-import { Nodes } from '../support/nodes.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 interface Script {
   readonly args: (port: string, folder: string) => readonly string[];

@@ -1,7 +1,8 @@
 // Commands that could lose something say so.
+
+import { runMendlog } from '@mendlog/test-support/command';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { TestCluster } from '../../packages/node/test/support/test-cluster.js';
-import { runMendlog } from '../support/command.js';
 
 test('partitions: update changes only the given options, and configure reports the options that it removes', async () => {
   await using cluster = await TestCluster.start(3);

@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const FIRST_ELEMENT = `echo "\${nodes[0]}"`;
 

@@ -4,13 +4,13 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Jobs } from '@mendlog/node';
+import { eventually } from '@mendlog/test-support/eventually';
+import { GATEWAY_OFFSETS, startGateway } from '@mendlog/test-support/gateway';
+import { NODE_IDS, type NodeId, Nodes } from '@mendlog/test-support/nodes';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { type Answer, formOf, readPage, type Step, writePage } from '@mendlog/test-support/rest-page';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
-import { eventually } from '../support/eventually.js';
-import { GATEWAY_OFFSETS, startGateway } from '../support/gateway.js';
-import { NODE_IDS, type NodeId, Nodes } from '../support/nodes.js';
-import { freeBasePort } from '../support/ports.js';
-import { type Answer, formOf, readPage, type Step, writePage } from '../support/rest-page.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const TIMEOUT_MS = 120_000;
 const DOCUMENTED_BASE_PORT = 8080;

@@ -2,10 +2,10 @@
 import { createHash } from 'node:crypto';
 import { type Client, createClient } from '@mendlog/client';
 import type { Disks, Health } from '@mendlog/node';
+import { runMendlog } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
 import { expect, test } from 'vitest';
 import { startCluster } from '../../packages/testing/src/index.js';
-import { runMendlog } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
 
 const OPTIONS = { retention: { intervalMs: 100 } };
 const YEAR = { maxAgeMs: 365 * 86_400_000 };

@@ -1,11 +1,11 @@
 // Settings and secrets as editors, shells and container platforms pass them on.
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { expectOneSentence } from '@mendlog/test-support/account';
+import { type CommandOptions, MAIN, mendlog, runMendlog, startCommand } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
-import { expectOneSentence } from '../support/account.js';
-import { type CommandOptions, MAIN, mendlog, runMendlog, startCommand } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 /** Starts a node, which has made its data folder then, and ends it. */
 async function startOnce(args: readonly string[], options: CommandOptions): Promise<void> {

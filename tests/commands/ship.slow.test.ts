@@ -12,11 +12,10 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { type Client, createClient } from '@mendlog/client';
 import { createNode, type MendlogNode } from '@mendlog/node';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { expectOneSentence } from '../support/account.js';
-import { type Command, mendlog, runMendlog } from '../support/command.js';
-import { NODE_IDS, Nodes } from '../support/nodes.js';
-import { freeBasePort } from '../support/ports.js';
+import { expectOneSentence } from '@mendlog/test-support/account';
+import { type Command, mendlog, runMendlog } from '@mendlog/test-support/command';
+import { NODE_IDS, Nodes } from '@mendlog/test-support/nodes';
+import { freeBasePort } from '@mendlog/test-support/ports';
 import {
   certificateFile,
   numbered,
@@ -26,8 +25,9 @@ import {
   TLS_FLAGS,
   untilReported,
   untilStored,
-} from '../support/shipper.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
+} from '@mendlog/test-support/shipper';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const secret = 'a secret for the tests of the shipper';
 const folder = temporaryFolder();

@@ -3,13 +3,13 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { expectNothingRuns, expectOneSentence } from '@mendlog/test-support/account';
+import { mendlog, runMendlog } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { type TemporaryFolder, temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { checkedJson } from '../../packages/storage/src/data-dir/checked-json.js';
-import { expectNothingRuns, expectOneSentence } from '../support/account.js';
-import { mendlog, runMendlog } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { freeBasePort } from '../support/ports.js';
-import { type TemporaryFolder, temporaryFolder } from '../support/temporary-folder.js';
 
 const LINE_BYTES_MAX = 1024 * 1024;
 

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
+import { MAIN, startCommand } from '@mendlog/test-support/command';
+import { frame, groupOf } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { TestCluster } from '../../packages/node/test/support/test-cluster.js';
-import { frame, groupOf } from '../../packages/storage/test/support/records.js';
-import { MAIN, startCommand } from '../support/command.js';
 
 test('verify: the samples of docs/healing.md run, and a difference or a stopped node fails the command', async () => {
   await using cluster = await TestCluster.start(3, { writeTimeoutMs: 2000 });

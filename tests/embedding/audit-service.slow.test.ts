@@ -1,10 +1,10 @@
 // examples/audit-service as three processes. scripts/check-packed.mjs also runs this against the packed package.
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { startCommand } from '@mendlog/test-support/command';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { startCommand } from '../support/command.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const { AUDIT_SERVICE = resolve(import.meta.dirname, '../../examples/audit-service/dist') } = process.env;
 const PATIENTLY = { timeout: 30_000 };

@@ -2,8 +2,8 @@
 import { mock } from 'node:test';
 import { createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterEach, expect, test, vi } from 'vitest';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const NOW = new Date('2031-05-01');
 

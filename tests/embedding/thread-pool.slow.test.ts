@@ -1,8 +1,8 @@
 // A node in an application that fills libuv's thread pool, or allows no threads.
 import { join } from 'node:path';
+import { startCommand } from '@mendlog/test-support/command';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { startCommand } from '../support/command.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const APP = join(import.meta.dirname, '../support/thread-pool-app.mjs');
 

@@ -9,10 +9,10 @@ import { createClient } from '@mendlog/client';
 import type { Store } from '@mendlog/core';
 import { createNode, type LoneNodeOptions, type MendlogNode } from '@mendlog/node';
 import { verifyBackup } from '@mendlog/node/backup';
+import { startCommand } from '@mendlog/test-support/command';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { kernel } from '@mendlog/test-support/test-store';
 import { expect, test, vi } from 'vitest';
-import { kernel } from '../../packages/storage/test/support/test-store.js';
-import { startCommand } from '../support/command.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const secret = 'a secret for tests only';
 

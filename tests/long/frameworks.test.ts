@@ -2,8 +2,8 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
+import { freeBasePort } from '@mendlog/test-support/ports';
 import { expect, test } from 'vitest';
-import { freeBasePort } from '../support/ports.js';
 import { packedProject } from '../system/support/packed-project.js';
 import { ROOT } from '../system/support/project.js';
 

@@ -1,10 +1,10 @@
 // The chart's backup and restore Jobs against a real S3 server. Needs root, `helm` and `weed`.
 import { join } from 'node:path';
+import { startCommand } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 import { BUCKET, startS3 } from '../../bench/src/targets/s3-server.js';
-import { startCommand } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 import { render } from '../system/support/chart.js';
 import { Kubernetes } from '../system/support/kubernetes.js';
 

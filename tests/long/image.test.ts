@@ -1,11 +1,11 @@
 // Builds the image with Buildah, and runs the demo in it, and a node with real S3 and Kafka servers on loopback. Needs root.
 import { freePort } from '@mendlog/node/free-ports';
+import { eventually } from '@mendlog/test-support/eventually';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 import { startKafka } from '../../bench/src/targets/kafka-broker.js';
 import { BUCKET, startS3 } from '../../bench/src/targets/s3-server.js';
-import { eventually } from '../support/eventually.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 import { Image } from '../system/support/buildah.js';
 import { IMAGE_USER, outputOf } from '../system/support/namespaces.js';
 import { inTopic } from '../system/support/targets.js';

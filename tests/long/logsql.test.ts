@@ -4,14 +4,14 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { SEED } from '@mendlog/test-support/seed';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, onTestFinished, test } from 'vitest';
 import { install } from '../../bench/src/comparison/kits.js';
 import { answerOf, victoriaLogs } from '../../bench/src/logs/stores.js';
-import { TestCluster } from '../../packages/node/test/support/test-cluster.js';
 import { Random } from '../../packages/sim/src/world/random.js';
-import { freeBasePort } from '../support/ports.js';
-import { SEED } from '../support/seed.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const FIELDS = '_msg_field=msg&_time_field=time&_stream_fields=hostname';
 const random = new Random(SEED);

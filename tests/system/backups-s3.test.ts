@@ -1,11 +1,12 @@
 // Lists, prunes and restores backups in a real S3 server on loopback.
+
+import { runMendlog } from '@mendlog/test-support/command';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { backupCluster, listBackups, pruneBackups } from '@mendlog/transfer';
 import { expect, test } from 'vitest';
 import { BUCKET, startRclone, startS3 } from '../../bench/src/targets/s3-server.js';
 import { S3Store } from '../../packages/transfer/src/stores/s3-store.js';
-import { runMendlog } from '../support/command.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 test.each([
   ['SeaweedFS', startS3],

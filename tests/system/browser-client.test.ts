@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { createClient as createNodeClient } from '@mendlog/client';
 import { createNode, type MendlogNode } from '@mendlog/node';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { type Browser, chromium } from 'playwright-core';
 import { build } from 'vite';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const BYTES_MAX = 30 * 1024;
 const folder = temporaryFolder();

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
+import { mendlog } from '@mendlog/test-support/command';
+import { certificateFile, portOf, stopCleanly, storedLines, TLS_FLAGS } from '@mendlog/test-support/shipper';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { mendlog } from '../support/command.js';
-import { certificateFile, portOf, stopCleanly, storedLines, TLS_FLAGS } from '../support/shipper.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const ISSUERS = { root: undefined, ours: 'root', theirs: 'root', web1: 'ours', stranger: 'theirs' };
 const CHAINS = [

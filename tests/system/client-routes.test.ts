@@ -1,9 +1,9 @@
 // The whole client API through a real nginx, configured as in the manual.
 import { readFileSync } from 'node:fs';
 import { createClient } from '@mendlog/client';
+import { testClientApi } from '@mendlog/test-support/client-api';
+import { FirewalledCluster } from '@mendlog/test-support/firewalled-cluster';
 import { afterAll, beforeAll } from 'vitest';
-import { testClientApi } from '../support/client-api.js';
-import { FirewalledCluster } from '../support/firewalled-cluster.js';
 import { startNginx } from './support/nginx.js';
 
 const cluster = new FirewalledCluster();

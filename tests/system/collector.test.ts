@@ -3,12 +3,12 @@ import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
+import { startCommand } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { numbered, stopCleanly } from '@mendlog/test-support/shipper';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { startCommand } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { freeBasePort } from '../support/ports.js';
-import { numbered, stopCleanly } from '../support/shipper.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 import { docBlocks } from './support/doc-blocks.js';
 
 const secret = 'a secret for the test of the collector';

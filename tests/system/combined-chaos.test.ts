@@ -2,10 +2,10 @@
 
 import { readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { startCommand } from '@mendlog/test-support/command';
+import { SEED } from '@mendlog/test-support/seed';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { startCommand } from '../support/command.js';
-import { SEED } from '../support/seed.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const CHAOS = resolve(import.meta.dirname, '../../packages/chaos/dist/main.js');
 

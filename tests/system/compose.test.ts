@@ -2,9 +2,9 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { eventually } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { eventually } from '../support/eventually.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 import { Containers, readServices } from './support/containers.js';
 
 const OPS = resolve(import.meta.dirname, '../../ops');

@@ -1,12 +1,12 @@
 // The Healing page, in a real Chromium against real nodes.
 import { createClient } from '@mendlog/client';
+import { mendlog } from '@mendlog/test-support/command';
+import { awkwardLog } from '@mendlog/test-support/logs';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster, type TestCluster } from '@mendlog/testing';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { mendlog } from '../support/command.js';
-import { awkwardLog } from '../support/logs.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 import { expectAccessible, launchChromium, openPage } from './support/console.js';
 import { button, heading } from './support/console-node.js';
 

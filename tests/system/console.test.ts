@@ -4,12 +4,12 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
+import { type Command, mendlog } from '@mendlog/test-support/command';
+import { shownBy } from '@mendlog/test-support/dev';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Command, mendlog } from '../support/command.js';
-import { shownBy } from '../support/dev.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 import { expectAccessible, launchChromium, openPage } from './support/console.js';
 
 const TIMEOUT_MS = 120_000;

@@ -1,11 +1,11 @@
 // Two containers on one volume, as in a rolling deployment, each in its own PID namespace. Needs root.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { expectOneSentence } from '@mendlog/test-support/account';
+import { type Command, MAIN, startCommand } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { expectOneSentence } from '../support/account.js';
-import { type Command, MAIN, startCommand } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 /** Runs `mendlog` as a container does: as the first process in its own PID namespace. */
 function contained(args: readonly string[]): Command {

@@ -1,12 +1,12 @@
 // The dashboards and alerts against a real Prometheus, which scrapes three real nodes through a kill and a repair.
 import { bytesCodec, createClient, MendlogError } from '@mendlog/client';
 import type { HintStats } from '@mendlog/node';
+import { eventually } from '@mendlog/test-support/eventually';
+import { NODE_IDS, Nodes } from '@mendlog/test-support/nodes';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { Writer } from '@mendlog/test-support/writer';
 import { describe, expect, test } from 'vitest';
-import { eventually } from '../support/eventually.js';
-import { NODE_IDS, Nodes } from '../support/nodes.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
-import { Writer } from '../support/writer.js';
 import { legendLabels, type Panel, readDashboards, substituted, type Target } from './support/dashboards.js';
 import { Prometheus, promtool, RATE_INTERVAL } from './support/prometheus.js';
 

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { loadKernel } from '@mendlog/merkle';
 import { restoreBackup } from '@mendlog/node/backup';
 import { LmdbStore } from '@mendlog/storage';
+import { frame, groupOf } from '@mendlog/test-support/records';
+import { type TemporaryFolder, temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { frame, groupOf } from '../../packages/storage/test/support/records.js';
 import { DirectoryStore } from '../../packages/transfer/src/stores/directory-store.js';
-import { type TemporaryFolder, temporaryFolder } from '../support/temporary-folder.js';
 
 const SERVICE = 65_534;
 

@@ -3,13 +3,13 @@ import { existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
+import { type Command, mendlog, runMendlog, startCommand } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { numbered, portOf, stopCleanly } from '@mendlog/test-support/shipper';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { startWebhook } from '@mendlog/test-support/webhook';
 import { expect, test } from 'vitest';
-import { type Command, mendlog, runMendlog, startCommand } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { freeBasePort } from '../support/ports.js';
-import { numbered, portOf, stopCleanly } from '../support/shipper.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
-import { startWebhook } from '../support/webhook.js';
 import { docBlocks } from './support/doc-blocks.js';
 import { runTool } from './support/tool.js';
 

@@ -1,12 +1,12 @@
 // After a transient disk failure, a node reports it, recovers, loses nothing and shuts down cleanly.
 import { join } from 'node:path';
 import { createClient, MendlogError } from '@mendlog/client';
+import { mendlog } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { buildFailingDisk, type DiskRefusal, FailingDisk } from '@mendlog/testing/failing-disk';
 import { assert, expect, test } from 'vitest';
-import { mendlog } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 test.each<Pick<DiskRefusal, 'file' | 'error' | 'isKept'> & { outcomes: string[] }>([
   { file: 'log', error: 'EIO', outcomes: ['WRITE_TIMEOUT', 'DISK_FAILED'] },

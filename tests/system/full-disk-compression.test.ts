@@ -2,10 +2,10 @@
 
 import { join } from 'node:path';
 import { downgradeStore, migrateStore } from '@mendlog/storage';
+import { joined, rangesOf, writeLines } from '@mendlog/test-support/log-lines';
+import { framesOf } from '@mendlog/test-support/store-digests';
+import { kernel, openStore, secret } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { joined, rangesOf, writeLines } from '../../packages/storage/test/support/log-lines.js';
-import { framesOf } from '../../packages/storage/test/support/store-digests.js';
-import { kernel, openStore, secret } from '../../packages/storage/test/support/test-store.js';
 import { smallDisk } from './support/small-disk.js';
 
 const LINES = 30_500;

@@ -3,9 +3,9 @@
 import { statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { codeOf } from '@mendlog/core';
+import { counters, frame, frameOf, groupOf } from '@mendlog/test-support/records';
+import { openStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { counters, frame, frameOf, groupOf } from '../../packages/storage/test/support/records.js';
-import { openStore } from '../../packages/storage/test/support/test-store.js';
 import { smallDisk } from './support/small-disk.js';
 
 const MIB = 1024 * 1024;

@@ -1,8 +1,8 @@
 // The manifests of the Helm chart. Needs `helm` and `kubernetes-validate`.
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../support/temporary-folder.js';
 import { CHART, ofKind, render, renderText, selects, type Values } from './support/chart.js';
 import { IMAGE_USER, run } from './support/namespaces.js';
 import { runTool } from './support/tool.js';

@@ -1,9 +1,9 @@
 // The pods of the Helm chart as processes, through the procedures in ops/README.md. Needs root and `helm`.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { eventually } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, onTestFailed, test } from 'vitest';
-import { eventually } from '../support/eventually.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 import { NAMESPACE, ofKind, render, selects } from './support/chart.js';
 import { Kubernetes } from './support/kubernetes.js';
 import { run } from './support/namespaces.js';

@@ -5,9 +5,9 @@ import { get } from 'node:http';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { createNode, type NodeOptions } from '@mendlog/node';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { chromium } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../support/temporary-folder.js';
 import { startNginx } from './support/nginx.js';
 import { runTool } from './support/tool.js';
 

@@ -2,11 +2,11 @@
 // newest allowed dependencies.
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { shownBy } from '@mendlog/test-support/dev';
+import { freeBasePort } from '@mendlog/test-support/ports';
 import { chromium } from 'playwright-core';
 import { build } from 'vite';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { shownBy } from '../support/dev.js';
-import { freeBasePort } from '../support/ports.js';
 import { PNPM, Project, ROOT } from './support/project.js';
 
 const require = createRequire(import.meta.url);

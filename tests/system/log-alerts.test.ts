@@ -1,11 +1,11 @@
 // A real Prometheus with the configuration and the rules of docs/alerts.md.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { eventually } from '@mendlog/test-support/eventually';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { eventually } from '../support/eventually.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 import { docBlocks } from './support/doc-blocks.js';
 import { Prometheus } from './support/prometheus.js';
 

@@ -4,6 +4,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, type Client, createClient, textCodec } from '@mendlog/client';
+import { mendlog, runMendlog, startCommand } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { NODE_IDS, Nodes } from '@mendlog/test-support/nodes';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { SEED, scaled } from '@mendlog/test-support/seed';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { importIntoCluster, type MirrorOptions, mirror } from '@mendlog/transfer';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -14,12 +20,6 @@ import {
   startKafka,
 } from '../../bench/src/targets/kafka-broker.js';
 import { BUCKET, type S3Server, startS3 } from '../../bench/src/targets/s3-server.js';
-import { mendlog, runMendlog, startCommand } from '../support/command.js';
-import { eventually } from '../support/eventually.js';
-import { NODE_IDS, Nodes } from '../support/nodes.js';
-import { freeBasePort } from '../support/ports.js';
-import { SEED, scaled } from '../support/seed.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 import { inArchive, inTopic } from './support/targets.js';
 
 const folder = temporaryFolder();

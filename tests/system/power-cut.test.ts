@@ -21,10 +21,10 @@ import {
 } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { LmdbStore } from '@mendlog/storage';
+import { SEED, scaled } from '@mendlog/test-support/seed';
+import { seededNumbers } from '@mendlog/test-support/seeded-bytes';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { seededNumbers } from '../../packages/storage/test/support/seeded-bytes.js';
-import { SEED, scaled } from '../support/seed.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 import { afterPowerCut, readJournal } from './support/journal.js';
 
 const CUTS = scaled(60);

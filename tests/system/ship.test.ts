@@ -3,10 +3,9 @@ import { createSocket } from 'node:dgram';
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Command, mendlog, startCommand } from '../support/command.js';
-import { type NodeId, Nodes } from '../support/nodes.js';
-import { freeBasePort } from '../support/ports.js';
+import { type Command, mendlog, startCommand } from '@mendlog/test-support/command';
+import { type NodeId, Nodes } from '@mendlog/test-support/nodes';
+import { freeBasePort } from '@mendlog/test-support/ports';
 import {
   certificateFile,
   numbered,
@@ -15,8 +14,9 @@ import {
   storedLines,
   TLS_FLAGS,
   untilStored,
-} from '../support/shipper.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
+} from '@mendlog/test-support/shipper';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runTool } from './support/tool.js';
 
 const folder = temporaryFolder();

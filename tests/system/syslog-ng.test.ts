@@ -4,11 +4,11 @@ import { once } from 'node:events';
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bytesCodec, createClient } from '@mendlog/client';
+import { eventually } from '@mendlog/test-support/eventually';
+import { NODE_IDS, Nodes } from '@mendlog/test-support/nodes';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { eventually } from '../support/eventually.js';
-import { NODE_IDS, Nodes } from '../support/nodes.js';
-import { freeBasePort } from '../support/ports.js';
-import { temporaryFolder } from '../support/temporary-folder.js';
 
 const LINES = 400;
 

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Seeded } from '@mendlog/core/conformance';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { flipBits } from '../src/combined/flip-bits.js';
 
 test('flip: corrupts real data even when zero-filled files are much larger (seeds 1 to 10)', () => {

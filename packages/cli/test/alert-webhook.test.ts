@@ -1,5 +1,5 @@
+import { startWebhook } from '@mendlog/test-support/webhook';
 import { expect, test } from 'vitest';
-import { startWebhook } from '../../../tests/support/webhook.js';
 import { webhookBody } from '../src/alert/message.js';
 import { Webhook } from '../src/alert/webhook.js';
 

@@ -2,12 +2,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createNode } from '@mendlog/node';
+import { MAIN, startCommand } from '@mendlog/test-support/command';
+import { Nodes } from '@mendlog/test-support/nodes';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { Command } from 'commander';
 import { expect, test } from 'vitest';
-import { MAIN, startCommand } from '../../../tests/support/command.js';
-import { Nodes } from '../../../tests/support/nodes.js';
-import { freeBasePort } from '../../../tests/support/ports.js';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { addClusterCommands } from '../src/flags/cluster-commands.js';
 import { addShipCommand } from '../src/flags/ship-flags.js';
 

@@ -5,8 +5,8 @@ import { gzipSync } from 'node:zlib';
 import type { LogFormat } from '@mendlog/core/cluster';
 import { loadMatcher } from '@mendlog/merkle';
 import { readingOf } from '@mendlog/query';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { findingsOf } from '../src/inspect/findings.js';
 import { sampleFile } from '../src/inspect/samples.js';
 

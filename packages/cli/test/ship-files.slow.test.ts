@@ -14,8 +14,8 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { type TemporaryFolder, temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { type TemporaryFolder, temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { BatchReader } from '../src/ship/files/batch-reader.js';
 import { FileTracker } from '../src/ship/files/file-tracker.js';
 import type { ReadOptions } from '../src/ship/files/record-reader.js';

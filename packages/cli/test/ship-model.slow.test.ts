@@ -1,9 +1,9 @@
 // Random appends, renames, copies, truncations, gzip, gunzip, links, outages, restarts and kills.
 import { join } from 'node:path';
 import { Seeded } from '@mendlog/core/conformance';
+import { replay, SEED, scaled } from '@mendlog/test-support/seed';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterEach, expect, test, vi } from 'vitest';
-import { replay, SEED, scaled } from '../../../tests/support/seed.js';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { BANNER, RandomLogs } from './support/random-logs.js';
 import { SteppedShipper, type Stored } from './support/stepped-shipper.js';
 

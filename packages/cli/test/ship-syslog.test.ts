@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { eventually } from '@mendlog/test-support/eventually';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../tests/support/eventually.js';
 import { MESSAGE_BYTES_MAX, SyslogFramer } from '../src/ship/syslog/framing.js';
 import { listen } from '../src/ship/syslog/listeners.js';
 import { MessageQueue } from '../src/ship/syslog/message-queue.js';

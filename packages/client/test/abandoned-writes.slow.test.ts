@@ -1,8 +1,8 @@
 // A put or delete that reaches a real cluster after its client has given up, and has written the key again.
 import { draftOf, LIMITS, MendlogError } from '@mendlog/core';
 import { createGateway } from '@mendlog/node';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
-import { TestCluster } from '../../node/test/support/test-cluster.js';
 import { poolOf } from '../src/client.js';
 import { type ClientOptions, createClient } from '../src/index.js';
 import { ABANDONED_KEYS_MAX, AbandonedKeys } from '../src/writes/abandoned-keys.js';

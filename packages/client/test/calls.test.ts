@@ -1,8 +1,8 @@
 // Calls that are aborted, have mistyped options, or carry values that cannot be decoded.
 import { setTimeout as pause } from 'node:timers/promises';
 import { createNode, type MendlogNode } from '@mendlog/node';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { bytesCodec, type Client, createClient, type MendlogError, textCodec } from '../src/index.js';
 
 const folder = temporaryFolder();

@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { createClient } from '@mendlog/client';
 import { createNode, type MendlogNode } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
-import { eventually } from '../../storage/test/support/eventually.js';
 
 const TLS_HANDSHAKE = 22;
 
@@ -51,8 +51,8 @@ test('local node: once the node is closed, the client falls back to its network 
   await node.close();
   await expect(partition.append('between')).rejects.toMatchObject({ code: 'UNREACHABLE' });
   await using _again = await createNode({ dataDir: folder.path, listen: new URL(node.url).host });
-  await eventually(
-    { for: 'the client to be back' },
+  await soon(
+    'the client to be back',
     () => partition.append('after'),
     () => true,
   );
@@ -83,8 +83,8 @@ test('local node: a token is never sent in plaintext to another node', async () 
     .partition('orders')
     .append(1)
     .catch(() => {});
-  await eventually(
-    { for: 'the client and the node to try the other one' },
+  await soon(
+    'the client and the node to try the other one',
     () => firstBytes.length,
     (count) => count >= before + 3,
   );

@@ -2,9 +2,9 @@
 
 import { type Draft, LIMITS, MendlogError } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
+import { SEED } from '@mendlog/test-support/seed';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { SEED } from '../../../tests/support/seed.js';
 import { OrderedAppends } from '../src/writes/ordered-appends.js';
 import type { WriteBatcher } from '../src/writes/write-batcher.js';
 import type { WriteHow, WriteResult } from '../src/writes/write-run.js';

@@ -1,9 +1,9 @@
 // Partition administration through a client: a change on one node applies to all.
 import { connect, createServer } from 'node:net';
 import { createGateway } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { TestCluster } from '../../node/test/support/test-cluster.js';
-import { eventually } from '../../storage/test/support/eventually.js';
 import { type Client, createClient } from '../src/index.js';
 
 let cluster: TestCluster;
@@ -92,8 +92,8 @@ test('partitions: a gateway lists them if no node is reachable, as from outside 
   const others = await Promise.all(cluster.ids.map((id) => otherAddressOf(cluster.urlOf(id))));
   const nodes = Object.fromEntries(cluster.ids.map((id, i) => [id, others[i]?.url ?? '']));
   await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes });
-  await eventually(
-    { for: 'the gateway to reach all nodes' },
+  await soon(
+    'the gateway to reach all nodes',
     async () => await (await fetch(`${gateway.urls[0]}/api/health`)).text(),
     (health) => health.startsWith('{"status":"UP"'),
   );

@@ -1,7 +1,7 @@
 // The pino transport against real nodes, over a link that loses responses.
 import { MendlogError } from '@mendlog/core';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { TestCluster } from '../../node/test/support/test-cluster.js';
 import pinoTransport from '../src/pino/index.js';
 import { WriteBatcher } from '../src/writes/write-batcher.js';
 

@@ -1,6 +1,6 @@
+import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { fakeTimersOf } from '../../transport/test/fake-timers.js';
 import { RequestPacer } from '../src/connections/request-pacer.js';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);

@@ -1,7 +1,8 @@
 // A caller that repeats a failing call without a pause must leave the event loop running, or the fault never ends.
+
+import { soon } from '@mendlog/test-support/eventually';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { TestCluster } from '../../node/test/support/test-cluster.js';
-import { eventually } from '../../storage/test/support/eventually.js';
 import { type Client, createClient } from '../src/index.js';
 
 const TRIES_MAX = 50;
@@ -57,8 +58,8 @@ test('retry loops: no call blocks the event loop while all nodes are unreachable
   await using client = createClient({ nodes: Object.values(cluster.urls) });
   await client.count('p', '*');
   await cluster.stopAll();
-  await eventually(
-    { for: 'the connection to close' },
+  await soon(
+    'the connection to close',
     () => client.health(),
     ({ reason = '' }) => reason.includes('no node can be reached'),
   );

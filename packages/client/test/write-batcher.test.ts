@@ -1,7 +1,7 @@
 import { draftOf } from '@mendlog/core';
+import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { fakeTimersOf } from '../../transport/test/fake-timers.js';
 import type { NodePool } from '../src/connections/node-pool.js';
 import { SeenCounters } from '../src/writes/seen-counters.js';
 import { WriteBatcher } from '../src/writes/write-batcher.js';

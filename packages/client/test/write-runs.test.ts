@@ -10,9 +10,9 @@ import {
   newAppendDraft,
   type PackedGroup,
 } from '@mendlog/core';
+import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { fakeTimersOf } from '../../transport/test/fake-timers.js';
 import type { NodePool } from '../src/connections/node-pool.js';
 import { newRetryBudget } from '../src/connections/retry-budget.js';
 import { appendRetrier } from '../src/writes/resend-append.js';

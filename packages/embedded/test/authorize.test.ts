@@ -5,8 +5,8 @@ import type { Duplex } from 'node:stream';
 import { createClient } from '@mendlog/client';
 import type { GrantedAccess, HandlerOptions } from '@mendlog/node';
 import { freePort } from '@mendlog/node/free-ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { createClient as createBrowserClient } from '../../browser/dist/index.js';
 import { createNode, type MendlogNode } from '../dist/index.js';
 

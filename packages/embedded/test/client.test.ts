@@ -1,5 +1,5 @@
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { createNode } from '../src/index.js';
 
 test('node.client: clients close independently, and closing the node closes them all', async () => {

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import { freePort } from '@mendlog/node/free-ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, onTestFinished, test } from 'vitest';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { createNode } from '../dist/index.js';
 
 test('ready: nodes, clients and ensurePartition wait for a quorum, and say what is missing (n=3)', async () => {

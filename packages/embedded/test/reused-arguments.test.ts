@@ -1,8 +1,8 @@
 // A call uses its arguments as they were when it was made, whatever the caller does with them afterwards.
 import { bytesCodec, type Codec, createClient } from '@mendlog/client';
+import { draftsOf } from '@mendlog/test-support/records';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
-import { draftsOf } from '../../storage/test/support/records.js';
 import { createNode } from '../src/index.js';
 
 async function valuesOf<T>(records: AsyncIterable<{ readonly value: T }>): Promise<T[]> {

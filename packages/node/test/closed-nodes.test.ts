@@ -2,9 +2,9 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { createNode } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
-import { eventually } from '../../storage/test/support/eventually.js';
 
 async function closedNode(): Promise<WeakRef<object>> {
   using folder = temporaryFolder();
@@ -17,8 +17,8 @@ test('closed nodes: their memory is released', async () => {
   setFlagsFromString('--expose-gc');
   const collect: () => void = runInNewContext('gc');
   const closed = [await closedNode(), await closedNode(), await closedNode()];
-  await eventually(
-    { for: 'the collection of the closed nodes' },
+  await soon(
+    'the collection of the closed nodes',
     () => {
       collect();
       return closed.filter((node) => node.deref() !== undefined).length;

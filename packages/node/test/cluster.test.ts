@@ -14,11 +14,11 @@ import {
 } from '@mendlog/core';
 import type { ConsistencyLevel, WriteOutcome } from '@mendlog/core/quorum';
 import type { Jobs, NodeCalls, Service } from '@mendlog/node';
+import { eventually, soon } from '@mendlog/test-support/eventually';
+import { counters, draftsOf, frame, groupOf } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { Connection } from '@mendlog/transport/connection';
 import { expect, test } from 'vitest';
-import { eventually } from '../../storage/test/support/eventually.js';
-import { counters, draftsOf, frame, groupOf } from '../../storage/test/support/records.js';
-import { TestCluster } from './support/test-cluster.js';
 
 type Acknowledged = Extract<WriteOutcome, { ok: true }>;
 
@@ -68,8 +68,8 @@ async function pendingHints(services: readonly Service[]): Promise<number> {
 
 /** Hints are gone a moment before they are counted. */
 async function replayed(cluster: TestCluster, records: number): Promise<void> {
-  await eventually(
-    { for: 'hints to be replayed' },
+  await soon(
+    'hints to be replayed',
     () => Promise.all(cluster.services.map((service) => service.hintStats())),
     (stats) =>
       stats.every(({ pending }) => pending === 0) &&
@@ -84,7 +84,7 @@ async function repaired(cluster: TestCluster, partition: string): Promise<Jobs['
   const ids = new Set(triggered.flat());
   expect(ids.size).toBeGreaterThan(0);
   return await eventually(
-    { for: 'the jobs to complete', deadlineMs: 30_000 },
+    'the jobs to complete',
     async () => {
       const listed = await Promise.all(
         services.map(async (service) => (await service.jobs({ limit: 100 })).jobs),
@@ -92,6 +92,7 @@ async function repaired(cluster: TestCluster, partition: string): Promise<Jobs['
       return [...new Map(listed.flat().map((job) => [job.id, job])).values()].filter(({ id }) => ids.has(id));
     },
     (jobs) => jobs.length === ids.size && jobs.every(({ status }) => status === 'COMPLETED'),
+    30_000,
   );
 }
 
@@ -420,8 +421,8 @@ test('cluster: the peer procedures need the cluster secret', async () => {
     await without.waitUntilOpen(5000);
     await expect(without.call.peer.heartbeat.query({})).rejects.toMatchObject(unauthorized);
     expect((await without.call.cluster.health.query()).status).toBe('UP');
-    await eventually(
-      { for: 'the refusal' },
+    await soon(
+      'the refusal',
       () => wrong.refusal,
       (refusal) => refusal !== undefined,
     );

@@ -6,11 +6,11 @@ import { MemoryStore } from '@mendlog/core';
 import type { KnownLayout } from '@mendlog/core/cluster';
 import { loadKernel, partitionKey } from '@mendlog/merkle';
 import { clusterSecret, createNode, type NodeNotes } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { draftsOf, frame, groupOf } from '@mendlog/test-support/records';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
-import { eventually } from '../../storage/test/support/eventually.js';
-import { draftsOf, frame, groupOf } from '../../storage/test/support/records.js';
-import { TestCluster } from './support/test-cluster.js';
 
 const kernel = loadKernel();
 
@@ -60,8 +60,8 @@ test('custom stores: a cluster accepts writes and repairs a node that rejoins (e
   stores.delete('n3');
   await cluster.start('n3');
   await cluster.allSeen();
-  await eventually(
-    { for: 'the new store to have everything' },
+  await soon(
+    'the new store to have everything',
     async () => recordsOf('n3'),
     (records) => records === 3,
   );

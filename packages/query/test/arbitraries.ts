@@ -1,8 +1,8 @@
 // Random records and queries. Both are drawn from one small vocabulary, so that matches and near misses are common.
 
 import type { Query } from '@mendlog/query';
+import { SEED, scaled } from '@mendlog/test-support/seed';
 import fc from 'fast-check';
-import { SEED, scaled } from '../../../tests/support/seed.js';
 import { ARRIVAL_MS } from './matchers.js';
 
 export const RUNS = {

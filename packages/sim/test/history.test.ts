@@ -2,8 +2,8 @@
 
 import { LIMITS } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
+import { replay, SEED } from '@mendlog/test-support/seed';
 import { describe, expect, test } from 'vitest';
-import { replay, SEED } from '../../../tests/support/seed.js';
 import { encodeLine } from '../src/history/encode-line.js';
 import { HistoryCollector } from '../src/history/history.js';
 import { HISTORY_LIMITS, type HistoryLine } from '../src/history/history-line.js';

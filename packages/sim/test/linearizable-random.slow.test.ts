@@ -1,8 +1,8 @@
 // Compares the linearizability checker with slower ones on random histories, and runs it on valid ones.
 
 import { Seeded } from '@mendlog/core/conformance';
+import { replay, SEED, scaled } from '@mendlog/test-support/seed';
 import { describe, expect, test } from 'vitest';
-import { replay, SEED, scaled } from '../../../tests/support/seed.js';
 import { checkHistory } from '../src/checkers/check-history.js';
 import { checkLinearizable } from '../src/checkers/linearizable.js';
 import { orderRegister } from '../src/checkers/register-order.js';

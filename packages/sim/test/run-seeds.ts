@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
+import { SEED, scaled } from '@mendlog/test-support/seed';
 import { expect } from 'vitest';
-import { SEED, scaled } from '../../../tests/support/seed.js';
 import type { Simulation } from '../src/scenario.js';
 import { runOnThreads } from '../src/seed-threads.js';
 

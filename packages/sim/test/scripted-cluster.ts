@@ -1,6 +1,7 @@
 // A simulated cluster with a healing history, whose faults a test causes step by step.
+
+import { SEED } from '@mendlog/test-support/seed';
 import { expect } from 'vitest';
-import { SEED } from '../../../tests/support/seed.js';
 import { Cluster } from '../src/cluster/cluster.js';
 import { Monitors } from '../src/invariants/monitors.js';
 import { SCENARIOS, type Scenario } from '../src/scenario.js';

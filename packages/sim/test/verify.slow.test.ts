@@ -1,7 +1,8 @@
 // Verification and proof under steady writes, with delayed messages and one fault at a time.
+
+import { frame, groupOf } from '@mendlog/test-support/records';
+import { SEED, scaled } from '@mendlog/test-support/seed';
 import { expect, test } from 'vitest';
-import { SEED, scaled } from '../../../tests/support/seed.js';
-import { frame, groupOf } from '../../storage/test/support/records.js';
 import { Cluster } from '../src/cluster/cluster.js';
 import type { Machine } from '../src/cluster/machine.js';
 import { linksBetween } from '../src/faults/fault.js';

@@ -1,9 +1,9 @@
 // Fingerprints that are kept up commit by commit equal those of a replica that got the same records in another way.
 
+import { counters, frameOf, groupOf } from '@mendlog/test-support/records';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { openStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
-import { counters, frameOf, groupOf } from './support/records.js';
-import { openStore } from './support/test-store.js';
 
 test.each([1, 249, 250, 63_999, 64_000, 70_000])(
   'fingerprints: overwrites and the progress of a trim make no difference (trim=%d)',

@@ -4,18 +4,18 @@ import { existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import type { Store } from '@mendlog/core';
 import { MendlogError } from '@mendlog/core';
+import { copyAsCrashed } from '@mendlog/test-support/crash-image';
+import { counters, frame, groupOf, hintFor } from '@mendlog/test-support/records';
+import { SEED } from '@mendlog/test-support/seed';
+import { seededNumbers } from '@mendlog/test-support/seeded-bytes';
+import { expectDigestsOf } from '@mendlog/test-support/store-digests';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { kernel, secret, TestStore } from '@mendlog/test-support/test-store';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { SEED } from '../../../tests/support/seed.js';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { readMeta } from '../src/data-dir/meta-file.js';
 import { LmdbDatabase } from '../src/engine/system/lmdb-database.js';
 import { SystemFiles } from '../src/engine/system/system-files.js';
 import { LmdbStore } from '../src/store/lmdb-store.js';
-import { copyAsCrashed } from './support/crash-image.js';
-import { counters, frame, groupOf, hintFor } from './support/records.js';
-import { seededNumbers } from './support/seeded-bytes.js';
-import { expectDigestsOf } from './support/store-digests.js';
-import { kernel, secret, TestStore } from './support/test-store.js';
 
 afterEach(() => {
   vi.restoreAllMocks();

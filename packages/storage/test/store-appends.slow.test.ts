@@ -6,13 +6,13 @@ import {
   type RecordKey,
   type Store,
 } from '@mendlog/core';
+import { counters, groupOf, version } from '@mendlog/test-support/records';
+import { SEED } from '@mendlog/test-support/seed';
+import { seededNumbers } from '@mendlog/test-support/seeded-bytes';
+import { spoilIndex } from '@mendlog/test-support/spoil-frame';
+import { framesOf, hex } from '@mendlog/test-support/store-digests';
+import { kernel, TestStore, tagKeyOf } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { SEED } from '../../../tests/support/seed.js';
-import { counters, groupOf, version } from './support/records.js';
-import { seededNumbers } from './support/seeded-bytes.js';
-import { spoilIndex } from './support/spoil-frame.js';
-import { framesOf, hex } from './support/store-digests.js';
-import { kernel, TestStore, tagKeyOf } from './support/test-store.js';
 
 const ROUNDS = 15;
 const BATCHES = 25;

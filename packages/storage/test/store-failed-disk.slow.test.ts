@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { MendlogError, type Store } from '@mendlog/core';
+import { counters, frame, groupOf } from '@mendlog/test-support/records';
+import { expectDigestsOf } from '@mendlog/test-support/store-digests';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { TestStore } from '@mendlog/test-support/test-store';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { DiskSpace } from '../src/lmdb/disk-space.js';
 import { canFail, failNextCommit } from './support/failing-disk.js';
-import { counters, frame, groupOf } from './support/records.js';
-import { expectDigestsOf } from './support/store-digests.js';
-import { TestStore } from './support/test-store.js';
 
 afterEach(() => {
   vi.restoreAllMocks();

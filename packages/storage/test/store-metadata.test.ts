@@ -4,14 +4,14 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { LISTING_ENTRY_BYTES, putKey, rangeOfCounters } from '@mendlog/core';
+import { counters, frame, frameOf, groupOf } from '@mendlog/test-support/records';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { kernel, openStore, secret, TestStore } from '@mendlog/test-support/test-store';
 import { open } from 'lmdb';
 import { expect, test, vi } from 'vitest';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { TABLE_NAMES } from '../src/engine/tables/schema.js';
 import { corruptionIn, makeLmdbFileSafe } from '../src/lmdb/validate-file.js';
 import { LmdbStore } from '../src/store/lmdb-store.js';
-import { counters, frame, frameOf, groupOf } from './support/records.js';
-import { kernel, openStore, secret, TestStore } from './support/test-store.js';
 
 const SCHEMA = new Map([...TABLE_NAMES, 'probe'].map((name) => [name, {}]));
 

@@ -1,12 +1,12 @@
 // Model test: the LMDB engine and its in-memory oracle return the same results, whether data is in the
 // journal, in blocks or moving between them, and after restarts, crashes and index rebuilds.
 
+import { replay, SEED, scaled } from '@mendlog/test-support/seed';
+import { TestStore } from '@mendlog/test-support/test-store';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { replay, SEED, scaled } from '../../../tests/support/seed.js';
 import { anyCommands, anyManner } from './support/store-commands.js';
 import { Oracle } from './support/store-oracle.js';
-import { TestStore } from './support/test-store.js';
 
 const RUNS = scaled(60);
 const REPLAY = replay('store-model.slow.test.ts');

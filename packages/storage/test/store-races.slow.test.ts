@@ -1,13 +1,13 @@
 import { DIGEST_LAYOUT, encodeFrame, listingEntries, ROW_BYTES } from '@mendlog/core';
+import { groupOf, version } from '@mendlog/test-support/records';
+import { replay, SEED, scaled } from '@mendlog/test-support/seed';
+import { seededNumbers } from '@mendlog/test-support/seeded-bytes';
+import { spoilIndex } from '@mendlog/test-support/spoil-frame';
+import { EVERYTHING, expectDigestsOf, framesOf, hex } from '@mendlog/test-support/store-digests';
+import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { replay, SEED, scaled } from '../../../tests/support/seed.js';
 import type { LmdbStore } from '../src/store/lmdb-store.js';
 import { fillDiskWhere } from './support/full-disk.js';
-import { groupOf, version } from './support/records.js';
-import { seededNumbers } from './support/seeded-bytes.js';
-import { spoilIndex } from './support/spoil-frame.js';
-import { EVERYTHING, expectDigestsOf, framesOf, hex } from './support/store-digests.js';
-import { TestStore } from './support/test-store.js';
 
 const ROUNDS = scaled(30);
 const REPLAY = replay('store-races.slow.test.ts');

@@ -3,13 +3,13 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { LIMITS, LISTING_ENTRY_BYTES, MendlogError } from '@mendlog/core';
+import { counters, frame, groupOf } from '@mendlog/test-support/records';
+import { segmentPaths, spoilFrame, spoilIndex } from '@mendlog/test-support/spoil-frame';
+import { EVERYTHING, expectDigestsOf, framesOf, hex, tagOfFrame } from '@mendlog/test-support/store-digests';
+import { TestStore } from '@mendlog/test-support/test-store';
 import { open } from 'lmdb';
 import { describe, expect, test, vi } from 'vitest';
 import { Journal } from '../src/engine/journal/journal.js';
-import { counters, frame, groupOf } from './support/records.js';
-import { segmentPaths, spoilFrame, spoilIndex } from './support/spoil-frame.js';
-import { EVERYTHING, expectDigestsOf, framesOf, hex, tagOfFrame } from './support/store-digests.js';
-import { TestStore } from './support/test-store.js';
 
 test.each([1, 4])(
   'index: digest rows take at most a hundredth of the values (records=4096, bytes=256, partitions=%d)',

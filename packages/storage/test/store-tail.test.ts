@@ -1,8 +1,8 @@
+import { counters, frame, groupOf } from '@mendlog/test-support/records';
+import { spoilFrame, spoilFrames, spoilIndex } from '@mendlog/test-support/spoil-frame';
+import { hex } from '@mendlog/test-support/store-digests';
+import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { counters, frame, groupOf } from './support/records.js';
-import { spoilFrame, spoilFrames, spoilIndex } from './support/spoil-frame.js';
-import { hex } from './support/store-digests.js';
-import { TestStore } from './support/test-store.js';
 
 const WIDE = { recordsMax: 1000, bytesMax: 1_000_000 };
 

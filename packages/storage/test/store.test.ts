@@ -2,10 +2,10 @@
 
 import { MemoryStore } from '@mendlog/core';
 import { type StoreEngine, storeConformance } from '@mendlog/core/conformance';
+import { SEED } from '@mendlog/test-support/seed';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { kernel, openStore, tagKeyOf } from '@mendlog/test-support/test-store';
 import { describe, test } from 'vitest';
-import { SEED } from '../../../tests/support/seed.js';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
-import { kernel, openStore, tagKeyOf } from './support/test-store.js';
 
 const lmdb: StoreEngine = {
   kernel,

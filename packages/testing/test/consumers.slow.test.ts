@@ -13,12 +13,11 @@ import {
 } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import type { Health } from '@mendlog/node';
+import { eventually } from '@mendlog/test-support/eventually';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../tests/support/eventually.js';
 
 const numbers = (from: number, to: number) => Array.from({ length: to - from }, (_, i) => from + i);
-const until = (what: string, holds: () => boolean | Promise<boolean>) => eventually(what, holds, Boolean);
 
 /** Starts a consumer that collects values. */
 function collect(
@@ -55,7 +54,7 @@ function collect(
     state,
     ended,
     stop,
-    until: (count: number) => until(`${count} records`, () => values.length >= count),
+    until: (count: number) => eventually(`${count} records`, () => values.length >= count),
   };
 }
 
@@ -202,7 +201,7 @@ test('reset: uses the end of the partition, not the end of a lagging replica', a
     await cluster.untilHealed();
     await orders.append('next');
     const consumer = collect(orders, 'billing');
-    await until('the next record', () => consumer.values.includes('next'));
+    await eventually('the next record', () => consumer.values.includes('next'));
     await consumer.stop();
     expect(consumer.values).toEqual(['next']);
   }
@@ -232,10 +231,10 @@ test('consume: only one process is active, and another takes over after that pro
   const orders = cluster.client.partition('orders');
   const doomed = createClient({ nodes: cluster.urls });
   const active = collect(doomed.partition('orders'), 'billing');
-  await until('the first to be active', () => active.state.isActive);
+  await eventually('the first to be active', () => active.state.isActive);
   const standby = collect(orders, 'billing');
   await orders.appendMany(numbers(0, 10));
-  await until('the commit', async () => (await cluster.client.consumers.list())[0]?.position === 10);
+  await eventually('the commit', async () => (await cluster.client.consumers.list())[0]?.position === 10);
   expect(standby.state.isActive).toBe(false);
 
   await doomed.close();
@@ -246,7 +245,7 @@ test('consume: only one process is active, and another takes over after that pro
 
   await cluster.kill((await orders.details())?.primaries[0] ?? '');
   await orders.append('last');
-  await until('the last record', () => standby.values.includes('last'));
+  await eventually('the last record', () => standby.values.includes('last'));
   await standby.stop();
 });
 
@@ -266,7 +265,7 @@ test('consume: a handler is retried, and only the records that keep failing beco
   expect(limited.errors).toHaveLength(2);
 
   const lenient = collect(orders, 'lenient', { attemptsMax: 2, deadLetter: 'dead' }, refuse);
-  await until('the commit', async () => (await client.consumers.list())[0]?.lag === 0);
+  await eventually('the commit', async () => (await client.consumers.list())[0]?.lag === 0);
   await lenient.stop();
   expect(lenient.values).toEqual([1, 3]);
   const dead: string[] = [];
@@ -354,13 +353,13 @@ test('waitFor: health warns while a replica that is down holds retention back', 
   await cluster.kill('node3');
   await logs.appendMany(numbers(0, 20));
   const consumer = collect(logs, 'archive');
-  await until('the commit', async () => (await cluster.client.consumers.list())[0]?.lag === 0);
-  await until('the warning', async () =>
+  await eventually('the commit', async () => (await cluster.client.consumers.list())[0]?.lag === 0);
+  await eventually('the warning', async () =>
     (await (await fetch(`${cluster.urls[0]}/api/health`)).text()).includes('heldBack'),
   );
   expect(await logs.details()).toMatchObject({ trimmedTo: 0 });
   await cluster.restart('node3');
-  await until('the trim', async () => (await logs.details())?.records === 5);
+  await eventually('the trim', async () => (await logs.details())?.records === 5);
   await consumer.stop();
 });
 
@@ -375,7 +374,7 @@ test('waitFor: retention stops at the position of the consumer, and health repor
       (node: Health['nodes'][number]) => node.heldBack?.first ?? [],
     );
   const trimmedTo = async () => (await logs.details())?.trimmedTo;
-  await until('the warning', async () => (await heldBack()).length > 0);
+  await eventually('the warning', async () => (await heldBack()).length > 0);
   expect(await heldBack()).toEqual([{ partitionId: 'logs', consumer: 'archive' }]);
   expect(await logs.details()).toMatchObject({ trimmedTo: 0, waitFor: 'archive' });
 
@@ -387,11 +386,11 @@ test('waitFor: retention stops at the position of the consumer, and health repor
     () => void first.stop(),
   );
   await first.ended;
-  await until('a trim up to the cursor', async () => (await trimmedTo()) === first.values.length);
+  await eventually('a trim up to the cursor', async () => (await trimmedTo()) === first.values.length);
 
   const second = collect(logs, 'archive', { onGap: (gap) => gaps.push(gap) });
-  await until('the whole trim', async () => (await trimmedTo()) === 2995);
-  await until('the end of the warning', async () => (await heldBack()).length === 0);
+  await eventually('the whole trim', async () => (await trimmedTo()) === 2995);
+  await eventually('the end of the warning', async () => (await heldBack()).length === 0);
   await second.stop();
   expect([...first.values, ...second.values]).toEqual(numbers(0, 3000));
   expect(gaps).toEqual([]);
@@ -450,7 +449,7 @@ test('leases: a long lease outlasts the default duration, and a commit by a repl
   };
   await renew('patient', 'blocked', { leaseMs: 600_000 });
   const generation = (await renew('hasty', 'blocked'))?.generation;
-  await until('a takeover', async () => {
+  await eventually('a takeover', async () => {
     await renew('patient', 'standby');
     return (await renew('hasty', 'standby')) !== undefined;
   });

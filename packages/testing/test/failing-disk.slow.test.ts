@@ -1,8 +1,8 @@
 // The preloaded library delays every way to flush, and nothing else. It needs a C compiler.
 import { join } from 'node:path';
+import { startCommand } from '@mendlog/test-support/command';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { assert, expect, test } from 'vitest';
-import { startCommand } from '../../../tests/support/command.js';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { buildFailingDisk, FailingDisk } from '../src/failing-disk.js';
 
 /** Starts a flush, and reports when it ends and when a later write without a flush does. */

@@ -1,7 +1,8 @@
 // Keyed batches and listings, as a service with a partition for each tenant uses them.
+
+import { all } from '@mendlog/test-support/client-api';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { all } from '../../../tests/support/client-api.js';
 
 const KEYED = { idempotencyKey: 'request' };
 

@@ -1,14 +1,13 @@
 // Consumers in the life of a service: deploys, bad records, drops and many partitions.
 import { setTimeout as delay } from 'node:timers/promises';
 import { createClient, type TailCursor } from '@mendlog/client';
+import { all } from '@mendlog/test-support/client-api';
+import { eventually } from '@mendlog/test-support/eventually';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { all } from '../../../tests/support/client-api.js';
-import { eventually } from '../../../tests/support/eventually.js';
 
 const ALL = { consistency: 'ALL' } as const;
 const numbers = (count: number) => [...Array(count).keys()];
-const until = (what: string, holds: () => boolean | Promise<boolean>) => eventually(what, holds, Boolean);
 
 function job() {
   const stop = new AbortController();
@@ -101,7 +100,7 @@ test('consume: a mark is committed while the handler runs, and a drop ends the b
     },
     { ...options, onCaughtUp: undefined, deadLetter: 'dead', attemptsMax: 1, onGap() {} },
   );
-  await until('the commit', async () => (await client.consumers.list())[0]?.position === 1);
+  await eventually('the commit', async () => (await client.consumers.list())[0]?.position === 1);
   await log.drop();
   await log.append('new');
   await running;
@@ -155,14 +154,14 @@ test('client.consume: workers share partitions, find new ones, and repeat nothin
   const workers = numbers(3).map(start);
   let written = 0;
   for (const round of numbers(3)) {
-    await until('each worker to get work', async () => {
+    await eventually('each worker to get work', async () => {
       await cluster.client.partition(`events.${written % (10 + 5 * round)}`).append(written++);
       return workers.every(({ state }) => state.records > 0);
     });
     await workers[round]?.stop();
     workers[round] = start();
   }
-  await until('all records', () => seen.length >= written);
+  await eventually('all records', () => seen.length >= written);
   await Promise.all(workers.map(({ stop }) => stop()));
   expect(seen.sort()).toEqual(numbers(written).sort());
 });

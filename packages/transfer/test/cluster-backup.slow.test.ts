@@ -3,10 +3,10 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
+import { eventually } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test, vi } from 'vitest';
-import { eventually } from '../../../tests/support/eventually.js';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import {
   backupCluster,
   exportFromCluster,

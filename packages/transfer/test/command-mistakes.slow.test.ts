@@ -3,10 +3,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { MAIN, mendlog, runMendlog } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { MAIN, mendlog, runMendlog } from '../../../tests/support/command.js';
-import { eventually } from '../../../tests/support/eventually.js';
 
 const s3At = (endpoint: string) => ({
   AWS_ENDPOINT_URL: endpoint,

@@ -2,10 +2,10 @@
 import { randomBytes } from 'node:crypto';
 import { bytesCodec, type Client, type TailGap, textCodec } from '@mendlog/client';
 import { encodeFrame, originFromBits } from '@mendlog/core';
+import { eventually } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../tests/support/eventually.js';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { ClusterCalls } from '../src/cluster/cluster-calls.js';
 import { loadFrames } from '../src/cluster/load-frames.js';
 import { backupCluster, exportFromCluster, importIntoCluster, restoreCluster } from '../src/index.js';

@@ -1,10 +1,10 @@
 import { appendFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@mendlog/client';
+import { all } from '@mendlog/test-support/client-api';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { all } from '../../../tests/support/client-api.js';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
-import { TestCluster } from '../../node/test/support/test-cluster.js';
 import {
   backupCluster,
   exportFromCluster,

@@ -1,9 +1,9 @@
 // An import gives each key the value that it had last in its source.
 import { writeFileSync } from 'node:fs';
 import { type Client, textCodec } from '@mendlog/client';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { exportFromCluster, importArchive, importIntoCluster } from '../src/index.js';
 import { ArchivedKeys } from '../src/mirror/archived-keys.js';
 import { all } from './records.js';

@@ -2,9 +2,9 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { eventually } from '@mendlog/test-support/eventually';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../tests/support/eventually.js';
 import { mirror } from '../src/index.js';
 
 const SLOTS = 16;

@@ -1,8 +1,8 @@
 // Backups and prunes that are paused or killed at any operation on their store.
 
 import { encodeFrame, originFromBits } from '@mendlog/core';
+import { SEED, scaled } from '@mendlog/test-support/seed';
 import { expect, test, vi } from 'vitest';
-import { SEED, scaled } from '../../../tests/support/seed.js';
 import { Seeded } from '../../core/src/conformance/seeded.js';
 import { CHUNKS, type Chunk, ChunkWriter } from '../src/backup/chunks.js';
 import { backupsIn } from '../src/backup/list-backups.js';

@@ -11,10 +11,10 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { bytesCodec, type Client } from '@mendlog/client';
+import { runMendlog } from '@mendlog/test-support/command';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { runMendlog } from '../../../tests/support/command.js';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { allChunksOf, readManifest, writeManifest } from '../src/backup/manifest.js';
 import { backupCluster, listBackups, pruneBackups, restoreCluster, restorePartition } from '../src/index.js';
 import { DirectoryStore } from '../src/stores/directory-store.js';

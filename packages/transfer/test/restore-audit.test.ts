@@ -1,9 +1,9 @@
 // A restore installs tokens and trims partitions, which docs/details/access.md promises to audit.
 import { createClient } from '@mendlog/client';
 import { createNode, silentLog } from '@mendlog/node';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { backupCluster, restoreCluster } from '../src/index.js';
 import { fill } from './records.js';
 

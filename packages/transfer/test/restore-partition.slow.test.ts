@@ -1,7 +1,8 @@
 // Restores of one partition into a cluster that is in use.
+
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { backupCluster, pruneBackups, restorePartition } from '../src/index.js';
 import { all, exported, fill } from './records.js';
 

@@ -1,8 +1,8 @@
 // A request that is retried after a restore leaves one record, whether or not the backup had it.
 import type { Client } from '@mendlog/client';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { backupCluster, pruneBackups, restoreCluster } from '../src/index.js';
 import { all, onFlush } from './records.js';
 

@@ -1,11 +1,11 @@
 // Retention rules in backups, and in the clusters that backups are restored into.
 import type { Client } from '@mendlog/client';
+import { eventually } from '@mendlog/test-support/eventually';
+import { loadRelease } from '@mendlog/test-support/releases';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { startCluster } from '@mendlog/testing';
 import { expect, test, vi } from 'vitest';
-import { eventually } from '../../../tests/support/eventually.js';
-import { loadRelease } from '../../../tests/support/releases.js';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
-import { TestCluster } from '../../node/test/support/test-cluster.js';
 import { backupCluster, restoreCluster, restorePartition } from '../src/index.js';
 import { fill } from './records.js';
 

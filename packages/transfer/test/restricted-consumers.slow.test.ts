@@ -1,9 +1,9 @@
 // Only the named tokens run a restricted consumer, by whichever way they call and whatever else changes.
 import { type Client, createClient } from '@mendlog/client';
 import { createGateway } from '@mendlog/node';
+import { runMendlog } from '@mendlog/test-support/command';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { runMendlog } from '../../../tests/support/command.js';
-import { TestCluster } from '../../node/test/support/test-cluster.js';
 import { ClusterCalls } from '../src/cluster/cluster-calls.js';
 import { backupCluster, restoreCluster } from '../src/index.js';
 

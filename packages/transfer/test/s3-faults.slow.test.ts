@@ -4,10 +4,10 @@ import { writeFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createClient } from '@mendlog/client';
+import { eventually } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test, vi } from 'vitest';
-import { eventually } from '../../../tests/support/eventually.js';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 import { mirror } from '../src/index.js';
 import { S3Store } from '../src/stores/s3-store.js';
 

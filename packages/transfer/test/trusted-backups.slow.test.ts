@@ -1,8 +1,9 @@
 // The latest backup is a whole one of the same cluster, and a restore says what it will not keep.
+
+import { spoilFrames } from '@mendlog/test-support/spoil-frame';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
-import { TestCluster } from '../../node/test/support/test-cluster.js';
-import { spoilFrames } from '../../storage/test/support/spoil-frame.js';
 import { readManifest, writeManifest } from '../src/backup/manifest.js';
 import { backupCluster, exportFromCluster, restoreCluster, verifyClusterBackup } from '../src/index.js';
 import { openStore } from '../src/stores/open-store.js';

@@ -2,11 +2,11 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { LIMITS } from '@mendlog/core';
+import { soon } from '@mendlog/test-support/eventually';
 import { describe, expect, test } from 'vitest';
 import { ConnectionFaults, FAULT_LINES_PER_MINUTE_MAX, type FaultReason } from '../src/connection-faults.js';
 import { encodeRequest } from '../src/messages.js';
 import { PROTOCOLS } from '../src/protocol.js';
-import { eventually } from './eventually.js';
 import { TestServer } from './test-server.js';
 
 const failsWith = (error: object) => ({ name: 'MendlogError', ...error });
@@ -46,7 +46,7 @@ function frameHead(firstByte: number, bytes: number): Buffer {
 async function besideAnother(server: TestServer, fault: () => Promise<unknown>): Promise<void> {
   const other = await server.connectOpen({ timeoutMs: 60_000 });
   const waiting = other.call.wait.query();
-  await eventually('the call', () => server.waiting.size === 1);
+  await soon('the call', () => server.waiting.size === 1);
   let stopped = false;
   let calls = 0;
   const work = (async () => {
@@ -54,13 +54,13 @@ async function besideAnother(server: TestServer, fault: () => Promise<unknown>):
   })();
   await fault();
   const before = calls;
-  await eventually('more calls of the other', () => calls > before + 1);
+  await soon('more calls of the other', () => calls > before + 1);
   stopped = true;
   await work;
   for (const answer of server.waiting) answer('unaffected');
   expect(await waiting).toBe('unaffected');
   expect(other.isOpen).toBe(true);
-  await eventually('nobody else to be there', () => server.connections === 1);
+  await soon('nobody else to be there', () => server.connections === 1);
 }
 
 /** Requests maximum-size responses without reading them, until the server closes the connection. */
@@ -73,7 +73,7 @@ async function leaveUnread(server: TestServer, count: number): Promise<void> {
     socket.write(frameHead(0x82, request.length));
     socket.write(request);
   }
-  await eventually('the end', () => server.logged.length > 0);
+  await soon('the end', () => server.logged.length > 0);
   socket.destroy();
   await ended;
 }
@@ -170,7 +170,7 @@ describe('faults: reasons for closing a connection', () => {
     const talk = setInterval(() => socket.write(Buffer.of(0)), 5);
     await ended;
     clearInterval(talk);
-    await eventually('nobody to be there', () => server.connections === 0);
+    await soon('nobody to be there', () => server.connections === 0);
     expectFaults(server, 'garbage');
   });
 
@@ -194,7 +194,7 @@ describe('faults: reasons for closing a connection', () => {
     });
     await besideAnother(server, async () => {
       const connection = server.connect({ token: 'wrong' });
-      await eventually('the refusal', () => connection.refusal !== undefined);
+      await soon('the refusal', () => connection.refusal !== undefined);
       expect(connection.isOpen).toBe(false);
       await expect(connection.call.echo.query(1)).rejects.toMatchObject(
         failsWith({ code: 'UNAUTHORIZED', message: `${server.url} refused the connection: 401 ${why}` }),
@@ -209,7 +209,7 @@ describe('faults: reasons for closing a connection', () => {
       admit: () => ({ reason: 'wrong-protocol', status: '404 Not Found', why: 'no such path' }),
     });
     const connection = server.connect();
-    await eventually('the refusal', () => connection.refusal !== undefined);
+    await soon('the refusal', () => connection.refusal !== undefined);
     expect(connection.refusal?.message).toMatch(/404 Not Found; .* proxy forwards the Upgrade/);
     connection.close();
   });
@@ -219,7 +219,7 @@ describe('faults: reasons for closing a connection', () => {
     const first = await server.connectOpen();
     const second = await server.connectOpen();
     const third = server.connect();
-    await eventually('the refusal', () => third.refusal !== undefined);
+    await soon('the refusal', () => third.refusal !== undefined);
     await expect(third.call.echo.query(1)).rejects.toMatchObject(
       failsWith({ code: 'UNREACHABLE', message: expect.stringContaining('2 connections already') }),
     );
@@ -241,7 +241,7 @@ describe('faults: reasons for closing a connection', () => {
     const client = await server.connectOpen();
     const peer = await server.connectOpen({ token });
     const late = [server.connect(), server.connect({ token })];
-    await eventually('the refusals', () => late.every(({ refusal }) => refusal !== undefined));
+    await soon('the refusals', () => late.every(({ refusal }) => refusal !== undefined));
     peer.close();
     expect(await late[1]?.waitUntilOpen(10_000)).toBe(true);
     expect(late[0]?.isOpen).toBe(false);
@@ -254,7 +254,7 @@ describe('faults: reasons for closing a connection', () => {
     const { socket } = await rawSocket(server.url);
     // A raw one does not answer pings: once it is gone, the other has answered several.
     socket.resume();
-    await eventually('the raw one to be gone', () => server.connections === 1);
+    await soon('the raw one to be gone', () => server.connections === 1);
     expect(connection.isOpen).toBe(true);
     expect(await connection.call.echo.query(1)).toBe(1);
     expectFaults(server, 'silent');

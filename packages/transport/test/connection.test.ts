@@ -2,13 +2,13 @@
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { LIMITS, MendlogError } from '@mendlog/core';
+import { soon } from '@mendlog/test-support/eventually';
 import { Packr } from 'msgpackr';
 import { describe, expect, test } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { Connection } from '../src/connection.js';
 import { decodeResponse, encodeRequest } from '../src/messages.js';
 import { PROTOCOLS } from '../src/protocol.js';
-import { eventually } from './eventually.js';
 import { type TestCalls, TestServer } from './test-server.js';
 
 const failsWith = (error: object) => ({ name: 'MendlogError', ...error });
@@ -35,9 +35,9 @@ describe('connection: calls', () => {
     await using server = await TestServer.start();
     const { call } = await server.connectOpen();
     const first = call.wait.query();
-    await eventually('the first call', () => server.waiting.size === 1);
+    await soon('the first call', () => server.waiting.size === 1);
     const second = call.wait.query();
-    await eventually('the second call', () => server.waiting.size === 2);
+    await soon('the second call', () => server.waiting.size === 2);
     const [answerFirst, answerSecond] = [...server.waiting];
     answerSecond?.('second');
     expect(await second).toBe('second');
@@ -86,7 +86,7 @@ describe('connection: disconnects', () => {
     });
     const calls = [connection.call.wait.query(), connection.call.wait.query()];
     const ended = Promise.allSettled(calls);
-    await eventually('both calls', () => server.waiting.size === 2);
+    await soon('both calls', () => server.waiting.size === 2);
     await server.die();
     for (const end of await ended) {
       expect(end).toMatchObject({ status: 'rejected', reason: failsWith({ code: 'CONNECTION_LOST' }) });
@@ -106,7 +106,7 @@ describe('connection: disconnects', () => {
     await expect(connection.call.wait.query(undefined, { timeoutMs: 30 })).rejects.toMatchObject(
       failsWith({ code: 'CONNECTION_LOST', message: expect.stringContaining('30 ms') }),
     );
-    await eventually('both calls', () => server.waiting.size === 2);
+    await soon('both calls', () => server.waiting.size === 2);
     for (const answer of server.waiting) answer('late');
     expect(await connection.call.echo.query('next', { timeoutMs: 5000 })).toBe('next');
     expect(connection.isOpen).toBe(true);
@@ -116,13 +116,13 @@ describe('connection: disconnects', () => {
     await using server = await TestServer.start();
     const connection = await server.connectOpen();
     const ended = Promise.allSettled([connection.call.wait.query()]);
-    await eventually('the call', () => server.waiting.size === 1);
+    await soon('the call', () => server.waiting.size === 1);
     connection.close();
     expect((await ended)[0]).toMatchObject({ reason: failsWith({ code: 'CLOSED' }) });
     await expect(connection.call.echo.query(1)).rejects.toMatchObject(failsWith({ code: 'CLOSED' }));
     expect(connection.isOpen).toBe(false);
     expect(await connection.waitUntilOpen(5000)).toBe(false);
-    await eventually('the server to notice', () => server.connections === 0);
+    await soon('the server to notice', () => server.connections === 0);
   });
 
   test('connection: reset drops the socket and reconnects', async () => {
@@ -130,7 +130,7 @@ describe('connection: disconnects', () => {
     let opened = 0;
     const connection = await server.connectOpen({ onOpen: () => opened++ });
     connection.reset();
-    await eventually('a second connection', () => opened === 2);
+    await soon('a second connection', () => opened === 2);
     expect(await connection.call.echo.query(1)).toBe(1);
   });
 
@@ -170,7 +170,7 @@ describe('connection: bounds', () => {
     const { call } = await server.connectOpen({ timeoutMs: 60_000 });
     const calls = Array.from({ length: LIMITS.connectionRequestsMax }, () => call.wait.query());
     await expect(call.echo.query(1)).rejects.toMatchObject(failsWith({ code: 'OVERLOADED' }));
-    await eventually('all calls', () => server.waiting.size === calls.length);
+    await soon('all calls', () => server.waiting.size === calls.length);
     for (const answer of server.waiting) answer('done');
     expect(new Set(await Promise.all(calls))).toEqual(new Set(['done']));
     expect(await call.echo.query(1)).toBe(1);
@@ -201,11 +201,11 @@ describe('adapter: misbehaving clients', () => {
     await using server = await TestServer.start();
     const other = await server.connectOpen();
     const waiting = other.call.wait.query();
-    await eventually('the call', () => server.waiting.size === 1);
+    await soon('the call', () => server.waiting.size === 1);
     const stranger = await server.connectRaw();
     stranger.socket.send(message);
     expect([1007, 1009]).toContain(await stranger.ended);
-    await eventually('the stranger to be gone', () => server.connections === 1);
+    await soon('the stranger to be gone', () => server.connections === 1);
     for (const answer of server.waiting) answer('unaffected');
     expect(await waiting).toBe('unaffected');
     expect(other.isOpen).toBe(true);
@@ -239,7 +239,7 @@ describe('adapter: misbehaving clients', () => {
         encodeRequest({ id, type: 'query', path: 'wait', input: undefined, timeoutMs: 60_000 }),
       );
     for (let id = 1; id <= LIMITS.connectionRequestsMax + 2; id++) send(id);
-    await eventually('two refusals', () => stranger.received.length === 2);
+    await soon('two refusals', () => stranger.received.length === 2);
     expect(server.waiting.size).toBe(LIMITS.connectionRequestsMax);
     expect(stranger.received.map(decodeResponse)).toMatchObject(
       [1, 2].map((i) => ({
@@ -260,12 +260,12 @@ describe('adapter: misbehaving clients', () => {
     stranger.socket.send(
       encodeRequest({ id: 77, type: 'mutation', path: 'echo', input: 1, timeoutMs: 1000 }),
     );
-    await eventually('all answers', () => stranger.received.length === paths.length + 1);
+    await soon('all answers', () => stranger.received.length === paths.length + 1);
     for (const bytes of stranger.received) expect(decodeResponse(bytes).type).toBe('refusal');
     stranger.socket.send(
       encodeRequest({ id: 78, type: 'query', path: 'echo', input: 'fine', timeoutMs: 1000 }),
     );
-    await eventually('one more answer', () => stranger.received.length === paths.length + 2);
+    await soon('one more answer', () => stranger.received.length === paths.length + 2);
     expect(decodeResponse(stranger.received.at(-1) ?? new Uint8Array(0))).toMatchObject({
       type: 'answer',
       data: 'fine',

@@ -1,12 +1,12 @@
 // Messages sent in one event-loop iteration become one socket write, in both directions.
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
+import { soon } from '@mendlog/test-support/eventually';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { CorkedWriter } from '../src/corked-writer.js';
 import { decodeResponse, encodeRequest } from '../src/messages.js';
 import { PROTOCOLS } from '../src/protocol.js';
-import { eventually } from './eventually.js';
 import { TestServer } from './test-server.js';
 
 /** Writes as they come to the stream's lowest level. */
@@ -40,10 +40,10 @@ test('corked writer: a hundred messages in one event-loop iteration share a sock
     writer.send(encodeRequest({ id, type: 'query', path: 'echo', input: id, timeoutMs: 5000 }));
   for (let id = 1; id <= 100; id++) sendCall(id);
   expect(writes.count).toBe(0);
-  await eventually('all answers', () => received.length === 100);
+  await soon('all answers', () => received.length === 100);
   expect(writes.count).toBe(1);
   sendCall(101);
-  await eventually('one more', () => received.length === 101);
+  await soon('one more', () => received.length === 101);
   expect(writes.count).toBe(2);
   expect(received.map((bytes) => decodeResponse(bytes).id)).toEqual(
     Array.from({ length: 101 }, (_, i) => i + 1),

@@ -2,12 +2,12 @@
 
 import { getEventListeners } from 'node:events';
 import { LIMITS } from '@mendlog/core';
+import { soon } from '@mendlog/test-support/eventually';
+import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { Deadlines, type Due } from '../src/deadlines.js';
 import { decodeResponse, encodeRequest } from '../src/messages.js';
 import { systemRuntime } from '../src/system-runtime.js';
-import { eventually } from './eventually.js';
-import { fakeTimersOf } from './fake-timers.js';
 import { TestServer } from './test-server.js';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
@@ -100,13 +100,13 @@ describe('deadlines: at the server', () => {
     stranger.socket.send(
       encodeRequest({ id: 1, type: 'query', path: 'wait', input: undefined, timeoutMs: 20 }),
     );
-    await eventually('the abort', () => server.aborts.length === 1);
+    await soon('the abort', () => server.aborts.length === 1);
     expect(server.aborts).toEqual(['the deadline of the call has passed']);
     for (const answer of server.waiting) answer('late');
     stranger.socket.send(
       encodeRequest({ id: 2, type: 'query', path: 'echo', input: 'next', timeoutMs: 5000 }),
     );
-    await eventually('the next answer', () => stranger.received.length > 0);
+    await soon('the next answer', () => stranger.received.length > 0);
     expect(stranger.received.map(decodeResponse)).toEqual([{ id: 2, type: 'answer', data: 'next' }]);
   });
 
@@ -116,12 +116,12 @@ describe('deadlines: at the server', () => {
     const controller = new AbortController();
     const aborted = call.wait.query(undefined, { signal: controller.signal });
     const other = call.wait.query();
-    await eventually('both calls', () => server.waiting.size === 2);
+    await soon('both calls', () => server.waiting.size === 2);
     controller.abort();
     await expect(aborted).rejects.toMatchObject(
       failsWith({ code: 'CONNECTION_LOST', message: 'the caller aborted wait' }),
     );
-    await eventually('the abort', () => server.aborts.length === 1);
+    await soon('the abort', () => server.aborts.length === 1);
     expect(server.aborts).toEqual(['the caller cancelled the call']);
     for (const answer of server.waiting) answer('done');
     expect(await other).toBe('done');
@@ -144,7 +144,7 @@ describe('deadlines: at the server', () => {
     await expect(call.wait.query(undefined, { timeoutMs: 20 })).rejects.toMatchObject(
       failsWith({ code: 'CONNECTION_LOST' }),
     );
-    await eventually('the abort', () => server.aborts.length === 1);
+    await soon('the abort', () => server.aborts.length === 1);
   });
 
   test('deadlines: a call leaves no listener on its signal, however it ended', async () => {
@@ -179,10 +179,10 @@ describe('deadlines: at the server', () => {
     const staying = await server.connectOpen({ timeoutMs: 60_000 });
     const ended = Promise.allSettled([leaving.call.wait.query(), leaving.call.wait.query()]);
     const other = staying.call.wait.query();
-    await eventually('all calls', () => server.waiting.size === 3);
+    await soon('all calls', () => server.waiting.size === 3);
     leaving.close();
     await ended;
-    await eventually('both aborts', () => server.aborts.length === 2);
+    await soon('both aborts', () => server.aborts.length === 2);
     expect(new Set(server.aborts)).toEqual(new Set(['the caller disconnected']));
     for (const answer of server.waiting) answer('done');
     expect(await other).toBe('done');
@@ -198,12 +198,12 @@ describe('deadlines: at the server', () => {
         encodeRequest({ id, type: 'query', path: 'wait', input: undefined, timeoutMs: 60_000 }),
       );
     for (let id = 1; id <= connectionRequestsMax; id++) sendCall(id);
-    await eventually('the calls', () => server.waiting.size === connectionRequestsMax);
+    await soon('the calls', () => server.waiting.size === connectionRequestsMax);
     for (let id = 1; id <= connectionRequestsMax; id++)
       stranger.socket.send(encodeRequest({ id, type: 'cancel' }));
-    await eventually('the aborts', () => server.aborts.length === connectionRequestsMax);
+    await soon('the aborts', () => server.aborts.length === connectionRequestsMax);
     sendCall(connectionRequestsMax + 1);
-    await eventually('the refusal', () => stranger.received.length === 1);
+    await soon('the refusal', () => stranger.received.length === 1);
     expect(stranger.received.map(decodeResponse)).toMatchObject([
       { type: 'refusal', error: { code: 'OVERLOADED' } },
     ]);

@@ -1,13 +1,13 @@
 // A connection's grant: the caller checks it before sending, and the server enforces it.
 import { once } from 'node:events';
 import { LIMITS } from '@mendlog/core';
+import { soon } from '@mendlog/test-support/eventually';
 import { describe, expect, test } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { Connection } from '../src/connection.js';
 import { formatGrant, parseGrant } from '../src/connection-limits.js';
 import { decodeResponse, encodeRequest } from '../src/messages.js';
 import { PROTOCOLS } from '../src/protocol.js';
-import { eventually } from './eventually.js';
 import { type TestCalls, TestServer } from './test-server.js';
 
 const overloaded = { name: 'MendlogError', code: 'OVERLOADED' };
@@ -19,7 +19,7 @@ describe('grant: calls and bytes', () => {
     const { call } = await server.connectOpen({ timeoutMs: 60_000 });
     const calls = [call.wait.query(), call.wait.query(), call.wait.query()];
     await expect(call.echo.query(1)).rejects.toMatchObject(overloaded);
-    await eventually('the calls', () => server.waiting.size === 3);
+    await soon('the calls', () => server.waiting.size === 3);
     for (const answer of server.waiting) answer('done');
     await Promise.all(calls);
     expect(await call.echo.query(1)).toBe(1);
@@ -46,14 +46,14 @@ describe('grant: calls and bytes', () => {
     const input = 'x'.repeat(10);
     for (let id = 1; id <= 4; id++)
       stranger.socket.send(encodeRequest({ id, type: 'query', path: 'wait', input, timeoutMs: 60_000 }));
-    await eventually('the refusals', () => stranger.received.length === 2);
+    await soon('the refusals', () => stranger.received.length === 2);
     expect(stranger.received.map(decodeResponse)).toMatchObject(
       [3, 4].map((id) => ({ id, type: 'refusal', error: { code: 'OVERLOADED' } })),
     );
     for (const answer of server.waiting) answer('done');
-    await eventually('the answers', () => stranger.received.length === 4);
+    await soon('the answers', () => stranger.received.length === 4);
     stranger.socket.send(encodeRequest({ id: 5, type: 'query', path: 'echo', input, timeoutMs: 5000 }));
-    await eventually('one more', () => stranger.received.length === 5);
+    await soon('one more', () => stranger.received.length === 5);
     expect(stranger.received.map(decodeResponse).at(-1)).toEqual({ id: 5, type: 'answer', data: input });
   });
 });
@@ -81,7 +81,7 @@ describe('grant: the header', () => {
     if (address === null || typeof address === 'string') throw new Error('the server has no port');
     const connection = new Connection<TestCalls>({ url: `http://127.0.0.1:${address.port}` });
     try {
-      await eventually('the refusal', () => connection.refusal !== undefined);
+      await soon('the refusal', () => connection.refusal !== undefined);
       expect(connection.isOpen).toBe(false);
       await expect(connection.call.echo.query(1)).rejects.toMatchObject({
         code: 'UNREACHABLE',

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { HelperThread } from '@mendlog/transport/threads';
 import { expect, test, vi } from 'vitest';
-import { temporaryFolder } from '../../../tests/support/temporary-folder.js';
 
 test('helper thread: one that could not load is started again after 10 s, although jobs keep coming', async () => {
   using folder = temporaryFolder();

@@ -1,9 +1,9 @@
 // Lookups of host names that are slow, fail or never end.
 import type { LookupAddress } from 'node:dns';
+import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { LOOKUP_WAIT_MS, NAMES_MAX, NameLookups } from '../src/name-lookups.js';
 import { systemRuntime } from '../src/system-runtime.js';
-import { fakeTimersOf } from './fake-timers.js';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 beforeEach(() => useFakeTimers());

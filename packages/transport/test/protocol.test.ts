@@ -1,8 +1,8 @@
 // Protocol version negotiation between different releases.
 
+import { soon } from '@mendlog/test-support/eventually';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { eventually } from './eventually.js';
 import { TestServer } from './test-server.js';
 
 const OLD = ['mendlog.5'];
@@ -23,7 +23,7 @@ test.each([
     const connection = await server.connectOpen({ protocols: client });
     expect(await connection.call.echo.query('hello')).toBe('hello');
     const socket = new WebSocket(server.url.replace('http', 'ws'), client);
-    await eventually('the handshake', () => socket.readyState === socket.OPEN);
+    await soon('the handshake', () => socket.readyState === socket.OPEN);
     expect(socket.protocol).toBe(chosen);
     socket.terminate();
   },
@@ -32,7 +32,7 @@ test.each([
 test('protocol: without a common version, the error lists those that the server supports', async () => {
   await using server = await TestServer.start({ protocols: LATER });
   const connection = server.connect({ protocols: OLD });
-  await eventually('the refusal', () => connection.refusal !== undefined);
+  await soon('the refusal', () => connection.refusal !== undefined);
   expect(connection.refusal).toMatchObject({
     code: 'UNREACHABLE',
     message: expect.stringContaining('this endpoint supports mendlog.7, mendlog.6'),

@@ -2,8 +2,8 @@
 import dns from 'node:dns';
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
+import { soon } from '@mendlog/test-support/eventually';
 import { afterAll, beforeAll, test, vi } from 'vitest';
-import { eventually } from './eventually.js';
 import { TestServer } from './test-server.js';
 
 /** The delay of each name that leads to loopback. No other name exists. */
@@ -58,7 +58,7 @@ test.concurrent.for(['nothing', 'a call', 'a subscription'])(
       await expect(
         new Promise((onData, onError) => items.subscribe({ items: 1, bytes: 1 }, { onData, onError })),
       ).rejects.toMatchObject(lost);
-    await eventually('the other node', () => connection.node === 'b');
+    await soon('the other node', () => connection.node === 'b');
     expect(await echo.query(1)).toBe(1);
   },
 );
@@ -71,9 +71,9 @@ test.concurrent('redial: a call outlasts a frozen node, although the spare socke
   net.onSocket = (socket) => socket.pause();
   net.sockets[0]?.pause();
   const waiting = call.wait.query();
-  await eventually('a second spare', () => net.sockets.length === 3);
+  await soon('a second spare', () => net.sockets.length === 3);
   for (const socket of net.sockets) socket.resume();
-  await eventually('its end', () => net.sockets[2]?.destroyed === true);
+  await soon('its end', () => net.sockets[2]?.destroyed === true);
   for (const answer of net.a.waiting) answer('done');
   expect(await waiting).toBe('done');
 });
@@ -84,7 +84,7 @@ test.concurrent('redial: a socket that delivers responses is kept, although its 
   await using net = await balanced();
   const { call } = await net.a.connectOpen({ url: net.url, timeoutMs: 60_000 });
   const calls = Promise.all([1, 2, 3].map(() => call.wait.query()));
-  await eventually('the calls', () => net.a.waiting.size === 3);
+  await soon('the calls', () => net.a.waiting.size === 3);
   const answers = [...net.a.waiting];
   net.sockets[0]?.pause();
   net.onSocket = () => answers.pop()?.('done');
@@ -100,10 +100,10 @@ test.concurrent.for(['is the wrong one', 'has no quorum'])(
     net.b.announce({ aside: 'distance' });
     const onClose = vi.fn();
     const connection = await net.a.connectOpen({ url: net.url, expectedNode: () => expected, onClose });
-    await eventually('a rejected spare', () => net.sockets[1]?.destroyed === true);
+    await soon('a rejected spare', () => net.sockets[1]?.destroyed === true);
     expect(await connection.call.echo.query(1)).toBe(1);
     net.backend = net.b;
-    await eventually('the switch', () => connection.node === 'b' && net.a.connections === 0);
+    await soon('the switch', () => connection.node === 'b' && net.a.connections === 0);
     expect(connection.aside).toBe('distance');
     expect(onClose).toHaveBeenCalledOnce();
   },
@@ -114,7 +114,7 @@ test.concurrent('redial: closing a connection closes its spare socket', async ()
   const connection = await net.a.connectOpen({ url: net.url, expectedNode: () => 'b' });
   net.backend = net.b;
   net.onSocket = () => connection.close();
-  await eventually('both to close', () => net.sockets.filter(({ destroyed }) => destroyed).length === 2);
+  await soon('both to close', () => net.sockets.filter(({ destroyed }) => destroyed).length === 2);
 });
 
 test.concurrent('DNS: a lookup does not use up the timeout of the handshake', async ({ expect }) => {
@@ -134,8 +134,7 @@ test.concurrent('DNS: errors name it, and neither slow nor failing lookups preve
   await using server = await TestServer.start();
   const url = server.url.replace('127.0.0.1', 'flaky.test');
   const connection = server.connect({ url });
-  const failsWith = (text: string) =>
-    eventually(text, () => connection.failure?.message.includes(text) === true);
+  const failsWith = (text: string) => soon(text, () => connection.failure?.message.includes(text) === true);
   await failsWith('(the DNS lookup of flaky.test failed with ENOTFOUND)');
   lookupMs.set('flaky.test', 3000);
   expect(await connection.waitUntilOpen(10_000)).toBe(true);

@@ -1,9 +1,9 @@
 // When a node with pending calls counts as silent, and when it stops being so.
 
+import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { SilenceDetector } from '../src/silence-detector.js';
 import { systemRuntime } from '../src/system-runtime.js';
-import { fakeTimersOf } from './fake-timers.js';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 

@@ -1,10 +1,10 @@
 // Subscriptions: items in order, a slow consumer that pauses the server, and ends from either side.
 import { LIMITS } from '@mendlog/core';
+import { soon } from '@mendlog/test-support/eventually';
 import { describe, expect, test } from 'vitest';
 import type { Connection } from '../src/connection.js';
 import { type ItemsOptions, itemsOf } from '../src/items.js';
 import { decodeResponse, encodeRequest, ITEM_OVERHEAD_BYTES } from '../src/messages.js';
-import { eventually } from './eventually.js';
 import { type TestCalls, TestServer } from './test-server.js';
 
 const failsWith = (error: object) => ({ name: 'MendlogError', ...error });
@@ -110,7 +110,7 @@ describe('subscriptions: a slow consumer', () => {
     expect(other).toEqual({ numbers: upTo(200) });
     expect(await connection.call.echo.query(1)).toBe(1);
     await paused.return();
-    await eventually('the end of both', () => server.generators.ended === 2);
+    await soon('the end of both', () => server.generators.ended === 2);
     expect(server.generators.produced).toBeLessThan(300);
   });
 
@@ -122,12 +122,12 @@ describe('subscriptions: a slow consumer', () => {
     const input = { items: 1_000_000, bytes: 1_000_000 };
     const creditBytes = Number.MAX_SAFE_INTEGER;
     stranger.socket.send(encodeRequest({ id: 1, type: 'subscription', path: 'items', input, creditBytes }));
-    await eventually('the end of the connection', () => {
+    await soon('the end of the connection', () => {
       if (stranger.socket.readyState === stranger.socket.OPEN)
         stranger.socket.send(encodeRequest({ id: 1, type: 'credit', creditBytes }));
       return server.connections === 1;
     });
-    await eventually('the end of the generator', () => server.generators.ended === 1);
+    await soon('the end of the generator', () => server.generators.ended === 1);
     // The server's buffer limit, the kernel's buffers, and one window.
     expect(server.generators.produced).toBeLessThan(LIMITS.connectionBytesMax / input.bytes + 50);
     expect(server.logged).toEqual([{ reason: 'answers-unread', address: '127.0.0.1' }]);
@@ -141,7 +141,7 @@ describe('subscriptions: termination', () => {
     const connection = await server.connectOpen();
     for await (const { number } of itemsFrom(connection, { items: 1_000_000, bytes: 1000 }))
       if (number === 10) break;
-    await eventually('the end', () => server.generators.ended === 1);
+    await soon('the end', () => server.generators.ended === 1);
     expect(server.generators.produced).toBeLessThan(5000);
     expect(await connection.call.echo.query(1)).toBe(1);
   });
@@ -155,10 +155,10 @@ describe('subscriptions: termination', () => {
       { items: 3, bytes: 1, finish: 'wait' },
       { onData: ({ number }) => numbers.push(number), onError: (error) => errors.push(error) },
     );
-    await eventually('the items', () => numbers.length === 3);
+    await soon('the items', () => numbers.length === 3);
     expect(server.generators.ended).toBe(0);
     subscription.unsubscribe();
-    await eventually('the end', () => server.generators.ended === 1);
+    await soon('the end', () => server.generators.ended === 1);
     expect(errors).toEqual([]);
   });
 
@@ -172,10 +172,10 @@ describe('subscriptions: termination', () => {
       { signal: controller.signal },
     );
     const end = consumed(items);
-    await eventually('the items', () => server.generators.produced === 2);
+    await soon('the items', () => server.generators.produced === 2);
     controller.abort(new Error('enough'));
     expect(await end).toMatchObject({ error: { message: 'enough' } });
-    await eventually('the end', () => server.generators.ended === 1);
+    await soon('the end', () => server.generators.ended === 1);
   });
 
   test('subscriptions: if the server dies, the consumer gets the items already received and then CONNECTION_LOST', async () => {
@@ -183,15 +183,15 @@ describe('subscriptions: termination', () => {
     const connection = await server.connectOpen();
     const items = itemsFrom(connection, { items: 5, bytes: 1, finish: 'wait' });
     expect((await items.next()).value).toMatchObject({ number: 0 });
-    await eventually('all items', () => server.generators.produced === 5);
+    await soon('all items', () => server.generators.produced === 5);
     await connection.call.echo.query('after the items');
     await server.die();
-    await eventually('the loss', () => !connection.isOpen);
+    await soon('the loss', () => !connection.isOpen);
     expect(await consumed(items)).toMatchObject({
       numbers: [1, 2, 3, 4],
       error: failsWith({ code: 'CONNECTION_LOST' }),
     });
-    await eventually('the end', () => server.generators.ended === 1);
+    await soon('the end', () => server.generators.ended === 1);
     expect(await consumed(itemsFrom(connection, { items: 1, bytes: 1 }))).toMatchObject({
       numbers: [],
       error: failsWith({ code: 'UNREACHABLE' }),
@@ -202,10 +202,10 @@ describe('subscriptions: termination', () => {
     await using server = await TestServer.start();
     const connection = await server.connectOpen();
     const end = consumed(itemsFrom(connection, { items: 5, bytes: 1, finish: 'wait' }));
-    await eventually('all items', () => server.generators.produced === 5);
+    await soon('all items', () => server.generators.produced === 5);
     connection.close();
     expect(await end).toMatchObject({ error: failsWith({ code: 'CLOSED' }) });
-    await eventually('the end', () => server.generators.ended === 1);
+    await soon('the end', () => server.generators.ended === 1);
   });
 
   test.each([
@@ -228,7 +228,7 @@ describe('subscriptions: termination', () => {
       await using server = await TestServer.start();
       const stranger = await server.connectRaw();
       stranger.socket.send(encodeRequest({ id: 1, type: 'subscription', path, input: 1, creditBytes: 1000 }));
-      await eventually('the refusal', () => stranger.received.length === 1);
+      await soon('the refusal', () => stranger.received.length === 1);
       expect(stranger.received.map(decodeResponse)).toMatchObject([{ id: 1, type: 'refusal' }]);
     },
   );
@@ -242,9 +242,9 @@ describe('subscriptions: termination', () => {
       call.items.subscribe(wait, { onData: () => {} }),
     );
     await expect(call.echo.query(1)).rejects.toMatchObject(failsWith({ code: 'OVERLOADED' }));
-    await eventually('all of them', () => server.generators.begun === all.length);
+    await soon('all of them', () => server.generators.begun === all.length);
     for (const subscription of all) subscription.unsubscribe();
-    await eventually('the end of all', () => server.generators.ended === all.length);
+    await soon('the end of all', () => server.generators.ended === all.length);
     expect(await call.echo.query(1)).toBe(1);
   });
 });

@@ -1,7 +1,8 @@
 // Nodes change their addresses, and their names follow late or get no answer.
+
+import { eventually } from '@mendlog/test-support/eventually';
+import { NODE_IDS } from '@mendlog/test-support/nodes';
 import { expect } from 'vitest';
-import { eventually } from '../../support/eventually.js';
-import { NODE_IDS } from '../../support/nodes.js';
 import { isolatedTest } from './support/isolated-test.js';
 import { NetworkedCluster, nameOf } from './support/networked-cluster.js';
 import { Workload } from './support/workload.js';

@@ -1,9 +1,9 @@
 // The network drops all or some packets, and TCP sends them again.
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Health } from '@mendlog/node';
+import { eventually } from '@mendlog/test-support/eventually';
+import { NODE_IDS } from '@mendlog/test-support/nodes';
 import { expect } from 'vitest';
-import { eventually } from '../../support/eventually.js';
-import { NODE_IDS } from '../../support/nodes.js';
 import { type Host, run } from '../support/namespaces.js';
 import { isolatedTest } from './support/isolated-test.js';
 import { NetworkedCluster, partitionOf } from './support/networked-cluster.js';

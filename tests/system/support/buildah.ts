@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { type Command, startCommand } from '../../support/command.js';
+import { type Command, startCommand } from '@mendlog/test-support/command';
 import { OPS, outputOf, run } from './namespaces.js';
 import { ROOT } from './project.js';
 

@@ -1,8 +1,8 @@
 // One node with 1,200 requests in the partition `api`, and a Chromium, for the tests of a file.
 import { createNode } from '@mendlog/node';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect } from 'vitest';
-import { temporaryFolder } from '../../support/temporary-folder.js';
 import { launchChromium, openPage } from './console.js';
 
 export const START_MS = Date.UTC(2026, 0, 5, 12);

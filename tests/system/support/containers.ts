@@ -1,7 +1,7 @@
 // Runs the services of ops/compose.yaml without a container engine, each on its own host. Needs root.
 import { chownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Command, Ending } from '../../support/command.js';
+import type { Command, Ending } from '@mendlog/test-support/command';
 import {
   type Host,
   IMAGE_USER,

@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type Command, type Ending, startCommand } from '../../support/command.js';
+import { type Command, type Ending, startCommand } from '@mendlog/test-support/command';
 
 const ROOT = resolve(import.meta.dirname, '../../..');
 export const OPS = join(ROOT, 'ops');

@@ -3,9 +3,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually } from '../../support/eventually.js';
-import { freeBasePort } from '../../support/ports.js';
-import { temporaryFolder } from '../../support/temporary-folder.js';
+import { eventually } from '@mendlog/test-support/eventually';
+import { freeBasePort } from '@mendlog/test-support/ports';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 
 export async function startNginx(location: string): Promise<{ readonly url: string } & AsyncDisposable> {
   const folder = temporaryFolder();

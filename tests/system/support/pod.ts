@@ -1,8 +1,8 @@
 // One pod, run from its template as a kubelet would: command, variables, user, volumes and probes.
 import { chmodSync, chownSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Command, type Ending, startCommand } from '../../support/command.js';
-import { eventually } from '../../support/eventually.js';
+import { type Command, type Ending, startCommand } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
 import type { Container, Labels, PodTemplate, ProbeName } from './chart.js';
 import {
   type ContainerOptions,

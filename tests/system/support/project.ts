@@ -1,9 +1,9 @@
 // An empty project outside the workspace, in which commands run as a user types them.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { type Command, startCommand } from '@mendlog/test-support/command';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect } from 'vitest';
-import { type Command, startCommand } from '../../support/command.js';
-import { temporaryFolder } from '../../support/temporary-folder.js';
 
 export const ROOT = resolve(import.meta.dirname, '../../..');
 export const PNPM = `npx --yes ${JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')).packageManager}`;

@@ -2,7 +2,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { eventually } from '../../support/eventually.js';
+import { eventually } from '@mendlog/test-support/eventually';
 
 const PROMETHEUS_FOLDER = resolve(import.meta.dirname, '../../../ops/prometheus');
 const CHECKED_IN_TARGETS = ['127.0.0.1:8081', '127.0.0.1:8082', '127.0.0.1:8083'];

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { temporaryFolder } from '../../support/temporary-folder.js';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 
 const KIB = 1024;
 

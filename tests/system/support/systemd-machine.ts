@@ -2,7 +2,7 @@
 // runs the ExecStart lines of the installed units, with their user and environment files.
 import { chownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Command } from '../../support/command.js';
+import type { Command } from '@mendlog/test-support/command';
 import { type Host, outputOf, startContainer, stopContainer } from './namespaces.js';
 
 const SERVICE_USER = 900;

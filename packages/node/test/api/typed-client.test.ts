@@ -1,8 +1,8 @@
 // What the client tells a program about its values and queries. `npm run check` verifies the types.
 import { AppendAllError, type Client, logsql, type Partition, textCodec } from '@mendlog/client';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { afterAll, beforeAll, expect, expectTypeOf, test } from 'vitest';
 import { z } from 'zod';
-import { TestCluster } from '../support/test-cluster.js';
 
 const schema = z.object({ item: z.string().min(1), currency: z.string().default('EUR') });
 type Order = z.output<typeof schema>;

@@ -13,11 +13,11 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { frame } from '@mendlog/test-support/records';
+import { spoilFrame, spoilIndex } from '@mendlog/test-support/spoil-frame';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { kernel, openStore, secret } from '@mendlog/test-support/test-store';
 import { describe, expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
-import { frame } from '../../../storage/test/support/records.js';
-import { spoilFrame, spoilIndex } from '../../../storage/test/support/spoil-frame.js';
-import { kernel, openStore, secret } from '../../../storage/test/support/test-store.js';
 import { restoreBackup, verifyBackup } from '../../src/backup/index.js';
 import { BackedUp, valueAt } from '../support/backed-up.js';
 

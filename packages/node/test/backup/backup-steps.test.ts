@@ -2,12 +2,12 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeLines } from '@mendlog/test-support/log-lines';
+import { segmentPaths } from '@mendlog/test-support/spoil-frame';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { kernel, openStore, secret, TestStore } from '@mendlog/test-support/test-store';
 import { afterEach, expect, test, vi } from 'vitest';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { LmdbDatabase } from '../../../storage/src/engine/system/lmdb-database.js';
-import { writeLines } from '../../../storage/test/support/log-lines.js';
-import { segmentPaths } from '../../../storage/test/support/spoil-frame.js';
-import { kernel, openStore, secret, TestStore } from '../../../storage/test/support/test-store.js';
 import { verifyBackup } from '../../src/backup/verify-backup.js';
 
 afterEach(() => vi.restoreAllMocks());

@@ -4,13 +4,13 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, rmSync, statSync, writeF
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { frameVersion, putKey, type Store } from '@mendlog/core';
+import { counters, frame, groupOf } from '@mendlog/test-support/records';
+import { scaled } from '@mendlog/test-support/seed';
+import { expectDigestsOf, framesOf, hex, UNBOUNDED } from '@mendlog/test-support/store-digests';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { kernel, openStore, secret } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { scaled } from '../../../../tests/support/seed.js';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { readMeta, writeMeta } from '../../../storage/src/data-dir/meta-file.js';
-import { counters, frame, groupOf } from '../../../storage/test/support/records.js';
-import { expectDigestsOf, framesOf, hex, UNBOUNDED } from '../../../storage/test/support/store-digests.js';
-import { kernel, openStore, secret } from '../../../storage/test/support/test-store.js';
 import { restoreBackup, verifyBackup } from '../../src/backup/index.js';
 import { createNode } from '../../src/process/create-node.js';
 import { BackedUp, held, keyed, summariesOf } from '../support/backed-up.js';

@@ -10,13 +10,13 @@ import {
   ROW_BYTES,
   type Store,
 } from '@mendlog/core';
+import { counters, frame, groupOf, version } from '@mendlog/test-support/records';
+import { spoilFrames } from '@mendlog/test-support/spoil-frame';
+import { hex } from '@mendlog/test-support/store-digests';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { kernel, openStore, TestStore, tagKeyOf } from '@mendlog/test-support/test-store';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
-import { counters, frame, groupOf, version } from '../../../storage/test/support/records.js';
-import { spoilFrames } from '../../../storage/test/support/spoil-frame.js';
-import { hex } from '../../../storage/test/support/store-digests.js';
-import { kernel, openStore, TestStore, tagKeyOf } from '../../../storage/test/support/test-store.js';
 import { exportPartition, importPartition } from '../../src/backup/index.js';
 import { held } from '../support/backed-up.js';
 

@@ -2,8 +2,8 @@
 
 import { gzipSync } from 'node:zlib';
 import { MemoryStore } from '@mendlog/core';
+import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { describe, expect, test } from 'vitest';
-import { kernel, tagKeyOf } from '../../../storage/test/support/test-store.js';
 import { importPartition } from '../../src/backup/index.js';
 
 const LINES = [

@@ -1,8 +1,8 @@
 // Backups and restores of a node among files that are not Mendlog's.
 import { writeFileSync } from 'node:fs';
+import { addForeignFiles, hasAllForeignFiles } from '@mendlog/test-support/foreign-files';
+import { kernel, openStore, secret } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { addForeignFiles, hasAllForeignFiles } from '../../../../tests/support/foreign-files.js';
-import { kernel, openStore, secret } from '../../../storage/test/support/test-store.js';
 import { restoreBackup, verifyBackup } from '../../src/backup/index.js';
 import { BackedUp } from '../support/backed-up.js';
 

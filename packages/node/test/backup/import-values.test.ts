@@ -1,9 +1,9 @@
 // Exports that meet other values of their keys: which of the two stays, and what is said of it.
 import { decodeFrame, encodeFrame, type LogRecord, putKey } from '@mendlog/core';
+import { groupOf, version } from '@mendlog/test-support/records';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { openStore } from '@mendlog/test-support/test-store';
 import { describe, expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
-import { groupOf, version } from '../../../storage/test/support/records.js';
-import { openStore } from '../../../storage/test/support/test-store.js';
 import { exportPartition, importPartition } from '../../src/backup/index.js';
 
 /** A value of a key by its writer; none where it was deleted. */

@@ -1,10 +1,10 @@
 // Restores one, two or three nodes from backups taken during writes, purges and refills, and compares with a model.
 
 import { Seeded } from '@mendlog/core/conformance';
+import { counters } from '@mendlog/test-support/records';
+import { SEED, scaled } from '@mendlog/test-support/seed';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test, vi } from 'vitest';
-import { SEED, scaled } from '../../../../tests/support/seed.js';
-import { counters } from '../../../storage/test/support/records.js';
-import { TestCluster } from '../support/test-cluster.js';
 
 const ROUNDS = scaled(2);
 const ALL = { consistency: 'ALL' } as const;

@@ -1,7 +1,7 @@
 // Tails and consumers that begin at a time.
 import type { ConsumeOptions } from '@mendlog/client';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { TestCluster } from '../support/test-cluster.js';
 
 test('start at a time: tails and consumers get the records written since, also after they resume', async () => {
   await using cluster = await TestCluster.start(1);

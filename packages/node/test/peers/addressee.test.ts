@@ -1,12 +1,12 @@
 // A heartbeat that reaches the wrong node is no evidence about that node's store, whichever release sends or gets it.
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret, peerToken } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { pskOf } from '@mendlog/transport/psk';
 import { systemNetwork } from '@mendlog/transport/websocket';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { eventually } from '../../../transport/test/eventually.js';
 import { Peers } from '../../src/peers/peers.js';
-import { TestCluster } from '../support/test-cluster.js';
 
 const secret = clusterSecret(undefined, '127.0.0.1');
 
@@ -60,6 +60,6 @@ test.each([true, false])(
     expect(warn).toHaveBeenCalledWith('the address of a peer leads to node n1', { peer: 'n2' });
     expect(greeting).not.toHaveBeenCalled();
     url = cluster.urlOf('n2');
-    await eventually('the right node', () => peers.isAlive('n2'));
+    await soon('the right node', () => peers.isAlive('n2'));
   },
 );

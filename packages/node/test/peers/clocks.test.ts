@@ -1,8 +1,9 @@
 // Nodes whose clock is wrong when they start, or is set right: what goes by the time, and what waits by it.
+
+import { soon } from '@mendlog/test-support/eventually';
+import { draftsOf } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { eventually } from '../../../storage/test/support/eventually.js';
-import { draftsOf } from '../../../storage/test/support/records.js';
-import { TestCluster } from '../support/test-cluster.js';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -35,8 +36,8 @@ describe('clocks', () => {
       const { service: again } = cluster.node('n1');
       await again.createPartition('other', { retention: { maxRecords: 1 } });
       await again.write([draftsOf('other', [Buffer.from('x'), Buffer.from('y')])], {});
-      await eventually(
-        { for: 'retention to have a turn' },
+      await soon(
+        'retention to have a turn',
         () => again.partition('other'),
         ({ records }) => records === 1,
       );
@@ -55,8 +56,8 @@ describe('clocks', () => {
     await service.trigger({ partitionId: 'orders' });
     aheadMs = 0;
     for (const each of cluster.services) await each.setPaused(false);
-    const jobs = await eventually(
-      { for: 'the job to end' },
+    const jobs = await soon(
+      'the job to end',
       async () => (await Promise.all(cluster.services.map((each) => each.jobs({ limit: 10 })))).flat(),
       (pages) => pages.some(({ jobs: [job] }) => job?.status === 'COMPLETED'),
     );

@@ -3,12 +3,12 @@ import { randomBytes } from 'node:crypto';
 import { bytesCodec } from '@mendlog/client';
 import { MemoryStore, preferenceList } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
+import { eventually, soon } from '@mendlog/test-support/eventually';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, onTestFinished, test } from 'vitest';
-import { eventually } from '../../../storage/test/support/eventually.js';
 import { Link, LinkGate } from '../../../testing/src/link.js';
 import type { Health } from '../../src/api/calls/cluster/procedures.js';
 import { memoryStoreOptions } from '../support/memory-store-options.js';
-import { TestCluster } from '../support/test-cluster.js';
 
 const LED_BY_N1 =
   [...'abcdefghijklmnop'].find((name) => preferenceList(name, ['n1', 'n2', 'n3'], 3).primaries[0] === 'n1') ??
@@ -36,9 +36,10 @@ function untilHealth(
   holds: (n1: Health['nodes'][number], health: Health) => boolean,
 ) {
   return eventually(
-    { for: what, deadlineMs: 45_000 },
+    what,
     async () => (await (await fetch(`${cluster.urlOf('n2')}/api/health`)).json()) as Health,
     (health) => health.nodes.some((node) => node.id === 'n1' && holds(node, health)),
+    45_000,
   );
 }
 
@@ -86,8 +87,8 @@ test('hung disk: the node steps aside, says why, refuses to queue records, and r
     expect([status, nodes[0]?.steppedAside]).toEqual(['DEGRADED', 'disk']);
     expect(await (await fetch(`${cluster.urlOf('n1')}/readyz`)).text()).toBe('its disk is stalled\n');
     const partition = cluster.client('n2', { timeoutMs: 500 }).partition(LED_BY_N1);
-    await eventually(
-      { for: 'n1 to refuse a write that needs it' },
+    await soon(
+      'n1 to refuse a write that needs it',
       () => partition.put('key', 'value', { consistency: 'ALL' }).then(String, String),
       (outcome) => outcome.includes('the disk has stopped completing writes'),
     );
@@ -117,8 +118,8 @@ test('hung disk: partitions are still created, and retention still trims', async
     const client = cluster.client('n2', { timeoutMs: 4500 });
     await client.createPartition(name, { retention: { maxRecords: 5 } });
     await client.partition(name).appendMany(Array.from({ length: 50 }, String));
-    await eventually(
-      { for: 'the trim' },
+    await soon(
+      'the trim',
       () => cluster.recordsOn('n3'),
       (records) => records === 5,
     );
@@ -152,7 +153,7 @@ test('firewall: a node that cannot dial one peer leaves its writes to the node t
   gate.set('refuse');
   await dialThrough(cluster, gate, ['n2']);
   const healthOfN3 = async () => (await (await fetch(`${cluster.urlOf('n3')}/api/health`)).json()) as Health;
-  await eventually({ for: 'both ends to step aside' }, healthOfN3, ({ nodes }) =>
+  await soon('both ends to step aside', healthOfN3, ({ nodes }) =>
     nodes.every(({ id, steppedAside }) => steppedAside === (id === 'n3' ? undefined : 'links')),
   );
   for (const id of ['n1', 'n3']) {

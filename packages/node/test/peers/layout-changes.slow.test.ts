@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { decodeFrame, encodeDraft, packItems, preferenceList, putKey } from '@mendlog/core';
 import { createGateway, createNode, type NodeOptions, type Service } from '@mendlog/node';
 import { restoreBackup } from '@mendlog/node/backup';
+import { soon } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
-import { eventually } from '../../../storage/test/support/eventually.js';
-import { TestCluster } from '../support/test-cluster.js';
 
 const PARTITION = 'settings';
 
@@ -81,8 +81,8 @@ test('layout: a dead node is replaced, and the next one after the first is in sy
   await Promise.all([cluster.start('n1', first), cluster.start('n4', { ...first, ...asNew('n4', n3) })]);
   await cluster.allSeen();
   expect(await get(cluster.node('n4').service)).toBe('on n1 and n2');
-  await eventually(
-    { for: 'n1 to take the next change' },
+  await soon(
+    'n1 to take the next change',
     async () => {
       await cluster.stop('n1');
       return await cluster.start('n1', second).then(
@@ -152,7 +152,7 @@ test.each(['a folder of its own', 'a copy of the folder'])(
     expect(await seenByTwin()).toBe('UP');
     await cluster.start('n2');
     await cluster.allSeen();
-    await eventually({ for: 'the second to be left alone' }, seenByTwin, (status) => status === 'DOWN');
+    await soon('the second to be left alone', seenByTwin, (status) => status === 'DOWN');
     for (const { service } of cluster.running) await put(service, 'y');
   },
 );

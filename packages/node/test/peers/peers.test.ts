@@ -3,13 +3,13 @@
 import { LIMITS } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret, createGateway, peerToken } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { Connection } from '@mendlog/transport/connection';
 import { pskOf } from '@mendlog/transport/psk';
 import { systemNetwork } from '@mendlog/transport/websocket';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../storage/test/support/eventually.js';
 import { Peers } from '../../src/peers/peers.js';
-import { TestCluster } from '../support/test-cluster.js';
 
 const secret = clusterSecret(undefined, '127.0.0.1');
 
@@ -31,8 +31,8 @@ test('peers: a process that resumes after a pause does not mark its peers as dea
   peers.onHeartbeat((_, heartbeat) => beats.add(heartbeat));
   const beatsAgain = async () => {
     beats.clear();
-    await eventually(
-      { for: 'heartbeats' },
+    await soon(
+      'heartbeats',
       () => beats.size,
       (size) => size > 3,
     );
@@ -61,8 +61,8 @@ test('peers: a gateway tells its clients while it reaches no quorum (n=1)', asyn
   await using gateway = await createGateway({ nodes: cluster.urls, listen: ['127.0.0.1:0'] });
   const client = new Connection({ url: gateway.urls[0] ?? '' });
   const told = (expected?: string) =>
-    eventually(
-      { for: 'a notice' },
+    soon(
+      'a notice',
       () => client.aside,
       (aside) => aside === expected,
     );

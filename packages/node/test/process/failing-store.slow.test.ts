@@ -4,10 +4,10 @@ import type { Client } from '@mendlog/client';
 import { NO_NOTES, type NodeNotes } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
 import { MemoryStore } from '@mendlog/node/engine';
+import { eventually } from '@mendlog/test-support/eventually';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { eventually } from '../../../../tests/support/eventually.js';
 import { memoryStoreOptions } from '../support/memory-store-options.js';
-import { TestCluster } from '../support/test-cluster.js';
 
 const BUSY = 'the database at user:password@host is busy';
 const METHODS = Object.entries(Object.getOwnPropertyDescriptors(MemoryStore.prototype)).flatMap(

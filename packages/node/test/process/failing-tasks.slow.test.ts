@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { createNode } from '@mendlog/node';
+import { eventually } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, expect, test, vi } from 'vitest';
-import { eventually } from '../../../../tests/support/eventually.js';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { JsonSockets } from '../../src/api/http/json-sockets.js';
 import { createGateway } from '../../src/process/create-gateway.js';
 

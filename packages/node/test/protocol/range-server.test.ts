@@ -1,9 +1,9 @@
 // Requests for many ranges are served in slices, with the result of serving them at once.
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { PAGE_BYTES_MAX, type RangeRequest, serveRangeRequest } from '@mendlog/core/quorum';
+import { counters, frame, groupOf, version } from '@mendlog/test-support/records';
+import { kernel, TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { counters, frame, groupOf, version } from '../../../storage/test/support/records.js';
-import { kernel, TestStore } from '../../../storage/test/support/test-store.js';
 import { serveRanges } from '../../src/protocol/range-server.js';
 
 const ids = counters(1, 200).map((n) => (n * 37) % 250);

@@ -1,8 +1,8 @@
 // Below a majority, only the client knows the versions that an unreachable coordinator has assigned.
 import { createClient } from '@mendlog/client';
+import { soon } from '@mendlog/test-support/eventually';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../storage/test/support/eventually.js';
-import { TestCluster } from '../support/test-cluster.js';
 
 test.concurrent.each([
   { of: 'the call', node: {}, call: { consistency: 'ONE' } },
@@ -15,8 +15,8 @@ test.concurrent.each([
     const kv = client.partition('kv');
     await kv.append('first', { consistency: 'ALL' });
     const put = (value: string) =>
-      eventually(
-        { for: 'a write to succeed' },
+      soon(
+        'a write to succeed',
         () =>
           kv.put('k', value, level.call).then(
             ({ id }) => id,

@@ -1,8 +1,8 @@
 // Fast-path writes skip the counter round: the coordinator picks versions, and peers accept or reject them.
 import { encodePacked, preferenceList } from '@mendlog/core';
+import { draftsOf, frame, groupOf } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
-import { draftsOf, frame, groupOf } from '../../../storage/test/support/records.js';
-import { TestCluster } from '../support/test-cluster.js';
 
 const PARTITION = 'proposed';
 

@@ -1,6 +1,7 @@
 // Appends that the receiving process retries, against real replicas behind a link that loses messages.
 import { type ErrorCode, encodePacked, frameKeyAt, itemAt, MendlogError, packItems } from '@mendlog/core';
 import { refusedWrite } from '@mendlog/core/quorum';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { decodeScheduler } from '../../src/api/ingest/decode-scheduler.js';
@@ -9,7 +10,6 @@ import { storeEvents } from '../../src/api/ingest/store-events.js';
 import { unpackOutcomes } from '../../src/protocol/packed-outcomes.js';
 import { LOCAL_CALLER } from '../../src/protocol/request-caller.js';
 import { GroupWriter, SENDS_MAX } from '../../src/quorum/group-writer.js';
-import { TestCluster } from '../support/test-cluster.js';
 
 const VALUES = ['"a"', '"b"', '"c"'].map((text) => Buffer.from(text));
 const runtime = { ...systemRuntime, pause: () => systemRuntime.pause(0) };

@@ -12,10 +12,10 @@ import {
 } from '@mendlog/core';
 import type { KeyOutcome, WriteOutcome } from '@mendlog/core/quorum';
 import type { Service } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { frameOf, groupOf, version } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
-import { eventually } from '../../../storage/test/support/eventually.js';
-import { frameOf, groupOf, version } from '../../../storage/test/support/records.js';
-import { TestCluster } from '../support/test-cluster.js';
 
 type Draft = Omit<LogRecord, 'version' | 'timeMs'>;
 const NO_VALUE = new Uint8Array(0);
@@ -132,8 +132,8 @@ describe('keyed view', () => {
     const { service } = cluster.node('n1');
     expect((await service.scan('settings', below, 'QUORUM')).frames).toEqual([]);
     // The read brings what superseded it; as two others hold that, the answer need not have waited for it.
-    await eventually(
-      { for: 'n1 to have what superseded the record' },
+    await soon(
+      'n1 to have what superseded the record',
       async () => (await service.scan('settings', below, 'ONE')).frames,
       (frames) => frames.length === 0,
     );

@@ -1,10 +1,10 @@
 // The coordinator in isolation: requests in flight settle, even if the node closes meanwhile.
 
 import { encodeDraft, MemoryStore, MendlogError, packItems } from '@mendlog/core';
+import { version } from '@mendlog/test-support/records';
+import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { describe, expect, test } from 'vitest';
-import { version } from '../../../storage/test/support/records.js';
-import { kernel, tagKeyOf } from '../../../storage/test/support/test-store.js';
 import { silentLog } from '../../src/common/log.js';
 import { NodeCoordinator } from '../../src/quorum/node-coordinator.js';
 import { idleConditions } from '../support/idle-conditions.js';

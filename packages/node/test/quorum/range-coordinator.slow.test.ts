@@ -2,11 +2,11 @@
 
 import { createClient } from '@mendlog/client';
 import { frameVersion, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
+import { frame, groupOf } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { describe, expect, test } from 'vitest';
-import { frame, groupOf } from '../../../storage/test/support/records.js';
 import { abandonmentOf, RequestCaller } from '../../src/protocol/request-caller.js';
-import { TestCluster } from '../support/test-cluster.js';
 
 const EVERYTHING = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 4096 };
 

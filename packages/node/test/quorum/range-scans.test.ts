@@ -1,10 +1,10 @@
 // The read path of searches: packed frames, all verified.
 import { itemsOf, type Store } from '@mendlog/core';
+import { counters, frame, frameOf, groupOf, version } from '@mendlog/test-support/records';
+import { spoilFrame } from '@mendlog/test-support/spoil-frame';
+import { EVERYTHING, hex, UNBOUNDED } from '@mendlog/test-support/store-digests';
+import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { counters, frame, frameOf, groupOf, version } from '../../../storage/test/support/records.js';
-import { spoilFrame } from '../../../storage/test/support/spoil-frame.js';
-import { EVERYTHING, hex, UNBOUNDED } from '../../../storage/test/support/store-digests.js';
-import { TestStore } from '../../../storage/test/support/test-store.js';
 
 const record = (counter: number) => frame(counter, `record ${counter} `.repeat(20));
 

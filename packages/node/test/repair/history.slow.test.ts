@@ -5,16 +5,16 @@ import type { Client } from '@mendlog/client';
 import { preferenceList } from '@mendlog/core';
 import { HistoryLog } from '@mendlog/core/repair';
 import { createGateway, createNode, type HealingHistory, type HealingIncident } from '@mendlog/node';
+import { runMendlog } from '@mendlog/test-support/command';
+import { eventually, soon } from '@mendlog/test-support/eventually';
+import { counters, frame, groupOf } from '@mendlog/test-support/records';
+import { loadRelease } from '@mendlog/test-support/releases';
+import { spoilFrame } from '@mendlog/test-support/spoil-frame';
+import { type Create, TestCluster } from '@mendlog/test-support/test-cluster';
+import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { expect, test } from 'vitest';
-import { runMendlog } from '../../../../tests/support/command.js';
-import { loadRelease } from '../../../../tests/support/releases.js';
 import { docBlocks } from '../../../../tests/system/support/doc-blocks.js';
-import { eventually } from '../../../storage/test/support/eventually.js';
-import { counters, frame, groupOf } from '../../../storage/test/support/records.js';
-import { spoilFrame } from '../../../storage/test/support/spoil-frame.js';
 import { startCluster } from '../../../testing/src/index.js';
-import { type Create, TestCluster } from '../support/test-cluster.js';
-import { CLOSED, gatewayOf, ownerOf } from '../support/token-requests.js';
 
 const TIMEOUT_MS = 90_000;
 const lines = (count: number) => counters(1, count).map((i) => `line ${i}`);
@@ -25,9 +25,10 @@ function untilIncident(
   holds: (incident: HealingIncident) => boolean,
 ): Promise<HealingHistory> {
   return eventually(
-    { for: 'an incident', deadlineMs: 30_000 },
+    'an incident',
     () => client.cluster.history(),
     ({ incidents }) => incidents.some(holds),
+    30_000,
   );
 }
 
@@ -132,9 +133,10 @@ test(
     await cluster.ask('n1', (call) => call.peer.copyEntries.mutate({ entries: log.entries(0) }));
     await cluster.start('n3');
     await eventually(
-      { for: 'all entries to reach n2', deadlineMs: 30_000 },
+      'all entries to reach n2',
       () => cluster.ask('n2', (call) => call.peer.healingEntries.query()),
       ({ entries }) => entries.filter(({ id }) => id.startsWith('earlier')).length === 150,
+      30_000,
     );
   },
   TIMEOUT_MS,
@@ -303,9 +305,10 @@ test(
     await cluster.start('n2');
     await cluster.allSeen();
     await eventually(
-      { for: 'all incidents to end', deadlineMs: 15_000 },
+      'all incidents to end',
       () => client.cluster.verify().then(() => client.cluster.history()),
       ({ incidents }) => incidents.length > 1 && incidents.every(({ status }) => status === 'equal'),
+      15_000,
     );
   },
   TIMEOUT_MS,
@@ -319,8 +322,8 @@ test('history: a single node has its downtime, but not the time in which an earl
   const outdated = readFileSync(file);
   await cluster.start('n1');
   expect(timeless((await latest())?.summary)).toBe('n1 was down for T.');
-  const trustedMs = await eventually(
-    { for: 'the trusted time to catch up' },
+  const trustedMs = await soon(
+    'the trusted time to catch up',
     async () => (await cluster.ask('n1', ({ peer }) => peer.heartbeat.query({}))).clock,
     (clock) => clock?.sureMs === clock?.timeMs,
   ).then((clock) => clock?.sureMs ?? expect.unreachable());

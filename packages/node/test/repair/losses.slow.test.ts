@@ -5,13 +5,13 @@ import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { preferenceList } from '@mendlog/core';
 import { createGateway } from '@mendlog/node';
+import { lineOf } from '@mendlog/test-support/log-lines';
+import { counters } from '@mendlog/test-support/records';
+import { loseSegments, segmentPaths, spoilIndex } from '@mendlog/test-support/spoil-frame';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { lineOf } from '../../../storage/test/support/log-lines.js';
-import { counters } from '../../../storage/test/support/records.js';
-import { loseSegments, segmentPaths, spoilIndex } from '../../../storage/test/support/spoil-frame.js';
 import { silentLog } from '../../src/common/log.js';
 import { SCANS_RUNNING_MAX } from '../../src/repair/proof/deep-scans.js';
-import { TestCluster } from '../support/test-cluster.js';
 
 const PATIENCE = { timeout: 30_000 };
 const QUIET = { log: silentLog };

@@ -7,11 +7,11 @@ import {
   VERSION_HIGHEST,
   VERSION_LOWEST,
 } from '@mendlog/core';
+import { soon } from '@mendlog/test-support/eventually';
+import { frame, groupOf, version } from '@mendlog/test-support/records';
+import { spoilFrame } from '@mendlog/test-support/spoil-frame';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
-import { eventually } from '../../../storage/test/support/eventually.js';
-import { frame, groupOf, version } from '../../../storage/test/support/records.js';
-import { spoilFrame } from '../../../storage/test/support/spoil-frame.js';
-import { TestCluster } from '../support/test-cluster.js';
 
 const EVERYTHING = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 100 };
 
@@ -66,8 +66,8 @@ describe('read repair', () => {
     await using cluster = await TestCluster.start(3, { readRepair: 'async' });
     await cluster.storeOnlyOn('n2', [groupOf('orders', [frame(1, 'x')])]);
     expect(await readAt(cluster, 'n1', 'ALL')).toEqual({ values: ['x'], repaired: false });
-    await eventually(
-      { for: 'all replicas to hold the record' },
+    await soon(
+      'all replicas to hold the record',
       () => heldBy(cluster),
       (held) => held.every((records) => records === 1),
     );
@@ -88,8 +88,8 @@ describe('read repair', () => {
     await using cluster = await TestCluster.start(3, { readRepair: 'off', readRepairChance: 1 });
     await cluster.storeOnlyOn('n1', [groupOf('orders', [frame(1, 'x')])]);
     expect(await readAt(cluster, 'n1', 'ONE')).toEqual({ values: ['x'], repaired: false });
-    await eventually(
-      { for: 'all replicas to hold the record' },
+    await soon(
+      'all replicas to hold the record',
       // A read leaves out a replica whose heartbeat has yet to say that it is in sync.
       () => readAt(cluster, 'n1', 'ONE').then(() => heldBy(cluster)),
       (held) => held.every((records) => records === 1),
@@ -109,8 +109,8 @@ describe('read repair', () => {
       expect((await readAt(cluster, 'n1', level)).values).toEqual(['a value that the disk will change']);
       // One replica alone was replaced by another one; of a quorum another one gives it back.
       expect((await readAt(cluster, 'n1', 'QUORUM')).values).toEqual(['a value that the disk will change']);
-      await eventually(
-        { for: 'n1 to have the bytes again' },
+      await soon(
+        'n1 to have the bytes again',
         async () => {
           const versions = [version(1)];
           const { packed } = await cluster.ask('n1', (call) =>

@@ -1,10 +1,10 @@
 import { decodePacked, itemsOf } from '@mendlog/core';
+import { soon } from '@mendlog/test-support/eventually';
+import { counters, frame, groupOf, version } from '@mendlog/test-support/records';
+import { spoilFrame, spoilIndex } from '@mendlog/test-support/spoil-frame';
+import { hex } from '@mendlog/test-support/store-digests';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../storage/test/support/eventually.js';
-import { counters, frame, groupOf, version } from '../../../storage/test/support/records.js';
-import { spoilFrame, spoilIndex } from '../../../storage/test/support/spoil-frame.js';
-import { hex } from '../../../storage/test/support/store-digests.js';
-import { TestCluster } from '../support/test-cluster.js';
 
 const AT_ONCE = { bytesPerSecondMax: 1_000_000_000, pauseMs: 0 };
 const FRAMES = counters(1, 400).map((counter) => frame(counter, `the value of record ${counter}`));
@@ -34,14 +34,14 @@ test('scrub: corrupt records on one replica are repaired without being read', as
   for (const counter of spoilt) spoilFrame(cluster.dataDirOf('n1'), FRAMES[counter - 1] as Uint8Array, 40);
   await cluster.start('n1');
   for (const counter of spoilt) {
-    await eventually(
-      { for: `record ${counter} to come back` },
+    await soon(
+      `record ${counter} to come back`,
       () => bytesAt(cluster, 'n1', counter),
       ([bytes]) => bytes === hex(FRAMES[counter - 1] as Uint8Array),
     );
   }
-  await eventually(
-    { for: 'nothing to be damaged any more' },
+  await soon(
+    'nothing to be damaged any more',
     () => samples(cluster, 'n1', 'mendlog_damaged_records'),
     (values) => values['mendlog_damaged_records{node="n1"}'] === 0,
   );
@@ -61,8 +61,8 @@ test('scrub: a corrupt record with no intact copy stays flagged, and scrubbing c
   // Also after the index is rebuilt.
   spoilIndex(cluster.dataDirOf('n1'));
   await cluster.start('n1');
-  await eventually(
-    { for: 'two walks to end' },
+  await soon(
+    'two walks to end',
     () => samples(cluster, 'n1', 'mendlog_scrub_walks_total'),
     (values) => (values['mendlog_scrub_walks_total{node="n1"}'] ?? 0) >= 2,
   );
@@ -77,8 +77,8 @@ test('scrub: a rate of zero bytes per second disables scrubbing', async () => {
   await using cluster = await TestCluster.start(1, { scrub: { bytesPerSecondMax: 0, pauseMs: 0 } });
   await cluster.storeOnlyOn('n1', [groupOf('orders', FRAMES)]);
   await using scrubbing = await TestCluster.start(1, { scrub: AT_ONCE });
-  await eventually(
-    { for: 'two walks of a node that started later' },
+  await soon(
+    'two walks of a node that started later',
     () => samples(scrubbing, 'n1', 'mendlog_scrub_walks_total'),
     (values) => (values['mendlog_scrub_walks_total{node="n1"}'] ?? 0) >= 2,
   );

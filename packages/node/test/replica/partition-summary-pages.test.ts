@@ -1,8 +1,8 @@
 // All partitions that were there when the first page was asked for, each once and in order.
 import { MemoryStore } from '@mendlog/core';
+import { frame, groupOf } from '@mendlog/test-support/records';
+import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { frame, groupOf } from '../../../storage/test/support/records.js';
-import { kernel, tagKeyOf } from '../../../storage/test/support/test-store.js';
 import { RootPages } from '../../src/replica/partition-summary-pages.js';
 
 test('root pages: list partitions by name after a cursor, with their current root digests', () => {

@@ -3,19 +3,13 @@
 import { type Client, type SearchOptions, textCodec } from '@mendlog/client';
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret } from '@mendlog/node';
+import { eventually } from '@mendlog/test-support/eventually';
+import { keyedLineFrame, lineFrame, lineOf, requestOf, START_MS } from '@mendlog/test-support/log-lines';
+import { counters, groupOf, version } from '@mendlog/test-support/records';
+import { spoilBlock } from '@mendlog/test-support/spoil-frame';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 import { LmdbStore } from '../../../storage/src/store/lmdb-store.js';
-import { eventually } from '../../../storage/test/support/eventually.js';
-import {
-  keyedLineFrame,
-  lineFrame,
-  lineOf,
-  requestOf,
-  START_MS,
-} from '../../../storage/test/support/log-lines.js';
-import { counters, groupOf, version } from '../../../storage/test/support/records.js';
-import { spoilBlock } from '../../../storage/test/support/spoil-frame.js';
-import { TestCluster } from '../support/test-cluster.js';
 
 const LINES = 4500;
 /** The lines end in the second span of the digest tree, and fill the end of the first. */
@@ -116,7 +110,7 @@ test.for([
         return value;
       return undefined;
     });
-  await eventually({ for: 'the refill', deadlineMs: 40_000 }, firstOnAll, (line) => line === lineOf(FIRST));
+  await eventually('the refill', firstOnAll, (line) => line === lineOf(FIRST), 40_000);
   await cluster.converged();
   if (!lost) return await expectAllLines(cluster);
   await cluster.withClient(async (client) => {

@@ -16,12 +16,12 @@ import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Client, createClient, type Loss } from '@mendlog/client';
 import { Seeded } from '@mendlog/core/conformance';
+import { filesOf } from '@mendlog/test-support/files-of';
+import { chooseDamage, cutPower, inflict, journalOf } from '@mendlog/test-support/random-damage';
+import { replay, SEED, scaled } from '@mendlog/test-support/seed';
+import { contentsOf, TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test, vi } from 'vitest';
-import { replay, SEED, scaled } from '../../../../tests/support/seed.js';
-import { filesOf } from '../../../storage/test/support/files-of.js';
-import { chooseDamage, cutPower, inflict, journalOf } from '../../../storage/test/support/random-damage.js';
 import { silentLog } from '../../src/common/log.js';
-import { contentsOf, TestCluster } from '../support/test-cluster.js';
 import {
   build,
   EXPECTED,

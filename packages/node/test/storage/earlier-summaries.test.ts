@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 
 // Each partition has 3,000 copies of a line, in a column block whose rules read the line differently.
 test('summaries: the times, levels, fields and words stored under earlier rules are not used', async () => {

@@ -3,10 +3,10 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Client, textCodec } from '@mendlog/client';
+import { lineFrame } from '@mendlog/test-support/log-lines';
+import { counters, groupOf } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
-import { lineFrame } from '../../../storage/test/support/log-lines.js';
-import { counters, groupOf } from '../../../storage/test/support/records.js';
-import { TestCluster } from '../support/test-cluster.js';
 
 const DAY_MS = 86_400_000;
 /** The last lost records share a digest row with the first intact ones. */

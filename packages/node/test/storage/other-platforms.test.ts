@@ -2,15 +2,15 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { basename, join } from 'node:path';
+import { soon } from '@mendlog/test-support/eventually';
+import { frame, groupOf } from '@mendlog/test-support/records';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { openStore } from '@mendlog/test-support/test-store';
 import { afterEach, expect, test, vi } from 'vitest';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { writeDurably } from '../../../storage/src/data-dir/durable-file.js';
 import { Environment } from '../../../storage/src/lmdb/environment.js';
 import { DiskWatch } from '../../../storage/src/system/disk-watch.js';
 import { diskError } from '../../../storage/src/system/store-error.js';
-import { eventually } from '../../../storage/test/support/eventually.js';
-import { frame, groupOf } from '../../../storage/test/support/records.js';
-import { openStore } from '../../../storage/test/support/test-store.js';
 import { restoreBackup } from '../../src/backup/restore-backup.js';
 
 const { platform } = process;
@@ -143,8 +143,8 @@ test('macOS: a failed flush is reported and retried, and has an unknown outcome 
   let isFailing = true;
   onAsyncFlush(() => (isFailing ? Promise.reject(systemError('EIO')) : undefined));
   const untilReported = () =>
-    eventually(
-      { for: 'the failure to be reported' },
+    soon(
+      'the failure to be reported',
       () => watch.trouble,
       (trouble) => trouble === 'failing',
     );

@@ -6,17 +6,17 @@ import { allRows, MendlogError, putKey, type Store, unpackIndexedRows } from '@m
 import { loadKernel, loadMatcher, partitionKey } from '@mendlog/merkle';
 import { clusterSecret, createNode } from '@mendlog/node';
 import { parseQuery } from '@mendlog/query';
+import { BlockDisk } from '@mendlog/test-support/block-store';
+import { soon } from '@mendlog/test-support/eventually';
+import { counters, frame, frameOf, groupOf, version } from '@mendlog/test-support/records';
+import { seededBytes } from '@mendlog/test-support/seeded-bytes';
+import { EVERYTHING, expectDigestsOf, framesOf, hex } from '@mendlog/test-support/store-digests';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test, vi } from 'vitest';
 import { BLOCK_ROWS } from '../../../storage/src/engine/blocks/block-rows.js';
 import type { StoredRow } from '../../../storage/src/engine/ports/database.js';
 import { LmdbDatabase } from '../../../storage/src/engine/system/lmdb-database.js';
 import { SystemFiles } from '../../../storage/src/engine/system/system-files.js';
-import { BlockDisk } from '../../../storage/test/support/block-store.js';
-import { eventually } from '../../../storage/test/support/eventually.js';
-import { counters, frame, frameOf, groupOf, version } from '../../../storage/test/support/records.js';
-import { seededBytes } from '../../../storage/test/support/seeded-bytes.js';
-import { EVERYTHING, expectDigestsOf, framesOf, hex } from '../../../storage/test/support/store-digests.js';
-import { TestCluster } from '../support/test-cluster.js';
 
 const line = (counter: number) =>
   frame(counter, `request r${counter} ${hex(seededBytes(counter, 20))} ${'done '.repeat(40)}`);
@@ -217,8 +217,8 @@ test('block store: a node whose files are gone gets all its records back from a 
     { replicationFactor: 2, reconciliation: { intervalMs: 200 } },
     ({ dataDir: _, ...options }) => createNode({ ...options, store: options.id === 'n1' ? store : peer }),
   );
-  await eventually(
-    { for: 'equal roots' },
+  await soon(
+    'equal roots',
     () => new Set([store, peer].map((one) => `${one.summary('p')?.root}`)).size,
     (roots) => roots === 1,
   );

@@ -11,12 +11,12 @@ import {
   VERSION_LOWEST,
 } from '@mendlog/core';
 import { catalogEntryText } from '@mendlog/core/cluster';
+import { copyAsCrashed } from '@mendlog/test-support/crash-image';
+import { lineOf } from '@mendlog/test-support/log-lines';
+import { counters, frame, frameOf, groupOf } from '@mendlog/test-support/records';
+import { storedBlocks } from '@mendlog/test-support/spoil-frame';
+import type { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect } from 'vitest';
-import { copyAsCrashed } from '../../../storage/test/support/crash-image.js';
-import { lineOf } from '../../../storage/test/support/log-lines.js';
-import { counters, frame, frameOf, groupOf } from '../../../storage/test/support/records.js';
-import { storedBlocks } from '../../../storage/test/support/spoil-frame.js';
-import type { TestCluster } from '../support/test-cluster.js';
 
 const ALL = { consistency: 'ALL' } as const;
 const LINES = counters(1, 15).map((i) => `line ${i} `.repeat(160));

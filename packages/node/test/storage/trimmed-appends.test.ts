@@ -12,10 +12,10 @@ import {
 } from '@mendlog/core';
 import type { WriteOutcome } from '@mendlog/core/quorum';
 import type { Service } from '@mendlog/node';
+import { counters, frameOf, groupOf, version } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { kernel, TestStore, tagKeyOf } from '@mendlog/test-support/test-store';
 import { afterEach, describe, expect, test } from 'vitest';
-import { counters, frameOf, groupOf, version } from '../../../storage/test/support/records.js';
-import { kernel, TestStore, tagKeyOf } from '../../../storage/test/support/test-store.js';
-import { TestCluster } from '../support/test-cluster.js';
 
 const EVERYTHING = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1000 };
 

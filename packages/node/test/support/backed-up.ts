@@ -3,11 +3,11 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeFrame, type Store } from '@mendlog/core';
-import { type TemporaryFolder, temporaryFolder } from '../../../../tests/support/temporary-folder.js';
+import { counters, frame, groupOf, version } from '@mendlog/test-support/records';
+import { framesOf, hex } from '@mendlog/test-support/store-digests';
+import { type TemporaryFolder, temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { openStore } from '@mendlog/test-support/test-store';
 import type { LmdbStore } from '../../../storage/src/store/lmdb-store.js';
-import { counters, frame, groupOf, version } from '../../../storage/test/support/records.js';
-import { framesOf, hex } from '../../../storage/test/support/store-digests.js';
-import { openStore } from '../../../storage/test/support/test-store.js';
 import type { BackupManifest } from '../../src/backup/index.js';
 
 export class BackedUp implements AsyncDisposable {

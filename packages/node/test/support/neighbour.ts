@@ -1,7 +1,7 @@
 // Somebody who uses a node as it is meant to be used, over REST and over a binary connection, all the time.
 import type { NodeCalls } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
 import { Connection } from '@mendlog/transport/connection';
-import { eventually } from '../../../storage/test/support/eventually.js';
 
 const TIMEOUT_MS = 15_000;
 
@@ -29,8 +29,8 @@ export class Neighbour {
   /** Resolves when it has made another call since. */
   async continues(): Promise<void> {
     const before = this.#calls;
-    await eventually(
-      { for: 'another call of the neighbour' },
+    await soon(
+      'another call of the neighbour',
       () => this.#calls,
       (calls) => calls > before,
     );

@@ -1,6 +1,6 @@
 // Bytes to a port, as nobody's HTTP client would send them, and what comes back until the end.
 import { connect } from 'node:net';
-import { eventually } from '../../../storage/test/support/eventually.js';
+import { soon } from '@mendlog/test-support/eventually';
 
 export interface RawAnswer {
   /** Undefined where the connection was closed without an answer. */
@@ -34,11 +34,7 @@ export async function sendRaw(
   socket.write(bytes);
   if (options.end === true) socket.end();
   try {
-    await eventually(
-      { for: `an end of the connection after ${JSON.stringify(text.slice(0, 200))}` },
-      () => closed,
-      Boolean,
-    );
+    await soon(`an end of the connection after ${JSON.stringify(text.slice(0, 200))}`, () => closed, Boolean);
   } finally {
     socket.destroy();
   }

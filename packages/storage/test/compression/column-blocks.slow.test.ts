@@ -1,11 +1,6 @@
 // Which blocks become columns, and when.
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
-import { readMeta } from '../../src/data-dir/meta-file.js';
-import { compressBlocks } from '../../src/engine/encoding/compress-blocks.js';
-import type { LmdbStore } from '../../src/store/lmdb-store.js';
 import {
   arrivedAfter,
   joined,
@@ -14,10 +9,15 @@ import {
   rangesOf,
   requestOf,
   writeLines,
-} from '../support/log-lines.js';
-import { counters, groupOf } from '../support/records.js';
-import { expectDigestsOf, framesOf } from '../support/store-digests.js';
-import { openStore, TestStore } from '../support/test-store.js';
+} from '@mendlog/test-support/log-lines';
+import { counters, groupOf } from '@mendlog/test-support/records';
+import { expectDigestsOf, framesOf } from '@mendlog/test-support/store-digests';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { openStore, TestStore } from '@mendlog/test-support/test-store';
+import { expect, test } from 'vitest';
+import { readMeta } from '../../src/data-dir/meta-file.js';
+import { compressBlocks } from '../../src/engine/encoding/compress-blocks.js';
+import type { LmdbStore } from '../../src/store/lmdb-store.js';
 
 const WAIT = { timeout: 20_000 };
 const formsOf = (store: LmdbStore) =>

@@ -8,8 +8,6 @@ import {
   type Store,
 } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
-import { expect, test } from 'vitest';
-import { SEED, scaled } from '../../../../tests/support/seed.js';
 import {
   appendIdOf,
   arrivedAfter,
@@ -17,11 +15,13 @@ import {
   keyedLineFrame,
   lineFrame,
   rangesOf,
-} from '../support/log-lines.js';
-import { counters, groupOf, version } from '../support/records.js';
-import { spoilIndex } from '../support/spoil-frame.js';
-import { framesOf, hex, UNBOUNDED } from '../support/store-digests.js';
-import { kernel, TestStore, tagKeyOf } from '../support/test-store.js';
+} from '@mendlog/test-support/log-lines';
+import { counters, groupOf, version } from '@mendlog/test-support/records';
+import { SEED, scaled } from '@mendlog/test-support/seed';
+import { spoilIndex } from '@mendlog/test-support/spoil-frame';
+import { framesOf, hex, UNBOUNDED } from '@mendlog/test-support/store-digests';
+import { kernel, TestStore, tagKeyOf } from '@mendlog/test-support/test-store';
+import { expect, test } from 'vitest';
 
 const RUNS = scaled(2);
 const STEPS = 30;

@@ -2,11 +2,11 @@
 import { execFile } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { promisify } from 'node:util';
+import { lineFrame } from '@mendlog/test-support/log-lines';
+import { counters, groupOf } from '@mendlog/test-support/records';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { CompressionThread, compressionThread } from '../../src/compression/compression-thread.js';
-import { lineFrame } from '../support/log-lines.js';
-import { counters, groupOf } from '../support/records.js';
 
 const blocksOf = (count: number) =>
   counters(1, count).map(() =>

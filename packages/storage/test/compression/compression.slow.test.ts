@@ -2,7 +2,6 @@
 
 import type { TailPage } from '@mendlog/core';
 import { appendKey, frameCounter, frameVersion, itemsOf, rangeOfCounters } from '@mendlog/core';
-import { afterEach, expect, test, vi } from 'vitest';
 import {
   appendIdOf,
   arrivedAfter,
@@ -13,11 +12,12 @@ import {
   rangesOf,
   requestOf,
   writeLines,
-} from '../support/log-lines.js';
-import { counters, groupOf } from '../support/records.js';
-import { loseSegments, spoilBlock, spoilFrame, spoilIndex } from '../support/spoil-frame.js';
-import { expectDigestsOf, framesOf, UNBOUNDED } from '../support/store-digests.js';
-import { TestStore } from '../support/test-store.js';
+} from '@mendlog/test-support/log-lines';
+import { counters, groupOf } from '@mendlog/test-support/records';
+import { loseSegments, spoilBlock, spoilFrame, spoilIndex } from '@mendlog/test-support/spoil-frame';
+import { expectDigestsOf, framesOf, UNBOUNDED } from '@mendlog/test-support/store-digests';
+import { TestStore } from '@mendlog/test-support/test-store';
+import { afterEach, expect, test, vi } from 'vitest';
 
 const LINES = 4500;
 const SMALL_BLOCKS = { settings: { compressedBlockBytes: 128 * 1024 } };

@@ -7,11 +7,11 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
+import { soon } from '@mendlog/test-support/eventually';
+import { frame } from '@mendlog/test-support/records';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { openStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
-import { eventually } from '../support/eventually.js';
-import { frame } from '../support/records.js';
-import { openStore } from '../support/test-store.js';
 
 const processTimesKnown = existsSync('/proc/self/stat');
 const OWNER = fileURLToPath(new URL('../support/store-owner.mjs', import.meta.url));
@@ -144,8 +144,8 @@ test.runIf(processTimesKnown)('data directory: a zombie process does not hold th
   const parent = spawn('bash', ['-c', `"${process.execPath}" -e "${program}" & echo $!; exec sleep 60`]);
   try {
     const [pid] = await once(createInterface(parent.stdout), 'line');
-    await eventually(
-      { for: 'the child to be a zombie' },
+    await soon(
+      'the child to be a zombie',
       () => readFileSync(`/proc/${pid}/stat`, 'utf8'),
       (stat) => stat.includes(') Z '),
     );

@@ -3,14 +3,14 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadKernel } from '@mendlog/merkle';
+import { filesOf } from '@mendlog/test-support/files-of';
+import { frame, groupOf } from '@mendlog/test-support/records';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { openStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { checkedJson } from '../../src/data-dir/checked-json.js';
 import { ERASER_FORMAT, OLDEST_FORMAT } from '../../src/data-dir/meta-file.js';
 import { LmdbStore } from '../../src/store/lmdb-store.js';
-import { filesOf } from '../support/files-of.js';
-import { frame, groupOf } from '../support/records.js';
-import { openStore } from '../support/test-store.js';
 
 test('data directory: a wrong node ID, an unsupported format or missing metadata is refused without changes, and the lock is released', async () => {
   using folder = temporaryFolder();

@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { SideFile } from '../../src/data-dir/side-file.js';
 
 test('side file: a full disk, a stalled write and corruption are reported, and throw nothing', async () => {

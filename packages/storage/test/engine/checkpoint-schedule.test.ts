@@ -1,7 +1,7 @@
+import { counters, frameOf, groupOf } from '@mendlog/test-support/records';
+import { TestStore } from '@mendlog/test-support/test-store';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Checkpointer } from '../../src/engine/maintenance/checkpointer.js';
-import { counters, frameOf, groupOf } from '../support/records.js';
-import { TestStore } from '../support/test-store.js';
 
 afterEach(() => void vi.restoreAllMocks());
 

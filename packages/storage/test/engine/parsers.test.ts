@@ -1,13 +1,13 @@
 // The block store's parsers on damaged and random input.
 import { encodeFrame, packItems } from '@mendlog/core';
+import { frame, version } from '@mendlog/test-support/records';
+import { hex, tagOfFrame } from '@mendlog/test-support/store-digests';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { joinHeaders, splitHeaders } from '../../src/engine/encoding/header-prediction.js';
 import { encodeRaw, RAW_ENCODING } from '../../src/engine/encoding/raw-encoding.js';
 import { buildFilter, mayHaveToken } from '../../src/engine/encoding/token-filter.js';
 import { encodeCommit, journalTitle, scanJournal } from '../../src/engine/journal/journal-format.js';
-import { frame, version } from '../support/records.js';
-import { hex, tagOfFrame } from '../support/store-digests.js';
 
 const anyFrame = fc
   .tuple(

@@ -1,5 +1,5 @@
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { LmdbDatabase } from '../../src/engine/system/lmdb-database.js';
 import { repairTables } from '../../src/engine/tables/repair-tables.js';
 import { NUMBER_KEYS } from '../../src/engine/tables/row-format.js';

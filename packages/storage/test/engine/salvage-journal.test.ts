@@ -1,14 +1,14 @@
 // The journal also holds the writes that the store has refused. A salvage must refuse them too.
 
 import { TAG_BYTES } from '@mendlog/core';
+import { copyAsCrashed } from '@mendlog/test-support/crash-image';
+import { appendIdOf } from '@mendlog/test-support/log-lines';
+import { frameOf, groupOf } from '@mendlog/test-support/records';
+import { framesOf, hex } from '@mendlog/test-support/store-digests';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { kernel, secret, TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { salvageStore } from '../../src/salvage/salvage-store.js';
-import { copyAsCrashed } from '../support/crash-image.js';
-import { appendIdOf } from '../support/log-lines.js';
-import { frameOf, groupOf } from '../support/records.js';
-import { framesOf, hex } from '../support/store-digests.js';
-import { kernel, secret, TestStore } from '../support/test-store.js';
 
 const put = (n: number, key: string) => frameOf(n, 'value', { key });
 const append = (n: number, attempt: number) => frameOf(n, '', { append: { id: appendIdOf(1), attempt } });

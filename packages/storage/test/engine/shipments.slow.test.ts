@@ -1,8 +1,5 @@
 import type { Shipment } from '@mendlog/core';
 import { type StreamedPage, streamedPage } from '@mendlog/core/repair';
-import { pack, unpack } from 'msgpackr';
-import { afterEach, expect, test, vi } from 'vitest';
-import { compressionThread } from '../../src/compression/compression-thread.js';
 import {
   appendIdOf,
   arrivedAfter,
@@ -12,12 +9,15 @@ import {
   rangesOf,
   requestOf,
   writeLines,
-} from '../support/log-lines.js';
-import { counters, groupOf, version } from '../support/records.js';
-import { seededNumbers } from '../support/seeded-bytes.js';
-import { spoilBlock } from '../support/spoil-frame.js';
-import { expectDigestsOf, framesOf } from '../support/store-digests.js';
-import { TestStore } from '../support/test-store.js';
+} from '@mendlog/test-support/log-lines';
+import { counters, groupOf, version } from '@mendlog/test-support/records';
+import { seededNumbers } from '@mendlog/test-support/seeded-bytes';
+import { spoilBlock } from '@mendlog/test-support/spoil-frame';
+import { expectDigestsOf, framesOf } from '@mendlog/test-support/store-digests';
+import { TestStore } from '@mendlog/test-support/test-store';
+import { pack, unpack } from 'msgpackr';
+import { afterEach, expect, test, vi } from 'vitest';
+import { compressionThread } from '../../src/compression/compression-thread.js';
 
 const LINES = 12_000;
 const ALL = { from: 0, to: 63_999 };

@@ -2,9 +2,13 @@
 import { chmodSync, cpSync, mkdirSync, readdirSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf, putKey } from '@mendlog/core';
+import { BlockDisk } from '@mendlog/test-support/block-store';
+import { soon } from '@mendlog/test-support/eventually';
+import { counters, frameOf, groupOf } from '@mendlog/test-support/records';
+import { seededNumbers } from '@mendlog/test-support/seeded-bytes';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, expect, test, vi } from 'vitest';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { flushToDisk, renamePatiently } from '../../src/data-dir/durable-file.js';
 import { ShrinkingDatabase } from '../../src/engine/maintenance/shrinking-database.js';
 import { settingsForDisk } from '../../src/engine/settings/checkpoint-and-block-sizes.js';
@@ -13,10 +17,6 @@ import { NUMBER_KEYS } from '../../src/engine/tables/row-format.js';
 import { TABLE_NAMES, TABLES } from '../../src/engine/tables/schema.js';
 import { openLmdb } from '../../src/lmdb/open-lmdb.js';
 import { freeBytes } from '../../src/system/store-error.js';
-import { BlockDisk } from '../support/block-store.js';
-import { eventually } from '../support/eventually.js';
-import { counters, frameOf, groupOf } from '../support/records.js';
-import { seededNumbers } from '../support/seeded-bytes.js';
 
 vi.mock('../../src/data-dir/durable-file.js', { spy: true });
 vi.mock('../../src/lmdb/open-lmdb.js', { spy: true });
@@ -146,8 +146,8 @@ test.each([
   await setup.database.shrink();
   expect(copy).toHaveBeenCalled();
   expect(fileOf(setup.path).ino === setup.before.ino).toBe(keepsFile);
-  await eventually(
-    { for: 'a commit' },
+  await soon(
+    'a commit',
     () => setup.commit(changesOf([1], 'later')),
     () => true,
   );
@@ -222,8 +222,8 @@ test.each(['runs', 'closes'])('block store: returns the space of trimmed keys wh
     await store.close();
     store = disk.open();
   }
-  await eventually(
-    { for: 'a small file' },
+  await soon(
+    'a small file',
     () => fileOf(disk.folder.path).size,
     (bytes) => bytes < 5e6,
   );

@@ -1,11 +1,11 @@
 // A disk that hangs, and a checkpoint that does not fit.
 
 import { codeOf } from '@mendlog/core';
+import { counters, frame, groupOf } from '@mendlog/test-support/records';
+import { TestStore } from '@mendlog/test-support/test-store';
 import { afterEach, expect, test, vi } from 'vitest';
 import { SystemFiles } from '../../src/engine/system/system-files.js';
 import { fillDiskWhere } from '../support/full-disk.js';
-import { counters, frame, groupOf } from '../support/records.js';
-import { TestStore } from '../support/test-store.js';
 
 afterEach(() => void vi.restoreAllMocks());
 

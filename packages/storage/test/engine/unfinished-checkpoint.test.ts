@@ -2,15 +2,15 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { counters, frameOf, groupOf } from '@mendlog/test-support/records';
+import { segmentPaths, spoilIndex } from '@mendlog/test-support/spoil-frame';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { TestStore } from '@mendlog/test-support/test-store';
 import { afterEach, expect, test, vi } from 'vitest';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { DiskReserve } from '../../src/engine/maintenance/disk-reserve.js';
 import { LmdbDatabase } from '../../src/engine/system/lmdb-database.js';
 import { Environment } from '../../src/lmdb/environment.js';
 import { fillDiskWhere } from '../support/full-disk.js';
-import { counters, frameOf, groupOf } from '../support/records.js';
-import { segmentPaths, spoilIndex } from '../support/spoil-frame.js';
-import { TestStore } from '../support/test-store.js';
 
 afterEach(() => void vi.restoreAllMocks());
 

@@ -1,9 +1,9 @@
 import { appendKey, putKey, type RecordKey } from '@mendlog/core';
+import { frameOf, groupOf } from '@mendlog/test-support/records';
+import { spoilFrame, spoilIndex } from '@mendlog/test-support/spoil-frame';
+import { framesOf, hex, UNBOUNDED } from '@mendlog/test-support/store-digests';
+import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { frameOf, groupOf } from '../support/records.js';
-import { spoilFrame, spoilIndex } from '../support/spoil-frame.js';
-import { framesOf, hex, UNBOUNDED } from '../support/store-digests.js';
-import { TestStore } from '../support/test-store.js';
 
 /** The key's offset in a frame: after the header and the key length or attempt number. */
 const LAST_KEY_BYTE_AT = { put: 26 + 2 + 4, append: 26 + 1 + 15 };

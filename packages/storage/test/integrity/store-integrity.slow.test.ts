@@ -3,16 +3,16 @@
 import { cpSync, existsSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeFrame, packItems, packKeyStates, putKey, type Store } from '@mendlog/core';
+import { counters, frame, groupOf, version } from '@mendlog/test-support/records';
+import { segmentPaths, spoilFrame, spoilIndex } from '@mendlog/test-support/spoil-frame';
+import { EVERYTHING, expectDigestsOf, framesOf, hex, UNBOUNDED } from '@mendlog/test-support/store-digests';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { kernel, secret, TestStore } from '@mendlog/test-support/test-store';
 import { describe, expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { openLmdb } from '../../src/lmdb/open-lmdb.js';
 import { RowChecksum } from '../../src/lmdb/row-checksum.js';
 import { openStore } from '../../src/open-store.js';
 import { LmdbStore } from '../../src/store/lmdb-store.js';
-import { counters, frame, groupOf, version } from '../support/records.js';
-import { segmentPaths, spoilFrame, spoilIndex } from '../support/spoil-frame.js';
-import { EVERYTHING, expectDigestsOf, framesOf, hex, UNBOUNDED } from '../support/store-digests.js';
-import { kernel, secret, TestStore } from '../support/test-store.js';
 
 const keyed = (counter: number, key: string, value = `${key} at ${counter}`) =>
   encodeFrame({ version: version(counter), timeMs: 1, value: Buffer.from(value), key });

@@ -6,16 +6,16 @@ import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Store } from '@mendlog/core';
+import { counters, frame, frameOf, groupOf } from '@mendlog/test-support/records';
+import { SEED, scaled } from '@mendlog/test-support/seed';
+import { seededNumbers } from '@mendlog/test-support/seeded-bytes';
+import { framesOf } from '@mendlog/test-support/store-digests';
+import { type TemporaryFolder, temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { kernel, secret, TestStore } from '@mendlog/test-support/test-store';
 import { open as openLmdb } from 'lmdb';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { SEED, scaled } from '../../../../tests/support/seed.js';
-import { type TemporaryFolder, temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { ensureMeta } from '../../src/data-dir/meta-file.js';
 import { openStore } from '../../src/open-store.js';
-import { counters, frame, frameOf, groupOf } from '../support/records.js';
-import { seededNumbers } from '../support/seeded-bytes.js';
-import { framesOf } from '../support/store-digests.js';
-import { kernel, secret, TestStore } from '../support/test-store.js';
 
 const CHANGES = scaled(6);
 /** LMDB uses the machine's page size, which is 16 KiB on Apple silicon. */

@@ -1,8 +1,8 @@
 // An LMDB environment that is closed while it commits.
 
 import { spawnSync } from 'node:child_process';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { Environment } from '../../src/lmdb/environment.js';
 
 test('environment: a commit in progress during close is persisted', async () => {

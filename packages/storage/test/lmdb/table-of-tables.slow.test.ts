@@ -3,16 +3,16 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Store } from '@mendlog/core';
+import { copyAsCrashed } from '@mendlog/test-support/crash-image';
+import { joined, writeLines } from '@mendlog/test-support/log-lines';
+import { counters, frame, frameOf, groupOf } from '@mendlog/test-support/records';
+import { SEED, scaled } from '@mendlog/test-support/seed';
+import { seededNumbers } from '@mendlog/test-support/seeded-bytes';
+import { framesOf, hex } from '@mendlog/test-support/store-digests';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { kernel, openStore, secret, TestStore } from '@mendlog/test-support/test-store';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { SEED, scaled } from '../../../../tests/support/seed.js';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import { salvageStore } from '../../src/salvage/salvage-store.js';
-import { copyAsCrashed } from '../support/crash-image.js';
-import { joined, writeLines } from '../support/log-lines.js';
-import { counters, frame, frameOf, groupOf } from '../support/records.js';
-import { seededNumbers } from '../support/seeded-bytes.js';
-import { framesOf, hex } from '../support/store-digests.js';
-import { kernel, openStore, secret, TestStore } from '../support/test-store.js';
 
 const PARTITIONS = ['columns', 'rows', 'keyed', 'small', 'dropped', 'journal'];
 const META_BYTES = 168;

@@ -1,7 +1,7 @@
 import { countTombstones, lastTombstone } from '@mendlog/core/logs';
+import { counters, frameOf, groupOf } from '@mendlog/test-support/records';
+import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { counters, frameOf, groupOf } from '../support/records.js';
-import { TestStore } from '../support/test-store.js';
 
 function resultOf<Result>(work: Generator<void, Result>): Result {
   for (let step = work.next(); ; step = work.next()) if (step.done) return step.value;

@@ -1,9 +1,9 @@
 import { completeStore, type Store } from '@mendlog/core';
 import { type Retention, RetentionPass } from '@mendlog/core/logs';
+import { lineFrame, writeLines } from '@mendlog/test-support/log-lines';
+import { EVERYTHING } from '@mendlog/test-support/store-digests';
+import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test, vi } from 'vitest';
-import { lineFrame, writeLines } from '../support/log-lines.js';
-import { EVERYTHING } from '../support/store-digests.js';
-import { TestStore } from '../support/test-store.js';
 
 const LINES = 3000;
 

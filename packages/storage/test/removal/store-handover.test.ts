@@ -1,10 +1,10 @@
 // What a store does when a partition moves away from it or to it, also across a crash.
 
 import { appendKey, VERSION_LOWEST } from '@mendlog/core';
+import { soon } from '@mendlog/test-support/eventually';
+import { counters, frame, frameOf, groupOf } from '@mendlog/test-support/records';
+import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { eventually } from '../support/eventually.js';
-import { counters, frame, frameOf, groupOf } from '../support/records.js';
-import { TestStore } from '../support/test-store.js';
 
 const idOf = (last: number) => new Uint8Array(16).fill(last, 15);
 const appended = (counter: number) => frameOf(counter, 'v', { append: { id: idOf(counter), attempt: 0 } });
@@ -45,7 +45,7 @@ test('discarded partitions free their space in the background while writes and t
   await store.trim('kept', 10);
   let head = frames.length;
   const write = () => store.apply([groupOf('kept', [frame(++head)])], []).then(storedBytes);
-  await eventually({ for: 'the space to be freed' }, write, (bytes) => bytes < before / 2);
+  await soon('the space to be freed', write, (bytes) => bytes < before / 2);
   expect(store.summary('kept')).toMatchObject({ records: head - 10 });
 });
 

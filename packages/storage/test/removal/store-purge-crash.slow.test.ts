@@ -3,16 +3,16 @@
 
 import { once } from 'node:events';
 import { decodeFrame } from '@mendlog/core';
+import { frame, frameOf, groupOf } from '@mendlog/test-support/records';
+import { replay, SEED, scaled } from '@mendlog/test-support/seed';
+import { seededNumbers } from '@mendlog/test-support/seeded-bytes';
+import { spoilIndex } from '@mendlog/test-support/spoil-frame';
+import { expectDigestsOf, framesOf } from '@mendlog/test-support/store-digests';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { openStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { replay, SEED, scaled } from '../../../../tests/support/seed.js';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
 import type { LmdbStore } from '../../src/store/lmdb-store.js';
-import { frame, frameOf, groupOf } from '../support/records.js';
-import { seededNumbers } from '../support/seeded-bytes.js';
-import { spoilIndex } from '../support/spoil-frame.js';
 import { forkStore } from '../support/store-child.js';
-import { expectDigestsOf, framesOf } from '../support/store-digests.js';
-import { openStore } from '../support/test-store.js';
 
 const ROUNDS = scaled(12);
 const REPLAY = replay('store-purge-crash.slow.test.ts');

@@ -2,13 +2,13 @@
 // becomes of the index, of the process and of the folder.
 
 import { MendlogError, putKey } from '@mendlog/core';
+import { counters, frame, frameOf, groupOf } from '@mendlog/test-support/records';
+import { spoilFrame, spoilIndex } from '@mendlog/test-support/spoil-frame';
+import { expectDigestsOf, framesOf, hex, UNBOUNDED } from '@mendlog/test-support/store-digests';
+import { TestStore } from '@mendlog/test-support/test-store';
 import { describe, expect, test, vi } from 'vitest';
 import { readMeta, writeMeta } from '../../src/data-dir/meta-file.js';
 import { Journal } from '../../src/engine/journal/journal.js';
-import { counters, frame, frameOf, groupOf } from '../support/records.js';
-import { spoilFrame, spoilIndex } from '../support/spoil-frame.js';
-import { expectDigestsOf, framesOf, hex, UNBOUNDED } from '../support/store-digests.js';
-import { TestStore } from '../support/test-store.js';
 
 const PER_ENTRY = 40;
 const large = (counter: number) => frame(counter, 'x'.repeat(200));

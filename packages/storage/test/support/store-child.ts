@@ -1,6 +1,6 @@
 // A process with a store of its own, which a test sends messages and kills.
 import { type ChildProcess, fork } from 'node:child_process';
-import { secret } from './test-store.js';
+import { secret } from '@mendlog/test-support/test-store';
 
 export function forkStore(dataDir: string): ChildProcess {
   return fork(new URL('./store-process.mjs', import.meta.url), [dataDir, new TextDecoder().decode(secret)], {

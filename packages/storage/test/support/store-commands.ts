@@ -8,19 +8,19 @@ import {
   type RecordSource,
   type Store,
 } from '@mendlog/core';
-import fc from 'fast-check';
-import { expect } from 'vitest';
+import { groupOf, version } from '@mendlog/test-support/records';
+import { spoilIndex } from '@mendlog/test-support/spoil-frame';
 import {
   arrivedIn,
   expectTimesFound,
   type SnapshotScope,
   snapshotOf,
-} from '../../../node/test/support/store-snapshot.js';
+} from '@mendlog/test-support/store-snapshot';
+import type { TestStore } from '@mendlog/test-support/test-store';
+import fc from 'fast-check';
+import { expect } from 'vitest';
 import type { LmdbStore } from '../../src/store/lmdb-store.js';
-import { groupOf, version } from './records.js';
-import { spoilIndex } from './spoil-frame.js';
 import type { Deed, Oracle } from './store-oracle.js';
-import type { TestStore } from './test-store.js';
 
 const PARTITIONS = ['p', 'q'];
 const idOf = (last: number) => Uint8Array.from({ length: 16 }, (_, i) => (i === 15 ? last : 0));

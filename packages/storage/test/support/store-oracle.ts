@@ -1,6 +1,6 @@
 // The engine in memory as the oracle of the one on LMDB: after a crash it can go back to where that one had come.
 import { MemoryStore, type Store } from '@mendlog/core';
-import { kernel, tagKeyOf } from './test-store.js';
+import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 
 /** Something that is done to a store, to either of the two alike. */
 export type Deed = (store: Store) => Promise<unknown>;

@@ -2,9 +2,9 @@
 // resolver files. When it ends in any way, the kernel removes every process and namespace that it made. Needs root.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { startCommand } from '@mendlog/test-support/command';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { startCommand } from '../../../support/command.js';
-import { temporaryFolder } from '../../../support/temporary-folder.js';
 import { ROOT } from '../../../tiers.js';
 
 const ETC_FILES = {

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
 import { preferenceList } from '@mendlog/core';
 import type { Health } from '@mendlog/node';
-import { type Command, MAIN, startCommand } from '../../../support/command.js';
-import { eventually } from '../../../support/eventually.js';
-import { NODE_IDS, type NodeId } from '../../../support/nodes.js';
+import { type Command, MAIN, startCommand } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
+import { NODE_IDS, type NodeId } from '@mendlog/test-support/nodes';
 import { type Host, Network } from '../../support/namespaces.js';
 import { NameServer } from './name-server.js';
 

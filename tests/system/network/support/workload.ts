@@ -3,9 +3,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Client, Partition } from '@mendlog/client';
 import { type MendlogError, toMendlogError } from '@mendlog/core';
 import { isOutcomeUnknown } from '@mendlog/core/quorum';
+import { eventually } from '@mendlog/test-support/eventually';
+import { NODE_IDS } from '@mendlog/test-support/nodes';
 import { expect } from 'vitest';
-import { eventually } from '../../../support/eventually.js';
-import { NODE_IDS } from '../../../support/nodes.js';
 import { partitionOf } from './networked-cluster.js';
 
 const PAUSE_MS = 100;

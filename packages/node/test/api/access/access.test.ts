@@ -9,14 +9,14 @@ import {
   rangeOfCounters,
 } from '@mendlog/core';
 import { createGateway, type NodeCalls, type NodeOptions, type TokenFacts } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { Connection } from '@mendlog/transport/connection';
 import { ownerProof } from '@mendlog/transport/psk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { eventually } from '../../../../storage/test/support/eventually.js';
 import { binaryCalls } from '../../../src/api/calls/all-calls.js';
 import { ROUTES } from '../../../src/api/http/routes.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const secret = 'a secret for the tests of access';
 const OWNER = ownerProof(Buffer.from(secret));
@@ -376,8 +376,8 @@ describe('access', () => {
     });
     await ask(url, `/api/tokens/${parent.id}`, { token: OWNER, method: 'DELETE' });
     for (const door of Object.values(doors))
-      await eventually(
-        { for: 'the child to end with its parent' },
+      await soon(
+        'the child to end with its parent',
         () => ask(door, '/api/tokens', { token: child.token }),
         ({ status }) => status === 401,
       );
@@ -392,8 +392,8 @@ describe('access', () => {
     await cluster.stop('n3');
     await ask(url, `/api/tokens/${id}`, { token: OWNER, method: 'DELETE' });
     for (const connection of connections) {
-      await eventually(
-        { for: 'the connection to end' },
+      await soon(
+        'the connection to end',
         async () => connection.refusal?.code,
         (code) => code === 'UNAUTHORIZED',
       );

@@ -3,14 +3,14 @@ import { createClient } from '@mendlog/client';
 import { decodeFrame, draftOf, encodeDraft, encodeDrafts, LIMITS, packItems } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import type { NodeCalls } from '@mendlog/node';
+import { contentsOf, TestCluster } from '@mendlog/test-support/test-cluster';
+import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { Connection } from '@mendlog/transport/connection';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { whileServed } from '../../../src/api/calls/authorization/end-with-token.js';
 import { AppendKeyBinding } from '../../../src/cluster/tokens/append-key-binding.js';
 import type { Heartbeat } from '../../../src/protocol/heartbeat-messages.js';
-import { contentsOf, TestCluster } from '../../support/test-cluster.js';
-import { CLOSED, gatewayOf, ownerOf } from '../../support/token-requests.js';
 
 let cluster: TestCluster;
 let gateway: Awaited<ReturnType<typeof gatewayOf>>;

@@ -1,10 +1,10 @@
 // A token that ends between the headers and the body of a request does not execute the call.
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
+import { soon } from '@mendlog/test-support/eventually';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { CLOSED, gatewayOf, ownerOf, statusOf } from '@mendlog/test-support/token-requests';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { TestCluster } from '../../support/test-cluster.js';
-import { CLOSED, gatewayOf, ownerOf, statusOf } from '../../support/token-requests.js';
 
 const GRANTS = { put: ['p'], append: ['p'], administer: ['p'], read: ['p'] };
 const CALLS: readonly (readonly [string, string, object])[] = [
@@ -49,8 +49,8 @@ test('tokens: a body that arrives after revocation, expiry or the end of the lea
   const urls = [cluster.urlOf('n1'), gateway.url];
   const untilStatus = async (status: number, token: string) => {
     for (const url of urls)
-      await eventually(
-        { for: `status ${status}` },
+      await soon(
+        `status ${status}`,
         () => statusOf(url, token),
         (seen) => seen === status,
       );

@@ -4,19 +4,19 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { encodeDraft, encodePacked, packItems, preferenceList } from '@mendlog/core';
 import { type Caller, NO_DEADLINE, refusedWrite, requestAbandoned } from '@mendlog/core/quorum';
+import { soon } from '@mendlog/test-support/eventually';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { Connection } from '@mendlog/transport/connection';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { createTRPCClient, httpLink } from '@trpc/client';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { eventually } from '../../../../storage/test/support/eventually.js';
 import type { AppRouter, NodeCalls } from '../../../src/api/calls/all-calls.js';
 import { createGateway, type Gateway } from '../../../src/index.js';
 import { createNode } from '../../../src/process/create-node.js';
 import type { MendlogNode } from '../../../src/process/lifecycle/mendlog-node.js';
 import { abandonmentOf, RequestCaller } from '../../../src/protocol/request-caller.js';
 import { NodeCoordinator } from '../../../src/quorum/node-coordinator.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const LISTEN = '127.0.0.1:0';
 let cluster: TestCluster;
@@ -157,15 +157,15 @@ describe('callers', () => {
     async (_, call) => {
       const held = heldWrites();
       const takeBack = await call();
-      const [caller] = await eventually(
-        { for: 'the write to come' },
+      const [caller] = await soon(
+        'the write to come',
         () => held,
         (callers) => callers.length === 1,
       );
       expect(caller?.isCancelled).toBe(false);
       takeBack();
-      await eventually(
-        { for: 'the coordinator to learn it' },
+      await soon(
+        'the coordinator to learn it',
         () => caller?.isCancelled,
         (isCancelled) => isCancelled === true,
       );
@@ -182,8 +182,8 @@ describe('callers', () => {
     const held = heldWrites();
     const connection = await connected(urlOf());
     connection.call.batches.write.mutate(batch(), { timeoutMs: TIMEOUT_MS }).catch(() => {});
-    const [caller] = await eventually(
-      { for: 'the write to come' },
+    const [caller] = await soon(
+      'the write to come',
       () => held,
       (callers) => callers.length === 1,
     );

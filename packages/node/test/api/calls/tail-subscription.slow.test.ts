@@ -2,11 +2,11 @@
 import { createClient } from '@mendlog/client';
 import { LIMITS, preferenceList } from '@mendlog/core';
 import { type AppRouter, createGateway, type TailEvent } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { createTRPCClient, createWSClient, wsLink } from '@trpc/client';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 function subscribe(url: string, input: { from?: 'start' | Date; query?: string; lastEventId?: string } = {}) {
   const socket = createWSClient({ url: `${url.replace('http', 'ws')}/trpc`, WebSocket: WebSocket as never });
@@ -20,8 +20,8 @@ function subscribe(url: string, input: { from?: 'start' | Date; query?: string; 
   return {
     events,
     errors,
-    begun: () => eventually({ for: 'the first event' }, () => events.length + errors.length, Boolean),
-    until: (last: string) => eventually({ for: last }, messages, (found) => found.includes(last)),
+    begun: () => soon('the first event', () => events.length + errors.length, Boolean),
+    until: (last: string) => soon(last, messages, (found) => found.includes(last)),
     [Symbol.asyncDispose]: () => socket.close(),
   };
 }
@@ -53,8 +53,8 @@ test('a subscriber that started on an empty partition is notified of a gap when 
   await using cluster = await TestCluster.start(1);
   const url = cluster.urlOf('n1');
   await using early = subscribe(url, { from: 'start' });
-  await eventually(
-    { for: 'a cursor' },
+  await soon(
+    'a cursor',
     () => early.events.length,
     (count) => count === 2,
   );
@@ -113,8 +113,8 @@ test('a process serves a bounded number of subscriptions, and frees those that e
     await new Promise((resolve) => socket.once('open', resolve));
     const params = { path: 'records.tail', input: { partitionId: 'lines' } };
     for (let id = 1; id <= count; id++) socket.send(JSON.stringify({ id, method: 'subscription', params }));
-    await eventually(
-      { for: 'all responses' },
+    await soon(
+      'all responses',
       () => outcomes.length,
       (length) => length >= count,
     );
@@ -122,8 +122,8 @@ test('a process serves a bounded number of subscriptions, and frees those that e
     return outcomes.filter((code) => code !== undefined);
   };
   expect(await errorsOf(LIMITS.jsonSubscriptionsMax + 2)).toEqual(['OVERLOADED', 'OVERLOADED']);
-  await eventually(
-    { for: 'free slots' },
+  await soon(
+    'free slots',
     () => errorsOf(10),
     (errors) => errors.length === 0,
   );
@@ -174,7 +174,7 @@ test('a subscriber that does not read pauses its subscription', async () => {
   const gaps: unknown[] = [];
   socket.on('message', (text) => gaps.push(...(JSON.parse(String(text)).result?.data?.data.gaps ?? [])));
   socket.resume();
-  await eventually({ for: 'the trim to overtake the subscription' }, () => gaps.length, Boolean);
+  await soon('the trim to overtake the subscription', () => gaps.length, Boolean);
   socket.terminate();
 });
 

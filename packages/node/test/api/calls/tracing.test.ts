@@ -1,6 +1,9 @@
 // One trace from the call of an app to the flush of each replica, by OpenTelemetry's own SDK.
 import { createClient } from '@mendlog/client';
 import { createGateway } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { frameOf, groupOf } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { context, trace } from '@opentelemetry/api';
 import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-hooks';
 import {
@@ -10,9 +13,6 @@ import {
   SimpleSpanProcessor,
 } from '@opentelemetry/sdk-trace-base';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { frameOf, groupOf } from '../../../../storage/test/support/records.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const exporter = new InMemorySpanExporter();
 let cluster: TestCluster;
@@ -57,8 +57,8 @@ function treeOf(spans: readonly ReadableSpan[]): string {
 }
 
 async function treeWith(name: string, count: number): Promise<string> {
-  const spans = await eventually(
-    { for: `${count} spans named ${name}` },
+  const spans = await soon(
+    `${count} spans named ${name}`,
     () => exporter.getFinishedSpans(),
     (found) => found.filter((span) => span.name === name).length === count,
   );
@@ -86,8 +86,8 @@ test('tracing: read repair appears in the trace, also through a gateway', async 
   const url = `${gateway.urls[0]}/api/keys/settings/colour?consistency=ALL`;
   const answer = await fetch(url, { headers: { traceparent } });
   expect(await answer.json()).toMatchObject({ message: 'green', repaired: true });
-  const spans = await eventually(
-    { for: 'the repair' },
+  const spans = await soon(
+    'the repair',
     () => exporter.getFinishedSpans(),
     (found) => found.some(({ name }) => name === 'repair'),
   );

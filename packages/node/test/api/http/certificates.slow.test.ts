@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { createNode } from '@mendlog/node';
+import { eventually } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { pskClientOptions, pskOf } from '@mendlog/transport/psk';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
-import { eventually } from '../../../../storage/test/support/eventually.js';
 
 const secret = 'a secret for tests of TLS';
 
@@ -66,16 +66,18 @@ test('certificates: one port serves HTTPS and TLS-PSK, and a new certificate is 
   // A mismatched pair is invalid, so the current certificate stays in use.
   cpSync(next.certFile, files.certFile);
   await eventually(
-    { for: 'the file to be looked at', deadlineMs: 20_000 },
+    'the file to be looked at',
     () => log.join(),
     (said) => said.includes('is invalid'),
+    20_000,
   );
   expect(await ask(node.url)).toBe('first 200');
   cpSync(next.keyFile, files.keyFile);
   await eventually(
-    { for: 'the new certificate', deadlineMs: 20_000 },
+    'the new certificate',
     () => ask(node.url),
     (outcome) => outcome === 'second 200',
+    20_000,
   );
 });
 

@@ -1,9 +1,9 @@
 // Connections that a node ends are logged with a reason and an address, and a neighbour goes on meanwhile.
 import { createNode, type MendlogNode } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { Connection } from '@mendlog/transport/connection';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
-import { eventually } from '../../../../storage/test/support/eventually.js';
 import { Neighbour } from '../../support/neighbour.js';
 import { sendRaw } from '../../support/raw-http.js';
 
@@ -39,8 +39,8 @@ afterAll(async () => {
 });
 
 async function expectLogged(reason: string): Promise<void> {
-  const seen = await eventually(
-    { for: `a log line that says ${reason}` },
+  const seen = await soon(
+    `a log line that says ${reason}`,
     () => reasons.splice(0),
     ({ length }) => length > 0,
   );
@@ -59,8 +59,8 @@ test.each([
 
 test('connection faults: an invalid token is reported as wrong-secret', async () => {
   const connection = new Connection({ url: node.url, token: 'wrong' });
-  await eventually(
-    { for: 'the refusal' },
+  await soon(
+    'the refusal',
     () => connection.refusal?.code,
     (code) => code === 'UNAUTHORIZED',
   );
@@ -71,15 +71,15 @@ test('connection faults: an invalid token is reported as wrong-secret', async ()
 
 test('connection faults: a peer with a different secret is reported once as wrong-secret', async () => {
   await using other = temporaryNode();
-  await eventually(
-    { for: 'the complaint of the peer' },
+  await soon(
+    'the complaint of the peer',
     () => complaints.length,
     (count) => count > 0,
   );
   await other.node;
   const before = reasons.length;
-  await eventually(
-    { for: 'two more rejections' },
+  await soon(
+    'two more rejections',
     () => reasons.length,
     (count) => count >= before + 2,
   );

@@ -2,10 +2,10 @@
 
 import { LIMITS } from '@mendlog/core';
 import { createNode, type MendlogNode } from '@mendlog/node';
+import { SEED } from '@mendlog/test-support/seed';
+import { seededBytes } from '@mendlog/test-support/seeded-bytes';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { SEED } from '../../../../../tests/support/seed.js';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
-import { seededBytes } from '../../../../storage/test/support/seeded-bytes.js';
 import { Neighbour } from '../../support/neighbour.js';
 import { type RawAnswer, rawRequest, sendRaw } from '../../support/raw-http.js';
 

@@ -2,13 +2,13 @@
 
 import { LIMITS } from '@mendlog/core';
 import { createNode, type MendlogNode } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { SEED } from '@mendlog/test-support/seed';
+import { seededBytes } from '@mendlog/test-support/seeded-bytes';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { Packr } from 'msgpackr';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { SEED } from '../../../../../tests/support/seed.js';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { seededBytes } from '../../../../storage/test/support/seeded-bytes.js';
 import { Neighbour } from '../../support/neighbour.js';
 import { rawRequest, sendRaw } from '../../support/raw-http.js';
 
@@ -54,8 +54,8 @@ async function reactionTo(
   socket.on('open', () => {
     for (const message of messages) socket.send(message);
   });
-  const seen = await eventually(
-    { for: 'a reaction' },
+  const seen = await soon(
+    'a reaction',
     () => reaction,
     (got) => got !== undefined,
   );

@@ -4,10 +4,10 @@ import { Agent, createServer, type IncomingMessage, type RequestOptions, request
 import type { AddressInfo } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createNode, type MendlogNode, type NodeOptions } from '@mendlog/node';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { ownerProof } from '@mendlog/transport/psk';
 import { expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import { TrustedProxies } from '../../../src/api/http/trusted-proxies.js';
 
 const secret = 'a secret for the tests of HTTP';

@@ -1,11 +1,11 @@
 // The WebSocket of standard tRPC clients: bounded together with the binary one, and ended when nobody is there.
 
 import { createServer, type Server } from 'node:http';
+import { soon } from '@mendlog/test-support/eventually';
 import { ConnectionFaults } from '@mendlog/transport/connection-faults';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { eventually } from '../../../../storage/test/support/eventually.js';
 import { JsonSockets, type JsonSocketsOptions } from '../../../src/api/http/json-sockets.js';
 
 interface Served extends AsyncDisposable {
@@ -53,13 +53,13 @@ test('JSON sockets: a socket that ignores pings is closed, and the others stay o
   const gone = new WebSocket(served.url, { autoPong: false });
   const there = new WebSocket(served.url);
   gone.on('error', () => {});
-  await eventually(
-    { for: 'the end of the silent one' },
+  await soon(
+    'the end of the silent one',
     () => served.faults.counts.get('silent'),
     (count) => count === 1,
   );
-  await eventually(
-    { for: 'one connection' },
+  await soon(
+    'one connection',
     () => served.sockets.connections,
     (count) => count === 1,
   );

@@ -1,8 +1,8 @@
 // Bodies of lines, as log shippers and curl send them: all lines of one are written, or none.
 import { gzipSync } from 'node:zlib';
 import { createNode, type MendlogNode } from '@mendlog/node';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 
 const folder = temporaryFolder();
 let node: MendlogNode;

@@ -1,9 +1,9 @@
 // The OpenAPI document says what the API does: what a generator of requests found to differ stays found.
 import { parseRecordId } from '@mendlog/core';
 import { createGateway, createNode, type Jobs } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
-import { eventually } from '../../../../storage/test/support/eventually.js';
 
 interface Operation {
   readonly parameters?: readonly { readonly name: string; readonly schema: { readonly pattern?: string } }[];
@@ -87,8 +87,8 @@ test('openapi: cancelling a finished job is a conflict, not a bad request', asyn
   await post('/api/write', { partitionId: 'p', message: 'm' });
   await post('/api/coordinator/trigger', { partitionId: 'p' });
   const [job] = (
-    await eventually(
-      { for: 'a completed job' },
+    await soon(
+      'a completed job',
       async (): Promise<Jobs> =>
         JSON.parse(await (await fetch(`${node.url}/api/coordinator/jobs?status=COMPLETED`)).text()),
       ({ jobs }) => jobs.length > 0,

@@ -1,9 +1,9 @@
 // The origin guard rejects cross-site requests and DNS rebinding.
 
 import { createNode } from '@mendlog/node';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import { OriginGuard, type SiteOptions } from '../../../src/api/http/origin-guard.js';
 import { originOf } from '../../../src/common/parse-origin.js';
 import { rawRequest, sendRaw } from '../../support/raw-http.js';

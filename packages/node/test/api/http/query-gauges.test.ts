@@ -1,7 +1,7 @@
 // `format=prometheus`, through a gateway. tests/system/log-alerts.test.ts has a real Prometheus.
 import { createGateway, createNode } from '@mendlog/node';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import { post } from '../../support/log-bodies.js';
 
 const folder = temporaryFolder();

@@ -1,7 +1,7 @@
 // REST beyond its page: what says one thing twice, or in the wrong place, is refused; scans from the end.
 import { createNode } from '@mendlog/node';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import { rawRequest, sendRaw } from '../../support/raw-http.js';
 
 test.each([

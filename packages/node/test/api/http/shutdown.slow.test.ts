@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { connect } from 'node:net';
 import { createGateway, createNode, type NodeOptions } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const BODY = '{"partitionId":"a","message":"1"}';
 const write = (url: string, body = BODY) => fetch(`${url}/api/write`, { method: 'POST', body });
@@ -127,8 +127,8 @@ test('shutdown: forwarded writes and reads survive the restart of each node', as
         calls++;
       }
     });
-    await eventually(
-      { for: 'load' },
+    await soon(
+      'load',
       () => calls,
       (count) => count > 50,
     );
@@ -138,8 +138,8 @@ test('shutdown: forwarded writes and reads survive the restart of each node', as
     expect(failures).toEqual([]);
     await cluster.start(id);
     await cluster.allSeen();
-    await eventually(
-      { for: `the gateway to see ${id}` },
+    await soon(
+      `the gateway to see ${id}`,
       async () => (await fetch(`${urls[0]}/api/health`)).text(),
       (text) => text.startsWith('{"status":"UP"'),
     );

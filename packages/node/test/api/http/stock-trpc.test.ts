@@ -1,5 +1,6 @@
 // Stock tRPC clients over HTTP and WebSocket: the same procedures, typed, with our codes in the errors.
 import { type AppRouter, createGateway } from '@mendlog/node';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import {
   createTRPCClient,
   createWSClient,
@@ -10,7 +11,6 @@ import {
 } from '@trpc/client';
 import { describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { TestCluster } from '../../support/test-cluster.js';
 
 /** What any of the links must be able to do. */
 async function expectToWork(trpc: TRPCClient<AppRouter>): Promise<void> {

@@ -1,7 +1,7 @@
 // /readyz?synced=true, by which a rolling update waits for a recovering node.
 import { createGateway } from '@mendlog/node';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const SYNCED = '/readyz?synced=true';
 

@@ -8,13 +8,13 @@ import { createClient } from '@mendlog/client';
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { createGateway, createNode, type MendlogNode, type NodeCalls, type NodeOptions } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { Connection, type ConnectionOptions } from '@mendlog/transport/connection';
 import { isLoopback, pskClientOptions, pskOf } from '@mendlog/transport/psk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import { LmdbStore } from '../../../../storage/src/store/lmdb-store.js';
-import { eventually } from '../../../../storage/test/support/eventually.js';
 import { Neighbour } from '../../support/neighbour.js';
 import { sendRaw } from '../../support/raw-http.js';
 
@@ -63,8 +63,8 @@ afterAll(async () => {
 });
 
 async function expectLogged(reason: string): Promise<void> {
-  await eventually(
-    { for: `the reason ${reason}` },
+  await soon(
+    `the reason ${reason}`,
     () => faults.splice(0),
     (seen) => seen.includes(reason),
   );
@@ -72,8 +72,8 @@ async function expectLogged(reason: string): Promise<void> {
 
 async function connected(options: Partial<ConnectionOptions>) {
   const connection = new Connection<NodeCalls>({ url: node.url, psk, tls: 'always', ...options });
-  await eventually(
-    { for: 'an open connection, or a refusal' },
+  await soon(
+    'an open connection, or a refusal',
     () => connection.isOpen || connection.refusal !== undefined,
     Boolean,
   );
@@ -256,8 +256,8 @@ describe.skipIf(outside === undefined)(`TLS-PSK: on a non-loopback address (${ou
     if (address === null || typeof address === 'string') throw new Error('the relay has no port');
     const relayed = `http://${outside}:${address.port}`;
     await using second = await newNode('b', { listen, replicationFactor: 2, peers: { a: relayed } });
-    await eventually(
-      { for: 'the second to see the first' },
+    await soon(
+      'the second to see the first',
       () => second.service.health(),
       ({ nodes }) => nodes.every(({ status }) => status === 'UP'),
     );

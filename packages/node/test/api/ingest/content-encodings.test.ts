@@ -1,8 +1,8 @@
 // Deflate and zstd bodies. tests/system/zstd.test.ts has the output of the zstd command.
 import { deflateRawSync, deflateSync } from 'node:zlib';
 import { createNode } from '@mendlog/node';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import { countIn, JSON_TYPE, MIB, post, storedIn, zstdOfRuns } from '../../support/log-bodies.js';
 
 const folder = temporaryFolder();

@@ -3,8 +3,8 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { gzipSync } from 'node:zlib';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import {
   countIn,
   field,

@@ -1,10 +1,10 @@
 // The routes that take logs in a sender's own format, through a gateway.
 import { gzipSync } from 'node:zlib';
 import { createGateway, createNode, type Gateway, type MendlogNode } from '@mendlog/node';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { ownerProof } from '@mendlog/transport/psk';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import { losslessText } from '../../../src/api/ingest/json-text.js';
 import { plainEvents } from '../../../src/api/ingest/plain-events.js';
 import {

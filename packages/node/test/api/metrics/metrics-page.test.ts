@@ -4,8 +4,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { createNode } from '@mendlog/node';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 
 const PAGE = resolve(import.meta.dirname, '../../../../../docs/metrics.md');
 const ROWS = /(?<=\| -+ \| -+ \| -+ \| -+ \|\n)(?:\|.*\|\n)+/;

@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { loadKernel } from '@mendlog/merkle';
 import { createNode, type MendlogNode } from '@mendlog/node';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 /** The value of one sample, its labels in the order that the text has them. */
 async function sample(node: MendlogNode, name: string): Promise<number | undefined> {

@@ -2,11 +2,11 @@
 import { bytesCodec, createClient, type Partition } from '@mendlog/client';
 import { LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
 import { refusedWrite, type WriteOutcome } from '@mendlog/core/quorum';
+import { soon } from '@mendlog/test-support/eventually';
+import { version } from '@mendlog/test-support/records';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { version } from '../../../../storage/test/support/records.js';
 import { createNode } from '../../../src/process/create-node.js';
 import type { MendlogNode } from '../../../src/process/lifecycle/mendlog-node.js';
 import { NodeCoordinator } from '../../../src/quorum/node-coordinator.js';
@@ -67,8 +67,8 @@ async function callUntilRefused(partition: Partition<Uint8Array>): Promise<Promi
       return toMendlogError(thrown).code;
     }
   };
-  await eventually(
-    { for: 'a call to be refused' },
+  await soon(
+    'a call to be refused',
     async () => {
       const called = call();
       const isRefused = await Promise.race([

@@ -1,9 +1,9 @@
 // Rate limits per token or address, and the error that a caller over the limit gets.
 import { MendlogError } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import { RateLimiter } from '../../../src/api/overload/rate-limiter.js';
 
 function refusalOf(spend: () => void): MendlogError | undefined {

@@ -3,10 +3,10 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { createClient } from '@mendlog/client';
+import { soon } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
-import { eventually } from '../../../../storage/test/support/eventually.js';
 import { jsonCalls } from '../../../src/api/calls/all-calls.js';
 
 const ENTRY = new URL('../../../dist/index.js', import.meta.url).href;
@@ -190,10 +190,10 @@ describe.each(['node', 'gateway'] as const)('small heap (%s)', (kind) => {
       await response.arrayBuffer();
       return response.status;
     };
-    await eventually({ for: 'a rejection' }, status, (seen) => seen === 503);
+    await soon('a rejection', status, (seen) => seen === 503);
     // Connections that it has not accepted yet would keep the node busy during the next test.
     await Promise.all(served);
     for (const socket of sockets) socket.destroy();
-    await eventually({ for: 'a page' }, status, (seen) => seen === 200);
+    await soon('a page', status, (seen) => seen === 200);
   });
 });

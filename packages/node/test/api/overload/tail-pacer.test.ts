@@ -1,8 +1,9 @@
 // The pages that the tails of one process hold and send.
+
+import { soon } from '@mendlog/test-support/eventually';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { TailItem } from '@mendlog/transport/tail';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../../storage/test/support/eventually.js';
 import { ResponseBudget } from '../../../src/api/overload/response-budget.js';
 import { TailPacer } from '../../../src/api/overload/tail-pacer.js';
 
@@ -62,8 +63,8 @@ test('tail pacer: waiting tails hold few pages, and stalled tails yield to activ
   const { state, follow } = server();
   const stalled = [follow(false), follow(false)];
   const reading = Array.from({ length: 10 }, () => follow(true));
-  await eventually(
-    { for: 'a full budget' },
+  await soon(
+    'a full budget',
     () => state.sentPages,
     (pages) => pages === 2,
   );

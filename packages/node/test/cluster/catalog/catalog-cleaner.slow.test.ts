@@ -3,12 +3,12 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ORIGIN_LOWEST } from '@mendlog/core';
 import type { PartitionOptions } from '@mendlog/core/cluster';
+import { soon } from '@mendlog/test-support/eventually';
+import { draftsOf } from '@mendlog/test-support/records';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { draftsOf } from '../../../../storage/test/support/records.js';
 import { restoreBackup } from '../../../src/backup/index.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const MANY = 64;
 
@@ -28,8 +28,8 @@ async function comeAndGo(cluster: TestCluster): Promise<void> {
 
 /** The names in all catalogs, when these are the same and have forgotten some. */
 async function namesLeft(cluster: TestCluster): Promise<string[]> {
-  const names = await eventually(
-    { for: 'dropped names to be forgotten on all nodes' },
+  const names = await soon(
+    'dropped names to be forgotten on all nodes',
     () =>
       Promise.all(
         cluster.ids.map(async (id) => {

@@ -1,10 +1,11 @@
 // The outcome reported for a partition change that only some nodes have accepted.
+
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Catalog } from '../../../src/cluster/catalog/catalog.js';
 import { PartitionChanges } from '../../../src/cluster/catalog/partition-changes.js';
 import { createNode } from '../../../src/process/create-node.js';
 import type { CatalogRequest, CatalogResponse } from '../../../src/protocol/catalog-messages.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 afterEach(() => {
   vi.restoreAllMocks();

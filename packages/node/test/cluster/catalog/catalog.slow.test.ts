@@ -14,10 +14,10 @@ import {
 import { type CatalogEntry, catalogEntryText, type PartitionOptions } from '@mendlog/core/cluster';
 import { packKeyQueries } from '@mendlog/core/quorum';
 import type { Service } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { draftsOf, version } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { draftsOf, version } from '../../../../storage/test/support/records.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const P = 'audit';
 
@@ -52,8 +52,8 @@ async function recordsOf(service: Service): Promise<number> {
 
 /** Entries of all nodes, when these are the same. */
 async function settled(cluster: TestCluster): Promise<CatalogEntry | undefined> {
-  const entries = await eventually(
-    { for: 'equal catalogs, in which nothing is undecided' },
+  const entries = await soon(
+    'equal catalogs, in which nothing is undecided',
     () =>
       Promise.all(
         cluster.ids.map(async (id) => {
@@ -143,8 +143,8 @@ describe('catalog: entries of an older build', () => {
       call.peer.mergeCatalog.mutate({ entries: [late] }),
     );
     expect(entries).toEqual([late]);
-    await eventually(
-      { for: 'the entry to be outvoted' },
+    await soon(
+      'the entry to be outvoted',
       () => settled(cluster),
       (entry) => entry?.chosen === true,
     );

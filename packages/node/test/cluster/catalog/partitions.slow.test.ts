@@ -14,10 +14,10 @@ import {
 } from '@mendlog/core';
 import type { Service } from '@mendlog/node';
 import { LmdbStore } from '@mendlog/storage';
+import { soon } from '@mendlog/test-support/eventually';
+import { counters, draftsOf, frame, groupOf, version } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { counters, draftsOf, frame, groupOf, version } from '../../../../storage/test/support/records.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const EVERYTHING = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1000 };
 
@@ -163,8 +163,8 @@ describe('partitions: drop and trim', () => {
     for (const each of cluster.services) expect(await countersOf(each, 'orders')).toEqual([9]);
     await Promise.all(cluster.services.map((each) => each.trigger({ partitionId: 'orders' })));
     await cluster.converged();
-    await eventually(
-      { for: 'all replicas to hold one record' },
+    await soon(
+      'all replicas to hold one record',
       async () => (await Promise.all(cluster.services.map((each) => each.summary()))).flat(),
       (summaries) => summaries.every(({ partitions }) => partitions[0]?.records === 1),
     );
@@ -253,8 +253,8 @@ describe('partitions: trims that fail', () => {
       });
     await expect(service.trimPartition('orders', 3)).rejects.toMatchObject({ code: 'WRITE_TIMEOUT' });
     const [jobId] = await service.trigger({ partitionId: 'orders' });
-    await eventually(
-      { for: 'the repair to complete' },
+    await soon(
+      'the repair to complete',
       () => Promise.all(cluster.services.map((each) => each.jobs({ limit: 100, status: 'COMPLETED' }))),
       (pages) => pages.some(({ jobs }) => jobs.some(({ id }) => id === jobId)),
     );
@@ -407,8 +407,8 @@ describe('partitions: retention', () => {
     await write([1, 2].map((n) => ({ key: `new ${n}`, value })));
     await cluster.converged();
     await write([{ key: 'one more', value }]);
-    await eventually(
-      { for: 'all to have it' },
+    await soon(
+      'all to have it',
       async () => await Promise.all(cluster.services.map((each) => each.partition(partition))),
       (each) => each.every(({ head }) => head === 20),
     );
@@ -421,8 +421,8 @@ describe('partitions: retention', () => {
     await service.createPartition('orders', { retention: { maxRecords: 10 } });
     for (let i = 0; i < 3; i++) await append(service, 'orders', 1200);
     await append(service, 'kept', 50);
-    await eventually(
-      { for: 'ten records to be left' },
+    await soon(
+      'ten records to be left',
       async () => (await Promise.all(cluster.services.map((each) => each.summary()))).flat(),
       (summaries) =>
         summaries.every(
@@ -445,8 +445,8 @@ describe('partitions: retention', () => {
     for (let step = 1; step <= 20; step++) {
       const [outcome] = await service.write([draftsOf('orders', Array(perStep).fill(value))], {});
       expect(outcome).toMatchObject({ ok: true });
-      const details = await eventually(
-        { for: `the bytes of step ${step} to go` },
+      const details = await soon(
+        `the bytes of step ${step} to go`,
         async () => await Promise.all(cluster.services.map((each) => each.partition('orders'))),
         // Two replicas have acknowledged it; the one that tells may be the third.
         (each) => each.every(({ bytes, head }) => head === step * perStep && bytes <= maxBytes),
@@ -471,8 +471,8 @@ describe('partitions: retention', () => {
     await service.dropPartition('orders');
     await service.createPartition('orders', { retention: { maxRecords: 1000 } });
     await append(service, 'orders', 500);
-    const left = await eventually(
-      { for: 'the removal to end' },
+    const left = await soon(
+      'the removal to end',
       () => service.partition('orders'),
       ({ records }) => records <= 500,
     );
@@ -491,8 +491,8 @@ describe('partitions: retention', () => {
     for (const id of cluster.ids) await cluster.storeOnlyOn(id, [old]);
     await append(service, 'orders', 2);
     await service.configurePartition('orders', { retention: { maxAgeMs: 3_600_000 } });
-    await eventually(
-      { for: 'the old records to go' },
+    await soon(
+      'the old records to go',
       () => countersOf(service, 'orders'),
       (left) => left.length === 2,
     );

@@ -7,9 +7,9 @@ import { preferenceList } from '@mendlog/core';
 import { createGateway } from '@mendlog/node';
 import { restoreBackup } from '@mendlog/node/backup';
 import { freePorts } from '@mendlog/node/free-ports';
+import { soon } from '@mendlog/test-support/eventually';
+import { contentsOf, TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { contentsOf, TestCluster } from '../../support/test-cluster.js';
 
 const PARTITIONS = Array.from({ length: 12 }, (_, i) => `p${i}`);
 const fill = (client: Client, value = 'value') =>
@@ -78,8 +78,8 @@ describe('membership', { timeout: 180_000 }, () => {
     await client.cluster.change({ add: ['d'] });
     expect(transfers).toMatchObject([{ node: 'd', partitions: await cluster.recordsOn('d') }]);
     const ids = ['a', 'b', 'c', 'd'];
-    await eventually(
-      { for: 'three copies of each record' },
+    await soon(
+      'three copies of each record',
       () => Promise.all(ids.map((id) => cluster.recordsOn(id))),
       (counts) => counts.reduce((a, b) => a + b) === 3 * PARTITIONS.length,
     );
@@ -112,8 +112,8 @@ describe('membership', { timeout: 180_000 }, () => {
       .change({ add: ['d'], gone: ['c'], replicationFactor: 2, bytesPerSecond: 1000 })
       .catch(() => {});
     const untilChanging = (id: string) =>
-      eventually(
-        { for: `the change on ${id}` },
+      soon(
+        `the change on ${id}`,
         () => cluster.node(id).service.membership(),
         ({ change }) => change !== undefined,
       );
@@ -144,8 +144,8 @@ describe('membership', { timeout: 180_000 }, () => {
     await fill(client);
     await cluster.stop('b');
     // The error names the member that is down, at the latest from the second call on.
-    await eventually(
-      { for: 'the seed to be dropped' },
+    await soon(
+      'the seed to be dropped',
       () =>
         client
           .partition('p0')
@@ -168,7 +168,7 @@ describe('membership', { timeout: 180_000 }, () => {
       const hasLapsed = performance.now() > removedMs + 1000;
       return hasLapsed ? await (await fetch(`${url}/api/scan/p0`, { headers })).text() : '';
     };
-    expect(await eventually({ for: 'the lease to lapse' }, read, (text) => text !== '')).toContain(
+    expect(await soon('the lease to lapse', read, (text) => text !== '')).toContain(
       'a was removed from the cluster',
     );
     expect(await cluster.node('a').service.health()).toMatchObject({
@@ -185,13 +185,13 @@ describe('membership', { timeout: 180_000 }, () => {
     await Promise.all(PARTITIONS.map((name) => client.partition(name).append('x'.repeat(500_000))));
     await cluster.start('b');
     const change = client.cluster.change({ add: ['b'], bytesPerSecond: 2000 }).catch((error) => error);
-    await eventually(
-      { for: 'the change' },
+    await soon(
+      'the change',
       () => client.cluster.status(),
       ({ change }) => change !== undefined,
     );
-    await eventually(
-      { for: 'b to take part' },
+    await soon(
+      'b to take part',
       () =>
         cluster
           .node('b')
@@ -228,8 +228,8 @@ describe('membership', { timeout: 180_000 }, () => {
     const response = await fetch(`${cluster.urlOf('n1')}/api/membership/change`, { method: 'POST', body });
     expect(await response.json()).toMatchObject({ replicationFactor: 3 });
     await cluster.withClient((client) =>
-      eventually(
-        { for: 'the commit' },
+      soon(
+        'the commit',
         () => client.cluster.status(),
         ({ lastChange }) => lastChange?.outcome === 'committed',
       ),
@@ -295,8 +295,8 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
     await cluster.stop('c');
     await restore({ a: 'a-before', b: 'b-after' });
     const { url } = cluster.node('a');
-    await eventually(
-      { for: 'the refusal' },
+    await soon(
+      'the refusal',
       () => readinessOf(url),
       (text) => text.includes('cannot rejoin'),
     );
@@ -316,10 +316,10 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
     for (const id of ['a', 'b']) wipe(cluster, id);
     const founders = await Promise.all(['a', 'b'].map(start));
     const write = () => fill(cluster.client('a'), 'other').catch(() => undefined);
-    await eventually({ for: 'a new cluster' }, write, (written) => written !== undefined);
+    await soon('a new cluster', write, (written) => written !== undefined);
     await Promise.all([start('c'), ...['d', 'e'].map((id) => cluster.start(id, { join: peers.c }))]);
-    await eventually(
-      { for: 'both to stop serving' },
+    await soon(
+      'both to stop serving',
       () => Promise.all(founders.map(({ url }) => readinessOf(url))),
       (texts) => texts.every((text) => text.includes('cannot rejoin')),
     );
@@ -335,8 +335,8 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
     wipe(cluster, 'a');
     const { url } = await cluster.start('a', { secret });
     await expectFilled(client, 'QUORUM');
-    await eventually(
-      { for: 'a to learn of its cluster' },
+    await soon(
+      'a to learn of its cluster',
       () => readinessOf(url),
       (text) => text.includes('cannot rejoin'),
     );
@@ -367,7 +367,7 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
     for (const id of ['a', 'b']) wipe(cluster, id);
     await Promise.all(['a', 'b'].map(start));
     const write = () => fill(cluster.client('a'), 'other').catch(() => undefined);
-    await eventually({ for: 'a new cluster' }, write, (written) => written !== undefined);
+    await soon('a new cluster', write, (written) => written !== undefined);
     await start('c');
     await expectFilled(cluster.client('c'));
   });
@@ -378,8 +378,8 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
     await fill(client, 'x'.repeat(100_000));
     await cluster.start('c');
     void client.cluster.change({ add: ['c'], bytesPerSecond: 1000 }).catch(() => {});
-    await eventually(
-      { for: 'the change' },
+    await soon(
+      'the change',
       () => cluster.node('b').service.membership(),
       ({ change }) => change !== undefined,
     );
@@ -387,7 +387,7 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
     wipe(cluster, 'b');
     await cluster.start('b');
     const abort = () => client.cluster.abort().catch(() => undefined);
-    await eventually({ for: 'the abort' }, abort, (status) => status?.lastChange?.outcome === 'aborted');
+    await soon('the abort', abort, (status) => status?.lastChange?.outcome === 'aborted');
     await fill(client);
   });
 
@@ -430,8 +430,8 @@ async function startFounders(cluster: TestCluster) {
 }
 
 function allUp(cluster: TestCluster, id: string) {
-  return eventually(
-    { for: 'all members to be up' },
+  return soon(
+    'all members to be up',
     () => cluster.node(id).service.membership(),
     ({ nodes }) => nodes.every(({ status, problem }) => status === 'UP' && problem === undefined),
   );

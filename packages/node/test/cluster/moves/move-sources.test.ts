@@ -1,7 +1,7 @@
 import { completeStore, LIMITS } from '@mendlog/core';
+import { frame, groupOf } from '@mendlog/test-support/records';
+import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test, vi } from 'vitest';
-import { frame, groupOf } from '../../../../storage/test/support/records.js';
-import { TestStore } from '../../../../storage/test/support/test-store.js';
 import { trimmedKeysOf } from '../../../src/cluster/moves/move-sources.js';
 
 test('move: a source finishes a long trim although its store never becomes idle', async () => {

@@ -4,19 +4,19 @@ import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { toMendlogError } from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { CLOSED, gatewayOf, ownerOf, statusOf } from '@mendlog/test-support/token-requests';
 import { Connection } from '@mendlog/transport/connection';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { eventually } from '../../../../storage/test/support/eventually.js';
 import { restoreBackup } from '../../../src/backup/restore-backup.js';
-import { TestCluster } from '../../support/test-cluster.js';
-import { CLOSED, gatewayOf, ownerOf, statusOf } from '../../support/token-requests.js';
 
 const READ = { read: ['*'] };
 
 function untilStatus(expected: number, url: string, token: string): Promise<unknown> {
-  return eventually(
-    { for: `status ${expected} from ${url}` },
+  return soon(
+    `status ${expected} from ${url}`,
     () => statusOf(url, token),
     (status) => status === expected,
   );
@@ -128,11 +128,7 @@ test('tokens: a new token works immediately on any process and transport, and ca
     expect(await statusOf(gateway.url, (await created()).token, '/trpc/tokens.list')).toBe(200);
 
     const connection = new Connection<NodeCalls>({ url: gateway.url, token: (await created()).token });
-    await eventually(
-      { for: 'the handshake' },
-      () => connection.isOpen || connection.refusal !== undefined,
-      Boolean,
-    );
+    await soon('the handshake', () => connection.isOpen || connection.refusal !== undefined, Boolean);
     expect(connection.refusal).toBeUndefined();
     connection.close();
 

@@ -6,10 +6,10 @@ import { poolOf } from '@mendlog/client/internal';
 import { draftOf, encodeDrafts } from '@mendlog/core';
 import { readMeta } from '@mendlog/storage/data-dir';
 import { findBlocks } from '@mendlog/storage/engine';
+import { all } from '@mendlog/test-support/client-api';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { expect, test } from 'vitest';
-import { all } from '../../../../../tests/support/client-api.js';
-import { TestCluster } from '../../support/test-cluster.js';
-import { CLOSED, gatewayOf, ownerOf } from '../../support/token-requests.js';
 
 const SECRET = 'hunter2hunter2';
 const lines = (count: number) =>

@@ -1,10 +1,10 @@
 // Idempotency keys on real nodes. The `idempotency` simulation covers crashes and competing coordinators.
 import { textCodec } from '@mendlog/client';
 import { IDEMPOTENCY_PARTITION } from '@mendlog/core/logs';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { Catalog } from '../../../src/cluster/catalog/catalog.js';
-import { TestCluster } from '../../support/test-cluster.js';
-import { CLOSED, gatewayOf, ownerOf } from '../../support/token-requests.js';
 
 const once = { idempotencyKey: 'k' };
 let cluster: TestCluster;

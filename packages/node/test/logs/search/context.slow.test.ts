@@ -1,8 +1,8 @@
 // The lines around matches, and relative times, across the pages of a query on three real nodes.
 import { type Client, textCodec } from '@mendlog/client';
+import { counters } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { counters } from '../../../../storage/test/support/records.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const LINES = counters(1, 1500);
 const MATCHES = [1, 3, 10, 11, 17, 24, 700, 1499];

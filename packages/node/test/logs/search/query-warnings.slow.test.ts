@@ -1,8 +1,8 @@
 // The warnings of `query`, on three real nodes and a gateway.
 import { type Client, createClient, textCodec } from '@mendlog/client';
 import { createGateway, type Gateway } from '@mendlog/node';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const TIME = '2024-03-04T14:01:02Z';
 const THEN = { fromTime: '2024-03-04T14:00:00Z', toTime: '2024-03-04T15:00:00Z' };

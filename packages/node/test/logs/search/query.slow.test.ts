@@ -1,9 +1,9 @@
 // `query` on three real nodes and a gateway.
 import { type Client, createClient, textCodec } from '@mendlog/client';
 import { createGateway, type Gateway } from '@mendlog/node';
+import { counters, frame, groupOf, version } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { counters, frame, groupOf, version } from '../../../../storage/test/support/records.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const HOUR_MS = 3_600_000;
 const local = (timeMs: number) => new Date(timeMs).toISOString().slice(0, 19).replace('T', ' ');

@@ -1,8 +1,8 @@
 import { loadMatcher } from '@mendlog/merkle';
 import { ALL_TIME, packColumnParts } from '@mendlog/query';
+import { lineFrame } from '@mendlog/test-support/log-lines';
+import { counters, groupOf } from '@mendlog/test-support/records';
 import { expect, test } from 'vitest';
-import { lineFrame } from '../../../../storage/test/support/log-lines.js';
-import { counters, groupOf } from '../../../../storage/test/support/records.js';
 import { ScanThread } from '../../../src/logs/search/scan-thread.js';
 
 const LINES = 12_000;

@@ -1,9 +1,9 @@
 // The same answers from records in memory and in compressed blocks.
 import type { Client, SearchOptions } from '@mendlog/client';
+import { lineFrame } from '@mendlog/test-support/log-lines';
+import { counters, frame, groupOf } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { lineFrame } from '../../../../storage/test/support/log-lines.js';
-import { counters, frame, groupOf } from '../../../../storage/test/support/records.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const APP_LINE = String.raw`{"msg":"no depot\nLookupError"}`;
 const LINES = ['\x1b[31mfailure\x1b[39m: unpaid', JSON.stringify({ log: APP_LINE }), `stderr F ${APP_LINE}`];

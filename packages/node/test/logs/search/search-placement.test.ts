@@ -1,10 +1,10 @@
 // Search where the coordinator holds no replica, and where a node stops in the middle of a call.
 import { createClient } from '@mendlog/client';
 import { LIMITS, preferenceList } from '@mendlog/core';
+import { soon } from '@mendlog/test-support/eventually';
+import { frame, groupOf } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { frame, groupOf } from '../../../../storage/test/support/records.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 let cluster: TestCluster;
 beforeAll(async () => {
@@ -49,8 +49,8 @@ test("count: completes despite exceeding the client's timeout and losing its coo
   await using client = createClient({ nodes: Object.values(cluster.urls), timeoutMs: 300 });
   const counts = Promise.all(Array.from({ length: 4 }, () => client.count('long', 'slow')));
   const [coordinator = ''] = replicas;
-  await eventually(
-    { for: 'the counts to start' },
+  await soon(
+    'the counts to start',
     () => cluster.node(coordinator).service.metrics(),
     (text) => /^mendlog_calls\{.* 4$/m.test(text),
   );

@@ -2,10 +2,10 @@
 import { bytesCodec, type Client, createClient, type SearchHit } from '@mendlog/client';
 import { LIMITS } from '@mendlog/core';
 import { createGateway, type Gateway } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { frame, groupOf } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { frame, groupOf } from '../../../../storage/test/support/records.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const START_MS = 1_798_000_000_000;
 const RECORDS = 12_000;
@@ -210,8 +210,8 @@ test('search: searches beyond the limit are refused, and cancelled ones stop', a
     expect(await Promise.race(counts)).toMatchObject({ code: 'OVERLOADED' });
     stop.abort(new Error('enough'));
     expect(await counts[0]).toBe(stop.signal.reason);
-    await eventually(
-      { for: 'the searches to end' },
+    await soon(
+      'the searches to end',
       () => metric('mendlog_calls{'),
       (calls) => calls === 0,
     );

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterEach, expect, test, vi } from 'vitest';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import { SearchCoordinator } from '../../../src/logs/search/search-coordinator.js';
 import { createNode } from '../../../src/process/create-node.js';
 

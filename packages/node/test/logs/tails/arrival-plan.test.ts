@@ -1,8 +1,8 @@
 // A tail that is far behind reads only the log entries that hold its partition's records.
 import { frameCounter, packItems, type Store } from '@mendlog/core';
+import { frame } from '@mendlog/test-support/records';
+import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test, vi } from 'vitest';
-import { frame } from '../../../../storage/test/support/records.js';
-import { TestStore } from '../../../../storage/test/support/test-store.js';
 import { ArrivalPlan } from '../../../src/logs/tails/arrival-plan.js';
 import { ArrivalWatch } from '../../../src/logs/tails/arrival-watch.js';
 

@@ -1,8 +1,8 @@
 // Where a reader of one partition stands: it waits without a read, and misses nothing.
 import { MemoryStore, packItems } from '@mendlog/core';
+import { frame } from '@mendlog/test-support/records';
+import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { frame } from '../../../../storage/test/support/records.js';
-import { kernel, tagKeyOf } from '../../../../storage/test/support/test-store.js';
 import { ArrivalWatch } from '../../../src/logs/tails/arrival-watch.js';
 
 const LIMITS = { recordsMax: 2, bytesMax: 1_000_000 };

@@ -15,12 +15,12 @@ import {
 } from '@mendlog/client';
 import { LIMITS, packItems, preferenceList } from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { frame } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { Connection } from '@mendlog/transport/connection';
 import { itemsOf } from '@mendlog/transport/items';
 import { describe, expect, test, vi } from 'vitest';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { frame } from '../../../../storage/test/support/records.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const numbers = (from: number, to: number) =>
   Array.from({ length: to - from + 1 }, (_, i) => `line ${from + i}`);
@@ -33,8 +33,8 @@ const linesOf = (client: Client): Partition<string> => client.partition('lines',
 /** Until each is acknowledged: a node that is about to close refuses. */
 async function append(lines: Partition<string>, values: readonly string[]): Promise<void> {
   for (const value of values)
-    await eventually(
-      { for: `the acknowledgement of ${value}` },
+    await soon(
+      `the acknowledgement of ${value}`,
       () => lines.append(value),
       () => true,
     );
@@ -386,8 +386,8 @@ describe('tail: three nodes', () => {
       seen.push(record);
       return record.value === 'last';
     });
-    await eventually(
-      { for: 'the places at the other nodes to move up' },
+    await soon(
+      'the places at the other nodes to move up',
       async () => {
         await linesOf(writer).append('between');
         return seen.at(-1)?.cursor.others ?? [];

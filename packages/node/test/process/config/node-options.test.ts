@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createGateway, createNode, type NodeOptions } from '@mendlog/node';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 
 test.each<[string, object]>([
   ['peers but no node id', { id: undefined, peers: { n2: 'http://127.0.0.1:1' } }],

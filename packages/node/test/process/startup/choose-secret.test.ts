@@ -2,11 +2,11 @@
 import { join } from 'node:path';
 import { loadKernel } from '@mendlog/merkle';
 import { createGateway, createNode } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { frame, groupOf } from '@mendlog/test-support/records';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
 import { LmdbStore } from '../../../../storage/src/store/lmdb-store.js';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { frame, groupOf } from '../../../../storage/test/support/records.js';
 import { clusterSecrets } from '../../../src/common/cluster-secret.js';
 import { chooseSecrets } from '../../../src/process/startup/choose-secret.js';
 
@@ -48,8 +48,8 @@ test.each(GIVEN)(
     expect(Buffer.from(chosen.hashSecret)).toEqual(Buffer.from(before));
 
     await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: { n1: node.url }, secret });
-    await eventually(
-      { for: 'the gateway to see the node' },
+    await soon(
+      'the gateway to see the node',
       async () => (await fetch(`${gateway.urls[0]}/api/health`)).status,
       (status) => status === 200,
     );
@@ -67,8 +67,8 @@ test('secret: a gateway that starts first connects to nodes with data from an ea
   await first.close();
   await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: { n1: first.url }, secret });
   await using _node = await node();
-  await eventually(
-    { for: 'the gateway to see the node' },
+  await soon(
+    'the gateway to see the node',
     async () => (await fetch(`${gateway.urls[0]}/api/health`)).status,
     (status) => status === 200,
   );

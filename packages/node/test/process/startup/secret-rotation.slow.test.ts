@@ -2,16 +2,16 @@
 import { rmSync } from 'node:fs';
 import { loadKernel } from '@mendlog/merkle';
 import { restoreBackup, verifyBackup } from '@mendlog/node/backup';
+import { soon } from '@mendlog/test-support/eventually';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const [OLD, NEW] = ['the first secret of the cluster', 'the second secret of the cluster'];
 const IDS = ['a', 'b', 'c'];
 
 function allUp(cluster: TestCluster) {
-  return eventually(
-    { for: 'every node to see all members' },
+  return soon(
+    'every node to see all members',
     () => Promise.all(IDS.map((id) => cluster.node(id).service.health())),
     (views) => views.every(({ nodes }) => nodes.every((one) => one.status === 'UP' && !one.withoutVote)),
   );

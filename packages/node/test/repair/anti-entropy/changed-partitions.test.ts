@@ -1,9 +1,9 @@
 // Totals and changes of a real store, for somebody who looks now and then.
 
+import { frame, groupOf } from '@mendlog/test-support/records';
+import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
 import type { LmdbStore } from '../../../../storage/src/store/lmdb-store.js';
-import { frame, groupOf } from '../../../../storage/test/support/records.js';
-import { TestStore } from '../../../../storage/test/support/test-store.js';
 import type { HeldCursor } from '../../../src/protocol/node-status.js';
 import { ChangedPartitions } from '../../../src/repair/anti-entropy/changed-partitions.js';
 import { partitionUpdates } from '../../../src/replica/partition-updates.js';

@@ -1,7 +1,7 @@
 // When a corrupt record counts as lost. recovery.slow.test.ts covers the repair on real nodes.
 import { damagedBlocks, type Store } from '@mendlog/core';
+import { version } from '@mendlog/test-support/records';
 import { expect, test } from 'vitest';
-import { version } from '../../../../storage/test/support/records.js';
 import { CorruptionRepair } from '../../../src/repair/anti-entropy/corruption-repair.js';
 
 test.each([

@@ -1,8 +1,8 @@
 import { createClient } from '@mendlog/client';
+import { eventually, soon } from '@mendlog/test-support/eventually';
+import { counters, frame, groupOf } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { counters, frame, groupOf } from '../../../../storage/test/support/records.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const HOURLY = { reconciliation: { intervalMs: 3_600_000 } };
 const ALL = { consistency: 'ALL' } as const;
@@ -32,14 +32,14 @@ test.concurrent('divergence: extra records, lost records and a missed trim are d
   expect(await jobsOf(cluster)).toEqual(
     expect.arrayContaining(['divergence not-n1', 'divergence only-n3', 'divergence trimmed']),
   );
-  await eventually(
-    { for: 'everything to be verified' },
+  await soon(
+    'everything to be verified',
     () => unverifiedSeconds(cluster),
     (seconds) => seconds === 0,
   );
   await cluster.stop('n3');
-  await eventually(
-    { for: 'the age to grow' },
+  await soon(
+    'the age to grow',
     () => unverifiedSeconds(cluster),
     (seconds) => seconds > 0.5,
   );
@@ -58,7 +58,7 @@ test.concurrent('divergence: a loss is found under overwrites and trims, while h
   await cluster.storeOnlyOn('n1', [groupOf('holed', [frame(10_000, 'lost')])]);
   let round = 0;
   await eventually(
-    { for: 'the record on n2', deadlineMs: 40_000 },
+    'the record on n2',
     async () => {
       round++;
       for (const partition of ['holed', 'sound'].map((name) => client.partition(name))) {
@@ -68,6 +68,7 @@ test.concurrent('divergence: a loss is found under overwrites and trims, while h
       return await cluster.node('n2').service.read('holed', [{ counter: 10_000 }], 'ONE');
     },
     ([found]) => found?.frames.length === 1,
+    40_000,
   );
   expect(await jobsOf(cluster)).toEqual(['divergence holed']);
 });
@@ -77,12 +78,13 @@ test.concurrent('divergence: data loss is detected in a partition under continuo
   await using client = createClient({ nodes: Object.values(cluster.urls) });
   for (const id of ['n1', 'n2']) await cluster.storeOnlyOn(id, [groupOf('holed', [frame(1, 'lost')])]);
   await eventually(
-    { for: 'the record on n3', deadlineMs: 40_000 },
+    'the record on n3',
     async () => {
       for (const name of ['holed', 'sound']) await client.partition(name).append('x', ALL);
       return await cluster.node('n3').service.read('holed', [{ counter: 1 }], 'ONE');
     },
     ([found]) => found?.frames.length === 1,
+    40_000,
   );
   expect(await jobsOf(cluster)).toEqual(['divergence holed']);
 });

@@ -2,11 +2,11 @@
 import { rmSync } from 'node:fs';
 import { encodePacked, LIMITS, MemoryStore, preferenceList } from '@mendlog/core';
 import { createNode, type Jobs, type Service } from '@mendlog/node';
+import { eventually, soon } from '@mendlog/test-support/eventually';
+import { counters, draftsOf, frame, groupOf } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { counters, draftsOf, frame, groupOf } from '../../../../storage/test/support/records.js';
 import { memoryStoreOptions } from '../../support/memory-store-options.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 type Job = Jobs['jobs'][number];
 
@@ -24,11 +24,7 @@ async function append(service: Service, partition: string): Promise<void> {
 }
 
 async function jobsOf(service: Service, holds: (jobs: Job[]) => boolean): Promise<Job[]> {
-  return await eventually(
-    { for: 'the jobs', deadlineMs: 30_000 },
-    async () => (await service.jobs({ limit: 100 })).jobs,
-    holds,
-  );
+  return await eventually('the jobs', async () => (await service.jobs({ limit: 100 })).jobs, holds, 30_000);
 }
 
 const statsOf = async (cluster: TestCluster, id: string) => await cluster.node(id).service.hintStats();
@@ -39,8 +35,8 @@ describe('hints', () => {
     const partition = partitionOf('n1');
     await cluster.stop('n3');
     await append(cluster.node('n1').service, partition);
-    const stats = await eventually(
-      { for: 'the hint to expire' },
+    const stats = await soon(
+      'the hint to expire',
       () => statsOf(cluster, 'n1'),
       ({ expired }) => expired === 1,
     );
@@ -53,8 +49,8 @@ describe('hints', () => {
     expect(job).toMatchObject({ reason: 'hint-lost', status: 'PENDING', attempts: 0 });
     // What expires later is the same job's, however long it waits.
     await append(cluster.node('n1').service, partition);
-    await eventually(
-      { for: 'the second hint to expire' },
+    await soon(
+      'the second hint to expire',
       () => statsOf(cluster, 'n1'),
       ({ expired }) => expired === 2,
     );
@@ -75,8 +71,8 @@ describe('hints', () => {
     // So far ahead of what n2 and n3 have seen that they refuse whatever n1 adds.
     await cluster.storeOnlyOn('n1', [groupOf(partition, [frame(LIMITS.counterJumpMax)])]);
     await append(cluster.node('n1').service, partition);
-    const stats = await eventually(
-      { for: 'the hints to fail' },
+    const stats = await soon(
+      'the hints to fail',
       () => statsOf(cluster, 'n1'),
       ({ failed }) => failed === 2,
     );

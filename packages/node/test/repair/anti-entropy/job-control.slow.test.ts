@@ -3,13 +3,13 @@ import { readFileSync } from 'node:fs';
 import type { ClusterAdmin } from '@mendlog/client';
 import { encodePacked, MemoryStore } from '@mendlog/core';
 import { createGateway, createNode, type Jobs } from '@mendlog/node';
+import { runMendlog } from '@mendlog/test-support/command';
+import { soon } from '@mendlog/test-support/eventually';
+import { counters, frame, groupOf } from '@mendlog/test-support/records';
+import { loadRelease } from '@mendlog/test-support/releases';
+import { type Create, TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
-import { runMendlog } from '../../../../../tests/support/command.js';
-import { loadRelease } from '../../../../../tests/support/releases.js';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { counters, frame, groupOf } from '../../../../storage/test/support/records.js';
 import { memoryStoreOptions } from '../../support/memory-store-options.js';
-import { type Create, TestCluster } from '../../support/test-cluster.js';
 
 type Job = Jobs['jobs'][number];
 
@@ -34,8 +34,8 @@ async function queueOn(cluster: TestCluster, id: string, partition = 'logs'): Pr
 }
 
 async function jobWhere(admin: ClusterAdmin, holds: (job: Job) => boolean): Promise<Job> {
-  const { jobs } = await eventually(
-    { for: `a job with ${holds}` },
+  const { jobs } = await soon(
+    `a job with ${holds}`,
     () => admin.jobs(),
     (page) => page.jobs.some(holds),
   );

@@ -2,10 +2,10 @@
 
 import { encodePacked, itemsOf, MemoryStore, packItems, unpackRecordItems } from '@mendlog/core';
 import { replicaSummary, serveItems } from '@mendlog/core/repair';
+import { counters, frame, groupOf } from '@mendlog/test-support/records';
+import { framesOf, hex } from '@mendlog/test-support/store-digests';
+import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { counters, frame, groupOf } from '../../../../storage/test/support/records.js';
-import { framesOf, hex } from '../../../../storage/test/support/store-digests.js';
-import { kernel, tagKeyOf } from '../../../../storage/test/support/test-store.js';
 import { runSession } from '../../../src/repair/anti-entropy/run-session.js';
 import type { RepairPeers } from '../../../src/repair/anti-entropy/session-peers.js';
 import { transfersOf } from '../../support/transfers.js';

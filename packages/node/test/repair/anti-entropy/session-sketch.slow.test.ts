@@ -1,9 +1,9 @@
 // Sessions between nodes that compare segments by sketches: over connections, with what one peer can ask of another.
 import { decodePacked, itemsOf, LIMITS, packRecordItems } from '@mendlog/core';
+import { eventually } from '@mendlog/test-support/eventually';
+import { counters, frame, frameOf, groupOf } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { counters, frame, frameOf, groupOf } from '../../../../storage/test/support/records.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const RECORDS = 3000;
 const FRAMES = counters(1, RECORDS).map((counter) => frame(counter, `the value of record ${counter}`));
@@ -15,12 +15,13 @@ const without = (lost: readonly number[]) => FRAMES.filter((_, i) => !lost.inclu
 async function repaired(cluster: TestCluster) {
   const ids = await cluster.node('n1').service.trigger({ partitionId: 'orders' });
   return await eventually(
-    { for: 'the job to end', deadlineMs: 30_000 },
+    'the job to end',
     async () => {
       const all = await Promise.all(cluster.services.map((service) => service.jobs({ limit: 100 })));
       return all.flatMap(({ jobs }) => jobs).find((job) => ids.includes(job.id));
     },
     (job) => job?.status === 'COMPLETED' || job?.status === 'FAILED',
+    30_000,
   );
 }
 

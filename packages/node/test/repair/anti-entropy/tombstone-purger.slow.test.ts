@@ -9,10 +9,10 @@ import {
   VERSION_HIGHEST,
   VERSION_LOWEST,
 } from '@mendlog/core';
+import { soon } from '@mendlog/test-support/eventually';
+import { frameOf, groupOf } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { frameOf, groupOf } from '../../../../storage/test/support/records.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const OPTIONS = { tombstones: { purgeIntervalMs: 50 }, writeTimeoutMs: 300 };
 
@@ -36,8 +36,8 @@ async function purgedTo(cluster: TestCluster): Promise<number[]> {
 }
 
 async function purgedUpTo(cluster: TestCluster, counter: number): Promise<void> {
-  await eventually(
-    { for: `tombstones to be purged up to ${counter}` },
+  await soon(
+    `tombstones to be purged up to ${counter}`,
     () => purgedTo(cluster),
     (all) => all.every((to) => to >= counter),
   );

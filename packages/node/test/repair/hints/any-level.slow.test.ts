@@ -1,11 +1,11 @@
 // Writes at ANY: while no replica is reachable, the receiving node stores the write and delivers it later.
 import { decodeFrame, LIMITS, preferenceList, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
+import { soon } from '@mendlog/test-support/eventually';
+import { draftsOf } from '@mendlog/test-support/records';
+import { spoilFrame } from '@mendlog/test-support/spoil-frame';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { draftsOf } from '../../../../storage/test/support/records.js';
-import { spoilFrame } from '../../../../storage/test/support/spoil-frame.js';
 import { silentLog } from '../../../src/common/log.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const NODES = ['n1', 'n2', 'n3', 'n4'];
 const EVERYTHING = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 100 };
@@ -35,8 +35,8 @@ async function valuesAt(cluster: TestCluster, id: string, partition: string): Pr
 }
 
 async function untilReplayed(cluster: TestCluster): Promise<void> {
-  await eventually(
-    { for: 'the hints of n4 to be replayed' },
+  await soon(
+    'the hints of n4 to be replayed',
     () => cluster.node('n4').service.hintStats(),
     ({ pending }) => pending === 0,
   );
@@ -90,8 +90,8 @@ describe('ANY', () => {
     expect(await cluster.node('n4').service.dropHints(undefined, 0.5)).toBe(6);
     for (const id of primaries) await cluster.start(id);
     await untilReplayed(cluster);
-    await eventually(
-      { for: 'the records that are left' },
+    await soon(
+      'the records that are left',
       () => valuesAt(cluster, 'n4', name),
       (values) => values.length === 2,
     );

@@ -3,11 +3,11 @@
 
 import { MemoryStore, MendlogError, readCounter } from '@mendlog/core';
 import { HINT_POLICY_DEFAULT } from '@mendlog/core/repair';
+import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
+import { counters, frame, groupOf, hintFor } from '@mendlog/test-support/records';
+import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { counters, frame, groupOf, hintFor } from '../../../../storage/test/support/records.js';
-import { kernel, tagKeyOf } from '../../../../storage/test/support/test-store.js';
-import { fakeTimersOf } from '../../../../transport/test/fake-timers.js';
 import { silentLog } from '../../../src/common/log.js';
 import { HintedHandoff, type HintedHandoffOptions } from '../../../src/repair/hints/hinted-handoff.js';
 import { transfersOf } from '../../support/transfers.js';

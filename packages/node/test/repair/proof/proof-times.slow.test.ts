@@ -1,8 +1,8 @@
+import { eventually } from '@mendlog/test-support/eventually';
+import { frame, groupOf } from '@mendlog/test-support/records';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { frame, groupOf } from '../../../../storage/test/support/records.js';
 import { steadyWrites } from '../../support/steady-writes.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const BACKGROUND = { reconciliation: { intervalMs: 3_600_000 }, scrub: { pauseMs: 500 } };
 const ALL = { consistency: 'ALL' } as const;
@@ -16,9 +16,10 @@ async function timesOf(cluster: TestCluster, name: string) {
 
 function provenAfter(cluster: TestCluster, name: string, timeMs: number) {
   return eventually(
-    { for: `${name} to be verified and scrubbed`, deadlineMs: 40_000 },
+    `${name} to be verified and scrubbed`,
     () => timesOf(cluster, name),
     ({ verified, scrubbed }) => verified > timeMs && scrubbed > timeMs,
+    40_000,
   );
 }
 
@@ -65,11 +66,12 @@ test.concurrent(
     const stoppedMs = Date.now();
     await cluster.startAll({}, ['n1', 'n2']);
     await eventually(
-      { for: 'both ages to grow', deadlineMs: 40_000 },
+      'both ages to grow',
       async () => [
         ...(await cluster.node('n1').service.metrics()).matchAll(/^mendlog_oldest_\w+_age_seconds\S* (.*)/gm),
       ],
       (samples) => samples.filter(([, seconds]) => Number(seconds) > 10).length === 2,
+      40_000,
     );
     for (const timeMs of Object.values(await timesOf(cluster, 'orders'))) {
       expect(timeMs).toBeGreaterThan(0);

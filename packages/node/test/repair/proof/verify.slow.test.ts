@@ -1,13 +1,13 @@
 import { encodePacked, MemoryStore } from '@mendlog/core';
 import { createGateway, createNode, type Verification } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { counters, frame, frameOf, groupOf } from '@mendlog/test-support/records';
+import { loadRelease } from '@mendlog/test-support/releases';
+import { spoilFrame } from '@mendlog/test-support/spoil-frame';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { loadRelease } from '../../../../../tests/support/releases.js';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { counters, frame, frameOf, groupOf } from '../../../../storage/test/support/records.js';
-import { spoilFrame } from '../../../../storage/test/support/spoil-frame.js';
 import { memoryStoreOptions } from '../../support/memory-store-options.js';
 import { steadyWrites } from '../../support/steady-writes.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const earlier = await loadRelease('bd029b3');
 const QUICK = { writeTimeoutMs: 2000 };
@@ -81,8 +81,8 @@ test.concurrent('verify: a replica that is down, recovering or corrupt fails it'
   spoilFrame(cluster.dataDirOf('n1'), record, 40);
   cluster.wipe('n2');
   await cluster.startAll({}, ['n1', 'n2']);
-  const result = await eventually(
-    { for: 'all three problems' },
+  const result = await soon(
+    'all three problems',
     () => cluster.node('n1').service.verify(),
     (one) => findings(one).join() === 'orders n1 corrupt,orders n2 recovering,orders n3 down',
   );
@@ -248,8 +248,8 @@ test.concurrent('verify: without a token lease, only a token with observe is ser
     (await fetch(`${cluster.urlOf('n1')}/api/${path}`, { headers: { authorization: `Bearer ${token}` } }))
       .status;
   for (const path of ['verify', 'proof']) {
-    await eventually(
-      { for: 'the lease to lapse' },
+    await soon(
+      'the lease to lapse',
       () => statusOf(path, reader),
       (status) => status === 503,
     );

@@ -1,17 +1,17 @@
 // Two histories are never merged silently.
 
 import { preferenceList } from '@mendlog/core';
+import { copyAsCrashed } from '@mendlog/test-support/crash-image';
+import { soon } from '@mendlog/test-support/eventually';
+import { filesOf } from '@mendlog/test-support/files-of';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { kernel } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
 import { readMeta } from '../../../../storage/src/data-dir/meta-file.js';
 import { LmdbStore } from '../../../../storage/src/store/lmdb-store.js';
-import { copyAsCrashed } from '../../../../storage/test/support/crash-image.js';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { filesOf } from '../../../../storage/test/support/files-of.js';
-import { kernel } from '../../../../storage/test/support/test-store.js';
 import { exportPartition } from '../../../src/backup/export-partition.js';
 import { importPartition } from '../../../src/backup/import-partition.js';
 import { clusterSecret } from '../../../src/common/cluster-secret.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const append = (cluster: TestCluster, ...values: string[]) =>
   cluster.withClient((client) => client.partition('queue').appendMany(values));
@@ -69,8 +69,8 @@ test.concurrent('cluster identity: a foreign node that starts first exchanges no
   await append(cluster, 'new');
   await cluster.stopAll();
   for (const id of ['n3', 'n1', 'n2']) await cluster.start(id);
-  await eventually(
-    { for: 'two of three' },
+  await soon(
+    'two of three',
     () => cluster.node('n1').service.health(),
     ({ nodes }) => nodes.map(({ status }) => status).join() === 'UP,UP,DOWN',
   );
@@ -92,14 +92,14 @@ test.concurrent('cluster identity: a node refuses to join a different cluster ev
   await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
   await append(cluster, 'old');
   const [holder = '', second = '', idle = ''] = preferenceList('queue', cluster.ids, 3).primaries;
-  await eventually({ for: 'a heartbeat' }, () => readMeta(cluster.dataDirOf(idle)).hasData, Boolean);
+  await soon('a heartbeat', () => readMeta(cluster.dataDirOf(idle)).hasData, Boolean);
   await cluster.stopAll();
   const identity = readMeta(cluster.dataDirOf(idle)).cluster;
   for (const id of [holder, second]) cluster.wipe(id);
   await cluster.startAll({}, [holder, second]);
   await cluster.allSeen();
   await append(cluster, 'new');
-  await eventually({ for: 'a heartbeat' }, () => readMeta(cluster.dataDirOf(second)).hasData, Boolean);
+  await soon('a heartbeat', () => readMeta(cluster.dataDirOf(second)).hasData, Boolean);
   await expect(cluster.start(idle)).rejects.toThrow(/different clusters/);
   expect(readMeta(cluster.dataDirOf(idle)).cluster).toEqual(identity);
 });

@@ -1,9 +1,9 @@
 import { encodePacked, LIMITS } from '@mendlog/core';
+import { eventually, soon } from '@mendlog/test-support/eventually';
+import { counters, frame, groupOf, version } from '@mendlog/test-support/records';
+import { spoilFrame, spoilIndex } from '@mendlog/test-support/spoil-frame';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { counters, frame, groupOf, version } from '../../../../storage/test/support/records.js';
-import { spoilFrame, spoilIndex } from '../../../../storage/test/support/spoil-frame.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const ALL = { consistency: 'ALL' } as const;
 
@@ -32,8 +32,8 @@ test.concurrent.each([false, true])(
     await cluster.startAll();
     await cluster.allSeen();
     await cluster.converged();
-    const health = await eventually(
-      { for: 'the loss to be named' },
+    const health = await soon(
+      'the loss to be named',
       () => cluster.node('n2').service.health(),
       ({ nodes }) => nodes.every(({ lostRecords }) => lostRecords),
     );
@@ -45,8 +45,8 @@ test.concurrent.each([false, true])(
 
     await cluster.stopAll();
     await cluster.startAll();
-    await eventually(
-      { for: 'the loss to be named after a restart' },
+    await soon(
+      'the loss to be named after a restart',
       () => cluster.node('n2').service.health(),
       ({ nodes }) => nodes.every(({ lostRecords }) => lostRecords),
     );
@@ -72,8 +72,8 @@ test.concurrent.each([false, true])(
     });
     await cluster.restore('backup', 'n1');
     await cluster.start('n1');
-    const { losses = [] } = await eventually(
-      { for: 'the intact copy to spread' },
+    const { losses = [] } = await soon(
+      'the intact copy to spread',
       () => cluster.node('n2').service.health(),
       ({ nodes, losses = [] }) =>
         nodes.every(({ status, lostRecords }) => status === 'UP' && !lostRecords) &&
@@ -82,8 +82,8 @@ test.concurrent.each([false, true])(
     // Nothing can show that the two wiped nodes had no writes of their own.
     expect(losses).not.toEqual([]);
     for (const { id } of losses) await cluster.withClient((client) => client.cluster.acknowledgeLoss(id));
-    await eventually(
-      { for: 'the cluster to be healthy' },
+    await soon(
+      'the cluster to be healthy',
       () => cluster.node('n2').service.health(),
       ({ status }) => status === 'UP',
     );
@@ -123,9 +123,10 @@ test('recovery: succeeds when counters are too sparse for digests', async () => 
   await cluster.stop('n2');
   await cluster.start('n2', { recover: true });
   await eventually(
-    { for: 'the recovery', deadlineMs: 55_000 },
+    'the recovery',
     () => cluster.node('n2').service.health(),
     ({ status }) => status === 'UP',
+    55_000,
   );
   await cluster.converged();
 });
@@ -196,8 +197,8 @@ test.concurrent('recovery: a wiped acceptor recovers its promises and accepted p
     await expect(client.createPartition('p', { consistency: 'ALL' })).rejects.toMatchObject({
       code: 'PARTITION_EXISTS',
     });
-    await eventually(
-      { for: 'the first change' },
+    await soon(
+      'the first change',
       () => client.partition('p').details(),
       (details) => details?.consistency === 'ONE',
     );

@@ -1,7 +1,7 @@
 // Nodes, clients and gateways that meet a cluster from the other side of a membership change.
 import { createGateway } from '@mendlog/node';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const SOON = { timeout: 30_000 };
 

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { decodeFrame, encodeDraft, packItems, putKey, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
 import type { KeyOutcome, Level, WriteOrder, WriteOutcome } from '@mendlog/core/quorum';
 import { restoreBackup } from '@mendlog/node/backup';
+import { soon } from '@mendlog/test-support/eventually';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../../tests/support/temporary-folder.js';
-import { eventually } from '../../../../storage/test/support/eventually.js';
-import { TestCluster } from '../../support/test-cluster.js';
 
 const EVERYTHING = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 100 };
 
@@ -53,8 +53,8 @@ async function gauge(cluster: TestCluster, id: string, name: string): Promise<nu
 }
 
 async function untilVotes(cluster: TestCluster, id: string): Promise<void> {
-  await eventually(
-    { for: `${id} to vote` },
+  await soon(
+    `${id} to vote`,
     () => gauge(cluster, id, 'mendlog_store_votes'),
     (votes) => votes === 1,
   );
@@ -77,8 +77,8 @@ describe('replica recovery', () => {
       rmSync(cluster.dataDirOf('n2'), { recursive: true });
       if (what !== 'wiped') await restoreBackup({ from: backup, to: cluster.dataDirOf('n2') });
       await Promise.all(['n2', 'n3'].map((id) => cluster.start(id)));
-      await eventually(
-        { for: 'n2 to wait for n1 alone' },
+      await soon(
+        'n2 to wait for n1 alone',
         () => withoutVote(cluster, 'n3', 'n2'),
         (without) => without?.waitsFor.join() === 'n1',
       );
@@ -155,8 +155,8 @@ describe('replica recovery', () => {
     expect(await gauge(cluster, 'n2', 'mendlog_store_votes')).toBe(1);
     await cluster.start('n3');
     // It was not there when the cluster began, and cannot know what has been written since.
-    await eventually(
-      { for: 'n3 to wait for n1' },
+    await soon(
+      'n3 to wait for n1',
       () => withoutVote(cluster, 'n2', 'n3'),
       (without) => without?.waitsFor.join() === 'n1',
     );

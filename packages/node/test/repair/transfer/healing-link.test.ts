@@ -1,9 +1,9 @@
 // Transfers between two stores over a link with a rate and resets, on virtual time.
 import { MemoryStore, MendlogError } from '@mendlog/core';
 import { bytesOfGroups, partitionFrames, replicaSummary } from '@mendlog/core/repair';
+import { counters, frame, groupOf } from '@mendlog/test-support/records';
+import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { counters, frame, groupOf } from '../../../../storage/test/support/records.js';
-import { kernel, tagKeyOf } from '../../../../storage/test/support/test-store.js';
 import type { PeerConnection } from '../../../src/peers/peers.js';
 import type { Offer } from '../../../src/protocol/peer-calls/repair-calls.js';
 import { serveRange, streamRanges } from '../../../src/repair/anti-entropy/range-streaming.js';

@@ -1,8 +1,8 @@
 import { loadKernel, partitionKey } from '@mendlog/merkle';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
-import { LmdbStore } from '../../src/store/lmdb-store.js';
-import type { LmdbStoreOptions } from '../../src/store/store-options.js';
+import { LmdbStore } from '../../packages/storage/src/store/lmdb-store.js';
+import type { LmdbStoreOptions } from '../../packages/storage/src/store/store-options.js';
 import { copyAsCrashed } from './crash-image.js';
+import { temporaryFolder } from './temporary-folder.js';
 
 export const kernel = loadKernel();
 export const secret = new TextEncoder().encode('a secret for tests only');

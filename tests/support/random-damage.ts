@@ -12,11 +12,15 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Seeded } from '@mendlog/core/conformance';
-import { encodeCommit, saltInTitle, scanJournal } from '../../src/engine/journal/journal-format.js';
-import { JOURNAL_FILES } from '../../src/engine/journal/recover-journal.js';
-import { JOURNAL_PAGE_BYTES } from '../../src/engine/settings/checkpoint-and-block-sizes.js';
-import { TABLE_NAMES } from '../../src/engine/tables/schema.js';
-import { makeLmdbFileSafe } from '../../src/lmdb/validate-file.js';
+import {
+  encodeCommit,
+  saltInTitle,
+  scanJournal,
+} from '../../packages/storage/src/engine/journal/journal-format.js';
+import { JOURNAL_FILES } from '../../packages/storage/src/engine/journal/recover-journal.js';
+import { JOURNAL_PAGE_BYTES } from '../../packages/storage/src/engine/settings/checkpoint-and-block-sizes.js';
+import { TABLE_NAMES } from '../../packages/storage/src/engine/tables/schema.js';
+import { makeLmdbFileSafe } from '../../packages/storage/src/lmdb/validate-file.js';
 
 const FAULTS = ['bit', 'truncate', 'zero', 'remove', 'older'] as const;
 const RECORD_FILES = ['log/data.mdb', 'log/journal-N', 'log/N.segment'];

@@ -16,9 +16,9 @@ import {
 } from '@mendlog/node';
 import { freePort, freePorts } from '@mendlog/node/free-ports';
 import { Connection } from '@mendlog/transport/connection';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
-import { eventually } from '../../../storage/test/support/eventually.js';
-import { restoreBackup } from '../../src/backup/restore-backup.js';
+import { restoreBackup } from '../../packages/node/src/backup/restore-backup.js';
+import { soon } from './eventually.js';
+import { temporaryFolder } from './temporary-folder.js';
 
 const HOST = '127.0.0.1';
 const START_ATTEMPTS_MAX = 5;
@@ -143,8 +143,8 @@ export class TestCluster implements AsyncDisposable {
     if (!this.ids.includes(id)) return;
     // The others notice a closed connection at once, but not in the same turn.
     for (const other of this.running) {
-      await eventually(
-        { for: `${other.id} to see that ${id} is down` },
+      await soon(
+        `${other.id} to see that ${id} is down`,
         () => statusesSeenBy(other),
         (statuses) => statuses.get(id) === 'DOWN',
       );
@@ -211,8 +211,8 @@ export class TestCluster implements AsyncDisposable {
   /** Waits until every running node sees all the others as up and in sync. */
   async allSeen(): Promise<void> {
     for (const node of this.running) {
-      await eventually(
-        { for: `${node.id} to see ${this.running.map(({ id }) => id).join(', ')}` },
+      await soon(
+        `${node.id} to see ${this.running.map(({ id }) => id).join(', ')}`,
         () => statusesSeenBy(node),
         (statuses) => this.running.every(({ id }) => statuses.get(id) === 'UP and votes'),
       );
@@ -266,8 +266,8 @@ export class TestCluster implements AsyncDisposable {
 
   /** Waits until all running replicas hold the same records. */
   async converged(): Promise<void> {
-    await eventually(
-      { for: 'equal roots' },
+    await soon(
+      'equal roots',
       () => this.roots(),
       (roots) => new Set(roots).size === 1,
     );

@@ -10,8 +10,8 @@ import {
   VERSION_LOWEST,
 } from '@mendlog/core';
 import { expect } from 'vitest';
-import { version } from '../../../storage/test/support/records.js';
-import { framesOf, hex, UNBOUNDED } from '../../../storage/test/support/store-digests.js';
+import { version } from './records.js';
+import { framesOf, hex, UNBOUNDED } from './store-digests.js';
 
 /** What may be in the store. */
 export interface SnapshotScope {

@@ -3,11 +3,11 @@
 import { randomUUID } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { temporaryFolder } from '../../../../tests/support/temporary-folder.js';
-import { BlockStore } from '../../src/engine/block-store.js';
-import type { BlockStoreOptions } from '../../src/engine/store-options.js';
-import type { LmdbStoreOptions } from '../../src/store/store-options.js';
-import { withSystemPorts } from '../../src/store/system-ports.js';
+import { BlockStore } from '../../packages/storage/src/engine/block-store.js';
+import type { BlockStoreOptions } from '../../packages/storage/src/engine/store-options.js';
+import type { LmdbStoreOptions } from '../../packages/storage/src/store/store-options.js';
+import { withSystemPorts } from '../../packages/storage/src/store/system-ports.js';
+import { temporaryFolder } from './temporary-folder.js';
 import { kernel, secret } from './test-store.js';
 
 export class BlockDisk implements AsyncDisposable {

@@ -1,6 +1,6 @@
 // Fake timers for tests of code that captures the real ones (src/system-runtime.ts).
 import { vi } from 'vitest';
-import type { systemRuntime } from '../src/system-runtime.js';
+import type { systemRuntime } from '../../packages/transport/src/system-runtime.js';
 
 type Config = Parameters<typeof vi.useFakeTimers>[0];
 

@@ -61,6 +61,17 @@ describe.each(MATCHERS)('precedence ($kind)', ({ matcher }) => {
     );
   });
 
+  test.each(['http', 'audit', 'success'])('a message adds nothing to a record of the level %s', (level) => {
+    for (const message of ['level=error role=admin', '2020-01-01T00:00:00Z ERROR role=admin']) {
+      const row = rowOf(JSON.stringify({ level, message }));
+      expect([row.level, row._level, row.role]).toEqual([
+        level,
+        rowOf(JSON.stringify({ level }))._level,
+        undefined,
+      ]);
+    }
+  });
+
   test('a record that a collector has merged into its envelope keeps its time and level', () => {
     const merged = { time: LATE, stream: 'stdout', level: 'info', message: '2020-01-01T00:00:00Z FATAL x' };
     expect(rowOf(JSON.stringify(merged))).toMatchObject({ _time: LATE, _level: 'info' });

@@ -129,6 +129,7 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
     let (mut time, mut level, mut message) = (Best::NONE, Best::NONE, Best::NONE);
     let (mut priority, mut message_name, mut has_status) = (Best::NONE, None, false);
     let (mut digit, mut status, mut kind, mut number) = (Best::NONE, None, None, None);
+    let mut has_level_word = false;
     let siblings = Siblings(fields, first);
     for (index, field) in fields.list.iter().enumerate().skip(first) {
         let name = fields.short_name(field);
@@ -166,7 +167,11 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
                 status = status.or((name == b"status").then_some(value));
             }
             Role::Type => kind = Some(value),
-            Role::Level(scale) => level.offer(rank, Level::parse(value, scale)),
+            Role::Level(scale) => {
+                // Such as winston's `http`, which has no place on the common scale.
+                has_level_word |= name == b"level" && value.first().is_some_and(u8::is_ascii_alphabetic);
+                level.offer(rank, Level::parse(value, scale))
+            }
             Role::Priority => priority.offer(rank, Level::of_syslog_keyword(value)),
             Role::PriorityNumber => number = small_integer(value),
             Role::Message | Role::Line if field.kind == Kind::Literal && value == b"null" => {}
@@ -193,9 +198,9 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
     fields.trace.may_have_status |= has_status;
     let carrier = message.value.and_then(|(index, may_be_line)| may_be_line.then_some(index));
     // A record with a level of its own comes from a logger, whose message is no other logger's line.
-    let holder = carrier
-        .map(|index| open_carrier(fields, first, index, has_level))
-        .filter(|&holder| holder != Holder::Record || has_prefixes || level.value.is_none());
+    let holder = carrier.map(|index| open_carrier(fields, first, index, has_level)).filter(|&holder| {
+        holder != Holder::Record || has_prefixes || level.value.is_none() && !has_level_word
+    });
     let mut event = Event {
         time: time.value.map(|(time, _)| time),
         doubt: time

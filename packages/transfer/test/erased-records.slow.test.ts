@@ -63,3 +63,24 @@ test.each(['the erase', 'the next backup'])(
   },
   60_000,
 );
+
+test.each(['before', 'after'])(
+  'receipts: after a restore, an idempotency key repeats its first result (backup %s the erase)',
+  async (when) => {
+    using folder = temporaryFolder();
+    await using source = await TestCluster.start(1);
+    await using target = await TestCluster.start(1);
+    const [client, restored, backups] = [source.client('n1'), target.client('n1'), folder.path];
+    const send = (to: Client) => to.partition('app').append('secret', { idempotencyKey: 'order-1' });
+    const { version } = await send(client);
+    await client.partition('app').append('kept');
+    if (when === 'before') await backupCluster(client, { to: backups });
+    await client
+      .partition('app')
+      .erase([version], { onReceipt: (receipt) => saveReceipt(receipt, { backups }) });
+    if (when === 'after') await backupCluster(client, { to: backups });
+    await restoreCluster(restored, { from: backups });
+    expect((await send(restored)).version).toBe(version);
+    expect(await valuesOf(restored)).toEqual(['kept']);
+  },
+);

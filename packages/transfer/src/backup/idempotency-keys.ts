@@ -2,7 +2,8 @@
  * Backs up and restores idempotency keys. See the nodes' key-register.ts for their layout.
  *
  * A key is registered before its record is sent, and the keys are read after the records, so each record in a backup
- * has its key. A key may lack its record. Its outcome then counts as unknown, and a retry stores what is missing.
+ * has its key. A key may lack its record. Its outcome then counts as unknown, and a retry stores what is missing, unless
+ * a receipt says that the record was erased.
  */
 import { bytesCodec, jsonCodec } from '@mendlog/client';
 import { forEachConcurrently, formatVersion, readFrame } from '@mendlog/core';
@@ -11,6 +12,7 @@ import type { PartitionSource } from '../cluster/partition-source.js';
 import { type ChunkWriter, readChunk } from './chunks.js';
 import type { InternalChunk, Manifest } from './manifest.js';
 import type { RestoreParts } from './partition-loader.js';
+import { ErasedRecords } from './receipts.js';
 
 const PARALLEL_KEYS = 256;
 const QUORUM = { consistency: 'QUORUM' } as const;
@@ -46,10 +48,17 @@ export async function restoreIdempotencyKeys(manifest: Manifest, parts: RestoreP
   const { client, calls, store } = parts;
   const registers = client.partition(IDEMPOTENCY_PARTITION, { codec: jsonCodec() });
   const watermarks = new Map(manifest.partitions.map(({ name, trimmedTo }) => [name, trimmedTo]));
+  const receipts = new Map<string, Promise<ErasedRecords>>();
+  const erasedIn = (partition: string): Promise<ErasedRecords> => {
+    const erased = receipts.get(partition) ?? ErasedRecords.read(store, partition, calls.signal);
+    receipts.set(partition, erased);
+    return erased;
+  };
   for (const chunk of manifest.consumers.filter(({ hasIdempotencyKeys }) => hasIdempotencyKeys))
     await forEachConcurrently(await readChunk(store, chunk, calls.signal), PARALLEL_KEYS, async (frame) => {
       const saved: IdempotencyState | null = JSON.parse(Buffer.from(readFrame(frame).value).toString());
-      const state = saved && (await restoredState(saved, watermarks.get(saved.partition), parts));
+      const state =
+        saved && (await restoredState(saved, watermarks.get(saved.partition), { ...parts, erasedIn }));
       if (state !== null)
         await calls.retried(() => registers.put(`${registerOf(frame)}/restored`, state, QUORUM));
     });
@@ -58,7 +67,11 @@ export async function restoreIdempotencyKeys(manifest: Manifest, parts: RestoreP
 async function restoredState(
   saved: IdempotencyState,
   trimmedTo: number | undefined,
-  { client, calls }: RestoreParts,
+  {
+    client,
+    calls,
+    erasedIn,
+  }: RestoreParts & { readonly erasedIn: (partition: string) => Promise<ErasedRecords> },
 ): Promise<IdempotencyState | null> {
   if (trimmedTo === undefined) return null;
   if (saved.step === 'sending') return saved;
@@ -68,5 +81,7 @@ async function restoredState(
   if (last.counter <= trimmedTo) return null;
   const partition = client.partition(sent.partition, { codec: bytesCodec });
   const record = await calls.retried(() => partition.read(formatVersion(last), QUORUM));
-  return record === undefined ? { ...sent, step: 'sending' } : saved;
+  if (record !== undefined) return saved;
+  const isErased = (await erasedIn(sent.partition)).has(Buffer.from(sent.appendKeys.at(-1) ?? '', 'base64'));
+  return isErased ? saved : { ...sent, step: 'sending' };
 }

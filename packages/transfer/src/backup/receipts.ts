@@ -97,6 +97,11 @@ export class ErasedRecords {
     return erased;
   }
 
+  /** Whether a receipt names this append key. */
+  has(appendKey: Buffer): boolean {
+    return this.#appendKeys.has(appendKey.toString('hex'));
+  }
+
   /**
    * Replaces each erased record with its eraser, under the next version with the same counter. Leaving it out instead
    * could leave the partition's head behind a consumer's position, and would let an import bring the record back.

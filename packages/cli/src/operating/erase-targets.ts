@@ -61,7 +61,7 @@ export function matchesOf(names: string, filter: string): EraseTarget {
       const missed = others ? Number(others.rows[0]?.records ?? 0) - records : 0;
       if (missed > 0)
         warn(
-          `Not matched: ${counted(missed, 'other record')} with this text in a longer word or another field. The filter ${wider} includes those.`,
+          `Not matched: ${counted(missed, 'other record')} with this text in a longer word or another field. To see whether they should go too, run this with ${wider} and --dry-run.`,
         );
       return records;
     },

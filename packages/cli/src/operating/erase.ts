@@ -142,6 +142,6 @@ function* remarksOn(
   yield backups === undefined
     ? 'No receipts were saved, so a restore brings the records back: take a backup now, which saves them.'
     : 'Receipts were saved only for the records of this run: if you have erased others without them, take a backup now.';
-  yield 'Older backups still restore matches that were trimmed or dropped earlier, until you prune them.';
+  yield 'Older backups still restore matches that were deleted, overwritten, trimmed or dropped, until you prune them.';
   yield UNREACHED_COPIES;
 }

@@ -168,6 +168,12 @@ test('session: a brief session counts each difference once', () => {
   expect(outcome).toMatchObject({ equal: false, rounds: 1, missingHere: 300, missingThere: 300 });
 });
 
+test('session: an event out of order violates an invariant', () => {
+  expect(() => new AntiEntropySession(oracleKernel).onListings([], [])).toThrow(
+    expect.objectContaining({ code: 'INTERNAL', message: expect.stringContaining('invariant') }),
+  );
+});
+
 describe('session: trim watermarks', () => {
   test('session: records trimmed on one replica are trimmed on the other, and never restored', () => {
     const records = counters(1, 600).map((counter) => record(counter));

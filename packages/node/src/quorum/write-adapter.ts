@@ -103,16 +103,19 @@ export function writePorts(
       opts: { readonly timeoutMs: number; readonly traceparent: string | undefined },
     ) => Promise<Acknowledgement | undefined>,
   ) => {
+    let report: () => void;
     try {
       const stored = await traced.run('store', { node, parts: () => buffersOf(groups) }, (traceparent) =>
         send(peers.connectionTo(node).call.peer, { timeoutMs: writeTimeoutMs, traceparent }),
       );
       options.onAcknowledged?.(node, stored?.position);
-      if (stored === undefined) writes().onFastPathRefused(commit, node);
-      else writes().onStored(commit, node, stored);
+      report = () =>
+        stored === undefined ? writes().onFastPathRefused(commit, node) : writes().onStored(commit, node, stored);
     } catch (thrown) {
-      writes().onNotStored(commit, node, toMendlogError(thrown));
+      report = () => writes().onNotStored(commit, node, toMendlogError(thrown));
     }
+    // Outside the try, so that an error in the coordinator is not taken for a failure of the replica.
+    report();
     afterEvent();
   };
   /** Always rejects asynchronously, so core never gets a response while it is still making the request. */
@@ -126,16 +129,18 @@ export function writePorts(
     }
   };
   const storeHere = async (commit: number, groups: readonly PackedGroup[], kept: readonly HintBatch[]) => {
+    let report: () => void;
     try {
       // Requests to peers are sent at the end of this iteration. Yield first, so they work in parallel.
       await runtime.nextIteration();
       const work = { node: peers.self, parts: () => buffersOf(groups) };
       const refused = await traced.run('store', work, () => applyWith(groups, kept));
       hints.noteStored(kept);
-      writes().onStored(commit, peers.self, refused);
+      report = () => writes().onStored(commit, peers.self, refused);
     } catch (thrown) {
-      writes().onNotStored(commit, peers.self, toMendlogError(thrown));
+      report = () => writes().onNotStored(commit, peers.self, toMendlogError(thrown));
     }
+    report();
     afterEvent();
   };
 

@@ -23,6 +23,7 @@
  */
 
 import { LIMITS } from '../../common/limits.js';
+import { assert } from '../../errors/assert.js';
 import { MendlogError } from '../../errors/mendlog-error.js';
 import { compareHoldings } from '../../protocol/key-claims.js';
 import { APPEND_NAMESPACE } from '../../record/record-key.js';
@@ -332,6 +333,7 @@ export class KeyReadCoordinator {
 
   /** Chooses the winner of each read, and fetches those whose records no response has included. */
   #merge(round: KeyReadRound): void {
+    assert(round.phase === 'asking', 'the winners of a round are chosen once');
     this.#abandonRequests(round);
     round.phase = 'fetching';
     round.winners = round.reads.map((_, i) => winnerOf(round.responses, i));
@@ -438,6 +440,7 @@ export class KeyReadCoordinator {
   }
 
   #respond(round: KeyReadRound): void {
+    assert(round.winners.length === round.reads.length, 'a round responds only once each read has its winner');
     for (const [i, read] of round.reads.entries()) {
       const winner = round.winners[i];
       const trimmed = round.trimmed.get(read);
@@ -466,6 +469,7 @@ export class KeyReadCoordinator {
     if (round.isReleased) return;
     round.isReleased = true;
     this.#inFlight--;
+    assert(this.#inFlight >= 0 && this.#inFlight <= this.#rounds.size, 'only open rounds are in flight');
     this.#schedule();
   }
 }

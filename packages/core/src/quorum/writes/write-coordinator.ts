@@ -18,6 +18,7 @@
  */
 
 import { LIMITS } from '../../common/limits.js';
+import { assert } from '../../errors/assert.js';
 import { MendlogError, reasonOf } from '../../errors/mendlog-error.js';
 import type { ApplyResult } from '../../ports/store.js';
 import { BufferViews } from '../../protocol/buffer-views.js';
@@ -377,6 +378,7 @@ export class WriteCoordinator {
   }
 
   #replicate(commit: Commit): void {
+    assert(commit.isVersioned, 'a commit has its versions before it is sent');
     const { self } = this.#ports;
     const replicas = new Set(commit.cohorts.flatMap(({ replicas }) => replicas));
     if (replicas.size > 0) this.#ports.startTimer(commit.id, 'time-up');
@@ -439,6 +441,7 @@ export class WriteCoordinator {
     if (commit.isReleased) return;
     commit.isReleased = true;
     this.#inFlight--;
+    assert(this.#inFlight >= 0 && this.#inFlight <= this.#unfinished.size, 'only unfinished commits are in flight');
   }
 }
 

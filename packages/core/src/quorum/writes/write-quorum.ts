@@ -14,6 +14,8 @@
  * rejected before it is sent.
  */
 
+import { assert } from '../../errors/assert.js';
+
 export type WriteVerdict = 'waiting' | 'acknowledged' | 'refused' | 'unknown';
 export type ReplicaResponse = 'pending' | 'acknowledged' | 'refused' | 'failed';
 
@@ -78,6 +80,7 @@ export class WriteQuorum {
   }
 
   #decide(): void {
+    assert(this.#acks + this.#refusals + this.#pending <= this.#responses.size, 'each replica counts once');
     if (this.#verdict !== 'waiting') return;
     // @mutation one-acknowledgement-too-few
     // @mutation refused-by-one

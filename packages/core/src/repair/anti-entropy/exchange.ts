@@ -19,6 +19,7 @@
 
 import { LIMITS } from '../../common/limits.js';
 import { ROW_BYTES } from '../../digest/kernel.js';
+import { assert } from '../../errors/assert.js';
 import { MendlogError } from '../../errors/mendlog-error.js';
 import { EMPTY_REPLICA, recordsOf } from './partition-snapshots.js';
 import { type ReplicaSummary, rememberTheSame, summariesAreEqual } from './session.js';
@@ -198,7 +199,7 @@ export class Exchange {
 
   #stateOf(partition: string): Open {
     const open = this.#open.get(partition);
-    if (open === undefined) throw new Error(`${partition} is not being compared`);
+    assert(open !== undefined, 'each step concerns a partition that is being compared');
     return open;
   }
 

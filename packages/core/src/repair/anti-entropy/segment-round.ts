@@ -10,6 +10,7 @@ import {
   rangeOfCounters,
   type VersionRange,
 } from '../../protocol/listing.js';
+import { assert } from '../../errors/assert.js';
 import { type RecordItem, TAG_PREFIX_BYTES } from '../../protocol/record-items.js';
 import { mergeListings, type RangeReadResponse } from '../../quorum/range-reads/merge-listings.js';
 import { type DifferingSegment, planDiff, type SketchPlan } from './plan-diff.js';
@@ -137,7 +138,7 @@ export class SegmentRound {
   }
 
   get #currentSketch(): SegmentSketch {
-    if (this.#sketch === undefined) throw new Error('no sketch is in progress');
+    assert(this.#sketch !== undefined, 'symbols arrive only during a sketch');
     return this.#sketch;
   }
 }

@@ -32,6 +32,7 @@ import type { DigestKernel } from '../../digest/kernel.js';
 import { ROW_BYTES } from '../../digest/kernel.js';
 import { allRows, childRanges, DIGEST_LAYOUT, type IndexRange } from '../../digest/layout.js';
 import { rowCount } from '../../digest/row-count.js';
+import { assert } from '../../errors/assert.js';
 import { MendlogError } from '../../errors/mendlog-error.js';
 import type { Listing } from '../../protocol/listing.js';
 import type { RecordItem } from '../../protocol/record-items.js';
@@ -260,7 +261,7 @@ export class AntiEntropySession {
   }
 
   get #round(): SegmentRound {
-    if (this.#segments === undefined) throw new Error('no segments are being compared');
+    assert(this.#segments !== undefined, 'records are compared only after the rows of their segments');
     return this.#segments;
   }
 

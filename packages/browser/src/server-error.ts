@@ -3,7 +3,10 @@ import { type ErrorCode, type ErrorShape, isErrorCode, MendlogError } from '@men
 
 const CODES_BY_STATUS: Readonly<Record<number, ErrorCode>> = { 401: 'UNAUTHORIZED', 403: 'FORBIDDEN' };
 
-/** Falls back to INTERNAL for errors from other servers, or with a code from a later release. */
+/**
+ * Converts a tRPC error to a MendlogError. Returns INTERNAL for an error from another kind of server, or with a code
+ * from a later release.
+ */
 export function errorIn(error: unknown): MendlogError {
   const shape = shapeIn(error);
   return shape === undefined

@@ -1,4 +1,7 @@
-/** A node that joins during a run. It shares the links of one of the first three, and each start changes its address. */
+/**
+ * A node that joins the cluster during a chaos run. It reaches the three original nodes through the fault-injecting
+ * network links of one of them. Each start changes its address.
+ */
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import type { NodeOptions } from '@mendlog/node';
@@ -21,7 +24,7 @@ export class AddedNode {
     this.#onLost = onLost;
   }
 
-  /** Does nothing if it runs. It may fail to start, because it has been removed meanwhile. */
+  /** Starts the node unless it is running. A startup error is ignored, as the node may have been removed meanwhile. */
   async start(): Promise<void> {
     if (this.#running !== undefined) return;
     const running = new NodeChild({ node: this.#options, clockShiftMs: 0, environment: {} });

@@ -58,7 +58,7 @@ const DISK_SLOWDOWN = 100;
 
 export interface Fault {
   readonly kind: FaultKind;
-  /** Since the start of the run. */
+  /** When the fault begins, in milliseconds since the start of the run. */
   readonly atMs: number;
   readonly forMs: number;
   /** The affected nodes: two for `one-way` and `split`, all for `kill-all`, otherwise one. */

@@ -56,7 +56,7 @@ export class NodeChild {
     return `(${how}) ${this.#errors.trim()}`.trim();
   }
 
-  /** By default without a shutdown or a flush. */
+  /** Signals the process and waits for it to exit. The default, SIGKILL, allows no clean shutdown or flush. */
   async kill(signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
     this.isKilled = true;
     this.#child.kill(signal);

@@ -1,4 +1,7 @@
-/** The faults of a combined run. Only the victim's data is ever harmed, so every acknowledged record keeps an intact copy. */
+/**
+ * Injects the faults of a combined chaos run: kills, partial failures, full disks, restores and bit flips. Restores and
+ * bit flips hit only one node, the victim, so every acknowledged record keeps an intact copy.
+ */
 import { cpSync, existsSync, rmSync } from 'node:fs';
 import { Seeded } from '@mendlog/core/conformance';
 import { flipBits } from './flip-bits.js';
@@ -78,7 +81,8 @@ export class Faults {
       case 'flip':
         await node.stop(seeded.percent(70) ? 'SIGTERM' : 'SIGKILL');
         if (!existsSync(this.#snapshot)) cpSync(node.dataDir, this.#snapshot, { recursive: true });
-        // How many numbers this draws depends on the files.
+        // flipBits() gets its own random generator: how many numbers it draws depends on the files, which would
+        // otherwise change the later faults of this seed.
         run.say(`  ${flipBits(node.dataDir, new Seeded(seeded.below(2 ** 32)))}`);
         return await node.start();
     }

@@ -12,7 +12,10 @@ export interface Position {
   /** The highest counter and the latest write time that were read. A record is new if it is beyond either. */
   counter: number;
   writtenMs: number;
-  /** What the partition held at the last complete scan, and whether the scan before had found the same. */
+  /**
+   * The partition's highest counter and size at the last complete scan. `isSettled` means that the scan before found
+   * the same, so the partition need not be scanned again until they change.
+   */
   scanned?: Head & { readonly isSettled: boolean };
   run?: Run | undefined;
 }
@@ -31,7 +34,7 @@ interface Pass {
   readonly late: LateLines;
   /** The write time from which a partition without a position is read. */
   readonly sinceMs: number;
-  /** By `performance.now()`. */
+  /** The deadline for reading, on the `performance.now()` clock. */
   readonly untilMs: number;
 }
 
@@ -51,7 +54,7 @@ export class Arrivals {
     this.#plan = loadMatcher().compilePlan(planQuery(`${rule.query} | fields _raw`));
   }
 
-  /** May include partitions that the rule does not name. */
+  /** Fetches each partition's highest counter and size. The result may include partitions outside the rule. */
   heads(timeoutMs: number): Promise<Heads> {
     const { patterns } = this.#rule;
     return this.#calls.send(async (client, { signal }) => {
@@ -65,7 +68,10 @@ export class Arrivals {
     }, timeoutMs);
   }
 
-  /** Resolves to whether it reached all heads in time. If a partition fails, it rejects after reading the others. */
+  /**
+   * Reads each partition's new records up to its head (highest counter), and passes the matches to `pass.late`.
+   * Resolves to whether it finished before the deadline. If a partition fails, it rejects after reading the others.
+   */
   async read(heads: Heads, pass: Pass): Promise<boolean> {
     const { positions } = this;
     for (const name of heads.keys())
@@ -73,7 +79,7 @@ export class Arrivals {
     const failures: unknown[] = [];
     for (const [name, position] of [...positions]) {
       if (performance.now() > pass.untilMs) break;
-      // It moves to the end, so that a busy partition cannot starve the others.
+      // Move the partition to the end of the map, so that a busy partition cannot starve the others.
       positions.delete(name);
       const head = heads.get(name);
       if (head === undefined) continue;
@@ -107,7 +113,7 @@ export class Arrivals {
           }
           if (performance.now() > untilMs) return;
         }
-      // Writes may have been in flight during the first scan of these totals.
+      // A partition is settled only after two scans with the same head and size: the first may miss writes in flight.
       position.scanned = { head, bytes, isSettled: isUnchanged(position, { head, bytes }) };
     });
   }

@@ -1,9 +1,12 @@
 /**
- * One check of an alert:
+ * Runs the checks of an alert rule. Each check has three steps:
  *
- *   note the heads --> count the period, and those of missed checks --> read the arrivals up to the heads
+ *   1. Fetch each partition's highest counter.
+ *   2. Count the matches in the rule's time window, and in the windows of any missed checks.
+ *   3. Read the newly arrived records up to those counters, to find matches dated outside the counted windows.
  *
- * In this order, the counts have seen every arrival that is read. So a match is either counted or found to be late.
+ * In this order, every record read in step 3 was stored before step 2. So a match is either counted or found to be
+ * late.
  */
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { warn } from '../search/partition-argument.js';
@@ -20,7 +23,9 @@ export interface Progress {
   readonly judgement: Judgement;
   /** The time of the last count, or else of the first attempt. */
   readonly checkedMs?: number | undefined;
-  /** The partitions that existed at this time have a position. */
+  /**
+   * When the partitions were last listed to look for late lines. Those that existed then have an entry in `positions`.
+   */
   readonly listedMs?: number | undefined;
   readonly positions: readonly [partition: string, Position][];
 }
@@ -40,11 +45,17 @@ interface CheckerOptions {
 
 export const NO_PROGRESS: Progress = { judgement: FIRST_JUDGEMENT, positions: [] };
 
-/** Each takes a query, and missed checks can add many findings. */
+/**
+ * The maximum number of findings per check that get sample lines. Each needs a query, and missed checks can add many
+ * findings.
+ */
 const SAMPLED_FINDINGS_MAX = 10;
-/** The time for noting the heads, and again for reading the arrivals, by which each may delay a message. */
+/**
+ * The time limit for fetching the partitions' highest counters, and separately for reading new records. Each of these
+ * steps may delay a notification by this long.
+ */
 const ARRIVALS_MS_MAX = 10_000;
-/** The webhook hears of it when this many checks in a row cannot read the arrivals. */
+/** The number of consecutive checks that fail to read new records, after which the failure is announced. */
 const ARRIVAL_FAILURES_MAX = 3;
 
 export class Checker {
@@ -68,7 +79,9 @@ export class Checker {
     this.#listedMs = findsLateLines ? progress.listedMs : undefined;
   }
 
-  /** A copy. It must be saved together with the news of the checks so far. */
+  /**
+   * A copy of the state that the next check needs. It must be saved together with the notifications produced so far.
+   */
   get progress(): Progress {
     const positions = structuredClone([...(this.#arrivals?.positions ?? [])]);
     return { judgement: this.#judgement, checkedMs: this.#checkedMs, listedMs: this.#listedMs, positions };
@@ -120,7 +133,10 @@ export class Checker {
     return { finding, news: await Promise.all(news) };
   }
 
-  /** A failure here leaves the state alone, and a later check reads on from the same positions. */
+  /**
+   * Reads newly arrived records, and returns notifications about late matches. A failure does not change whether the
+   * alert is firing, and a later check resumes from the positions reached.
+   */
   async #lateNews(
     heads: Heads | MendlogError,
     partitions: readonly string[],

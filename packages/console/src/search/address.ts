@@ -3,7 +3,7 @@ import { escapePipes, QUERY_LIMITS } from '@mendlog/query';
 import type { Failure } from '../failure.ts';
 
 export interface Address {
-  /** Names and `prefix*`, separated by commas. */
+  /** The partitions to search: names and `prefix*` patterns, separated by commas. */
   readonly partition: string;
   readonly query: string;
   /** An age such as `15m`, an ISO time, or empty. */
@@ -19,7 +19,7 @@ export interface Address {
   readonly columns: readonly string[];
 }
 
-/** What all queries of one search read. Both times are inclusive. */
+/** The partitions, time range and consistency level shared by all queries of one search. Both times are inclusive. */
 export interface Scope {
   readonly partition: string;
   readonly fromTime?: number | undefined;
@@ -39,7 +39,10 @@ const DEFAULTS: Omit<Address, 'columns'> = {
 };
 const UNITS_MS: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
-/** `q` is a filter without pipes, as in the links of earlier releases. */
+/**
+ * Parses the URL's query string into the page's state. Links from earlier releases have `q` instead of `query`: a plain
+ * filter, whose pipe characters are escaped here.
+ */
 export function addressIn(text: string): Address {
   const parameters = new URLSearchParams(text);
   const given = [...parameters].filter(([name, value]) => value !== '' && Object.hasOwn(DEFAULTS, name));
@@ -52,7 +55,10 @@ export function addressIn(text: string): Address {
   };
 }
 
-/** The filter of a link that was made for `search`, by an earlier release. */
+/**
+ * Returns the `q` filter (possibly empty) of a link from an earlier release, or undefined for any other link. Such a
+ * link has `q`, `from` or `to`, but no `query` parameter.
+ */
 export function earlierFilterIn(text: string): string | undefined {
   const parameters = new URLSearchParams(text);
   const isEarlier = !parameters.has('query') && ['q', 'from', 'to'].some((name) => parameters.get(name));
@@ -64,7 +70,7 @@ export function hashOf({ columns = [], ...address }: Partial<Address>): string {
     ([name, value]) => value && value !== Reflect.get(DEFAULTS, name),
   );
   const parameters = new URLSearchParams([...given, ...columns.map((name) => ['column', name])]);
-  // This tells the link from one of an earlier release.
+  // Add an empty `query`, or earlierFilterIn() would take a link with only times for one from an earlier release.
   if (!address.query && (address.from || address.to)) parameters.set('query', '');
   // Colons are legal here, and frequent in queries and times.
   return `#/search?${parameters}`.replaceAll('%3A', ':').replace(/\?$/, '');
@@ -75,7 +81,10 @@ export function toggled(names: readonly string[], name: string): string[] {
   return names.includes(name) ? names.filter((other) => other !== name) : [...names, name];
 }
 
-/** NaN if the text is not a time. Searches start in 1970. */
+/**
+ * Parses an age such as `15m`, or an ISO time, into Unix milliseconds, raising times before 1970 to 0. Returns
+ * undefined for empty text and NaN for invalid text.
+ */
 export function timeOf(text: string, nowMs: number): number | undefined {
   if (text === '') return undefined;
   const [, count, unit = ''] = /^(\d+)([smhd])$/.exec(text) ?? [];

@@ -6,7 +6,7 @@ import type { Result, RunQuery } from './use-query.ts';
 
 export interface FieldNames {
   readonly names: readonly string[];
-  /** Rare fields may be missing. */
+  /** Whether the names come from a sample of the matching records, so that rare fields may be missing. */
   readonly isSampled: boolean;
 }
 
@@ -56,7 +56,7 @@ export async function fieldNames({ scope, selection }: Selected, run: RunQuery):
   };
 }
 
-/** Any other text stands for the records without a level. */
+/** Returns the query term that selects a log level. Text that is not in LEVELS selects records without a level. */
 export function levelTerm(level: string): string {
   return LEVELS.includes(level) ? `_level:=${level}` : 'NOT _level:*';
 }
@@ -67,7 +67,7 @@ export async function topValues(
   run: RunQuery,
 ): Promise<TopValues> {
   const count = field === 'hits' ? 'count' : 'hits';
-  // One group may be the records without the field, and another tells that there are more.
+  // Request two extra groups: one may be the records without the field, and one shows whether more values exist.
   const result = await run({
     ...scope,
     q: `${selection} | top ${VALUES_MAX + 2} by (${quote(field)}) hits as ${count}`,

@@ -30,7 +30,10 @@ export interface KnownLayout extends ClusterLayout {
   readonly running?: ClusterLayout | undefined;
 }
 
-/** `none`: every partition keeps its replicas. */
+/**
+ * The effect of a layout change: `none` if every partition keeps its replicas, `safe` if replicas change but
+ * acknowledged records stay readable, and `unsafe` if reads may miss them.
+ */
 export type LayoutChange = 'none' | 'safe' | 'unsafe';
 
 export interface LayoutFacts {
@@ -40,7 +43,7 @@ export interface LayoutFacts {
   readonly isNew?: boolean;
 }
 
-/** After an `unsafe` change, reads may miss acknowledged records. */
+/** Classifies the change from one layout to another. After an `unsafe` one, reads may miss acknowledged records. */
 export function layoutChange(
   before: KnownLayout,
   after: ClusterLayout,

@@ -14,25 +14,30 @@
 /** Bytes of a tag (record hash): the first 16 bytes of the keyed BLAKE3 hash of a frame. */
 export const TAG_BYTES = 16;
 
-/** Bytes of a digest row: lane 0 sum, lane 1 sum, count; each u64, little-endian. */
+/**
+ * Size in bytes of a digest row, which summarizes a set of records: the sums of the first and of the second 8 bytes of
+ * their tags (record hashes), then the record count. Each is a little-endian u64.
+ */
 export const ROW_BYTES = 24;
 
 /** Bytes of an indexed row: the row's index as u64, little-endian, then the row. */
 export const INDEXED_ROW_BYTES = 8 + ROW_BYTES;
 
-/** Bytes of a key and of a Merkle tree node. */
+/** Size in bytes of a BLAKE3 hashing key, and of a Merkle tree node. */
 export const KEY_BYTES = 32;
 
 /**
- * Bytes of a cell, one symbol of a sketch: 256 times the sum of its items' counters, then the sums of their
- * tag prefixes and seals. Each is a wrapping little-endian u64. The low half of the seals is the count (i32).
+ * Size in bytes of a cell: one symbol of a sketch, the encoding from which two replicas compute their set difference.
+ * It holds three wrapping little-endian u64 sums over its items (records): the counters times 256, the first 8 bytes of
+ * the tags, and the seals. A seal has the item's checksum in its high half and 1 in its low half, so the low half of
+ * that sum is the item count (i32).
  */
 export const CELL_BYTES = 24;
 
 /** The longest sketch, in symbols: 24 MiB of cells. */
 export const SKETCH_SYMBOLS_MAX = 2 ** 20;
 
-/** Length of a decoding's progress array: symbols peeled, items found, non-empty cells. */
+/** Length of the `progress` array of peelSketch(): symbols processed, items found, and cells that are not empty. */
 export const PROGRESS_LENGTH = 3;
 
 /** The maximum size of a message with this many symbols. */

@@ -9,7 +9,7 @@ import { codeOf } from '../errors/thrown.js';
 /** Why a replica is excluded: it failed or cannot read its records, is recovering, or has no room for a repair. */
 export type Exclusion = 'failed' | 'no vote' | 'disk full';
 
-/** The exclusion of a replica whose request has failed with this. */
+/** Maps the error of a failed request to the reason for excluding that replica. */
 export function exclusionFor(thrown: unknown): Exclusion {
   const code = codeOf(thrown);
   return code === 'NO_VOTE' ? 'no vote' : code === 'DISK_FULL' ? 'disk full' : 'failed';
@@ -22,7 +22,7 @@ export interface ReplicaPorts {
   isImpaired?(node: string): boolean;
   /** Lower for a node that is expected to respond sooner. By default all are equal. */
   distanceTo?(node: string): number;
-  /** How long events wait in this process. */
+  /** This process's event-loop lag. */
   lagMs?(): number;
 }
 

@@ -61,7 +61,7 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
     const groups = packKeyQueries(questions);
     const counted = placement.counted(replicas);
     if (node === peers.self) {
-      // The peers work in parallel.
+      // Send the requests to the peers before the local lookup, so that they work in parallel with it.
       if (replicas > 1) await afterMessages(runtime);
       const here = { store, isInSyncOn: (partition: string) => recovery.isInSyncHere(partition, counted) };
       return unpackKeyResponses(questions, lookUpKeys(here, groups, withRecords));
@@ -119,7 +119,8 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
         'key-reads',
         traced
           .run('repair', work, async () => {
-            // A response that need not wait for the repair goes first. It is queued in this iteration.
+            // Delay the repair by an event-loop iteration, so that a read response that does not wait for it is sent
+            // first.
             await runtime.nextIteration();
             await afterMessages(runtime);
             await (reads().isUnawaited(requestId)

@@ -34,8 +34,9 @@ const GATHER_MS = 100;
 const GATHERED_BYTES_MAX = 64 * 1024;
 
 /**
- * Returns a function that sends the repairs that no read waits for. A lone repair goes at once. Those that follow it
- * closely share a message and a flush, which would otherwise compete with each next read.
+ * Returns a function that sends background read repairs, for which no read waits. A repair is sent at once if there was
+ * no other in the last GATHER_MS. Otherwise it is batched with others for the same node into one message and one flush,
+ * since separate flushes would compete with the following reads.
  */
 export function gatherReadRepairs(
   parts: ReadRepairParts & { readonly runtime: Runtime },

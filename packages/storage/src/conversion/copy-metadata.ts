@@ -1,4 +1,7 @@
-/** Copies everything of a legacy store except its records, after them. It may be repeated. */
+/**
+ * Copies a legacy store's metadata (hints, watermarks, counters and documents) to the new store. It runs after the
+ * records have been copied, and is safe to repeat.
+ */
 
 import {
   APPEND_NAMESPACE,
@@ -28,7 +31,8 @@ export async function copyMetadata(context: CopyContext): Promise<void> {
     partitionChangedMs: metadata.number('partition changed'),
     nextHint: await copyHints(context),
   };
-  // Trimmed keys take positions, which have to come after all that a cursor may have.
+  // Restore the counters first. copyTrimmedKeys() writes placeholder records, whose positions in the arrival order must
+  // come after any position that an existing cursor may hold.
   await target.run({ kind: 'restoreCounters', ...counters });
   for (const partitions of inParts([...source.partitions.values()], BATCH_PARTITIONS, () => 1)) {
     const commands: Command[] = [];
@@ -48,11 +52,11 @@ export async function copyMetadata(context: CopyContext): Promise<void> {
       (['runs', 'peers'] as const).map((name) => [name, metadata.rows(name).get('all') ?? null]),
     ),
   ]);
-  // Again, because peers detect a rollback by the exact number of changes.
+  // Restore the counters again, since the writes above raised the change count, by which peers detect a rollback.
   await target.run({ kind: 'restoreCounters', ...counters });
 }
 
-/** Returns the next free sequence. */
+/** Copies the hints to the new store. Returns the next unused hint sequence number. */
 async function copyHints({ source, target, pace }: CopyContext): Promise<number> {
   let next = source.log.metadata.rows<number>('counters').get('next hint') ?? 1;
   const waiting: StoredHintBatch[] = [];
@@ -68,7 +72,10 @@ async function copyHints({ source, target, pace }: CopyContext): Promise<number>
   return next;
 }
 
-/** Stores an empty record for each key, which the watermark then trims. Returns the commands that have to follow. */
+/**
+ * Preserves the idempotency keys of a partition's trimmed appends, by storing an empty record for each, which the trim
+ * watermark later removes. Returns the `forgetKeys` command, if any, that the caller must run afterwards.
+ */
 async function copyTrimmedKeys(
   { source, target }: CopyContext,
   partition: LegacyPartition,

@@ -26,7 +26,8 @@ export class LossFile implements LossStorage {
   constructor(dataDir: string) {
     this.#dataDir = dataDir;
     this.#entries = read(dataDir);
-    // An earlier release has set these aside, or the file was deleted.
+    // Add a loss entry for each damaged store that was moved aside but has none. That happens if an earlier release
+    // moved it, or if losses.json was deleted.
     for (const place of this.places().filter(isWholeStore)) {
       if (this.#entries.some(({ node, places }) => node === undefined && places.includes(place))) continue;
       const evidence = { founders: foundersOf(join(dataDir, place)) };
@@ -45,9 +46,10 @@ export class LossFile implements LossStorage {
     return damagedPlaces(this.#dataDir);
   }
 
-  /** Records what a store finds while it opens. Flushed on return. */
+  /** Records a loss that a store has detected while opening. The file is flushed before this returns. */
   add(finding: Finding): void {
-    // An operator has removed the earlier directory of that name.
+    // Remove the new entry's directories from this node's older entries. A directory name is reused only after an
+    // operator has deleted the earlier directory.
     const others = this.#entries.map((entry) => ({
       ...entry,
       places: entry.places.filter((place) => entry.node !== undefined || !finding.places?.includes(place)),

@@ -27,12 +27,12 @@ const STEPS_MS = [
 
 /** Without a start time, this step is tried first. For a day to a year of logs, no second query is needed. */
 const FIRST_STEP_MS = HOUR_MS / 2;
-/** Finer steps are used only for a chosen range. */
+/** The smallest bucket width for a search without a start time. Searches with one may use smaller widths. */
 const FINEST_STEP_MS = 1000;
 
 interface Counts {
   readonly stepMs: number;
-  /** In the order of their times. */
+  /** The number of matches per time bucket and level, oldest first. */
   readonly groups: readonly { readonly ms: number; readonly level: string; readonly count: number }[];
 }
 

@@ -1,6 +1,7 @@
 /**
- * Translates a consumer's place in a store's arrival order into a counter. Trims go by version, and a record with
- * a low version may have arrived late, so each record has to be looked up.
+ * Finds the version counter up to which a consumer has handled every record, given its cursor in the store's arrival
+ * order. Trims go by version, and a record with a low version may have arrived late, so each record has to be looked
+ * up.
  */
 import { LIMITS } from '../../common/limits.js';
 import type { CompleteStore } from '../../ports/complete-store.js';
@@ -11,7 +12,7 @@ import { frameCounter } from '../../record/record.js';
 
 export interface HandledRequest {
   readonly partition: string;
-  /** The consumer has handled what arrived up to here. */
+  /** The consumer's cursor: it has handled all records that arrived at the store up to this position. */
   readonly place: ArrivalCursor;
   /** The counters to examine, both included. */
   readonly from: number;
@@ -21,7 +22,7 @@ export interface HandledRequest {
 export interface Handled {
   /** Every record that the store holds from `from` up to this counter was handled. */
   readonly to: number;
-  /** Another request, for the counters above, may get further. */
+  /** Whether a further request, starting above `to`, may find more handled records. */
   readonly mayContinue: boolean;
 }
 
@@ -37,7 +38,7 @@ const TAIL_PAGES_MAX = 1024;
 export function* handledRecords(store: Reads, request: HandledRequest): Generator<void, Handled> {
   const { partition, place, from } = request;
   if (place.storeId !== store.storeId) return { to: from - 1, mayContinue: false };
-  // Reading them marks the corrupt ones, which a tail has passed over.
+  // Read the range so that the store marks its corrupt records, which the consumer's tail reads have skipped.
   const range = { ...rangeOfCounters(request), limit: PAGE.recordsMax };
   const { frames, truncated } = store.readRange(partition, range, PAGE.bytesMax);
   const lastFrame = frames.at(-1);
@@ -51,7 +52,10 @@ export function* handledRecords(store: Reads, request: HandledRequest): Generato
   return lowest > to ? { to, mayContinue: true } : { to: Math.max(from, lowest) - 1, mayContinue: false };
 }
 
-/** The lowest counter of the range that arrived after the place, or `from` if that cannot be determined. */
+/**
+ * Returns the lowest counter, at or above `from`, among the records that arrived after the consumer's cursor: Infinity
+ * if there is none, or `from` if it cannot be determined. A result above `to` means that the range has none.
+ */
 function* lowestUnhandled(store: Reads, request: HandledRequest): Generator<void, number> {
   const { partition, from } = request;
   const located = store.arrivalsOf?.(partition, {

@@ -36,7 +36,7 @@ import type { KeyOutcome, KeyReadRequest } from './key-read-request.js';
 import { KeyReadRound, type PendingRead, type RoundRequest } from './key-read-round.js';
 import { isHeldBy, trimmedAppend, winnerOf } from './key-winner.js';
 
-/** For this long after a mismatch, a single read expects another. */
+/** How long after replicas have disagreed a read that runs alone queries one additional replica from the start. */
 const MISMATCH_BURST_MS = 1000;
 
 export class KeyReadCoordinator {
@@ -47,7 +47,7 @@ export class KeyReadCoordinator {
   readonly #requests = new Map<number, RoundRequest>();
   /** In-flight repairs whose reads did not have to wait for them. */
   readonly #unawaited = new Set<number>();
-  /** Rounds that are not slow. */
+  /** The number of rounds that count toward LIMITS.readRoundsMax. A round stops counting once it is slow. */
   #inFlight = 0;
   #nextRound = 1;
   #nextRequest = 1;
@@ -135,7 +135,10 @@ export class KeyReadCoordinator {
     this.#proceed(round);
   }
 
-  /** The round is slow: it stops blocking other rounds and may query one more replica, or pass over one. */
+  /**
+   * Handles a slow round: it stops counting toward the in-flight limit, and may query one more replica. If a fetch or
+   * repair is stuck on a replica, the affected reads restart and prefer other replicas.
+   */
   onSlow(id: number): void {
     const round = this.#rounds.get(id);
     if (round === undefined || this.#endIfCancelled(round)) return;
@@ -414,7 +417,10 @@ export class KeyReadCoordinator {
     else this.#queryExtra(round);
   }
 
-  /** If only one replica lacks each record, an unqueried replica can complete the quorum, for all or none. */
+  /**
+   * Queries one more replica while repairs are in flight. If it holds all the records under repair, they are on a
+   * quorum and the round can respond early. Skipped if more than one replica lacks any of the records.
+   */
   #queryExtra(round: KeyReadRound): void {
     const lacked = round.reads.filter((_, i) => (round.winners[i]?.lacking.length ?? 0) > 0);
     if (round.winners.some((winner) => (winner?.lacking.length ?? 0) > 1)) return;

@@ -16,7 +16,7 @@ export interface PendingRead {
   readonly repair: ReadRepairMode;
   /** Replicas that do not count, and why. */
   readonly excluded: ReadonlyMap<string, Exclusion>;
-  /** See ReplicaSelection. */
+  /** The replica on which an earlier attempt of this read was stuck. It is tried after the healthy ones. */
   readonly passedOver?: string | undefined;
   /** Whether the request's response has reached its byte limit. */
   readonly isOverfull: () => boolean;
@@ -29,7 +29,7 @@ export class KeyReadRound extends ReplicaSelection<RoundRequest, KeyResponses> {
   readonly repair: ReadRepairMode;
   /** The latest deadline among the reads. */
   readonly deadlineMs: number;
-  /** The pending requests and the responses belong to this phase. */
+  /** The current step: querying the replicas, fetching winners known only by version, or awaiting read repairs. */
   phase: 'asking' | 'fetching' | 'repairing' = 'asking';
   /** The newest record found for each read, in the order of the reads. */
   winners: (Winner | undefined)[] = [];
@@ -37,7 +37,10 @@ export class KeyReadRound extends ReplicaSelection<RoundRequest, KeyResponses> {
   readonly trimmed = new Map<PendingRead, TrimmedAppend>();
   /** The round no longer counts toward the in-flight limit. */
   isReleased = false;
-  /** A replica beyond the quorum that a single read has queried from the start. */
+  /**
+   * An additional replica, beyond the quorum, that is queried from the start when a mismatch is expected. Only set in a
+   * round with one read.
+   */
   spare: string | undefined;
 
   /** All reads must share a replica set and quorum size. */

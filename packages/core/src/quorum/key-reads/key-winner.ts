@@ -15,8 +15,9 @@ export interface Winner {
 }
 
 /**
- * Returns the record with the highest claim for query `i`, or undefined if it is trimmed. A retried append
- * may be trimmed at a lower version than an earlier attempt, which stays superseded.
+ * Returns the winning record for query `i`: the highest append attempt, then version, then hash. Returns undefined if
+ * no replica reports a record, or it was purged or trimmed. A retried append may be trimmed at a lower version than an
+ * earlier attempt, which stays superseded.
  */
 export function winnerOf(responses: ReadonlyMap<string, KeyResponses>, i: number): Winner | undefined {
   const trimmedTo = trimmedToOf(responses, i);
@@ -45,7 +46,10 @@ export interface TrimmedAppend {
   readonly strangers: number;
 }
 
-/** Returns undefined if every replica is certain that it never held the append. */
+/**
+ * Summarizes what the replicas remember of the trimmed append of query `i`. Returns undefined if no response reports a
+ * version for its key.
+ */
 export function trimmedAppend(
   responses: ReadonlyMap<string, KeyResponses>,
   i: number,

@@ -38,9 +38,9 @@ export interface RangeDigest {
 export interface RangePage {
   /** The records in range order, without corrupt ones. */
   readonly frames: readonly Uint8Array[];
-  /** More follow: the page proves nothing beyond its last record. */
+  /** Whether more records follow. If so, the page covers the range only up to its last record. */
   readonly truncated: boolean;
-  /** Covers the range that the page proves, including corrupt records. */
+  /** The digest of the part of the range that the page covers, including corrupt records. */
   readonly digest: RangeDigest;
 }
 

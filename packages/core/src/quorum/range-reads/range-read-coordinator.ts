@@ -296,7 +296,8 @@ export class RangeReadCoordinator {
     }
     this.#enter(read, 'keys');
     const questions = keys.map((key) => ({ partition: read.partition, key }));
-    // The level, not the count it came to: the replication factor may have changed since the read began.
+    // Pass the consistency level, not the number of replicas computed from it: the replication factor may have changed
+    // since the read began.
     const { level, repair, caller } = read;
     this.#keys.submit({ questions, levelOf: () => level, repair, caller }, (outcomes) => {
       if (read.isOver || read.round !== round) return;

@@ -105,7 +105,10 @@ export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
     return { ask: 'pages', partition: this.partition, ranges: this.open.map(({ range }) => range) };
   }
 
-  /** Requests digests of the ranges that the pages prove, above the trim watermark of their source. */
+  /**
+   * Remembers one replica's pages, and builds the request for other replicas' digests of the same records. Each range
+   * is cut to the part that its page covers completely, above the trim watermark of the replica that sent it.
+   */
   digestsRequest(node: string, pages: readonly RangePage[]): RangeRequest {
     this.#page = { node, pages };
     const { open } = this;
@@ -117,7 +120,7 @@ export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
     return { ask: 'digests', partition: this.partition, ranges };
   }
 
-  /** Settles the ranges on which the replicas agree. */
+  /** Accepts the first replica's page as the outcome of each range for which the other replicas' digests match. */
   compareDigests(): void {
     const { node = '', pages = [] } = this.#page ?? {};
     const { open } = this;

@@ -55,7 +55,7 @@ export class RangeTask {
     this.range = range;
   }
 
-  /** Accepts one replica's page as the outcome if the other digests match over the range it proves. */
+  /** Accepts one replica's page as the outcome if the other replicas' digests of the range that it covers match. */
   settle(page: RangePage, others: readonly RangeDigest[]): void {
     const { frames, truncated, digest } = page;
     // @mutation scan-corruption-overlooked
@@ -79,7 +79,10 @@ export class RangeTask {
   }
 }
 
-/** Cuts frames to the page size, keeping at least one. `next` is the version after all of them. */
+/**
+ * Cuts encoded records to PAGE_BYTES_MAX, keeping at least one. Returns them with the version at which to resume: that
+ * of the first record cut off, or the given `next` if all fit.
+ */
 export function cutPage(
   frames: readonly Uint8Array[],
   next: Version | undefined,

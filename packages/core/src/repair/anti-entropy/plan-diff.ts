@@ -41,25 +41,34 @@ export interface DiffPlan {
 /** Marginal symbols per difference, rounded up so that a segment that one replica lacks is listed. */
 const SYMBOLS_PER_DIFFERENCE = 1.6;
 
-/** Minimum for the first request: 340 bytes, which resolve up to about 8 differences. */
+/** The minimum number of symbols in the first request: 340 bytes, which resolve up to about 8 differences. */
 const SYMBOLS_FIRST = 16;
 
-/** Minimum total after the second request: about 30 differences. */
+/** The minimum total number of symbols after the second request, which resolves about 30 differences. */
 const SYMBOLS_SECOND = 48;
 
-/** Minimum growth after that. Too large a step wastes bytes; too small a step costs a round trip. */
+/**
+ * The minimum factor by which each further request increases the total number of symbols. Too large a step wastes
+ * bytes; too small a step costs a round trip.
+ */
 const GROWTH = 1.5;
 
 /** Bytes of a symbol in a message. */
 const SYMBOL_BYTES = 21;
 
-/** Half the sketch limit, since more records may arrive before the sketch is built. */
+/**
+ * The maximum number of records per replica in a planned sketch: half the limit, since more records may arrive before
+ * the sketch is built.
+ */
 const RECORDS_PER_SKETCH = LIMITS.sketchRecordsMax / 2;
 
-/** Leaves space for a sketch to grow. */
+/** The maximum number of symbols in a sketch's first request: half the limit, so that more can be requested. */
 const SYMBOLS_TO_BEGIN_MAX = LIMITS.sketchSymbolsMax / 2;
 
-/** `segments` must ascend. Rows still count trimmed records that await removal; listings omit them. */
+/**
+ * Decides which differing segments to compare by listing and which by sketch. `segments` must ascend. Segments that
+ * reach below the trim watermark are listed: rows still count trimmed records that await removal, and listings do not.
+ */
 export function planDiff(segments: readonly DifferingSegment[], options: { trimmedTo: number }): DiffPlan {
   const listed: number[] = [];
   const sketches: SketchPlan[] = [];
@@ -108,7 +117,10 @@ function differencesOf({ recordsHere, recordsThere }: DifferingSegment): number 
   return Math.abs(recordsHere - recordsThere) || 2;
 }
 
-/** Enough 9 times in 10. Mean symbols per difference: 1.73 for ten, 1.46 for a hundred, 1.35 for many. */
+/**
+ * Returns the number of sketch symbols that is enough to decode this many differences 9 times in 10. Mean symbols per
+ * difference: 1.73 for ten, 1.46 for a hundred, 1.35 for many.
+ */
 function symbolsFor(differences: number): number {
   return Math.max(SYMBOLS_FIRST, Math.ceil(1.35 * differences + 4 * Math.sqrt(differences)));
 }

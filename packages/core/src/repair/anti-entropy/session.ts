@@ -46,7 +46,10 @@ export interface ReplicaSummary {
   readonly root: Uint8Array;
   readonly trimmedTo: number;
   readonly purgedTo: number;
-  /** The hash of the retried appends that the replica has trimmed and still remembers. Older nodes do not report it. */
+  /**
+   * A hash of the deduplication entries that the replica keeps for retried appends whose records it has trimmed. Older
+   * nodes do not report it.
+   */
   readonly retried?: Uint8Array | undefined;
 }
 
@@ -123,7 +126,7 @@ export class AntiEntropySession {
   #requestedRows: readonly IndexRange[] = [];
   #segments: SegmentRound | undefined;
   #hasSketchFailed = false;
-  /** Whether the current round, and the last finished round, covered every difference. */
+  /** Whether the current round (`#isRoundWhole`) and the last finished one (`#isWhole`) covered every difference. */
   #isRoundWhole = false;
   #isWhole = false;
   /** Differences that this round has found. */

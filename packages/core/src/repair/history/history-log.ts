@@ -14,9 +14,9 @@ import {
 import { entriesToKeep } from './evict-entries.js';
 
 export const HISTORY_ENTRIES_MAX = 600;
-/** Eviction makes room for many entries at once, so it is rare. */
+/** The number of entries that an eviction keeps. It is well below HISTORY_ENTRIES_MAX, so evictions are rare. */
 const KEPT_MAX = 500;
-/** Like events with shorter gaps share an entry. */
+/** The longest gap between events of the same kind, node and reason that still share one entry, called a burst. */
 const BURST_GAP_MS = 60_000;
 /** How often an ongoing entry is saved. A crash loses at most this much of its duration. */
 const REFRESH_MS = 30_000;
@@ -55,7 +55,10 @@ export class HistoryLog {
     return [...this.#entries.values()].map((entry) => (entry.isOngoing ? until(entry, nowMs) : entry));
   }
 
-  /** The nodes whose trouble is over, with the time after which a comparison would show that it has left no trace. */
+  /**
+   * Returns the nodes whose outage, repair or similar incident has ended, but that no later comparison has shown to be
+   * equal. Each comes with the incident's end time, after which that comparison must take place.
+   */
   unproven(): [node: string, afterMs: number][] {
     const troubled = [...this.#open.values()].filter((entry) => entry.isOngoing && needsProof(entry));
     return awaitingProof([...this.#entries.values()].filter(({ observer }) => observer === this.#self))
@@ -63,7 +66,7 @@ export class HistoryLog {
       .map((entry) => [entry.node, endOf(entry)]);
   }
 
-  /** Adds an event to its burst. */
+  /** Records an event. It extends the entry of recent events of the same kind, node and reason, or starts a new one. */
   event(seen: Observation, nowMs: number): void {
     const key = `${keyOf(seen)}\n${seen.reason}`;
     const last = this.#open.get(key);
@@ -74,7 +77,10 @@ export class HistoryLog {
     if (seen.kind === 'replicas-equal' && !this.#hasOnlyReadRepairs(seen.node)) this.#endBursts(seen.node);
   }
 
-  /** Call for as long as a state lasts. Its counts replace the earlier ones. Returns whether it is new. */
+  /**
+   * Records that a condition, such as a node being down, is ongoing. Call it repeatedly while the condition lasts; the
+   * counts replace the earlier ones. Returns whether this started a new entry.
+   */
   holds(seen: Observation, nowMs: number): boolean {
     const { reason, counts = [] } = seen;
     const known = this.#open.get(keyOf(seen));
@@ -97,7 +103,7 @@ export class HistoryLog {
     return known === undefined;
   }
 
-  /** Does nothing unless the state holds. */
+  /** Marks an ongoing condition, recorded by `holds`, as ended. Does nothing if there is none. */
   ends(seen: Observation, nowMs: number): void {
     const known = this.#open.get(keyOf(seen));
     if (known === undefined) return;
@@ -105,7 +111,10 @@ export class HistoryLog {
     this.#open.delete(keyOf(seen));
   }
 
-  /** Records the time before this process started. A second call corrects the first. Returns whether it is new. */
+  /**
+   * Records this node's downtime before this process started. A second call replaces the first. Returns whether this
+   * was the first call.
+   */
   downtime(reason: string, startMs: number, endMs: number): boolean {
     const id = `${this.#process}-down`;
     const isNew = !this.#entries.has(id);
@@ -114,16 +123,19 @@ export class HistoryLog {
     return isNew;
   }
 
-  /** Moves the entries of this process, whose clock has turned out to be wrong. */
+  /** Shifts the start times of this process's entries by `byMs`, after its clock has turned out to be wrong. */
   shift(byMs: number): void {
     const own = [...this.#entries.values()].filter(({ id }) => id.startsWith(`${this.#process}-`));
-    // Their revisions keep their order, which tells what a comparison has followed.
+    // Assign new revisions in the old order: follows() uses it to tell whether a comparison came after an incident.
     for (const entry of own.sort((a, b) => a.revision - b.revision))
       this.#entries.set(entry.id, { ...shifted(entry, byMs), revision: ++this.#revision });
     for (const [key, entry] of this.#open) this.#open.set(key, this.#entries.get(entry.id) ?? entry);
   }
 
-  /** Takes the entries of another process. Only that process could say that one is still ongoing. */
+  /**
+   * Merges entries from a peer or from an earlier run, keeping the higher revision of each. Ongoing entries are stored
+   * as ended and partial, because only the process that wrote them can tell whether they still last.
+   */
   adopt(entries: readonly HistoryEntry[]): void {
     for (const entry of entries) {
       if (entry.revision <= (this.#entries.get(entry.id)?.revision ?? -1)) continue;
@@ -132,7 +144,9 @@ export class HistoryLog {
     }
   }
 
-  /** Enforces the bound. It is a separate step, so that no write waits for it. */
+  /**
+   * Evicts entries if there are more than HISTORY_ENTRIES_MAX. It is a separate step, so that no write waits for it.
+   */
   evict(nowMs: number): void {
     if (this.#entries.size <= HISTORY_ENTRIES_MAX) return;
     const kept = entriesToKeep([...this.#entries.values()], KEPT_MAX, nowMs);

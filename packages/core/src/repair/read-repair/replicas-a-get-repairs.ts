@@ -2,7 +2,7 @@
 import { compareHoldings, type KeyHolding } from '../../protocol/key-claims.js';
 import type { KeyResponses } from '../../quorum/key-reads/key-read-ports.js';
 
-/** `i` is the key's index in the responses. */
+/** Returns the replicas whose response lacks the winning record. `i` is the key's index in each response. */
 export function replicasToRepair(
   responses: ReadonlyMap<string, KeyResponses>,
   i: number,

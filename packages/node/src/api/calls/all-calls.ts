@@ -78,7 +78,7 @@ export const binaryCalls: JsonCalls & {
   peer,
 };
 
-/** By path, such as `hints.stats`. */
+/** The declarations of all calls, keyed by path, such as `hints.stats`. */
 export const declaredCalls: ReadonlyMap<string, Declaration> = new Map(
   Object.entries(binaryCalls).flatMap(([subject, calls]) =>
     Object.entries(calls).map(([name, { declared }]): [string, Declaration] => [

@@ -24,7 +24,7 @@ export interface BodyAccount {
 
 export class BodyBudget {
   readonly #runtime: Pick<Runtime, 'setTimeout' | 'clearTimeout'>;
-  /** Oldest first. Each takes its bytes if it can. */
+  /** Retry callbacks of the requests that wait for memory, oldest first. Each reserves its bytes if they now fit. */
   readonly #waiting = new Set<() => void>();
   #bytes = 0;
   #isOverdrawn = false;

@@ -41,7 +41,7 @@ interface PeerTokens {
   merged?: string | undefined;
   /** Set if the peer's last summary lacked a revocation that this gateway knows, so its digest is not recorded. */
   lacksRevocations?: boolean;
-  /** The ids in its last summary. Kept by gateways only. */
+  /** The token ids in the peer's last summary. Only gateways record them. */
   ids?: ReadonlySet<string>;
   fetching?: Promise<void> | undefined;
 }
@@ -68,7 +68,10 @@ export class TokenSync {
     peers.onHeartbeat((nodeId, heartbeat, sentMs) => this.#onHeartbeat(nodeId, heartbeat, sentMs));
   }
 
-  /** What the nodes said in another epoch does not count: a new member may have lacked tokens then. */
+  /**
+   * Resets the per-peer sync state when the membership changes. Confirmations from an earlier epoch (membership
+   * version) do not count, because a new member may have lacked tokens then.
+   */
   #follow(): void {
     const { runtime, peers } = this.#options;
     const { epoch, standing } = peers.view;
@@ -78,7 +81,8 @@ export class TokenSync {
       if (nodeId !== peers.self)
         this.#peers.set(nodeId, { ...before.get(nodeId), source: NO_SOURCE, fetching: undefined });
     const isAlone = standing === 'member' && this.#peers.size === 0;
-    // A node that was alone knew all tokens, unless it only took itself for alone.
+    // A sole member counts as always synced (Infinity). If this is the very next epoch, it was synced until now.
+    // Otherwise it may have missed a membership change, and must sync again.
     if (this.#syncedMs === Number.POSITIVE_INFINITY)
       this.#syncedMs = epoch === this.#epoch + 1 ? runtime.now() : NEVER;
     if (isAlone) this.#syncedMs = Number.POSITIVE_INFINITY;
@@ -91,7 +95,7 @@ export class TokenSync {
     return this.#syncedMs > NEVER;
   }
 
-  /** This process knows every change that was acknowledged longer ago than this. */
+  /** Time since the last sync with a majority. This process knows every token change acknowledged before then. */
   get ageMs(): number {
     const { runtime, peers } = this.#options;
     const decidesAlone = peers.voters.length === 1 && peers.voters[0] === peers.self && !peers.view.isJoint;
@@ -133,13 +137,16 @@ export class TokenSync {
     this.#options.tokens.flush();
   }
 
-  /** Like `inherit`, for a new member, which must have all that the node has at the time of the call. */
+  /** Fetches and flushes all tokens that a node holds now, even if they were fetched before. For new members. */
   async fetchFrom(nodeId: string): Promise<void> {
     await this.#fetch(nodeId, { ...this.#peers.get(nodeId), source: NO_SOURCE, merged: undefined });
     this.#options.tokens.flush();
   }
 
-  /** This node's store turned out to be rolled back, so it must not have counted itself. */
+  /**
+   * Marks this process as not synced, after its store turned out to be rolled back: earlier syncs wrongly counted this
+   * node's own tokens toward the majority. Does nothing if there are no peers.
+   */
   restart(): void {
     if (this.#peers.size > 0) this.#syncedMs = NEVER;
   }
@@ -153,7 +160,7 @@ export class TokenSync {
     const peer = this.#peers.get(nodeId);
     if (peer === undefined) return;
     peer.heartbeat = heartbeat;
-    // The first release has no tokens.
+    // A peer that runs the first release has no tokens, so its heartbeat has no digest and there is nothing to fetch.
     const { tokens: digest, hasAllTokens = heartbeat.votes } = heartbeat;
     const isSame = !this.#isGateway && digest === this.#options.tokens.digest;
     if (digest === undefined || digest === peer.merged || isSame)
@@ -161,7 +168,10 @@ export class TokenSync {
     else this.#startFetch(nodeId, peer);
   }
 
-  /** Earlier releases can only send all tokens at once, so waiters rely on their heartbeats. */
+  /**
+   * Starts a fetch from a live peer if a `refresh` caller needs newer data from it. Peers of earlier releases are
+   * skipped: they can only send all tokens at once, so callers wait for their heartbeats instead.
+   */
   #fetchForWaiters(nodeId: string, peer: PeerTokens): void {
     const { peers } = this.#options;
     if (peer.fetching !== undefined || !peers.features.has(nodeId, 'hasTokenPages')) return;
@@ -234,8 +244,8 @@ export class TokenSync {
   }
 
   /**
-   * Nodes do not fetch from gateways, which may be the last to know of a revocation after a restore. A request
-   * that fails is repeated at the next heartbeat.
+   * Sends a node the revocations that this gateway knows and the node lacks, as can happen after a restore. Nodes never
+   * fetch from gateways. A request that fails is repeated at the next heartbeat.
    */
   #sendRevocations(nodeId: string, revoked: readonly TokenEntry[]): void {
     const { peers, log } = this.#options;
@@ -270,7 +280,10 @@ export class TokenSync {
     this.#flush();
   }
 
-  /** After a restore, a gateway may hold tokens that no node can list or revoke. */
+  /**
+   * Drops this gateway's tokens that no live or recently synced node holds. A restore can leave such tokens behind, and
+   * no node could list or revoke them.
+   */
   #dropLostTokens(): void {
     const { peers, tokens } = this.#options;
     const isCurrent = ([nodeId, { source }]: [string, PeerTokens]): boolean =>
@@ -281,7 +294,10 @@ export class TokenSync {
     for (const peer of this.#peers.values()) if (!current.includes(peer)) peer.merged = undefined;
   }
 
-  /** Tokens that are only in memory are still safe to serve, because the next start syncs again. */
+  /**
+   * Writes the tokens to disk. A failure is logged and retried later: tokens that are only in memory are still safe to
+   * serve, because the next start syncs again.
+   */
   #flush(): void {
     const { runtime, tokens, log } = this.#options;
     if (runtime.now() - this.#flushFailedMs < FLUSH_RETRY_MS) return;

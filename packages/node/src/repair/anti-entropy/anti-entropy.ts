@@ -74,13 +74,16 @@ export class AntiEntropy {
     return this.#runner.isPaused;
   }
 
-  /** Whether jobs may start. An operator's pause (repair-pause.ts) also stops the transfers in flight. */
+  /** Pauses or resumes the starting of jobs. An operator's pause (repair-pause.ts) also stops transfers in flight. */
   setPaused(paused: boolean): void {
     if (!paused) this.holds.liftCancellations();
     this.#runner.setPaused(paused);
   }
 
-  /** Stops what the hold covers, or everything. */
+  /**
+   * Aborts the running jobs, purges and sessions of a partition that an operator has paused or cancelled, or of all
+   * partitions if `hold` is omitted. A cancellation spares manual jobs.
+   */
   stopTransfers(hold?: PartitionHold): void {
     const covers = (partition: string): boolean => hold === undefined || hold.partition === partition;
     this.#running.stop(

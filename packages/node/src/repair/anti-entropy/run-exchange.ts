@@ -109,7 +109,10 @@ async function pull(
   });
 }
 
-/** Updates `theirs`, the peer's last known summaries. A partition of which it wants nothing is compared again. */
+/**
+ * Sends snapshots of the partitions to the peer, and updates `theirs`, the peer's last known summaries. If the peer
+ * requests none of a partition's records, its summary stays as it was and the next round compares it again.
+ */
 async function push(
   { store, peer, link, onProgress }: RepairPeers,
   partitions: readonly string[],

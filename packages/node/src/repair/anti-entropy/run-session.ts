@@ -25,7 +25,10 @@ export async function runSession(
   replicas: RepairPeers,
   partition: string,
   options: SessionOptions & {
-    /** Records that the peer replaces during the session leave it whole. The caller fetches their successors. */
+    /**
+     * If set, records that disappear from the peer before they are pulled (overwritten, trimmed or purged) do not make
+     * the outcome's `isWhole` false. The caller must fetch any newer versions itself.
+     */
     readonly ignoresReplaced?: boolean;
   } = {},
 ): Promise<SessionOutcome> {

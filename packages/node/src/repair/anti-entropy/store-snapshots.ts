@@ -2,7 +2,10 @@ import { frameVersion, itemsOf, type PackedGroup, type Store } from '@mendlog/co
 import { missingVersions, type PartitionSnapshot } from '@mendlog/core/repair';
 import type { Intake } from '../transfer/intake.js';
 
-/** Returns the number of new records of each snapshot, and whether all were taken: a watermark may have risen. */
+/**
+ * Stores partition snapshots. Returns, for each, the number of new records (`added`) and whether all its records were
+ * accepted (`taken`). They are not if a trim or purge watermark has passed some, or if the write fails.
+ */
 export async function storeSnapshots(
   { store, intake }: { readonly store: Store; readonly intake: Intake },
   snapshots: readonly PartitionSnapshot[],

@@ -3,7 +3,10 @@ import type { PartitionFrame } from '@mendlog/core/repair';
 import type { Peers } from '../../peers/peers.js';
 import type { Transfers } from '../transfer/transfers.js';
 
-/** Stores records on a live target. Resolves to the partitions in which a fence rejected some. */
+/**
+ * Stores hinted records on a live target. Resolves to the partitions in which the target rejected some, because they
+ * were at or below its fence: the counter up to which it accepts no more writes.
+ */
 export type HintDelivery = (
   target: string,
   records: readonly PartitionFrame[],

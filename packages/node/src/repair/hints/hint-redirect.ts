@@ -1,4 +1,7 @@
-/** Finds a new way for hints whose target is no longer a replica, or will not be one if a move ends either way. */
+/**
+ * Redirects hints whose target is no longer a replica of their partitions. During the joint phase of a membership
+ * change, a hint that carries records is also redirected unless its target is both an old and a new replica.
+ */
 import { encodePacked, type PackedGroup, type Store, type StoredHintBatch } from '@mendlog/core';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
@@ -19,7 +22,8 @@ export class HintRedirect {
   isObsolete({ target, groups, payload, isDamaged }: StoredHintBatch): boolean {
     const { peers, placement } = this.#options;
     if (peers.view.epoch === 0 || isDamaged) return false;
-    // Only a payload can be the last copy, which must not end up on a node that the move then drops.
+    // A hint that carries records may be their only copy, so its target must remain a replica whether the membership
+    // change completes or is aborted.
     const needsBoth = payload !== undefined && peers.view.isJoint;
     const isReplica = (partition: string): boolean =>
       needsBoth
@@ -29,7 +33,10 @@ export class HintRedirect {
     return !groups.every(({ partition }) => isReplica(partition));
   }
 
-  /** Resolves to whether each group has reached one of its old and one of its new replicas. */
+  /**
+   * Sends records to their partitions' current replicas. Resolves to whether each group was stored on at least one
+   * replica or, in the joint phase of a membership change, on at least one old and one new replica.
+   */
   async deliver(groups: readonly PackedGroup[]): Promise<boolean> {
     const { store, peers, placement } = this.#options;
     const { view } = peers;

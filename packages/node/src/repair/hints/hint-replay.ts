@@ -53,7 +53,7 @@ export interface HintReplayOptions {
   readonly nowMs: () => number;
   /** Called with the target and partitions of hints that ended without being delivered. */
   readonly onLost: (target: string, partitions: readonly string[]) => void;
-  /** Like `onLost`, for a hint so corrupt that its partitions are unknown. */
+  /** Called with the target of a discarded hint that is so corrupt that its partitions are unknown. */
   readonly onUnreadable: (target: string) => void;
   /** Called before a hint with corrupt records is deleted. */
   readonly onCorruptRecords?: (hint: StoredHintBatch) => Promise<void>;
@@ -61,7 +61,7 @@ export interface HintReplayOptions {
 
 interface Round {
   readonly target: string;
-  /** New hints arrive at over half the rate of the replay, so it does not yield to calls. */
+  /** Whether the replay runs without pausing for client requests. Set when new hints arrive at over half its rate. */
   readonly isUrgent: boolean;
   readonly isOver: () => boolean;
 }
@@ -124,7 +124,11 @@ export class HintReplay {
     this.#options.onLost(hint.target, hintedPartitions([hint]));
   }
 
-  /** Records go to the current replicas, and versions become repair jobs. Resolves to false if it has to wait. */
+  /**
+   * Ends hints whose target is no longer a replica: sends the records that they carry to the current replicas, deletes
+   * the hints, and reports their partitions for anti-entropy. Resolves to false, keeping the hints, if a delivery
+   * fails.
+   */
   async #redirect(hints: readonly StoredHintBatch[]): Promise<boolean> {
     const { redirect, onLost } = this.#options;
     for (const { payload } of hints)
@@ -142,13 +146,13 @@ export class HintReplay {
     const checkOpen = (): void => {
       if (isOver()) throw new MendlogError('CLOSED', 'the replay was stopped');
     };
-    // A move may have begun while the records were read.
+    // A membership change may have begun while the records were read.
     if (hints.some((hint) => redirect?.isObsolete(hint))) return false;
     try {
       const partitions = await give(target, records, { isUrgent, checkOpen });
       await this.#end(hints, 'replayed', isUrgent);
       if (partitions.length > 0) {
-        // Sessions restore records that other replicas have, but a write at ANY may exist only here.
+        // Anti-entropy restores records that other replicas have, but a write at consistency ANY may exist only here.
         const keptAtAny = hints.some(({ payload }) => payload !== undefined);
         log.warn('hinted records were rejected by a fence on the target', { target, partitions, keptAtAny });
         onLost(target, partitions);
@@ -160,7 +164,7 @@ export class HintReplay {
       const error = toMendlogError(thrown);
       if (!peers.canStore(target) || isInterruption(error) || error.code === 'CLOSED') return false;
       log.warn('a hint batch failed', { target, error: error.message });
-      // Only hints that are still stored, and few of them, since each is then retried alone.
+      // Count a failed attempt only for the sent hints in the oldest stored page, since each is then retried alone.
       const sent = new Set(hints.map(({ sequence }) => sequence));
       const [oldest = []] = hintPages(store, target);
       for (const hint of oldest.filter(({ sequence }) => sent.has(sequence)))

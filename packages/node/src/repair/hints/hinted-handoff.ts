@@ -29,7 +29,7 @@ export class HintedHandoff {
   readonly #counts: HintCounts;
   readonly #replay: HintReplay;
   readonly #joiner: HintJoiner;
-  /** Keyed by target. */
+  /** Serializes the replaying, merging and dropping of hints, per target node. */
   readonly #work = new KeyedMutex();
   readonly #storing = new Set<Promise<void>>();
   readonly #ticks: Task;
@@ -187,7 +187,7 @@ export class HintedHandoff {
     return count;
   }
 
-  /** Hints cannot be read while the disk is failing; the next tick retries. */
+  /** Starts a replay for each target that has hints. If a disk failure prevents reading them, the next tick retries. */
   #tick(): void {
     const { log, store } = this.#options;
     try {

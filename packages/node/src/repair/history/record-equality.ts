@@ -1,4 +1,7 @@
-/** Ends a node's trouble in the history once comparisons have shown every partition shared with it to be equal. */
+/**
+ * Adds a `replicas-equal` event to the healing history for a node that had an outage, repair or similar incident, once
+ * comparisons made since then have shown every partition shared with it to be equal.
+ */
 import type { Store } from '@mendlog/core';
 import { NOTHING_SHARED } from '@mendlog/core/repair';
 import type { Peers } from '../../peers/peers.js';
@@ -21,7 +24,7 @@ export function recordEquality(
   // A recovering store does not yet know which partitions it shares.
   if (!recovery.isInSync) return;
   const unproven = recorder.log.unproven().filter(([node]) => peers.isAlive(node));
-  // Replicas that have lost the same records are equal, which is no good news.
+  // Record nothing while a data loss is open: replicas that have lost the same records also compare as equal.
   if (unproven.length === 0 || losses.open().length > 0) return;
   const held = store.partitions().filter(({ partition, records }) => records > 0 || proofs.has(partition));
   for (const [node, afterMs] of unproven) {

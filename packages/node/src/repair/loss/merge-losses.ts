@@ -13,7 +13,7 @@ const NEAR_MS = 10_000;
 /** The reports that belong to each loss, oldest first. A loss has the ID of its last report. */
 export function groupLosses(byNode: Iterable<readonly [string, readonly NodeLoss[] | undefined]>): Group[] {
   const all = [...byNode].flatMap(([reporter, losses = []]) => losses.map((loss) => ({ reporter, loss })));
-  // Of the copies of a report, a closed one counts, and otherwise the original.
+  // Several nodes may hold the same report. Prefer a closed copy to an open one, then the original to a peer's copy.
   const rank = (loss: NodeLoss): number => (isOpenLoss(loss) ? 0 : 2) + (loss.node === undefined ? 1 : 0);
   const byId = new Map(
     all
@@ -102,7 +102,10 @@ export function withFirstPartitions<
   };
 }
 
-/** The loss with only the partitions to which `nameOf` gives a name. Undefined if it cannot concern any such partition. */
+/**
+ * Restricts a loss to the partitions for which `nameOf` returns a name, and renames them to it. Returns undefined if
+ * the loss is known to affect only other partitions.
+ */
 export function lossWithin(loss: Loss, nameOf: (partition: string) => string | undefined): Loss | undefined {
   const partitions = loss.partitions.flatMap((range) => {
     const partitionId = nameOf(range.partitionId);

@@ -7,7 +7,7 @@
 import { LIMITS } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 
-/** One piece of healing work. */
+/** Paces one repair task: splits its work into slices, and pauses between them for client requests. */
 export interface Slices {
   /** The size of the next slice. Infinity if there is nothing to yield to. */
   bytesMax(): number;
@@ -40,7 +40,7 @@ export class HealingPacer {
   #idleAtMs = Number.NEGATIVE_INFINITY;
   #resumesAtMs = Number.NEGATIVE_INFINITY;
   #writtenBytes = 0;
-  /** The pause that the calls since the last one have earned. */
+  /** The pause time accumulated by client requests since the last pause. */
   #earnedMs = 0;
 
   constructor(runtime: Runtime) {
@@ -59,7 +59,7 @@ export class HealingPacer {
     this.#earnedMs += CALL_PAUSE_MS * (1 + writtenBytes / CALL_BYTES);
   }
 
-  /** Urgent work does not yield. */
+  /** Starts pacing one repair task. An urgent task never pauses for client requests. */
   begin(isUrgent = false): Slices {
     const runtime = this.#runtime;
     let [startedMs, written, doneBytes, sliceBytes] = [runtime.now(), this.#writtenBytes, 0, SLICE_BYTES];

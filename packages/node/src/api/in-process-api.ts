@@ -67,7 +67,7 @@ export interface Service extends RecordService {
   dropPartition(partition: string): Promise<PartitionDetails>;
 
   retentionRules(): Promise<RetentionRule[]>;
-  /** Without limits, it previews the removal of the rule. */
+  /** Previews what a retention rule would delete. For a rule without limits, previews the effect of removing it. */
   previewRetentionRule(rule: RetentionRule): Promise<RetentionPreview>;
   setRetentionRule(rule: RetentionRule): Promise<RetentionRule>;
   removeRetentionRule(pattern: string): Promise<void>;
@@ -95,7 +95,10 @@ export interface Service extends RecordService {
   setJobPaused(jobId: string, paused: boolean): Promise<void>;
 }
 
-/** The coordinator keeps and modifies the bytes of a write, and the caller may reuse its own. */
+/**
+ * Copies a group of records, because the coordinator keeps and modifies the bytes of a write, and the caller may reuse
+ * its buffer.
+ */
 function copyOf({ partition, bytes, ends }: PackedGroup): PackedGroup {
   return { partition, bytes: new Uint8Array(bytes), ends: ends.slice() };
 }

@@ -12,7 +12,9 @@ interface AuditedCall {
   readonly address: string | undefined;
 }
 
-/** What to log of a validated input. Returns undefined if the request is not audited. */
+/**
+ * Returns the fields of a call's validated input to write to the audit log, or undefined if the call is not audited.
+ */
 export function auditFields(audit: Audit<never>, input: unknown): object | undefined {
   if (typeof audit === 'function') return Reflect.apply(audit, undefined, [input]);
   return audit ? Object(input) : undefined;

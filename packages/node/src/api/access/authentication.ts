@@ -1,9 +1,9 @@
 /**
- * Authenticates a request or WebSocket handshake by its `Authorization` header. Access tokens and the proof
- * of the cluster secret are both bearer tokens. Any other header, such as a proxy's, is ignored.
+ * Authenticates a request or WebSocket handshake by its `Authorization` header. Access tokens and the proof of the
+ * cluster secret are both bearer tokens. Any other `Authorization` header, such as a proxy's, is ignored.
  *
- * Tokens fail closed. None is accepted before the process has synced with a majority, and one is called
- * unknown only after a majority was asked.
+ * Token checks fail closed. No token is accepted before the process has synced its tokens with a majority of the nodes,
+ * and a token is reported as unknown only after a majority was asked for it.
  */
 
 import { MendlogError } from '@mendlog/core';
@@ -25,10 +25,16 @@ export interface AuthenticatorOptions {
   readonly refusals: TokenRefusals;
   readonly tokens: Pick<TokenStore, 'find' | 'recognize' | 'stateOf'>;
   readonly tokenSync: Pick<TokenSync, 'hasSynced' | 'ageMs' | 'refresh'>;
-  /** How long tokens are served without a majority. 0, the default, sets no limit. */
+  /**
+   * The token lease: how long this process keeps accepting tokens after it last synced them with a majority of the
+   * nodes. 0, the default, sets no limit.
+   */
   readonly tokenLeaseMs?: number | undefined;
   readonly secret: Uint8Array;
-  /** Unlike `secret`, it survives a rotation. Only nodes need it. */
+  /**
+   * The key from which the IDs of application logins are derived. Unlike `secret`, it stays the same when the cluster
+   * secret is rotated. Only nodes need it.
+   */
   readonly hashSecret?: Uint8Array | undefined;
   /** The bearer token that other nodes present. */
   readonly peerToken: string;
@@ -36,7 +42,10 @@ export interface AuthenticatorOptions {
   readonly previous?: { readonly secret: Uint8Array; readonly token: string } | undefined;
 }
 
-/** Throws BAD_CONFIG if tokens would rest on the public development key, which overrides them all. */
+/**
+ * Validates and returns the access mode. Throws BAD_CONFIG for `tokens` without a cluster secret, because the public
+ * development key would then be the secret, and would give anyone full access.
+ */
 export function accessMode(mode: AccessMode = 'open', secret: unknown): AccessMode {
   if (mode === 'open' || secret !== undefined) return mode;
   throw new MendlogError(
@@ -64,14 +73,15 @@ export class Authenticator {
     this.#peerTokens = [peerToken, ...(previous ? [previous.token] : [])];
   }
 
-  /** Whether a valid token would be served now. */
+  /** Whether this process accepts valid tokens now: it has synced its tokens, and its token lease has not lapsed. */
   get servesTokens(): boolean {
     return this.#options.tokenSync.hasSynced && this.#hasLease;
   }
 
   /**
-   * Asks a majority for a token that this process cannot judge yet, such as one that was just created
-   * elsewhere. Resolves to whether they responded. Returns undefined, which is usual, if there is no need.
+   * Fetches the tokens from a majority of the nodes if this process cannot yet validate the one in the header, for
+   * example because it was just created on another node. Resolves to whether a majority responded. Returns undefined,
+   * the usual case, if no lookup is needed.
    */
   lookUp(authorization: string | undefined): Promise<boolean> | undefined {
     const { tokens, tokenSync } = this.#options;
@@ -82,8 +92,9 @@ export class Authenticator {
   }
 
   /**
-   * Throws UNAUTHORIZED if the token is unknown, expired or revoked, and UNAVAILABLE if only a majority could
-   * tell. `hasLookupFailed` says that `lookUp` reached none.
+   * Returns the caller's identity for an `Authorization` header. Throws UNAUTHORIZED if the token is unknown, expired
+   * or revoked, and UNAVAILABLE if it cannot be validated without a majority of the nodes. `hasLookupFailed` means that
+   * `lookUp` reached no majority.
    */
   identify(authorization: string | undefined, hasLookupFailed = false, address?: string): Identity {
     const { tokens, tokenSync } = this.#options;

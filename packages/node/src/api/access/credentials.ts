@@ -1,4 +1,7 @@
-/** Derives what a node or gateway presents and accepts from its secret, and from one that is being rotated out. */
+/**
+ * Derives the credentials (peer token and TLS pre-shared key) that a node or gateway presents and accepts, from the
+ * cluster secret and from a previous secret that is being rotated out.
+ */
 import type { DigestKernel } from '@mendlog/core';
 import type { ServerPsk } from '@mendlog/transport/psk';
 import { connectionKey, type PeerKey } from '../../common/cluster-secret.js';

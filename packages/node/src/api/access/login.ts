@@ -1,4 +1,7 @@
-/** A caller whom the embedding application has authenticated. It is treated as a token that is stored nowhere. */
+/**
+ * Logins: callers that the embedding application has authenticated with its `authorize` hook. A login is treated as an
+ * access token that is not stored anywhere.
+ */
 import { createHmac } from 'node:crypto';
 import { MendlogError } from '@mendlog/core';
 import type { Grants } from '@mendlog/core/cluster';
@@ -26,7 +29,10 @@ export interface Login {
   readonly grants: Grants;
 }
 
-/** Returns undefined if the result of `authorize` grants nothing. Throws BAD_CONFIG if it is invalid. */
+/**
+ * Converts the result of the `authorize` hook to a login. Returns undefined if the result grants nothing, and throws
+ * BAD_CONFIG if it is invalid.
+ */
 export function loginOf(granted: unknown): Login | undefined {
   if (!granted) return undefined;
   const { data, error } = GrantedAccess.safeParse(granted);
@@ -45,7 +51,10 @@ export function loginOf(granted: unknown): Login | undefined {
   return isGranted ? { name, prefix, grants } : undefined;
 }
 
-/** The ID is the same on every node. It is keyed, so that nobody can choose a name that has the ID of a token. */
+/**
+ * Builds the identity of a login, with a token ID that is the same on every node. The ID is a keyed hash, so that
+ * nobody can choose a login name whose ID equals that of a real token.
+ */
 export function identityOfLogin(login: Login, key: Uint8Array): Identity {
   const id = createHmac('sha256', key)
     .update(`login ${login.prefix} ${login.name}`)

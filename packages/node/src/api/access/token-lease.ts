@@ -1,4 +1,7 @@
-/** The error of a process that has not synced its tokens, or whose token lease has lapsed. */
+/**
+ * The error that a process throws if it has not synced its tokens with a majority of the nodes, either since it started
+ * or within `tokenLeaseMs` (the token lease).
+ */
 import { MendlogError } from '@mendlog/core';
 
 export function notSynced(what: string): MendlogError {

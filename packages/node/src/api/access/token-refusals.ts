@@ -1,4 +1,6 @@
-/** Counts and logs the tokens that a process refuses. Most senders drop their logs after a 401, and tell nobody. */
+/**
+ * Counts and logs the tokens that a process refuses, because most log shippers silently drop their data after a 401.
+ */
 import type { TokenEntry } from '@mendlog/core/cluster';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
@@ -28,7 +30,10 @@ export class TokenRefusals {
     });
   }
 
-  /** In the Prometheus text format, since gateways have no prom-client. Their series have no `node` label. */
+  /**
+   * Renders the refusal counts in the Prometheus text format, by hand because gateways do not load prom-client. A
+   * gateway omits `node`, and its series have no `node` label.
+   */
   metricsText(node?: string): string {
     const nodeLabel = node === undefined ? '' : `,node=${JSON.stringify(node)}`;
     return [

@@ -42,7 +42,10 @@ export const jsonCalls: JsonCalls = {
   processes,
 };
 
-/** Named so that declaration files refer to it: inlined, the type is a third of a megabyte. */
+/**
+ * The type of `jsonCalls`. It has a name so that declaration files can refer to it: inlined, it takes a third of a
+ * megabyte.
+ */
 type JsonCalls = {
   readonly records: typeof records;
   readonly search: typeof search;
@@ -92,7 +95,10 @@ export const router = t.router(jsonCalls);
 
 type Router = typeof router;
 
-/** Procedures that accept the call options of any release of tRPC. An earlier client would not recognize them otherwise. */
+/**
+ * Widens each procedure's type to accept the call options of any tRPC release. Otherwise a client with an earlier tRPC
+ * release would not recognize it as a procedure.
+ */
 type ForAnyRelease<Subjects> = {
   [Subject in keyof Subjects]: {
     [Name in keyof Subjects[Subject]]: ((options: unknown) => Promise<never>) & Subjects[Subject][Name];

@@ -27,7 +27,7 @@ export interface CallContext {
   readonly handlers: HandlerTable;
   readonly log: Log;
   readonly identity: Identity;
-  /** The parent span. */
+  /** The W3C trace context of the caller's span. */
   readonly traceparent?: string | undefined;
   readonly idempotencyHeader?: IdempotencyHeader | undefined;
   /** The caller's IP address. */
@@ -41,16 +41,16 @@ export interface CallContext {
   /** The request size, if known. */
   readonly bytes: number;
   readonly gate: CallGate;
-  /** Absent on binary connections, whose transport bounds the responses. */
+  /** Accounts for the memory of unsent responses. Absent on binary connections, whose transport bounds it. */
   readonly responses?: ResponseSink | undefined;
   /** The caller's deadline on the `performance.now()` clock, or Infinity if there is none. */
   readonly deadlineMs: number;
-  /** Set on connections that can carry tails. */
+  /** Applies backpressure to a tail's pages. Set only on connections that can carry tails. */
   readonly paced?: TailPacing | undefined;
 }
 
 export interface CallRequest {
-  /** Such as `hints.stats`. */
+  /** The procedure path, such as `hints.stats`. */
   readonly path: string;
   readonly input: unknown;
   /** Reads the input lazily, in place of `input`. Called only if the call is admitted. */
@@ -63,7 +63,10 @@ export interface Declaration extends CallPolicy {
   readonly output?: z.ZodType;
 }
 
-/** Runs before even the body is read. Throws UNAUTHORIZED, FORBIDDEN, RATE_LIMITED and UNAVAILABLE. */
+/**
+ * Checks a call's authentication, permission and rate limit, before its body is read. Throws UNAUTHORIZED, FORBIDDEN,
+ * RATE_LIMITED and UNAVAILABLE.
+ */
 export function admit(ctx: CallContext, path: string, policy: CallPolicy): void {
   const { identity, address, log, refusal, spend, bytes } = ctx;
   // A token that cannot be checked yet makes its caller anonymous, which is enough for health calls.
@@ -81,12 +84,16 @@ export function admit(ctx: CallContext, path: string, policy: CallPolicy): void 
   }
   spend(bytes);
   if (identity.expectServed === undefined || !policy.needsLease) return;
-  // A removed node has no lease either, but only its own error makes a client drop it.
+  // Check membership before the token lease. A removed node fails both checks, but only the membership error makes a
+  // client stop using the node.
   ctx.gate.expectServed(policy);
   identity.expectServed();
 }
 
-/** A token can end, or lose its lease, while its call waits for its body or for a slot. */
+/**
+ * Checks the caller's token again. While a call waits for its body or for a query slot, the token can expire or be
+ * revoked, and this process's token lease can lapse.
+ */
 function expectStillAdmitted({ identity }: CallContext, policy: CallPolicy): void {
   if (identity.expectServed === undefined || policy.isProbe) return;
   try {
@@ -173,8 +180,8 @@ export async function handleAdmitted(
 }
 
 /**
- * Returns the bytes charged. Throws BAD_REQUEST and OVERLOADED. It precedes validation, which builds an issue for
- * each bad value.
+ * Charges the heap size of a call's input to admission control, and returns that size. Throws BAD_REQUEST if the input
+ * has too many values, and OVERLOADED. Call it before validation, which allocates an issue for each bad value.
  */
 function holdInput(gate: CallGate, input: unknown): number {
   const inputBytes = heapBytesOf(input, LIMITS.inputValuesMax);
@@ -187,18 +194,22 @@ function holdInput(gate: CallGate, input: unknown): number {
   return inputBytes;
 }
 
-/** Throws BAD_REQUEST. */
+/** Parses a call's input with its schema. Throws BAD_REQUEST. */
 function validateInput(schema: z.ZodType, input: unknown): unknown {
   const result = compiled(schema).safeParse(input);
   if (result.success) return result.data;
   throw badInput(result.error);
 }
 
-/** Throws REQUEST_TIMEOUT if the caller has left meanwhile, and OVERLOADED if the slot came too late. */
+/**
+ * Waits for a query slot. Throws REQUEST_TIMEOUT if the caller has stopped waiting meanwhile, and OVERLOADED if the
+ * wait took too long.
+ */
 async function waitFor(slot: Promise<void>, { clock }: CallContext, caller: RequestCaller): Promise<void> {
   const sinceMs = clock.now();
   await slot;
-  // Local queries may never wait for I/O, and a queue of them would hold up heartbeats and responses.
+  // Yield to the event loop. A query on local data may finish without any I/O, so a queue of them would delay
+  // heartbeats and responses.
   await clock.nextIteration();
   if (caller.isCancelled) throw requestAbandoned();
   if (clock.now() - sinceMs > LIMITS.largeQueryWaitMsMax)
@@ -229,7 +240,7 @@ function validateResponse(schema: z.ZodType, response: unknown): unknown {
 
 const compiledSchemas = new WeakMap<z.ZodType, z.ZodType>();
 
-/** Compiles on first use, because most schemas are never used. */
+/** Returns the compiled form of a schema. Compiles on first use, because most schemas are never used. */
 function compiled(schema: z.ZodType): z.ZodType {
   const known = compiledSchemas.get(schema);
   if (known !== undefined) return known;

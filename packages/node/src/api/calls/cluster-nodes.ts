@@ -8,7 +8,7 @@ import { missesLiveReplicas, rerouted, reroutedRead } from '../../quorum/reroute
 import type { NodeCalls } from './all-calls.js';
 
 export interface AllResponses<Result> {
-  /** In node order. */
+  /** The responses, in the order of `peers.nodeIds`. */
   readonly responses: Result[];
   /** Nodes that could not be reached or failed during the call. Absent if there are none. */
   readonly unreachable?: string[];
@@ -39,8 +39,8 @@ export class Nodes {
   }
 
   /**
-   * Like forward(), for a call without effects, which also survives that the coordinator dies or is cut off from the
-   * other replicas. `errorsIn` lists the errors of a call that can fail in part.
+   * Like forward(), for a call without side effects, which is also retried on another node if the coordinator dies or
+   * is cut off from the other replicas. `errorsIn` extracts the errors from the result of a call that can fail in part.
    */
   forwardRead<Result>(
     partition: string,
@@ -64,7 +64,10 @@ export class Nodes {
     );
   }
 
-  /** A node that is cut off during a read takes that for a failure of the other replicas. */
+  /**
+   * Whether a read's error suggests that its coordinator, `nodeId`, was cut off from the other replicas. An isolated
+   * coordinator reports its isolation as a failure of those replicas.
+   */
   #wasCutOff(nodeId: string, error: ErrorShape): boolean {
     return error.code === 'READ_TIMEOUT'
       ? this.peers.conditions.hasLostQuorum(nodeId)
@@ -75,7 +78,7 @@ export class Nodes {
     return this.peers.connectionTo(nodeId).call;
   }
 
-  /** Rejects with UNAVAILABLE if no node responds. */
+  /** Sends a call to every node and collects the responses. Rejects with UNAVAILABLE if no node responds. */
   async callAll<Result>(send: (call: NodeCalls) => Promise<Result>): Promise<AllResponses<Result>> {
     const unreachable: string[] = [];
     const results = await Promise.all(

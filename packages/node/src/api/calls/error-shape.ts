@@ -49,7 +49,10 @@ function shapeOfTrpcError(error: TRPCError): ErrorShape {
   return { code, message: error.message };
 }
 
-/** Reports only the first few issues, so that the message stays short for any input. */
+/**
+ * Converts a validation error to BAD_REQUEST. Reports only the first few issues, so that the message stays short for
+ * any input.
+ */
 export function badInput(error: ZodError): MendlogError {
   const faults = error.issues
     .slice(0, ISSUES_NAMED_MAX)
@@ -61,7 +64,7 @@ export function badInput(error: ZodError): MendlogError {
   });
 }
 
-/** Throws BAD_REQUEST. */
+/** Parses the input with the schema. Throws BAD_REQUEST. */
 export function valid<Output>(schema: ZodType<Output>, input: unknown): Output {
   const result = schema.safeParse(input);
   if (result.success) return result.data;

@@ -19,7 +19,7 @@ import {
   withDerivedHandlers,
 } from './handler-table.js';
 
-/** The partition whose coordinator gets the call. */
+/** For each route, a function that returns the partition whose coordinator receives the call. */
 const DESTINATIONS: Record<Exclude<Route, 'local'>, (input: unknown) => string> = {
   partition: (input) => partitionIn(input as NamesPartition),
   consumers: () => CONSUMERS_PARTITION,

@@ -9,7 +9,7 @@ export type NodeHandlers = {
   readonly [Subject in keyof typeof binaryCalls]: Handlers<(typeof binaryCalls)[Subject]>;
 };
 
-/** A gateway holds no replica. */
+/** The handlers of a gateway. It holds no replica, so it serves no `peer` calls. */
 export type GatewayHandlers = Omit<NodeHandlers, 'peer'>;
 
 type ClientCalls = Omit<typeof binaryCalls, 'peer'>;

@@ -17,7 +17,7 @@ import { admitRequest, type CallContext, type Declaration, handleAdmitted, t } f
 import { trpcCodeOf } from './error-shape.js';
 
 type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-/** `:name` stands for one path segment. */
+/** A REST route: an HTTP method and a path, in which `:name` stands for one path segment. */
 export type Place = `${Method} /${string}`;
 
 export interface JsonCall<Input extends z.ZodType, Output extends z.ZodType> {
@@ -29,7 +29,7 @@ export interface JsonCall<Input extends z.ZodType, Output extends z.ZodType> {
   readonly summary: string;
   readonly input: Input;
   readonly output: Output;
-  /** Defaults to 200. */
+  /** The HTTP status of a successful response. Defaults to 200. */
   readonly status?: number;
   /** Computes the status from the response. */
   readonly statusOf?: (response: unknown) => number;

@@ -10,7 +10,7 @@ import { type CallContext, t } from './call-pipeline.js';
 import { type JsonCall, neverCalled, type TrpcCall, trpcErrorOf, trpcHandler } from './json-call.js';
 import { jsonBytesOf } from './value-sizes.js';
 
-/** A subscriber resumes by passing the last id as `lastEventId`. */
+/** The events of a subscription. A subscriber resumes by passing the last event's `id` as `lastEventId`. */
 type Events<Data> = AsyncIterable<{ readonly id: string; readonly data: Data }>;
 type Tracked<Data> = AsyncIterable<ReturnType<typeof tracked<Data>>>;
 
@@ -25,7 +25,10 @@ const LARGE_EVENT_BYTES = 64 * 1024;
 
 let open = 0;
 
-/** `subscription<Data>(take)(declaration)`. `take` moves the contents of an event to a new one. */
+/**
+ * Declares a subscription, called as `subscription<Data>(take)(declaration)`. `take` must move the contents of an event
+ * to a new object and leave the original empty, so that its memory can be freed (see paced()).
+ */
 export function subscription<Data>(take: (data: Data) => Data) {
   return <Input extends z.ZodType>(
     call: Pick<JsonCall<Input, never>, 'summary' | 'input'> &
@@ -48,10 +51,11 @@ export function subscription<Data>(take: (data: Data) => Data) {
 }
 
 /**
- * Charges events to the connection, and sends them no faster than its rate limit allows.
+ * Yields the events, charges them to the connection's response budget, and keeps within the caller's rate limit.
  *
- * A suspended generator keeps the last value that passed through it. So an event is emptied for the generators
- * that produced it, and a large one is followed by an empty one for those of tRPC.
+ * A suspended generator retains the last value that passed through it. To free that memory, `take` empties the event
+ * that the upstream generators retain, and a large event is followed by an empty one, which replaces it in tRPC's
+ * generators.
  */
 async function* paced<Data>(events: Events<Data>, { ctx, signal, take }: Subscriber<Data>): Tracked<Data> {
   try {
@@ -71,7 +75,7 @@ async function* paced<Data>(events: Events<Data>, { ctx, signal, take }: Subscri
   }
 }
 
-/** Charges one request. Throws if the token is no longer valid. */
+/** Charges one request to the rate limiter, and returns whether that was refused. Throws if the token is invalid. */
 function isRateLimited(ctx: CallContext): boolean {
   try {
     ctx.spend(0);

@@ -8,13 +8,18 @@ import { z } from 'zod';
 const DATE_TIME =
   /^([0-9]{4}-[0-9]{2}-[0-9]{2})[Tt ]([0-9]{2}:[0-9]{2})(:[0-9]{2}(?:[.,][0-9]+)?)? ?(?:[Zz]|([+ -])([0-9]{2}):?([0-9]{2})?)$/;
 
-/** 20261124, 202611241200 or 20261124120000: a date, not milliseconds in 1970 or after 2600. */
+/**
+ * Matches a date without separators, such as 20261124, 202611241200 or 20261124120000, which must not be read as
+ * milliseconds (a time in 1970 or after 2600).
+ */
 const DATE_IN_DIGITS =
   /^(?:19|20)[0-9]{2}(?:0[1-9]|1[0-2])(?:0[1-9]|[12][0-9]|3[01])(?:(?:[01][0-9]|2[0-3])[0-5][0-9](?:[0-5][0-9])?)?$/;
 
-/** The years 2001 to 2286 in seconds. As milliseconds, both would be in 1970. */
+/**
+ * The range of numbers that are read as Unix seconds: the years 2001 to 2286. As milliseconds, all would be in 1970.
+ */
 const SECONDS = [1e9, 1e10] as const;
-/** The years 2001 to 2286 in microseconds. */
+/** The range of numbers that are read as Unix microseconds: the years 2001 to 2286. */
 const MICROSECONDS = [1e15, 1e16] as const;
 
 /** Normalizes to ISO 8601 with a zone, or to milliseconds. Anything else is left for the schema to reject. */

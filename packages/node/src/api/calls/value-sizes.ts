@@ -1,9 +1,9 @@
 /** Measures inputs and responses without serializing them. */
 import { RECORD_OVERHEAD_BYTES } from '../ingest/limits.js';
 
-/** Characters for which JSON needs six. */
+/** Matches the control characters that JSON escapes with up to six characters each. */
 const CONTROL = /[^\t\n\r -\uffff]/;
-/** Stands for a field name, a number and punctuation. */
+/** The estimated JSON overhead of one value: a field name, a number and punctuation. */
 const VALUE_BYTES = 16;
 
 /** The approximate length of a response as JSON. */
@@ -19,8 +19,9 @@ export function jsonBytesOf(value: unknown): number {
 }
 
 /**
- * The heap that an input takes while its call runs, or undefined if it has more than `valuesMax` values at all
- * depths. Any value may become a record, and a character may take two bytes. A byte array is not on the heap.
+ * Estimates the heap memory that an input takes while its call runs. Returns undefined if the input has more than
+ * `valuesMax` values, including nested ones. The estimate assumes that every value becomes a record and every character
+ * takes two bytes. The contents of byte arrays are not on the heap, and are not counted.
  */
 export function heapBytesOf(input: unknown, valuesMax: number): number | undefined {
   const values = [input];

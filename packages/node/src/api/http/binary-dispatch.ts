@@ -14,7 +14,7 @@ export interface IncomingCall extends CallRequest {
   readonly type: CallType;
 }
 
-/** How binary connections are admitted and served, on any network. */
+/** Returns the callbacks that admit binary connections and serve their calls, independent of the network transport. */
 export function binaryEndpoint<Request extends GuardedRequest>(
   guard: RequestGuard,
   server: ServerContext,

@@ -5,7 +5,7 @@ import type { CallContext } from '../calls/call-pipeline.js';
 import type { CallerContext } from './request-guard.js';
 
 export type ServerContext = Pick<CallContext, 'clock' | 'gate' | 'log'>;
-/** Where the responses and tails of a connection are charged. */
+/** The hooks that bound the memory of a connection's unsent responses and tail pages. */
 export type CallOutput = Pick<CallContext, 'responses' | 'paced'>;
 type RequestContext = Pick<CallContext, 'abandonment' | 'traceparent' | 'deadlineMs' | 'bytes'>;
 
@@ -14,7 +14,7 @@ export function callContext(
   caller: CallerContext,
   request: RequestContext & CallOutput,
 ): CallContext {
-  // Field by field: in Node.js 20, an object that begins with a spread gets a new hidden class each time.
+  // Copy field by field: in Node.js 20, an object that begins with a spread gets a new hidden class each time.
   return {
     identity: caller.identity,
     address: caller.address,
@@ -33,7 +33,10 @@ export function callContext(
   };
 }
 
-/** Adds the `Idempotency-Key` of an HTTP request that holds so many calls. */
+/**
+ * Adds the request's `Idempotency-Key` header, if any, to the context. `calls` is the number of calls in the request,
+ * which is more than 1 for a tRPC batch.
+ */
 export function withIdempotencyHeader(
   context: CallContext,
   { headers }: IncomingMessage,

@@ -15,7 +15,10 @@ interface Asset {
   readonly etag: string;
 }
 
-/** Defense in depth: the console renders stored data as text, and this policy would stop it from running. */
+/**
+ * The console's Content Security Policy. It is defense in depth: the console renders stored data as text, and the
+ * policy would block any script in that data.
+ */
 const POLICY = [
   "default-src 'none'",
   "script-src 'self'",
@@ -27,7 +30,7 @@ const POLICY = [
   "frame-ancestors 'none'",
 ].join('; ');
 
-/** Files are loaded on first request. */
+/** The console's files by path. Each is loaded on its first request. */
 const cache = new Map<string, Asset>();
 
 /** Returns true if the request was for a console file and has been served. */
@@ -59,7 +62,10 @@ export function serveConsole(request: IncomingMessage, response: ServerResponse)
   return true;
 }
 
-/** Returns undefined if the file is unreadable, as in a bundled app. The node then runs without a console. */
+/**
+ * Loads, compresses and caches a console file. Returns undefined if the file is unreadable, as in a bundled app. The
+ * node then runs without a console.
+ */
 function loadAsset(path: string, { url, type }: { url: URL; type: string }): Asset | undefined {
   let asset = cache.get(path);
   if (asset === undefined) {

@@ -14,12 +14,18 @@ interface DecompressOptions {
   readonly nextSlice: () => Promise<void>;
 }
 
-/** This much takes a few milliseconds to decompress, which spares it a wait for the shared thread pool. */
+/**
+ * The largest gzip body that is decompressed synchronously. That takes a few milliseconds, and avoids a wait for the
+ * shared thread pool.
+ */
 const INLINE_BYTES_MAX = 1024 * 1024;
 
 export const ENCODINGS_HINT = 'use gzip, deflate, zstd or none';
 
-/** Reads Content-Encoding. `own` is one that the caller decodes. Throws UNSUPPORTED_MEDIA_TYPE. */
+/**
+ * Parses the Content-Encoding header. Returns undefined for no encoding, and for `own`, an encoding that the caller
+ * decodes itself. Throws UNSUPPORTED_MEDIA_TYPE.
+ */
 export function declaredEncoding(header: string | undefined, own: string | undefined): Encoding | undefined {
   const name = header?.toLowerCase() || 'identity';
   if (name === 'identity' || name === own) return undefined;
@@ -28,13 +34,16 @@ export function declaredEncoding(header: string | undefined, own: string | undef
   throw unsupported(`unsupported content encoding ${name.slice(0, 100)}; ${ENCODINGS_HINT}`);
 }
 
-/** A compressed log file is often sent without the header. Deflate has no start that text cannot have too. */
+/**
+ * Detects gzip or zstd by its magic bytes, because compressed log files are often sent without Content-Encoding.
+ * Deflate is not detected, since plain text can start with the same bytes.
+ */
 export function detectedEncoding(sent: Buffer): Encoding | undefined {
   if (sent[0] === 0x1f && sent[1] === 0x8b) return 'gzip';
   return compressionOf(sent) === 'zstd' ? 'zstd' : undefined;
 }
 
-/** Throws BAD_REQUEST, TOO_LARGE, OVERLOADED and UNAVAILABLE. */
+/** Decompresses a body to at most `bytesMax` bytes. Throws BAD_REQUEST, TOO_LARGE, OVERLOADED and UNAVAILABLE. */
 export async function decompress(
   sent: Buffer,
   encoding: Encoding,
@@ -62,7 +71,7 @@ async function inflate(
   const stream = create({ chunkSize: 64 * 1024 });
   try {
     const body = await collect(stream.end(sent), bytesMax, account);
-    // zlib ignores the rest, whose records would be lost.
+    // zlib ignores data after the end of a deflate stream, so any records in it would be lost silently.
     if (encoding === 'deflate' && stream.bytesWritten < sent.length)
       throw new Error('more data follows the end of the stream');
     return body;
@@ -71,7 +80,7 @@ async function inflate(
   }
 }
 
-/** Returns undefined for a body that is large, invalid or made of several streams. */
+/** Decompresses a small gzip body synchronously. Returns undefined if it is large, invalid or has several streams. */
 async function gunzipIfSmall(
   sent: Buffer,
   { bytesMax, account }: Omit<DecompressOptions, 'nextSlice'>,
@@ -87,7 +96,7 @@ async function gunzipIfSmall(
   }
 }
 
-/** HTTP's deflate is the zlib format (RFC 1950), but some senders omit its header. */
+/** Whether a deflate body starts with a zlib header (RFC 1950). HTTP requires that header, but some senders omit it. */
 function hasZlibHeader([method = 0, flags = 0]: Buffer): boolean {
   return (method & 0x0f) === 8 && (method * 256 + flags) % 31 === 0;
 }

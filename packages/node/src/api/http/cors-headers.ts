@@ -4,7 +4,10 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 /** How long a browser may cache a preflight response, in seconds. */
 const PREFLIGHT_S = '600';
 
-/** `origin` is the origin of the calling page if it is an allowed cross-origin caller. */
+/**
+ * Sets the CORS headers that let a page on `origin` read the response. `origin` is undefined unless the caller is an
+ * allowed cross-origin page.
+ */
 export function letRead(response: ServerResponse, origin: string | undefined): void {
   // A response cached for one origin must not be served to another.
   response.setHeader('vary', 'origin');
@@ -30,7 +33,7 @@ export function servePreflight(request: IncomingMessage, response: ServerRespons
   return true;
 }
 
-/** Security headers matter only to browsers, which are recognized by `Sec-Fetch-Site`. */
+/** Sets the security headers on a response to a browser, which is recognized by `Sec-Fetch-Site`. */
 export function protectReader({ headers }: IncomingMessage, response: ServerResponse): void {
   if (headers['sec-fetch-site'] === undefined) return;
   response.setHeader('x-content-type-options', 'nosniff');

@@ -26,12 +26,21 @@ const DOCUMENTS: ReadonlyMap<string, object> = new Map<string, object>([
   ['_xpack', { license: LICENSE, features: { ilm: { available: false, enabled: false } } }],
 ]);
 
-/** Shippers install these at startup, and send nothing until they have succeeded. */
+/**
+ * Matches the paths of templates, lifecycle policies, pipelines and data streams. Log shippers install these at
+ * startup, and send nothing until that has succeeded.
+ */
 const SETUP = /^(?:_(?:index_|component_)?template|_ilm\/policy|_ingest\/pipeline|_data_stream)\/[^/]+$/;
-/** Logstash creates the first index of its rollover alias, with a name such as `<logstash-{now/d}-000001>`. */
+/**
+ * Matches the path of an index. Logstash creates the first index of its rollover alias, with a name such as
+ * `<logstash-{now/d}-000001>`.
+ */
 const INDEX = /^(?:<.+>|[^_/][^/]*)$/;
 
-/** `path` is relative to /elasticsearch. Returns undefined if the request is no part of a handshake. */
+/**
+ * Returns the fixed response to a handshake request, or undefined if the request is not part of a handshake. `path` is
+ * relative to /elasticsearch.
+ */
 export function handshakeResponse(method: string, path: string): object | undefined {
   // Bulk helpers end with a refresh. Acknowledged records are readable without one.
   if (/^(?:[^/]+\/)?_refresh$/.test(path)) return { _shards: { total: 1, successful: 1, failed: 0 } };

@@ -6,18 +6,24 @@ import type { ItemOutcome } from '../ingest/bulk-write.js';
 import { INGEST_LIMITS } from '../ingest/limits.js';
 import { sendJson } from './rest-responses.js';
 
-/** The JSON of one result, apart from its index and a full reason. */
+/** The maximum JSON size of one item's result, excluding its index name and a full error reason. */
 const RESULT_BYTES_MAX = 128;
-/** By default, Vector drops the failed items of a successful request. */
+/**
+ * Matches the User-Agent of Vector, which by default retries failed requests, but drops the failed items of a
+ * successful request.
+ */
 const RETRIES_ONLY_REQUESTS = /^vector\//i;
-/** The bulk helper of these clients, which pino-elasticsearch uses, stops sending after a failed request. */
+/**
+ * Matches the User-Agent of the JavaScript clients whose bulk helper retries failed items, but stops sending after a
+ * failed request. pino-elasticsearch uses that helper.
+ */
 const RETRIES_ONLY_ITEMS = /^(?:elasticsearch|elastic-transport|opensearch)-js\//;
 
 export function responseBytesOf(items: readonly BulkItem[]): number {
   return items.reduce((sum, { partition }) => sum + RESULT_BYTES_MAX + partition.length, 0);
 }
 
-/** Whether the cause is in the cluster rather than in the request. */
+/** Whether a retry may succeed, because the cause of the error is in the cluster rather than in the request. */
 export function isTemporary({ code }: ErrorShape): boolean {
   const { retryable, httpStatus } = ERROR_CODES[code];
   return retryable || httpStatus >= 500 || httpStatus === 409 || code === 'NOT_REPLICA';
@@ -55,7 +61,10 @@ export function sendError(response: ServerResponse, error: ErrorShape): void {
   else sendJson(response, status, body);
 }
 
-/** Whether the sender is more certain to retry a temporary failure of the request than one of its items. */
+/**
+ * Whether to report a temporary failure as an error of the whole request rather than of single items. The choice
+ * depends on which of the two the sender is more certain to retry.
+ */
 function failsAsWhole(response: ServerResponse, outcomes: readonly ItemOutcome[]): boolean {
   const agent = response.req.headers['user-agent'] ?? '';
   if (ignoresStatus(response) || RETRIES_ONLY_REQUESTS.test(agent)) return true;
@@ -63,14 +72,14 @@ function failsAsWhole(response: ServerResponse, outcomes: readonly ItemOutcome[]
 }
 
 /**
- * rsyslog discards a batch after any complete response, even a 503, and sends it again only if the transfer
- * fails. Unlike the other clients, it sends no User-Agent.
+ * Whether the sender appears to be rsyslog, which, unlike the other clients, sends no User-Agent. rsyslog discards a
+ * batch after any complete response, even a 503, and sends it again only if the transfer fails.
  */
 function ignoresStatus({ req }: ServerResponse): boolean {
   return req.method === 'POST' && req.headers['user-agent'] === undefined;
 }
 
-/** Closes the connection one byte before the declared end of the body. */
+/** Sends a response that ends one byte short of its Content-Length, so that the sender sees a failed transfer. */
 function sendUnfinished(response: ServerResponse, status: number, body: object): void {
   const text = JSON.stringify(body);
   const length = Buffer.byteLength(text) + 1;

@@ -15,7 +15,7 @@ import { INGEST } from './routes.js';
 
 export const ELASTICSEARCH_PATH = /^\/elasticsearch(?:\/|$)/;
 
-/** Clients add parameters such as `refresh` and `timeout`, which have no meaning here. */
+/** The query parameters of `_bulk`. Others that clients add, such as `refresh` and `timeout`, are ignored. */
 const BulkQuery = z.object({ consistency: WriteLevel.optional() });
 
 interface Target {
@@ -25,11 +25,11 @@ interface Target {
   readonly query: Record<string, string>;
 }
 
-/** Responds to any request and never throws. */
+/** Serves a request under /elasticsearch. Always sends a response, and never throws. */
 export async function serveElasticsearch(exchange: Exchange, target: Target): Promise<void> {
   const { request, response, context } = exchange;
   const { method, segments } = target;
-  // The official clients reject a response without it.
+  // The official clients reject a response without this header.
   response.setHeader('x-elastic-product', 'Elasticsearch');
   try {
     await admitRequest(context, INGEST.call, INGEST.declared);

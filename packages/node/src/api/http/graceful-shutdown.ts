@@ -17,7 +17,7 @@ export interface Drainable {
   drain(kind: ConnectionKind, timeoutMs: number): Promise<void>;
 }
 
-/** Enough for a forwarded write at the default timeout. */
+/** How long to drain peer connections: enough for a forwarded write at the default write timeout. */
 const PEERS_TIMEOUT_MS = valuesOf(REQUEST_SETTINGS).writeTimeoutMs;
 
 export async function drainServer(

@@ -29,7 +29,7 @@ export interface HandlerOptions {
   readonly open?: boolean | undefined;
 }
 
-/** Throws BAD_CONFIG. */
+/** Throws BAD_CONFIG if an option of `node.handler()` is unknown, invalid or conflicts with another. */
 export function checkHandlerOptions(options: HandlerOptions): void {
   const fault = faultOf(options);
   if (fault !== undefined) throw new MendlogError('BAD_CONFIG', `invalid handler options: ${fault}`);

@@ -18,7 +18,10 @@ export class HttpResponseAccounts {
     return account;
   }
 
-  /** `copies` is how many times the response is in memory while it is being sent. */
+  /**
+   * Returns a sink that charges a response to its connection's account until the response closes. `copies` is how many
+   * copies of the response are in memory while it is being sent.
+   */
   sinkOf(response: ServerResponse, copies: number): ResponseSink {
     const account = this.accountOf(response);
     let heldBytes = 0;

@@ -24,7 +24,7 @@ export const PROTOBUF_CONTENT = { [PROTOBUF_TYPE]: {} };
 interface DecodeOptions {
   /** The media type of the request. */
   readonly type: string;
-  /** From the path or the header. */
+  /** The target partition, if the request names one in its path or its `x-mendlog-partition` header. */
   readonly partition: string | undefined;
   readonly account: BodyAccount;
 }
@@ -34,9 +34,9 @@ export interface IngestProtocol {
   readonly summary: string;
   /** The path and query parameters. */
   readonly input: z.ZodType<{ partitionId?: string; consistency?: Level | undefined }>;
-  /** The response in JSON. */
+  /** The schema of the JSON response. */
   readonly output: z.ZodType;
-  /** The request body, in OpenAPI's terms. */
+  /** The request body's media types, as an OpenAPI `content` object. */
   readonly content: object;
   readonly isBodyRequired?: true;
   /** The protocol reports full success with 204. */
@@ -45,7 +45,7 @@ export interface IngestProtocol {
   readonly ownEncoding?: string;
   decode(body: Buffer, options: DecodeOptions): Promise<EventSource>;
   sendReport(response: ServerResponse, report: IngestReport, type: string): void | Promise<void>;
-  /** Returns what sends an error, if the protocol has a format of its own for that. */
+  /** Returns a function that sends an error in the protocol's own format. Absent if the protocol has no such format. */
   sendError?(type: string): Promise<(response: ServerResponse, error: ErrorShape) => void>;
 }
 
@@ -118,7 +118,10 @@ const loki: IngestProtocol = {
 
 export const INGEST_PROTOCOLS: readonly IngestProtocol[] = [plain, otlp, loki];
 
-/** OTLP exporters retry only after 429, 502, 503 and 504, and drop the batch after any other status. */
+/**
+ * Returns the HTTP status of an error for OTLP. Retryable errors become 429 or 503, because exporters retry only after
+ * 429, 502, 503 and 504, and drop the batch after any other status.
+ */
 function otlpStatusOf({ code }: ErrorShape): number {
   const { httpStatus, retryable } = ERROR_CODES[code];
   return retryable && httpStatus !== 429 ? 503 : httpStatus;

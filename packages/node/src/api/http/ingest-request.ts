@@ -15,11 +15,17 @@ import { mediaTypeOf } from './request-body.js';
 import { refuse } from './rest-responses.js';
 import { INGEST } from './routes.js';
 
-/** Smaller bodies start at once, so that those of one iteration share a commit. */
+/**
+ * Bodies up to this size are decoded at once, without waiting for an event-loop iteration of their own, so that those
+ * that arrive together share a group commit.
+ */
 const SMALL_BODY_BYTES = 16 * 1024;
 const Headers = z.object({ [PARTITION_HEADER]: PartitionId.optional() });
 
-/** `input` holds the path and query parameters. Responds to any request and never throws. */
+/**
+ * Serves an ingest request in the given protocol. `input` holds the path and query parameters. Always sends a response,
+ * and never throws.
+ */
 export async function serveIngest(
   exchange: Exchange,
   protocol: IngestProtocol,
@@ -70,7 +76,8 @@ export async function ingestBody(
       const onDecoded = (recordBytes: number) => intake.charge(context, recordBytes - bytes.length);
       return { consistency, body: { ...source, account, nextSlice, onDecoded } };
     };
-    // The account bounds the bytes. A length that is only declared must not take capacity from other calls.
+    // Pass 0 bytes to admission control, because the body's account already bounds its memory. A Content-Length that is
+    // declared but not yet sent must not take capacity from other calls.
     return handleAdmitted({ ...context, bytes: 0 }, { path: call, input: undefined, readInput }, declared);
   });
   return IngestReport.parse(result);

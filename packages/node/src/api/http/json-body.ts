@@ -19,7 +19,10 @@ export function hasBody({ headers }: IncomingMessage): boolean {
   return Number(headers['content-length'] ?? 0) !== 0 || headers['transfer-encoding'] !== undefined;
 }
 
-/** Returns undefined if there is no body. Throws BAD_REQUEST, TOO_LARGE, UNSUPPORTED_MEDIA_TYPE and OVERLOADED. */
+/**
+ * Reads the body as a JSON object, or returns undefined if there is no body. Throws BAD_REQUEST, TOO_LARGE,
+ * UNSUPPORTED_MEDIA_TYPE and OVERLOADED.
+ */
 export async function readJsonBody(
   request: IncomingMessage,
   limits: BodyLimits,
@@ -57,7 +60,10 @@ function checkEncoding({ headers }: IncomingMessage): void {
     throw unsupported(`unsupported content encoding ${encoding.slice(0, 100)}; send the body uncompressed`);
 }
 
-/** Throws BAD_REQUEST on invalid bytes, so that they are never stored as replacement characters. */
+/**
+ * Decodes the body as text. Throws BAD_REQUEST on invalid bytes, so that they are never stored as replacement
+ * characters.
+ */
 function textOfBody(bytes: Buffer): string {
   const text = textOf(bytes);
   if (text !== undefined) return text;

@@ -10,7 +10,10 @@ import type { CallOutput } from './call-context.js';
 
 /** Grace period for the closing handshake, after which the socket is terminated. */
 const CLOSE_TIMEOUT_MS = 1000;
-/** With this much unsent, no more requests are read. That also bounds the errors, which are not charged. */
+/**
+ * The amount of unsent output above which the socket stops reading requests. This also bounds the memory of error
+ * responses, which the response budget does not count.
+ */
 const PAUSE_BYTES = 1024 * 1024;
 
 export class JsonSocketCalls {
@@ -54,7 +57,10 @@ export class JsonSocketCalls {
     };
   }
 
-  /** Rejects new calls. Closing with DRAINED_CLOSE_CODE tells the client that no unanswered call was executed. */
+  /**
+   * Rejects new calls, and closes the socket once those in flight have finished, or at the timeout. The close code
+   * DRAINED_CLOSE_CODE tells the client that no unanswered call was executed.
+   */
   async drain(timeoutMs: number): Promise<void> {
     this.#isDraining = true;
     const timer = systemRuntime.setTimeout(() => this.#socket.terminate(), timeoutMs);
@@ -65,7 +71,7 @@ export class JsonSocketCalls {
 
   #closeIfDrained(): void {
     if (!this.#isDraining || this.#calls > 0) return;
-    // tRPC sends the last response a few microtasks after its call has left.
+    // Defer the close: tRPC sends the last response a few microtasks after its call has left admission control.
     systemRuntime.setImmediate(() => this.#socket.close(DRAINED_CLOSE_CODE, 'the server is shutting down'));
     systemRuntime.setTimeout(() => this.#socket.terminate(), CLOSE_TIMEOUT_MS).unref();
   }

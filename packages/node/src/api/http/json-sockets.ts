@@ -33,7 +33,10 @@ const PING_MS = 10_000;
 /** Consecutive missed pings before a connection is closed. */
 const MISSED_PINGS_MAX = 2;
 
-/** tRPC sends only text, without options. */
+/**
+ * A WebSocket that queues long text messages outside the heap. It ignores send options, since tRPC sends only text and
+ * passes none.
+ */
 class TextSocket extends WebSocket {
   override send(data: Parameters<WebSocket['send']>[0]): void {
     super.send(typeof data === 'string' ? offHeap(data) : data, { binary: false });

@@ -8,10 +8,13 @@ import { asText, type Exchange, readLogBody } from './log-body.js';
 
 type Line = string | { readonly messageBase64: string };
 
-/** Stops one line after the limit of a write. Throws like readLogBody(). */
+/**
+ * Reads the body and splits it into lines, with those that are not UTF-8 in base64. Stops one line past the record
+ * limit of a write, so that validation rejects the request. Throws the errors of readLogBody().
+ */
 export async function readLines(exchange: Exchange, account: BodyAccount): Promise<Line[]> {
   const body = asText(await readLogBody(exchange, { bytesMax: LIMITS.jsonBodyBytesMax, account }));
-  // Charged before the strings exist, because a request may wait for its share.
+  // Reserve the memory before creating the strings, because the request may have to wait for it.
   let count = 0;
   for (const _ of linesOf(body)) if (++count > LIMITS.batchRecordsMax) break;
   await account.take(2 * body.length + count * RECORD_OVERHEAD_BYTES);

@@ -28,7 +28,10 @@ export type ProcessPhase = 'starting' | 'running' | 'shutting down';
 
 interface ProcessState {
   readonly phase: ProcessPhase;
-  /** Such a node is still starting, since its peers would route nothing to it. */
+  /**
+   * Whether the node is still waiting for its peers to see it as alive. It is reported as starting, since they would
+   * route nothing to it.
+   */
   readonly isAwaitingPeers?: boolean;
   /** Whether the store is in sync on all partitions. Defaults to true, for a gateway. */
   readonly isInSync?: boolean;
@@ -56,11 +59,11 @@ export function readinessOf(
   if (isDiskStalled) return 'its disk is stalled';
   if (isPoolStalled) return 'its thread pool is full';
   if (access.mode !== 'open' && !access.servesTokens) return 'tokens are not synced';
-  // This comes last, because a plain /readyz passes it.
+  // Check for recovery last: a plain /readyz passes in that state, so it must not hide any other problem.
   return isInSync ? 'ready' : 'recovering';
 }
 
-/** Loki's senders ask for /ready. */
+/** Matches /livez, /readyz and /ready, which is the path that Loki's clients probe. */
 const PROBE = /^\/(livez|readyz?)(?:\?(.*))?$/;
 const OK = { status: 200, text: 'ok' };
 

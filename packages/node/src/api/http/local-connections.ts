@@ -15,7 +15,10 @@ export interface CallerSocket {
 export const LOCAL_SOCKET: CallerSocket = { remoteAddress: '127.0.0.1', encrypted: false };
 
 export class LocalConnections {
-  /** A forwarded request has already passed the checks of the application's server, which may be laxer. */
+  /**
+   * The HTTP server that parses these connections. Its checks are lax, because a forwarded request has already passed
+   * those of the application's server, which may be laxer than the defaults.
+   */
   readonly #server = createServer({ requireHostHeader: false, maxHeaderSize: 1024 * 1024 });
   readonly #ends = new Set<Duplex>();
   readonly #logins = new WeakMap<Duplex, Login | undefined>();

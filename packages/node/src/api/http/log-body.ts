@@ -8,7 +8,7 @@ import type { BodyAccount } from '../overload/body-budget.js';
 import { declaredEncoding, decompress, detectedEncoding, ENCODINGS_HINT } from './content-encodings.js';
 import { type BodyLimits, mediaTypeOf, readBody, unsupported } from './request-body.js';
 
-/** What the requests of one process share. */
+/** The state for reading request bodies that all requests of one process share. */
 export interface Intake extends BodyLimits {
   readonly rejections: RejectionLog;
   readonly charge: (caller: CallContext, bytes: number) => void;
@@ -22,7 +22,7 @@ export interface Exchange {
 }
 
 export interface LogBodyOptions {
-  /** Applies before and after decompression. */
+  /** The size limit of the body, both before and after decompression. */
   readonly bytesMax: number;
   readonly account: BodyAccount;
   /** A content encoding that the caller decodes. */
@@ -41,7 +41,7 @@ export async function withBodyAccount<Result>(
   }
 }
 
-/** Throws BAD_REQUEST, TOO_LARGE, UNSUPPORTED_MEDIA_TYPE and OVERLOADED. */
+/** Reads a request body and decompresses it. Throws BAD_REQUEST, TOO_LARGE, UNSUPPORTED_MEDIA_TYPE and OVERLOADED. */
 export async function readLogBody(
   { request, context, intake }: Exchange,
   { bytesMax, account, ownEncoding }: LogBodyOptions,
@@ -72,10 +72,10 @@ export function asText(sent: Buffer): Buffer {
   return text === undefined ? body : Buffer.from(text);
 }
 
-/** Rotation by copytruncate leaves zeros where the earlier lines were. */
+/** Drops the leading zero bytes that log rotation by copytruncate leaves in place of the earlier lines. */
 function withoutHole(body: Buffer): Buffer {
   let start = 0;
   while (start < body.length && body[start] === 0) start++;
-  // Fewer may be part of a character.
+  // Fewer than four zero bytes may be part of a character in a wide encoding, such as UTF-16.
   return start < 4 ? body : body.subarray(start);
 }

@@ -40,7 +40,7 @@ export class LoginGate {
 
     const schedule = (): Timer => systemRuntime.setTimeout(() => void recheck(), this.#recheckMs).unref();
     const recheck = async (): Promise<void> => {
-      // Serving the request has removed the mount path.
+      // Restore the original URL for the hook, since serving the request has removed the mount path from it.
       request.url = url;
       const current = await this.#ask(request);
       if (!isOpen()) return;
@@ -52,7 +52,10 @@ export class LoginGate {
     serve(login);
   }
 
-  /** Never rejects. What the hook throws is not for the caller to see. */
+  /**
+   * Calls the `authorize` hook with a time limit, and resolves to the login or to the error for the caller. Never
+   * rejects. An error that the hook throws is emitted as a process warning and hidden from the caller.
+   */
   async #ask(request: IncomingMessage): Promise<Login | MendlogError> {
     let timer: Timer | undefined;
     const timeout = new Promise<MendlogError>((resolve) => {
@@ -73,7 +76,10 @@ export class LoginGate {
     }
   }
 
-  /** Rejects if the hook throws, or returns something invalid. */
+  /**
+   * Converts the result of the `authorize` hook to a login or a refusal. Rejects if the hook throws, or returns
+   * something invalid.
+   */
   async #decide(request: IncomingMessage): Promise<Login | MendlogError> {
     const granted = await this.#authorize(request);
     const login = loginOf(granted);

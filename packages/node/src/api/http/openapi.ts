@@ -117,7 +117,7 @@ function carriesBody({ method }: Route): boolean {
   return method !== 'GET' && method !== 'DELETE';
 }
 
-/** The body need not repeat path parameters. */
+/** Removes the named properties from an object schema, so that the body need not repeat path parameters. */
 function withoutProperties(schema: ObjectSchema, names: readonly string[]): ObjectSchema {
   const properties = Object.entries(schema.properties ?? {}).filter(([name]) => !names.includes(name));
   const required = schema.required?.filter((name) => !names.includes(name)) ?? [];
@@ -154,7 +154,7 @@ function jsonSchema(schema: z.ZodType, io: 'input' | 'output'): JsonSchema {
   const { $schema: _dialect, ...rest } = z.toJSONSchema(schema, {
     io,
     unrepresentable: 'any',
-    // To zod it means an immutable type. To OpenAPI it means that a request must leave the property out.
+    // Drop `readOnly`: to zod it means an immutable type, but to OpenAPI that a request must omit the property.
     override: ({ jsonSchema }) => delete jsonSchema.readOnly,
   });
   return rest;

@@ -63,7 +63,8 @@ export class OriginGuard {
       this.#lastValidHost = headers.host;
       return undefined;
     }
-    // Nor can a public site own a name without a dot, such as a container name.
+    // Except on a loopback interface, also allow a name without a dot, such as a container name. No public site can own
+    // such a name.
     if (name !== '' && !name.includes('.') && !isLoopback(socket.localAddress ?? '')) return undefined;
     return new MendlogError(
       'FORBIDDEN',
@@ -71,7 +72,7 @@ export class OriginGuard {
     );
   }
 
-  /** No other site can own these names: they are numeric, local or configured. */
+  /** Whether a host name is an IP address, a localhost name or a configured name. No other site can own those. */
   #isOwnName(name: string): boolean {
     return isIP(name) !== 0 || name === 'localhost' || name.endsWith('.localhost') || this.#hosts.has(name);
   }
@@ -81,7 +82,8 @@ export class OriginGuard {
     if (!URL.canParse(origin)) return false;
     const url = new URL(origin);
     const name = nameIn(url.host);
-    // A site that points its name at the proxy is same-origin too, but the proxy has no certificate for it.
+    // A DNS rebinding attack on the proxy is same-origin too, but it cannot use HTTPS, because the proxy has no
+    // certificate for the attacker's name.
     if (site !== undefined)
       return site === 'same-origin' && (url.protocol === 'https:' || this.#isOwnName(name));
     // Browsers omit Sec-Fetch-Site over plain HTTP. Another port of the name may be another application.
@@ -127,7 +129,9 @@ function forbidden(site: string): MendlogError {
   );
 }
 
-/** A page with the origin "null" cannot be added to the allow list. */
+/**
+ * Returns the error for a page with the origin "null", such as a local file, which cannot be added to the allow list.
+ */
 function forbiddenFile(): MendlogError {
   return new MendlogError(
     'FORBIDDEN',

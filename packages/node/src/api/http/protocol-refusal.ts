@@ -11,7 +11,7 @@ import { refuse, sendJson } from './rest-responses.js';
 
 type SendError = (response: ServerResponse, error: ErrorShape) => void;
 
-/** Never rejects. */
+/** Sends an error response in the format of the protocol that the request's path belongs to. Never rejects. */
 export async function refuseInProtocol(
   request: IncomingMessage,
   response: ServerResponse,
@@ -29,7 +29,7 @@ async function senderFor(request: IncomingMessage, error: MendlogError): Promise
   return await INGEST_PROTOCOLS.find((protocol) => protocol.path === path)?.sendError?.(mediaTypeOf(request));
 }
 
-/** tRPC's clients apply a single error to all calls of a batch. */
+/** Sends one error in tRPC's format. For a batch, tRPC's clients apply it to every call. */
 function sendTrpcError(response: ServerResponse, error: MendlogError): void {
   const { message, httpStatus } = error;
   const data = { code: trpcCodeOf(error), httpStatus, mendlog: error.toShape() };

@@ -1,4 +1,7 @@
-/** What `GET /api/query` adds to its call, for tools that repeat one URL: times as ages, and `format=prometheus`. */
+/**
+ * The REST-only features of `GET /api/query`, for tools that poll a fixed URL: relative times such as `fromTime=5m`,
+ * and `format=prometheus`.
+ */
 import { MendlogError } from '@mendlog/core';
 import { z } from 'zod';
 import { QueryInput, QueryOutput, UNITS_MS } from '../calls/search/procedures.js';
@@ -19,7 +22,10 @@ export const QueryParameters = QueryInput.extend({
   format: z.enum(['json', 'prometheus']).optional(),
 });
 
-/** Throws BAD_REQUEST, and the errors of the query and of gaugeText(). */
+/**
+ * Runs the query and sends its result as JSON or as Prometheus gauges. Throws BAD_REQUEST, and the errors of the query
+ * and of gaugeText().
+ */
 export async function serveQuery(
   { response, context }: Exchange,
   { format = 'json', ...given }: Record<string, unknown>,
@@ -27,7 +33,8 @@ export async function serveQuery(
 ): Promise<void> {
   if (format === 'json') return sendJson(response, 200, await execute(withAgesResolved(given)));
   if (format !== 'prometheus') throw new MendlogError('BAD_REQUEST', 'format must be json or prometheus');
-  // Without an end, a record that is dated in the future would keep an alert firing until then.
+  // The range ends now by default. Otherwise a record that is dated in the future would keep an alert firing until that
+  // time.
   const { q = '', fromTime, toTime = '0s' } = given;
   const [fromMs, toMs] = [ageMsOf(fromTime), ageMsOf(toTime)];
   if (fromMs === undefined || toMs === undefined || fromMs <= toMs)

@@ -4,10 +4,15 @@ import type { Readable } from 'node:stream';
 import { LIMITS, MendlogError } from '@mendlog/core';
 import type { BodyAccount, BodyBudget } from '../overload/body-budget.js';
 
-/** A chunk takes far more memory than its bytes if the sender makes them tiny. */
+/**
+ * The number of chunks after which they are merged into one, because tiny chunks take far more memory than their bytes.
+ */
 const CHUNKS_MERGED = 256;
 
-/** Administrative calls and small writes must not wait behind uploads. */
+/**
+ * The first bytes of a JSON body, which are exempt from the body budget, so that administrative calls and small writes
+ * do not wait behind uploads.
+ */
 const UNCHARGED_JSON_BYTES = 64 * 1024;
 
 /** Returns the media type in lower case, without parameters. Empty if there is none. */
@@ -15,7 +20,7 @@ export function mediaTypeOf({ headers }: IncomingMessage): string {
   return ((headers['content-type'] ?? '').toLowerCase().split(';')[0] ?? '').trim();
 }
 
-/** Throws BAD_REQUEST, TOO_LARGE and OVERLOADED. */
+/** Reads a whole request body, and charges it to the account. Throws BAD_REQUEST, TOO_LARGE and OVERLOADED. */
 export async function readBody(
   request: IncomingMessage,
   bytesMax: number,
@@ -28,13 +33,14 @@ export async function readBody(
 
 export interface BodyLimits {
   readonly budget: BodyBudget;
-  /** Resolves in an event-loop iteration of the caller's own. */
+  /** Waits for an event-loop iteration in which no other waiting body is decoded. */
   readonly nextSlice: () => Promise<void>;
 }
 
 /**
- * Charges a JSON body until it may be parsed. From then on, admission control accounts for its call. Large bodies
- * are parsed one per iteration, or the first one's write could time out while the others are parsed.
+ * Reads a JSON body with `read`, and charges it to the body budget until it can be parsed. From then on, admission
+ * control accounts for its call. Large bodies are parsed one per event-loop iteration, or the first one's write could
+ * time out while the others are parsed.
  */
 export async function withJsonAccount(
   { budget, nextSlice }: BodyLimits,
@@ -57,7 +63,10 @@ export async function withJsonAccount(
   }
 }
 
-/** Pauses the stream while the account waits. An async iterator would cost more than the rest of a small call. */
+/**
+ * Reads a stream into one buffer, and pauses it while the account waits for memory. It uses event listeners, because an
+ * async iterator would cost more than the rest of a small call.
+ */
 export function collect(
   stream: Readable,
   bytesMax: number,

@@ -79,12 +79,18 @@ export class RequestGuard {
     this.#handlers = handlerTableOf(options.answers);
   }
 
-  /** The login replaces any credentials in the request, whose transport is the application's concern. */
+  /**
+   * Attaches the embedding application's login to a request. The login replaces any credentials in the request, and the
+   * TLS checks are skipped, since transport security is then the application's concern.
+   */
   assignLogin(request: GuardedRequest, login: Login | undefined): void {
     if (login !== undefined) this.#logins.set(request, this.#options.access?.identifyLogin(login) ?? NOBODY);
   }
 
-  /** Calls back when `callerOf` can judge the token: at once, unless a majority has to be asked for it. */
+  /**
+   * Calls `proceed` once `callerOf` can validate the request's token: at once, unless the token must first be looked up
+   * on a majority of the nodes.
+   */
   afterLookup(
     request: GuardedRequest,
     proceed: () => void,
@@ -101,7 +107,10 @@ export class RequestGuard {
       });
   }
 
-  /** `authorization` is the Authorization header, or the connection parameter that replaces it. */
+  /**
+   * Authenticates a request, and returns the caller's identity, handlers and rate limiter. A failure is returned in
+   * `refusal`, not thrown. `authorization` is the Authorization header, or the connection parameter that replaces it.
+   */
   callerOf(
     request: GuardedRequest,
     authorization = request.headers.authorization,
@@ -202,7 +211,10 @@ export class RequestGuard {
     return table;
   }
 
-  /** Charges the declared length, or the bytes read from the socket for chunked bodies and JSON sockets. */
+  /**
+   * Returns the function that revalidates the caller's token and charges a call to its rate limit. That function
+   * charges the declared length, or the bytes read from the socket for chunked bodies and JSON sockets.
+   */
   #spendFor(
     identity: Identity,
     request: GuardedRequest,
@@ -231,9 +243,9 @@ export class RequestGuard {
 }
 
 /**
- * The scheme is case-insensitive, and may be followed by several spaces (RFC 9110, 11.4). A token that is the
- * password of Basic authentication counts as a bearer token, whatever the user name. So does an Elasticsearch
- * API key, which is the token itself or is encoded like a password.
+ * Normalizes an Authorization header to `Bearer <token>`. The scheme is case-insensitive, and may be followed by
+ * several spaces (RFC 9110, 11.4). A token that is the password of Basic authentication counts as a bearer token,
+ * whatever the user name. So does an Elasticsearch API key, which is the token itself or is encoded like a password.
  */
 function withCanonicalScheme(authorization: string | undefined): string | undefined {
   const [, basic] = /^(?:basic +|apikey +(?! |mendlog_))(.*)$/i.exec(authorization ?? '') ?? [];

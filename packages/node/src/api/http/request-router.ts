@@ -63,7 +63,9 @@ export interface RouterOptions extends RequestGuardOptions {
   readonly sites: OriginGuard;
   readonly log: Log;
   readonly readiness: () => Readiness;
-  /** Whether the members have ever changed, which a new connection is then told. */
+  /**
+   * Whether the cluster's membership has ever changed. If so, each new binary connection gets a change notification.
+   */
   readonly hasNotice?: () => boolean;
   /** The ID that a node gives in the handshake of binary connections. A gateway has none. */
   readonly nodeId?: string;
@@ -140,7 +142,10 @@ export function createRequestRouter({
       deadlineMs: Number.POSITIVE_INFINITY,
       bytes: Number(request.headers['content-length'] ?? 0),
     });
-  /** A request is in flight from its first byte, so one that began before the drain is still executed. */
+  /**
+   * The requests that arrived after draining began, which are refused. A request that arrived earlier counts as in
+   * flight and is still executed, even if its body is incomplete.
+   */
   const lateRequests = new WeakSet<IncomingMessage>();
   const httpContextOf = (
     request: IncomingMessage,
@@ -157,7 +162,7 @@ export function createRequestRouter({
     async createContext({ req, res, info }) {
       const abandonment = abandonmentOf(info.signal);
       if (info.type === 'subscription') responses.markEndless(res);
-      // tRPC keeps the results of a batch as well as their text.
+      // Charge a response twice, because tRPC keeps both the results of a batch and their JSON text in memory.
       const output =
         info.type === 'subscription' ? eventStreamOutput(res) : { responses: accounts.sinkOf(res, 2) };
       const context = httpContextOf(req, abandonment, output);
@@ -187,7 +192,8 @@ export function createRequestRouter({
       const authorization = authorizationIn(info.connectionParams);
       await new Promise<void>((resolve) => guard.afterLookup(req, resolve, authorization));
       const context = contextOf(req, { abandonment: abandonmentOf(info.signal) }, authorization, 'socket');
-      // A refusal lasts as long as the socket, so close it and let the client reconnect.
+      // An authentication error would persist for the life of the socket. For a temporary one, close the socket so that
+      // the client reconnects.
       if (context.refusal?.code === 'UNAVAILABLE') throw context.refusal;
       return context;
     },
@@ -292,7 +298,10 @@ export function createRequestRouter({
   };
 }
 
-/** tRPC buffers a body as fast as it comes, and admission control knows only a declared length. */
+/**
+ * Waits for a chunked body to arrive, and charges it to the body budget meanwhile. Nothing else would bound it: tRPC
+ * buffers a body as fast as it comes, and admission control knows only a declared length.
+ */
 async function untilChunksArrived(
   request: IncomingMessage,
   { refusal, identity }: CallContext,

@@ -15,7 +15,7 @@ export function socketSink(stream: Duplex, account: ResponseAccount): ResponseSi
   });
 }
 
-/** For server-sent events, which tRPC queues until the response has drained. */
+/** Returns the sink for a stream of server-sent events, which tRPC queues until the response has drained. */
 export function eventStreamSink(response: ServerResponse, account: ResponseAccount): ResponseSink {
   const waiting: (() => void)[] = [];
   const check = () => {

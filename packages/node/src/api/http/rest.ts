@@ -15,7 +15,7 @@ import { ROUTES, type Route } from './routes.js';
 
 const DOCUMENT_PATH = '/openapi.json';
 
-/** Responds to any request and never throws. */
+/** Routes and serves a REST request. Always sends a response, and never throws. */
 export async function serveRest(exchange: Exchange): Promise<void> {
   const { request, response } = exchange;
   const context = withIdempotencyHeader(exchange.context, request);
@@ -81,7 +81,10 @@ async function readInput(
   return body ?? {};
 }
 
-/** Allows `{}`, which many clients always send, but not options that would be ignored. Throws BAD_REQUEST. */
+/**
+ * Throws BAD_REQUEST if a GET or DELETE request has a body with fields, which would be ignored. Allows `{}`, which many
+ * clients always send.
+ */
 async function refuseBody({ request, intake }: Exchange, { method, path }: Route): Promise<void> {
   // An unreadable body is rejected too.
   const [name] = await readJsonBody(request, intake).then(

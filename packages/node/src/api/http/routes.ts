@@ -13,25 +13,25 @@ import { QUERY_CALL, QueryParameters } from './query-request.js';
 
 export interface Route {
   readonly method: string;
-  /** `:name` stands for one path segment. */
+  /** The URL path, in which `:name` stands for one path segment. */
   readonly path: string;
   /** The procedure path, such as `hints.stats`. */
   readonly call: string;
   readonly declared: Declaration;
   readonly summary: string;
-  /** See JsonCall. */
+  /** The input field that receives the lines of a plain-text body. */
   readonly linesAs?: string;
   /** Set on the routes that take logs in a sender's own format. `input` then describes the path and query. */
   readonly protocol?: IngestProtocol;
   readonly input?: z.ZodType;
-  /** Absent if the response is plain text. */
+  /** The schema of the JSON response. Absent if the response is plain text. */
   readonly output?: z.ZodType;
   readonly status: number;
   readonly errors: readonly ErrorCode[];
   readonly statusOf?: (response: unknown) => number;
 }
 
-/** The log formats have parsers instead of an input schema. */
+/** The call behind all log ingest routes. It accepts any input, because each log format has a parser of its own. */
 export const INGEST: Pick<Route, 'call' | 'declared'> = {
   call: 'records.ingest',
   declared: {

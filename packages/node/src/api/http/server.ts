@@ -22,7 +22,7 @@ import { WebSocketOnlyMessage } from './upgrade-offers.js';
 export interface ApiServerOptions extends RouterOptions {
   /** The pre-shared key for TLS connections. */
   readonly psk: ServerPsk;
-  /** For HTTPS. */
+  /** The certificate files for HTTPS. */
   readonly certificates?: CertificateFiles | undefined;
   readonly keepAliveMs?: number | undefined;
   readonly timeouts?: Optional<HttpTimeouts> | undefined;
@@ -38,8 +38,8 @@ export interface HttpTimeouts {
 
 export interface ApiServer extends Drainable {
   /**
-   * Resolves to the URL. Rejects with BAD_CONFIG if the address cannot be bound. Workers of node:cluster share
-   * the port only if `isShared` is set: a node's URL must lead to that node.
+   * Starts listening, and resolves to the server's URL. Rejects with BAD_CONFIG if the address cannot be bound. Workers
+   * of node:cluster share the port only if `isShared` is set, because a node's URL must lead to that node.
    */
   listen(address: { host: string; port: number; isShared?: boolean }): Promise<string>;
   /** Opens a connection for an in-process client. Returns undefined once the server is closed. */
@@ -139,7 +139,10 @@ function cannotListen(host: string, port: number, cause: Error): MendlogError {
   return new MendlogError('BAD_CONFIG', `cannot listen on ${host}:${port}: ${reason}`, { cause });
 }
 
-/** Returns undefined for network errors, which are not the client's fault. */
+/**
+ * Classifies an HTTP client error for the fault counters. Returns undefined for network errors, which are not the
+ * client's fault.
+ */
 function faultOf(error: Error): FaultReason | undefined {
   const code = 'code' in error ? String(error.code) : '';
   if (code === 'ERR_HTTP_REQUEST_TIMEOUT') return 'handshake-timeout';

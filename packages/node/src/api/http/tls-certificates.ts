@@ -21,7 +21,10 @@ export interface CertificateFiles {
 
 const POLL_MS = 5000;
 
-/** Throws BAD_CONFIG if the files are unreadable or do not match. */
+/**
+ * Builds the TLS server options for the pre-shared key and, if given, the certificate files. Throws BAD_CONFIG if the
+ * files are unreadable or the key does not match the certificate.
+ */
 export function tlsOptions(psk: ServerPsk, files: CertificateFiles | undefined): TlsOptions {
   const pskOptions = pskServerOptions(psk);
   if (files === undefined) return pskOptions;
@@ -55,7 +58,10 @@ export function tlsOptions(psk: ServerPsk, files: CertificateFiles | undefined):
   };
 }
 
-/** Reloads on change; keeps the current certificate if the new one is invalid. Returns a stop function. */
+/**
+ * Watches the certificate files and reloads them when they change. Keeps the current certificate if the new one is
+ * invalid. Returns a function that stops watching.
+ */
 export function followFiles(
   server: Server,
   { psk, files, log }: { psk: ServerPsk; files: CertificateFiles; log: Log },

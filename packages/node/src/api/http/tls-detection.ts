@@ -28,7 +28,10 @@ export interface FirstBytes {
 
 const TLS_HANDSHAKE = 0x16;
 
-/** The HTTP server keeps the listening socket, and handles decrypted and plain streams alike. */
+/**
+ * Makes an HTTP server also accept TLS on its port. The server keeps the listening socket, and handles decrypted and
+ * plain streams alike.
+ */
 export function serveTlsToo(
   server: Server,
   { psk, certificates, timeoutMs, faults, log }: FirstByteOptions,
@@ -85,7 +88,10 @@ export function serveTlsToo(
   };
 }
 
-/** Returns undefined for network errors, which are not the client's fault. */
+/**
+ * Classifies a TLS handshake error for the fault counters. Returns undefined for network errors, which are not the
+ * client's fault.
+ */
 function faultOf(error: Error): FaultReason | undefined {
   const code = 'code' in error ? String(error.code) : '';
   if (code === 'ERR_TLS_HANDSHAKE_TIMEOUT') return 'handshake-timeout';

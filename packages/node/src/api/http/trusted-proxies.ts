@@ -22,7 +22,10 @@ export class TrustedProxies {
     }
   }
 
-  /** Reads from the right, up to the first hop that is not trusted: what precedes it is the caller's claim. */
+  /**
+   * Returns the caller's address: the first one that is not a trusted proxy, going from the socket's address through
+   * `X-Forwarded-For` from right to left. Entries further left come from the caller, and may be forged.
+   */
   addressOf(
     remoteAddress: string | undefined,
     forwardedFor: string | string[] | undefined,
@@ -41,7 +44,10 @@ export class TrustedProxies {
 
 const HOPS_MAX = 16;
 
-/** Some proxies add the port. The result is spelled as a socket would report it. */
+/**
+ * Parses an `X-Forwarded-For` entry, to which some proxies add a port. Returns the address as a socket would report it,
+ * or undefined if it is invalid.
+ */
 function addressIn(hop: string): string | undefined {
   const address = /^\[(.+)\](?::\d+)?$/.exec(hop)?.[1] ?? /^([\d.]+):\d+$/.exec(hop)?.[1] ?? hop;
   if (isIP(address) === 0 || address.includes('%')) return undefined;

@@ -1,6 +1,7 @@
 /**
- * A server may ignore an offer to upgrade (RFC 9110, 7.8), and Java's HttpClient offers h2c with every request.
- * Node.js, however, passes each offer to the `upgrade` listener and stops parsing the connection.
+ * Serves requests that offer an upgrade to a protocol other than WebSocket as plain HTTP. A server may ignore such an
+ * offer (RFC 9110, 7.8), and Java's HttpClient offers h2c with every request. Node.js, however, passes each offer to
+ * the `upgrade` listener and stops parsing the connection.
  */
 import { createServer, IncomingMessage, type RequestListener } from 'node:http';
 import type { Duplex } from 'node:stream';
@@ -11,9 +12,15 @@ export function asksForWebSocket({ headers }: IncomingMessage): boolean {
 
 const IS_OFFERED = Symbol('isOffered');
 
-/** For our own servers: only WebSockets count as upgrades. Node.js 20 lacks `shouldUpgradeCallback`. */
+/**
+ * The request class of Mendlog's own servers, which makes Node.js ignore upgrade offers other than WebSocket. It is
+ * needed because Node.js 20 lacks `shouldUpgradeCallback`.
+ */
 export class WebSocketOnlyMessage extends IncomingMessage {
-  /** The base constructor already sets `upgrade`, before a private field would exist. */
+  /**
+   * Whether the request offers an upgrade. It is not a private field, because the base constructor sets `upgrade`
+   * before such a field would exist.
+   */
   declare [IS_OFFERED]: boolean;
 
   get upgrade(): boolean {

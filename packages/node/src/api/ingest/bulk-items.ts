@@ -8,7 +8,10 @@ import { INGEST_LIMITS, RECORD_OVERHEAD_BYTES } from './limits.js';
 import { lineEndBefore, lineEndingOf, nextLineStart } from './lines.js';
 
 const ACTIONS = ['index', 'create', 'update', 'delete'] as const;
-/** Items between two pauses of the parser, unless they reach the size of a batch first. */
+/**
+ * The number of items after which the parser yields to the event loop. It yields earlier once it has parsed
+ * `batchBytesTarget` bytes.
+ */
 const SLICE_ITEMS = 2048;
 
 interface Target {
@@ -19,12 +22,12 @@ interface Target {
 export interface BulkItem extends Target {
   /** The document as it was sent. */
   readonly value: Uint8Array;
-  /** Why it is not to be stored. */
+  /** Why the item is rejected, or undefined if it is to be stored. */
   readonly refusal: ErrorShape | undefined;
 }
 
 interface BulkOptions {
-  /** For actions that name none. */
+  /** The default index, for actions that name none. */
   readonly index: string | undefined;
   readonly account: Pick<BodyAccount, 'take'>;
   readonly nextSlice: () => Promise<void>;
@@ -40,7 +43,10 @@ const REFUSALS = {
   },
 } as const satisfies Record<string, ErrorShape>;
 
-/** Throws BAD_REQUEST for an invalid action, after which no line can be told from a document; TOO_LARGE and OVERLOADED. */
+/**
+ * Splits a bulk body into its items. An invalid action line fails the whole body with BAD_REQUEST, because actions and
+ * documents cannot be told apart after it. Also throws TOO_LARGE and OVERLOADED.
+ */
 export async function parseBulk(
   body: Buffer,
   { index, account, nextSlice }: BulkOptions,

@@ -5,7 +5,7 @@ import type { EventSource, Events } from './events.js';
 
 export interface ItemOutcome {
   readonly item: BulkItem;
-  /** Undefined if the document is stored. */
+  /** Why the item failed, or undefined if its document is stored. */
   readonly error: ErrorShape | undefined;
 }
 
@@ -34,7 +34,7 @@ export class BulkWrite {
       onAppended: (partition, count, error) => {
         const results = this.#results.get(partition) ?? [];
         this.#results.set(partition, results);
-        // An error would keep its stack alive.
+        // Keep only the code and message, because an Error object would retain its stack trace.
         const shape = error && { code: error.code, message: error.message };
         for (let i = 0; i < count; i++) results.push(shape);
       },

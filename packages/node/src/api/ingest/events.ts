@@ -19,13 +19,19 @@ export type LogEvent =
   | Rejection
   | { readonly warning: string };
 
-/** `undefined` marks work that produced no event, so that the consumer can yield to the event loop. */
+/**
+ * The decoded events of a body. `undefined` marks work that produced no event, so that the consumer can yield to the
+ * event loop.
+ */
 export type Events = Iterable<LogEvent | undefined>;
 
 export interface EventSource {
   /** Decodes the body lazily, from its start. Throws BAD_REQUEST if it is malformed beyond a single event. */
   readonly events: () => Events;
-  /** The records can be far larger than the body, and it can turn out malformed after its first event. */
+  /**
+   * Whether the format wraps its events in a structure, as OTLP, Loki and bulk requests do. The records of such a body
+   * can be far larger than the body, and it can turn out to be malformed after its first event.
+   */
   readonly isEnvelope: boolean;
   /** Receives the result for the next `count` records of a partition. */
   readonly onAppended?: (partition: string, count: number, error?: MendlogError) => void;
@@ -35,7 +41,10 @@ export const TOO_LONG: Rejection = {
   reason: `it exceeds the limit of ${LIMITS.valueBytesMax} bytes per record`,
 };
 
-/** Decodes one event, or what several share. Returns a rejection if it is too long or `decode` throws. */
+/**
+ * Decodes one event, or metadata that several events share, such as labels. Returns a rejection if the input is too
+ * long or `decode` throws.
+ */
 export function decodeOne<Result>(bytes: Buffer, decode: (bytes: Buffer) => Result): Result | Rejection {
   if (bytes.length > INGEST_LIMITS.eventBytesMax) return TOO_LONG;
   try {
@@ -45,7 +54,10 @@ export function decodeOne<Result>(bytes: Buffer, decode: (bytes: Buffer) => Resu
   }
 }
 
-/** Derives a partition from the first non-empty name. Other characters than a partition may have become `_`. */
+/**
+ * Derives a partition name from the first non-empty string in `names`, replacing invalid characters with `_`. Falls
+ * back to DEFAULT_PARTITION.
+ */
 export function partitionFrom(names: readonly unknown[]): string {
   const name = names.find((one) => typeof one === 'string' && one !== '') ?? '';
   const partition = String(name)

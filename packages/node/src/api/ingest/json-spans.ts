@@ -55,7 +55,7 @@ function scalarEnd(bytes: Buffer, start: number): number {
   return SCALAR.test(text) ? start + text.length : -1;
 }
 
-/** Returns the whole text as one value. Its end is checked when it is iterated. */
+/** Returns the span of the whole text without surrounding whitespace. childrenOf() checks that it is one value. */
 export function rootOf(bytes: Buffer): Span {
   let end = bytes.length;
   while (isSpace(bytes[end - 1])) end--;
@@ -86,7 +86,10 @@ export function* childrenOf(
   if (at + 1 !== span.end) throw expected('the end', at + 1);
 }
 
-/** Finds the members of an object with these names. One that is null counts as absent. Throws BAD_REQUEST. */
+/**
+ * Returns the values of an object's members with these names, in the order of `names`. A null value counts as absent.
+ * Yields after each member, so that the caller can pause. Throws BAD_REQUEST.
+ */
 export function* membersOf(
   bytes: Buffer,
   object: Span,

@@ -5,13 +5,16 @@ import { INGEST_LIMITS } from './limits.js';
 import { lineEndBefore, lineEndingOf, nextLineStart } from './lines.js';
 
 const [COMMA, CLOSING_BRACE] = [0x2c, 0x7d];
-/** Without one of these, no object follows another on its line. */
+/** The character pairs that can separate two objects on one line. A line without any holds at most one object. */
 const JOINTS = ['}{', '} ', '}\t'];
 
-/** Yields its events, and undefined during other work. What is not JSON stays a line. */
+/**
+ * Yields each JSON object of the body as one line, and undefined where the caller may pause. A line that is not valid
+ * JSON is yielded unchanged.
+ */
 export function* eventsOfStream(body: Buffer): Generator<Uint8Array | undefined> {
   const joints = JOINTS.filter((joint) => body.includes(joint));
-  // A broken object is scanned as far as it could reach, so the attempts share a budget.
+  // An unterminated object is scanned up to the size limit of an event, so all scans share one byte budget.
   const scan = { bytesLeft: 4 * body.length, ending: lineEndingOf(body) };
   const { buffer, byteOffset, length } = body;
   for (let [lineStart, next, takenTo] = [0, 0, 0]; lineStart < length; lineStart = next) {
@@ -21,7 +24,8 @@ export function* eventsOfStream(body: Buffer): Generator<Uint8Array | undefined>
     const isClosed =
       lineEnd > lineStart && body[lineEnd - 1] === CLOSING_BRACE && body[skipSpace(body, lineEnd)] !== COMMA;
     if (isClosed && joints.length === 0) {
-      // The usual line. A Buffer takes several times as long to create.
+      // Fast path for one object per line. It yields a Uint8Array, since a Buffer takes several times as long to
+      // create.
       yield new Uint8Array(buffer, byteOffset + lineStart, lineEnd - lineStart);
       continue;
     }

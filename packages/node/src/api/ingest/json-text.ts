@@ -1,11 +1,11 @@
 /** Builds the JSON text of records without losing a byte or a digit. */
 import { isUtf8 } from 'node:buffer';
 
-/** In text decoded as Latin-1: one valid multi-byte UTF-8 sequence (RFC 3629), or else one invalid byte. */
+/** Matches one valid multi-byte UTF-8 sequence (RFC 3629), or else one invalid byte, in text decoded as Latin-1. */
 const NON_ASCII =
   /[\xc2-\xdf][\x80-\xbf]|(?:\xe0[\xa0-\xbf]|\xed[\x80-\x9f]|[\xe1-\xec\xee\xef][\x80-\xbf]|(?:\xf0[\x90-\xbf]|[\xf1-\xf3][\x80-\xbf]|\xf4[\x80-\x8f])[\x80-\xbf])[\x80-\xbf]|[\x80-\xff]/g;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"?|-?\d[\d.eE+-]*/g;
-/** A double keeps every number of at most 15 digits. */
+/** Matches a JSON number of 16 or more characters, which may lose precision: a double keeps only 15 digits exactly. */
 const LONG_NUMBER = /[:,[]\s*-?[\d.]{16}/;
 const NUMBER = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
 
@@ -34,12 +34,14 @@ export function fieldOf(from: unknown, name: string): unknown {
   return isPresent ? (Reflect.get(from, name) ?? undefined) : undefined;
 }
 
-/** Protobuf strings are decoded as bytes, because they may not be UTF-8. */
+/** Converts a decoded value to a string. Protobuf strings arrive as bytes, because they may not be valid UTF-8. */
 export function stringOf(value: unknown): string {
   return Buffer.isBuffer(value) ? losslessText(value) : String(value ?? '');
 }
 
-/** Keeps all digits. What JSON has no number for, such as NaN, becomes a string. */
+/**
+ * Formats a number as JSON, keeping all its digits. A value that is not a JSON number, such as NaN, becomes a string.
+ */
 export function numberJson(value: unknown): string {
   const text = String(value);
   return NUMBER.test(text) ? text : JSON.stringify(text);
@@ -61,7 +63,10 @@ export function member(name: string, json: string | undefined): string {
   return json === undefined || json === '{}' || json === '""' ? '' : `,"${name}":${json}`;
 }
 
-/** Builds an object from its own members and those shared with other records, which are not copied. Those need an own one before them. */
+/**
+ * Joins the output of member() into a JSON object: the record's `own` members, then those `shared` with other records,
+ * which are concatenated without being copied. `own` must not be empty if there are shared members.
+ */
 export function objectJson(own: string, shared = ''): string {
   return `{${own.slice(1)}${shared}}`;
 }

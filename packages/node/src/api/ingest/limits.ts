@@ -5,7 +5,7 @@ const MIB = 1024 * 1024;
 export const INGEST_LIMITS = {
   /** Bytes of a body, before and after decompression. */
   bodyBytesMax: 32 * MIB,
-  /** Bytes of the records of one body, each of which repeats its resource or labels. */
+  /** Total bytes of the records built from one body. Each record repeats its OTLP resource or Loki labels. */
   recordBytesMax: 256 * MIB,
   /** Bytes of one event, resource or label set as sent. A larger one is rejected without being parsed. */
   eventBytesMax: 2 * MIB,

@@ -14,7 +14,9 @@ export function* linesOf(body: Buffer): Generator<Buffer> {
   }
 }
 
-/** Beyond the body if the line has no ending. */
+/**
+ * Returns the offset of the line after the one at `start`, or the body's length plus 1 if that one has no line ending.
+ */
 export function nextLineStart(body: Buffer, start: number, ending: number): number {
   return body.indexOf(ending, start) + 1 || body.length + 1;
 }

@@ -12,11 +12,14 @@ import { decoderOf, fieldsOf, lastFieldOf } from './protobuf.js';
 /** Field numbers. */
 const [STREAMS, LABELS, ENTRIES] = [1, 1, 2] as const;
 const parseEntry = decoderOf('Entry');
-/** WebAssembly memory never shrinks, so a larger body gets an instance of its own. */
+/**
+ * The largest total of compressed and uncompressed bytes for the shared Snappy decoder. WebAssembly memory never
+ * shrinks, so a larger body gets a decoder instance of its own.
+ */
 const SHARED_BYTES_MAX = 4 * 1024 * 1024;
 const uncompressSmall = snappyUncompressor();
 
-/** Throws BAD_REQUEST, TOO_LARGE and OVERLOADED. */
+/** Decompresses a Snappy body, and charges the result to the account. Throws BAD_REQUEST, TOO_LARGE and OVERLOADED. */
 export async function uncompress(body: Buffer, account: BodyAccount): Promise<Buffer> {
   const length = asSnappy(() => protobuf.Reader.create(body).uint32());
   const { bodyBytesMax } = INGEST_LIMITS;
@@ -88,7 +91,7 @@ function labelsOf(text: string): Record<string, string> {
   return Object.fromEntries(found.map(([, name = '', value = '']) => [unquoted(name), unquoted(value)]));
 }
 
-/** Values are quoted as in Go. */
+/** Decodes a label name or value that is quoted as a Go string literal. Returns unquoted text unchanged. */
 function unquoted(text: string): string {
   if (text[0] !== '"') return text;
   return text.slice(1, -1).replace(ESCAPE, (_, code: string) => {

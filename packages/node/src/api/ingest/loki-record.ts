@@ -10,7 +10,7 @@ import { fieldOf, isoTimeOf, member, objectJson } from './json-text.js';
 
 export interface Stream {
   readonly partition: string;
-  /** As JSON. */
+  /** The stream's labels, as JSON text. */
   readonly labels: string;
 }
 
@@ -51,7 +51,8 @@ export function lokiEvent({ partition, labels }: Stream, { nanoseconds, line, me
           .trim()
           .slice(1, -1)
           .replace(/\p{Surrogate}/gu, (unit) => JSON.stringify(unit).slice(1, -1))}`;
-  // A search takes the first time. The sender knows the zone that a line leaves out.
+  // A search uses the first time field of a record. Put the entry's timestamp first unless the line is JSON without a
+  // zoneless time, because the sender knows the zone that a line omits.
   const isTimeFirst = fields === undefined || TIME_FIELDS.some((name) => isLocalTime(fieldOf(fields, name)));
   return { partition, value: objectJson(isTimeFirst ? timeMember + own : own + timeMember, added), warning };
 }
@@ -60,7 +61,10 @@ function isLocalTime(value: unknown): boolean {
   return typeof value === 'string' && /^\d{4}-\d\d-\d\d(?:[T ][\d:.,]+ ?)?$|^20\d{12}$/i.test(value);
 }
 
-/** Also reads seconds, milliseconds and microseconds from 1973 on, as a search does, and RFC 3339. */
+/**
+ * Converts an entry's timestamp to ISO 8601, or returns undefined if it is invalid. Besides Unix nanoseconds, it
+ * accepts RFC 3339 and, as a search does, seconds, milliseconds and microseconds from 1973 on.
+ */
 function timeOfEntry(stamp: string): string | undefined {
   const [, whole, fraction = ''] = /^([1-9]\d{8,19})(?:\.(\d+))?$/.exec(stamp) ?? [];
   if (whole === undefined)

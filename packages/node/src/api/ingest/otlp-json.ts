@@ -25,7 +25,10 @@ export function otlpJsonEvents(body: Buffer, partition: string | undefined): Eve
   return { events, isEnvelope: true };
 }
 
-/** Like membersOf(). OTLP ignores unknown fields, but one that stands in place of the first name may hold the logs. */
+/**
+ * Finds an object's members like membersOf(), and yields a warning if the first of `names` is missing and an unknown
+ * field is present. OTLP ignores unknown fields, but that one may be a misspelling that holds the logs.
+ */
 function* levelOf(
   body: Buffer,
   object: Span,

@@ -14,7 +14,7 @@ export type Origin =
   | Rejection;
 type Parse = (bytes: Buffer) => unknown;
 
-/** Each name covers four severity numbers, starting at 1. */
+/** The OTLP severity names. Each covers four severity numbers, starting at 1. */
 const SEVERITIES = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL'];
 
 export function resourceOrigin(bytes: Buffer, parse: Parse, partition: string | undefined): Origin {
@@ -82,7 +82,9 @@ function attributesMember(from: unknown): string {
   return member('attributes', mapJson(listOf(from, 'attributes'), 0));
 }
 
-/** An ID of zeros means that there is none. */
+/**
+ * Formats a trace or span ID as a hexadecimal JSON member. An ID of all zeros means that there is none, and is omitted.
+ */
 function idMember(from: unknown, name: string): string {
   const id = fieldOf(from, name);
   const hex = Buffer.isBuffer(id)

@@ -1,4 +1,6 @@
-/** Finds what the OTLP specification does not allow. The record is stored nevertheless, as far as it is understood. */
+/**
+ * Finds violations of the OTLP specification in a log record. The record is still stored, as far as it is understood.
+ */
 
 import { fieldOf, stringOf } from './json-text.js';
 
@@ -18,16 +20,25 @@ const RECORD_FIELDS = new Set([
   'spanId',
   'eventName',
 ]);
-/** Other unknown fields may be from a later version of OTLP, and are ignored silently. */
+/**
+ * Matches unknown field names that look like a misspelled OTLP field, which get a warning. Other unknown fields may be
+ * from a later version of OTLP, and are ignored silently.
+ */
 const LIKE_A_FIELD = /_|^(time|observed|severity|level|body|message|msg|att?r|flags|trace|span|event)/i;
 const ID_BYTES = [
   ['traceId', 16],
   ['spanId', 8],
 ] as const;
-/** Fewer digits are a time in 1970, which was meant in another unit. */
+/**
+ * Matches 0 or a plausible Unix time in nanoseconds. A shorter number would be in 1970, so it is probably in another
+ * unit.
+ */
 const NANOSECONDS = /^(?:0|[1-9]\d{16,19})$/;
 
-/** Call after the record was converted, which bounds its depth. */
+/**
+ * Returns a warning about the first violation in a log record, if any. Call it only after the record was converted,
+ * which bounds its nesting depth.
+ */
 export function recordWarning(record: object): string | undefined {
   for (const name of ['timeUnixNano', 'observedTimeUnixNano'])
     if (!NANOSECONDS.test(String(fieldOf(record, name) ?? 0))) return `${name} is not a time in nanoseconds`;

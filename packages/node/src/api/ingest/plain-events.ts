@@ -7,7 +7,10 @@ import { linesOf } from './lines.js';
 
 const LINES_TYPE = /ndjson|json-?l/;
 
-/** The content decides the format, because senders label NDJSON as JSON, and JSON as text or form data. */
+/**
+ * Returns the events of a plain body. Unless the media type says NDJSON, the content decides the format, because
+ * senders label NDJSON as JSON, and JSON as text or form data.
+ */
 export function plainEvents(body: Buffer, partition: string, mediaType: string): EventSource {
   function* events(): Events {
     const root = rootOf(body);
@@ -21,7 +24,10 @@ export function plainEvents(body: Buffer, partition: string, mediaType: string):
   return { events, isEnvelope: false };
 }
 
-/** Throws BAD_REQUEST for a broken array of events, which as lines would become one useless record. */
+/**
+ * Returns whether the body is a single JSON array or object. Throws BAD_REQUEST for a malformed array of objects sent
+ * as application/json, which would become one useless record if it were read as lines.
+ */
 function* isOneContainer(body: Buffer, mediaType: string): Generator<undefined, boolean> {
   const root = rootOf(body);
   const kind = body[root.start];

@@ -1,4 +1,7 @@
-/** Everything that needs protobufjs. It loads as one, so a request that was decoded can always be answered. */
+/**
+ * Re-exports all code that needs protobufjs. It is loaded as one module, so the response encoder is always available
+ * for a request that was decoded.
+ */
 export { lokiProtobufEvents, uncompress } from './loki-protobuf.js';
 export { otlpProtobufEvents } from './otlp-protobuf.js';
 export { encode } from './protobuf.js';

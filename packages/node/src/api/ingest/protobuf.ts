@@ -6,7 +6,10 @@ import { messageOf } from '@mendlog/core';
 import protobuf from 'protobufjs';
 import { malformedBody } from './events.js';
 
-/** Text is declared as bytes, so that invalid UTF-8 survives. proto2 keeps values that equal their default. */
+/**
+ * The message definitions. Text is declared as bytes, so that invalid UTF-8 survives. The syntax is proto2, which keeps
+ * values that equal their default.
+ */
 const { root } = protobuf.parse(
   [
     'syntax = "proto2";',

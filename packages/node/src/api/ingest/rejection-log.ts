@@ -13,7 +13,10 @@ export class RejectionLog {
     this.#log = new ThrottledLog(clock, log);
   }
 
-  /** Writes at most one line of each kind per interval. Its `total` counts all rejected events since startup. */
+  /**
+   * Logs a request's rejected events and its warnings, each at most once per throttling interval. The logged `total`
+   * counts all rejected events since startup.
+   */
   note(
     { rejected, errors, warnings }: Omit<IngestReport, 'records'>,
     fields: Readonly<Record<string, unknown>>,

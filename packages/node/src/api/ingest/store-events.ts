@@ -26,7 +26,7 @@ interface Body extends EventSource {
   readonly account: Pick<BodyAccount, 'take'>;
   /** Resolves when decoding may continue. */
   readonly nextSlice: () => Promise<void>;
-  /** Receives the size of an envelope's records, before any is stored. */
+  /** Receives the total size of the decoded records before any is stored. Called only if `isEnvelope` is set. */
   readonly onDecoded: (recordBytes: number) => void;
 }
 
@@ -45,7 +45,10 @@ interface Ports {
 const SLICE_MS = 5;
 const QUICK_BYTES_MAX = 4096;
 const CLOCK_EVENTS = 32;
-/** A value in flight exists as itself, in its packed group, and in the message to other nodes. */
+/**
+ * The copies of a value that are in memory during a write: the original, one in its packed group, and one in the
+ * message to other nodes.
+ */
 const COPIES = 3;
 /** What a record counts towards `recordBytesMax` beyond its value, so that empty ones are bounded too. */
 const STORED_OVERHEAD_BYTES = 128;
@@ -54,7 +57,10 @@ export function storeEvents(body: Body, ports: Ports): Promise<IngestReport> {
   return new BodyWriter(body, ports).run();
 }
 
-/** Returns undefined for a value that is too long. Text that is certainly so is not encoded. */
+/**
+ * Returns a value as bytes, or undefined if it exceeds the record size limit. Text whose length alone exceeds the limit
+ * is not encoded.
+ */
 function valueBytesOf(value: Uint8Array | string): Uint8Array | undefined {
   if (value.length > LIMITS.valueBytesMax) return undefined;
   const bytes = typeof value === 'string' ? Buffer.from(value) : value;
@@ -131,7 +137,8 @@ class BodyWriter {
     let count = 0;
     for (const event of events) {
       const waiting = event && visit(event);
-      // Reading the clock takes as long as passing a line on.
+      // For short plain lines, read the clock only every CLOCK_EVENTS events, since that costs as much as handling a
+      // line.
       const isQuick =
         !this.#body.isEnvelope &&
         event !== undefined &&
@@ -165,7 +172,7 @@ class BodyWriter {
     return isFull ? this.#flush() : this.#reserve(this.#batchBytes, this.#batchRecords);
   }
 
-  /** The account keeps enough for the largest batch so far. */
+  /** Reserves memory for a batch of this size. The reservation only grows, so it covers the largest batch so far. */
   #reserve(bytes: number, records: number): Promise<void> | undefined {
     const more = COPIES * bytes + records * RECORD_OVERHEAD_BYTES - this.#reservedBytes;
     if (more <= 0) return undefined;
@@ -183,7 +190,10 @@ class BodyWriter {
     if (failure !== undefined) throw failure;
   }
 
-  /** Returns an error that the sender may retry. A partition that is closed to it costs only its own events. */
+  /**
+   * Appends one partition's records, and returns the error that fails the request, if any. With `isEnvelope`, FORBIDDEN
+   * and BAD_REQUEST reject only that partition's events, and the rest of the body is still stored.
+   */
   async #append(partition: string, values: Uint8Array[]): Promise<MendlogError | undefined> {
     try {
       await this.#ports.append(partition, values);

@@ -6,7 +6,7 @@ import { MendlogError } from '@mendlog/core';
 import { ZSTDDecoder } from 'zstddec';
 import type { BodyAccount } from '../overload/body-budget.js';
 
-/** See RFC 8878, section 3.1. */
+/** The constants of the zstd frame format. See RFC 8878, section 3.1. */
 const FRAME_MAGIC = 0xfd2fb528;
 const SKIPPABLE_MAGIC = 0x184d2a50;
 const [RLE_BLOCK, COMPRESSED_BLOCK] = [1, 2];
@@ -20,7 +20,10 @@ interface ZstdOptions {
   readonly nextSlice: () => Promise<void>;
 }
 
-/** Throws TOO_LARGE, OVERLOADED, and a plain error for invalid data. */
+/**
+ * Decompresses a zstd body to at most `bytesMax` bytes. Throws TOO_LARGE, OVERLOADED, and a plain Error for invalid
+ * data.
+ */
 export async function unzstd(sent: Buffer, { bytesMax, account, nextSlice }: ZstdOptions): Promise<Buffer> {
   const bound = contentBytesMax(sent);
   if (bound === 0) return Buffer.alloc(0);
@@ -38,7 +41,10 @@ export async function unzstd(sent: Buffer, { bytesMax, account, nextSlice }: Zst
   );
 }
 
-/** Adds up the blocks, because a sender that compresses a stream declares no size. */
+/**
+ * Returns an upper bound on the decompressed size. It adds up the block sizes, because a sender that compresses a
+ * stream declares no total size.
+ */
 function contentBytesMax(sent: Buffer): number {
   let [at, total] = [0, 0];
   const skip = (bytes: number): void => {

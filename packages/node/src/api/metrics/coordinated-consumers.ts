@@ -7,7 +7,10 @@ import type { Replica } from '../../replica/replica-lifecycle.js';
 
 const SCRAPE_MS_MAX = 2000;
 
-/** Without a quorum, it returns what it has listed so far: a scrape must not fail. */
+/**
+ * Lists all consumers, or none if another node coordinates them. If a read fails, for example without a quorum, it
+ * returns those listed so far, because a scrape must not fail.
+ */
 export async function coordinatedConsumers(replica: Replica): Promise<ConsumerState[]> {
   const { runtime, store, peers, placement, consumers } = replica;
   const all: ConsumerState[] = [];

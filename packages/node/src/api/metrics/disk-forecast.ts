@@ -6,11 +6,14 @@ import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { DiskSpace } from '../../protocol/node-status.js';
 
 const SAMPLE_MS = 10_000;
-/** From a minute to an hour. */
+/** The number of samples that a forecast needs (one minute) and the number that is kept (one hour). */
 const SAMPLES = { min: 6, max: 360 };
 const DAY_MS = 86_400_000;
 
-/** Empty if there is no disk to query. Disk failures are reported elsewhere. */
+/**
+ * Returns the free and total space of the data directory's disk, or an empty object if there is none or the query
+ * fails. Disk failures are reported elsewhere.
+ */
 export function diskSpaceOf(dataDir: string | undefined): DiskSpace {
   if (dataDir === undefined) return {};
   try {
@@ -55,7 +58,10 @@ export class DiskForecast {
     if (this.#samples.length > SAMPLES.max) this.#samples.shift();
   }
 
-  /** A least-squares fit, because checkpoints and trims make the free space go up and down. */
+  /**
+   * Returns the growth of the used space in bytes per millisecond. It is a least-squares fit, because checkpoints and
+   * trims make the free space go up and down.
+   */
   #growthPerMs(): number {
     const samples = this.#samples;
     const [first] = samples;

@@ -7,7 +7,10 @@ import { type MetricSources, registerStateGauges } from './state-gauges.js';
 import type { Tally } from './tallies.js';
 import { taskMetricsText } from './task-metrics.js';
 
-/** Each event-loop delay sample wakes the process, which is most of an idle node's CPU cost. */
+/**
+ * The sampling interval of the event-loop delay. It is long because each sample wakes the process, which is most of an
+ * idle node's CPU cost.
+ */
 const LOOP_SAMPLE_MS = 50;
 
 let sharedRegistry: Registry | undefined;
@@ -21,7 +24,7 @@ function processRegistry(): Registry {
   return sharedRegistry;
 }
 
-/** The Prometheus text format. */
+/** Renders all metrics of a node in the Prometheus text format. */
 export async function metricsPage(
   node: string,
   tallies: readonly Tally[],

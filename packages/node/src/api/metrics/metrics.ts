@@ -19,10 +19,13 @@ import { RecentHistory } from './history.js';
 import type { MetricSources } from './state-gauges.js';
 import { Counter, Histogram, type Tally } from './tallies.js';
 
-/** Seconds; from a commit on a fast disk to the time-outs. */
+/** Histogram buckets for reads and writes, in seconds: from a commit on a fast disk up to the request timeouts. */
 const LATENCY_BUCKETS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
 
-/** Seconds; from a comparison of equal roots to the streaming of a whole partition. */
+/**
+ * Histogram buckets for repair jobs and searches, in seconds: from a comparison of equal Merkle roots up to the
+ * streaming of a whole partition.
+ */
 const JOB_BUCKETS = [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300];
 
 export class Metrics implements ReplicationMetrics {
@@ -132,7 +135,7 @@ export class Metrics implements ReplicationMetrics {
     for (const direction of ['sent', 'received']) this.#repairBytes.add(0, { direction });
   }
 
-  /** Call once. The sources are read on each scrape. */
+  /** Sets the sources of the gauges, which are read on each scrape. Call it once. */
   observe(sources: MetricSources): void {
     this.#sources = sources;
   }
@@ -209,7 +212,7 @@ export class Metrics implements ReplicationMetrics {
     return this.#recent.history;
   }
 
-  /** The Prometheus text format. */
+  /** Renders all metrics in the Prometheus text format. */
   async text(): Promise<string> {
     const { metricsPage } = await import('./metrics-page.js');
     return await metricsPage(this.#nodeId, this.#tallies, this.#sources);

@@ -22,7 +22,7 @@ export interface MetricSources {
   /** The age of the oldest hint for each target that has any. */
   hintAgesMs(): Readonly<Record<string, number>>;
   totals(): { partitions: number; records: number; expiringTokens?: { count: number } | undefined };
-  /** Undefined if all partitions are in sync. */
+  /** The progress of this node's recovery, or undefined if all its partitions are in sync. */
   withoutVote(): RecoveryStatus | undefined;
   /** Why the disk refuses writes. */
   diskTrouble(): DiskTrouble | undefined;
@@ -45,13 +45,13 @@ export interface MetricSources {
   unverifiedMs(): number;
   oldestProofMs(kind: 'verified' | 'scrubbed'): number;
   damagedRecords(): number;
-  /** The losses that await an operator. */
+  /** The data losses that no operator has acknowledged. */
   losses(): readonly { readonly records: number }[];
   cachedTrees(): number;
   /** Partitions in which retention is waiting for a consumer. */
   heldPartitions(): number;
   keyHeldPartitions(): number;
-  /** Empty unless this node coordinates the consumers. Never rejects. */
+  /** Lists all consumers, or none unless this node coordinates them. Never rejects. */
   consumers(): Promise<readonly ConsumerState[]>;
   scrub(): ScrubCounts;
   /** Connections closed because of a fault since startup, by reason. */
@@ -69,7 +69,7 @@ const PARTITION_SERIES_MAX = 1000;
 type Samples = Iterable<readonly [labelValue: string, sample: number]>;
 
 export function registerStateGauges(registry: Registry, sources: MetricSources): void {
-  /** A gauge with one value, or with one for each value of a label. */
+  /** Registers a gauge with a single value. `gaugeBy` registers one with a value for each value of a label. */
   const gauge = (name: string, help: string, value: () => number): Gauge =>
     new Gauge({
       name,

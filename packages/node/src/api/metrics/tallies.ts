@@ -1,4 +1,7 @@
-/** The numbers behind counters and histograms, which count from the start although nothing may ever scrape them. */
+/**
+ * Counters and histograms that work without prom-client. They count from startup, while prom-client is loaded only by
+ * the first scrape, if there ever is one.
+ */
 
 type Labels = Readonly<Record<string, string | number>>;
 

@@ -1,4 +1,7 @@
-/** The metrics of background tasks, in the Prometheus text format. Gateways have them too, and no prom-client. */
+/**
+ * Renders the metrics of background tasks in the Prometheus text format. It does not use prom-client, because gateways
+ * export these metrics too and do not load it.
+ */
 import type { TaskCounts } from '@mendlog/transport/tasks';
 
 const METRICS: readonly [name: string, type: string, help: string, (counts: TaskCounts) => number][] = [

@@ -24,12 +24,15 @@ const SHARE_MAX = { replay: 0.5, client: 0.75, peer: 1 } as const;
 
 type Admitted = Pick<CallPolicy, 'priority' | 'servedBy'>;
 
-/** The limit on calls bounds such inputs, so health checks and reads pass while large writes are rejected. */
+/**
+ * Inputs up to this size are exempt from `inputBytesMax`, so that health checks and reads pass while large writes are
+ * rejected. The limit on the number of calls bounds their memory.
+ */
 const SMALL_INPUT_BYTES = 4096;
 
 const overloadedError = tooMany('calls');
 
-/** What a call passes before it is executed. */
+/** The admission control checks that a call must pass before it is executed. */
 export type CallGate = Pick<AdmissionControl, 'expectServed' | 'enter' | 'holdInput' | 'leave' | 'queries'>;
 
 export class AdmissionControl {
@@ -61,7 +64,10 @@ export class AdmissionControl {
     return this.#refused;
   }
 
-  /** Throws OVERLOADED. Otherwise, call `leave` with the same byte count when the call ends. */
+  /**
+   * Admits a call of this size, or throws OVERLOADED. After success, call `leave` with the same byte count when the
+   * call ends.
+   */
   enter(call: Admitted, bytes: number): void {
     this.expectServed(call);
     if (!this.#hasCapacity(call.priority, bytes)) this.#refuse();
@@ -69,7 +75,10 @@ export class AdmissionControl {
     this.#bytes += bytes;
   }
 
-  /** Charges the heap that an entered call's input takes. Throws OVERLOADED. Otherwise, pass it to `leave`. */
+  /**
+   * Charges the heap memory of an admitted call's input, or throws OVERLOADED. After success, pass the same
+   * `inputBytes` to `leave`.
+   */
   holdInput(inputBytes: number): void {
     if (inputBytes > SMALL_INPUT_BYTES && this.#inputBytes >= this.#inputBytesMax) this.#refuse();
     this.#inputBytes += inputBytes;

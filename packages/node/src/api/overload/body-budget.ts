@@ -9,14 +9,17 @@ import type { Runtime } from '@mendlog/transport/runtime';
 const MIB = 1024 * 1024;
 export const BODY_BUDGET = {
   poolBytes: 48 * MIB,
-  /** An addition to the pool for small requests, so that they do not wait behind a backlog. */
+  /** Extra capacity that only requests of up to `smallBytesMax` may use, so that they do not wait behind a backlog. */
   smallPoolBytes: 16 * MIB,
   smallBytesMax: MIB,
   waitMsMax: 10_000,
 } as const;
 
 export interface BodyAccount {
-  /** Returns a promise if the caller has to wait. That rejects with OVERLOADED if the wait is too long. */
+  /**
+   * Reserves bytes from the pool. Returns undefined if they were available, or else a promise to wait for, which
+   * rejects with OVERLOADED if the wait is too long.
+   */
   take(bytes: number): Promise<void> | undefined;
   /** Returns all bytes to the pool. */
   close(): void;

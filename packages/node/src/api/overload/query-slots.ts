@@ -1,20 +1,23 @@
 /**
- * Limits the concurrent queries whose response can be large, because its size is known only once it is in
- * memory. Callers take turns, so that one with a thousand scans does not hold up the others. The queue is
- * bounded by admission control.
+ * Limits the number of concurrent queries whose response can be large, because a response's size is known only once it
+ * is in memory. Waiting callers are served round-robin, so that one with a thousand scans does not hold up the others.
+ * Admission control bounds the queue.
  */
 import { LIMITS } from '@mendlog/core';
 
 export class QuerySlots {
   #free: number;
-  /** Ordered by whose turn it is. */
+  /** The waiting queries of each caller. The first caller in the map gets the next free slot. */
   readonly #waitingByCaller = new Map<string, (() => void)[]>();
 
   constructor(slots: number = LIMITS.largeQueriesMax) {
     this.#free = slots;
   }
 
-  /** Returns undefined if a slot was free, or else a promise of one. Call `release` afterwards. */
+  /**
+   * Takes a slot. Returns undefined if one was free, or else a promise that resolves once one is granted. Call
+   * `release` afterwards.
+   */
   acquire(caller: string): Promise<void> | undefined {
     if (this.#free > 0) {
       this.#free--;

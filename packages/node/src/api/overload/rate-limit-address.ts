@@ -2,10 +2,16 @@
 
 const GROUPS = 8;
 const NETWORK_GROUPS = 4;
-/** An IPv4 client as reported by a dual-stack socket. All such addresses share one /64. */
+/**
+ * Matches the prefix with which a dual-stack socket reports an IPv4 client. It is removed, or all IPv4 clients would
+ * share one /64.
+ */
 const MAPPED = /^::ffff:(?=\d+\.)/;
 
-/** Takes an address as a socket reports it: in lower case, without leading zeros. */
+/**
+ * Returns the rate-limit key of an address, which must be written as a socket reports it: in lower case, without
+ * leading zeros.
+ */
 export function rateLimitAddress(remoteAddress = ''): string {
   const address = remoteAddress.replace(MAPPED, '');
   if (!address.includes(':')) return address;

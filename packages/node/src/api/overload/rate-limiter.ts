@@ -29,7 +29,7 @@ export class RateLimiter {
   readonly #requestsPerSecond: number;
   readonly #bytesPerSecond: number;
   readonly #nowMs: () => number;
-  /** Ordered from least to most recently used. */
+  /** Each caller's usage, ordered from least to most recently used. */
   readonly #usageByKey = new Map<string, Usage>();
   #refused = 0;
 
@@ -44,7 +44,7 @@ export class RateLimiter {
     return this.#refused;
   }
 
-  /** Throws RATE_LIMITED, in which case nothing is charged. */
+  /** Charges one request and its bytes to a caller. Throws RATE_LIMITED, in which case nothing is charged. */
   spend(key: string, bytes: number): void {
     if (!this.isLimited) return;
     const nowMs = this.#nowMs();

@@ -4,7 +4,10 @@
  */
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 
-/** Further rejections are sent immediately, because each delayed one holds its request in memory. */
+/**
+ * The maximum number of delayed rejections. Further ones are sent immediately, because each delayed one holds its
+ * request in memory.
+ */
 const WAITING_MAX = 1024;
 const WAIT_MS_MIN = 100;
 const WAIT_MS_MAX = 1000;

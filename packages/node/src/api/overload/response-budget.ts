@@ -13,7 +13,7 @@ export interface ResponseAccount {
   /** Whether a tail may send a page of this size now. */
   hasRoomForEvent(bytes: number): boolean;
   hold(bytes: number): void;
-  /** The bytes have been sent. */
+  /** Releases held bytes that have been sent, which counts as progress of the connection. */
   release(bytes: number): void;
   /** Like `release`, for bytes that were not sent. */
   cancel(bytes: number): void;
@@ -21,7 +21,7 @@ export interface ResponseAccount {
   close(): void;
 }
 
-/** What a call needs of an account. */
+/** The part of a connection's account that a call uses to charge its response. */
 export type ResponseSink = Pick<ResponseAccount, 'expectRoom' | 'hold'>;
 
 interface Holder {
@@ -35,7 +35,7 @@ interface Holder {
 const GUARANTEED_BYTES = 64 * 1024;
 /** With this much unsent, a connection's tails wait. */
 const EVENT_BACKLOG_BYTES = 256 * 1024;
-/** A connection that has not taken a response for this long counts as not reading. */
+/** A connection that has made no progress on its unsent responses for this long counts as stalled. */
 const STALLED_MS = 5000;
 
 export class ResponseBudget {
@@ -65,7 +65,10 @@ export class ResponseBudget {
     };
   }
 
-  /** Compares what is held already, so that a response of any size can pass when memory is free. */
+  /**
+   * Throws OVERLOADED if the budget, or this connection's half of it, is used up. The limits apply to the bytes already
+   * held, excluding the new response, so that a response of any size can pass when memory is free.
+   */
   #expectRoom(holder: Holder, bytes: number): void {
     if (holder.bytes + bytes <= GUARANTEED_BYTES) return;
     if (this.#bytes >= this.#bytesMax) this.#closeStalled();
@@ -73,7 +76,7 @@ export class ResponseBudget {
     throw new MendlogError('OVERLOADED', 'too many responses are waiting to be sent; request less at once');
   }
 
-  /** Tails leave half of the budget to queries, which cannot wait. */
+  /** Whether a tail may send a page now. Tails leave half of the budget to queries, which cannot wait. */
   #hasRoomForEvent(holder: Holder, bytes: number): boolean {
     if (holder.isClosed || holder.bytes >= EVENT_BACKLOG_BYTES) return false;
     if (holder.bytes + bytes <= GUARANTEED_BYTES) return true;

@@ -1,31 +1,39 @@
-/** Gives tails their turns to send a page, in order of arrival among those whose connection has room. */
+/**
+ * Schedules the sending of tail pages: first come, first served, among the tails whose connection has capacity in the
+ * response budget.
+ */
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { ResponseAccount } from './response-budget.js';
 
-/** A turn holds the bytes of its page in the account. */
+/** A tail's permit to send one page. While taken, it reserves the page's bytes in the connection's account. */
 export interface SendTurn extends Disposable {
   readonly isTaken: boolean;
-  /** Returns whether the tail has the turn, without waiting for it. */
+  /** Takes the permit if that needs no waiting, and returns whether the tail now holds it. */
   tryTake(bytes: number): boolean;
-  /** Resolves with the turn taken, or without it when the signal aborts. */
+  /** Waits for the permit. Also resolves, without the permit, when the signal aborts. */
   take(bytes: number): Promise<void>;
   expireIn(delayMs: number): void;
   end(): void;
 }
 
-/** Encoding more in one event-loop iteration would hold up heartbeats and other calls. */
+/**
+ * The bytes of pages that may be sent per event-loop iteration. Encoding more would delay heartbeats and other calls.
+ */
 const ITERATION_BYTES = 1024 * 1024;
 /** Pages up to this size do not queue behind the large pages of other connections. */
 const PASSING_BYTES = 16 * 1024;
 /** How often waiting tails are retried if no response is sent. That also closes stalled connections. */
 const RETRY_MS = 100;
-/** Node.js accepts one connection per iteration, so a long iteration is followed by a rest with short ones. */
+/**
+ * After a long event-loop iteration, sending pauses for this fraction of its duration. Node.js accepts only one
+ * connection per iteration, so it needs short iterations in between.
+ */
 const REST_SHARE = 0.5;
 const REST_MS_MIN = 20;
 
 export class SendQueue {
   readonly #runtime: Runtime;
-  /** Oldest first. Each takes its turn if it can. */
+  /** Retry callbacks of the waiting tails, oldest first. Each takes its tail's permit if there is capacity now. */
   readonly #waiting = new Set<() => void>();
   #iterationBytes = 0;
   #isScheduled = false;

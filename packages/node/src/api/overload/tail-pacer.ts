@@ -1,9 +1,10 @@
 /**
  * Bounds the memory of all tails that one process serves.
  *
- * A page is sent only when its connection and the response budget have room, and tails take turns. Until then it
- * stays in its binary form. If those pages exceed a limit of their own, tails are parked: a parked tail closes its
- * source and keeps only the cursor of the last page that it sent, from which it resumes as after a reconnect.
+ * A page is sent only when its connection and the response budget have capacity, in the order that SendQueue decides.
+ * Until then it stays in its binary form. If the waiting pages exceed a limit of their own, tails are parked: a parked
+ * tail closes its source and keeps only the cursor of the last page that it sent, from which it resumes as after a
+ * reconnect.
  */
 import { LIMITS } from '@mendlog/core';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
@@ -20,15 +21,18 @@ export interface Subscriber {
   readonly format: 'json' | 'binary';
 }
 
-/** Smaller pages are bounded by the number of tails. */
+/** Pages up to this size are not counted once they are sent, because the limit on the number of tails bounds them. */
 const SMALL_BYTES = 16 * 1024;
-/** A page exists as its records and in packed form. */
+/** The copies of a page that are in memory: its records and their packed form. */
 const COPIES = 2;
-/** A tail that has kept a page for this long is parked in favor of one that is moving. */
+/**
+ * Under memory pressure, a tail that has held a page for this long is parked (closed until it can send) in favor of one
+ * that is making progress.
+ */
 const IDLE_MS = 1000;
-/** How long a parked tail keeps its turn while it reads its page again. */
+/** How long a parked tail keeps its permit to send while it reopens its source and reads the page again. */
 const TURN_MS = 2000;
-/** A source reads its first page at once. */
+/** The maximum number of sources opened per event-loop iteration, because each reads its first page at once. */
 const OPENS_PER_ITERATION = 8;
 const NO_BYTES = new Uint8Array(0);
 
@@ -82,7 +86,7 @@ export class TailPacer {
   readonly #runtime: Runtime;
   readonly #queue: SendQueue;
   readonly #heldBytesMax: number;
-  /** Oldest first. */
+  /** The sources that hold a page in memory, oldest first. */
   readonly #held = new Map<Source, { readonly bytes: number; readonly sinceMs: number }>();
   #heldBytes = 0;
   #opens = 0;
@@ -136,7 +140,9 @@ export class TailPacer {
             turn.end();
             sink.hold(bytes);
           }
-          // Suspended consumers keep the last page too. A binary one encodes it at once, then waits for credit.
+          // Clear the page's bytes after use, because suspended generators downstream retain the last page too. A
+          // binary subscriber encodes the page at once and then waits for flow-control credit, so clear it without
+          // waiting for that.
           const discard = () => {
             page.packed = NO_BYTES;
           };
@@ -158,7 +164,7 @@ export class TailPacer {
     return ++this.#opens;
   }
 
-  /** Sets what the source holds. Over the limit, parks idle tails, or else this one. */
+  /** Records how many bytes a source holds. While the total is over the limit, parks idle tails, or else this one. */
   #hold(source: Source, bytes: number): void {
     this.#release(source);
     if (bytes === 0) return;

@@ -13,7 +13,7 @@ type HistoryHandler = TokenHandlers<typeof healing>['history'];
 export function authorizedHistory(identity: Identity, history: HistoryHandler): HistoryHandler {
   const { grants, prefix } = identity;
   const observes = allowsCluster(grants, 'observe');
-  // A token for monitoring names no partitions, and sees all, as it does in the metrics.
+  // A monitoring token has `observe` and no partition grants. It sees all partitions, as it does in the metrics.
   const isMonitor = observes && PARTITION_OPERATIONS.every((operation) => !grants[operation]?.length);
   const sees = (name: string): boolean => isMonitor || seesPartition(grants, name);
   if (observes && prefix === '' && sees('*')) return history;
@@ -24,7 +24,7 @@ export function authorizedHistory(identity: Identity, history: HistoryHandler): 
       : undefined;
   };
   return async ({ since, partitionId, limit }, caller) => {
-    // Only monitoring goes on without a token lease.
+    // Only tokens with `observe` are served while this process cannot sync its tokens (no token lease).
     if (!observes) identity.expectServed?.();
     if (partitionId !== undefined && !sees(partitionId)) throw forbidden(identity, 'read', partitionId);
     const input = {

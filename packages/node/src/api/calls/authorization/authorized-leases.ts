@@ -1,4 +1,4 @@
-/** Polls leases for a token, under its name prefix. */
+/** Consumer lease handlers for a token: checks its read permission and applies its partition prefix. */
 import { allowsPartition } from '@mendlog/core/cluster';
 import type { TokenHandlers } from '../../../protocol/handler-types.js';
 import { expectPartition, type Identity } from '../../../protocol/identity.js';
@@ -16,7 +16,10 @@ export function authorizedLeases(identity: Identity, handlers: LeaseHandlers): L
         caller,
       );
     },
-    /** A partition that the token cannot read appears as new, so that only its own acquisition is refused. */
+    /**
+     * Reports which leases are free. The lease of a partition that the token cannot read is reported as free and
+     * unused, so that only the attempt to acquire that lease fails, not this whole call.
+     */
     async watch({ leases }, caller) {
       const allowed = leases.filter(([partition]) => allowsPartition(identity.grants, 'read', partition));
       const states = await handlers.watch(

@@ -7,7 +7,10 @@ import { withoutPrefix } from './tenant-names.js';
 
 type PartitionHandlers = TokenHandlers<typeof partitions>;
 
-/** How often one list call skips hidden names. After that, it returns a short page. */
+/**
+ * The maximum number of pages that one list call fetches while it skips partitions hidden from the token. After that,
+ * the call returns a short page.
+ */
 const SEEKS_MAX = 8;
 
 export function authorizedPartitions(identity: Identity, handlers: PartitionHandlers): PartitionHandlers {

@@ -1,4 +1,7 @@
-/** Restricts the proof calls to a token's partitions. A token that only observes or operates sees all of them. */
+/**
+ * Restricts the replica verification (`proof`) calls to a token's partitions. A token with `observe` or `operate` and
+ * no partition grants sees all partitions.
+ */
 
 import { allowsCluster, covers, PARTITION_OPERATIONS } from '@mendlog/core/cluster';
 import type { TokenHandlers } from '../../../protocol/handler-types.js';
@@ -14,7 +17,7 @@ export function authorizedProof(identity: Identity, given: ProofHandlers): Proof
   const handlers: ProofHandlers = {
     ...given,
     verify(input, caller) {
-      // Reading every byte is a load on the whole cluster.
+      // A deep verification reads every stored byte, which is a load on the whole cluster.
       if (input.deep === true) expectAllowed(identity, 'operate');
       return given.verify(input, caller);
     },
@@ -23,7 +26,7 @@ export function authorizedProof(identity: Identity, given: ProofHandlers): Proof
   const visible = granted.length === 0 && allowsCluster(grants, 'observe') ? ['*'] : granted;
   if (prefix === '' && visible.includes('*') && allowsCluster(grants, 'observe')) return handlers;
 
-  // Only monitoring goes on without a token lease.
+  // Only tokens with `observe` are served while this process cannot sync its tokens (no token lease).
   const expectLease = () => allowsCluster(grants, 'observe') || identity.expectServed?.();
   const allowed = (name: string): string => {
     if (!visible.some((pattern) => covers(pattern, name))) throw forbidden(identity, 'read', name);

@@ -49,7 +49,8 @@ export function authorizedRecords(
           return partition === group.partition ? group : { ...group, partition };
         },
         (allowed) => {
-          // The later batches of a body, and retries, can begin long after their call.
+          // Check the token again: retries, and the later batches of a request body, can begin long after the call was
+          // admitted.
           identity.expectServed?.();
           appendKeys.bind(allowed);
           return service.write(allowed, { ...options, byToken: true }, caller);
@@ -58,7 +59,8 @@ export function authorizedRecords(
     async appendOnce(append, caller) {
       expectPartition(identity, 'append', append.partition);
       const partition = fullName(identity, append.partition);
-      // A login's ID depends on the cluster secret, which a restore may change.
+      // Scope a login's idempotency keys by its prefix and name. Its ID depends on the cluster secret, which a restore
+      // may change.
       const login = identity.isLogin ? `login ${identity.token?.prefix} ${identity.token?.name}` : undefined;
       return await service.appendOnce(
         { ...append, partition, token: login ?? identity.token?.id ?? identity.name },
@@ -89,7 +91,10 @@ export function authorizedRecords(
 
 type Refused = { readonly ok: false; readonly error: ErrorShape };
 
-/** Returns one outcome per item, in order. A batch mixes callers, so a rejection must not fail the rest. */
+/**
+ * Authorizes each item, executes the allowed ones, and returns one outcome per item, in order. A batch combines the
+ * requests of several callers, so a rejected item must not fail the rest.
+ */
 async function authorizeEach<Item, Outcome>(
   items: readonly Item[],
   allow: (item: Item) => Item,
@@ -111,7 +116,10 @@ async function authorizeEach<Item, Outcome>(
   return outcomes;
 }
 
-/** Throws FORBIDDEN. Permissions are cached per partition, so each record costs only a bit test. */
+/**
+ * Throws FORBIDDEN unless the token may perform every write (append, put or delete) in the group. Permissions are
+ * cached per partition, so each record costs only a bit test.
+ */
 function checkDrafts(identity: Identity, { partition, bytes, ends }: PackedGroup): void {
   const allowed = allowedWrites(identity, partition);
   if (allowed === ALL_WRITES) return;

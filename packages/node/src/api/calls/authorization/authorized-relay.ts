@@ -1,4 +1,7 @@
-/** Relays calls for a token. The node that serves them sees only this process, so all checks happen here. */
+/**
+ * Relay handlers for a token. The target node sees only this process's credentials, not the token, so all permission
+ * checks happen here.
+ */
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { TokenHandlers } from '../../../protocol/handler-types.js';
 import { expectPartition, type Identity } from '../../../protocol/identity.js';

@@ -1,4 +1,7 @@
-/** Retention rules for a token: it changes only patterns that it may administer whole, and sees no hidden name. */
+/**
+ * Retention handlers for a token. The token can change a rule only if it may administer every partition that the rule's
+ * pattern can match, and it is not shown rules that would reveal the name of a hidden partition.
+ */
 
 import { MendlogError } from '@mendlog/core';
 import { isPartitionPattern, PARTITION_OPERATIONS, patternsWithin } from '@mendlog/core/cluster';
@@ -18,7 +21,7 @@ export function authorizedRetention(identity: Identity, handlers: RetentionHandl
       throw new MendlogError('BAD_REQUEST', "the pattern is too long with the token's prefix");
     return { ...rule, pattern };
   };
-  // Such a pattern is a visible name, or the beginning of one.
+  // A pattern is visible if it is the name of a partition that the token can access, or a prefix of such a name.
   const isVisible = (pattern: string): boolean =>
     pattern !== '' &&
     PARTITION_OPERATIONS.some((operation) => patternsWithin(grants, operation, pattern).length > 0);

@@ -33,7 +33,7 @@ export function authorizedSearch(identity: Identity, handlers: SearchHandlers): 
     async records(input, caller) {
       const cursor = renamed(input.cursor, withPrefix);
       const page = await handlers.records({ ...input, partition: readable(input.partition), cursor }, caller);
-      // The token may have ended during a long search.
+      // The token may have expired or been revoked during a long search.
       expectServed?.();
       return {
         ...page,

@@ -1,4 +1,7 @@
-/** Ends a subscription when its token is revoked or expires, or the process loses its token lease. */
+/**
+ * Ends a subscription when its token is revoked or expires, or when this process has gone too long without syncing its
+ * tokens (its token lease lapses).
+ */
 
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -13,7 +16,7 @@ export interface Subscriber {
   readonly signal: AbortSignal | undefined;
 }
 
-/** How often an idle subscription is checked. */
+/** How often the token of an idle subscription is checked. */
 const CHECK_MS = 100;
 
 export async function* whileServed<Item>(
@@ -45,7 +48,10 @@ export async function* whileServed<Item>(
   if (refusal !== undefined) throw refusal;
 }
 
-/** Like whileServed(), for a handler. It gets a caller whose signal also aborts when the token ends. */
+/**
+ * Runs a subscription handler until the caller's token becomes invalid, using whileServed(). The handler gets a caller
+ * whose signal also aborts at that point.
+ */
 export function whileCallerServed<Item>(
   { runtime, identity, caller }: { runtime: Runtime; identity: Identity; caller: RequestCaller },
   handler: (watched: RequestCaller) => AsyncIterable<Item> | Promise<AsyncIterable<Item>>,

@@ -6,7 +6,10 @@ import { expectPartition, forbidden, type Identity, isOfPartitions } from '../..
 import type { Handler } from '../handler-table.js';
 import { fullName, withoutPrefix } from './tenant-names.js';
 
-/** Returns undefined if there is nothing to derive. */
+/**
+ * Wraps a handler in the permission checks that the call's `scope` requires. Returns undefined for the scopes `custom`
+ * and `peers`, which have no generic wrapper.
+ */
 export function scopedHandler(
   identity: Identity,
   { scope, needs }: CallPolicy,

@@ -42,7 +42,7 @@ export function batchHandlers(service: RecordService): Handlers<typeof batches> 
     },
 
     async read({ partition, ids, consistency }, caller) {
-      // In order, neighbours in a log entry or compressed block are read together.
+      // Sort by counter, so that records in the same log entry or compressed block are read together.
       const sorted = ids
         .map((text, place) => ({ id: parseRecordId(text), place }))
         .sort((a, b) => a.id.counter - b.id.counter);

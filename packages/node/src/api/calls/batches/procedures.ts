@@ -20,14 +20,14 @@ import {
   VersionShape,
 } from '../../../protocol/schemas.js';
 
-/** If omitted, starts at the first arrival. */
+/** The position in the node's arrival order after which to read. Defaults to the start. */
 const after = ArrivalShape.optional();
 
 const READ = { needs: 'read', route: 'local', scope: 'custom' } as const;
 const SMALL_READ = { ...READ, takesSlot: false };
 
 export const batches = {
-  /** Permissions are checked per record, since a batch can mix operations. */
+  /** Writes a batch of records. Permissions are checked per record, since a batch can mix appends, puts and deletes. */
   write: mutation(BatchWriteInput, {
     needs: 'token',
     route: 'local',
@@ -42,7 +42,10 @@ export const batches = {
     audit: false,
   }).returns<KeyedResult>(),
 
-  /** Independent appends of one value, each with its own key and outcome. The rate limit counts them as one request. */
+  /**
+   * Performs several independent appends of one value each, every one with its own idempotency key and outcome. The
+   * rate limit counts them as one request.
+   */
   appendEachOnce: mutation(
     z.object({
       appends: z
@@ -56,7 +59,7 @@ export const batches = {
   /** Does nothing. A client times it to compare its links to the nodes. */
   probe: query(z.object({ padding: Bytes }), { ...SMALL_READ, needs: 'token' }).returns<null>(),
 
-  /** Groups of record keys. */
+  /** Reads the latest record of each key. `packed` holds the keys, grouped by partition. */
   get: query(
     z.object({ packed: Bytes, consistency: AnyLevel.optional() }),
     SMALL_READ,
@@ -75,7 +78,7 @@ export const batches = {
     z.object({
       partition: PartitionId,
       range: RangeShape,
-      /** Also returns erasers, as a backup needs them. */
+      /** Also returns erasers (the markers that replace erased records), which a backup needs. */
       withErasers: z.boolean().optional(),
       time: z.object({ fromMs: z.int().optional(), toMs: z.int().optional() }).optional(),
       consistency: AnyLevel.optional(),

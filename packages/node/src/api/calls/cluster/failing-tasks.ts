@@ -1,4 +1,7 @@
-/** Carries a node's failing tasks to health, even while its store cannot be read for the rest of its totals. */
+/**
+ * Reports a node's failing background tasks to the health check, even if the node cannot read its store for its other
+ * statistics (`NodeTotals`).
+ */
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { FailingTask, TaskSupervisor } from '@mendlog/transport/tasks';

@@ -145,7 +145,10 @@ function layoutOf({ peers, placement }: Pick<ClusterSources, 'peers' | 'placemen
   };
 }
 
-/** Partitions are sorted by name. The node's root is the keyed hash of all partition names and roots. */
+/**
+ * Returns this node's partitions, sorted by name, with their root hashes. The node's own root is the keyed hash of all
+ * partition names and roots.
+ */
 function summaryOf({ store, peers, kernel, secret }: ClusterSources): Summary {
   const partitions = heldPartitions(store)
     .sort((a, b) => (a.partition < b.partition ? -1 : 1))
@@ -161,7 +164,7 @@ function summaryOf({ store, peers, kernel, secret }: ClusterSources): Summary {
   return { node: peers.self, root: Buffer.from(root).toString('hex'), partitions };
 }
 
-/** A gauge that shows which nodes contributed samples. */
+/** Renders a Prometheus gauge that shows which nodes the gateway could scrape. */
 function reachability(nodeIds: readonly string[], unreachable: readonly string[]): string {
   const name = 'mendlog_gateway_node_up';
   const samples = nodeIds.map((node) => `${name}{node="${node}"} ${unreachable.includes(node) ? 0 : 1}\n`);

@@ -40,14 +40,14 @@ export interface HealthSources {
   readonly peers: HealthPeers;
   readonly placement: Pick<Placement, 'replicationFactor'>;
   readonly clocks: Pick<Clocks, 'aheadMs'>;
-  /** Totals of this process. Absent on a gateway. */
+  /** Returns this node's own statistics. Absent on a gateway. */
   readonly ownTotals?: () => NodeTotals;
 }
 
 /**
- * The cluster is at worst DEGRADED while every partition has a quorum of live, in-sync replicas. It is UP
- * only if every node reports being in sync with a working disk and links, no clock is skewed, no task keeps failing
- * and nothing is corrupt or lost.
+ * Collects the health of every node and derives the cluster's status. The cluster is at worst DEGRADED while every
+ * partition has a quorum of live, in-sync replicas. It is UP only if every node reports being in sync with a working
+ * disk and links, no clock is skewed, no task keeps failing and nothing is corrupt or lost.
  */
 export async function healthOf({
   peers,
@@ -98,7 +98,7 @@ export async function healthOf({
         (problem) => problem === undefined,
       ),
     );
-  // A pause is no fault, and must not fail a probe that expects UP.
+  // Paused repair is not a fault, and must not fail a probe that expects UP.
   const isPaused = nodes.some(({ isRepairPaused, pausedJobs }) => isRepairPaused || pausedJobs !== undefined);
   const report = {
     ...(isPaused && { isRepairPaused: isPaused }),
@@ -106,13 +106,16 @@ export async function healthOf({
     nodes: nodes.map(({ losses: _, ...node }) => node),
   };
   if (!view.isServing) return { status: 'DOWN', ...report };
-  // A joining node counts in no quorum before the joint phase.
+  // A joining node counts toward quorums only from the joint phase of the membership change on.
   const counted = out.filter(({ id }) => view.isJoint || voters.includes(id)).length;
   const quorumEverywhere = counted <= placement.replicationFactor - majorityOf(placement.replicationFactor);
   return { status: isHealthy ? 'UP' : quorumEverywhere ? 'DEGRADED' : 'DOWN', ...report };
 }
 
-/** A node's connections that are broken, slow or long. Those to a node that nobody reaches say nothing new. */
+/**
+ * Returns a node's outgoing links that are broken, slow or have a high latency. Links to a node that nobody can reach
+ * are omitted, since that node is already reported as down.
+ */
 function linksOf({ conditions, nodeIds }: HealthPeers, nodeId: string): NonNullable<NodeHealth['links']> {
   const reports = nodeIds.flatMap((id) => conditions.conditionOf(id) ?? []);
   const isReached = (to: string) =>
@@ -122,7 +125,7 @@ function linksOf({ conditions, nodeIds }: HealthPeers, nodeId: string): NonNulla
     .filter(({ to, state, latencyMs }) => isReached(to) && (state !== 'up' || latencyMs > 0));
 }
 
-/** A live node that does not respond in time is reported as silent, without totals. */
+/** Fetches a live node's statistics. A node that does not respond in time is reported as `isSilent`, without them. */
 async function totalsOf(peers: HealthPeers, nodeId: string): Promise<ReportedTotals> {
   try {
     return await peers

@@ -12,7 +12,7 @@ const HealthReport = z.object({
   status: z.enum(['UP', 'DEGRADED', 'DOWN']),
   /** Present while repair is paused on any node or for any job. It does not affect `status`. */
   isRepairPaused: z.literal(true).optional(),
-  /** Present until an operator has acknowledged every loss of data. */
+  /** The data losses that no operator has acknowledged. Absent if there are none. */
   losses: z.array(LossShape).optional(),
   nodes: z.array(
     z.object({
@@ -21,20 +21,24 @@ const HealthReport = z.object({
       status: z.enum(['UP', 'DOWN']),
       partitions: z.int().optional(),
       records: z.int().optional(),
-      /** Present while the node is recovering. It joins a partition's quorums once it has caught up. */
+      /**
+       * Present while the node is recovering. The node counts toward a partition's quorums once it has caught up on it.
+       */
       withoutVote: z
         .object({
           /** The number of partitions that are not in sync yet. */
           partitions: z.int(),
-          /** The names of the first few. */
+          /** The names of the first few partitions that are not in sync. */
           first: z.array(PartitionId),
-          /** Nodes that it still has to contact or catch up with. */
+          /** The nodes that the recovering node still has to contact or catch up with. */
           waitsFor: z.array(NodeId),
         })
         .optional(),
       /** Present while the node runs no repair jobs, including those of its recovery. */
       isRepairPaused: z.literal(true).optional(),
-      /** Jobs that are paused singly, or wait after a cancellation, and the first few. */
+      /**
+       * The number of repair jobs that are paused individually or held back after a cancellation, and the first few.
+       */
       pausedJobs: z
         .object({ count: z.int(), first: z.array(z.object({ jobId: z.string(), partitionId: PartitionId })) })
         .optional(),
@@ -44,13 +48,16 @@ const HealthReport = z.object({
       disk: z.enum(DISK_TROUBLES).optional(),
       /** Present if the disk reports no error, but hangs or is far slower than those of the other nodes. */
       flushes: z.enum(['stalled', 'slow']).optional(),
-      /** `full` while background work waits for the thread pool of its process, and `stalled` once writes do too. */
+      /**
+       * The state of the process's thread pool: `full` while background work waits for a thread, and `stalled` once
+       * writes wait too.
+       */
       threadPool: z.enum(['full', 'stalled']).optional(),
-      /** Why the node leaves coordination to the others. */
+      /** Why the node has stopped coordinating requests and leaves that to the other nodes. */
       steppedAside: z.enum(ASIDE_REASONS).optional(),
-      /** The connections that it opens to other nodes, if they are not up or take more than a few milliseconds. */
+      /** The node's outgoing links to other nodes that are not up, or whose latency exceeds a few milliseconds. */
       links: z.array(z.object({ to: NodeId, state: z.enum(LINK_STATES), latencyMs: z.int() })).optional(),
-      /** The corrupt records that await their repair. Absent if there are none. */
+      /** The number of corrupt records that await repair. Absent if there are none. */
       corruptRecords: z.int().optional(),
       /** Corrupt records with no intact copy on any replica, and the first few. Absent if there are none. */
       lostRecords: z
@@ -59,7 +66,10 @@ const HealthReport = z.object({
           first: z.array(z.object({ partitionId: PartitionId, version: z.string() })),
         })
         .optional(),
-      /** Damaged stores in the data directory whose records no replica has, until the loss is acknowledged. */
+      /**
+       * Damaged stores in the data directory that held records which no replica has. They are listed until the loss is
+       * acknowledged.
+       */
       lostStores: z.array(z.string()).optional(),
       /** Partitions that keep expired records because their consumer has not handled them, and the first few. */
       heldBack: z
@@ -79,7 +89,9 @@ const HealthReport = z.object({
           first: z.array(z.object({ id: z.string(), name: z.string(), expiresAt: z.string() })),
         })
         .optional(),
-      /** The node's configured zone, by which replicas are not placed until the next membership change. */
+      /**
+       * The node's configured zone, if replica placement does not use it yet. The next membership change applies it.
+       */
       unappliedZone: z.string().optional(),
       /** Present while the index is corrupt. The node rebuilds it. */
       isIndexCorrupt: z.literal(true).optional(),
@@ -98,7 +110,7 @@ export type Health = z.infer<typeof HealthReport>;
 export interface HealthCheck {
   /** Whether `ready()` would resolve now. Use it for a readiness probe. */
   readonly isReady: boolean;
-  /** Why it is not ready. */
+  /** Why `isReady` is false. */
   readonly reason?: string;
   /** The cluster is DEGRADED if it has a fault, and DOWN if it is out of reach or a partition has no quorum. */
   readonly status: 'UP' | 'DEGRADED' | 'DOWN';
@@ -110,17 +122,19 @@ export interface HealthCheck {
   readonly nodes: Health['nodes'];
 }
 
-/** Absent if the node has no data directory. */
+/** The space on a node's data disk. The fields are absent if the node has no data directory. */
 const diskSpace = {
   diskFreeBytes: z.int().optional(),
   diskTotalBytes: z.int().optional(),
-  /** At the growth of the last hour. Absent unless the free space is shrinking. */
+  /** Days until the disk is full, at the growth rate of the last hour. Absent unless the free space is shrinking. */
   diskDaysLeft: z.number().optional(),
 };
 
 const DisksShape = z.object({
   nodes: z.array(z.object({ node: NodeId, ...diskSpace })),
-  /** By name, with the compressed size of one copy. Records count within 30 seconds of their write. */
+  /**
+   * The partitions in name order, each with the compressed size of one replica. A write is included within 30 seconds.
+   */
   partitions: z.array(z.object({ partitionId: PartitionId, storedBytes: z.int() })),
   next: z.string().optional(),
   unreachable: Unreachable,
@@ -128,7 +142,7 @@ const DisksShape = z.object({
 export type Disks = z.infer<typeof DisksShape>;
 
 const HistoryPointShape = z.object({
-  /** Records acknowledged in this step. */
+  /** Records acknowledged in this interval of `stepMs`. */
   records: z.int(),
   /** Ranges and keys read. */
   reads: z.int(),
@@ -136,7 +150,7 @@ const HistoryPointShape = z.object({
   failed: z.int(),
   /** Reads that triggered a read repair. */
   readRepairs: z.int(),
-  /** 0 if there were no requests. */
+  /** The 99th percentile of write latency, or 0 if there were no writes. */
   writeP99Ms: z.number(),
   readP99Ms: z.number(),
 });
@@ -150,7 +164,7 @@ const HistoryShape = z.object({
       cores: z.number(),
       ...diskSpace,
       stepMs: z.int(),
-      /** Oldest first. */
+      /** One point per interval of `stepMs`, oldest first. */
       points: z.array(HistoryPointShape).readonly(),
     }),
   ),
@@ -163,8 +177,8 @@ const LayoutShape = z.object({
   replicationFactor: z.int(),
   nodes: z.array(LayoutNode),
   /**
-   * The number of the current membership. It and `joining` are absent while the cluster is configured by its peer
-   * list.
+   * The version number of the current membership. `epoch` and `joining` are absent while the membership still comes
+   * from the configured peer list.
    */
   epoch: z.int().optional(),
   joining: z.array(LayoutNode).optional(),

@@ -20,7 +20,7 @@ export interface ComparedReplicas {
   readonly total: number;
   /** The number of partitions whose replicas differ. */
   readonly differing: number;
-  /** Ordered by missing records, then by size. */
+  /** The compared partitions: those with the most missing records first, then the largest. */
   readonly partitions: readonly ComparedPartition[];
 }
 
@@ -32,7 +32,7 @@ interface Ranked {
 
 export class ReplicaTable {
   readonly #replicaSet: (partition: string) => readonly string[];
-  /** By node, then by partition. */
+  /** The record count and root hash of each replica, by node and then by partition. */
   readonly #held = new Map<string, Map<string, Held>>();
   readonly #changed = new Set<string>();
   #ranked: Ranked[] = [];
@@ -75,7 +75,7 @@ export class ReplicaTable {
     for (const { partition } of this.#ranked) this.#changed.add(partition.partitionId);
   }
 
-  /** Returns undefined if no node has records of the partition. */
+  /** Compares each replica of a partition with the largest one. Returns undefined if no node has records of it. */
   #compare(partitionId: string): Ranked | undefined {
     const [largest] = [...this.#held.values()]
       .flatMap((held) => held.get(partitionId) ?? [])

@@ -12,7 +12,7 @@ export interface ReplicaSources {
   readonly runtime: Runtime;
   readonly peers: Peers<NodeCalls>;
   readonly placement: Placement;
-  /** Changes on this process. Absent on a gateway. */
+  /** Returns this node's partitions that have changed since the cursor. Absent on a gateway. */
   readonly ownChanges?: (after: HeldCursor | undefined) => HeldChanges;
 }
 

@@ -1,4 +1,7 @@
-/** Handlers for consumer calls. They are executed where the leases are: on the coordinator of the consumers. */
+/**
+ * Handlers for consumer calls. They run on the coordinator of the internal consumers partition, which holds the
+ * consumers' leases.
+ */
 
 import { consumerId } from '../../../logs/consumers/consumer-store.js';
 import type { Handlers } from '../../../protocol/handler-types.js';

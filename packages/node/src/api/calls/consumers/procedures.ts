@@ -1,4 +1,4 @@
-/** Calls that list and administer consumers, and the one by which a process consumes. */
+/** Calls that list and administer consumers, and the lease calls with which a process runs a consumer. */
 
 import { LIMITS } from '@mendlog/core';
 import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX } from '@mendlog/core/logs';
@@ -20,13 +20,13 @@ const Restriction = Named.extend({ tokens: TokenIds.nullable() });
 const Consumer = z.object({
   partitionId: PartitionId,
   name: ConsumerName,
-  /** A process is consuming. */
+  /** Whether a process is running the consumer now. */
   isActive: z.boolean(),
-  /** The highest counter that it has handled. */
+  /** The highest record counter that the consumer has handled. */
   position: Counter,
-  /** An upper bound of the records above it. Absent while no replica responds. */
+  /** An upper bound on the number of records after `position`. Absent while no replica responds. */
   lag: Counter.optional(),
-  /** The IDs of the only tokens that may run it. Absent if any reader may. */
+  /** The IDs of the only tokens that may run the consumer. Absent if any token that can read the partition may. */
   tokens: TokenIds.optional(),
 });
 
@@ -39,7 +39,7 @@ export const consumers = {
     needs: 'token',
     route: 'consumers',
     scope: 'custom',
-    // Nodes forward it, and it must not hold a slot on two of them.
+    // Nodes forward this call, and it must not hold a query slot on two nodes at once.
     takesSlot: false,
     input: z.strictObject({
       /** Lists only the consumers of this partition. */
@@ -50,7 +50,7 @@ export const consumers = {
         .regex(/^[!-~]{1,500}$/)
         .optional(),
     }),
-    /** A page may hold fewer consumers than the limit, or none. */
+    /** One page of consumers. It may hold fewer than the limit, or none, even if `next` is set. */
     output: z.object({ consumers: z.array(Consumer), next: z.string().optional() }),
     errors: ['READ_TIMEOUT'],
   }),
@@ -98,24 +98,33 @@ export const consumers = {
   }),
 };
 
-/** What the owner of a consumer needs to consume. */
+/** A granted consumer lease: the state from which the process that holds it resumes consuming. */
 export interface Lease {
   readonly generation: string;
   readonly cursor?: TailCursor | undefined;
   readonly position: number;
-  /** Without a cursor: what was trimmed before the consumer existed, and so is no gap. */
+  /**
+   * For a consumer without a cursor, the counter up to which records were already trimmed, or older than `sinceMs`,
+   * when it was created or reset. Skipping those records is not a gap.
+   */
   readonly startsAfter?: number | undefined;
   readonly sinceMs?: number | undefined;
-  /** In a store where the cursor has no place, the consumer begins at the start. Set only when it acquires the lease. */
+  /**
+   * Whether the consumer must read a replica from its start if the cursor has no position for that replica's store,
+   * instead of skipping to the cursor's low-water mark. Set only when the lease is acquired.
+   */
   readonly ignoresLowWater: boolean;
-  /** The counter up to which a drop has removed the partition's records. Missing from earlier releases. */
+  /** The counter up to which dropping the partition has removed its records. Nodes of earlier releases omit it. */
   readonly droppedTo?: number | undefined;
 }
 
 const MANY = { needs: 'read', route: 'consumers', scope: 'custom', audit: false } as const;
 
 export const leases = {
-  /** Acquires or renews a consumer's lease, and commits its cursor. Without a `lease`, the caller has to acquire it again. */
+  /**
+   * Acquires or renews a consumer's lease, and commits its cursor. If the response has no `lease`, the caller does not
+   * hold the lease and has to acquire it again.
+   */
   renew: binaryMutation(
     z.object({
       ...Named.shape,
@@ -133,13 +142,19 @@ export const leases = {
     { needs: 'read', route: 'consumers', scope: 'partition', audit: false, forwardsToken: true },
   ).returns<{ readonly lease?: Lease | undefined }>(),
 
-  /** Renews many leases. The result has the `droppedTo` of each, or null where the caller has to use `renew`. */
+  /**
+   * Renews many leases at once. Returns, for each, its `droppedTo` (see Lease), or null if the caller has to use
+   * `renew` for it.
+   */
   keep: binaryMutation(
     z.object({ leases: z.array(z.tuple([PartitionId, ConsumerName, Id, Id])).max(LIMITS.rangesMax) }),
     MANY,
   ).returns<(number | null)[]>(),
 
-  /** Tells which of many leases are free. A silent owner's lease expires only while a process keeps asking. */
+  /**
+   * Reports which of many leases are free. The lease of an owner that has stopped renewing it expires only while
+   * another process keeps polling it.
+   */
   watch: binaryMutation(
     z.object({ leases: z.array(z.tuple([PartitionId, ConsumerName])).max(LIMITS.rangesMax) }),
     MANY,

@@ -34,7 +34,8 @@ export function erasureOnGateway(nodes: Nodes): LocalHandlers<typeof erasure> {
   const { peers } = nodes;
   return {
     erase(input, caller) {
-      // The coordinator may know of a node that was down before this gateway started.
+      // Refuse here if a node is known to be unable to erase. Otherwise the coordinator checks, since it may know the
+      // features of a node that has been down since before this gateway started.
       if (peers.features.isLacking('hasErasers')) expectErasers({ peers });
       return nodes.forward(input.partitionId, ({ peer }) =>
         peer.erase.mutate({ ...input, by: caller.identity.name }, optionsOf(caller)),

@@ -5,7 +5,7 @@ import { mutation } from '../json-call.js';
 import { WRITE_ERRORS } from '../records/procedures.js';
 
 export const erasure = {
-  /** A token also needs `read`. */
+  /** Erases records by version. A token needs `read` on the partition as well as `administer`. */
   erase: mutation({
     at: 'POST /api/erase/:partitionId',
     summary: 'Erase appended records by version, so that no repair brings them back',

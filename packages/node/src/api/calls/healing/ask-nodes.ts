@@ -1,4 +1,4 @@
-/** Asks all nodes for what they keep of the healing history, and names those that do not respond in time. */
+/** Requests healing history data from all nodes, and lists the nodes that do not respond in time. */
 import { MendlogError } from '@mendlog/core';
 import type { PeerCalls, Peers } from '../../../peers/peers.js';
 import type { HealingHistory } from './history-shapes.js';
@@ -7,7 +7,10 @@ export type Missing = HealingHistory['missing'];
 
 export const DEADLINE = { timeoutMs: 2000 };
 
-/** Rejects with UNAVAILABLE if no node responds. */
+/**
+ * Sends a request to every node, and returns the responses by node and the nodes that gave none. `own` is this node's
+ * response, or undefined on a gateway. Rejects with UNAVAILABLE if no node responds.
+ */
 export async function askNodes<Response>(
   peers: Peers,
   own: Response | undefined,

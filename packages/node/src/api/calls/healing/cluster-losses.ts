@@ -1,4 +1,4 @@
-/** Lists and acknowledges the losses of all nodes, on a node or a gateway. */
+/** Lists and acknowledges the data losses that the nodes have recorded. Runs on a node or a gateway. */
 import { MendlogError, messageOf } from '@mendlog/core';
 import type { Clocks } from '../../../peers/clocks.js';
 import type { Peers } from '../../../peers/peers.js';
@@ -57,7 +57,8 @@ export function clusterLosses(
           'UNAVAILABLE',
           `whether anything is lost will be known once ${group[0].node} has recovered`,
         );
-      // The report with the given ID comes last, so that repeating a call that has failed finds the others.
+      // Acknowledge the report with the requested ID last, so that a retry after a partial failure still finds the
+      // other reports of the same loss.
       const atMs = clocks.commonMs();
       for (const report of group.toSorted((a, b) => Number(a.id === id) - Number(b.id === id)))
         for (const [node, { losses }] of responses)

@@ -33,7 +33,10 @@ const ABSENCES: Record<Missing[number]['reason'], string> = {
 
 const UNNAMED = 'Some entries name only their first partitions, so these counts may be too low.';
 
-/** A gateway has no `own` history. */
+/**
+ * Returns the handlers for the cluster's healing history, losses and links. `own` reads this node's history, and is
+ * undefined on a gateway.
+ */
 export function clusterHistory(parts: HistoryParts, own?: HistoryHandlers): LocalHandlers<typeof healing> {
   return {
     async history({ since, partitionId, limit }) {
@@ -59,7 +62,8 @@ async function gatherHistory(
     (observer) => clocks.reportsAheadMs(observer),
   );
   const losses = mergeLosses([...responses].map(([node, held]) => [node, held.losses]));
-  // A loss states once what each of its nodes has recorded as corrupt.
+  // A loss of corrupt records is shown as one incident, so omit the `lost` entries in which each of its nodes reports
+  // the same records.
   const stated = new Set(losses.flatMap(({ cause, nodes }) => (cause === 'corrupt records' ? nodes : [])));
   const entries = merged.filter(({ reason, node }) => reason !== 'lost' || !stated.has(node));
   const incidents = incidentsOf(withDepartures(withSharedDowntimes(entries, peers.voters), peers.nodeIds));
@@ -84,7 +88,7 @@ function dated({ startMs, equalMs, entries, ...rest }: Incident): HealingInciden
   return { ...rest, startedAt: new Date(startMs).toISOString(), equalAt, entries };
 }
 
-/** Keeps the partitions to which `nameOf` gives a name. */
+/** Restricts the history to the partitions for which `nameOf` returns a name, and renames them to it. */
 export function historyWithin(
   history: HealingHistory,
   nameOf: (partition: string) => string | undefined,

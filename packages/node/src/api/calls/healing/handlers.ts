@@ -31,7 +31,10 @@ export function healingOnNode(replica: Replica): Handlers<typeof healing> {
   };
 }
 
-/** Waits briefly for the working peers to adopt this node's override. It is in memory, so until then a restart loses it. */
+/**
+ * Waits briefly for the working peers to adopt this node's override of the healing rate limit. The override is held
+ * only in memory, so a restart of this node loses it until a peer has it.
+ */
 async function untilOverrideSpread({ runtime, peers, transfers }: Replica): Promise<void> {
   const revision = transfers.intake.rate.override?.revision ?? 0;
   const deadlineMs = runtime.now() + SPREAD_TIMEOUT_MS;

@@ -10,15 +10,18 @@ import { NodeId } from '../../../protocol/schemas.js';
 export const INCIDENTS_MAX = 1000;
 
 const Entry = EntryShape.extend({ summary: z.string() });
-/** What one node has observed: a state, or a burst of like events. */
+/** One entry in a node's healing history: a state that the node observed, or a burst of similar events. */
 export type HealingEntry = z.infer<typeof Entry>;
 
 const Incident = z.object({
   id: z.string(),
   kind: z.enum(INCIDENT_KINDS),
-  /** `unverified` is over, and becomes `equal` once a comparison shows that. `ended` needs no comparison. */
+  /**
+   * `unverified` means that the fault is over but the replicas have not been compared since. It becomes `equal` once a
+   * comparison finds them equal. `ended` means that the fault is over and needs no comparison.
+   */
   status: z.enum(INCIDENT_STATUSES),
-  /** What happened, for people. The wording may change. */
+  /** A human-readable description of the incident. The wording may change. */
   summary: z.string(),
   nodes: z.array(NodeId),
   partitions: z.array(z.string()),
@@ -26,10 +29,10 @@ const Incident = z.object({
   startedAt: z.string(),
   durationMs: z.number(),
   equalAt: z.string().nullable(),
-  /** What was delivered or replaced. */
+  /** The number of records that repairs delivered or replaced. */
   records: z.int(),
   bytes: z.int(),
-  /** The records by mechanism. `replacement` counts corrupt records. */
+  /** The repaired records by mechanism. `replacement` counts corrupt records that were replaced by an intact copy. */
   repairedBy: z.object({ hints: z.int(), readRepair: z.int(), merkle: z.int(), replacement: z.int() }),
   /** Present if data was lost, or a store was damaged. */
   loss: LossShape.optional(),
@@ -46,20 +49,20 @@ export const HistoryShape = z.object({
   /** Ongoing incidents come first, and then the newest. */
   incidents: z.array(Incident),
   hasMore: z.boolean(),
-  /** The counts cover only the requested partition, or those of the token. */
+  /** Whether the counts cover only the requested partition, or only the partitions that the token can see. */
   isFiltered: z.boolean(),
   /** The nodes that could not be asked. */
   missing: Missing,
-  /** Why the history may be incomplete, for people. */
+  /** Human-readable reasons why the history may be incomplete. */
   warnings: z.array(z.string()),
 });
 /** What went wrong in the cluster, and what repaired it. */
 export type HealingHistory = z.infer<typeof HistoryShape>;
 
 export const LossesShape = z.object({
-  /** Newest first. */
+  /** The recorded data losses, newest first. */
   losses: z.array(LossShape),
-  /** The nodes that could not be asked, and may know of more. */
+  /** The nodes that could not be asked. They may know of more losses. */
   missing: Missing,
 });
 /** The losses of data that the nodes have recorded. */
@@ -78,12 +81,12 @@ export const LinksShape = z.object({
     z.object({
       from: NodeId,
       to: NodeId,
-      /** `unknown` if `from` could not be asked. */
+      /** The state of the link, or `unknown` if the node `from` could not be asked. */
       state: z.enum([...LINK_STATES, 'unknown']),
       /** The shortest recent round trip. */
       latencyMs: z.number().nullable(),
       pendingHints: z.int(),
-      /** This and the next two count from the start of the nodes. */
+      /** The records delivered from hints. Like `hintBytes` and `repairBytes`, it counts since the nodes started. */
       hintRecords: z.int(),
       hintBytes: z.int(),
       repairBytes: z.int(),

@@ -1,4 +1,4 @@
-/** Puts the nodes' records of losses into the history. */
+/** Adds the data losses that the nodes have recorded to the healing history, as incidents. */
 import { ENTRY_PARTITIONS_MAX } from '@mendlog/core/repair';
 import type { Loss } from '../../../protocol/loss-messages.js';
 import { lossWithin } from '../../../repair/loss/merge-losses.js';
@@ -12,7 +12,10 @@ const STATUSES: Record<Loss['status'], HealingIncident['status']> = {
   ended: 'ended',
 };
 
-/** Open losses come first, then ongoing incidents, and then the newest. */
+/**
+ * Adds an incident for each loss, and sorts the result: unacknowledged losses first, then ongoing incidents, then the
+ * rest. Each group is sorted newest first.
+ */
 export function withLosses(
   incidents: readonly HealingIncident[],
   losses: readonly Loss[],
@@ -29,7 +32,10 @@ export function withLosses(
   );
 }
 
-/** Like core's incidentWithin(), for the incident of a loss. */
+/**
+ * Restricts the incident of a data loss to the partitions for which `nameOf` returns a name, as incidentWithin() in
+ * core does for other incidents. Returns undefined if the loss affects only other partitions.
+ */
 export function lossIncidentWithin(
   { loss, durationMs }: HealingIncident,
   nameOf: (partition: string) => string | undefined,

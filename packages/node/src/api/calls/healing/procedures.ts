@@ -1,4 +1,7 @@
-/** The history, traffic and rate limit of hint replay, anti-entropy and recovery, and what they could not repair. */
+/**
+ * Calls for healing (hint replay, anti-entropy and recovery): its history, traffic and rate limit, and the data losses
+ * that it could not repair.
+ */
 import { z } from 'zod';
 import { LossId } from '../../../protocol/loss-messages.js';
 import { NoInput, PageLimit, PartitionId } from '../../../protocol/schemas.js';
@@ -7,9 +10,12 @@ import { Time } from '../time-input.js';
 import { AcknowledgedShape, HistoryShape, LinksShape, LossesShape } from './history-shapes.js';
 
 const Limit = z.object({
-  /** The record bytes that a node receives per second. 0 is no limit. */
+  /** The maximum record bytes per second that a node receives through healing. 0 means no limit. */
   bytesPerSecondMax: z.int(),
-  /** `override` applies to all nodes. `setting` is `healing.bytesPerSecondMax` of the node that responded. */
+  /**
+   * Where the limit comes from: `override` was set at run time for all nodes, and `setting` is
+   * `healing.bytesPerSecondMax` of the node that responded.
+   */
   source: z.enum(['setting', 'override']),
 });
 /** The rate limit of healing. */
@@ -22,10 +28,10 @@ export const healing = {
     needs: 'token',
     route: 'local',
     scope: 'custom',
-    // It is needed most when there is no quorum.
+    // The history is needed most when there is no quorum, and so no token lease.
     needsLease: false,
     input: z.strictObject({
-      /** Leaves out the incidents that ended earlier. */
+      /** Omits the incidents that ended before this time. */
       since: Time,
       partitionId: PartitionId.optional(),
       limit: PageLimit.default(50),

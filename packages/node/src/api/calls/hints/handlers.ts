@@ -20,7 +20,7 @@ export function hintsOnNode({ peers, hints }: HintParts): Handlers<typeof declar
   return {
     stats: () => hints.stats(),
 
-    /** The cursor identifies the last entry returned. */
+    /** Lists a page of this node's pending hints. The cursor identifies the last entry of the previous page. */
     pending({ limit, cursor }) {
       const last = parseCursor(cursor);
       const page: HintEntry[] = [];
@@ -75,7 +75,7 @@ interface HintCursor {
   readonly record: number;
 }
 
-/** Reads `target:sequence:record`; node ids may hold colons. Throws BAD_REQUEST. */
+/** Parses a node's hint cursor, `target:sequence:record`. The node ID may contain colons. Throws BAD_REQUEST. */
 function parseCursor(cursor: string | undefined): HintCursor | undefined {
   if (cursor === undefined) return undefined;
   const match = /^(.+):([0-9]{1,15}):([0-9]{1,9})$/.exec(cursor);
@@ -139,7 +139,10 @@ function notFound(thrown: unknown): MendlogError {
   throw thrown;
 }
 
-/** Reads `node/cursor of that node`; node ids may hold slashes. Throws BAD_REQUEST. */
+/**
+ * Parses a gateway's hint cursor: a node ID, a slash and that node's own cursor. The node ID may contain slashes.
+ * Throws BAD_REQUEST.
+ */
 function nodeAndCursor(peers: Peers<NodeCalls>, cursor: string | undefined): [from: string, inner: string] {
   if (cursor === undefined) return ['', ''];
   const from = peers.nodeIds.find((nodeId) => cursor.startsWith(`${nodeId}/`));

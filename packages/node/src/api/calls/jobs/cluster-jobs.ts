@@ -21,7 +21,7 @@ interface NodeJobs {
 
 const PROMPTLY = { timeoutMs: 2000 };
 
-/** A gateway has no replica. */
+/** Returns the handlers that list and control repair jobs across the cluster. `replica` is undefined on a gateway. */
 export function clusterJobs(
   runtime: Runtime,
   peers: Peers<NodeCalls>,
@@ -49,7 +49,10 @@ export function clusterJobs(
     return { responses, ...(missing.length > 0 && { unreachable: missing }) };
   }
 
-  /** Only the node that runs a job knows it. Resolves as soon as that one has responded. */
+  /**
+   * Sends a request about a job to all nodes, because only the node that runs the job knows its ID. Resolves as soon as
+   * that node has responded.
+   */
   async function onOwner(jobId: string, send: (node: NodeJobs) => Promise<unknown>): Promise<void> {
     const { nodeIds } = peers;
     await Promise.any(nodeIds.map(async (nodeId) => send(jobsOf(nodeId)))).catch(
@@ -71,7 +74,8 @@ export function clusterJobs(
     const propose = (revision: number) => onAll((node) => node.pauseRepair({ isPaused, revision }));
     const nowMs = Math.floor(runtime.wallMs());
     const first = await propose(nowMs);
-    // The last change may have come from a clock that is ahead.
+    // The revision is a timestamp, and the previous pause or resume may have come from a clock that is ahead. In that
+    // case, propose again with a higher revision.
     const later = first.responses.filter((known) => known.revision > nowMs || known.isPaused !== isPaused);
     const { unreachable } =
       later.length === 0 ? first : await propose(1 + Math.max(...later.map(({ revision }) => revision)));
@@ -102,7 +106,7 @@ function ownJobs({ antiEntropy, repairPause }: Replica): NodeJobs {
   };
 }
 
-/** Throws UNREACHABLE. */
+/** Returns the job operations of another node. Throws UNREACHABLE if there is no connection to it. */
 function peerJobs(peers: Peers<NodeCalls>, nodeId: string): NodeJobs {
   const { antiEntropy, peer } = peers.connectionTo(nodeId).call;
   const hasJobControl = peers.features.has(nodeId, 'hasJobControl');
@@ -128,7 +132,10 @@ function isSilence(error: MendlogError): boolean {
   return isInterruption(error) || error.code === 'CLOSED';
 }
 
-/** `errors` has the response of each node. */
+/**
+ * Chooses the error to report when every node has failed a request about a job. `errors` holds each node's error, in
+ * the order of `nodeIds`.
+ */
 function failureOf(jobId: string, nodeIds: readonly string[], errors: readonly MendlogError[]): MendlogError {
   const refusals = errors.filter((error) => error.code !== 'NOT_FOUND' && !isSilence(error));
   const refusal = refusals.find(({ code }) => code !== 'UNAVAILABLE') ?? refusals[0];

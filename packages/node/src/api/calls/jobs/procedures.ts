@@ -32,16 +32,16 @@ const JobsPage = z.object({
       bytesReceived: z.int(),
       error: z.string().nullable(),
       waitingFor: z.string().nullable(),
-      /** Present on a pending job that is paused singly, or waits after a cancellation. */
+      /** Present on a pending job that is paused individually, or held back after a cancellation. */
       isPaused: z.literal(true).optional(),
-      /** Absent once the job has ended. The rates cover the last ten seconds. */
+      /** The job's progress, with rates over the last ten seconds. Absent once the job has ended. */
       progress: z
         .object({
           /** An estimate of what `recordsRepaired` will reach. Null until the job has compared digests. */
           recordsTotal: z.int().nullable(),
           recordsPerSecond: z.number(),
           bytesPerSecond: z.int(),
-          /** Null while no records move. */
+          /** The estimated time until the job completes. Null while no records are being transferred. */
           timeLeftMs: z.int().nullable(),
         })
         .optional(),
@@ -75,7 +75,7 @@ export type Preview = z.infer<typeof PreviewShape>;
 
 const Paused = z.object({ paused: z.boolean() });
 const PausedNodes = Paused.extend({ unreachable: Unreachable });
-/** The result of pausing or resuming repair. Unreachable nodes follow when they return. */
+/** The result of pausing or resuming repair. Unreachable nodes adopt the change when they return. */
 export type PauseResult = z.infer<typeof PausedNodes>;
 
 const OneJob = z.strictObject({ jobId: z.string().max(100) });
@@ -96,7 +96,7 @@ export const jobs = {
     needs: 'observe',
     route: 'local',
     scope: 'cluster',
-    // It waits for calls that take a slot on the other nodes.
+    // This call waits for calls that take a query slot on the other nodes, so it must not hold one itself.
     takesSlot: false,
     input: JobsQueryShape,
     output: JobsPage,
@@ -127,7 +127,7 @@ export const jobs = {
   }),
 };
 
-/** On a node, these cover only that node. */
+/** The anti-entropy calls. On a node they cover only that node, and on a gateway the whole cluster. */
 export const antiEntropy = {
   jobs: query({
     at: 'GET /api/coordinator/jobs',

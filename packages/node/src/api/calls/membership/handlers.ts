@@ -1,4 +1,7 @@
-/** Handlers for membership calls. Changes run on a member of the old roster, to which other processes forward. */
+/**
+ * Handlers for membership calls. A change runs on a node that was already a member before it. Gateways and joining
+ * nodes forward the call to such a node.
+ */
 
 import { MendlogError } from '@mendlog/core';
 import { ALL_GRANTS, idsOf, type Membership, membersOf, requiredFor } from '@mendlog/core/cluster';
@@ -71,7 +74,10 @@ export function membershipHandlers({
   };
 }
 
-/** Throws FENCED if the epoch changes meanwhile, or UNAVAILABLE if that has removed this node. */
+/**
+ * Collects the membership status from all nodes. Throws FENCED if the epoch changes meanwhile, or UNAVAILABLE if this
+ * node is not a member, for example because that change has removed it.
+ */
 async function statusOf(
   { view, nodeIds }: Peers<NodeCalls>,
   admin: MembershipAdmin,

@@ -13,7 +13,7 @@ const Change = z.strictObject({
   add: NodeIds,
   /** The IDs of nodes to remove, once their data has been moved. */
   remove: NodeIds,
-  /** Nodes to remove that may be down for good. */
+  /** The IDs of nodes to remove without waiting for them, because they may be permanently down. */
   gone: NodeIds,
   /** The new replication factor of the partitions that have none of their own. */
   replicationFactor: ReplicationFactor.optional(),
@@ -24,7 +24,7 @@ const Change = z.strictObject({
 });
 export type MembershipRequest = z.input<typeof Change>;
 
-/** For callers in this process, whose input no route has checked. Throws BAD_REQUEST. */
+/** Validates a membership change from an in-process caller, which bypasses the API's validation. Throws BAD_REQUEST. */
 export function validChange(change: MembershipRequest): MembershipRequest {
   return valid(Change, change);
 }
@@ -38,14 +38,14 @@ const Plan = z.object({
   replicationFactor: z.int(),
   /** The uncompressed size of all records to copy. */
   bytes: z.int(),
-  /** What is copied to each node. */
+  /** The partitions and bytes to copy to each node. */
   transfers: z.array(z.object({ node: NodeId, partitions: z.int(), bytes: z.int() })).readonly(),
 });
 /** What a change of the members would copy, as estimated by `client.cluster.plan()`. */
 export type MembershipPlan = z.infer<typeof Plan>;
 
 const Status = z.object({
-  /** 0 while the cluster is configured by its peer list. */
+  /** The version number of the membership. 0 while the membership still comes from the configured peer list. */
   epoch: z.int(),
   replicationFactor: z.int(),
   nodes: z.array(
@@ -55,7 +55,7 @@ const Status = z.object({
       zone: z.string().optional(),
       role: z.enum(['member', 'joining', 'leaving', 'gone', 'waiting']),
       status: z.enum(['UP', 'DOWN']),
-      /** What keeps it from taking part in a change. */
+      /** What prevents the node from taking part in a membership change. */
       problem: z.string().optional(),
     }),
   ),
@@ -65,7 +65,7 @@ const Status = z.object({
       id: z.int(),
       phase: z.enum(MOVE_PHASES),
       replicationFactor: z.int(),
-      /** The estimate from when it began, which later writes can exceed. */
+      /** The bytes to copy, as estimated when the change began. Later writes can make `copiedBytes` exceed it. */
       bytes: z.int(),
       copiedBytes: z.int(),
       /** The nodes that have not finished this phase. */

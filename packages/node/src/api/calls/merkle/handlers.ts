@@ -14,7 +14,7 @@ export interface MerkleParts {
   readonly merkle: MerkleService;
 }
 
-/** Throws BAD_REQUEST if both name the same node. */
+/** Resolves two node IDs or URLs to node IDs. Throws NOT_FOUND, or BAD_REQUEST if both name the same node. */
 export function twoNodes(peers: Peers<NodeCalls>, node1: string, node2: string): readonly [string, string] {
   const [first, second] = [nodeIdOf(peers, node1), nodeIdOf(peers, node2)];
   if (first === second)

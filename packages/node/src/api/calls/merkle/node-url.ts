@@ -3,7 +3,10 @@ import { MendlogError } from '@mendlog/core';
 import { addressOf } from '../../../common/peer-list.js';
 import type { Peers } from '../../../peers/peers.js';
 
-/** An ID takes precedence over an address. Throws NOT_FOUND. */
+/**
+ * Returns the ID of the node that `nodeUrl` names. A match by ID takes precedence over a match by address. Throws
+ * NOT_FOUND.
+ */
 export function nodeIdOf(peers: Pick<Peers, 'nodeIds' | 'urlOf'>, nodeUrl: string): string {
   const url = urlFrom(nodeUrl);
   const hasSameAddress = (id: string) => {
@@ -20,7 +23,7 @@ export function nodeIdOf(peers: Pick<Peers, 'nodeIds' | 'urlOf'>, nodeUrl: strin
   );
 }
 
-/** The scheme is optional. */
+/** Parses a URL whose scheme is optional. Returns undefined if it is invalid. */
 function urlFrom(text: string): URL | undefined {
   const url = text.includes('://') ? text : `http://${text}`;
   return URL.canParse(url) ? new URL(url) : undefined;

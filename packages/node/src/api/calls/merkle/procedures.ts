@@ -57,7 +57,7 @@ export const merkle = {
       consistent: z.boolean(),
       root1: z.string(),
       root2: z.string(),
-      /** Ranges of counters, both ends included. */
+      /** The counter ranges in which the replicas differ, both ends included. */
       differences: z.array(z.object({ from: Counter, to: Counter })),
       missingOnNode1: z.int(),
       missingOnNode2: z.int(),
@@ -84,7 +84,7 @@ export const merkle = {
       records: z.array(
         z.object({
           version: VersionText,
-          /** Absent if both nodes have this version, with different contents. */
+          /** The node that lacks the record. Absent if both nodes have this version, with different contents. */
           missingOn: NodeId.optional(),
         }),
       ),

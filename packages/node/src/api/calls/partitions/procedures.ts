@@ -18,7 +18,10 @@ import {
 } from '../../../protocol/schemas.js';
 import { mutation, query } from '../json-call.js';
 
-/** A partition change reads first, and may then fail to reach a replica with the trim or new options. */
+/**
+ * The errors of a partition change. A change first reads from the replicas, and may then fail to deliver the trim or
+ * the new options to one of them.
+ */
 const CHANGE_ERRORS: readonly ErrorCode[] = ['READ_TIMEOUT', 'WRITE_TIMEOUT', 'DISK_FULL', 'DISK_FAILED'];
 
 const PartitionTotals = z.object({
@@ -41,7 +44,7 @@ export type Partitions = z.infer<typeof PartitionsPage>;
 
 const Details = PartitionTotals.extend({
   replicationFactor: z.int(),
-  /** Absent if the partition uses the coordinator's default. */
+  /** The partition's default consistency level. Absent if it uses the coordinator's default. */
   consistency: Level.optional(),
   retention: RetentionShape.optional(),
   waitFor: ConsumerName.optional(),

@@ -1,4 +1,4 @@
-/** Handlers for the proof calls. A gateway forwards them to a node of this release. */
+/** Handlers for the replica verification (`proof`) calls. A gateway forwards them to a node whose release has them. */
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
 import { coordinatorAmong } from '../../../peers/choose-coordinator.js';
@@ -22,7 +22,8 @@ export function proofOnNode(replica: Replica<NodeCalls>): Handlers<typeof proof>
   const exists = (partition: string) => catalog.exists(partition);
   const bytesOn = async (node: string, partition: string): Promise<number> => {
     if (node === peers.self) return store.summary(partition)?.bytes ?? 0;
-    // Unlike a partition's details, the list needs no quorum. This cursor is just before the name.
+    // Read the size from the node's partition list, which needs no quorum, unlike `partitions.get`. The cursor sorts
+    // just before the partition's name.
     const lastCode = partition.charCodeAt(partition.length - 1);
     const cursor = `${partition.slice(0, -1)}${String.fromCharCode(lastCode - 1)}~`.slice(
       0,
@@ -73,7 +74,7 @@ export function proofOnGateway(nodes: Nodes): LocalHandlers<typeof proof> {
   const { peers } = nodes;
   const calls = (): NodeCalls['proof'] => {
     const able = peers.nodeIds.filter((node) => peers.isAlive(node) && peers.features.has(node, 'hasProofs'));
-    // An earlier release would leave the losses out.
+    // Prefer nodes that report data losses. A node of an earlier release would omit them from its response.
     const latest = able.filter((node) => peers.features.has(node, 'hasLosses'));
     const node = coordinatorAmong(peers, latest) ?? coordinatorAmong(peers, able);
     if (node === undefined) throw new MendlogError('UNAVAILABLE', 'no node of this release can be reached');

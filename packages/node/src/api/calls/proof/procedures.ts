@@ -8,7 +8,7 @@ import {
 import { NodeId, PageInput, PartitionId } from '../../../protocol/schemas.js';
 import { query } from '../json-call.js';
 
-/** A query string gives it as decimal digits. */
+/** Returns a schema for an integer in a range. It also accepts decimal digits as text, as in a query string. */
 function wholeNumber(min: number, max: number) {
   const wanted = `expected a whole number from ${min} to ${max}`;
   return z.preprocess(
@@ -20,7 +20,7 @@ function wholeNumber(min: number, max: number) {
 const PATTERN = '(?:[A-Za-z0-9._-]+[*]?|[*])';
 
 const SELECTION = {
-  /** Defaults to all partitions. */
+  /** Selects one partition. Defaults to all partitions. */
   partitionId: PartitionId.optional(),
   /** Only these partitions: names, or prefixes that end in `*`, separated by commas. */
   within: z
@@ -56,14 +56,14 @@ const TreesShape = z.strictObject({
   partitionId: PartitionId,
   node1: NodeId,
   node2: NodeId,
-  /** Counters, both included. They default to those in use. */
+  /** `from` and `to` are the range of record counters to show, both included. They default to the range in use. */
   from: wholeNumber(0, Number.MAX_SAFE_INTEGER).optional(),
   to: wholeNumber(0, Number.MAX_SAFE_INTEGER).optional(),
   depth: wholeNumber(1, 6).default(3),
 });
 export type TreesQuery = z.input<typeof TreesShape>;
 
-/** Like other monitoring, they must work during an outage. */
+/** The policy of all proof calls. Like other monitoring, they need no token lease, so they work during an outage. */
 const POLICY = { needs: 'token', route: 'local', scope: 'custom', needsLease: false } as const;
 
 export const proof = {

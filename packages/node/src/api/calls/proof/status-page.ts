@@ -1,4 +1,4 @@
-/** Merges what the replicas know of each partition into one page of proof. */
+/** Merges the replicas' reports of when each partition was last verified and scrubbed into one page of results. */
 import type { PartitionProof, ProofStatus } from '../../../protocol/proof-messages.js';
 
 interface Collected {
@@ -41,7 +41,10 @@ export function statusPage(collected: Collected, { order, limit, cursor = '' }: 
   };
 }
 
-/** Any replica's verification covers all of them. Only a replica itself knows whether its scrub saw the partition. */
+/**
+ * Merges the replicas' reports into one per partition. It takes the latest verification time, because a verification by
+ * any replica covers all of them, and the earliest scrub time, because each replica scrubs only its own copy.
+ */
 function merged({ proofs, unreachable, replicasOf }: Collected): PartitionProof[] {
   const byName = new Map<string, PartitionProof>();
   for (const one of proofs) {

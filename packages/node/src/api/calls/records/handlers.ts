@@ -29,7 +29,7 @@ import { type RecordJson, recordJson, valueBytes } from './message.js';
 import type { records } from './procedures.js';
 import { tailEvents } from './tail-events.js';
 
-/** `ingest` has no procedure: only http/ingest-request.ts calls it. */
+/** The handlers of the record calls, plus `ingest`, which is not an RPC: only http/ingest-request.ts calls it. */
 type RecordHandlers = Handlers<typeof records> & {
   ingest(input: IngestInput, caller: RequestCaller): Promise<IngestReport>;
 };

@@ -83,7 +83,7 @@ export const WRITE_ERRORS: readonly ErrorCode[] = [
 
 const APPEND_ERRORS: readonly ErrorCode[] = [...WRITE_ERRORS, 'IDEMPOTENCY_CONFLICT', 'READ_TIMEOUT'];
 
-/** Calls with one key store their records once. */
+/** Makes an append safe to retry: calls with the same idempotency key store their records only once. */
 const idempotencyKey = IdempotencyKey.optional();
 
 export const records = {
@@ -118,7 +118,7 @@ export const records = {
     audit: false,
     input: z.strictObject({
       partitionId: PartitionId,
-      /** All are written, or none. */
+      /** The values to append. Either all are written, or none. */
       messages: z
         .array(
           z.union([z.string(), z.strictObject({ messageBase64: z.base64() })], {
@@ -231,7 +231,7 @@ export const records = {
       fromTime: Time,
       toTime: Time,
       limit: PageLimit.default(100),
-      /** From the last record of the range to the first. */
+      /** Scans in descending order, from the last record of the range to the first. */
       reverse: z
         .union([z.boolean(), z.enum(['true', 'false']).transform((text) => text === 'true')], {
           error: 'expected true or false',
@@ -262,7 +262,9 @@ export const records = {
     scope: 'custom',
     input: z.strictObject({
       partitionId: PartitionId,
-      /** A time delivers the records that were written then or later. */
+      /**
+       * Where the tail starts: `now`, `start`, or a time, which delivers the records that were written then or later.
+       */
       from: z
         .union([z.enum(['now', 'start']), Time.unwrap()], {
           error: 'expected now, start, or a time such as 2026-11-24T12:00:00Z',

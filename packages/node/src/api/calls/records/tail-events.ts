@@ -16,13 +16,13 @@ import {
 import { type RecordJson, recordJson } from './message.js';
 
 interface TailRecord extends RecordJson {
-  /** Present if the tail has a query: the record's own time, or else its arrival time. */
+  /** The time that the record states, or else its arrival time. Present only if the tail has a query. */
   readonly eventTimeMs?: number;
   readonly eventTimeNanos?: number | undefined;
 }
 
 export interface TailEvent {
-  /** In arrival order. May be empty, as in the first event, which says that the tail has begun. */
+  /** The records, in arrival order. May be empty, as in the first event, which signals that the tail has begun. */
   readonly records: TailRecord[];
   /** Counters whose records were trimmed or purged before they were delivered. */
   readonly gaps: TailGap[];
@@ -37,7 +37,10 @@ export interface TailRequest {
   readonly lastEventId?: string | null | undefined;
 }
 
-/** Each event's id is a cursor. A tail from the start has none until a replica has responded. */
+/**
+ * Follows a partition and yields its events. Each event's `id` is an encoded cursor from which to resume. A tail from
+ * the start has no cursor until a replica has responded, and uses the ID `start` until then.
+ */
 export async function* tailEvents(
   { nodes, scan }: { readonly nodes: TailNodes; readonly scan: Scan },
   request: TailRequest,
@@ -64,7 +67,7 @@ export async function* tailEvents(
         data: { records, gaps: gaps.splice(0), ...(lost.length > 0 && { lost: lost.splice(0) }) },
       };
     }
-    // A local backlog is read without I/O.
+    // Yield to the event loop, because a backlog on this node is read without any asynchronous I/O.
     await nodes.runtime.nextIteration();
   }
 }
@@ -72,11 +75,14 @@ export async function* tailEvents(
 async function startOf({ from, lastEventId }: TailRequest, scan: Scan): Promise<TailStart> {
   const position = lastEventId ? positionOf(lastEventId) : undefined;
   if (typeof from !== 'number') return { from: position ?? from };
-  // A cursor carries the time, but the id of the first event does not.
+  // A cursor includes the start time, but the ID `start` does not, so that ID resumes from the requested time.
   return position === undefined || position === 'start' ? await startAtTime(from, scan) : { from: position };
 }
 
-/** Throws BAD_REQUEST for an invalid query. */
+/**
+ * Returns a function that converts frames to JSON records, keeping only those that match the query, if there is one.
+ * Throws BAD_REQUEST for an invalid query.
+ */
 function selectorOf(query: string | undefined): (frames: readonly Uint8Array[]) => TailRecord[] {
   if (query === undefined) return (frames) => frames.map(recordJson);
   const compiled = loadMatcher().compile(parseQuery(query));
@@ -90,7 +96,7 @@ function selectorOf(query: string | undefined): (frames: readonly Uint8Array[]) 
   };
 }
 
-/** Base64, because the id travels in an HTTP header and a URL. */
+/** Encodes a cursor as an event ID, in base64url because the ID travels in an HTTP header and a URL. */
 function idOf(cursor: TailCursor | undefined): string {
   return cursor === undefined ? 'start' : Buffer.from(JSON.stringify(cursor)).toString('base64url');
 }

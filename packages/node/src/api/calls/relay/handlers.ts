@@ -10,10 +10,12 @@ import type { NodeCalls } from '../all-calls.js';
 import type { NodeHandlers } from '../handler-table.js';
 import type { relay } from './procedures.js';
 
-/** How far a replica sends ahead of a relayed tail: two pages. */
+/** The flow-control window of a relayed tail: a replica may send two pages ahead of what has been consumed. */
 const WINDOW_BYTES = 256 * 1024;
 
-/** `own` is undefined on a gateway. */
+/**
+ * Returns the relay handlers. `own` serves the calls that are addressed to this node, and is undefined on a gateway.
+ */
 export function relayHandlers(
   peers: Peers<NodeCalls>,
   own?: Pick<NodeHandlers, 'batches' | 'partitions'> & {

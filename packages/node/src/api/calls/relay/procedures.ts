@@ -9,20 +9,20 @@ import { batches } from '../batches/procedures.js';
 import type { Partitions } from '../partitions/procedures.js';
 
 export const relay = {
-  /** The nodes that this process can reach now. `self` matches no node on a gateway. */
+  /** Lists the nodes that this process can reach now. `self` is its own ID, which on a gateway is not a node's ID. */
   nodes: query(z.object({}), { needs: 'token', route: 'local', scope: 'cluster', takesSlot: false }).returns<{
     readonly self: string;
     readonly nodes: readonly string[];
   }>(),
 
-  /** `batches.tail` of a node. */
+  /** Relays `batches.tail` to the given node. */
   tail: subscription(batches.tail.declared.input.extend({ node: NodeId }), {
     needs: 'read',
     route: 'local',
     scope: 'custom',
   }).returns<TailItem>(),
 
-  /** `batches.tailEnd` of a node. */
+  /** Relays `batches.tailEnd` to the given node. */
   tailEnd: query(batches.tailEnd.declared.input.extend({ node: NodeId }), {
     needs: 'read',
     route: 'local',
@@ -30,7 +30,10 @@ export const relay = {
     takesSlot: false,
   }).returns<TailEnd>(),
 
-  /** The heads of partitions at a node, by default this one. Null where it is not a current replica. */
+  /**
+   * Returns the head (highest counter) of each partition on a node, by default this one. A head is null unless the node
+   * is an in-sync replica of the partition and in contact with a majority of its replicas.
+   */
   heads: query(
     z.object({ node: NodeId.optional(), partitions: z.array(PartitionId).max(LIMITS.rangesMax) }),
     {
@@ -41,7 +44,7 @@ export const relay = {
     },
   ).returns<(number | null)[]>(),
 
-  /** `partitions.list` of a node. */
+  /** Relays `partitions.list` to the given node. */
   partitions: query(PageInput.extend({ node: NodeId }), {
     needs: 'token',
     route: 'local',

@@ -16,7 +16,9 @@ const Amounts = z.object({
   storedBytes: z.int(),
   deletedRecords: z.int(),
   deletedBytes: z.int(),
-  /** The records from the oldest live key on, which no rule deletes. */
+  /**
+   * The number of records that the rule must keep, because no rule deletes the oldest live key or anything after it.
+   */
   heldBackRecords: z.int(),
 });
 
@@ -24,8 +26,8 @@ const RetentionPreview = z.object({
   /** The sums over all affected partitions. */
   total: Amounts.extend({ partitions: z.int() }),
   /**
-   * The 1,000 partitions that lose the most. With `waitFor`, records are deleted only once that consumer has
-   * handled them.
+   * The 1,000 partitions that would lose the most records. In a partition with `waitFor`, records are deleted only once
+   * that consumer has handled them.
    */
   partitions: z.array(Amounts.extend({ partitionId: PartitionId, waitFor: ConsumerName.optional() })),
   /** The nodes that could not be reached, whose data is missing from the preview. */

@@ -1,8 +1,9 @@
 /**
- * `stream_context`: adds the records that were written just before and after each match to its partition.
+ * Implements the `stream_context` pipe, which adds to each match the records that were written to its partition just
+ * before and after it.
  *
- * Consecutive records form a group, in write order. The group with the newest match comes first. A record appears once,
- * also across pages: a page recognizes the matches of earlier pages nearby, and leaves out the lines around those.
+ * Consecutive records form a group, in write order. The group with the newest match comes first. A record appears only
+ * once, even across pages: a page detects nearby matches that earlier pages returned, and omits the lines around them.
  */
 
 import {
@@ -22,7 +23,7 @@ interface ContextPage {
   readonly compiled: CompiledPlan;
   readonly context: ContextPipe;
   readonly hits: readonly Hit[];
-  /** The last match of the earlier pages, and how many those have. */
+  /** The last match that earlier pages returned. `returned` is the number of matches in those pages. */
   readonly after: Omit<Hit, 'frame'> | undefined;
   readonly returned: number;
 }
@@ -36,11 +37,14 @@ interface Line {
   readonly isMatch: boolean;
 }
 
-/** `rank` counts the matches from 1. A later filter may leave it without a row. */
+/**
+ * A line of the result. `rank` is the position, from 1, of the match that added it. `rows` is empty if a filter after
+ * `stream_context` has removed the line.
+ */
 type ShownLine = Omit<Line, 'frame'> & { readonly rank: number; readonly rows: readonly QueryRow[] };
 
 const CONCURRENT_MATCHES = 16;
-/** The rows around one match, which a page cannot divide. */
+/** The size limit of the rows around one match, which cannot be split across pages. */
 const MATCH_BYTES_MAX = 6 * 1024 * 1024;
 
 /** Resolves to the rows for as many of the first hits as fit in a page. Throws TOO_LARGE. */
@@ -99,7 +103,7 @@ async function linesAround(
   const { before, after } = page.context;
   const { partition } = hit;
   const side = async (needed: number, descending: boolean): Promise<Uint8Array[]> => {
-    // One more tells whether two groups touch.
+    // Read one extra preceding record, to detect whether this group is adjacent to another.
     const count = (page.after === undefined ? needed : before + after) + Number(descending);
     const { frames, isCut } = await scope.neighbours({
       partition,

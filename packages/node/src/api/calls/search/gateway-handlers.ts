@@ -15,7 +15,7 @@ export function searchOnGateway(nodes: Nodes): LocalHandlers<typeof search> {
     caller: RequestCaller,
     send: (calls: NodeCalls['search'], options: CallOptions) => Promise<Result>,
   ): Promise<Result> => {
-    // The same node for every page, because it remembers what to skip.
+    // Prefer the same node for every page, because it caches which data the search can skip.
     const first = nodes.coordinatorOf(patternsIn(partition)[0]?.replace('*', '') ?? '');
     return onAnyNode(
       first,

@@ -35,7 +35,10 @@ export class LineSources {
     this.#plan = scope.matcher.compilePlan(planQuery(`* | fields ${fields.join()}`));
   }
 
-  /** Selects the lines that have the source of a match. Undefined if the query names no fields. */
+  /**
+   * Returns a filter that keeps the lines from the same source as the match, or undefined if `stream_context` has no
+   * `by` fields.
+   */
   selectorFor({ partition, frame }: Hit): NeighbourRequest['select'] {
     if (this.#by.length === 0) return undefined;
     const own = JSON.stringify(this.#sourcesOf(partition, [frame])[0]);
@@ -50,7 +53,7 @@ export class LineSources {
     };
   }
 
-  /** Warns if the query names no fields, and the lines around one match have several sources. */
+  /** Warns if `stream_context` has no `by` fields and the lines around one match come from several sources. */
   check(partition: string, frames: readonly Uint8Array[]): void {
     if (this.#by.length > 0 || this.warnings.size > 0) return;
     const seen = new Map<string, string>();

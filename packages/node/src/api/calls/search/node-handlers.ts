@@ -169,7 +169,7 @@ function windowOf({ fromTime, toTime }: Searched): TimeWindow {
   return { fromMs: fromTime ?? ALL_TIME.fromMs, toMs: toTime ?? ALL_TIME.toMs };
 }
 
-/** Unlike JSON, the binary protocol would keep fields that are undefined. */
+/** Removes a group's undefined fields, which the binary protocol, unlike JSON, would transmit. */
 function withoutAbsent({ timeMs, value, count }: CountGroup): CountGroup {
   return { ...(timeMs === undefined ? {} : { timeMs }), ...(value === undefined ? {} : { value }), count };
 }

@@ -32,7 +32,7 @@ interface NamesRequest {
 
 const PAGE_NAMES = 1000;
 
-/** Returns the names in order. Rejects with UNAVAILABLE or TOO_LARGE. */
+/** Returns the sorted names of the partitions that match the patterns. Rejects with UNAVAILABLE or TOO_LARGE. */
 export function partitionsMatching(
   sources: NameSources,
   patterns: readonly string[],
@@ -94,7 +94,8 @@ async function namesOn(
   const { call } = peers.connectionTo(node);
   if (peers.features.has(node, 'hasSearchBatches'))
     return await call.peer.names.query({ wildcards }, options);
-  // An earlier release lists its names in pages. They are complete only if it was in sync before the first.
+  // A node of an earlier release lists its partitions in pages. The list is complete only if the node was in sync
+  // before the first page, which its heartbeat reports.
   const { votes, membership } = await call.peer.heartbeat.query({}, options);
   // A node in a later epoch may have discarded partitions.
   await peers.view.reach(membership?.epoch ?? 0);

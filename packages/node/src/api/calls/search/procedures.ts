@@ -50,12 +50,12 @@ const Interval = z.preprocess(
 const searched = {
   /** Names and `prefix*` patterns. A string may list several, separated by commas. */
   partition: Partitions,
-  /** The empty query matches every record. */
+  /** The query text. The empty query matches every record. */
   q: z
     .string()
     .default('')
     .meta({ examples: ['error'] }),
-  /** Event times, both included. */
+  /** `fromTime` and `toTime` bound the event times of the records, both included. */
   fromTime: Time,
   toTime: Time,
   consistency: AnyLevel.optional(),
@@ -70,7 +70,7 @@ const warnings = z.array(z.string()).optional();
 const PageOutput = z.object({
   partitions,
   warnings,
-  /** Latest event time first. */
+  /** The matching records, latest event time first. */
   records: z.array(
     z.object({
       partitionId: PartitionId,
@@ -84,7 +84,7 @@ const PageOutput = z.object({
       timeMs: z.int(),
       /** The time that the value states, or else the arrival time. */
       eventTimeMs: z.int(),
-      /** Within that millisecond, unless it is 0. */
+      /** The nanoseconds of the event time within `eventTimeMs`. Absent if 0. */
       eventTimeNanos: z.int().optional(),
     }),
   ),
@@ -102,7 +102,7 @@ const CountsOutput = z.object({
   /** The event times of the earliest and the latest match, if there is any. */
   firstTimeMs: z.int().optional(),
   lastTimeMs: z.int().optional(),
-  /** By time, then by descending count. Empty without `by` and `every`. */
+  /** The counts per group, sorted by time and then by descending count. Empty without `by` and `every`. */
   groups: z.array(
     z.object({
       /** The start of the interval. */
@@ -117,7 +117,7 @@ export type SearchCounts = z.output<typeof CountsOutput>;
 
 export const QueryInput = z.strictObject({
   ...searched,
-  /** Rows of a page, which has 1,000 at most and 100 by default, or of an aggregate. */
+  /** The maximum number of rows in a page or an aggregate. A page has 100 rows by default, and at most 1,000. */
   limit: z
     .preprocess(
       (given: number | string) =>
@@ -128,7 +128,10 @@ export const QueryInput = z.strictObject({
   cursor: z.string().max(500).optional(),
   /** The zone in which time buckets start. Defaults to UTC. */
   timeZone: TimeZoneName.optional(),
-  /** A prefix of the partitions' names that the query and its result omit. A tenant's is added to it. */
+  /**
+   * A prefix of the partition names that is omitted from `_partition` in the query and from the names in its result.
+   * The prefix of the caller's token is prepended to it.
+   */
   prefix: z.string().max(200).optional(),
   /** Makes a node refuse the query unless it knows this version of the language. Clients and gateways set it. */
   syntaxVersion: z.literal(SYNTAX_VERSION).optional(),

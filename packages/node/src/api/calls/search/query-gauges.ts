@@ -22,7 +22,10 @@ export interface GaugeLayout {
   readonly gauges: readonly Gauge[];
 }
 
-/** Names come from the query alone, never from a record. Throws BAD_REQUEST. */
+/**
+ * Derives the Prometheus gauge and label names from the text of a query, never from its records. Throws BAD_REQUEST if
+ * the query cannot be expressed as gauges.
+ */
 export function gaugeLayoutOf(query: string): GaugeLayout {
   const { pipes } = parsePipeline(query);
   const stats = pipes.findLast(({ kind }) => kind !== 'filter' && kind !== 'sort' && kind !== 'math');
@@ -48,7 +51,7 @@ export function gaugeLayoutOf(query: string): GaugeLayout {
   return { labels, gauges };
 }
 
-/** Throws NOT_FOUND and TOO_LARGE. */
+/** Renders a query result in the Prometheus text format. Throws NOT_FOUND if no partition matched, and TOO_LARGE. */
 export function gaugeText(
   { labels, gauges }: GaugeLayout,
   { rows, partitions, warnings = [] }: QueryResult,
@@ -83,7 +86,10 @@ export function gaugeText(
   return `${lines.join('\n')}\n`;
 }
 
-/** Groups that differ only in invalid bytes have the same labels, and a series may appear only once. */
+/**
+ * Combines the values of two groups that have the same labels, because a series may appear only once. This happens if
+ * their keys differ only in invalid bytes.
+ */
 function merged(kind: Gauge['kind'], earlier: number | undefined, value: number): number {
   if (earlier === undefined) return value;
   if (kind === 'count' || kind === 'sum') return earlier + value;
@@ -108,7 +114,7 @@ function escaped(text: string): string {
     .replace(/[\0\p{Cs}]/gu, '\ufffd');
 }
 
-/** Never starts with two underscores, which Prometheus reserves. */
+/** Converts a name to a Prometheus identifier. The result never starts with `__`, which Prometheus reserves. */
 function identifierOf(name: string): string {
   return name.replace(/[^A-Za-z0-9]+/g, '_').replace(/_$/, '');
 }

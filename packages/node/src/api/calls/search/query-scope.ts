@@ -16,14 +16,17 @@ export interface QueryScope {
   readonly shownName: (partition: string) => string;
   /** The partition's time zone and format. */
   readingOf(partition: string): Reading;
-  /** Resolves to the partitions that exist. `only` selects some of those of an earlier search. */
+  /**
+   * Runs a search into the collector, and resolves to the searched partitions that exist. `only` restricts it to some
+   * of the partitions that an earlier search returned.
+   */
   search(
     query: string,
     collector: Collector,
     options: PlanOptions,
     only?: readonly string[],
   ): Promise<string[]>;
-  /** Lets other work run, if searches have had their slice of time. */
+  /** Yields to the event loop if searches have used up their time slice. */
   pace(): Promise<void> | undefined;
   neighbours(request: NeighbourRequest): Promise<Neighbours>;
   confirmations(partition: string): Confirmations;

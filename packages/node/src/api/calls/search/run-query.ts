@@ -27,7 +27,10 @@ interface QueryInput extends PlanOptions {
 type Found = QueryResult & Pick<Answered, 'records'>;
 
 const PAGE_ROWS = 100;
-/** The number of matches in earlier pages, the time of the first page if it matters, and the position of the last match. */
+/**
+ * The format of a page cursor, `count[.time]~position`: the number of matches in earlier pages, the time at which the
+ * first page ran (only if the query has relative times), and the position of the last match.
+ */
 const CURSOR = /^(\d{1,10})(?:\.(\d{1,14}))?~(.*)$/;
 
 export async function runQuery(called: QueryScope, input: QueryInput): Promise<QueryResult> {
@@ -91,7 +94,7 @@ async function pageOf(
   const after = last && { ...last, nanos: last.nanos ?? 0, partition: scope.prefix + last.partition };
   const left = Math.max(0, total - Number(returned));
   const size = Math.min(left, limit ?? (total === NO_LIMIT ? PAGE_ROWS : total), LIMITS.searchPageRecordsMax);
-  // One more tells whether there is another page.
+  // Fetch one extra match, to detect whether there is another page.
   const page = new TopHits({
     kind: 'hits',
     window: scope.window,
@@ -117,7 +120,10 @@ async function pageOf(
   };
 }
 
-/** A row is several times the size of its record, so the page may end before its hits do. */
+/**
+ * Converts matches to rows until the page's byte limit is reached. `used` is the number of matches converted, which may
+ * not be all, because a row is several times the size of its record.
+ */
 async function rowsOf(
   scope: QueryScope,
   compiled: CompiledPlan,

@@ -1,4 +1,7 @@
-/** Warns when a search or count, which sees only JSON fields, names a field that only a query detects. */
+/**
+ * Warns when `search.records` or `search.count`, which see only JSON fields, name a field that only `search.rows` can
+ * detect in the records.
+ */
 import { type PackedGroup, packItems, type Store, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
 import {
   BUILT_IN_FIELDS,

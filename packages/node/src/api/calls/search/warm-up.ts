@@ -10,7 +10,7 @@ import { heldPartitions } from '../../../common/held-partitions.js';
 import { RequestCaller } from '../../../protocol/request-caller.js';
 import { type SearchSources, searchOnNode } from './node-handlers.js';
 
-/** Fewer compressed bytes are searched quickly even by code that is not optimized. */
+/** The compressed size of logs below which no warm-up runs, because even unoptimized code searches them quickly. */
 const LOG_BYTES_MIN = 1024 * 1024;
 const CHECK_MS = 1000;
 /** A node is busy if calls write this much between two checks, or during the warm-up. */
@@ -32,7 +32,7 @@ export function scheduleWarmUp(
     const isLoading = isBusy() || bytesNow().compressed > bytes.compressed;
     bytes = bytesNow();
     if (isLoading || bytes.compressed < LOG_BYTES_MIN || parts.recovery.greeting.votes !== true) return;
-    // The first query is only slower if this fails.
+    // Ignore errors: a failed warm-up only makes the first real query slower.
     await warmUp(parts, () => task.isClosed || parts.searches.hasSearched || isBusy()).catch(() => {});
     if (!isBusy() || ++attempts === ATTEMPTS_MAX) task.stop();
   });

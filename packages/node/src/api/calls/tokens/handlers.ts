@@ -47,7 +47,7 @@ export function tokenHandlers(
           'FORBIDDEN',
           `the user ${identity.name} cannot create tokens, which would outlive the login`,
         );
-      // Other processes may have taken or freed slots.
+      // Sync first: the number of tokens is limited, and other processes may have created or revoked some.
       await tokenSync.refresh();
       identity.expectServed?.();
       const createdMs = store.nowMs();
@@ -100,7 +100,7 @@ export function tokenHandlers(
   };
 }
 
-/** Throws BAD_REQUEST, or FORBIDDEN if the grants exceed the caller's own. */
+/** Validates the grants and prefix of a new token. Throws BAD_REQUEST, or FORBIDDEN if they exceed the caller's own. */
 function checkGrants(identity: Identity, grants: Grants, prefix: string): void {
   if (Object.values(grants).every((grant) => grant === undefined || grant === false))
     throw new MendlogError('BAD_REQUEST', 'the token has no permissions: grant at least one');

@@ -54,7 +54,8 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
           .map(({ counters, digest }) => ({ ...counters, digest }))
           .sort((a, b) => a.from - b.from);
       };
-      // Counters can jump, so an empty window is followed by a look at the level above.
+      // Counters can have large gaps. If a window has no segments, use the next level of the digest tree to find where
+      // records continue.
       for (let from = input.from; ; ) {
         const segments = await rowsFrom(from, 0, WINDOW_SEGMENTS);
         if (segments.length > 0) return { segments, trimmedTo };

@@ -11,35 +11,38 @@ import type { LostRun } from '../../../quorum/find-lost.js';
 const AtLevel = z.object({ partition: PartitionId, consistency: Level });
 
 export interface Described {
-  /** Absent if a write created the partition. */
+  /** The partition's options. Absent if the partition was created implicitly by a write. */
   readonly options?: PartitionOptions | undefined;
   readonly head: number;
   readonly trimmedTo: number;
   readonly purgedTo: number;
   /** Every write with an earlier timestamp has been acknowledged or has timed out. */
   readonly settledMs: number;
-  /** Identifies all of its records. Absent if the replicas differ. */
+  /** A digest of all the partition's records. Absent if the replicas differ. */
   readonly digest?: string | undefined;
 }
 
 export interface Segment {
-  /** The first of the segment's counters that are not trimmed. `to` is the last. */
+  /** The segment's first counter that is not trimmed. `to` is its last counter. */
   readonly from: number;
   readonly to: number;
-  /** Absent if the replicas differ, or if it is partly trimmed. */
+  /** A digest of the segment's records. Absent if the replicas differ, or if the segment is partly trimmed. */
   readonly digest?: Uint8Array | undefined;
 }
 
 export interface Loaded {
   readonly added: number;
-  /** The watermarks, if they have kept records out; otherwise 0. */
+  /**
+   * `trimmedTo` and `fencedTo` are the trim watermark and the fence at or below which the replicas rejected records.
+   * Each is 0 if it caused no rejection.
+   */
   readonly trimmedTo: number;
   readonly fencedTo: number;
 }
 
 export interface Segments {
   readonly segments: readonly Segment[];
-  /** The highest trim watermark that the replicas had when they listed them. */
+  /** The highest trim watermark that any replica had when it listed its segments. */
   readonly trimmedTo: number;
 }
 
@@ -47,16 +50,22 @@ const READ = { needs: 'read', route: 'partition', scope: 'partition' } as const;
 
 export const transfer = {
   describe: query(AtLevel, READ).returns<Described>(),
-  /** The next segments that hold records, from that of a counter on. There are none after the last. */
+  /**
+   * Lists the next segments (fixed ranges of counters) that hold records, starting with the one that contains `from`.
+   * Returns none once `from` is past the last.
+   */
   segments: query(AtLevel.extend({ from: Counter }), READ).returns<Segments>(),
-  /** The records at the start of a range of which no live replica has an intact copy. */
+  /** Returns the run of lost records at the start of a range: those of which no live replica has an intact copy. */
   lost: query(z.object({ partition: PartitionId, range: RangeShape }), READ).returns<LostRun>(),
-  /** The stores that founded the cluster, which identify it. Custom engines know of none. */
+  /**
+   * Returns the hashed IDs of the stores that founded the cluster, which identify it. Empty with a custom storage
+   * engine.
+   */
   founders: query(z.object({}), { needs: 'token', route: 'any node', scope: 'owner' }).returns<
     readonly string[]
   >(),
 
-  /** Stores frames under their own versions on a majority. */
+  /** Stores encoded records on a majority of the replicas, keeping their original versions. */
   load: mutation(z.object({ partition: PartitionId, packed: Bytes, trimTo: Counter.optional() }), {
     needs: 'token',
     route: 'partition',

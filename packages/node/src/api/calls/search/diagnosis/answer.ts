@@ -7,6 +7,6 @@ export interface Answer {
   readonly rows: readonly QueryRow[];
   /** Counts the result's records by partition and by the source of their time. Empty if there are no records. */
   readonly tallies: readonly TimeTally[];
-  /** There are other pages. */
+  /** Whether the result has other pages besides this one. */
   readonly isPartial: boolean;
 }

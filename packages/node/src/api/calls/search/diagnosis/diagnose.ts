@@ -1,4 +1,7 @@
-/** Finds what a query has probably not understood: its own terms, or the fields and times of its records. */
+/**
+ * Produces the warnings of a query result: terms that probably do not mean what the user intended, fields that the
+ * records lack, and record times that are missing or misread.
+ */
 
 import { itemAt, packItems, type TimeWindow, toMendlogError } from '@mendlog/core';
 import {
@@ -20,11 +23,11 @@ import { fieldWarnings } from './field-warnings.js';
 import { missedWarnings, talliesOf, untimedWarnings, zoneWarnings } from './time-warnings.js';
 
 export interface Answered extends Pick<QueryResult, 'rows' | 'partitions' | 'next'> {
-  /** What the rows were made of: the hits of a page, or the tallies of an aggregate. */
+  /** The records behind the rows: the matches of a page, or for an aggregate their counts by partition. */
   readonly records: { readonly hits: readonly Hit[] } | { readonly tallies: readonly TimeTally[] };
 }
 
-/** Each may cost a search. */
+/** The maximum number of hints about a query's filter that are checked, since each check may need a search. */
 const HINTS_MAX = 8;
 
 export async function diagnose(
@@ -53,7 +56,7 @@ async function allWarnings(evidence: Evidence, answer: Answer): Promise<string[]
   const hints = new Map(
     pipelineHints(answer.text, answer.pipeline).map((hint) => [hint.where ?? hint.message, hint]),
   );
-  // The answer is complete, and stands even if the replicas fail now.
+  // The query's result is already complete, so a check that fails on the replicas must not fail the query.
   const checks = await Promise.allSettled([
     ...[...hints.values()].slice(0, HINTS_MAX).map((hint) => hintWarnings(evidence, hint, partitions)),
     fieldWarnings(evidence, answer, partitions),
@@ -82,7 +85,7 @@ function selectedPartitions(
   const sample = [...samples.values()].find(({ frames }) => frames.ends.length > 0);
   if (operands.length === 0 || sample === undefined) return partitions;
   const plan = scope.matcher.compilePlan({ ...planQuery('*'), filter: { kind: 'and', operands } });
-  // Any record serves to test a name.
+  // The filter tests only the partition name, so any record will do as its input.
   const frames = packItems('', [itemAt(sample.frames, 0)]);
   return partitions.filter(
     (name) => plan.on(scope.shownName(name), timeZoneNamed()).match(frames).positions.length > 0,

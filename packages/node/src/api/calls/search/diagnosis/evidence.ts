@@ -1,6 +1,6 @@
 /**
- * Finds the partitions of one query that have a match of a filter. It tries a sample of their newest records, then
- * earlier findings, and then one search of all that are left.
+ * Finds which of a query's partitions contain a record that matches a filter, for the query's warnings. It tries a
+ * sample of their newest records, then cached results (Findings), and then one search of the remaining partitions.
  */
 
 import { frameVersion, itemAt, type PackedGroup, packItems, readFrame, type TimeWindow } from '@mendlog/core';
@@ -30,7 +30,7 @@ interface FindOptions {
 
 const SAMPLED_PARTITIONS_MAX = 64;
 const SAMPLE_BYTES_MAX = 64 * 1024;
-/** The sampled partitions share these. */
+/** The total number of records that a search with `isRecent` covers, divided evenly among the sampled partitions. */
 const RECENT_RECORDS = 10_000;
 const NAMED_PARTITIONS_MAX = 5;
 
@@ -92,7 +92,7 @@ export class Evidence {
     return found;
   }
 
-  /** The partitions that have a match. Rejects like a search. */
+  /** Returns the partitions that contain a match of the filter. Rejects with the errors of a search. */
   async find(filter: string, partitions: readonly string[], options: FindOptions = {}): Promise<string[]> {
     const { scope, samples } = this;
     const { window = ALL_TIME, isRecent = false } = options;
@@ -121,7 +121,7 @@ export class Evidence {
     return partitions.filter((partition) => found.has(partition));
   }
 
-  /** The first few names, as the caller knows them. */
+  /** Formats the first few partition names for a warning, without the tenant's prefix. */
   list(partitions: readonly string[]): string {
     const names = partitions.toSorted().slice(0, NAMED_PARTITIONS_MAX).map(this.scope.shownName).join(', ');
     const more = partitions.length - NAMED_PARTITIONS_MAX;

@@ -15,13 +15,13 @@ import { type Evidence, without } from './evidence.js';
 interface Lack extends FieldNeed {
   readonly needing: readonly string[];
   readonly lacking: readonly string[];
-  /** No partition has it. */
+  /** Whether the field was found in none of the partitions. */
   readonly isUnknown: boolean;
 }
 
-/** Fields that the samples do not show, and that are therefore searched for. */
+/** The maximum number of fields that are searched for because the samples do not contain them. */
 const SEARCHED_FIELDS_MAX = 6;
-/** Records whose field names are compared with an unknown one. */
+/** The number of records whose field names are compared with an unknown field, to suggest a similar name. */
 const NAMING_RECORDS = 1000;
 const NAMING = '* | field_names | limit 1000';
 const COLON_HINT = ' To find text with a colon, put it in "double quotes"';
@@ -54,7 +54,10 @@ export async function fieldWarnings(
   return warnings.flat();
 }
 
-/** The fields that neither the result nor the samples show in all the partitions that need them. */
+/**
+ * Returns the query's fields that some partition needs, but that neither the result nor that partition's sample
+ * contains.
+ */
 async function unseenFields(
   evidence: Evidence,
   { pipeline, rows, tallies }: Answer,
@@ -87,7 +90,7 @@ async function lackWarnings(
   const fields = [...new Set([field, ...alternatives])].sort();
   const open = among(lacking, needing);
   const excused = fields.length > 1 ? await evidence.find(anyOf(fields), open, { window }) : [];
-  // A partition without records in the time range is not passed over.
+  // Warn only about partitions that have records in the time range. An empty one loses nothing by lacking the field.
   const affected = await evidence.find('*', without(open, excused), { window });
   if (affected.length === 0) return [];
   return [`no record of ${evidence.list(affected)} in this time range has a field ${fields.join(' or ')}`];

@@ -2,7 +2,7 @@
 
 import { LruCache, type TimeWindow } from '@mendlog/core';
 
-/** What was searched. */
+/** Describes one search of one partition, whose result is cached. */
 export interface Searched {
   /** Identifies the partition, how it is read, and the filter. */
   readonly key: string;
@@ -13,9 +13,12 @@ export interface Searched {
 
 const BYTES_MAX = 2 * 1024 * 1024;
 const ENTRY_BYTES = 200;
-/** Repairs and trims change a partition without moving its head. */
+/**
+ * How long a cached result is valid. Entries must expire because repairs and trims change a partition without changing
+ * its highest counter.
+ */
 const AGE_MS_MAX = 60_000;
-/** A finding of no match holds while the partition has grown by at most this share. */
+/** A cached "no match" stays valid while the partition has grown by at most this fraction. */
 const GROWTH_MAX = 0.001;
 
 export class Findings {

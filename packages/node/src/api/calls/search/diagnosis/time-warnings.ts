@@ -1,4 +1,7 @@
-/** Warns of records that go by their write time, and of times that are read in the wrong zone. */
+/**
+ * Warns about records that have no readable time of their own and fall back to their write time, and about times that
+ * are read in the wrong time zone.
+ */
 
 import { itemAt, readFrame } from '@mendlog/core';
 import {
@@ -16,14 +19,20 @@ import type { Answer } from './answer.js';
 import type { Evidence } from './evidence.js';
 
 const UNTIMED = '_time_fallback:*';
-/** See `CompiledFormat.reports`. */
+/** A filter for records whose time has no known zone. See `CompiledFormat.reports` for the bits of `_fit`. */
 const ZONE_UNKNOWN = '_fit:>=8';
-/** A partition without a match never states times, so its write times are what its user expects. */
+/**
+ * A filter for records that state a time, readable or not. A partition without such records needs no warning, because
+ * its user expects write times.
+ */
 const STATES_TIME = 'NOT _time_fallback:missing';
-/** A range that ends this close to the present is expected to miss what is still on its way. */
+/**
+ * The allowance for delivery delay. A time range that ends this close to the present is expected to miss records that
+ * are still in transit, and gets no warning.
+ */
 const DELIVERY_MS = 60_000;
 
-/** The tallies of a page. A partition may have several. */
+/** Counts a page's matches by partition and by the source of their time. A partition may have several tallies. */
 export function talliesOf(evidence: Evidence, hits: readonly Hit[]): TimeTally[] {
   const [tallies, doubtful]: [TimeTally[], Hit[]] = [[], []];
   for (const hit of hits) {
@@ -41,7 +50,7 @@ export function talliesOf(evidence: Evidence, hits: readonly Hit[]): TimeTally[]
     : [...tallies, ...evidence.aggregate('* | count()', doubtful).tallies];
 }
 
-/** For the records of the result. */
+/** Warns if records in the result use their write time because they have no readable time of their own. */
 export async function untimedWarnings(
   evidence: Evidence,
   { pipeline, tallies, isPartial }: Answer,
@@ -65,7 +74,10 @@ export async function untimedWarnings(
   return [`records without a time of their own have their write time: ${count}${place}; ${remedy}`];
 }
 
-/** For records outside the result. A line is written after its event, so only the end of a range can miss it. */
+/**
+ * Warns if the time range may miss records that have no time of their own and were written after its end. A line is
+ * written after its event, so only the end of a range can cut it off.
+ */
 export async function missedWarnings(
   evidence: Evidence,
   { text, pipeline, tallies }: Answer,
@@ -103,7 +115,7 @@ function endOf(term: Query, nowMs: number): number {
   return term.kind === 'text' ? completed(term.text, '0000-12-31T23:59:59Z') : Infinity;
 }
 
-/** Takes what the start of an ISO time omits from `rest`. */
+/** Parses a truncated ISO time to milliseconds, taking the omitted parts from the template `rest`. */
 function completed(start: string, rest: string): number {
   return Date.parse(start + rest.slice(start.length)) || Date.parse(start) || Infinity;
 }
@@ -115,7 +127,7 @@ export async function zoneWarnings(evidence: Evidence): Promise<string[]> {
     await scope.pace();
     const reading = scope.readingOf(frames.partition);
     const { positions, timesMs } = evidence.match('*', frames);
-    // A time that states its zone is the same in any other.
+    // Parse the times again in another zone. Those that change do not state their own zone.
     const elsewhere = evidence.match('*', frames, {
       reading: { ...reading, ...timeZoneNamed('+00:01') },
     }).timesMs;

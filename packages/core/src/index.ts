@@ -1,4 +1,7 @@
-/** Records, errors, digests and ports: what every subject uses. The subjects have entry points of their own. */
+/**
+ * The main entry point: records, errors, digests and ports. Repair, quorum, cluster and logs have entry points of their
+ * own.
+ */
 
 export { type PreferenceList, preferenceList, rankedMembers } from './cluster/placement.js';
 export { type Backoff, backoffMs } from './common/backoff.js';

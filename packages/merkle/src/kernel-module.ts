@@ -7,7 +7,7 @@
 
 import type { DigestKernel, KernelKind } from '@mendlog/core';
 
-/** The functions of the port, as both bindings export them. */
+/** The functions of DigestKernel, as both the WASM module and the native addon export them. */
 export type KernelModule = Omit<DigestKernel, 'kind'>;
 
 export function kernelOf(kind: KernelKind, module: KernelModule): DigestKernel {

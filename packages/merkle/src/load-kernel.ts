@@ -41,7 +41,10 @@ export function loadMatcher(options: LoadKernelOptions = {}): Matcher {
   return matcherOf(() => (loadKernel(options).kind === 'native' ? loadNativeSearch() : loadWasmMatcher()));
 }
 
-/** The CRC-32 of zlib, from the addon if loadKernel() selects that. Throws like loadKernel(). */
+/**
+ * Returns a function for zlib's CRC-32: the native addon's if loadKernel() selects the addon, otherwise that of
+ * Node.js. Throws like loadKernel().
+ */
 export function loadCrc32(options: LoadKernelOptions = {}): (bytes: Uint8Array, seed: number) => number {
   return loadKernel(options).kind === 'native' ? loadNativeCrc32() : crc32;
 }

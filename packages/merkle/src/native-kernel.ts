@@ -53,18 +53,18 @@ const TRIPLES: Readonly<Record<string, readonly string[]>> = {
 
 let loaded: DigestKernel | undefined;
 
-/** Throws a MendlogError `KERNEL_UNAVAILABLE` if no addon can be loaded. */
+/** Returns the shared native kernel. Throws a MendlogError `KERNEL_UNAVAILABLE` if no addon can be loaded. */
 export function loadNativeKernel(): DigestKernel {
   loaded ??= kernelOf('native', requireModule());
   return loaded;
 }
 
-/** Throws like loadNativeKernel(). */
+/** Returns the addon's search functions. Throws like loadNativeKernel(). */
 export function loadNativeSearch(): Search {
   return requireModule();
 }
 
-/** Throws like loadNativeKernel(). */
+/** Returns the addon's CRC-32 function. Throws like loadNativeKernel(). */
 export function loadNativeCrc32(): Crc32 {
   return requireModule().crc32;
 }
@@ -90,7 +90,9 @@ function requireModule(): Addon {
   );
 }
 
-/** An addon from an older version may lack functions. */
+/**
+ * Throws a TypeError unless the addon has every required function. An addon from an older version may lack functions.
+ */
 function checkedModule(module: Addon): Addon {
   const missing = CALLS.filter((call) => typeof module[call] !== 'function');
   if (missing.length > 0)

@@ -13,7 +13,7 @@ import { BUNDLE_REMEDY, WASM_FILE } from './wasm-file.js';
 
 let loaded: DigestKernel | undefined;
 
-/** Throws a MendlogError `KERNEL_UNAVAILABLE` if the module cannot be loaded. */
+/** Returns the shared WASM kernel. Throws a MendlogError `KERNEL_UNAVAILABLE` if the module cannot be loaded. */
 export function loadWasmKernel(): DigestKernel {
   if (loaded === undefined) {
     instantiate('digest kernel', () => glue.initSync({ module: readFileSync(WASM_FILE) }));
@@ -22,7 +22,7 @@ export function loadWasmKernel(): DigestKernel {
   return loaded;
 }
 
-/** Throws like loadWasmKernel(). */
+/** Loads the search functions in WebAssembly. Throws like loadWasmKernel(). */
 export function loadWasmMatcher(): Search {
   return instantiate('matcher', loadWasmSearch);
 }

@@ -3,7 +3,9 @@ import { readFileSync } from 'node:fs';
 import * as glue from '../wasm/search.js';
 import type { Search } from './matcher/matcher.js';
 
-/** Throws if the file is missing, or the runtime lacks WebAssembly with SIMD. */
+/**
+ * Loads the search functions in WebAssembly. Throws if the file is missing, or the runtime lacks WebAssembly with SIMD.
+ */
 export function loadWasmSearch(): Search {
   glue.initSync({ module: readFileSync(new URL('../wasm/search.wasm', import.meta.url)) });
   return glue;

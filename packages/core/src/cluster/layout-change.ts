@@ -18,7 +18,7 @@ import { majorityOf } from '../quorum/consistency-levels.js';
 export interface ClusterLayout {
   /** Node IDs, in any order. */
   readonly nodes: readonly string[];
-  /** The default for partitions without their own factor. */
+  /** The replication factor of partitions that do not set their own. */
   readonly replicationFactor: number;
 }
 

@@ -23,8 +23,8 @@ export function preferenceList(
 }
 
 /**
- * The same order, taking one node of each zone before a second of any. A node without a zone is a zone of its own.
- * Every replica set is a prefix of this list.
+ * Orders the members for a partition like preferenceList(), but takes one node from each zone before a second from any.
+ * A node without a zone is a zone of its own. Every replica set is a prefix of this list.
  */
 export function rankedMembers(
   partition: string,

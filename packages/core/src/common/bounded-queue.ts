@@ -13,7 +13,7 @@ import { MendlogError } from '../errors/mendlog-error.js';
 export interface QueueBounds {
   readonly itemsMax: number;
   readonly bytesMax: number;
-  /** How long the oldest item may have waited after a drain. */
+  /** The longest that the oldest item may have waited, checked after each drain. Beyond it, new items are rejected. */
   readonly waitMsMax: number;
   /** A separate wait limit for a short queue, whose delay comes from large items rather than overload. */
   readonly short?: { readonly itemsMax: number; readonly waitMsMax: number };
@@ -57,7 +57,7 @@ export class BoundedQueue<Item> {
     return this.#isStalled;
   }
 
-  /** Oldest first. */
+  /** The queued items, oldest first. */
   get items(): Item[] {
     return this.#entries.slice(this.#taken).map(({ item }) => item);
   }
@@ -129,7 +129,7 @@ export class BoundedQueue<Item> {
     return items;
   }
 
-  /** Call after each drain. Decides from the remaining items whether the queue is stalled. */
+  /** Decides from the remaining items whether the queue is stalled. Call it after each drain. */
   turned(nowMs: number): void {
     const { short } = this.#bounds;
     const { waitMsMax } = short !== undefined && this.length <= short.itemsMax ? short : this.#bounds;

@@ -1,6 +1,9 @@
 /** Works through a list with a bounded number of items in progress. */
 
-/** Starts the items in order. After a failure it starts no more, and rejects once the others have ended. */
+/**
+ * Runs `work` on the items in order, at most `concurrency` at a time. After a failure it starts no more, and rejects
+ * once those in progress have finished.
+ */
 export async function forEachConcurrently<Item>(
   items: readonly Item[],
   concurrency: number,

@@ -42,7 +42,7 @@ export class LatencyHistogram {
     return this.#maxMs;
   }
 
-  /** In milliseconds, rounded to the microsecond. */
+  /** The usual percentiles and the maximum, in milliseconds, rounded to the microsecond. */
   summary(): LatencySummary {
     const rounded = (latencyMs: number) => Math.round(latencyMs * 1000) / 1000;
     return {

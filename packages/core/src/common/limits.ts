@@ -50,13 +50,16 @@ export const LIMITS = {
   connectionRequestsMax: 4096,
   /** Concurrent calls per process, across all connections. */
   nodeCallsMax: 16_384,
-  /** Total request bytes of those calls. */
+  /** Total request bytes of a process's concurrent calls. */
   nodeCallBytesMax: 256 * MIB,
-  /** Values in the input of a client's call. Decoded, a one-byte value can take a hundred. */
+  /**
+   * Values (numbers, strings and so on) in the input of a client's call. A value of one byte on the wire can take a
+   * hundred once decoded.
+   */
   inputValuesMax: 16_384,
   /** Concurrent queries per process whose response can be large. Others wait. */
   largeQueriesMax: 16,
-  /** How long one of them waits before it is rejected. */
+  /** How long a query waits for a slot under `largeQueriesMax` before it is rejected. */
   largeQueryWaitMsMax: 2000,
   /** Bytes of unsent JSON responses per process. One connection may hold half. */
   jsonResponseBytesMax: 64 * MIB,
@@ -66,20 +69,23 @@ export const LIMITS = {
   connectionBytesMax: 64 * MIB,
   /** Bytes sent but not yet consumed per subscription. A single large item may exceed it. */
   subscriptionBytesMax: MIB,
-  /** Bytes of the pages that the tails of one process keep. Beyond it, a tail keeps only its cursor. */
+  /** Bytes of the record pages that the tails of one process buffer. Beyond it, a tail keeps only its cursor. */
   tailPageBytesMax: 128 * MIB,
   /** Concurrent group commits per coordinator. */
   groupCommitsMax: 2,
   /** Concurrent group commits, including slow ones that still wait for their quorum or for the local disk. */
   unansweredCommitsMax: 256,
-  /** Finished commits that one replica has yet to respond to, and their bytes. Beyond either, it gets hints. */
+  /**
+   * Finished group commits that one replica has yet to respond to, and their bytes. Beyond either limit, further writes
+   * for that replica are stored as hints.
+   */
   backlogCommitsMax: 1024,
   backlogBytesMax: 32 * MIB,
   /** Bytes of records kept in hints for partitions the node does not replicate; one copy per target. */
   carriedBytesMax: 256 * MIB,
-  /** Small hints are joined once this many have accumulated for a node that is down. */
+  /** Small hints for a node that is down are merged once this many have accumulated. */
   joinedHintsMax: 128,
-  /** Appends with idempotency keys per request, and the size of a value beyond which it travels alone. */
+  /** Appends with idempotency keys per request, and the value size above which such an append gets its own request. */
   keyedAppendsMax: 256,
   keyedValueBytesMax: 4 * KIB,
   /** Versions per request to erase. */
@@ -99,7 +105,7 @@ export const LIMITS = {
   tokenEntriesMax: 16_384,
   /** Tokens derived from one token, including ended ones. */
   tokenEntriesOfOneMax: 4096,
-  /** Requests that wait while a majority is asked for a token. */
+  /** Requests that may wait while an access token is looked up on a majority of the nodes. */
   tokenLookupsMax: 4096,
   /** Arrival listeners per store. Each is called on every commit. */
   arrivalListenersMax: 1024,
@@ -109,7 +115,7 @@ export const LIMITS = {
   relayedTailsMax: 512,
   /** Idle tails of one client that poll their replicas in each second. The others share one request. */
   probedTailsMax: 4,
-  /** Runs of delivered versions in a tail's cursor. */
+  /** Ranges of already delivered versions that a tail's cursor remembers, to skip them when it resumes. */
   deliveredRunsMax: 32,
   /** Trimmed append keys remembered per partition, to deduplicate retries. */
   trimmedAppendsMax: 65_536,
@@ -119,9 +125,9 @@ export const LIMITS = {
   trimStepRecords: 1000,
   /** Records per page when streaming a range to a replica. Writes wait while a page is read or stored. */
   fillPageRecords: 512,
-  /** A larger partition is not repaired by sending all of it. At most `batchRecordsMax`. */
+  /** Records of a partition that repair may send as one snapshot. At most `batchRecordsMax`. */
   snapshotRecordsMax: 4096,
-  /** A missing range with fewer records is left to a session. */
+  /** Records that a missing range must have to be streamed. A smaller one is left to an anti-entropy session. */
   streamedRecordsMin: 1000,
   /** Ranges per read. */
   rangesMax: 1024,
@@ -134,7 +140,7 @@ export const LIMITS = {
   /** Groups of a count, and the total length of their field values. */
   searchGroupsMax: 10_000,
   searchGroupCharactersMax: MIB,
-  /** Searches and counts that a node coordinates at once, and those that may wait for their turn. */
+  /** Searches and counts that a node coordinates at once, and those that may wait in its queue. */
   searchesMax: 16,
   searchesWaitingMax: 64,
   /** Segments that a replica filters per part of a request, and per request. */
@@ -142,14 +148,17 @@ export const LIMITS = {
   searchBatchSegmentsMax: 512,
   /** Segments whose digests a search holds at once. */
   searchPassSegmentsMax: 32_768,
-  /** Outlines per request, and the size at which a response leaves the others to the next. */
+  /**
+   * Outlines (a replica's digest rows for a searched range) per request, and the response size at which the remaining
+   * ones are left to the next request.
+   */
   searchOutlinesMax: 128,
   searchOutlineBytesMax: MIB,
-  /** Ranges whose event times a node remembers, at each of two levels. */
+  /** Entries in each of a node's two caches of event times: one for segments, and one for larger ranges. */
   searchTimesCachedMax: 65_536,
   /** Digest rows per message. */
   rowsMax: 65_536,
-  /** Differing segments resolved per session round. */
+  /** Differing segments resolved per round of an anti-entropy session. */
   sessionSegmentsMax: 4096,
   /** Compare-and-transfer rounds per session. The remainder is left to the next session. */
   sessionRoundsMax: 4,
@@ -163,9 +172,15 @@ export const LIMITS = {
   counterJumpMax: 2 ** 40,
   /** How far the counter that a client claims to have seen may be ahead of the coordinator's. */
   floorJumpMax: 2 ** 32,
-  /** How far a partition's head may be beyond the counter that a client has seen, before it resends a put. */
+  /**
+   * How far a partition's head may be above the highest counter that a client has seen. Beyond that, the client's put
+   * is rejected and resent (quorum/writes/head-limit.ts).
+   */
   headMargin: 65_536,
-  /** How far tokens' claims may advance a partition's counter: at once, and per second after that. */
+  /**
+   * How far clients with access tokens may advance a partition's counter by claiming to have seen a higher one: in one
+   * burst, and per second after that.
+   */
   tokenFloorJumpMax: 2 ** 24,
   tokenFloorJumpPerSecondMax: 2 ** 20,
 } as const;

@@ -3,7 +3,10 @@ export class LruCache<Key, Value> {
   readonly #entries = new Map<Key, { readonly value: Value; readonly size: number }>();
   readonly #sizeMax: number;
   #size = 0;
-  /** Moving one key to the end again and again takes a large Map longer each time. */
+  /**
+   * The most recently used key, which get() need not move. Repeatedly reinserting one key makes a large Map ever
+   * slower.
+   */
   #newest: Key | undefined;
 
   constructor(sizeMax: number) {

@@ -1,6 +1,6 @@
 /** "Did you mean" suggestions: finds the known name with the smallest Levenshtein distance. */
 
-/** Case-insensitive; the first name wins a tie. Throws if `known` is empty. */
+/** Returns the known name nearest to `name`, ignoring case. The first name wins a tie. Throws if `known` is empty. */
 export function nearestName(name: string, known: readonly string[]): string {
   const [first, ...others] = known;
   if (first === undefined) throw new TypeError('known is empty: pass at least one name');
@@ -15,7 +15,9 @@ export function nearestName(name: string, known: readonly string[]): string {
   return nearest;
 }
 
-/** The nearest name that is a slip of the fingers away, or that is a longer or shorter form of `name`. */
+/**
+ * Returns the nearest known name of which `name` is a likely typo, or a longer or shorter form; undefined if none is.
+ */
 export function similarName(name: string, known: readonly string[]): string | undefined {
   const similar = known.filter((other) => areSimilar(name.toLowerCase(), other.toLowerCase()));
   return similar.length === 0 ? undefined : nearestName(name, similar);

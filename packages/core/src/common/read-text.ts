@@ -18,13 +18,14 @@ export function textOf(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** How far into a log its first line end is sought. */
+/** How many bytes at the start of a log are searched for its first line end. */
 const LOG_HEAD_BYTES = 4096;
 const LF = 10;
 
 /**
- * Whether a log is UTF-16; undefined if the rest of it has to decide. Only `textOf` checks that it is valid.
- * UTF-8 with NUL separators can start like UTF-16, so without a BOM its line ends must be UTF-16 too.
+ * Whether a log file is UTF-16, judging by its first bytes; undefined if `isPartial` is set and more bytes are needed.
+ * It does not validate the text, as `textOf` does. UTF-8 with NUL separators can start like UTF-16, so without a BOM
+ * the line ends must be UTF-16 too.
  */
 export function isUtf16Log(bytes: Uint8Array, { isPartial = false } = {}): boolean | undefined {
   const encoding = encodingOf(bytes);

@@ -1,4 +1,4 @@
-/** Erasers, for engines that set `storesErasers`: a store never holds both an eraser and its victim. */
+/** Cases for engines that set `storesErasers`: a store never holds both an eraser and the append that it erases. */
 import { type Eraser, eraserOf } from '../record/eraser.js';
 import { encodeFrame } from '../record/record.js';
 import { storeCase } from './opened-store.js';

@@ -19,7 +19,7 @@ export function expectEqual(actual: unknown, expected: unknown, what: string): v
   throw new Error(`${what}: expected ${around(wanted, same)}, got ${around(came, same)}`);
 }
 
-/** Compares only the fields that are expected. */
+/** Like expectEqual(), but compares only the fields that `expected` has. */
 export function expectFields<T extends object>(
   actual: T | undefined,
   expected: { readonly [Field in keyof T]?: T[Field] },

@@ -1,4 +1,4 @@
-/** Keyed records: the highest claim on a key wins, regardless of arrival order. */
+/** Cases for keyed records: the highest claim (attempt, then version) on a key wins, regardless of arrival order. */
 import { LIMITS } from '../common/limits.js';
 import { packKeyStates } from '../protocol/key-claims.js';
 import { packListingEntries } from '../protocol/listing.js';
@@ -183,7 +183,7 @@ export const KEY_CASES: readonly StoreCase[] = [
     const keys = [putKey('k'), putKey('other')];
     await opened.apply('orders', [put(4, 'k'), put(10, 'other')]);
     await opened.store.trim('orders', 5);
-    // Immediately, even before the records are removed.
+    // The key is free immediately, even before the trimmed records are removed.
     expectKeys(opened, keys, [put(10, 'other')]);
     await opened.inEachState(async () => {
       expectKeys(opened, keys, [put(10, 'other')]);

@@ -1,4 +1,4 @@
-/** A case's store. It has its own disk, and is closed and removed when the case ends. */
+/** The store of one conformance case. It has its own disk, and is closed and removed when the case ends. */
 import type { ApplyResult, Store } from '../ports/store.js';
 import { expectEqual, within } from './expect.js';
 import { expectDigests, framesOf } from './store-digests.js';
@@ -53,7 +53,7 @@ export class OpenedStore {
   }
 }
 
-/** Defines a case that runs on its own store. */
+/** Runs `use` with a new store on its own disk, then closes the store and removes the disk. */
 export async function withStore(
   engine: StoreEngine,
   use: (opened: OpenedStore) => Promise<void>,

@@ -54,7 +54,7 @@ export function expectDigests(
   expectEqual(root, words(sum.get(0) ?? [0n, 0n, 0n]), `root of ${partition}`);
 }
 
-/** Both lanes and the count of a row. */
+/** Adds a record hash to a digest row: each of its 64-bit halves to one sum, and 1 to the count. */
 function addTag(rows: Map<number, bigint[]>, index: number, tag: Uint8Array): void {
   const lanes = new DataView(tag.buffer, tag.byteOffset, tag.byteLength);
   const [lane0 = 0n, lane1 = 0n, count = 0n] = rows.get(index) ?? [];

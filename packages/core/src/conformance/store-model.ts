@@ -84,7 +84,7 @@ export class PartitionModel {
       if (version.counter <= counter && (isTombstone || !knowsAll)) this.#records.delete(text);
   }
 
-  /** Ascending. */
+  /** All frames, in ascending version order. */
   frames(): Uint8Array[] {
     return [...this.#records.values()].map(({ frame }) => frame).sort(byVersion);
   }

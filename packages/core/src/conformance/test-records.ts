@@ -14,7 +14,7 @@ export function version(counter: number, origin: number | bigint = 1): Version {
   return { counter, origin: originFromBits(BigInt(origin)) };
 }
 
-/** The value is ASCII. */
+/** Encodes a record without a key. `value` must be ASCII. */
 export function frame(counter: number, value = '', origin: number | bigint = 1): Uint8Array {
   return keyedFrame(version(counter, origin), value, {});
 }

@@ -109,7 +109,7 @@ export const TRIMMED_APPEND_CASES: readonly StoreCase[] = [
       opened.expectRecords('orders', kept);
       expectStates(opened, [id, high], [trimmed(5, 1), trimmed(6, 2)]);
     });
-    // This also applies if the watermark does not rise.
+    // A peer's retried appends are adopted even if the watermark does not rise.
     const later = packAppendClaims([{ id: other, attempt: 3, version: version(2) }]);
     await opened.store.trim('orders', 1, later);
     await opened.inEachState(() => opened.expectRecords('orders', [frame(10)]));

@@ -18,7 +18,7 @@ export function packIndexedRows(rows: ReadonlyMap<number, Uint8Array>): Uint8Arr
   return packed;
 }
 
-/** The rows are views of `packed`. */
+/** Decodes the output of packIndexedRows() into a map by index. The rows are views of `packed`. */
 export function unpackIndexedRows(packed: Uint8Array): Map<number, Uint8Array> {
   const view = new DataView(packed.buffer, packed.byteOffset, packed.byteLength);
   const rows = new Map<number, Uint8Array>();

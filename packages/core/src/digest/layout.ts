@@ -1,11 +1,11 @@
 /**
- * Where a record sits in the digest tree: position is the version's counter.
+ * The shape of the digest tree. A record's position in it is the counter of its version.
  *
  *   level 0: segments of consecutive counters, one row each
  *   level n: one row for every `fanout` rows of level n - 1
  *
- * An insert touches one row a level. A range's digest is the sum of the rows that cover it. Two
- * replicas compare rows only under one layout.
+ * An insert changes one row per level. A range's digest is the sum of the rows that cover it. Two replicas can compare
+ * rows only if they use the same layout.
  */
 import { MendlogError } from '../errors/mendlog-error.js';
 
@@ -17,10 +17,10 @@ export interface DigestLayout {
   readonly levels: number;
 }
 
-/** A top-level row covers about 4.2 billion counters. Comparisons start at that level. */
+/** The default layout. A top-level row covers about 4.2 billion counters. Comparisons start at that level. */
 export const DIGEST_LAYOUT: DigestLayout = { segmentSize: 250, fanout: 256, levels: 4 };
 
-/** With the smallest fanout, this many levels cover every counter. */
+/** The maximum number of levels. With the smallest fanout, this many cover every counter. */
 const LEVELS_MAX = 53;
 
 /** Throws BAD_CONFIG for an invalid layout. */
@@ -44,7 +44,7 @@ export function checkDigestLayout(layout: DigestLayout): void {
   }
 }
 
-/** Rows of one level by index, both ends included. */
+/** A range of row indexes or of counters, both ends included. */
 export interface IndexRange {
   readonly from: number;
   readonly to: number;

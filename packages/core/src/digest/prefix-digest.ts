@@ -7,7 +7,10 @@ import { rangeOfCounters, rowOfEntries } from '../protocol/listing.js';
 import { type DigestKernel, INDEXED_ROW_BYTES, ROW_BYTES } from './kernel.js';
 import { DIGEST_LAYOUT, rowSpan } from './layout.js';
 
-/** Returns a 24-byte row, or undefined if the last segment does not fit in one listing. */
+/**
+ * Returns the digest of the records up to `upTo` as a 24-byte row, or undefined if the last segment does not fit in one
+ * listing.
+ */
 export function prefixDigest(
   store: Pick<Store, 'rows' | 'list'>,
   kernel: DigestKernel,

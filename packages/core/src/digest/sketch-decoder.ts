@@ -37,7 +37,7 @@ export class SketchDecoder {
     return this.#cells.length / CELL_BYTES;
   }
 
-  /** All differences are found. */
+  /** Whether all differences have been found. */
   get complete(): boolean {
     return this.symbols > 0 && this.#progress[2] === 0;
   }
@@ -106,7 +106,7 @@ export class SketchDecoder {
   }
 }
 
-/** The low half of a cell's seals. */
+/** The item count of each cell, which is the low half of its third word. */
 function countsOf(cells: Uint8Array): number[] {
   const view = new DataView(cells.buffer, cells.byteOffset, cells.byteLength);
   return Array.from({ length: cells.length / CELL_BYTES }, (_, i) =>
@@ -114,7 +114,7 @@ function countsOf(cells: Uint8Array): number[] {
   );
 }
 
-/** A copy of `bytes`, extended by `moreLength` and followed by `more`. */
+/** A copy of `bytes` that is `moreLength` bytes longer, with `more` at the start of the added space. */
 function lengthened(bytes: Uint8Array, more: Uint8Array, moreLength: number): Uint8Array<ArrayBuffer> {
   const whole = new Uint8Array(bytes.length + moreLength);
   whole.set(bytes);

@@ -73,8 +73,8 @@ export function drainingError(code: 'UNAVAILABLE' | 'UNREACHABLE' = 'UNAVAILABLE
 }
 
 /**
- * The message of a refusal, for quoting in an unknown outcome. It omits the assurance, and the advice to retry,
- * that hold only for the replica or attempt that was refused.
+ * Returns the message of a rejection, for quoting in an error whose outcome is unknown. It omits "nothing was written"
+ * and any advice to retry, which hold only for the replica or attempt that was rejected.
  */
 export function reasonOf({ message }: Pick<MendlogError, 'message'>): string {
   return message.replace(/[:;] nothing was (written|sent)(; [^)]*)?/g, '');

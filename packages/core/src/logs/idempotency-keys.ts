@@ -9,7 +9,7 @@ export const IDEMPOTENCY_RETENTION = { maxAgeMs: 24 * 3600 * 1000 } satisfies Re
 
 export const IDEMPOTENCY_KEY_LENGTH_MAX = 255;
 
-/** An attempt was sent, or is about to be, and its outcome is unknown. */
+/** The state of an idempotency key whose append was sent, or is about to be, and has an unknown outcome. */
 export interface SendingKey {
   readonly step: 'sending';
   readonly partition: string;
@@ -17,7 +17,7 @@ export interface SendingKey {
   readonly hash: string;
   /** Set if the value is the first of an `appendAll`: the hash of all its values. */
   readonly batchHash?: string | undefined;
-  /** One for each value, in base64. */
+  /** The append key of each value, in base64. */
   readonly appendKeys: readonly string[];
   readonly attempt: number;
 }
@@ -35,7 +35,7 @@ export function isIdempotencyKey(key: unknown): key is string {
   return !/\p{Surrogate}/u.test(key);
 }
 
-/** Throws BAD_REQUEST. */
+/** Throws BAD_REQUEST for an invalid key. */
 export function checkIdempotencyKey(key: unknown): asserts key is string {
   const most = IDEMPOTENCY_KEY_LENGTH_MAX;
   if (!isIdempotencyKey(key))

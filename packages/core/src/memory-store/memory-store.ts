@@ -625,7 +625,7 @@ export class MemoryStore implements Store {
 }
 
 function keyOf(key: RecordKey): string {
-  // A spread would iterate over the bytes, which takes several times as long.
+  // Spreading the key into the call would iterate over its bytes, which takes several times as long.
   return Reflect.apply(String.fromCharCode, undefined, key);
 }
 

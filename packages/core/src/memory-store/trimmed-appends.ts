@@ -11,11 +11,11 @@ import { VERSION_LOWEST } from '../record/version.js';
 const FORGOTTEN: KeyClaim = { attempt: 0, version: VERSION_LOWEST };
 
 export class TrimmedAppends {
-  /** Keyed by the key's bytes as a string. */
+  /** The claim (attempt and version) of each trimmed append, by the bytes of its key as a string. */
   readonly #claims = new Map<string, KeyClaim>();
   /** Keys up to this one may have been forgotten. */
   #forgottenTo = '';
-  /** In packAppendClaims() format. */
+  /** The claims of the trimmed appends that were retries, in packAppendClaims() format. */
   retried: Uint8Array = new Uint8Array(0);
 
   add(key: string, { attempt, version }: KeyClaim): void {

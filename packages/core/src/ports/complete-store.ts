@@ -11,9 +11,11 @@ import type { PartitionHandover, StoreIntegrity, StoreUsage } from './store-exte
 type Alternatives = 'adoptPurge' | 'arrivalsOf' | 'shipping';
 
 export interface CompleteStore extends Required<Omit<Store, Alternatives>>, Pick<Store, Alternatives> {
-  /** Whether the engine has these members itself. Their defaults cannot stand in for every use. */
+  /** Whether the engine implements each of these optional members. Some features cannot work with their defaults. */
   readonly supports: Readonly<Record<'changeTracking' | 'handover' | 'integrity' | 'listKeys', boolean>>;
-  /** See StoreIntegrity.rewrites(); 0 if the engine does not count them. */
+  /**
+   * How often a record of the partition was stored again (see StoreIntegrity.rewrites); 0 if the engine does not count.
+   */
   rewrites(partition: string): number;
 }
 
@@ -31,7 +33,10 @@ const NO_HANDOVER: PartitionHandover = {
   forgetKeys: async () => {},
 };
 
-/** The result forwards every call, so the engine's object is not modified and its methods keep their `this`. */
+/**
+ * Wraps a store, adding defaults for the optional members that it lacks. The wrapper forwards every call, so the
+ * engine's object is not modified and its methods keep their `this`.
+ */
 export function completeStore(store: Store): CompleteStore {
   return {
     get storeId() {
@@ -111,7 +116,7 @@ export function completeStore(store: Store): CompleteStore {
   };
 }
 
-/** Turns the exception of an asynchronous method into a rejection, which is all that its callers handle. */
+/** Turns a synchronous exception from an asynchronous method into a rejection, which is all that callers handle. */
 function rejecting<Result>(call: () => Promise<Result>): Promise<Result> {
   try {
     return call();
@@ -120,7 +125,7 @@ function rejecting<Result>(call: () => Promise<Result>): Promise<Result> {
   }
 }
 
-/** An engine that reports no usage is taken to store frames as they are, and no record is skipped unread. */
+/** The default for an engine without `usage`. It assumes that frames are stored uncompressed, and skips no records. */
 function usageFromSummary(store: Store): StoreUsage {
   return {
     extents(partition) {

@@ -1,9 +1,12 @@
-/** Lists the damage of any engine in one form. */
+/** Lists the corrupt records of any storage engine in one form. */
 import { formatVersion } from '../record/version.js';
 import type { Store } from './store.js';
 import type { DamagedBlock } from './store-extensions.js';
 
-/** Each corrupt record of an engine that does not track blocks counts as a block of its own. */
+/**
+ * Returns the store's corrupt records, grouped by block. If the engine does not track blocks, each record counts as a
+ * block of its own.
+ */
 export function damagedBlocks(store: Pick<Store, 'integrity' | 'trimmedTo'>): DamagedBlock[] {
   const { integrity } = store;
   if (integrity?.damagedBlocks !== undefined) return integrity.damagedBlocks();
@@ -21,7 +24,9 @@ export function damagedBlocks(store: Pick<Store, 'integrity' | 'trimmedTo'>): Da
   );
 }
 
-/** The corrupt records of a partition's blocks that reach into a range, by formatVersion(). */
+/**
+ * The versions, as formatVersion() text, of all corrupt records in the partition's blocks that overlap a counter range.
+ */
 export function corruptVersionsAround(
   blocks: readonly DamagedBlock[],
   partition: string,

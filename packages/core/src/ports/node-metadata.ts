@@ -7,12 +7,14 @@ import type { TokenEntry } from '../cluster/tokens/token-set.js';
 
 /** A node's epoch, and its acceptor state for the next. */
 export interface MembershipNote extends EpochBallots {
-  /** Missing while the cluster is configured by its peer list. */
+  /** The current membership. Missing while the cluster is configured by its peer list. */
   readonly membership?: Membership | undefined;
   readonly isRemoved?: boolean;
-  /** The epoch for which the partitions that are placed elsewhere were last discarded. */
+  /** The last epoch for which the node has discarded the partitions that it does not replicate. */
   readonly sweptTo?: number;
-  /** The members that have moved, each with the URL that the peer list had for it at the time. */
+  /**
+   * The members whose address has changed. `configured` is the URL that the peer list had for the member at the time.
+   */
   readonly addresses?: readonly {
     readonly id: string;
     readonly url: string;
@@ -32,14 +34,17 @@ export interface NodeNotes {
   tokens?(): readonly TokenEntry[];
   /** Whether tokens were lost, for example to corruption, and have since been put only with `isPartial`. */
   areTokensPartial?(): boolean;
-  /** Returns when the tokens are flushed. */
+  /** Stores the tokens synchronously, and returns once they are flushed. */
   putTokens?(tokens: readonly TokenEntry[], isPartial?: boolean): void;
-  /** Without this method and `putMembership`, the members of the cluster cannot be changed online. */
+  /**
+   * The stored membership state. Without this method and `putMembership`, the members of the cluster cannot be changed
+   * online.
+   */
   membership?(): MembershipNote | undefined;
   putMembership?(note: MembershipNote): Promise<void>;
 }
 
-/** For a node that persists no metadata. */
+/** The NodeNotes of a node that persists no metadata. */
 export const NO_NOTES: NodeNotes = {
   layout: () => undefined,
   putLayout: async () => {},

@@ -1,12 +1,15 @@
-/** The tokens that every match of a query contains, by which a search skips blocks. */
+/** The tokens (indexed words) that every match of a query contains. A search skips the blocks that lack them. */
 
 export type RequiredTokens =
   /** The hash of one token. */
   | number
-  /** `all` without operands requires nothing. */
+  /** All of the operands, or any one of them. `all` without operands requires nothing. */
   | { readonly kind: 'all' | 'any'; readonly operands: readonly RequiredTokens[] };
 
-/** The blocks in which a record may match. `withToken` returns those of some blocks that may have a token. */
+/**
+ * Returns the blocks in which a record may match. `withToken` narrows a list of blocks to those that may contain a
+ * token.
+ */
 export function candidatesFor<Block>(
   required: RequiredTokens,
   blocks: readonly Block[],

@@ -42,12 +42,12 @@ export interface CheckScope {
 /** The corrupt records of one block, without those that are trimmed. */
 export interface DamagedBlock {
   readonly partition: string;
-  /** Unique in the store. */
+  /** The block's ID, unique within the store. */
   readonly id: string;
   readonly records: number;
   /** The lowest and the highest counter of the corrupt records. */
   readonly counters: IndexRange;
-  /** Bounds on their write times, if known. */
+  /** Bounds on the write times of the corrupt records, if known. */
   readonly written: { readonly fromMs: number; readonly toMs: number } | undefined;
   versions(): Version[];
 }
@@ -62,15 +62,21 @@ export interface StoreIntegrity {
   checkSteps(scope?: CheckScope): Iterator<IntegrityStep>;
   /** The records marked as corrupt. They are listed, but not returned, until they are stored again. */
   damaged(): CorruptVersions[];
-  /** All of those records, by block. An engine that has this may cut the lists of `damaged` short. */
+  /** All records marked as corrupt, by block. An engine that has this method may truncate the lists of `damaged`. */
   damagedBlocks?(): DamagedBlock[];
   /** The partitions with unchecked blocks in a file in which corruption was found. */
   suspectPartitions?(): string[];
-  /** Checks those blocks, one per step. */
+  /** Checks the unchecked blocks of files in which corruption was found, one block per step. */
   checkSuspects?(): Iterable<IntegrityStep>;
-  /** Whether the index is corrupt now. Without it, a finding counts until a later check is clean. */
+  /**
+   * Whether the index is corrupt now. Without this method, a finding about the index holds until a later check is
+   * clean.
+   */
   isIndexCorrupt?(): boolean;
-  /** How often a record was stored again since the store was opened. Needed by engines that set `TailPage.unreadable`. */
+  /**
+   * How often a record of the partition was stored again, as by a repair, since the store was opened. Required of
+   * engines that set `TailPage.unreadable`.
+   */
   rewrites?(partition: string): number;
   /** Persists the corruption marks. */
   rememberDamaged(): Promise<void>;
@@ -85,13 +91,13 @@ export interface StoreIntegrity {
 export interface ChangeTracking {
   /** The partitions whose summaries may have changed since the last call. The first call returns all. */
   takeChanged(): string[];
-  /** Defaults to fingerprints computed from `summary` after each commit. */
+  /** The engine's own partition fingerprints. Defaults to fingerprints computed from `summary` after each commit. */
   readonly fingerprints?: FingerprintSource;
 }
 
 /** A fingerprint is a 48-bit hash of a partition's records and watermarks. */
 export interface FingerprintSource {
-  /** Undefined while it cannot be computed; 0 for an empty partition. */
+  /** The partition's fingerprint: 0 if the partition is empty, and undefined while it cannot be computed. */
   current(partition: string): number | undefined;
   /** Returns the given fingerprints that no partition has or recently had. */
   unknown(fingerprints: Iterable<number>): Set<number>;
@@ -110,7 +116,7 @@ export interface PartitionHandover {
 /** A page of records, in the form that a store keeps them. */
 export interface Shipment {
   readonly packed: Uint8Array;
-  /** The size of its frames. */
+  /** The total size of the records as uncompressed frames. */
   readonly recordBytes: number;
   /** The counter to resume from; undefined at the end of the range. */
   readonly next: number | undefined;
@@ -118,20 +124,23 @@ export interface Shipment {
 
 /** Lets a recovering or joining replica take over compressed blocks, instead of compressing their records again. */
 export interface BlockShipping {
-  /** Only stores of the same format ship to each other. */
+  /** The name of the engine's block format. Only stores with the same format send blocks to each other. */
   readonly format: string;
-  /** The intact records at the start of a range, and possibly some later ones. Undefined if frames do as well. */
+  /**
+   * Reads a page with the intact records at the start of a range, and possibly some later ones. Returns undefined if
+   * sending ordinary frames would do as well.
+   */
   read(partition: string, counters: IndexRange): Shipment | undefined;
   /** Returns groups to pass to Store.apply() unchanged. Throws MALFORMED. */
   unpack(partition: string, packed: Uint8Array): PackedGroup[];
 }
 
 export interface SegmentTotals {
-  /** The highest counter of its records. */
+  /** The highest counter among the segment's records. */
   readonly to: number;
   readonly records: number;
   readonly bytes: number;
-  /** No record of it was written later. */
+  /** An upper bound on the write times of the segment's records. */
   readonly toMs: number;
 }
 
@@ -142,13 +151,18 @@ export interface BlockExtent extends IndexRange {
 
 /** Lets retention rules use compressed sizes, and pass over records without reading them. */
 export interface StoreUsage {
-  /** In any order. Records that are not in their final form yet are left out. */
+  /**
+   * The sizes and counter ranges of the partition's blocks, in any order. Records that are not in their final stored
+   * form yet are left out.
+   */
   extents(partition: string): Iterable<BlockExtent>;
   /** Resolves once `extents` includes the records that were stored before the call. */
   checkpoint(): Promise<void>;
-  /** When the record at a counter was written, or slightly later. Undefined if it has to be read for that. */
+  /**
+   * The write time of the record at a counter, or a slightly later time. Undefined if finding it would require a read.
+   */
   approximateTimeMs(partition: string, counter: number): number | undefined;
-  /** Returns a counter such that the records from `from` to just below it were written before the time. */
+  /** Returns a counter such that all records from `from` to just below it were written before `beforeMs`. */
   skipOlder(partition: string, from: number, beforeMs: number): number;
   /** Returns a counter such that no record from `from` to just below it is the current value of a key. */
   skipKeyless(partition: string, counters: IndexRange): number;
@@ -157,7 +171,7 @@ export interface StoreUsage {
 /** The steps of a wipe, in order. */
 export const WIPE_STEPS = ['trims', 'blocks', 'files', 'index', 'journal'] as const;
 
-/** How far a store's wipe has come. */
+/** The progress of Store.wipe(). */
 export interface WipeProgress {
   /** What the store is working on. */
   readonly step: (typeof WIPE_STEPS)[number];

@@ -33,7 +33,7 @@ export interface PartitionSummary {
   readonly partition: string;
   /** Record count, including trimmed records that await removal; 0 if all records are trimmed. */
   readonly records: number;
-  /** Total frame size of those records. */
+  /** The total frame size of the records counted in `records`. */
   readonly bytes: number;
   /** The highest counter this replica has stored or been trimmed to; initially 0. Never decreases. */
   readonly head: number;
@@ -92,7 +92,7 @@ export interface ApplyResult {
 }
 
 export interface RangeScan {
-  /** The next scan may overwrite them. */
+  /** The frames that were read. The next scan may overwrite their bytes. */
   readonly frames: PackedGroup;
   /** Where the rest of the range begins. */
   readonly next: Version | undefined;
@@ -105,7 +105,7 @@ export interface AgreedRow {
   readonly digest: Uint8Array;
 }
 
-/** All the records of some counters, as they were when the range was listed. */
+/** The compressed blocks that hold all records of a counter range, as of the time when the range was listed. */
 export interface CompressedRange {
   readonly counters: IndexRange;
   readonly records: number;
@@ -116,7 +116,10 @@ export interface CompressedRange {
   readonly blocks: readonly CompressedBlock[];
 }
 
-/** Bounds on the times that `query` detects. They do not depend on the partition's zone. Without them, it skips nothing. */
+/**
+ * Bounds on the timestamps that `query` detects in log lines. They do not depend on the partition's time zone. Without
+ * them, `query` cannot skip any block by time.
+ */
 export interface DetectedTimes {
   readonly absolute: TimeWindow;
   /** The times that state no zone, read as UTC. */
@@ -124,7 +127,7 @@ export interface DetectedTimes {
 }
 
 export interface CompressedBlock {
-  /** Bounds on its records of the range. */
+  /** Bounds on the counters of the block's records that are within the range. */
   readonly counters: IndexRange;
   readonly times: TimeWindow;
   readonly detectedTimes?: DetectedTimes | undefined;
@@ -133,16 +136,19 @@ export interface CompressedBlock {
    * since.
    */
   readonly read: () => PackedGroup | undefined;
-  /** Set for a column block, which a search reads in parts. It returns undefined like `read`. */
+  /**
+   * Reads a column block in parts: its header, and the byte ranges of its body that `extents` lists as start and end
+   * offsets. Set only for column blocks. Returns undefined in the same cases as `read`.
+   */
   readonly readColumns?: ((extents: readonly number[]) => ColumnParts | undefined) | undefined;
 }
 
-/** `extents` and `places` are lists of starts and ends. */
+/** The parts of a column block that CompressedBlock.readColumns() has read. */
 export interface ColumnParts {
   readonly head: Uint8Array;
-  /** The places of the block's records that are within the range. */
+  /** Which of the block's records are within the range, as a flat list of start and end indexes. */
   readonly places: readonly number[];
-  /** The requested extents of what follows the head. They carry their own checksums. */
+  /** The requested byte ranges of the body, which follows `head`. They carry their own checksums. */
   readonly body: readonly { readonly offset: number; readonly bytes: Uint8Array }[];
 }
 
@@ -151,7 +157,7 @@ export interface Page {
   readonly truncated: boolean;
 }
 
-/** An inclusive range of coordinator wall-clock time, in milliseconds since the Unix epoch. */
+/** An inclusive range of write times or event times, in milliseconds since the Unix epoch. */
 export interface TimeWindow {
   readonly fromMs: number;
   readonly toMs: number;
@@ -180,14 +186,14 @@ export interface ArrivalCursor {
 }
 
 export interface TailRange {
-  /** Defaults to the start of the arrival order. */
+  /** The position to read after. Defaults to the start of the arrival order. */
   readonly after?: ArrivalCursor;
   /** Restricts the result to these partitions. */
   readonly partitions?: ReadonlySet<string>;
-  /** Reads only these arrivals, which ascend. Set only for engines that have `arrivalsOf`. */
+  /** Restricts the read to these arrival numbers, which ascend. Set only for engines that have `arrivalsOf`. */
   readonly arrivals?: readonly number[];
   readonly recordsMax: number;
-  /** May be exceeded by one record. */
+  /** The size limit of the page. It may be exceeded by one record. */
   readonly bytesMax: number;
 }
 
@@ -213,15 +219,15 @@ export interface Arrived {
 }
 
 export interface TailPage {
-  /** In arrival order. Frames are copies. */
+  /** The records, in arrival order. Their frames are copies. */
   readonly records: readonly TailRecord[];
   /** Where to resume. It also advances past records that were filtered out. */
   readonly cursor: ArrivalCursor;
   /** True if no flushed records follow. */
   readonly atEnd: boolean;
   /**
-   * Set if the page has passed over corrupt data. Iterating finds the records that the store still has there, and
-   * marks them as corrupt. Each step is short, and has at most LIMITS.rangesMax of them.
+   * Set if the page has skipped corrupt data. Iterating finds the records that the store still has in that data, and
+   * marks them as corrupt. Each step is short, and yields at most LIMITS.rangesMax records.
    */
   readonly unreadable?: Iterable<CorruptVersions>;
 }
@@ -231,17 +237,17 @@ export type DiscardRecords = (versions: readonly Version[]) => Promise<void>;
 
 /** The interface through which a node stores its records, hints, repair jobs and catalog. */
 export interface Store {
-  /** Random. Changes only if the store may have lost acknowledged data. */
+  /** The store's random ID. It changes only if the store may have lost acknowledged data. */
   readonly storeId: string;
   readonly integrity?: StoreIntegrity;
   readonly changeTracking?: ChangeTracking;
-  /** Without it, the members of the cluster cannot be changed online. */
+  /** Supports moving partitions between nodes. Without it, the members of the cluster cannot be changed online. */
   readonly handover?: PartitionHandover;
   /** Set if `apply` follows the rules for erasers, which the conformance suite then checks. Without it, `erase` is refused. */
   readonly storesErasers?: boolean;
   /**
-   * Resolves once no file holds a value that was removed before the call, even after a power cut. Rejects with what
-   * prevents that, or with what `onProgress` throws.
+   * Physically removes deleted values. Resolves once no file holds a value that was removed before the call, even after
+   * a power cut. Rejects with the error that prevents that, or with what `onProgress` throws.
    */
   wipe?(onProgress: (progress: WipeProgress) => void): Promise<void>;
   readonly usage?: StoreUsage;
@@ -364,11 +370,11 @@ export interface Store {
    */
   scanRange?(partition: string, range: VersionRange, bytesMax: number): RangeScan | undefined;
   /**
-   * The parts of a row that a search can read by block, ascending. They cover whole segments. There are none
-   * unless the store has exactly the records of the digest.
+   * The counter ranges within a digest row that a search can read block by block, ascending. They cover whole segments.
+   * The result is empty unless the store's records match the row's digest exactly.
    */
   compressedRanges?(partition: string, row: AgreedRow, tokens: RequiredTokens): CompressedRange[];
-  /** Like compressedRanges(), for segments whose digests the caller checks in the same turn of the event loop. */
+  /** Like compressedRanges(), but for segments whose digests the caller checks in the same event-loop iteration. */
   compressedWithin?(partition: string, counters: IndexRange, tokens: RequiredTokens): CompressedRange[];
   list(partition: string, range: VersionRange): Listing;
   /**
@@ -411,7 +417,9 @@ export interface Store {
 
   /** The nodes that have pending hints, in any order. */
   hintTargets(): string[];
-  /** A target's oldest hint batches after a sequence number. Without `target`, all targets in turn. */
+  /**
+   * A target's oldest hint batches after a sequence number. Without `target`, those of all targets, one after another.
+   */
   hints(options: { target?: string; after?: number; limit: number }): StoredHintBatch[];
   putHint(hint: StoredHintBatch): Promise<void>;
   deleteHints(hints: readonly StoredHintBatch[]): Promise<void>;
@@ -428,7 +436,7 @@ export interface Store {
   /** All catalog entries, in any order. */
   catalog(): CatalogSlot[];
   putCatalogEntries(entries: readonly CatalogSlot[]): Promise<void>;
-  /** Without this method, the names of dropped partitions are kept forever. */
+  /** Deletes catalog entries. Without this method, the names of dropped partitions are kept forever. */
   deleteCatalogEntries?(partitions: readonly string[]): Promise<void>;
 
   close(): Promise<void>;

@@ -18,7 +18,7 @@ export interface AppendClaim extends KeyClaim {
 const VERSION_AT = APPEND_KEY_BYTES + 1;
 const CLAIM_BYTES = VERSION_AT + VERSION_BYTES;
 
-/** Keeps each key's highest claim, for the LIMITS.retriedAppendsMax highest (usually latest) keys. */
+/** Encodes claims. Keeps each key's highest claim, for the LIMITS.retriedAppendsMax highest (usually latest) keys. */
 export function packAppendClaims(claims: readonly AppendClaim[]): Uint8Array {
   const sorted = [...claims].sort((a, b) => compareIds(a.id, b.id) || compareClaims(a, b));
   const last = sorted.filter((claim, i) => compareIds(claim.id, sorted[i + 1]?.id) !== 0);
@@ -34,7 +34,7 @@ export function packAppendClaims(claims: readonly AppendClaim[]): Uint8Array {
   return packed;
 }
 
-/** Throws MALFORMED for invalid input. */
+/** Decodes the output of packAppendClaims(). Throws MALFORMED for invalid input. */
 export function unpackAppendClaims(packed: Uint8Array): AppendClaim[] {
   if (packed.length % CLAIM_BYTES !== 0)
     throw new MendlogError('MALFORMED', 'a list of append claims is truncated');

@@ -6,7 +6,7 @@
 export class BufferViews {
   #last: { readonly buffer: ArrayBufferLike; readonly view: DataView } | undefined;
 
-  /** The view covers the whole buffer, so a group starts at `bytes.byteOffset`. */
+  /** Returns a view of the whole buffer behind `bytes`, in which those bytes start at `bytes.byteOffset`. */
   of({ bytes: { buffer } }: { readonly bytes: Uint8Array }): DataView {
     if (this.#last?.buffer !== buffer) this.#last = { buffer, view: new DataView(buffer) };
     return this.#last.view;

@@ -68,7 +68,7 @@ export function unpackKeyStates(packed: Uint8Array, keys: number): KeyState[] {
   return states;
 }
 
-/** Positive if `a` wins. Between records of the same version, the higher hash wins. */
+/** Compares two records of one key; positive if `a` wins. Between records of the same version, the higher hash wins. */
 export function compareHoldings(a: KeyHolding, b: KeyHolding): number {
   return compareClaims(a, b) || compareTags(a.tag, b.tag);
 }

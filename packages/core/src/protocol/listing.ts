@@ -31,7 +31,7 @@ export interface VersionRange {
   readonly from: Version;
   readonly to: Version;
   readonly limit: number;
-  /** From `to` down to `from`. */
+  /** If true, the range runs from `to` down to `from`. */
   readonly descending?: boolean | undefined;
 }
 

@@ -17,7 +17,10 @@ export interface PackedGroup {
   readonly partition: string;
   readonly bytes: Uint8Array;
   readonly ends: Uint32Array;
-  /** For drafts: they are written only while the partition's head is at most this (quorum/writes/head-limit.ts). */
+  /**
+   * For a group of drafts (records without versions): they are written only while the partition's head is at most this
+   * counter (quorum/writes/head-limit.ts).
+   */
   readonly headMax?: number | undefined;
 }
 
@@ -204,7 +207,10 @@ function writeGroupHead(view: DataView, start: number, partition: string, items:
   return at + COUNT_BYTES;
 }
 
-/** Throws MALFORMED for invalid input and TOO_LARGE beyond the limits. Never reads out of bounds. */
+/**
+ * Decodes packed groups as views of `bytes`. Throws MALFORMED for invalid input and TOO_LARGE beyond the limits. Never
+ * reads out of bounds.
+ */
 export function decodePacked(bytes: Uint8Array): PackedGroup[] {
   const reader = new Reader(bytes);
   if (reader.u8() !== PACKED_FORMAT) throw new MendlogError('MALFORMED', 'unknown format of packed groups');

@@ -7,7 +7,7 @@
 
 import { appendKeyOf, type Draft, draftInRun, draftOf } from './record.js';
 
-/** The part of a runtime that keys are made from. */
+/** The random source and the clock from which keys are made. */
 export interface KeySource {
   randomBytes(count: number): Uint8Array;
   wallMs(): number;
@@ -24,7 +24,7 @@ const NO_VALUE = new Uint8Array(0);
 export class AppendKeys {
   readonly #runtime: KeySource;
   #pool: Uint8Array = new Uint8Array(0);
-  /** The current run of each partition. They all have the same time. */
+  /** Each partition's current run: keys that differ only in their counter. All runs have the timestamp `#timeMs`. */
   readonly #runs = new Map<string, { readonly first: Draft; keys: number }>();
   #timeMs = 0;
 
@@ -32,12 +32,12 @@ export class AppendKeys {
     this.#runtime = runtime;
   }
 
-  /** A partition's keys strictly increase, even if the clock goes back. */
+  /** Returns the next append key. A partition's keys strictly increase, even if the clock goes back. */
   make(nowMs: number, partition = ''): Uint8Array {
     return appendKeyOf(this.draft(nowMs, partition, NO_VALUE));
   }
 
-  /** The first attempt of an append with the next key. The drafts of a run share their key's bytes. */
+  /** Returns the draft of an append's first attempt, with the next key. The drafts of a run share their key's bytes. */
   draft(nowMs: number, partition: string, value: Uint8Array): Draft {
     let run = this.#runs.get(partition);
     const isFull = run === undefined ? this.#runs.size === RUNS_MAX : run.keys === RUN_KEYS;
@@ -65,7 +65,7 @@ export class AppendKeys {
   }
 }
 
-/** All writers of a process share one generator. */
+/** The key generator of each runtime, which all writers of a process share. */
 const generators = new WeakMap<KeySource, AppendKeys>();
 
 function generatorOf(runtime: KeySource): AppendKeys {
@@ -81,12 +81,12 @@ export function newAppendKey(runtime: KeySource, partition: string): Uint8Array 
   return generatorOf(runtime).make(runtime.wallMs(), partition);
 }
 
-/** Throws TOO_LARGE for a value over the limit. */
+/** Returns the draft of an append with a new key. Throws TOO_LARGE for a value over the limit. */
 export function newAppendDraft(runtime: KeySource, partition: string, value: Uint8Array): Draft {
   return generatorOf(runtime).draft(runtime.wallMs(), partition, value);
 }
 
-/** Like newAppendDraft(), with one reading of the clock. */
+/** Like newAppendDraft(), but for several values, with one reading of the clock. */
 export function newAppendDrafts(
   runtime: KeySource,
   partition: string,
@@ -96,7 +96,7 @@ export function newAppendDrafts(
   return values.map((value) => keys.draft(nowMs, partition, value));
 }
 
-/** The drafts of a first attempt, with the same keys and another attempt number. */
+/** Returns the drafts for a retry: those of the first attempt, with the same keys and another attempt number. */
 export function draftsOfAttempt(first: readonly Draft[], attempt: number): readonly Draft[] {
   if (attempt === 0) return first;
   return first.map((draft) => draftOf({ value: draft.value, append: { id: appendKeyOf(draft), attempt } }));

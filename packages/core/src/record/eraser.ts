@@ -1,10 +1,11 @@
 /**
  * Erasers. An eraser is a record that removes one append, its victim, and keeps it from being stored again.
  *
- * Replicas keep only the highest attempt of an append key. An eraser has the key of its victim and an attempt number that
- * no append can have, so every way of healing spreads it, and none brings the victim back. A victim without an append
- * key is named by its version instead, which has the size of a key. An eraser's version exceeds its victim's, so it is
- * never trimmed first, and it is never purged. Its value is the victim's version and write time. Readers do not see it.
+ * Replicas keep only the highest attempt of an append key. An eraser has the key of its victim and an attempt number
+ * that no append can have, so every repair mechanism spreads it, and none brings the victim back. For a victim without
+ * an append key, its version serves as the key, since both have the same size. An eraser's version exceeds its
+ * victim's, so it is never trimmed first, and it is never purged. Its value is the victim's version and write time.
+ * Readers do not see erasers.
  */
 import { MendlogError } from '../errors/mendlog-error.js';
 import { decodeFrame, ERASER_ATTEMPT, frameAppendKeyAt, frameIsEraser, type LogRecord } from './record.js';
@@ -45,22 +46,29 @@ export function versionKey(version: Version): Uint8Array {
   return key;
 }
 
-/** The version that the key of a frame names, if the frame has an eraser's attempt number and such a key. */
+/**
+ * Returns the victim's version if the frame is the eraser of a record without an append key: it has an eraser's attempt
+ * number, and its key is an encoded version. Otherwise returns undefined.
+ */
 export function keylessVictimOf(frame: Uint8Array): Version | undefined {
   const at = frameAppendKeyAt(frame, 0);
-  // A counter has 53 bits. Generated keys begin with a time, which is higher.
+  // A version begins with a 53-bit counter, so its top 11 bits are zero. A generated key begins with a timestamp, which
+  // is higher.
   if (at === 0 || frame[at - 1] !== ERASER_ATTEMPT || frame[at] !== 0 || (frame[at + 1] as number) >= 0x20)
     return undefined;
   return readVersion(new DataView(frame.buffer, frame.byteOffset), at);
 }
 
-/** Keeps the valid draft at `start` from being or outranking an eraser. Throws BAD_REQUEST. */
+/**
+ * Keeps a client's valid draft at `start` from acting as an eraser. Throws BAD_REQUEST if it is one, and lowers its
+ * attempt number if that could outrank one.
+ */
 export function makeOrdinary(bytes: Uint8Array, start: number): void {
   const at = frameAppendKeyAt(bytes, start);
   if (at === 0 || bytes[at - 1] !== ERASER_ATTEMPT) return;
   if (frameIsEraser(bytes, start))
     throw new MendlogError('BAD_REQUEST', 'a write cannot contain an eraser: use erase');
-  // Clients of earlier releases count up to this attempt.
+  // Clients of earlier releases may use ERASER_ATTEMPT for an ordinary retry.
   // @mutation last-attempt-outranks-eraser
   bytes[at - 1] = ERASER_ATTEMPT - 1;
 }

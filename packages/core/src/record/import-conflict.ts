@@ -11,12 +11,15 @@ import { MendlogError } from '../errors/mendlog-error.js';
 import type { LogRecord } from './record.js';
 import { compareVersions, formatVersion, type Version } from './version.js';
 
-/** Each node restart creates a new writer. Writers beyond this limit are treated as unknown. */
+/**
+ * The maximum number of writers (version origins) remembered. Each node restart creates a new one. Writers beyond this
+ * limit are treated as unknown.
+ */
 const WRITERS_MAX = 65_536;
 
 /**
- * Versions are unique only within a partition, and a store keeps just one record per version. Throws BAD_REQUEST unless
- * the imported record is the one that the target holds under its version.
+ * Throws BAD_REQUEST unless the imported record equals the one that the target holds under the same version. Versions
+ * are unique only within a partition, and a store keeps just one record per version.
  */
 export function expectSameRecord(partition: string, imported: LogRecord, held: LogRecord): void {
   if (imported.key === held.key && hasSameValue(imported, held)) return;
@@ -33,9 +36,9 @@ function hasSameValue(a: LogRecord, b: LogRecord): boolean {
 export class ImportConflicts {
   readonly #overwrite: boolean;
   readonly #writers = new Set<string>();
-  /** Keys that kept a current value different from the imported one. */
+  /** The number of keys that kept a current value different from the imported one. */
   kept = 0;
-  /** Keys whose value was replaced. */
+  /** The number of keys whose value was replaced. */
   replaced = 0;
 
   /** With `overwrite`, imported values replace all current ones. */
@@ -43,14 +46,15 @@ export class ImportConflicts {
     this.#overwrite = overwrite;
   }
 
-  /** Call it for every imported record, in order. */
+  /** Remembers the writer of an imported record. Call it for every imported record, in order. */
   saw({ version }: LogRecord): void {
     if (this.#writers.size < WRITERS_MAX) this.#writers.add(version.origin);
   }
 
   /**
-   * Decides whether to store the record as it is, to write its value under a new version, or neither. `present` is
-   * the record of `holder`, unless that is corrupt. `isUndone`: the source knows that a restore has undone the holder.
+   * Decides whether to store an imported record as it is, to write its value under a new version, or to skip it.
+   * `holder` is the version of the key's current record, and `present` is that record, unless it is corrupt. `isUndone`
+   * means that the import's source knows that a restore has undone the current record.
    */
   resolve(
     record: LogRecord,

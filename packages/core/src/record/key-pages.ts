@@ -4,7 +4,7 @@ import { PUT_NAMESPACE, putKey, type RecordKey } from './record-key.js';
 export interface KeyRange {
   /** An encoded put key, or the namespace alone for all keys. */
   readonly prefix: RecordKey;
-  /** Exclusive. */
+  /** The key after which the range starts. It is not included. */
   readonly after?: RecordKey | undefined;
   readonly limit: number;
 }
@@ -15,7 +15,7 @@ export interface KeyPage {
   readonly hasMore: boolean;
 }
 
-/** Throws BAD_REQUEST if the prefix or `after` is not valid as a key. */
+/** Encodes a key range that is given as text. Throws BAD_REQUEST if the prefix or `after` is not valid as a key. */
 export function keyRangeOf(given: { prefix: string; after?: string | undefined; limit: number }): KeyRange {
   const { prefix, after, limit } = given;
   return {

@@ -1,7 +1,7 @@
-/** Partition names appear in URLs, file names and metrics, so their alphabet is conservative. */
+/** Validates partition names. They appear in URLs, file names and metrics, so their alphabet is conservative. */
 import { MendlogError } from '../errors/mendlog-error.js';
 
-/** Excludes `.` and `..`, which a URL cannot address. */
+/** Matches a valid partition name. It excludes `.` and `..`, which a URL cannot address. */
 export const PARTITION_NAME_PATTERN = /^(?!\.{1,2}$)[A-Za-z0-9._-]{1,200}$/;
 
 /** Throws BAD_REQUEST for an invalid name. */

@@ -9,7 +9,7 @@ export class RecentVersions {
     this.#capacity = capacity;
   }
 
-  /** Returns false if the version was added before. */
+  /** Remembers a version. Returns false if it was already remembered. */
   add(version: string): boolean {
     if (this.#newer.has(version) || this.#older.has(version)) return false;
     if (this.#newer.size >= this.#capacity) [this.#older, this.#newer] = [this.#newer, new Set()];

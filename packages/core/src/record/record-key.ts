@@ -29,7 +29,7 @@ const encoder = new TextEncoder();
 // By default a byte order mark is dropped, which would make two different keys equal.
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Throws BAD_REQUEST for an invalid key. */
+/** Encodes text as a put key. Throws BAD_REQUEST for an invalid key. */
 export function putKey(text: string): RecordKey {
   return asciiKey(text) ?? encodedKey(text);
 }
@@ -57,7 +57,7 @@ function encodedKey(text: string): RecordKey {
   return inNamespace(PUT_NAMESPACE, bytes);
 }
 
-/** Throws BAD_REQUEST unless `id` is 16 bytes long. */
+/** Encodes an append ID as a key. Throws BAD_REQUEST unless `id` is 16 bytes long. */
 export function appendKey(id: Uint8Array): RecordKey {
   if (id.length !== APPEND_KEY_BYTES)
     throw new MendlogError(
@@ -92,14 +92,14 @@ export function inNamespace(namespace: number, bytes: Uint8Array): RecordKey {
   return key;
 }
 
-/** Decides which of a key's records wins. */
+/** A record's claim on its key: the fields that decide which of the key's records wins. */
 export interface KeyClaim {
   /** The number of the attempt that wrote the record; 0 for a put. */
   readonly attempt: number;
   readonly version: Version;
 }
 
-/** Positive if `a` wins. */
+/** Compares two claims on a key by attempt, then by version. Positive if `a` wins. */
 export function compareClaims(a: KeyClaim, b: KeyClaim): number {
   // @mutation attempts-by-version
   return a.attempt === b.attempt ? compareVersions(a.version, b.version) : a.attempt - b.attempt;

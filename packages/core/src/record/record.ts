@@ -75,7 +75,7 @@ export const FRAME_BYTES_MAX =
 const DRAFT_ZEROS_AT = FRAME_VERSION_AT + 8;
 const UINT32 = 2 ** 32;
 const NO_KEY = new Uint8Array(0);
-/** Cached, because consecutive frames usually come from the same message. */
+/** Caches the DataView of the last buffer, because consecutive frames usually come from the same message. */
 const views = new BufferViews();
 
 /** Writes a keyless record's frame at `offset` and returns its end. `out` must be large enough. */
@@ -106,11 +106,14 @@ export interface Draft {
   readonly flags: number;
   readonly keyPart: Uint8Array;
   readonly value: Uint8Array;
-  /** Set if a run of appends shares `keyPart`: the number to add to the counter of its key. */
+  /**
+   * Set if `keyPart` is shared by a run of appends, whose keys differ only in their counter (append-keys.ts): the
+   * number to add to that counter to get this draft's key.
+   */
   readonly keyOffset?: number;
 }
 
-/** The draft of one append in a run. */
+/** The draft of an append whose key is that of `first`, with `keyOffset` added to its counter. */
 export function draftInRun(first: Draft, keyOffset: number, value: Uint8Array): Draft {
   checkValueBytes(value.length);
   return { flags: first.flags, keyPart: first.keyPart, value, keyOffset };
@@ -130,7 +133,7 @@ function addToKey(bytes: Uint8Array, keyAt: number, offset: number): void {
   bytes[at + 1] = counter;
 }
 
-/** Throws BAD_REQUEST for an invalid key and TOO_LARGE for a value over the limit. */
+/** Makes the draft of a record. Throws BAD_REQUEST for an invalid key and TOO_LARGE for a value over the limit. */
 export function draftOf(record: Omit<LogRecord, 'version' | 'timeMs'>): Draft {
   const { value } = record;
   checkValueBytes(value.length);
@@ -418,7 +421,7 @@ function checkKey(view: DataView, start: number, length: number): number {
   return valueAt;
 }
 
-/** Skips the decoder for ASCII keys, the common case. */
+/** Throws MALFORMED unless the key is valid UTF-8. It skips the decoder for ASCII keys, the common case. */
 function checkText(view: DataView, at: number, bytes: number): void {
   for (let i = at; i < at + bytes; i++) {
     if (view.getUint8(i) < 0x80) continue;

@@ -149,7 +149,7 @@ export function readCounter(view: DataView, offset: number): number {
   return number;
 }
 
-/** Cached, because consecutive records usually share an origin. */
+/** The last origin that was decoded. It is cached because consecutive records usually share an origin. */
 let lastRead = { high: 0, low: 0, origin: ORIGIN_LOWEST };
 
 function readOrigin(view: DataView, offset: number): string {

@@ -19,7 +19,7 @@ const UNITS: Readonly<Record<string, number>> = {
 
 export const DURATION = String.raw`(?:\d+(?:\.\d+)?(?:ms|[smhdwy]))+`;
 
-/** In milliseconds or bytes, if it has a unit. */
+/** Parses a number, a duration such as `1h30m` into milliseconds, or a size such as `10MB` into bytes. */
 export function amountOf(text: string): number {
   let total = 0;
   for (const [, digits, unit = ''] of text.matchAll(/([\d.]+)([a-z]*)/gi))

@@ -1,4 +1,4 @@
-/** Habits from other query languages that are valid here but mean something else, and so find nothing. */
+/** Suggests why a query found nothing, if it uses syntax of other query languages that means something else here. */
 import { partsOf, type Query } from './query.js';
 
 const LEVEL_NAME = /^(trace|debug|info|warn|error|fatal)$/i;
@@ -9,7 +9,7 @@ export function noMatchHint(query: Query): string | undefined {
   return [...parts.map(habitHint), ...parts.map(pastedTextHint)].find((hint) => hint !== undefined);
 }
 
-/** Text that was copied from a line may contain syntax. */
+/** Returns a hint if the term looks like text that was copied from a log line and was parsed as query syntax. */
 function pastedTextHint(query: Query): string | undefined {
   if (query.kind === 'not' && query.operand.kind === 'text' && query.operand.field === undefined)
     return `records with ${query.operand.text} were excluded; to find text with a leading - or !, put it in "double quotes"`;

@@ -15,13 +15,15 @@ import { withPeriods } from './time-periods.js';
 const OR = /(?:OR(?=[\s("]|$)|\|\|)/y;
 const AND = /(?:AND(?=[\s("]|$)|&&)/y;
 const NOT = /NOT(?=[\s("]|$)|[!-](?=[^\s)>=-])/y;
-/** In `field:(-1 OR -2)`, a minus is a sign. */
+/** The start of a negative number. In `field:(-1 OR -2)`, a minus is a sign and does not mean NOT. */
 const NEGATIVE = /-\.?\d/y;
 const END = /\)|$/y;
 const OPERATOR = /[<>]=?|=/y;
 export const ALL_RECORDS: Query = { kind: 'and', operands: [] };
 
-/** An empty query matches every record. Throws BAD_REQUEST, with the position in `details.position`. */
+/**
+ * Parses a filter. An empty query matches every record. Throws BAD_REQUEST, with the position in `details.position`.
+ */
 export function parseQuery(text: string, { hasRanges = false } = {}): Query {
   const { lengthMax } = QUERY_LIMITS;
   if (text.length > lengthMax) throw queryError(lengthMax, `a query is limited to ${lengthMax} characters`);

@@ -10,7 +10,7 @@ const WORD = /[\w.:/]+(?=[\s)]|$)/y;
 const ARGUMENT = /"((?:[^"\\]|\\.)*)"|'([^']*)'|([\w.:/]+)/sy;
 const IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
 
-/** Consumes nothing if the value is of another kind. */
+/** Parses a value that stands for a range. Returns undefined and consumes nothing if the value is of another kind. */
 export function parseRange(reader: QueryReader, field: string | undefined): Query | undefined {
   const call = reader.take(/ipv([46])_range\(/iy);
   if (call !== null) {
@@ -23,7 +23,7 @@ export function parseRange(reader: QueryReader, field: string | undefined): Quer
   const range = rangeOfWord(field, text);
   if (range === undefined) return undefined;
   reader.take(WORD);
-  // Some logs have this very text as a value.
+  // Also match the literal text, because some logs have values such as `5xx`.
   return {
     kind: 'or',
     operands: [range, { kind: 'text', field, text, isOpenStart: false, isOpenEnd: false }],
@@ -38,7 +38,7 @@ export function rangeOfWord(field: string, word: string): RangeTerm | undefined 
   return isBlock ? { kind: 'range', field, of: 'address', low: word, high: word } : undefined;
 }
 
-/** Undefined unless the text is an address or a CIDR block. */
+/** The IP version of an address or CIDR block; undefined for any other text. */
 export function addressFamily(text: string): 4 | 6 | undefined {
   const [, address = '', bits = 0] = /^([\da-f.:]+)(?:\/(\d{1,3}))?$/i.exec(text) ?? [];
   if (IPV4.test(address)) return Number(bits) <= 32 ? 4 : undefined;

@@ -5,7 +5,10 @@
 import { queryError, type RegexTerm, type TextTerm } from './query.js';
 
 const NAME = String.raw`[\p{L}_@$](?:[\p{L}\p{N}_@$./-]|\\.)*(?<!-)|"(?:[^"\\]|\\.)+"`;
-/** A name before a colon or a comparison. The colons of `http://host` and `std::io` belong to a word, unlike the first of `ip:::1/128`. */
+/**
+ * Matches a field name before a colon or a comparison. The colons in `http://host` and `std::io` are part of a word,
+ * whereas the first colon in `ip:::1/128` ends a name.
+ */
 export const FIELD = new RegExp(
   String.raw`(${NAME})(?::(?!//|:)|:(?=::[\da-f.:]*/\d)|\s*(?=[<>]=?\s*["\d.-])|\s+:(?=\s))`,
   'uy',
@@ -51,7 +54,7 @@ export class QueryReader {
     return name.startsWith('"') ? unquote(name.slice(1, -1)) : unescapeWord(name);
   }
 
-  /** The value of a comparison or, with `isInRange`, one end of a range. */
+  /** Reads the value of a comparison or, with `isInRange`, one end of a range. */
   value(isInRange = false): string {
     const quoted = this.#quoted();
     if (quoted !== undefined) return quoted;
@@ -60,7 +63,7 @@ export class QueryReader {
     return unescapeWord(word[0]);
   }
 
-  /** A word, phrase or regular expression. */
+  /** Reads a word, a phrase or a regular expression. */
   term(): TextTerm | RegexTerm {
     const start = this.next();
     const regex = this.take(REGEX);
@@ -98,7 +101,10 @@ export class QueryReader {
   }
 }
 
-/** A backslash before a letter or digit stays, so that Windows paths can be pasted. */
+/**
+ * Removes the backslashes that escape punctuation. One before a letter or digit stays, so that Windows paths can be
+ * pasted.
+ */
 function unescapeWord(word: string): string {
   return word.replace(/\\([^\p{L}\p{N}])/gsu, '$1');
 }

@@ -1,4 +1,4 @@
-/** Filters that are valid in `search` and `count`, but mean what was intended only in `query`. */
+/** Warns about filters that are valid in `search` and `count`, but have their intended meaning only in `query`. */
 
 import { BUILT_IN_FIELDS } from '../pipes/pipe.js';
 import { addressFamily, rangeOfWord } from './parse-range.js';
@@ -6,10 +6,13 @@ import { partsOf, type Query } from './query.js';
 
 export const LEVEL =
   /^(trace|debug|info(rmation)?|notice|warn(ing)?|err(or)?|severe|crit(ical)?|alert|emerg(ency)?|fatal|panic)$/i;
-/** No unit may match two alternatives, or a long value would take exponential time. */
+/**
+ * Matches a number with a unit, such as `500ms`. No unit may match two alternatives, or a long value would take
+ * exponential time.
+ */
 export const QUANTITY = /^-?(\d+(\.\d+)? ?([nuµμm]?s|sec|min|[hdw%]|[kmgt]i?b?|b))+$/i;
 
-/** `by` is the field by which a count groups. */
+/** Returns the warnings for the filter of a `search` or `count` call. `by` is the field by which a count groups. */
 export function queryWarnings(query: Query, by?: string): string[] {
   const builtIn = searchedFields(query, by).filter((field) => BUILT_IN_FIELDS.includes(field));
   return [...new Set([...builtIn.map(undetectedField), ...partsOf(query).flatMap(termWarnings)])];

@@ -19,11 +19,11 @@ export const QUERY_LIMITS = {
   listMax: 32,
   /** Fields whose values one search returns. */
   fieldsMax: 8,
-  /** Characters in the name of such a field. */
+  /** Characters in the name of a field whose values a search returns. */
   fieldLengthMax: 1024,
 } as const;
 
-/** An `and` without operands matches every record. */
+/** A node of the syntax tree. An `and` without operands matches every record. */
 export type Query =
   | { readonly kind: 'and' | 'or'; readonly operands: readonly Query[] }
   | { readonly kind: 'not'; readonly operand: Query }
@@ -35,7 +35,9 @@ export type Query =
       readonly field: string;
       readonly operator: Operator;
       readonly value: string;
-      /** `="1.10"` is not the string 1.1. */
+      /**
+       * Whether the value was quoted. A quoted number is compared with strings as text: `="1.10"` does not match "1.1".
+       */
       readonly isQuoted?: boolean;
     }
   | { readonly kind: 'exists'; readonly field: string };
@@ -45,7 +47,7 @@ export type Operator = '<' | '<=' | '=' | '>=' | '>';
 /** A word or phrase: this text in any case, neither starting nor ending inside a token. */
 export interface TextTerm {
   readonly kind: 'text';
-  /** A dotted path. Without it, the whole record is searched. */
+  /** The dotted path of the field to search. Without it, the whole record is searched. */
   readonly field?: string;
   readonly text: string;
   /** `*text`: the match may start inside a token. */
@@ -63,7 +65,7 @@ export interface RegexTerm {
   readonly offset: number;
 }
 
-/** Only `query` has these. Both ends are included. */
+/** A range of HTTP statuses, ages or IP addresses, both ends included. Only the `query` call supports such terms. */
 export type RangeTerm = { readonly kind: 'range'; readonly field: string } & (
   | { readonly of: 'status'; readonly low: number; readonly high: number }
   /** Milliseconds before the query began. `high` may be infinite. */

@@ -1,4 +1,4 @@
-/** Checks a log format, and lists it as crates/search/src/format/custom.rs reads it. */
+/** Validates a log format, and converts it to the list of values that crates/search/src/format/custom.rs decodes. */
 import { LOG_FORMAT_LENGTHS_MAX, type LogFormat } from '@mendlog/core/cluster';
 import { badFormat } from './bad-format.js';
 import { parseLevelScale } from './level-scale.js';
@@ -6,13 +6,14 @@ import { parseLinePattern } from './line-pattern.js';
 import { parseTimeLayout } from './time-layout.js';
 
 export interface CompiledFormat {
-  /** What it reads in a line. */
+  /** Whether the format has a line pattern, and whether it reads the time and the level. */
   readonly reads: { readonly pattern: boolean; readonly time: boolean; readonly level: boolean };
   readonly ignoresText: boolean;
   readonly parts: readonly (number | string)[];
   /**
-   * Adds the name `_format` to each row, and `_fit` with the bits 1, 2 and 4 if the pattern, the time and the level were
-   * found, and 8 if the time has no zone and its envelope reveals none.
+   * If set, each row gets two more fields. `_format` is the name of the line's format. `_fit` has the bits 1, 2 and 4
+   * if the pattern, the time and the level were found, and 8 if neither the time nor the line's envelope (such as
+   * Docker's or syslog's) reveals a zone.
    */
   readonly reports?: boolean;
 }
@@ -31,13 +32,13 @@ const LEVEL_FIELDS = [
   'severity',
 ];
 
-/** Throws BAD_REQUEST. */
+/** Validates and compiles a partition's log format. Throws BAD_REQUEST. */
 export function compileFormat(format: LogFormat): CompiledFormat {
   checkTexts(format);
   return compiled(format);
 }
 
-/** Also reports how each line was read, with a format or without one. */
+/** Returns a format that also reports how each line was parsed (see `reports`). The default is an empty format. */
 export function reportingFormat(format: CompiledFormat = compiled({})): CompiledFormat {
   return { ...format, reports: true };
 }
@@ -45,7 +46,7 @@ export function reportingFormat(format: CompiledFormat = compiled({})): Compiled
 function compiled(format: LogFormat): CompiledFormat {
   const { pattern, timeField, timeLayout, levelField, levelScale } = format;
   const { names, literals } = pattern === undefined ? { names: [], literals: [] } : parseLinePattern(pattern);
-  // Beside a date, a time is only the time of day.
+  // If the pattern also has <date>, then <time> is only the time of day, not the whole timestamp.
   const whole = names.filter((name) => name !== 'time' || !names.includes('date'));
   const timeFields = fieldsOf(timeField, whole, TIME_FIELDS) ?? (timeLayout ? TIME_FIELDS : []);
   const levelFields = fieldsOf(levelField, names, LEVEL_FIELDS) ?? (levelScale ? LEVEL_FIELDS : []);
@@ -63,7 +64,10 @@ function compiled(format: LogFormat): CompiledFormat {
   };
 }
 
-/** The field that the format names, or else the one in its pattern that has a usual name. */
+/**
+ * Finds the field for the time or the level: the one that the format names, or else a field of its pattern that has one
+ * of the `usual` names.
+ */
 function fieldsOf(
   named: string | undefined,
   inPattern: readonly string[],

@@ -9,7 +9,7 @@ const SCALES = {
   opentelemetry: '1..4=trace,5..8=debug,9..12=info,13..16=warn,17..20=error,21..24=fatal',
 };
 
-/** The first value, the last value and the level of each entry. Throws BAD_REQUEST. */
+/** Returns the first value, the last value and the level of each entry of a scale. Throws BAD_REQUEST. */
 export function parseLevelScale(scale: string): [string, string, string][] {
   const list = Object.entries(SCALES).find(([name]) => name === scale.toLowerCase())?.[1] ?? scale;
   return list.split(',').map((entry) => {

@@ -10,7 +10,7 @@ export interface LinePattern {
 const EXAMPLE = 'as in "<_time> [<thread>] <_level> <_message>"';
 const SPECIAL_NAMES = ['_', '_time', '_level', '_message'];
 
-/** Throws BAD_REQUEST. */
+/** Splits a pattern into its field names and the literal text around them. Throws BAD_REQUEST. */
 export function parseLinePattern(pattern: string): LinePattern {
   if (/\(\?P?<|%\{\w/.test(pattern))
     throw badFormat(

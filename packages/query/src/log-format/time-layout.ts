@@ -22,7 +22,7 @@ const PARTS = {
 };
 const CODES = [...'YymbdaHIpMSfLz%'];
 
-/** Throws BAD_REQUEST. */
+/** Returns the layout with its synonyms expanded, such as `%F` to `%Y-%m-%d`. Throws BAD_REQUEST. */
 export function parseTimeLayout(text: string): string {
   const layout = text
     .trim()

@@ -1,5 +1,5 @@
 /**
- * The port that filters stored frames by a query. @mendlog/merkle implements it in Rust.
+ * The interface that filters stored frames by a query. It is implemented in Rust, and loaded by @mendlog/merkle.
  */
 import type { DetectedTimes, PackedGroup, RequiredTokens, TimeWindow } from '@mendlog/core';
 import type { Query } from '../filters/query.js';
@@ -12,15 +12,20 @@ import type { Matches } from './matches.js';
 
 export interface Matcher {
   /**
-   * `fields` are the dotted paths whose values each match reports. Throws BAD_REQUEST for an invalid or
-   * oversized regular expression, or for too many fields. The result holds nothing that needs closing.
+   * Compiles a filter. `fields` are the dotted paths whose values each match reports. Throws BAD_REQUEST for an invalid
+   * or oversized regular expression, or for too many fields. The result holds nothing that needs closing.
    */
   compile(query: Query, fields?: readonly string[]): CompiledQuery;
-  /** Like compile(), with detected fields and times, and with pipes. */
+  /** Like compile(), but for the plan of a `query` call, which has pipes and detects fields and times. */
   compilePlan(plan: Plan): CompiledPlan;
-  /** Summarizes valid frames for a block's filter. With `wantsColumns`, it also encodes them. */
+  /**
+   * Computes the tokens and time bounds of valid frames, by which a search can skip their block. With `wantsColumns`,
+   * it also encodes the frames as a column block.
+   */
   summarize(frames: Frames, options?: { wantsColumns?: boolean; findsRare?: boolean }): BlockSummary;
-  /** The frames of a column block, or those from one place up to another. Undefined if it is corrupt. */
+  /**
+   * Decodes the frames of a column block, or those from index `start` up to `end`. Undefined if the block is corrupt.
+   */
   decodeColumns(block: Uint8Array, start?: number, end?: number): Frames | undefined;
 }
 
@@ -29,7 +34,7 @@ type Frames = Pick<PackedGroup, 'bytes' | 'ends'>;
 export interface BlockSummary {
   /** @deprecated A 0 for each record: none is left out of the tokens, even with `findsRare`. */
   readonly isRare: Uint8Array;
-  /** Absent unless it has been decoded to exactly the same frames. */
+  /** The frames as a column block. Undefined unless that block was verified to decode to exactly the same frames. */
   readonly columns: { readonly bytes: Uint8Array; readonly headBytes: number } | undefined;
   /** The hashes of the distinct tokens. */
   readonly tokens: Uint32Array;
@@ -40,9 +45,9 @@ export interface BlockSummary {
 
 /** A query with pipes, ready to run. Its methods throw TOO_LARGE. */
 export interface CompiledPlan {
-  /** What a replica runs. `name` is the value of `_partition`. */
+  /** Returns the part of the query that a replica runs on one partition. `name` is the value of `_partition`. */
   on(name: string, reading: Reading): CompiledQuery;
-  /** The rows of records that have matched, and their size as JSON. */
+  /** Converts matching records to result rows, and also returns the size of the rows as JSON. */
   rows(frames: PackedGroup, reading: Reading): { readonly rows: QueryRow[]; readonly bytes: number };
   merge(partials: readonly Uint8Array[]): Uint8Array;
   finish(partials: readonly Uint8Array[]): QueryRows;
@@ -51,13 +56,13 @@ export interface CompiledPlan {
 export interface QueryRows {
   readonly rows: QueryRow[];
   readonly warnings: string[];
-  /** The records that the first aggregate has grouped, or has kept if it is a sort. */
+  /** Counts of the records that the first aggregate has grouped, or has kept if it is a sort. */
   readonly tallies: TimeTally[];
 }
 
-/** Records of one partition, by where their `_time` comes from. */
+/** Counts one partition's records by whether their line states a time, has none, or has one that cannot be parsed. */
 export interface TimeTally {
-  /** Empty for sorted rows without `_partition`. */
+  /** The partition's name; empty for sorted rows without `_partition`. */
   readonly partition: string;
   readonly stated: number;
   readonly missing: number;
@@ -65,9 +70,9 @@ export interface TimeTally {
 }
 
 export interface CompiledQuery {
-  /** Set if times are detected. It applies to those that state no zone. */
+  /** The zone of timestamps that state none. Set only if the query detects times in log lines. */
   readonly zone?: TimeZone | undefined;
-  /** Identifies the partition's own format, if the result depends on it. Then scan() cannot be used. */
+  /** Identifies the partition's log format, if the result depends on it. If this is set, scan() cannot be used. */
   readonly formatId?: string;
   /**
    * Filters a batch of valid frames synchronously. Tombstones never match. Throws BAD_REQUEST if a regular
@@ -75,19 +80,25 @@ export interface CompiledQuery {
    */
   match(frames: PackedGroup, options?: MatchOptions): Matches;
   /**
-   * Works on column blocks in packColumnParts() format for a few milliseconds. Undefined if one is corrupt. Throws
-   * like match(), and TOO_LARGE.
+   * Scans column blocks in packColumnParts() format, and stops after a few milliseconds even if some remain. Returns
+   * undefined if one is corrupt. Throws like match(), and TOO_LARGE.
    */
   scan(blocks: Uint8Array, goal: SearchGoal): ColumnMatches | undefined;
   requiredTokens(): RequiredTokens;
 }
 
 export interface ColumnMatches {
-  /** For each of the first blocks: the extents that it needs instead of those given, or none if it is done. */
+  /**
+   * For each block that was scanned, in order: the byte ranges of its body to supply on the next call, instead of those
+   * given. The list is empty if the block is done.
+   */
   readonly wanted: readonly (readonly number[])[];
-  /** What the columns have decided. */
+  /** The result for the records that could be evaluated from the columns alone. */
   readonly collected: Collected;
-  /** The records that they have not, and those that a page may need. They still have to be matched. */
+  /**
+   * The records, rebuilt as frames, that the columns alone could not evaluate or that a page of hits may need. They
+   * still have to be passed to match().
+   */
   readonly rebuilt: Frames;
 }
 

@@ -72,7 +72,10 @@ function compiledQuery(
   });
 }
 
-/** Appends the partition's format to the program, unless it only gives levels that the program does not use. */
+/**
+ * Returns a function that compiles the program with a partition's log format appended. The format is left out if it
+ * only defines levels and the program does not use them.
+ */
 function withFormats(module: Search, program: Uint8Array, usesLevel: () => boolean): CompiledPlan['on'] {
   const plain = compiledQuery(module, program);
   const byFormat = new WeakMap<CompiledFormat, CompiledPlan['on']>();
@@ -102,7 +105,8 @@ function compiledPlan(module: Search, plan: Plan): CompiledPlan {
   let rendering: CompiledPlan['on'] | undefined;
   const compileRendering = () =>
     withFormats(module, encodePlan({ ...plan, filter: ALL_RECORDS, pipes }, { wantsRows: true }), () => true);
-  // Replicas do not run the pipes after a limit, whose errors must not wait for a match.
+  // Replicas do not run the pipes after a limit. Compile those now, so that their errors are reported even if nothing
+  // matches.
   if (pipes.some((pipe) => !plan.pipes.includes(pipe))) rendering = compileRendering();
   const merge = (partials: readonly Uint8Array[], finishes = false): Buffer =>
     checked(module.mergePartials(program, Buffer.concat(partials), finishes)).subarray(4);

@@ -10,8 +10,11 @@ export interface Matches {
   readonly nanos: Uint32Array;
   /** `values[field][match]`: the field's JSON text as stored, or undefined if the record lacks the field. */
   readonly values: readonly (readonly (string | undefined)[])[];
-  /** An aggregate reports this instead of its matches, if it has any. */
+  /** The encoded partial result, which an aggregate reports instead of its matches. Absent if nothing matched. */
   readonly partial?: Uint8Array | undefined;
-  /** If requested, the event times of the batch, rounded outwards, matching or not. Ignores tombstones. */
+  /**
+   * If requested, bounds on the event times of all records in the batch, matching or not, rounded outwards. Tombstones
+   * are ignored.
+   */
   readonly span: TimeWindow | undefined;
 }

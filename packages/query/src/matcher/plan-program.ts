@@ -97,7 +97,7 @@ function stepParts(step: MathStep): Part[] {
 function keyParts(key: GroupKey, zone: TimeZone): Part[] {
   const parts: Part[] = [key.name, key.field, KEYS[key.kind]];
   if ('step' in key) parts.push(String(key.step), String(key.offset ?? 0));
-  // An offset replaces the zone.
+  // An explicit bucket offset overrides the time zone.
   if (key.kind === 'time') parts.push(...list(key.offset === undefined ? zone.changes : []));
   return parts;
 }

@@ -8,7 +8,7 @@ const KINDS = { and: 0, or: 1, not: 2, exists: 3, text: 4, regex: 5, compare: 6,
 const ORDERINGS = { '<': 1, '<=': 3, '=': 2, '>=': 6, '>': 4 } as const;
 const QUOTED = 8;
 
-/** Throws BAD_REQUEST if `fields` exceeds a limit. */
+/** Encodes a filter, and the fields whose values its matches report. Throws BAD_REQUEST if `fields` exceeds a limit. */
 export function encodeProgram(query: Query, fields: readonly string[]): Uint8Array {
   const { fieldsMax, fieldLengthMax } = QUERY_LIMITS;
   if (fields.length > fieldsMax || fields.some(({ length }) => length === 0 || length > fieldLengthMax))
@@ -42,7 +42,7 @@ export function partsOf(query: Query): Part[] {
     case 'range': {
       const { field, of, low, high } = query;
       if (of === 'address') return [kind, field, low, high];
-      // Ages remain only in a plan without `nowMs`, which covers all times.
+      // Ages such as `_time:5m` are still unresolved only in a plan without `nowMs`, in which they match any time.
       if (of === 'age') return [KINDS.exists, field];
       return [
         KINDS.and,

@@ -1,4 +1,4 @@
-/** Which fields a partition needs, so that a query does not pass over its records. */
+/** Finds the fields that a query expects, so that it can warn about partitions whose records lack them. */
 
 import { partsOf, type Query } from '../filters/query.js';
 import { BUILT_IN_FIELDS, type Pipeline } from './pipe.js';
@@ -6,11 +6,14 @@ import { fieldUse, filtersOf, requiredFields } from './pipeline-fields.js';
 
 export interface FieldNeed {
   readonly field: string;
-  /** `all` for a field that is compared, `matching` for one that is aggregated, and `any` for one that may be absent. */
+  /**
+   * Which partitions should have the field: `all` if it selects or sorts records, those with `matching` records if it
+   * is aggregated, and `any` one of them if it may be absent.
+   */
   readonly partitions: 'all' | 'matching' | 'any';
-  /** Every match has it. */
+  /** Whether every matching record must have the field. */
   readonly isRequired: boolean;
-  /** A partition can do with one of these instead, as in `status:500 OR code:500`. */
+  /** Fields that a partition may have instead, as `code` in `status:500 OR code:500`. */
   readonly alternatives: readonly string[];
 }
 
@@ -39,7 +42,7 @@ export function fieldNeeds(pipeline: Pipeline): FieldNeed[] {
       field,
       partitions: partitionsFor(field),
       isRequired: required.includes(field),
-      // A level does not stand in for a field: a request log may write its failures at info.
+      // `_level` is no alternative to a field: a request log may write its failures at level info.
       alternatives: choices.flatMap((some) => (some.includes(field) ? some.filter(isOwn) : [])),
     }));
 }

@@ -1,4 +1,7 @@
-/** Terms of a `query` that are valid, but may not match what was meant. The records decide which hints are given. */
+/**
+ * Makes hints about terms of a `query` that are valid, but may not match what was meant. Most hints carry a filter,
+ * which the node runs on the stored records to decide whether the hint applies.
+ */
 
 import { rangeOfWord } from '../filters/parse-range.js';
 import type { Query, TextTerm } from '../filters/query.js';
@@ -6,14 +9,14 @@ import { quote, quotedName } from '../filters/query-reader.js';
 import { LEVEL, QUANTITY } from '../filters/query-warnings.js';
 import { BUILT_IN_FIELDS } from './pipe.js';
 
-/** Without a condition, it is always given. */
+/** A warning about a likely mistake in a query. Without `where` or `unless`, it is always given. */
 export interface FilterHint {
   readonly message: string;
   /** The hint is given for the partitions in which a recent record matches this filter. */
   readonly where?: string;
   /** The hint is not given if a record matches this filter, which shows that the text was meant. */
   readonly unless?: string;
-  /** With `unless`: it is given only if a record matches this filter. */
+  /** Used with `unless`: the hint is given only if a record matches this filter. */
   readonly provided?: string;
 }
 
@@ -153,7 +156,10 @@ function textHints(term: TextTerm, context: Context): FilterHint[] {
   return habit === undefined ? [] : [{ message: `${text} was searched as text; ${habit[1]}`, unless }];
 }
 
-/** `status=200` is right for lines that are written so. The value of `path="/a"` is a term of its own. */
+/**
+ * The hint for a term such as `status=200`, which is searched as text. That is correct for lines that contain this
+ * text, so the hint usually has a condition. `value` is empty for `path="/a"`, whose quoted part is a separate term.
+ */
 function assignmentHint(
   { name, operator, value }: Record<'name' | 'operator' | 'value', string>,
   { made }: Context,
@@ -168,7 +174,10 @@ function assignmentHint(
   return { message, where: `${otherwise} OR ${quotedName(name)}:=${quote(value)} NOT ${quote(written)}` };
 }
 
-/** `file not found` is right if some line says so. */
+/**
+ * The hint for a word that looks like an operator, such as the `not` in `file not found`. It is not given if some line
+ * contains the word with its neighbours.
+ */
 function operatorHints(text: string, neighbours: readonly (Query | undefined)[]): FilterHint[] {
   const words = neighbours.map((term) =>
     term?.kind === 'text' && term.field === undefined ? term.text : '',

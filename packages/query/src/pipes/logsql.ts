@@ -1,4 +1,7 @@
-/** The tagged template for queries. The template's own text decides what each value is, before any value is seen. */
+/**
+ * The tagged template for queries. The template's own text decides the syntactic role of each interpolated value, so no
+ * value can change the structure of the query.
+ */
 import { MendlogError } from '@mendlog/core';
 import { quote, REGEX_BODY } from '../filters/query-reader.js';
 
@@ -50,7 +53,7 @@ function lastPipe(structure: string): string | undefined {
   return structure.replaceAll('||', ' ').split('|').slice(1).at(-1);
 }
 
-/** In an expression, quoted text would name a field. */
+/** Formats a value in a `math` expression. It must be a number, because quoted text there would name a field. */
 function operandOf(value: QueryValue, before: string, after: string): string {
   if (/[\w.]$/.test(before) || /^[\d._]/.test(after)) throw misplaced('inside a word');
   if (typeof value !== 'number' && typeof value !== 'bigint') throw refused('must be a number in math');

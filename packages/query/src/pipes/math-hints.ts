@@ -1,14 +1,19 @@
-/** `math` gives null for text, and a later sum would skip that like a missing value. */
+/**
+ * Makes hints about non-numeric fields in `math`. It yields null for text, which a later sum skips like a missing
+ * value.
+ */
 
 import { quotedName } from '../filters/query-reader.js';
 import type { FilterHint } from './filter-hints.js';
 import { BUILT_IN_FIELDS, type Pipe } from './pipe.js';
 import { inputsOf } from './pipeline-fields.js';
 
-/** Numbers, durations, sizes, times, and the ways to write that there is no value. */
+/**
+ * A filter for the values that need no hint: numbers, durations, sizes, times, and `-` or an empty string for no value.
+ */
 const USABLE = '>=0 OR <0 OR >=0s OR <0s OR >=0KB OR >=1970-01-01T00:00:00Z OR ="-" OR =""';
 
-/** A comparison accepts nginx's `502, 504`, but `math` does not. */
+/** Matches a list of numbers, such as nginx's `502, 504`. A comparison accepts such a value, but `math` does not. */
 const LIST = String.raw`/^[\d.-]+(,| :) /`;
 
 export function mathHints(pipe: Pipe): FilterHint[] {

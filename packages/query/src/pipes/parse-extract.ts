@@ -1,11 +1,11 @@
-/** Parses the pipes that make fields from the text of another. */
+/** Parses the pipes that extract new fields from the text of another field. */
 
 import { QUERY_LIMITS, queryError } from '../filters/query.js';
 import type { Extraction, ExtractPipe, RegexpPipe, UnpackPipe } from './pipe.js';
 import type { PipeReader } from './pipe-reader.js';
 
 const ENTITIES: Readonly<Record<string, string>> = { '&lt;': '<', '&gt;': '>', '&amp;': '&' };
-/** The start of a named group, or what can hide one. */
+/** Matches the start of a named group, or an escape or character class, whose content must not be mistaken for one. */
 const GROUP = /\\.|\[(?:[^\]\\]|\\.)*\]|\(\?P?<([\w.]+)>/gs;
 const UNPACK_OPTION = /(?:fields|result_prefix|keep_original_fields|skip_empty_results)(?![\w.])|\||$/iy;
 

@@ -5,7 +5,7 @@ import { QUERY_LIMITS, queryError } from '../filters/query.js';
 import type { MathPipe, MathStep } from './pipe.js';
 import type { PipeReader } from './pipe-reader.js';
 
-/** The loosest first. As in LogsQL, all of them group from the left. */
+/** The binary operators, lowest precedence first. As in LogsQL, all of them are left-associative. */
 const OPERATORS = [/default\b/iy, /[+-]/y, /[*/%]/y, /\^/y];
 const FUNCTIONS = ['abs', 'ceil', 'exp', 'floor', 'ln', 'max', 'min', 'round'] as const;
 const NUMBER = /(?:\d+(?:\.\d+)?|\.\d+)(?:e[+-]?\d+)?(?![\w.])/iy;

@@ -51,12 +51,12 @@ const ALIASES = [
   ['rm', 'delete'],
 ] as const;
 
-/** Throws like parseQuery(). */
+/** Parses a query into its filter and its pipes. Throws like parseQuery(). */
 export function parsePipeline(text: string): Pipeline {
   return parse(text).pipeline;
 }
 
-/** The text of the filter, and then that of each pipe. Throws like parseQuery(). */
+/** Splits a query into the text of its filter, followed by that of each pipe. Throws like parseQuery(). */
 export function splitPipeline(text: string): string[] {
   const { ends } = parse(text);
   return ends.map((end, i) => text.slice((ends[i - 1] ?? -1) + 1, end));
@@ -77,7 +77,7 @@ function parse(text: string): { pipeline: Pipeline; ends: number[] } {
   if (reader.peek(/\)/y)) throw queryError(reader.next(), 'this parenthesis was not opened');
   reader.expect(/$/y, 'a comma, the next | or the end of the query');
   const terms = termsIn({ filter, pipes });
-  // A range is one term for the parser, and two here.
+  // The limit is doubled because a range is one term for the parser, but two in the syntax tree.
   if (terms.length > 2 * termsMax) throw queryError(0, `a query is limited to ${termsMax} terms`);
   const excess = [...terms, ...pipes].filter((part) => part.kind === 'regex' || part.kind === 'regexp')[
     regexesMax

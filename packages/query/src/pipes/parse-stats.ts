@@ -105,7 +105,7 @@ function groupKey(reader: PipeReader): GroupKey {
   return { kind, name: field, field, step, offset };
 }
 
-/** In milliseconds or bytes, if it has a unit. */
+/** Reads a bucket's size or offset. A duration is converted to milliseconds, and a size such as `10KB` to bytes. */
 function amount(reader: PipeReader, kind: 'time' | 'number'): number {
   const initial = reader.take(/(?:second|minute|hour|day|week)\b/y)?.[0][0];
   const number = kind === 'number' ? reader.take(NUMBER)?.[0] : undefined;

@@ -8,7 +8,10 @@ import { NO_LIMIT } from './pipe.js';
 
 const STRING = /"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|`([^`]*)`/sy;
 const WORD = /[^\s,():|"'`]+/y;
-/** What can hide a `|` or a parenthesis in a filter, or else one character. */
+/**
+ * Matches the next piece of a filter: a phrase, regular expression, escape or `||`, in which a `|` or a parenthesis
+ * does not end the filter, or else one character.
+ */
 const FILTER_PART = new RegExp(
   String.raw`"(?:[^"\\]|\\.)*"?|(?<=^|[\s(:!-])/${REGEX_BODY}/i?(?=[\s)|]|$)|\\.|\|\||.`,
   'sy',
@@ -34,7 +37,7 @@ export class PipeReader extends QueryReader {
     return found[0];
   }
 
-  /** A word in any case. The error suggests a similar one. */
+  /** Reads one of the names, ignoring case. The error for any other word suggests a similar name. */
   oneOf<Name extends string>(names: readonly Name[], what: string, advice = ''): Name {
     const start = this.next();
     const word = this.expect(WORD, `a ${what}: ${names.join(', ')}`);
@@ -52,7 +55,7 @@ export class PipeReader extends QueryReader {
     return single === undefined ? raw : unquote(single);
   }
 
-  /** A quoted regular expression. Its backslashes may be doubled, as LogsQL requires, or single. */
+  /** Reads a quoted regular expression. Its backslashes may be doubled, as LogsQL requires, or single. */
   regexp(): string | undefined {
     const [, double, single = double, raw] = this.take(STRING) ?? [];
     return single === undefined ? raw : single.replaceAll('\\\\', '\\');
@@ -73,7 +76,7 @@ export class PipeReader extends QueryReader {
     return this.peek(/-?\d/y) ? this.count() : undefined;
   }
 
-  /** Items between commas, with or without parentheses. */
+  /** Reads comma-separated items, with or without parentheses around them. */
   list<Item>(read: () => Item): Item[] {
     const isEnclosed = this.take(/\(/y) !== null;
     const items: Item[] = [];
@@ -87,7 +90,7 @@ export class PipeReader extends QueryReader {
     return items;
   }
 
-  /** A filter ends at a lone `|`, or at a parenthesis that it did not open. */
+  /** Reads a filter, which ends at a lone `|` or at a closing parenthesis that it did not open. */
   filter(): Query {
     const start = this.next();
     for (let depth = 0; !this.peek(/\|(?!\|)|$/y) && !(depth === 0 && this.peek(/\)/y)); ) {
@@ -97,11 +100,11 @@ export class PipeReader extends QueryReader {
       if (depth > 0 && this.peek(/\|(?!\|)/y))
         throw queryError(this.next(), 'a pipe cannot be inside parentheses; for alternatives, write OR');
     }
-    // The padding keeps the positions in errors.
+    // Pad with spaces, so that the positions in errors refer to the whole query.
     return parseQuery(' '.repeat(start) + this.text.slice(start, this.next()), { hasRanges: true });
   }
 
-  /** An optional `if (filter)`. */
+  /** Reads an optional `if (filter)`. Without one, returns a filter that matches every record. */
   condition(): Query {
     if (!this.take(/if\s*\(/iy)) return ALL_RECORDS;
     const filter = this.filter();

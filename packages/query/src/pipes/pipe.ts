@@ -33,13 +33,13 @@ export type Pipe =
 
 export interface RenamePipe {
   readonly kind: 'rename';
-  /** Either both names end in `*`, or neither. */
+  /** The old and the new names. In each pair, either both end in `*` or neither does. */
   readonly pairs: readonly { readonly from: string; readonly to: string }[];
 }
 
 export interface MathPipe {
   readonly kind: 'math';
-  /** The steps are in postfix order, and may read earlier results. */
+  /** The fields to compute. The steps of each are in postfix order, and may read earlier results. */
   readonly results: readonly { readonly name: string; readonly steps: readonly MathStep[] }[];
 }
 
@@ -53,15 +53,18 @@ export interface ContextPipe {
   readonly kind: 'context';
   readonly before: number;
   readonly after: number;
-  /** The fields in which the lines must agree with their match. */
+  /** The fields in which a surrounding line must have the same values as the matching line. */
   readonly by?: readonly string[];
 }
 
-/** What the pipes that make fields from the text of another have in common. */
+/** The options shared by the pipes that extract new fields from the text of another field. */
 export interface Extraction {
   readonly condition: Query;
   readonly from: string;
-  /** Which fields of the same names stay. */
+  /**
+   * Which existing fields survive if an extracted field has the same name: none, those for which no value was found, or
+   * all that have a value.
+   */
   readonly keeps: 'nothing' | 'unlessFound' | 'original';
 }
 
@@ -70,14 +73,14 @@ export interface RegexpPipe extends Extraction {
   readonly source: string;
   /** The offset of `source` in the query. */
   readonly offset: number;
-  /** The names of its groups, in order. */
+  /** The names of the regular expression's groups, in order. */
   readonly names: readonly string[];
 }
 
 export interface UnpackPipe extends Extraction {
   readonly kind: 'unpack';
   readonly format: 'json' | 'logfmt';
-  /** The names and patterns to take, before they get the prefix. */
+  /** The names and `prefix*` patterns of the fields to unpack, before `prefix` is added to them. */
   readonly fields: readonly string[];
   readonly prefix: string;
 }
@@ -85,7 +88,9 @@ export interface UnpackPipe extends Extraction {
 export interface ExtractPipe extends Extraction {
   readonly kind: 'extract';
   readonly prefix: string;
-  /** An empty name skips the text. */
+  /**
+   * The pattern's `<name>` placeholders, each with the literal text after it. One with an empty name discards its text.
+   */
   readonly placeholders: readonly {
     readonly name: string;
     readonly unquotes: boolean;
@@ -95,7 +100,7 @@ export interface ExtractPipe extends Extraction {
 
 export interface SortPipe {
   readonly kind: 'sort';
-  /** Without keys, the order stays. */
+  /** The sort keys. Without any, the rows keep their order. */
   readonly keys: readonly { readonly field: string; readonly isDescending: boolean }[];
   readonly offset: number;
   readonly limit: number;
@@ -103,7 +108,7 @@ export interface SortPipe {
 
 export interface StatsPipe {
   readonly kind: 'stats';
-  /** Returns this many of the largest groups, out of any number. */
+  /** If set, only this many of the largest groups are returned, however many groups there are. */
   readonly ranked?: number;
   readonly keys: readonly GroupKey[];
   readonly functions: readonly StatsFunction[];
@@ -119,20 +124,20 @@ export interface StatsFunction {
   readonly name: string;
   readonly fields: readonly string[];
   readonly condition: Query;
-  /** For a quantile, from 0 to 1. */
+  /** The quantile to compute, from 0 to 1. Set only for `quantile`. */
   readonly share?: number;
-  /** The count or sum is per second. */
+  /** Whether the count or sum is converted to a rate per second. */
   readonly isRate?: boolean;
 }
 
-/** A result. Integers that a number cannot hold exactly are strings. */
+/** One row of a query's result. Integers that a JavaScript number cannot hold exactly are strings. */
 export type QueryRow = Readonly<Record<string, unknown>>;
 
 export function isAggregate(pipe: Pipe): pipe is SortPipe | StatsPipe {
   return pipe.kind === 'sort' || pipe.kind === 'stats';
 }
 
-/** Whether it only selects records or adds fields to them, so that each row still stands for a whole record. */
+/** Whether a pipe only selects records or adds fields to them, so that each row still stands for a whole record. */
 export function keepsRecords({ kind }: Pipe): boolean {
   return ['filter', 'extract', 'regexp', 'unpack', 'math'].includes(kind);
 }

@@ -7,15 +7,15 @@ import { BUILT_IN_FIELDS, type Pipe, type Pipeline, type QueryRow } from './pipe
 export interface FieldUse {
   /** The names and `prefix*` patterns that are read from records. */
   readonly read: readonly string[];
-  /** The names and patterns of the result. Undefined for whole rows. */
+  /** The field names and patterns of the result. Undefined if the query returns whole rows. */
   readonly columns: readonly string[] | undefined;
   /** The names and patterns that have been deleted or renamed. */
   readonly removed: readonly string[];
-  /** One for each field that is used after a pipe has removed it. */
+  /** One warning for each field that is used after a pipe has removed it. */
   readonly warnings: readonly string[];
 }
 
-/** The usual names in other systems. */
+/** Maps the usual field names of other log systems to the built-in fields, for suggestions. */
 const BUILT_IN_ALIASES: ReadonlyMap<string, string> = new Map([
   ['_msg', '_message'],
   ['msg', '_message'],
@@ -30,7 +30,7 @@ export function fieldUse({ filter, pipes }: Pipeline): FieldUse {
   let removed: string[] = [];
   let columns: readonly string[] | undefined;
   for (const pipe of pipes) {
-    // After a sort, words are sought in this field instead of the stored record.
+    // A term without a field needs `_raw`: after a sort, that field is searched instead of the stored record.
     const seeksWords = filtersOf(pipe)
       .flatMap(partsOf)
       .some((part) => part.kind !== 'not' && !('field' in part));
@@ -123,7 +123,7 @@ export function requiredFields(filter: Query): string[] {
   return 'field' in filter ? fieldsIn(filter) : [];
 }
 
-/** The terms of all its filters and conditions. */
+/** The terms of all filters and conditions in a query. */
 export function termsIn({ filter, pipes }: Pipeline): Query[] {
   return [filter, ...pipes.flatMap(filtersOf)].flatMap(partsOf).filter(({ kind }) => kind !== 'not');
 }

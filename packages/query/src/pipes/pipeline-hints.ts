@@ -1,4 +1,7 @@
-/** The hints of a whole query. Those of a pipe are checked against the rows that the earlier pipes make. */
+/**
+ * Collects the hints about likely mistakes in a whole query. The conditions of a pipe's hints are checked against the
+ * rows that the earlier pipes produce.
+ */
 
 import { ALL_RECORDS } from '../filters/parse-query.js';
 import { quotedName } from '../filters/query-reader.js';
@@ -18,7 +21,7 @@ export function pipelineHints(text: string, { filter, pipes }: Pipeline): Filter
 
 function pipeHints(text: string, pipe: Pipe, earlier: Pipeline): FilterHint[] {
   const terms = termsIn({ filter: ALL_RECORDS, pipes: [pipe] });
-  // Records say nothing about the rows of an aggregate.
+  // After `stats`, drop the hints with a `where` condition: stored records say nothing about aggregated rows.
   if (earlier.pipes.some(({ kind }) => kind === 'stats'))
     return filterHints(terms, { text, made: fieldUse(earlier).columns ?? [] }).filter(
       ({ where }) => where === undefined,
@@ -35,7 +38,10 @@ function pipeHints(text: string, pipe: Pipe, earlier: Pipeline): FilterHint[] {
   }));
 }
 
-/** The stages that select records or make fields. Ages are left out, because a check has its own time range. */
+/**
+ * The text of a query with only the stages that select records or add fields, on which a hint's condition is checked.
+ * Stages with ages such as `_time:5m` are left out, because the check has its own time range.
+ */
 function sourceOf(text: string, { filter, pipes }: Pipeline): string {
   const [first = '', ...rest] = splitPipeline(text);
   const kept = pipes.flatMap((pipe, i) =>
@@ -47,7 +53,10 @@ function sourceOf(text: string, { filter, pipes }: Pipeline): string {
   return [hasAges({ filter, pipes: [] }) ? '*' : first.trim() || '*', ...kept].join(' |');
 }
 
-/** The query does not show which fields unpacking makes, so a misspelled one looks like any other. */
+/**
+ * Makes hints about fields that may be missing even after an unpack pipe. The query does not show which fields
+ * unpacking adds, so only the records can reveal a misspelled name.
+ */
 function unpackHints(pipe: Pipe, { pipes }: Pipeline): FilterHint[] {
   const unpacked = pipes.filter(({ kind }) => kind === 'unpack').flatMap(addedFields);
   const known = [...BUILT_IN_FIELDS, ...pipes.filter(({ kind }) => kind !== 'unpack').flatMap(addedFields)];

@@ -8,7 +8,7 @@ import { type ContextPipe, isAggregate, NO_LIMIT, type Pipe, type Pipeline, type
 import { addedFields, hasField, removedFields } from './pipeline-fields.js';
 import { hasAges, periodMsOf, windowOfAges, withRates, withTimes } from './query-time.js';
 
-/** With the text, all that a replica needs to make the same plan. */
+/** The options that, with the query's text, are all that a replica needs to make the same plan as the coordinator. */
 export interface PlanOptions {
   /** The zone of time buckets. */
   readonly timeZone?: string | undefined;
@@ -18,12 +18,12 @@ export interface PlanOptions {
   readonly nowMs?: number | undefined;
 }
 
-/** `filter` and `pipes` are what replicas run. */
+/** How a query is executed. `filter` and `pipes` are the part that replicas run. */
 export interface Plan extends Pipeline {
   readonly bucketZone: TimeZone;
-  /** Undefined for an aggregate. */
+  /** Set if the query returns pages of records; undefined for an aggregate. */
   readonly paging?: {
-    /** Records in all pages together. */
+    /** The maximum number of records in all pages together. */
     readonly limit: number;
     /** The pipes that turn a page's records into rows. */
     readonly pipes: readonly Pipe[];
@@ -35,16 +35,22 @@ export interface Plan extends Pipeline {
 interface CoordinatorPlan extends Plan {
   /** The times that can match. */
   readonly window: TimeWindow;
-  /** Set if replicas and later pages need it. */
+  /**
+   * The time from which ages such as `_time:5m` count back, for replicas and later pages. Set only if the query has
+   * ages.
+   */
   readonly nowMs: number | undefined;
 }
 
-/** Leaves rates as counts and sums, which is all that replicas compute. Throws BAD_REQUEST. */
+/** Parses and plans a query as a replica runs it, with rates left as counts and sums. Throws BAD_REQUEST. */
 export function planQuery(text: string, options: PlanOptions = {}): Plan {
   return planPipeline(withFiltersJoined(parsePipeline(text)), options);
 }
 
-/** Throws BAD_REQUEST. */
+/**
+ * Parses and plans a query for its coordinator, which also narrows the time window and computes rates. Throws
+ * BAD_REQUEST.
+ */
 export function planOnCoordinator(
   text: string,
   options: PlanOptions & { readonly nowMs: number; readonly window: TimeWindow },
@@ -93,7 +99,7 @@ function planMatches({ filter, pipes }: Pipeline, { timeZone, limit = NO_LIMIT }
   return { filter, pipes: withLimitsFused([...fused, ...last]), bucketZone };
 }
 
-/** Only the first filter can skip blocks. */
+/** Merges leading `filter` pipes into the query's first filter, which is the only one that can skip blocks. */
 function withFiltersJoined({ filter, pipes }: Pipeline): Pipeline {
   const [first, ...rest] = pipes;
   if (first?.kind !== 'filter') return { filter, pipes };
@@ -101,7 +107,7 @@ function withFiltersJoined({ filter, pipes }: Pipeline): Pipeline {
   return withFiltersJoined({ filter: both, pipes: rest });
 }
 
-/** A sort that knows the limit after it keeps only that many rows. */
+/** Merges each `limit` into the sort before it, so that the sort keeps only that many rows. */
 function withLimitsFused(pipes: readonly Pipe[]): Pipe[] {
   const fused: Pipe[] = [];
   for (const pipe of pipes) {

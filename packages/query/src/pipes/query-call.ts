@@ -26,6 +26,6 @@ export interface QueryResult<Row = Record<string, unknown>> {
   readonly warnings?: readonly string[] | undefined;
   /** The partitions that match and exist. */
   readonly partitions: readonly string[];
-  /** For the partition with the fewest confirmations. Absent if no partition matches. */
+  /** The replica counts of the partition with the fewest confirmations. Absent if no partition matches. */
   readonly replicas?: Confirmations | undefined;
 }

@@ -37,7 +37,7 @@ function filterAt(query: Query, nowMs: number): Query {
       value: new Date(Math.max(0, nowMs - ageMs)).toISOString(),
     };
   };
-  // The last millisecond counts with its nanoseconds.
+  // The upper bound is the start of the next millisecond, so that times with nanoseconds are included.
   return { kind: 'and', operands: [bound('>=', query.high), bound('<', query.low - 1)] };
 }
 
@@ -58,7 +58,7 @@ export function periodMsOf(filter: Query, window: TimeWindow, nowMs: number): nu
 
 function statedWindow(term: Query): TimeWindow[] {
   if (term.kind !== 'compare' || term.field !== '_time' || term.operator === '=') return [];
-  // Without a zone, Date would take the local one.
+  // Read a time without a zone as UTC. Date.parse() would use the local zone.
   const timeMs = Date.parse(term.value.replace(/[T ][\d:.]+$/, '$&Z'));
   if (Number.isNaN(timeMs)) return [];
   return [
@@ -74,7 +74,10 @@ function overlap(a: TimeWindow, b: TimeWindow): TimeWindow {
   return { fromMs: Math.max(a.fromMs, b.fromMs), toMs: Math.min(a.toMs, b.toMs) };
 }
 
-/** Follows each `stats` that has rates with their division by its bucket, or else by the period. Throws BAD_REQUEST. */
+/**
+ * After each `stats` pipe that has rates, inserts a `math` pipe that divides them by the seconds in the time bucket, or
+ * else in `periodMs`. Throws BAD_REQUEST if there is neither.
+ */
 export function withRates(pipes: readonly Pipe[], periodMs: number | undefined): Pipe[] {
   return pipes.flatMap((pipe): Pipe[] => {
     if (pipe.kind !== 'stats' || !pipe.functions.some(({ isRate }) => isRate)) return [pipe];

@@ -1,6 +1,6 @@
 /**
- * An earlier release would search for `status:5xx` as text. So a query that needs today's language is sent with a
- * parameter that such a node does not know, and refuses.
+ * Keeps nodes of earlier releases from misreading newer query syntax: they would search for `status:5xx` as text. A
+ * query that needs the newer syntax is sent with a parameter that such a node does not know, and so rejects.
  */
 
 import { addressFamily } from '../filters/parse-range.js';
@@ -11,7 +11,9 @@ import { termsIn } from './pipeline-fields.js';
 
 export const SYNTAX_VERSION = '2';
 
-/** What to add to the input of a query. */
+/**
+ * The fields to add to the input of a `query` call: `syntaxVersion` if the text needs the newer syntax, otherwise none.
+ */
 export function syntaxOf(text: string): { readonly syntaxVersion?: typeof SYNTAX_VERSION } {
   try {
     const pipeline = parsePipeline(text);
@@ -20,7 +22,7 @@ export function syntaxOf(text: string): { readonly syntaxVersion?: typeof SYNTAX
     if (!hasUniq && pipeline.pipes.every(isPipeOfVersion1) && termsIn(pipeline).every(isTermOfVersion1))
       return {};
   } catch {
-    // The node reports the mistake. An earlier one would not see one in an address range.
+    // Leave the syntax error for the node to report. A node of an earlier release would miss one in an address range.
     if (!/ipv[46]_range\(/i.test(text)) return {};
   }
   return { syntaxVersion: SYNTAX_VERSION };

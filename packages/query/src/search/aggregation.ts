@@ -11,7 +11,10 @@ import {
   timesOverlap,
 } from './collector.js';
 
-/** Results wait until they are this large and as large as the merged one, so merging takes linear time in all. */
+/**
+ * Partial results are merged only once they exceed the size of the merged result by this much, so that all merging
+ * together takes linear time.
+ */
 const PENDING_BYTES_MIN = 1024 * 1024;
 
 export class Aggregation implements Collector {
@@ -27,7 +30,7 @@ export class Aggregation implements Collector {
 
   get collected(): Collected {
     if (this.#partials.length > 1 && this.#bytes > PENDING_BYTES_MIN) this.#compact();
-    // Consecutive results are a result too.
+    // Concatenated partial results are themselves a valid partial result.
     return {
       kind: 'aggregate',
       partial: this.#partials.length > 1 ? packItems('', this.#partials).bytes : this.#partials[0],
@@ -47,7 +50,7 @@ export class Aggregation implements Collector {
     return timesOverlap(times, this.goal.window);
   }
 
-  /** Throws TOO_LARGE, as do the other methods that merge. */
+  /** Adds the partial result of a batch. Throws TOO_LARGE, as do the other methods that merge. */
   add(_frames: PackedGroup, { partial }: Matches): void {
     this.merge({ kind: 'aggregate', partial });
   }

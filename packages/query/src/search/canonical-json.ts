@@ -1,4 +1,6 @@
-/** One spelling for JSON values that are equal. It works on the text, because parsing would round long numbers. */
+/**
+ * Normalizes JSON text, so that equal values are spelled alike. It does not parse numbers, which would round long ones.
+ */
 
 /** A string without escapes, a whole number, or a word such as null. */
 const CANONICAL = /^(?:"[^"\\]*"|-?[1-9]\d*|[a-z]+)$/;
@@ -25,7 +27,9 @@ function canonicalString(token: string): string {
   }
 }
 
-/** `point` is the number of digits before the decimal point. */
+/**
+ * Formats digits as a decimal number without needless zeros. `point` is the number of digits before the decimal point.
+ */
 function decimal(digits: string, point: number): string {
   const padded = '0'.repeat(Math.max(0, -point)) + digits.padEnd(point, '0');
   const at = Math.max(0, point);

@@ -6,7 +6,7 @@ import type { IndexRange, PackedGroup, TimeWindow } from '@mendlog/core';
 import type { Matches } from '../matcher/matches.js';
 import type { HitPosition } from './hit-order.js';
 
-/** Finite, so that it is valid in messages. */
+/** A window that covers all times. Its ends are finite, so that it is valid in messages. */
 export const ALL_TIME: TimeWindow = { fromMs: Number.MIN_SAFE_INTEGER, toMs: Number.MAX_SAFE_INTEGER };
 /** The event times of no records: it overlaps no window. */
 export const NO_TIME: TimeWindow = { fromMs: Number.MAX_SAFE_INTEGER, toMs: Number.MIN_SAFE_INTEGER };
@@ -43,7 +43,7 @@ export interface CountGoal {
   /** The path of the field to group by. */
   readonly by?: string | undefined;
   readonly everyMs?: number | undefined;
-  /** When there are too many groups, the smallest are dropped. */
+  /** If set, the smallest groups are dropped when there are too many, instead of failing the count. */
   readonly dropsRare?: boolean | undefined;
 }
 
@@ -67,7 +67,9 @@ export interface CountGroup {
   readonly count: number;
 }
 
-/** `weight` is its count, less what was subtracted from all groups to make room. */
+/**
+ * A group with its Misra-Gries weight: its count, less what was subtracted from all groups when rare ones were dropped.
+ */
 export type WeightedGroup = CountGroup & { readonly weight: number };
 
 export type Collected =
@@ -82,14 +84,14 @@ export type Collected =
     };
 
 export interface Collector {
-  /** What is still wanted. It narrows as a page fills. */
+  /** What the search still needs. It narrows as a page fills. */
   readonly goal: SearchGoal;
   readonly collected: Collected;
-  /** An empty collector for what is still wanted, whose result may be merged or discarded. */
+  /** Returns an empty collector for the current goal, whose result may be merged into this one or discarded. */
   fork(): Collector;
   /** False if no record of the extent can change the result. */
   wants(extent: Extent): boolean;
-  /** `matches` must be within the window of the goal. */
+  /** Collects the matches found in a batch of frames. They must be within the time window of the goal. */
   add(frames: PackedGroup, matches: Matches): void;
   merge(collected: Collected): void;
 }

@@ -26,12 +26,15 @@ export interface Detection extends PlanOptions, Pick<ReadingOptions, 'logFormat'
   readonly partitionZone?: string | undefined;
 }
 
-/** For `search` and `count`. Throws BAD_REQUEST. */
+/** Compiles the filter of a `search` or `count` call. Throws BAD_REQUEST. */
 export function compileSearch(matcher: Matcher, query: string, goal: SearchGoal): CompiledQuery {
   return matcher.compile(parseQuery(query), goal.kind === 'count' && goal.by !== undefined ? [goal.by] : []);
 }
 
-/** Returns a function that starts the search for its goal, or for a narrower one. Both throw BAD_REQUEST. */
+/**
+ * Compiles a search, and returns a function that starts it for its goal or a narrower one. Both steps throw
+ * BAD_REQUEST.
+ */
 export function prepareSearch(
   matcher: Matcher,
   definition: SearchDefinition,
@@ -42,7 +45,10 @@ export function prepareSearch(
   return (goal) => ({ partition, compiled, collector: collectorFor(goal, plan) });
 }
 
-/** Compiles once for any number of partitions, whose detections may differ in name, zone and format. Throws BAD_REQUEST. */
+/**
+ * Compiles a search once for any number of partitions. `on` applies it to one partition, with that partition's name,
+ * time zone and log format. Throws BAD_REQUEST.
+ */
 export function compileDefinition(
   matcher: Matcher,
   { query, goal, detection }: Omit<SearchDefinition, 'partition'>,

@@ -14,19 +14,22 @@ export class EventTimeCache {
     this.#entries = new LruCache(entriesMax);
   }
 
-  /** `zone` names the zone and format of detected times, and empty for the times of `search`. */
+  /**
+   * Returns the cached event times of the range with this digest. `zone` identifies the time zone and log format with
+   * which `query` detected the times, and is empty for the times of `search`.
+   */
   get(digest: Uint8Array, zone = ''): TimeWindow | undefined {
     return this.#entries.get(textOf(digest) + zone);
   }
 
   set(digest: Uint8Array, times: TimeWindow, zone = ''): void {
-    // Unknown times would keep a later search from finding the real ones.
+    // Do not cache an unbounded window: it would keep a later search from finding the real bounds.
     if (times.fromMs <= ALL_TIME.fromMs && times.toMs >= ALL_TIME.toMs) return;
     this.#entries.set(textOf(digest) + zone, times, 1);
   }
 }
 
-/** Spreading the bytes instead would iterate over them, which is several times slower. */
+/** Converts a digest to a string key. Spreading its bytes would iterate over them, which is several times slower. */
 function textOf(digest: Uint8Array): string {
   return Reflect.apply(String.fromCharCode, undefined, digest);
 }

@@ -14,7 +14,7 @@ import {
 } from './scan-blocks.js';
 import { instantsOf, type TimeZone } from './time-zone.js';
 
-/** A block that is not done, and the extents of its body to supply next. */
+/** A block that still has to be scanned, and the byte ranges of its body to read next. */
 interface Pending {
   readonly block: CompressedBlock;
   readonly extents: readonly number[];
@@ -23,17 +23,24 @@ interface Pending {
 
 /** Column blocks are scanned together up to this size. */
 const BATCH_BYTES = 1024 * 1024;
-/** With the head, with the query's columns, with those that they refer to, and with the whole block. */
+/**
+ * How often a column block may be scanned: with its header only, with the query's columns, with the columns that those
+ * refer to, and with its whole body.
+ */
 const ATTEMPTS_MAX = 4;
 const WHOLE_BODY = [0, 2 ** 32 - 1];
 
-/** Gives compressed ranges the times that the search goes by. */
+/**
+ * Sets the time bounds of compressed ranges and their blocks to those that this query uses: for a `query` call, the
+ * detected times in the partition's zone.
+ */
 export function withTimesOf(
   { zone, formatId }: CompiledQuery,
   ranges: CompressedRange[] = [],
 ): CompressedRange[] {
   if (zone === undefined) return ranges;
-  // Columns and times were detected without the partition's format, so whatever the tokens admit is read as records.
+  // The stored columns and times were detected without the partition's log format, and cannot be used. If any block may
+  // contain the query's tokens, return no ranges, so that the records are read as frames.
   if (formatId !== undefined)
     return ranges.some(({ blocks }) => blocks.length > 0)
       ? []
@@ -59,7 +66,7 @@ function timesIn(zone: TimeZone, detected: DetectedTimes | undefined): TimeWindo
   return local.fromMs > local.toMs ? absolute : joinTimes(absolute, instantsOf(zone, local));
 }
 
-/** Returns false, having collected nothing, if a block cannot be read. */
+/** Collects the matches in a compressed range. Returns false, having collected nothing, if a block cannot be read. */
 export function* filterCompressed(
   search: PartitionSearch,
   { blocks }: CompressedRange,
@@ -67,7 +74,7 @@ export function* filterCompressed(
 ): SearchSteps<boolean> {
   if (blocks.length === 0) return true;
   const part = { ...search, collector: search.collector.fork() };
-  // The next block is last.
+  // The blocks form a stack, with the next one to scan at the end.
   const stack = blocks.map((block): Pending => ({ block, extents: [], attempts: 0 })).reverse();
   for (let next = nextWanted(part, stack); next !== undefined; next = nextWanted(part, stack)) {
     if (next.block.readColumns !== undefined) {

@@ -22,7 +22,10 @@ import { filterCompressed, withTimesOf } from './filter-compressed.js';
 import { isSameDigest } from './outline.js';
 import { type ColumnScanner, type PartitionSearch, type SearchSteps, STEP_BYTES } from './scan-blocks.js';
 
-/** Raise it when a query matches, orders or merges differently. Only nodes with the same rules filter for each other. */
+/**
+ * The version of the search semantics. Raise it when a query matches, orders or merges differently. Only nodes with the
+ * same version filter for each other.
+ */
 export const SEARCH_RULES = 6;
 
 export interface FilterRequest extends Pick<SearchDefinition, 'query' | 'goal'> {
@@ -33,23 +36,32 @@ interface FilterPart extends Pick<SearchDefinition, 'partition' | 'detection'> {
   readonly segments: readonly {
     readonly index: number;
     readonly digest: Uint8Array;
-    /** Bounds on its event times, by which it may be skipped once a page is full. */
+    /** Bounds on the segment's event times, by which it may be skipped once a page is full. */
     readonly times: TimeWindow;
-    /** Requests the event times of all its records, matching or not, if the search can skip by them. */
+    /**
+     * Requests bounds on the event times of all the segment's records, matching or not. They are computed only if the
+     * search has a time window by which to skip.
+     */
     readonly wantsTimes: boolean;
   }[];
 }
 
 interface SegmentOutcome {
-  /** If false, the segment is not part of the result. */
+  /**
+   * Whether the replica has searched the agreed records, or could skip them. If false, the segment is not in the
+   * result.
+   */
   readonly isConfirmed: boolean;
   readonly times?: TimeWindow | undefined;
 }
 
 export interface FilterResponse {
-  /** Earlier releases omit it. */
+  /** The replica's SEARCH_RULES. Earlier releases omit it. */
   readonly rules?: number;
-  /** For as many of the segments of all parts as there was time for, from the first; at least one. */
+  /**
+   * One outcome per segment, in request order across all parts. The list ends early if time ran out, but is never
+   * empty.
+   */
   readonly segments: readonly SegmentOutcome[];
   readonly collected: Collected;
 }
@@ -67,7 +79,7 @@ type Segment = FilterPart['segments'][number];
 /** Consecutive segments are filtered together while they have at most this many blocks. */
 const RUN_BLOCKS_MAX = 16;
 
-/** Throws BAD_REQUEST and TOO_LARGE. */
+/** Runs a search on the requested segments of this replica. Throws BAD_REQUEST and TOO_LARGE. */
 export function* filterSegments(
   ports: FilterPorts,
   { query, goal, parts }: FilterRequest,
@@ -84,7 +96,7 @@ export function* filterSegments(
     );
     outcomes.push(...done);
     if (done.length < segments.length || ports.isTimeUp()) break;
-    // A part whose blocks are all skipped has not yielded.
+    // Yield here, because a part whose blocks were all skipped has not yielded yet.
     yield 0;
   }
   return { rules: SEARCH_RULES, segments: outcomes, collected: collector.collected };
@@ -97,7 +109,7 @@ function* filterPart(
 ): SearchSteps<SegmentOutcome[]> {
   const { partition, collector } = search;
   const outcomes: SegmentOutcome[] = [];
-  // After a block has failed, this many of the segments are filtered one by one.
+  // After a block could not be read, the segments below this index are filtered one by one.
   let alone = 0;
   for (const [i, segment] of segments.entries()) {
     if (i < outcomes.length) continue;
@@ -117,7 +129,10 @@ function* filterPart(
   return outcomes;
 }
 
-/** As many of the first segments as are compressed, descend one by one, and have their agreed digests. */
+/**
+ * Returns a run of leading segments that can be filtered together, with its blocks: they are compressed, have
+ * consecutive descending indexes, and match their agreed digests. Undefined if the first does not qualify.
+ */
 function compressedRun(
   store: FilterPorts['store'],
   { partition, compiled }: PartitionSearch,
@@ -151,7 +166,8 @@ function* filterRecords(
   { index, digest, wantsTimes }: Segment,
 ): SearchSteps<SegmentOutcome> {
   const part = all.fork();
-  // Reading every record's time is wasted on a search that skips nothing. A page narrows once it is full.
+  // Reading every record's time pays off only if the search has a time window to skip by. A search for hits gets one
+  // once its page is full.
   const { fromMs, toMs } = part.goal.window;
   const wantsSpan = wantsTimes && (fromMs > ALL_TIME.fromMs || toMs < ALL_TIME.toMs);
   let range: VersionRange | undefined = rangeOfCounters(segmentCounters(index));

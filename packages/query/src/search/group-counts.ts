@@ -27,7 +27,7 @@ type Tally = { -readonly [Key in keyof WeightedGroup]: WeightedGroup[Key] };
 export class GroupCounts implements Collector {
   readonly goal: CountGoal;
   total = 0;
-  /** No group has lost more than this by being dropped. */
+  /** An upper bound on how far any group's count is too low, because the group was dropped at some point. */
   undercountMax = 0;
   readonly #buckets = new Map<number | undefined, Map<string | undefined, Tally>>();
   #times = NO_TIME;
@@ -43,7 +43,7 @@ export class GroupCounts implements Collector {
     return this.#times;
   }
 
-  /** The `limit` largest: by time, then by descending count, then by value. */
+  /** Returns the `limit` largest groups, ordered by time, then by descending count, then by value. */
   groups(limit?: number): CountGroup[] {
     return this.#tallies()
       .sort((a, b) => b.count - a.count || ((a.value ?? '') < (b.value ?? '') ? -1 : 1))
@@ -64,7 +64,7 @@ export class GroupCounts implements Collector {
     return timesOverlap(times, this.goal.window);
   }
 
-  /** Throws TOO_LARGE, as does `merge`. */
+  /** Counts the matches of a batch. Throws TOO_LARGE for too many groups, as does `merge`. */
   add(_frames: PackedGroup, { timesMs, values: [values] }: Matches): void {
     const { everyMs } = this.goal;
     let { fromMs, toMs } = this.#times;

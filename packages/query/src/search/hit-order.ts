@@ -3,7 +3,7 @@ import { compareVersions, formatVersion, MendlogError, type Version } from '@men
 
 export interface HitPosition {
   readonly eventTimeMs: number;
-  /** Within the millisecond. Absent counts as 0. */
+  /** The nanoseconds within the millisecond. Defaults to 0. */
   readonly nanos?: number | undefined;
   readonly partition: string;
   readonly version: Version;
@@ -26,7 +26,7 @@ export function formatSearchCursor({ eventTimeMs, nanos, partition, version }: H
   return `${eventTimeMs}${fraction}_${formatVersion(version)}_${partition}`;
 }
 
-/** Throws BAD_REQUEST. */
+/** Parses the output of formatSearchCursor(). Throws BAD_REQUEST. */
 export function parseSearchCursor(text: string): HitPosition {
   const [, time, nanos, counter, origin = '', partition = ''] = CURSOR.exec(text) ?? [];
   const position = {

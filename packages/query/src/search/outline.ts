@@ -16,12 +16,15 @@ export interface OutlineRequest {
 }
 
 export interface Outline {
-  /** In packIndexedRows() format. */
+  /** The digest rows, in packIndexedRows() format. */
   readonly rows: Uint8Array;
   readonly head: number;
   readonly trimmedTo: number;
   readonly purgedTo?: number | undefined;
-  /** The rows count no trimmed record up to here. Set on request, and not by earlier releases. */
+  /**
+   * The counter up to which trimmed records have been removed from the digest rows. Set only on request, and never by
+   * earlier releases.
+   */
   readonly cleanedTo?: number | undefined;
   /** The partition's committed catalog entry, if a peer has requested it. */
   readonly entry?: CatalogEntry | undefined;
@@ -31,7 +34,9 @@ export interface OutlineRow {
   readonly index: number;
   /** The counters of the row that are not trimmed. */
   readonly counters: IndexRange;
-  /** Undefined if the replicas differ, or if the row may still include trimmed records. */
+  /**
+   * The digest on which the replicas agree. Undefined if they differ, or if the row may still include trimmed records.
+   */
   readonly digest: Uint8Array | undefined;
 }
 
@@ -50,7 +55,7 @@ export function outlineOf(
   };
 }
 
-/** The rows of which any replica holds untrimmed records. */
+/** Compares the replicas' outlines. Returns each row in which any replica holds untrimmed records. */
 export function compareOutlines(outlines: readonly Outline[], level: number): OutlineRow[] {
   const trimmedTo = Math.max(...outlines.map((outline) => outline.trimmedTo));
   const replicas = outlines.map(({ rows }) => unpackIndexedRows(rows));

@@ -1,4 +1,4 @@
-/** Finds the partitions that have a match of a filter. It stops searching each at its first. */
+/** Finds the partitions in which any record matches a filter. It stops searching a partition at its first match. */
 
 import type { PackedGroup, TimeWindow } from '@mendlog/core';
 import type { CompiledPlan, Matcher } from '../matcher/compiled-query.js';
@@ -14,14 +14,14 @@ import {
 
 interface FinderOptions {
   readonly window: TimeWindow;
-  /** The value of `_partition`. */
+  /** Returns a partition's name as the caller knows it, which is the value of `_partition`. */
   readonly shownName: (partition: string) => string;
-  /** Records below this counter need not be searched. */
+  /** Returns the counter below which a partition's records need not be searched. */
   readonly floorOf: (partition: string) => number;
 }
 
 export class PartitionFinder implements Collector {
-  /** The query to search with. Its tallies name the partitions. */
+  /** The query to search with. The tallies in its result name the partitions that have a match. */
   readonly query: string;
   readonly goal: AggregateGoal;
   readonly collected: Collected = { kind: 'aggregate', partial: undefined };
@@ -40,7 +40,7 @@ export class PartitionFinder implements Collector {
     return this.#found.has(this.#options.shownName(partition));
   }
 
-  /** A match stays true even if its range is searched again. */
+  /** Returns this collector itself: a match remains valid even if its range has to be searched again. */
   fork(): Collector {
     return this;
   }

@@ -9,7 +9,7 @@ export interface Reading extends TimeZone {
   readonly format?: CompiledFormat | undefined;
 }
 
-/** Throws BAD_REQUEST. */
+/** Resolves a partition's time zone and compiles its log format. Throws BAD_REQUEST. */
 export function readingOf({ timeZone, logFormat }: ReadingOptions = {}): Reading {
   const zone = timeZoneNamed(timeZone);
   return logFormat === undefined ? zone : { ...zone, format: compileFormat(logFormat) };

@@ -10,12 +10,18 @@ export interface PartitionSearch {
   readonly collector: Collector;
 }
 
-/** Yields the bytes that it has read after each step, or a promise whose result it needs for the next. */
+/**
+ * A search that runs in steps. Each step yields the number of bytes that it has read, or a promise whose result the
+ * next step needs.
+ */
 export type SearchSteps<Result> = Generator<number | Promise<unknown>, Result>;
 
 export type PackedBlocks = Pick<PackedGroup, 'bytes' | 'ends'>;
 
-/** Returns what each block still needs, or undefined if one is corrupt. */
+/**
+ * Collects the matches in column blocks. Returns the byte ranges that each block still needs, or undefined if a block
+ * is corrupt.
+ */
 export type ColumnScanner = (
   search: PartitionSearch,
   blocks: PackedBlocks,
@@ -39,7 +45,10 @@ export function* scanColumns(search: PartitionSearch, blocks: PackedBlocks): Ret
   return wanted;
 }
 
-/** From the last to the first, because the newest records narrow a page. */
+/**
+ * Collects the matches among frames, in steps. It works from the last frame to the first, because the newest records
+ * fill a page of hits and so rule out older ones.
+ */
 export function* scanFrames(
   { partition, compiled, collector }: PartitionSearch,
   all: PackedBlocks,
@@ -58,7 +67,7 @@ export function* scanFrames(
   }
 }
 
-/** The last `count` blocks are copied, so that the buffer of the others can move to another thread. */
+/** Splits off the last `count` blocks. They are copied, so that the buffer of the others can move to another thread. */
 export function splitBlocks(blocks: PackedBlocks, count: number): [PackedBlocks, PackedBlocks] {
   const { bytes, ends } = blocks;
   const [at, start] = [ends.length - count, itemStart(blocks, ends.length - count)];
@@ -72,7 +81,9 @@ export function packedBytesOf({ head, places, body }: ColumnParts): number {
   return body.reduce((sum, { bytes }) => sum + 8 + bytes.length, 12 + head.length + 4 * places.length);
 }
 
-/** crates/search/src/column_scan.rs describes the format. The bytes have a buffer of their own. */
+/**
+ * Packs the parts of column blocks into a buffer of their own. crates/search/src/column_scan.rs describes the format.
+ */
 export function packColumnParts(blocks: readonly ColumnParts[]): PackedBlocks {
   const bytes = new Uint8Array(blocks.reduce((sum, block) => sum + packedBytesOf(block), 0));
   const [view, ends] = [new DataView(bytes.buffer), new Uint32Array(blocks.length)];

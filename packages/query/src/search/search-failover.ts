@@ -1,7 +1,10 @@
 /** How clients and gateways send a search: any node can coordinate it, and it has no effects. */
 import { type ErrorCode, MendlogError, toMendlogError } from '@mendlog/core';
 
-/** A search lasts as long as its data takes, but a call must state a timeout. */
+/**
+ * The timeout of a search call, in effect unlimited. A search may take as long as its data needs, but every call must
+ * state a timeout.
+ */
 export const SEARCH_TIMEOUT_MS = 7 * 24 * 3600 * 1000;
 
 const ELSEWHERE: ReadonlySet<ErrorCode> = new Set([
@@ -11,7 +14,7 @@ const ELSEWHERE: ReadonlySet<ErrorCode> = new Set([
   'CLOSED',
 ]);
 
-/** Tries each node at most once, while the failure may be that of the node. */
+/** Sends a request to one node after another, each at most once, as long as the failure may be specific to the node. */
 export async function onAnyNode<Node, Result>(
   first: Node,
   pickOther: (tried: readonly Node[]) => Node | undefined,
@@ -31,7 +34,7 @@ export async function onAnyNode<Node, Result>(
       const { code, message } = toMendlogError(thrown);
       // Only a node that does not know the call responds with NOT_FOUND.
       if (code === 'NOT_FOUND') continue;
-      // See syntax-version.ts.
+      // The node runs a release that lacks this query's syntax; see syntax-version.ts.
       if (code === 'BAD_REQUEST' && message.includes('Unrecognized key: "syntaxVersion"')) continue;
       if (!ELSEWHERE.has(code)) throw thrown;
       failure = thrown;

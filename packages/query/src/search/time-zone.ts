@@ -11,17 +11,19 @@ export interface TimeZone {
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
-/** An offset that lasted less than this can be missed. */
+/** The interval at which a zone's offset is sampled. An offset that lasted less than this can be missed. */
 const STEP_MS = 14 * DAY_MS;
-/** The year 2070. Later times keep the last offset. */
+/** The end of the table of offsets: the year 2070. Later times keep the last offset. */
 const END_MS = 36_525 * DAY_MS;
 const FIXED = /^(?:[+-](?:0\d|1[01]):[0-5]\d|\+1[23]:[0-5]\d|\+14:00|-12:00)$/;
-/** Abbreviations are refused: to `Intl`, BST is Bangladesh. */
+/**
+ * Matches a zone name such as `Europe/Berlin`. Abbreviations are rejected as ambiguous: to `Intl`, BST is Bangladesh.
+ */
 const NAMED = /^(?:UTC|GMT|[a-z]{2,12}(?:\/[\w+-]{1,20}){1,2})$/i;
 
 const zones = /* @__PURE__ */ new LruCache<string, TimeZone>(1024);
 
-/** Throws BAD_REQUEST. */
+/** Returns the zone for a name or a fixed offset, by default UTC. Throws BAD_REQUEST for an unknown zone. */
 export function timeZoneNamed(name?: string): TimeZone {
   if (name === undefined) return { name: 'UTC', changes: [] };
   if (name === 'UTC' || FIXED.test(name)) return { name, changes: [0, offsetIn(name)] };

@@ -22,7 +22,7 @@ function lastPositionOf({ partition, counters, times }: Extent): HitPosition {
 
 export class TopHits implements Collector {
   #goal: HitsGoal;
-  /** In result order. */
+  /** The hits kept so far, in result order. */
   readonly #hits: Hit[] = [];
   #bytes = 0;
   #last: HitPosition | undefined;
@@ -50,7 +50,7 @@ export class TopHits implements Collector {
     return this.#narrowed;
   }
 
-  /** Call before any hit is added. */
+  /** Makes the page start after this position. Call it before any hit is added. */
   startAfter(after: HitPosition): void {
     this.#goal = { ...this.#goal, after };
     this.#narrowed = undefined;
@@ -78,7 +78,7 @@ export class TopHits implements Collector {
   add(frames: PackedGroup, { positions, timesMs, nanos }: Matches): void {
     const { partition } = frames;
     const hits: Hit[] = [];
-    // Backwards, because later records tend to come first.
+    // Iterate backwards, because later records tend to come first in the results.
     for (let i = positions.length - 1; i >= 0; i--) {
       const frame = itemAt(frames, positions[i] as number);
       hits.push({

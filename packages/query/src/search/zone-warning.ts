@@ -1,6 +1,6 @@
 /** Notices logs whose times are read in the wrong zone. */
 
-/** Minutes. All other zones are whole or half hours from UTC. */
+/** The UTC offsets, in minutes, of the zones that are not a whole or half hour from UTC. */
 const ODD_OFFSETS = [345, 525, 765, 825];
 const OFFSET_MAX = 26 * 60;
 /** Minutes by which a line may arrive late, and by which its sender's clock may be ahead. */
@@ -8,7 +8,10 @@ const DELAY_MAX = 10;
 const SKEW_MAX = 2;
 const STEADY_SHARE = 0.75;
 
-/** `leadsMs` has, for recent records that state no zone, their time less their write time. */
+/**
+ * Returns a warning if a partition's timestamps differ steadily from their write times by a zone offset. `leadsMs`
+ * holds that difference, timestamp minus write time, for recent records that state no zone.
+ */
 export function zoneWarning(partition: string, zone: string, leadsMs: readonly number[]): string | undefined {
   const leads = leadsMs.map((ms) => ms / 60_000).sort((a, b) => a - b);
   const median = leads[leads.length >> 1] ?? 0;

@@ -15,8 +15,9 @@
  * record above the floor, and accept none until they learn the outcome (catalog-state.ts). Every write needs
  * one of them, so no acknowledged write is left behind.
  *
- * If some nodes accept the change while others have promised a higher ballot or are sealed, it continues: it
- * completes its own proposal, or proposes again if the entry is unchanged. Otherwise its outcome is unknown.
+ * If some nodes accept the change while others reject its ballot as too low (after a higher promise, or
+ * CatalogState.seal()), the change continues: it completes its own proposal, or proposes again if the entry is
+ * unchanged. Otherwise its outcome is unknown.
  *
  * This node accepts last, and only if that completes the majority, so a proposal that reaches no peer leaves
  * no trace. Nodes of older releases make no promises and count as having accepted. This is a pure state
@@ -29,7 +30,7 @@ import type { CatalogAcceptance, CatalogPromise } from './catalog-state.js';
 
 export type EntryContent = Pick<CatalogEntry, 'exists' | 'options' | 'floor'>;
 
-/** The next step. */
+/** The step that the caller must perform next for a catalog change. */
 export type ChangeStep =
   /** Request promises from all reachable nodes. */
   | { readonly need: 'promises'; readonly version: Version }
@@ -58,9 +59,9 @@ export interface CatalogChangeOptions {
   readonly self: string;
   readonly partition: string;
   readonly nodes: readonly string[];
-  /** A version above all that this node has seen. */
+  /** Returns a new ballot: a version above all that this node has seen. */
   readonly nextVersion: () => Version;
-  /** Called with a counter that another node has seen. */
+  /** Raises this node's ballot counter to a counter that another node has seen. */
   readonly raise: (counter: number) => void;
   /** Extra node lists, besides the cluster, whose majorities must accept an entry. */
   readonly listsFor: (entry: CatalogEntry) => readonly (readonly string[])[];
@@ -97,12 +98,17 @@ export class CatalogChange {
     return this.#round();
   }
 
-  /** Some nodes accepted the change but it is not known to be committed. Stopping leaves it unknown. */
+  /**
+   * Whether some nodes have accepted the change although it is not known to be committed. If the caller stops now, the
+   * outcome is unknown.
+   */
   get isInDoubt(): boolean {
     return this.#left !== undefined;
   }
 
-  /** A node has a new store: what its predecessor said in this round no longer counts toward a majority. */
+  /**
+   * Records that a node's store was replaced. The old store's responses in this round then count toward no majority.
+   */
   storeReplaced(node: string): void {
     this.#replaced.add(node);
   }
@@ -219,7 +225,10 @@ export class CatalogChange {
     );
   }
 
-  /** A node may have accepted it if it is silent, or has accepted the same content at a later ballot. */
+  /**
+   * Whether a majority may have accepted the proposal. A node may have accepted it if it gave no promise in this round,
+   * or has accepted the same content at that ballot or a later one.
+   */
   #mayBeChosen(entry: ProposedEntry): boolean {
     const mayHaveAccepted = (node: string) => {
       const promise = this.#promises.get(node);

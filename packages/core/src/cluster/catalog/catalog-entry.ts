@@ -21,15 +21,21 @@ import { type LogFormat, logFormatText } from './log-format.js';
 export interface PartitionOptions {
   /** The number of nodes that store the partition. It cannot be changed later. */
   readonly replicationFactor?: number | undefined;
-  /** The default for calls that specify no level. */
+  /** The consistency level for calls that specify none. */
   readonly consistency?: ConsistencyLevel | undefined;
   /** Limits beyond which the oldest records are permanently removed. */
   readonly retention?: Retention | undefined;
   /** The name of a consumer. Retention and tombstone purges remove only what it has handled. */
   readonly waitFor?: string | undefined;
-  /** The zone of log times that state none, such as `Europe/Berlin`. Defaults to UTC. A `configure` that omits it keeps it. */
+  /**
+   * The time zone of log timestamps that state none, such as `Europe/Berlin`. Defaults to UTC. A `configure` call that
+   * omits this option leaves it unchanged.
+   */
   readonly timeZone?: string | undefined;
-  /** How queries read lines whose format is not detected. A `configure` that omits it keeps it. */
+  /**
+   * How queries parse lines whose format is not detected. A `configure` call that omits this option leaves it
+   * unchanged.
+   */
   readonly logFormat?: LogFormat | undefined;
 }
 
@@ -39,7 +45,7 @@ export interface CatalogEntry {
   readonly version: Version;
   /** The partition was created and not dropped since, so it exists even without records. */
   readonly exists: boolean;
-  /** Only RULES_ENTRY has `rules`. */
+  /** The partition's options. Only the entry named RULES_ENTRY has `rules`, the cluster's retention rules. */
   readonly options: PartitionOptions & { readonly rules?: readonly RetentionRule[] | undefined };
   readonly floor: number;
   /** A majority has accepted the entry. Older releases omit this. */
@@ -86,7 +92,7 @@ export function haveSameContent(a: CatalogEntry, b: CatalogEntry): boolean {
 /** An entry's canonical text, which nodes hash to compare their catalogs. */
 export function catalogEntryText({ partition, version, exists, options, floor }: CatalogEntry): string {
   const { replicationFactor, consistency, retention, waitFor, timeZone, logFormat, rules } = options;
-  // Without the last four, the text is the same as in earlier releases.
+  // The last four options are left out if unset, so that the text is the same as in releases that lack them.
   const kept = [
     retention?.maxAgeMs,
     retention?.maxRecords,

@@ -33,7 +33,7 @@ export interface CatalogStatePorts {
   readonly key: Uint8Array;
   /** How many replicas a partition has with these options. */
   replicas(options: PartitionOptions): number;
-  /** Whether this node is a replica of the partition with these options, under which it has `replicas`. */
+  /** Whether this node is a replica of the partition under these options. `replicas` is the replica count they give. */
   isReplica(partition: string, replicas: number, options: PartitionOptions): boolean;
   /** Whether a record of the partition with a counter above this one is flushed here. */
   holdsAbove(partition: string, counter: number): boolean;
@@ -48,10 +48,13 @@ export interface CatalogPromise {
   readonly accepted?: ProposedEntry | undefined;
 }
 
-/** `outdated`: it promised a later ballot. `in-use`: it holds records under the previous placement. */
+/**
+ * An acceptor's response to a proposal. `outdated`: the node has promised a later ballot. `in-use`: the proposal
+ * changes the replica set, and the node holds records under the current one.
+ */
 export type CatalogAcceptance = 'accepted' | 'outdated' | 'in-use';
 
-/** A node's response to a request to seal old ballots. */
+/** A node's response to a request to reject all ballots up to a counter; see CatalogState.seal(). */
 export interface CatalogSeal {
   /** The digest of all committed entries. */
   readonly digest: Uint8Array;
@@ -61,15 +64,18 @@ export interface CatalogSeal {
 
 /** A node's acceptor state for undecided proposals. */
 export interface CatalogBallots {
-  /** No version that it has promised or proposed has a higher counter. */
+  /** The node's ballot counter. No version that the node has promised or proposed has a higher one. */
   readonly clock: number;
   readonly accepted: readonly ProposedEntry[];
 }
 
-/** The result of learning entries. It takes effect when the slots are passed to `keep`. */
+/** The result of merging committed entries from another node. It takes effect when the slots are passed to `keep`. */
 export interface Learned {
   readonly slots: readonly CatalogSlot[];
-  /** Partitions whose entry from an older release would strand their records. It must be overridden. */
+  /**
+   * Partitions for which an entry from an older release was not applied, because it would shrink the replica set and
+   * strand existing records. The caller must override each such entry.
+   */
   readonly disputed: readonly string[];
   /** Partitions whose replica set has changed. */
   readonly moved: readonly string[];
@@ -175,7 +181,10 @@ export class CatalogState {
     if (!this.#slots.has(partition) && this.#slots.size >= LIMITS.catalogEntriesMax) throw tooMany();
   }
 
-  /** Throws OVERLOADED like `expectCapacity`. */
+  /**
+   * Handles a Paxos prepare request. Returns the response and the slots to store. Throws OVERLOADED like
+   * `expectCapacity`.
+   */
   promise(partition: string, version: Version): { answer: CatalogPromise; slots: readonly CatalogSlot[] } {
     this.raise(version.counter);
     this.expectCapacity(partition);
@@ -226,9 +235,9 @@ export class CatalogState {
   }
 
   /**
-   * Adopts a peer's ballots for a new store that has recovered its records. Its predecessor may have promised
-   * and accepted anything the peer has, except an entry that would have moved those records. Returns the
-   * slots to store.
+   * Adopts a peer's acceptor state, for a new store that has recovered its records. The lost store may have promised
+   * and accepted anything that the peer has, except an entry that would have changed the replica set of those records.
+   * Returns the slots to store.
    */
   inherit({ clock, accepted }: CatalogBallots): CatalogSlot[] {
     const slots = accepted.flatMap((entry): CatalogSlot[] => {
@@ -270,8 +279,8 @@ export class CatalogState {
   }
 
   /**
-   * Rejects all future proposals up to this counter. Once every node has sealed, with equal entries and
-   * nothing undecided, the entries up to that counter can only be replaced by later ones.
+   * Promises, for all partitions at once, to reject every future proposal up to this counter. Once every node has done
+   * so, with equal entries and nothing undecided, the entries up to that counter can only be replaced by later ones.
    */
   seal(counter: number): { answer: CatalogSeal; slots: readonly CatalogSlot[] } {
     this.raise(counter);
@@ -284,8 +293,9 @@ export class CatalogState {
   }
 
   /**
-   * Prepares to forget partitions dropped up to `counter`. Returns the slots to store first, so that a
-   * lagging node cannot bring one back, and the partitions to remove. Those with a later promise keep it.
+   * Prepares to forget partitions dropped up to `counter`. Returns the slots to store first, so that a lagging node
+   * cannot bring a partition back, and the partitions to remove. A partition with a later promise is not removed, but
+   * reduced to that promise.
    */
   past(partitions: readonly string[], counter: number): { slots: CatalogSlot[]; gone: string[] } {
     const version = { counter: Math.max(counter, this.forgottenTo), origin: ORIGIN_HIGHEST };
@@ -340,7 +350,7 @@ export class CatalogState {
     else this.#closed.add(partition);
   }
 
-  /** Call when the members have changed. */
+  /** Applies `reopen` to every partition. Call it when the cluster's members have changed. */
   reopenAll(): void {
     for (const partition of this.#slots.keys()) this.reopen(partition);
   }

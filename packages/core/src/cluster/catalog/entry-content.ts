@@ -10,13 +10,13 @@ import type { LogFormat } from './log-format.js';
 /** The options that can change after a partition is created. */
 export type PartitionSettings = Omit<PartitionOptions, 'replicationFactor'>;
 
-/** A field that is omitted stays as it is, and null removes one. */
+/** A partial update: an omitted field stays as it is, and null removes a field. */
 type Patch<Fields> = { readonly [Name in keyof Fields]?: Fields[Name] | null | undefined };
 
 export interface SettingsPatch extends Patch<Omit<PartitionSettings, 'retention' | 'logFormat'>> {
   /** Limits beyond which the oldest records are permanently removed. */
   readonly retention?: Patch<Retention> | null | undefined;
-  /** How queries read lines whose format is not detected. Its parts change one by one. */
+  /** How queries parse lines whose format is not detected. Each field of the format is updated separately. */
   readonly logFormat?: Patch<LogFormat> | null | undefined;
 }
 
@@ -26,7 +26,10 @@ export function createdEntry(before: Before, options: PartitionOptions): EntryCo
   return { exists: true, options, floor: before?.floor ?? 0 };
 }
 
-/** An omitted setting reverts to the cluster default, except for `timeZone` and `logFormat`, which earlier programs do not know. */
+/**
+ * The entry after a `configure` call. An omitted setting reverts to the cluster default, except for `timeZone` and
+ * `logFormat`, which are kept because clients of earlier releases do not know them.
+ */
 export function configuredEntry(
   before: Before,
   {
@@ -58,7 +61,7 @@ export function updatedEntry(
   );
 }
 
-/** Null if no field is left. */
+/** Applies a patch to a nested setting, such as `retention`. Returns null if no field is left. */
 function patchedGroup<Fields extends object>(
   fields: Fields,
   patch: Patch<Fields> | null = {},
@@ -73,7 +76,10 @@ function patched<Fields extends object>(fields: Fields, patch: Patch<Fields>): F
   return Object.fromEntries(merged.filter(([, value]) => value !== undefined && value !== null)) as Fields;
 }
 
-/** Keeps the placement until it is known that nothing was written since the drop. */
+/**
+ * The entry after a drop. It keeps the replication factor, which forgottenEntry() resets once it is known that nothing
+ * was written since the drop.
+ */
 export function droppedEntry(before: Before, head: number): EntryContent {
   const { replicationFactor } = before?.options ?? {};
   return { exists: false, options: { replicationFactor }, floor: Math.max(head, before?.floor ?? 0) };

@@ -1,20 +1,29 @@
-/** How queries read the lines of a partition. What a format does not find in a line is detected as usual. */
+/**
+ * How queries parse the lines of a partition. Anything that the format does not find in a line is detected
+ * automatically, as it is without a format.
+ */
 export interface LogFormat {
   /** The parts of a text line, such as `<_time>|<_level>|<user>|<_message>`. */
   readonly pattern?: string | undefined;
   /** The field that holds the time. */
   readonly timeField?: string | undefined;
-  /** The spelling of the time, as for strptime, such as `%d/%m/%Y %H:%M:%S`. */
+  /** The format of the timestamp, in the notation of strptime, such as `%d/%m/%Y %H:%M:%S`. */
   readonly timeLayout?: string | undefined;
   /** The field that holds the level. */
   readonly levelField?: string | undefined;
-  /** `syslog`, `pino`, `python`, `opentelemetry`, or a list such as `0=debug,1..2=info,E=error`. */
+  /**
+   * How values map to levels: `syslog`, `pino`, `python`, `opentelemetry`, or a list such as
+   * `0=debug,1..2=info,E=error`.
+   */
   readonly levelScale?: string | undefined;
-  /** With `off`, the text of a message adds no fields, time or level to its record. Use it if users can type that text. */
+  /**
+   * With `off`, no fields, time or level are extracted from the text of a message. Use it if that text can contain user
+   * input.
+   */
   readonly textFields?: 'off' | undefined;
 }
 
-/** In bytes. A page of the catalog must fit in one message. */
+/** The maximum length in bytes of each field of a format. A page of the catalog must fit in one message. */
 export const LOG_FORMAT_LENGTHS_MAX = {
   pattern: 500,
   timeField: 100,
@@ -24,7 +33,10 @@ export const LOG_FORMAT_LENGTHS_MAX = {
   textFields: 3,
 } as const;
 
-/** Equal for equal formats, also in releases that lack `textFields`. */
+/**
+ * A format's canonical text, for comparing catalogs. A format without `textFields` has the same text as in releases
+ * that lack that field.
+ */
 export function logFormatText({
   pattern,
   timeField,

@@ -8,15 +8,15 @@ interface Counts {
 }
 
 interface Page<Partition> {
-  /** In order of name. */
+  /** The partitions, sorted by name. */
   readonly partitions: readonly Partition[];
   /** The last name on the page, if more follow. */
   readonly next?: string | undefined;
 }
 
 /**
- * Takes the maximum of each count, since lagging replicas hold fewer records. Each page is complete up to its
- * last name, so the merged page is complete up to the smallest of those.
+ * Merges one page from each node. Takes the maximum of each count, since lagging replicas hold fewer records. Each page
+ * is complete up to its last name, so the merged page is complete up to the smallest of those.
  */
 export function mergePartitions<Partition extends Counts>(
   pages: readonly Page<Partition>[],

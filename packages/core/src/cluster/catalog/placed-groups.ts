@@ -1,7 +1,7 @@
 /**
- * A replica rejects writes with FENCED if the partition is placed elsewhere, its placement is being decided,
- * or the coordinator assumes a different replication factor. The retry gets a higher version and goes to the
- * current replicas.
+ * Checks incoming writes against the catalog. A replica rejects writes with FENCED if the partition is placed
+ * elsewhere, its placement is being decided, or the coordinator assumes a different replication factor. The retry gets
+ * a higher version and goes to the current replicas.
  */
 import type { ApplyResult } from '../../ports/store.js';
 import { itemAt, type PackedGroup } from '../../protocol/packed.js';
@@ -13,7 +13,10 @@ export interface PlacedGroups {
   readonly fenced: ApplyResult['fenced'];
 }
 
-/** `replicas` holds the replication factor that the coordinator assumes per group; see `isPlacedHere`. */
+/**
+ * Splits groups of records into those that this node may store and those that it rejects. `replicas` holds the
+ * replication factor that the coordinator assumes for each group; see CatalogState.isPlacedHere().
+ */
 export function placedGroups(
   groups: readonly PackedGroup[],
   catalog: Pick<CatalogState, 'isPlacedHere'>,

@@ -33,9 +33,9 @@ interface Stamp {
   readonly isOfOthers: boolean;
 }
 
-/** The skew threshold. Clocks synchronised by NTP differ by only milliseconds. */
+/** The difference beyond which a clock counts as skewed. Clocks synchronised by NTP differ by only milliseconds. */
 export const CLOCKS_APART_MS = 10_000;
-/** Older reports from peers are ignored. */
+/** The age beyond which a peer's clock report is ignored. */
 const HEARD_MS = 5000;
 
 export class ClusterClock {
@@ -49,7 +49,7 @@ export class ClusterClock {
   #last: ClockReading;
   #trusted: TrustedTime;
   #apart: ClocksApart | undefined;
-  /** The record timestamp at the last beat, and whether it came from other nodes' clocks. */
+  /** The time for new records as of the last beat() call, and whether it came from other nodes' clocks. */
   #stamp: Stamp;
   /** The last time that a majority agreed on since this node started. */
   #agreed: (Stamp & { readonly elapsedMs: number }) | undefined;
@@ -117,7 +117,7 @@ export class ClusterClock {
     return this.#stamp.isOfOthers || wallMs < timeMs - CLOCKS_APART_MS ? Math.round(timeMs) : wallMs;
   }
 
-  /** The skew at the last beat; undefined if too few nodes had reported. */
+  /** The skewed clocks as of the last beat() call; undefined if too few nodes had reported. */
   get apart(): ClocksApart | undefined {
     return this.#apart;
   }

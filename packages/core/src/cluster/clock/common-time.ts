@@ -1,9 +1,9 @@
 /**
- * Common time is the median of the nodes' clocks. It dates the healing history, verifications and scrubs, whose order
- * across nodes is lost at a far smaller skew than record timestamps tolerate (cluster-clock.ts).
+ * Common time is the median of the nodes' clocks. It timestamps the healing history, verifications and scrubs. Ordering
+ * those events across nodes needs far closer agreement than record timestamps do (cluster-clock.ts).
  *
- * Each clock is held as its origin: what it read when this process's monotonic clock read 0. So the clock of a node
- * that is down still counts.
+ * Each clock is stored as its origin: the time that it showed when this process's monotonic clock showed 0. An origin
+ * does not go stale, so the clock of a node that is down still counts.
  */
 import { majorityOf } from '../../quorum/consistency-levels.js';
 import type { ClockReport } from './cluster-clock.js';
@@ -44,7 +44,8 @@ export class CommonTime {
     if (!this.#nodes.includes(node)) return;
     const { timeMs, correctionMs, sentMs } = report;
     const ownMs = reading.wallMs - reading.elapsedMs;
-    // The peer read its clock at some point of the round trip, so a slow one leaves the estimate as it is.
+    // The peer read its clock at some point in the round trip. The previous estimate moves only as far as needed to fit
+    // that interval, so a slow round trip leaves it unchanged.
     const knownMs = this.#peers.get(node)?.originMs ?? ownMs;
     const originMs = clamped(knownMs, timeMs - reading.elapsedMs, timeMs - sentMs);
     const peer = { originMs, correctionMs, aheadMs: 0 };
@@ -53,13 +54,16 @@ export class CommonTime {
     if (correctionMs === undefined) peer.aheadMs = significant(originMs - commonMs);
   }
 
-  /** What to add to the wall clock. Undefined until enough clocks have been compared to tell which is wrong. */
+  /**
+   * The offset to add to the wall clock to get common time. Undefined until enough clocks have been compared to tell
+   * which one is wrong.
+   */
   correctionMs({ wallMs, elapsedMs }: ClockReading): number | undefined {
     const ownMs = wallMs - elapsedMs;
     const origins = [...this.#peers.values()].map(({ originMs }) => originMs);
     if (this.#nodes.includes(this.#self)) origins.push(ownMs);
     origins.sort((a, b) => a - b);
-    // Whatever the unknown clocks read, the median is between these two.
+    // Whatever the clocks that have not reported show, the median is between `from` and `to`.
     const majority = majorityOf(this.#nodes.length);
     const from = origins[origins.length - majority] ?? Number.NEGATIVE_INFINITY;
     const to = origins[majority - 1] ?? Number.POSITIVE_INFINITY;
@@ -69,7 +73,7 @@ export class CommonTime {
     return significant(this.#originMs - ownMs);
   }
 
-  /** How far the times that a peer reports are ahead. It is 0 if the peer corrects them itself. */
+  /** How far a peer's timestamps are ahead of common time; 0 if the peer corrects them itself. */
   aheadMs(node: string): number {
     return this.#peers.get(node)?.aheadMs ?? 0;
   }

@@ -27,7 +27,10 @@ export interface TrustedTime {
 /** How fast trusted time catches up with a wall clock that is ahead, relative to real time. */
 export const TRUSTED_PACE = 4;
 
-/** A clock that is set back is trusted immediately, since that only keeps data longer. */
+/**
+ * Advances trusted time to a new clock reading. A clock that is set back is trusted immediately, since that only keeps
+ * data longer.
+ */
 export function trustedTimeAfter(before: TrustedTime, { wallMs, elapsedMs }: ClockReading): TrustedTime {
   const passedMs = Math.max(0, elapsedMs - before.elapsedMs);
   return { sureMs: Math.min(wallMs, before.sureMs + TRUSTED_PACE * passedMs), elapsedMs };

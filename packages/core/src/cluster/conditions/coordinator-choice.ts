@@ -1,7 +1,7 @@
 /**
- * Chooses the replica that coordinates a partition: the first, in order of preference, that is no worse off than the
- * others. It rests on what the replicas report about themselves, so processes that reach the same nodes agree. They
- * need not: any number of coordinators is safe, and only slower.
+ * Chooses the replica that coordinates a partition: the first, in order of preference, among the healthiest. The choice
+ * depends on the conditions that the replicas report, so processes that reach the same nodes agree. Agreement is not
+ * required: several coordinators at once are safe, and only slower.
  */
 import { majorityOf } from '../../quorum/consistency-levels.js';
 import type { ReplicaSet } from '../../quorum/replica-set.js';
@@ -15,16 +15,18 @@ export type AsideReason = (typeof ASIDE_REASONS)[number];
 export interface ClusterConditions {
   isAlive(nodeId: string): boolean;
   isSuspected(nodeId: string): boolean;
-  /** Undefined for a node that is down, is suspected or runs an earlier release. */
+  /**
+   * The node's latest report on its disk and links. Undefined if it is down, is suspected or runs an earlier release.
+   */
   conditionOf(nodeId: string): NodeCondition | undefined;
   blameOf(nodeId: string): Blame | undefined;
-  /** See CutLinks. */
+  /** Whether the link from one node to another has been down for some time; see CutLinks. */
   isCut(from: string, to: string): boolean;
-  /** Whether any node reports that this one lacks records: see LinkCondition. */
+  /** Whether any node reports that the given node lacks records; see LinkCondition.isBehind. */
   isBehind?(nodeId: string): boolean;
 }
 
-/** From best to worst. */
+/** The problems by which replicas are ranked as coordinators, from best to worst. */
 const HANDICAPS = [
   'none',
   'hard to reach',
@@ -48,10 +50,12 @@ const REASONS: Record<Handicap, AsideReason> = {
   suspected: 'links',
 };
 
-/** A replica is too far if its quorum takes more than twice as long as another's, plus this. */
+/**
+ * A replica is too distant to coordinate if its round trip to a quorum exceeds twice the best one, plus this tolerance.
+ */
 const TOLERANCE_MS = 5;
 
-/** Undefined if no replica is alive. */
+/** Returns the ID of the node that should coordinate for these replicas, or undefined if none is alive. */
 export function chooseCoordinator(replicas: ReplicaSet, cluster: ClusterConditions): string | undefined {
   // @mutation first-live-replica-coordinates
   return eligibleAmong(replicas, cluster)[0];
@@ -64,7 +68,7 @@ export function asideReasonOf(
   cluster: ClusterConditions,
 ): AsideReason | undefined {
   const handicap = handicapOf(nodeId, replicas, cluster);
-  // A node that is cut off sees nobody who is better off.
+  // A node without a quorum may appear eligible only because it cannot see any healthier replica.
   return handicap !== 'no quorum' && eligibleAmong(replicas, cluster).includes(nodeId)
     ? undefined
     : REASONS[handicap];
@@ -92,7 +96,7 @@ function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterCondit
   if (condition?.disk !== undefined) return 'disk';
   if (condition?.isStarting && cluster.isBehind?.(nodeId)) return 'behind';
   if (blame === 'reported' || condition?.isReconnecting) return 'hard to reach';
-  // The word of a node that is cut off from these replicas does not count.
+  // Ignore a report from a node that itself lacks reliable links to a majority of these replicas.
   const isAvoidedBy = (other: string): boolean =>
     cluster.isCut(other, nodeId) && hasMajority(cluster.conditionOf(other), replicas, isUnreliable);
   const isMissed = (other: string): boolean =>
@@ -106,7 +110,10 @@ function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterCondit
   return sound.some((other) => isAvoidedBy(other) || isMissed(other)) ? 'hard to reach' : 'none';
 }
 
-/** A node gets no reports from a replica that it cannot reach. Only the others can show that the link is at fault. */
+/**
+ * Whether the replicas in `rest` that have reported, of which there must be one, all reach this node. A node gets no
+ * reports from a replica that it cannot reach, so only the others can show that the link is at fault.
+ */
 function isReachedByTheRest(nodeId: string, rest: ReplicaSet, cluster: ClusterConditions): boolean {
   const witnesses = rest.filter((id) => id !== nodeId && cluster.conditionOf(id) !== undefined);
   return (

@@ -1,7 +1,8 @@
 /**
- * The links that nodes report as down for some time. After a partition they reopen one by one, and each could make
- * another replica the best. So they all count as cut until the last has reopened, or none has for a while.
- * For the same reason, a node that has only just been reached gets that time to reopen its own links.
+ * Tracks the links that nodes have reported as down for some time. After a network partition they reopen one by one,
+ * and each reopening could change the best coordinator. So they all count as cut until the last has reopened, or none
+ * has reopened for RECONNECT_MS. For the same reason, a node that has only just been reached gets that long to reopen
+ * its own links.
  */
 import { RECONNECT_MS } from './link-judge.js';
 import { linkTo, type NodeCondition } from './node-condition.js';
@@ -26,7 +27,10 @@ export class CutLinks {
     return this.#links.some((link) => link.from === from && link.to === to);
   }
 
-  /** Takes the reports of all nodes that respond. That of a node which is itself cut off does not count. */
+  /**
+   * Updates the cut links from the reports of all nodes that respond. The report of a node that is itself cut off or
+   * reconnecting is ignored.
+   */
   update(reports: ReadonlyMap<string, NodeCondition>, nowMs: number): void {
     const counted = new Map([...reports].filter(([, report]) => !report.isReconnecting));
     this.#countedSinceMs = new Map(

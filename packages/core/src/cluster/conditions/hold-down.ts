@@ -4,7 +4,7 @@
  */
 
 const HOLD_MS_MAX = 30_000;
-/** A fault that stays away for this long starts over at the first hold. */
+/** After this long without a fault, the hold time is reset to its initial value. */
 const FORGET_MS = 30_000;
 
 export class HoldDown {
@@ -16,12 +16,12 @@ export class HoldDown {
     this.#firstMs = firstMs;
   }
 
-  /** The latest fault came soon after another. */
+  /** Whether the latest fault came soon after an earlier one. */
   get hasRecurred(): boolean {
     return this.#holdMs > this.#firstMs;
   }
 
-  /** Returns whether the fault is in effect. */
+  /** Records whether the fault is present now. Returns true if it is, or if its hold time has not passed yet. */
   observe(isFaulty: boolean, nowMs: number): boolean {
     if (!isFaulty) return nowMs < this.#untilMs;
     if (nowMs >= this.#untilMs + FORGET_MS) this.#holdMs = this.#firstMs;

@@ -1,8 +1,8 @@
 /**
- * Decides which end of an unreliable link is at fault, since both ends see the same symptom. A node that is an end of
- * two or more such links is the `cause`, and its reports count against nobody. So is a node that finds a link slow while it
- * catches up, since it may be loading only that one, and a node whose links reopen one by one after it was cut off.
- * Otherwise the far end is `reported`, unless the link was only silent once.
+ * Decides which end of an unreliable link is at fault, since both ends see the same symptom. A node is the `cause` if
+ * it is an end of two or more such links, if it finds a link slow while it catches up (its own transfer may be loading
+ * just that link), or if its links are reopening after it was cut off. The reports of a `cause` count against no other
+ * node. Otherwise the node at the far end is `reported`, unless the link was silent only once.
  *
  * The node with the most links that lose packets is `lossy`, if it has at least two. Its links go silent or down at
  * random, so nothing that happens to them counts against their other ends.
@@ -13,7 +13,10 @@ export type Blame = 'cause' | 'lossy' | 'reported';
 
 type Link = LinkCondition & { readonly from: string };
 
-/** A cause stays one until its last link has recovered, because they recover one after another. */
+/**
+ * Returns the blame for each node that has any. A `cause` keeps its blame until its last link has recovered, because
+ * links recover one after another.
+ */
 export function blameForLinks(
   reports: ReadonlyMap<string, NodeCondition>,
   previous: ReadonlyMap<string, Blame>,
@@ -39,7 +42,7 @@ export function isAtFault(blame: Blame | undefined): boolean {
   return blame === 'cause' || blame === 'lossy';
 }
 
-/** To how many others these links connect each node, in either direction. */
+/** Counts, for each node, the other nodes to which these links connect it in either direction. */
 function countByEnd(links: readonly Link[]): Map<string, number> {
   const otherEnds = new Map<string, Set<string>>();
   for (const { from, to } of links) {

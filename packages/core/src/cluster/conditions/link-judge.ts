@@ -4,17 +4,23 @@ import { LossDetector } from './loss-detector.js';
 import type { LinkCondition, LinkState } from './node-condition.js';
 
 const ROUND_TRIPS = 7;
-/** Heartbeats in quick succession, as after a start, count as one. */
+/** Heartbeats sent within this interval, as after a start, count as one round-trip sample. */
 const SAMPLE_MS = 200;
-/** A smaller change of the round trip is ignored, on top of one by half. */
+/** The reported latency rises only if the round trip exceeds 1.5 times that latency by more than this. */
 const LATENCY_STEP_MS = 8;
 /** A link is slow if messages wait at two or more checks in a row, for this long in total, although data is moving. */
 const BACKLOG_MS = 450;
-/** Two shorter waits end the row. One check may just fall between two commits. */
+/**
+ * The longest wait that does not count as a backlog. Two such waits in a row reset the total; a single one may just
+ * fall between two commits.
+ */
 const WAIT_MS_MIN = 60;
 /** How long a slow link is reported, to cover the gaps between transfers. */
 const SLOW_REPORT_MS = 3000;
-/** A link that has only just gone down says little: nodes connect to one another in no particular order. */
+/**
+ * The time that links get to connect before one that is down is avoided. Nodes connect to one another in no particular
+ * order, so a short outage means little.
+ */
 export const RECONNECT_MS = 1500;
 
 export interface LinkObservation {
@@ -30,7 +36,10 @@ export class LinkJudge {
   readonly loss = new LossDetector();
   readonly #to: string;
   readonly #silence = new HoldDown(2000);
-  /** Longer, because a slow link looks fine as soon as it is avoided. */
+  /**
+   * Keeps a slow link avoided. It holds longer than the other faults, because a slow link looks fine once it is
+   * avoided.
+   */
   readonly #slowness = new HoldDown(5000);
   readonly #distance = new HoldDown(2000);
   #roundTrips: number[] = [];
@@ -50,7 +59,10 @@ export class LinkJudge {
     return this.#roundTrips.length === 0 ? undefined : Math.min(...this.#roundTrips);
   }
 
-  /** `lagMs` is that of both nodes together. It averages half an iteration, and a round trip takes up to two. */
+  /**
+   * Records the round trip of a heartbeat. `lagMs` is the event-loop lag of both nodes together. Lag averages half a
+   * loop iteration and a round trip can wait for two, so four times the lag is discounted.
+   */
   roundTrip(tookMs: number, lagMs: number, nowMs: number): void {
     const sentMs = nowMs - tookMs;
     const earlierMs = sentMs - this.#sampledMs < SAMPLE_MS ? this.#roundTrips.pop() : undefined;
@@ -65,7 +77,10 @@ export class LinkJudge {
       this.#latencyMs = shortestMs > LATENCY_STEP_MS ? Math.round(shortestMs) : 0;
   }
 
-  /** Call after each heartbeat interval in which traffic has arrived. */
+  /**
+   * Records how long outgoing messages have waited for the network. Call it after each heartbeat interval in which
+   * traffic has arrived.
+   */
   backlog(waitedMs: number, lagMs: number, nowMs: number): void {
     const networkMs = Math.min(BACKLOG_MS - 1, waitedMs - 6 * lagMs);
     if (networkMs <= WAIT_MS_MIN) {

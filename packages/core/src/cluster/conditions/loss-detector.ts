@@ -4,9 +4,12 @@
  * measured their event loops throughout, and their pauses cannot explain it.
  */
 
-/** Linux retransmits after at least 200 ms, or as soon as a later packet shows the gap. */
+/**
+ * The extra delay from which a heartbeat is late. Linux retransmits after at least 200 ms, or as soon as a later packet
+ * shows the gap.
+ */
 const LATE_MS = 40;
-/** A round trip can meet more than one pause of each event loop. */
+/** The multiple of the event-loop pauses that is discounted. A round trip can meet more than one pause of each loop. */
 const PAUSES = 1.5;
 /** A link is lossy from this many delays within the window, until a whole window has passed without one. */
 const DELAYS_MIN = 3;
@@ -35,7 +38,10 @@ export class LossDetector {
     return nowMs < this.#lossyUntilMs;
   }
 
-  /** Judges the previous round trip, because a response cannot report a pause that delayed its own sending. */
+  /**
+   * Records a round trip, and decides whether the previous one was delayed by loss. The decision waits for one
+   * heartbeat, because a response cannot report a pause that delayed its own sending.
+   */
   observe(next: RoundTrip, nowMs: number): void {
     this.#recent = [...this.#recent.slice(-2), next];
     const pauses = this.#recent.flatMap(({ pauseMs }) => pauseMs ?? []);

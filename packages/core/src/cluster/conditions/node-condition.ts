@@ -1,6 +1,6 @@
 /** What a node reports about its own disk and links in each heartbeat response. */
 
-/** `silent`: connected, but a ping is unanswered. `slow`: messages wait for the network. */
+/** The states of a link. `silent`: connected, but a ping is unanswered. `slow`: messages wait for the network. */
 export const LINK_STATES = ['up', 'slow', 'silent', 'down'] as const;
 export type LinkState = (typeof LINK_STATES)[number];
 
@@ -8,7 +8,10 @@ export type LinkState = (typeof LINK_STATES)[number];
 export interface LinkCondition {
   readonly to: string;
   readonly state: LinkState;
-  /** The round trip. It follows only large, lasting changes, and is 0 for a few milliseconds. */
+  /**
+   * The round-trip time. It follows only large, lasting changes, and is 0 if a round trip takes only a few
+   * milliseconds.
+   */
   readonly latencyMs: number;
   /** The link is unreliable, or was so a short time ago. */
   readonly isAvoided: boolean;
@@ -16,20 +19,26 @@ export interface LinkCondition {
   readonly wasSilentOnce?: true;
   /** Set if the link loses packets: see LossDetector. */
   readonly isLossy?: true;
-  /** The other node was down, and has not received all that it missed. Its link may not bear coordination as well. */
+  /**
+   * Set if the other node was down and has not yet received all that it missed. Its link may be unable to carry
+   * coordination traffic on top of catching up.
+   */
   readonly isBehind?: true;
 }
 
-/** `stalled`: a flush is overdue. `slow`: flushes take far longer than on the other nodes. `settling`: either has just ended. */
+/**
+ * A disk problem. `stalled`: a flush is overdue. `slow`: flushes take far longer than on the other nodes. `settling`:
+ * the disk was stalled or slow a short time ago.
+ */
 export type DiskCondition = 'stalled' | 'slow' | 'settling';
 
 export interface NodeCondition {
-  /** Only those that are not up, near and reliable. */
+  /** The node's links, except those that are up, reliable and of low latency. */
   readonly links: readonly LinkCondition[];
   readonly disk?: DiskCondition | undefined;
   /**
-   * Set if the node has not caught up since its start. Only then does `isBehind` count: after a partition, each side
-   * reports the other.
+   * Set if the node has not caught up since it started. Reports that it is behind (LinkCondition.isBehind) count only
+   * then, because after a network partition each side reports the other as behind.
    */
   readonly isStarting?: true;
   /**
@@ -37,11 +46,11 @@ export interface NodeCondition {
    * avoid it.
    */
   readonly isReconnecting?: true;
-  /** The shortest of its recent writes to the store. */
+  /** The duration of the node's shortest recent write to its store. */
   readonly flushMs?: number | undefined;
-  /** How late its timers run on average. A busy node responds late although its disk and links are fine. */
+  /** How late the node's timers run on average. A busy node responds late although its disk and links are fine. */
   readonly lagMs: number;
-  /** The longest recent pause of its event loop. It is measured only for a while after a late heartbeat. */
+  /** The longest recent pause of the node's event loop. It is measured only for a while after a late heartbeat. */
   readonly pauseMs?: number;
 }
 
@@ -49,7 +58,10 @@ export function linkTo(condition: NodeCondition | undefined, nodeId: string): Li
   return condition?.links.find(({ to }) => to === nodeId);
 }
 
-/** The state that operators see. Between nodes a lossy link is up, because its calls are still worth waiting for. */
+/**
+ * The link state shown to operators, in which a lossy link is `slow`. Between nodes a lossy link counts as `up`,
+ * because its calls are still worth waiting for.
+ */
 export function shownStateOf(link: LinkCondition | undefined): LinkState {
   return link?.state === 'up' && link.isLossy ? 'slow' : (link?.state ?? 'up');
 }

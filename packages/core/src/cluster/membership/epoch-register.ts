@@ -1,6 +1,6 @@
 /**
- * The acceptor's rules for choosing the next epoch by single-decree Paxos (Lamport, "Paxos Made Simple", 2001).
- * Each epoch is a register of its own, written once, so no register ever changes its acceptors.
+ * The acceptor's rules for choosing the next membership epoch by single-decree Paxos (Lamport, "Paxos Made Simple",
+ * 2001). Each epoch is a separate write-once register, so the set of acceptors of a register never changes.
  */
 import { compareVersions, laterVersion, VERSION_LOWEST, type Version } from '../../record/version.js';
 import type { Membership } from './membership.js';
@@ -26,7 +26,10 @@ export function afterBallot(
   return { promised: ballot, accepted: value === undefined ? accepted : { ballot, value } };
 }
 
-/** The highest promise and the latest proposal. A proposer must complete that, and a new store inherits both. */
+/**
+ * The highest promise and the latest accepted proposal among several acceptors. A proposer must complete that proposal,
+ * and a new store inherits both.
+ */
 export function highestBallots(all: readonly EpochBallots[]): EpochBallots {
   return {
     promised: all.flatMap(({ promised }) => promised ?? []).reduce(laterVersion, VERSION_LOWEST),

@@ -13,19 +13,22 @@ export interface Member {
   /** The member's address when the epoch was chosen. */
   readonly url: string;
   readonly zone?: string | undefined;
-  /** The epoch that added it; 0 for a node of the original peer list. It tells a reused ID from its former owner. */
+  /**
+   * The epoch that added the member; 0 for a node of the original peer list. It distinguishes nodes that reuse an ID.
+   */
   readonly joined: number;
 }
 
 export interface Roster {
   readonly members: readonly Member[];
-  /** The default for partitions without their own. */
+  /** The replication factor of partitions that do not set their own. */
   readonly replicationFactor: number;
 }
 
 /**
- * `learning`: new replicas copy, and count in no quorum. `settling`: partition changes in flight end.
- * `joint`: every quorum includes one of the old and one of the new replicas, while the rest is copied.
+ * The phases of a move. `learning`: the new replicas copy records, and count in no quorum. `settling`: catalog changes
+ * in flight finish. `joint`: every operation needs a quorum of the old replicas and a quorum of the new ones, while the
+ * remaining records are copied.
  */
 export const MOVE_PHASES = ['learning', 'settling', 'joint'] as const;
 export type MovePhase = (typeof MOVE_PHASES)[number];
@@ -35,20 +38,20 @@ export interface Move {
   readonly to: Roster;
   /** Leaving nodes that the operator has declared lost. The move does not wait for them. */
   readonly gone: readonly string[];
-  /** The empty store of each joining node, which has nothing to recover. */
+  /** The store IDs of the joining nodes. These stores start empty, so they have nothing to recover. */
   readonly stores: readonly string[];
-  /** An estimate of what has to be copied. */
+  /** The estimated number of bytes to copy. */
   readonly bytes: number;
-  /** The rate limit of each copying node. Without it, copying yields to requests. */
+  /** The rate limit of each copying node. If unset, copying gives priority to client requests. */
   readonly bytesPerSecond?: number | undefined;
 }
 
 export interface Membership {
-  /** 0 while the cluster is configured by its peer list. */
+  /** The epoch number; 0 while the cluster is configured by its peer list. */
   readonly epoch: number;
   /** The last epoch without a move. */
   readonly base: number;
-  /** The old roster during a move. Its members choose the next epoch. */
+  /** The members and the replication factor; during a move, the old ones. These members choose the next epoch. */
   readonly roster: Roster;
   readonly move?: Move | undefined;
   /** How the last move ended, and its first epoch. */
@@ -63,13 +66,13 @@ export function idsOf({ members }: Roster): string[] {
   return members.map(({ id }) => id);
 }
 
-/** The members of both rosters. */
+/** All members: those of the current roster and, during a move, those that are joining. */
 export function membersOf({ roster, move }: Membership): Member[] {
   const ids = idsOf(roster);
   return [...roster.members, ...(move?.to.members ?? []).filter(({ id }) => !ids.includes(id))];
 }
 
-/** Whether every partition has the same replicas in both. */
+/** Whether every partition has the same replicas under both rosters. */
 export function hasSamePlacement(a: Roster, b: Roster): boolean {
   const textOf = ({ members, replicationFactor }: Roster): string =>
     [replicationFactor, ...members.map(({ id, zone = '' }) => `${id} ${zone}`).sort()].join('\n');
@@ -86,7 +89,10 @@ export function decidingRosters({ roster, move }: Membership): Roster[] {
   return move?.phase === 'joint' ? [roster, move.to] : [roster];
 }
 
-/** Whether `after` commits the move of `before`, and the old members that remain are too few to decide that again. */
+/**
+ * Whether `after` commits the move of `before`, and the remaining members are no majority of the old roster. If they
+ * lose that decision in a crash, they need the votes of the leaving nodes to learn it again.
+ */
 export function needsLeavingVoters(before: Membership, after: Membership): boolean {
   const voters = idsOf(before.roster);
   const remaining = idsOf(after.roster).filter((id) => voters.includes(id));
@@ -105,7 +111,10 @@ export function advanced(membership: Membership, move: Move): Membership {
     : withMove(membership, { ...move, phase });
 }
 
-/** One step toward the old roster. Joining nodes stop coordinating writes before they are dismissed. */
+/**
+ * The next epoch when a move is rolled back: the move returns to `learning`, or is aborted if it is already there. So
+ * joining nodes stop coordinating writes before they are dismissed.
+ */
 export function reverted(membership: Membership, move: Move): Membership {
   if (move.phase === 'learning') return ended(membership, membership.roster, 'aborted');
   return withMove(membership, { ...move, phase: 'learning' });

@@ -1,4 +1,7 @@
-/** Turns an operator's request into a move, or refuses it with the reason before anything is copied. */
+/**
+ * Turns an operator's request to change the membership into a move (membership.ts), or rejects it with a reason before
+ * anything is copied.
+ */
 
 import { MendlogError, toMendlogError } from '../../errors/mendlog-error.js';
 import { type ConsistencyLevel, majorityOf, responsesNeeded } from '../../quorum/consistency-levels.js';
@@ -21,11 +24,11 @@ export interface MembershipChange {
   /** Nodes to remove that may be down for good. Writes that only they acknowledged are lost. */
   readonly gone?: readonly string[] | undefined;
   readonly replicationFactor?: number | undefined;
-  /** Limits the rate at which each node copies. Without it, copying yields to requests. */
+  /** Limits the rate at which each node copies. If unset, copying gives priority to client requests. */
   readonly bytesPerSecond?: number | undefined;
 }
 
-/** What a member or a waiting node reports about itself. */
+/** What a member, or a node that is waiting to join, reports about itself. */
 export interface NodeFacts {
   readonly id: string;
   readonly url: string;
@@ -33,7 +36,7 @@ export interface NodeFacts {
   readonly storeId: string;
   /** The node's consistency level for calls that name none. */
   readonly consistency: ConsistencyLevel;
-  /** Why it cannot take part in a move, as a predicate: "is still recovering". */
+  /** Why the node cannot take part in a move, worded to follow its ID, such as "is still recovering". */
   readonly obstacle?: string | undefined;
 }
 
@@ -43,7 +46,10 @@ export interface ClusterFacts {
   readonly partitions: readonly CatalogEntry[];
 }
 
-/** Throws BAD_REQUEST, NOT_FOUND, TOO_FEW_NODES or UNAVAILABLE. */
+/**
+ * Validates a membership change and returns the move that performs it. Throws BAD_REQUEST, NOT_FOUND, TOO_FEW_NODES or
+ * UNAVAILABLE.
+ */
 export function planMove(
   membership: Membership,
   change: MembershipChange,
@@ -54,7 +60,7 @@ export function planMove(
   const leaving = [...remove, ...(change.gone ?? [])];
   checkNames(idsOf(roster), add, leaving);
   const factsOf = (id: string) => facts.nodes.find((node) => node.id === id);
-  // A node that is up after all is copied from, which loses nothing.
+  // A node that was declared gone but is usable leaves in the normal way, so that its records are copied.
   const gone = (change.gone ?? []).filter((id) => factsOf(id) === undefined || factsOf(id)?.obstacle);
   const waiting = facts.nodes.map(({ id }) => id).filter((id) => !idsOf(roster).includes(id));
   const usable = (id: string): NodeFacts => {
@@ -83,8 +89,8 @@ export function planMove(
 }
 
 /**
- * Why an interrupted partition change keeps a move from ending; undefined if none does. It may have been committed,
- * so it has to be completed, which takes a majority of its replicas.
+ * Explains why an interrupted catalog change keeps a move from finishing; undefined if none does. Such a change may
+ * have been committed, so it has to be completed, which needs a majority of the partition's replicas.
  */
 export function blockingChange(
   undecided: readonly ProposedEntry[],
@@ -112,7 +118,10 @@ function checkNames(members: readonly string[], add: readonly string[], leaving:
     throw new MendlogError('NOT_FOUND', `${stranger} is not a member; the members are ${members.join(', ')}`);
 }
 
-/** Redundancy falls only if the operator asks for that. */
+/**
+ * Checks the size of the new cluster. Removing nodes may lower the replica count only if the operator lowers the
+ * factor.
+ */
 function checkSize(to: Roster, from: Roster): void {
   const { length } = to.members;
   if (length === 0) throw new MendlogError('TOO_FEW_NODES', 'the last node cannot be removed');
@@ -163,7 +172,9 @@ export function checkPartitionMove(
   );
 }
 
-/** Every majority of the replicas must include one that is left. */
+/**
+ * Throws UNAVAILABLE if the lost nodes form a majority of the replicas, and so may hold the only copies of a record.
+ */
 function checkCopies(what: string, replicas: number, gone: readonly string[]): void {
   if (gone.length < majorityOf(replicas)) return;
   throw new MendlogError(

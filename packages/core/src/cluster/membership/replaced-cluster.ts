@@ -6,8 +6,9 @@ export interface EpochReport {
 }
 
 /**
- * Takes what each reachable node reports, and returns the report to follow if all of them are behind the known epoch.
- * A node that is alone in epoch 0 does not count: it may be the first node of the known cluster, on a new disk.
+ * Detects that the cluster was replaced: returns the report to follow if every reachable node reports an epoch below
+ * the known one. A node that is alone in epoch 0 is not followed: it may be the first node of the known cluster, on a
+ * new disk.
  */
 export function replacementOf<Report extends EpochReport>(
   known: EpochReport,

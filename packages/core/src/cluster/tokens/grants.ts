@@ -33,7 +33,7 @@ export function allowsPartition(grants: Grants, operation: PartitionOperation, p
   return grants[operation]?.some((pattern) => covers(pattern, partition)) ?? false;
 }
 
-/** `operate` implies `observe`. */
+/** Whether the grants allow a cluster operation. `operate` implies `observe`. */
 export function allowsCluster(grants: Grants, operation: ClusterOperation): boolean {
   return grants.operate === true || grants[operation] === true;
 }
@@ -58,7 +58,7 @@ export function cursorAfter(grants: Grants, partition: string): string | undefin
   return `${stem.slice(0, -1)}${String.fromCharCode(stem.charCodeAt(stem.length - 1) - 1)}~`;
 }
 
-/** Describes the first permission in `asked` that `given` lacks; undefined if there is none. */
+/** Describes the first permission in `requested` that `given` lacks; undefined if there is none. */
 export function grantBeyond(given: Grants, requested: Grants): string | undefined {
   for (const operation of PARTITION_OPERATIONS) {
     const beyond = requested[operation]?.find(

@@ -120,12 +120,14 @@ export class TokenSet {
     return this.#tokens.size < size;
   }
 
-  /** Each id, followed by `-` if it is revoked and `+` if not. Equal for equal sets. */
+  /**
+   * A text for comparing sets, equal for equal sets: each token ID, followed by `-` if it is revoked and `+` if not.
+   */
   get summary(): string {
     return this.tokens.map(({ id, revoked }) => `${id}${revoked ? '-' : '+'}`).join('');
   }
 
-  /** Returns the ids of the entries that it changed or removed. */
+  /** Turns ended tokens into tombstones and forgets old entries. Returns the IDs of the entries changed or removed. */
   #compact(nowMs: number): Set<string> {
     const changed = new Set<string>();
     const replace = (token: TokenEntry): void => {
@@ -139,7 +141,7 @@ export class TokenSet {
       this.#tokens.delete(id);
       changed.add(id);
     }
-    // Grants can be large, so no more ended tokens keep theirs than there may be valid ones.
+    // Grants can be large, so the limits on valid tokens also cap the number of ended tokens that keep their grants.
     const latestFirst = [...this.#tokens.values()]
       .map((token) => ({ token, endMs: this.#endMsOf(token) }))
       .filter(({ token, endMs }) => !isTombstone(token) && (token.revoked || endMs <= nowMs))
@@ -159,7 +161,7 @@ export class TokenSet {
     return Math.min(expiresMs, this.#firstRevocationMs([...issuers, id]));
   }
 
-  /** Infinity if none of these tokens is revoked. */
+  /** The earliest revocation time among these tokens; Infinity if none is revoked. */
   #firstRevocationMs(ids: readonly string[]): number {
     return Math.min(...ids.map((id) => this.#tokens.get(id)?.revokedMs ?? Number.POSITIVE_INFINITY));
   }

@@ -1,4 +1,4 @@
-/** The cells of a sketch as the oracle sees them: three bigints, added modulo 2^64. */
+/** The cells of a sketch in the oracle (the reference kernel): three bigints each, added modulo 2^64. */
 import { bytesView } from './bytes.js';
 import { itemHash } from './mapping.js';
 
@@ -6,7 +6,10 @@ export interface Cell {
   /** 256 times the sum of the counters, which thus wraps at 56 bits. */
   readonly counters: bigint;
   readonly tags: bigint;
-  /** An item's seal has its checksum in the high half and 1 in the low half, which thus counts items. */
+  /**
+   * The sum of one word per item, which has the item's checksum in its high half and 1 in its low half. So the low half
+   * of the sum counts the items.
+   */
   readonly seals: bigint;
 }
 

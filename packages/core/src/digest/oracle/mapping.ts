@@ -11,7 +11,7 @@ const COUNTER_MIX = 0x9e3779b97f4a7c15n;
 
 const factors: bigint[] = [];
 
-/** The hash of an item: it seeds the mapping, and its high half is the check. */
+/** The hash of an item. It seeds the item's sequence of symbol indexes, and its high half is the item's checksum. */
 export function itemHash(counter: bigint, tagPrefix: bigint): bigint {
   let hash = tagPrefix ^ ((counter * COUNTER_MIX) & MASK_64);
   hash ^= hash >> 32n;
@@ -21,7 +21,7 @@ export function itemHash(counter: bigint, tagPrefix: bigint): bigint {
   return hash ^ (hash >> 32n);
 }
 
-/** The indexes below `end` of the item with this hash, ascending. */
+/** The indexes, below `end` and ascending, of the symbols that contain the item with this hash. */
 export function indexesOf(hash: bigint, end: number): number[] {
   const indexes: number[] = [];
   let state = hash | 1n;
@@ -41,7 +41,7 @@ function factorAt(k: number): bigint {
   return factors[k];
 }
 
-/** Rounded down, by Newton's method. */
+/** The integer square root, rounded down, by Newton's method. */
 function squareRoot(square: bigint): bigint {
   let root = square;
   for (let next = (root + 1n) / 2n; next < root; next = (root + square / root) / 2n) root = next;

@@ -1,5 +1,5 @@
 /**
- * The oracle's messages of symbols; crates/merkle/src/symbols.rs gives the format.
+ * Encodes and decodes sketch symbols for the wire, in the oracle. crates/merkle/src/symbols.rs gives the format.
  *
  *   version u8 = 1 | first varint | symbols varint | symbol ...
  *   symbol: counters (7 bytes) | tag prefixes (8) | high half of the seals (4) | count (zigzag varint)
@@ -63,7 +63,7 @@ export function decodeSymbols(message: Uint8Array, first: number, capacity: numb
   return cells;
 }
 
-/** The count that symbol `index` is expected to have after the symbol before it. */
+/** Predicts the item count of symbol `index` from that of the previous symbol. Only the difference is encoded. */
 function expectedCount(before: Cell | undefined, index: number): bigint {
   return before === undefined ? 0n : (countOf(before) * BigInt(index + 1)) / BigInt(index + 2);
 }

@@ -41,7 +41,7 @@ export function createOracleTree(blake3: OracleBlake3): TreeCalls {
       checkNodes('left', left, depth);
       checkNodes('right', right, depth);
       const [leftNodes, rightNodes] = [unitsOf(left, KEY_BYTES), unitsOf(right, KEY_BYTES)];
-      // A node differs only below nodes that do.
+      // A node counts as different only if all its ancestors differ too, as in a top-down comparison.
       const differs = (node: number): boolean =>
         !equalBytes(leftNodes[node] ?? left, rightNodes[node] ?? right) &&
         (node === 0 || differs(Math.floor((node - 1) / 2)));

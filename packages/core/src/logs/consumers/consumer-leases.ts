@@ -8,14 +8,17 @@
 import { LIMITS } from '../../common/limits.js';
 import { LruCache } from '../../common/lru-cache.js';
 
-/** The default, and the shortest. */
+/** The default duration of a consumer's lease, and also the minimum. */
 export const CONSUMER_LEASE_MS = 3000;
 export const CONSUMER_LEASE_MS_MAX = 3_600_000;
-/** Deducted for an owner that has never called this coordinator, since the failure of the previous one has taken time too. */
+/**
+ * How much shorter the lease is for an owner that has never called this coordinator. It accounts for the time that has
+ * already passed while the previous coordinator failed.
+ */
 const FAILOVER_MS = 1000;
 
 interface Lease {
-  /** The version of the stored progress. A new one shows that its owner is alive. */
+  /** The version of the consumer's stored progress. A new version shows that the owner is alive. */
   readonly version: string;
   readonly sinceMs: number;
   readonly watchedMs: number;
@@ -25,13 +28,16 @@ export class ConsumerLeases {
   readonly #watched = new LruCache<string, Lease>(LIMITS.consumersMax);
   readonly #renewedMs = new LruCache<string, number>(LIMITS.consumersMax);
 
-  /** The owner has called. */
+  /** Renews a consumer's lease, because its owner has called this coordinator. */
   renew(consumer: string, nowMs: number): void {
     this.#watched.delete(consumer);
     this.#renewedMs.set(consumer, nowMs, 1);
   }
 
-  /** Another process asks whether it may take over from the owner that stored this version. */
+  /**
+   * Whether the lease of the owner that stored this version of the progress has expired, so that the asking process may
+   * take over.
+   */
   hasExpired(consumer: string, version: string, nowMs: number, leaseMs = CONSUMER_LEASE_MS): boolean {
     const known = this.#watched.get(consumer);
     const isKnown = known?.version === version && nowMs - known.watchedMs < CONSUMER_LEASE_MS;

@@ -34,7 +34,7 @@ type Reads = Pick<
 const PAGE = { recordsMax: 1000, bytesMax: 4 * 1024 * 1024 };
 const TAIL_PAGES_MAX = 1024;
 
-/** Examines one page of records. It yields between reads. */
+/** Finds how far the consumer has handled one page of records, starting at `from`. It yields between reads. */
 export function* handledRecords(store: Reads, request: HandledRequest): Generator<void, Handled> {
   const { partition, place, from } = request;
   if (place.storeId !== store.storeId) return { to: from - 1, mayContinue: false };
@@ -47,7 +47,7 @@ export function* handledRecords(store: Reads, request: HandledRequest): Generato
   const rewrites = store.rewrites(partition);
   const unhandled = yield* lowestUnhandled(store, { ...request, to });
   if (store.rewrites(partition) !== rewrites) return { to: from - 1, mayContinue: false };
-  // A corrupt record may have been repaired in the meantime, or found.
+  // Use the corrupt records from both before and after the scan: one may have been repaired or found meanwhile.
   const lowest = Math.min(unhandled, corruptBefore, lowestCorrupt(store, partition));
   return lowest > to ? { to, mayContinue: true } : { to: Math.max(from, lowest) - 1, mayContinue: false };
 }

@@ -1,4 +1,7 @@
-/** Finds a partition's tombstones: retention does not count them toward its limits, and a purge ends at the last. */
+/**
+ * Finds a partition's tombstones. Retention does not count them toward its limits, and a purge need only reach the last
+ * one.
+ */
 import { LIMITS } from '../../common/limits.js';
 import type { Store, TombstoneTotals } from '../../ports/store.js';
 import { ORIGIN_HIGHEST, ORIGIN_LOWEST, VERSION_HIGHEST, type Version } from '../../record/version.js';
@@ -17,7 +20,7 @@ export function* countTombstones(
     total.records += records;
     total.bytes += bytes;
     from = next;
-    // No pause after the last piece: the caller needs a count that is current.
+    // Do not yield after the last page: the caller needs a count that is current.
     if (from !== undefined) yield;
   }
   return total;

@@ -65,7 +65,7 @@ export function retentionCut(
   return cut >= (oldest[0]?.counter ?? Infinity) ? cut : undefined;
 }
 
-/** Like retentionCut(), for whole segments without tombstones. */
+/** The counter to trim to, like retentionCut(), but from the totals of whole segments that have no tombstones. */
 export function segmentCut(
   oldest: Iterable<SegmentTotals>,
   { records, bytes, tombstones = { records: 0, bytes: 0 } }: HeldTotals,

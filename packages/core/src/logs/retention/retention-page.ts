@@ -8,7 +8,7 @@ import { decodeFrame, frameIsTombstone } from '../../record/record.js';
 import { compareVersions, VERSION_HIGHEST, VERSION_LOWEST } from '../../record/version.js';
 import { type HeldTotals, type Retention, retentionCut, segmentCut } from './max-age-and-size-limits.js';
 
-/** Fits in the first step of a trim, so that the next page can be evaluated immediately. */
+/** Records per page. A page fits in the first step of a trim, so that the next page can be evaluated immediately. */
 const PAGE_RECORDS = LIMITS.trimStepRecords - 1;
 const PAGE_SEGMENTS = 256;
 const PAGE_BYTES_MAX = 4 * 1024 * 1024;
@@ -87,7 +87,9 @@ export function retentionPage(
   if (corrupt[0] !== undefined) {
     const beforeMs = (nowMs ?? 0) - (retention.maxAgeMs ?? Number.POSITIVE_INFINITY);
     const newerFrom = beforeMs > 0 ? store.usage.skipOlder(partition, corrupt[0].counter, beforeMs) : 0;
-    // Unless the store knows better, each is as new as the next intact record. The first may be all the excess bytes.
+    // Make a stand-in for each corrupt record. It is as new as the next intact record, unless the store knows that it
+    // has expired. The first could account for all the excess bytes, so stand-ins that precede a higher counter get the
+    // partition's whole size, and a size limit stops after the first.
     const standIns = corrupt.map((version, i) => ({
       version,
       counter: version.counter,

@@ -31,7 +31,7 @@ export interface RetentionPassPorts {
 export type RetentionStep =
   /** Wait, for a bounded time, until trimmed records are removed. Totals are inaccurate before that. */
   | { readonly need: 'cleaned' }
-  /** Run a session with each of these nodes. */
+  /** Run an anti-entropy session with each of these nodes. */
   | { readonly need: 'level'; readonly nodes: readonly string[] }
   /** Count the tombstones. */
   | { readonly need: 'tombstones' }
@@ -42,7 +42,7 @@ export type RetentionStep =
 /** Pages per partition per pass, so that one partition does not delay the others. */
 const PAGES_MAX = 100;
 
-/** If more has arrived during one trim, the next pass counts it. */
+/** The maximum number of pages scanned for new tombstones after a trim. If more have arrived, this pass ends. */
 const RECOUNT_PIECES_MAX = 16;
 
 const NOTHING: RetentionStep = { need: 'nothing' };
@@ -74,7 +74,10 @@ export class RetentionPass {
     return nodes === undefined ? NOTHING : { need: 'level', nodes };
   }
 
-  /** `isWhole`: this node now has everything that each peer held when its session began. */
+  /**
+   * Takes the result of the `level` step. `isWhole` means that this node now has everything that each peer held when
+   * its session began.
+   */
   synced(isWhole: boolean): RetentionStep {
     return isWhole ? { need: 'tombstones' } : NOTHING;
   }
@@ -89,7 +92,10 @@ export class RetentionPass {
     return { need: 'cleaned' };
   }
 
-  /** Tombstones that arrived during a trim would pass for live records, and push those out. False if it gives up. */
+  /**
+   * Adds the tombstones that arrived during a trim to the totals. Otherwise they would count as live records, and cause
+   * live ones to be trimmed. Returns false if too many records have arrived to scan.
+   */
   #countNewTombstones(): boolean {
     const { store, partition } = this.#ports;
     const counting = countTombstones(store, partition, this.#countedTo);

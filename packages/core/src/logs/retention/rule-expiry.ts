@@ -1,4 +1,4 @@
-/** Finds the first record of a replica that a rule must keep. The generators yield after each page. */
+/** Finds the first record of a replica that a retention rule must keep. The generators yield after each page. */
 import type { IndexRange } from '../../digest/layout.js';
 import type { CompleteStore } from '../../ports/complete-store.js';
 import { versionsOfEntries } from '../../protocol/listing.js';
@@ -16,14 +16,16 @@ type Reads = Pick<CompleteStore, 'list' | 'readRange' | 'usage'>;
 
 interface RecordSearch extends IndexRange {
   readonly isKept: (frame: Uint8Array) => boolean;
-  /** Passes over records that the store knows not to be kept. */
+  /** Returns the next counter to read, skipping records that the store knows need not be kept. */
   readonly skip: (from: number) => number;
 }
 
 const PAGE_RECORDS = 256;
 const PAGE_BYTES_MAX = 4 * 1024 * 1024;
 
-/** The highest of the counters up to which every record was written before the time. */
+/**
+ * The highest counter in the range up to which every record was written before `beforeMs`; `from - 1` if there is none.
+ */
 export function olderTo(
   store: Reads,
   partition: string,
@@ -37,7 +39,9 @@ export function olderTo(
   });
 }
 
-/** The highest of the counters up to which no record is the current value of a key. */
+/**
+ * The highest counter in the range up to which no record is the current value of a key; `from - 1` if there is none.
+ */
 export function keylessTo(
   store: Reads,
   partition: string,
@@ -51,11 +55,14 @@ export function keylessTo(
   });
 }
 
-/** A corrupt record is listed but cannot be read. It is kept unless the store skips it. */
+/**
+ * Returns the counter just below the first record to keep, or the end of the range. A corrupt record is listed but
+ * cannot be read, so it is kept unless `skip` passes over it.
+ */
 function* beforeFirstKept(store: Reads, partition: string, search: RecordSearch): Generator<void, number> {
   const to = { counter: search.to, origin: ORIGIN_HIGHEST };
   let from: Version = { counter: search.from, origin: ORIGIN_LOWEST };
-  // Usually the first record is kept.
+  // Read only one record at first, because usually the first one is kept.
   for (let limit = 1; from.counter <= to.counter; limit = PAGE_RECORDS) {
     const counter = search.skip(from.counter);
     if (counter > from.counter) from = { counter, origin: ORIGIN_LOWEST };

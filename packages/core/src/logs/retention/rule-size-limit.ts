@@ -1,9 +1,9 @@
 /**
  * Shares one size limit among partitions: the newest records stay, whichever partition they are in.
  *
- * It counts from the newest record backwards. So whatever is unknown only keeps more, and nodes that decide at
- * different times do not remove the same excess twice. Each size is one that a majority of the partition's replicas
- * reports, so a single replica that is behind or compresses badly changes nothing.
+ * Sizes are summed from the newest record backwards. So missing information only causes more to be kept, and nodes that
+ * decide at different times do not remove the same excess twice. Each size is one that a majority of the partition's
+ * replicas reaches, so a single replica that is behind or compresses badly changes nothing.
  */
 import type { Slice } from './usage-slices.js';
 
@@ -15,12 +15,12 @@ export interface SlicedPartition {
   readonly replicas: readonly (readonly Slice[])[];
 }
 
-/** The highest value that so many of the values reach. */
+/** The highest number that at least `majority` of the values reach; 0 if there are fewer values. */
 export function reachedBy(majority: number, values: readonly number[]): number {
   return values.toSorted((a, b) => b - a)[majority - 1] ?? 0;
 }
 
-/** The counter up to which each partition exceeds the limit; 0 if it does not. */
+/** Returns the counter to trim each partition to, so that together they fit the limit; 0 for one that needs no trim. */
 export function sizeCuts(partitions: readonly SlicedPartition[], limitBytes: number): Map<string, number> {
   const tallies = partitions.map((sliced) => ({
     ...sliced,
@@ -43,7 +43,7 @@ export function sizeCuts(partitions: readonly SlicedPartition[], limitBytes: num
     if (totalBytes > limitBytes) break;
     cuts[replica] = below;
   }
-  // What a majority keeps is what was counted.
+  // Cut where a majority of the replicas keeps everything above, since that is the size that was counted.
   return new Map(
     tallies.map(({ partition, majority, cuts }) => [
       partition,

@@ -3,7 +3,10 @@ import { covers } from '../../cluster/tokens/grants.js';
 import { LIMITS } from '../../common/limits.js';
 import { MendlogError } from '../../errors/mendlog-error.js';
 
-/** All rules share this catalog entry, so that no node knows a broad rule without the exceptions that preceded it. */
+/**
+ * The name of the catalog entry that holds all retention rules. With one entry, no node can learn a broad rule without
+ * the exceptions that were made before it.
+ */
 export const RULES_ENTRY = '__mendlog.retention';
 const INTERNAL_PREFIX = '__mendlog.';
 

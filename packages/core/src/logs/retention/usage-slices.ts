@@ -7,21 +7,25 @@ import { ORIGIN_HIGHEST, VERSION_LOWEST } from '../../record/version.js';
 
 type Reads = Pick<CompleteStore, 'summary' | 'readRange' | 'usage'>;
 
-/** The records up to a counter that the next older slice does not have. */
+/**
+ * A run of a partition's records and their disk space. It ends at counter `to`, and begins after the next older slice.
+ */
 export interface Slice {
   readonly to: number;
   readonly bytes: number;
-  /** When its last record was written. */
+  /** When the slice's last record was written. */
   readonly timeMs: number;
 }
 
 export interface SliceRequest extends IndexRange {
-  /** What is older than this many bytes becomes one slice, since it cannot be kept anyway. */
+  /**
+   * The size limit. All records older than the newest `limitBytes` form one slice, since they cannot be kept anyway.
+   */
   readonly limitBytes: number;
   readonly slicesMin: number;
 }
 
-/** A trim removes at most one slice more than necessary. */
+/** How many slices the size limit is divided into. A trim removes at most one slice more than necessary. */
 const SLICES_PER_LIMIT = 256;
 
 /** The disk space of the records with these counters. The records of a block count as equally large. */
@@ -29,7 +33,7 @@ export function storedBytesIn(store: Reads, partition: string, counters: IndexRa
   return Math.round(extentsIn(store, partition, counters).reduce((sum, { bytes }) => sum + bytes, 0));
 }
 
-/** Newest first. Yields after each record that it has to read. */
+/** Divides a partition's records into slices, newest first. Yields after each record that it has to read. */
 export function* slicesOf(store: Reads, partition: string, request: SliceRequest): Generator<void, Slice[]> {
   const slices: Slice[] = [];
   let timeMs = Number.MAX_SAFE_INTEGER;
@@ -75,7 +79,10 @@ function* piecesOf(
   }
 }
 
-/** The pieces of different blocks interleave if records have arrived out of order. */
+/**
+ * Sorts pieces by counter and merges neighbours into slices of up to `sliceBytes`. The pieces of different blocks
+ * interleave if records have arrived out of order.
+ */
 function joinPieces(
   pieces: { to: number; bytes: number }[],
   { sliceBytes, limitBytes }: { sliceBytes: number; limitBytes: number },
